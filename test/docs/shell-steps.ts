@@ -62,24 +62,35 @@ export interface Outcome {
 const MARK = "\u0001";
 const FAILED = "this command failed:";
 
+/** A separate host, on which the ports of the pages are free. */
+interface Place {
+  readonly prefix: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+}
+
 /** Runs all steps in one shell, in an empty directory. Background jobs are killed when the shell exits. */
-export async function runSteps(steps: readonly Step[], timeoutMs: number): Promise<Outcome[]> {
+export async function runSteps(
+  steps: readonly Step[],
+  timeoutMs: number,
+  place?: Place,
+): Promise<Outcome[]> {
   const directory = await mkdtemp(join(await dataPlace(), "conclave-typed-"));
   try {
     await mkdir(join(directory, "bin"));
     const program = `#!/bin/sh\nexec '${process.execPath}' '${conclaveServer.path}' "$@"\n`;
     await writeFile(join(directory, "bin/conclave"), program, { mode: 0o755 });
-    const endings = await freeEndings();
+    const endings: readonly string[] = place ? ENDINGS : await freeEndings();
     const typed = steps.map(({ typed: text }) => `printf '${MARK}'\n${text}`).join("\n");
     const script = ENDINGS.reduce((all, ending, at) => all.replaceAll(ending, endings[at]!), typed);
     // `kill` and `wait` may fail, because they report the status of a stopped member.
     const check = `trap 'case $BASH_COMMAND in kill*|wait*) ;; *) echo "${FAILED} $BASH_COMMAND" ;; esac' ERR`;
-    const end = "trap 'kill -KILL $(jobs -p) 2> /dev/null; wait 2> /dev/null' EXIT";
+    const end = "trap 'trap - ERR; kill -KILL $(jobs -p) 2> /dev/null; wait 2> /dev/null' EXIT";
     const file = join(directory, "typed.sh");
     await mkdir(join(directory, "work"));
     await writeFile(file, `cd '${directory}/work'\n${end}\n${check}\nexec 2>&1\n${script}\n`);
-    const env = { ...process.env, PATH: `${directory}/bin${delimiter}${process.env.PATH}` };
-    const shell = ["--signal=TERM", `${timeoutMs / 1_000}`, "bash", file];
+    const env = { ...process.env, ...place?.env };
+    env.PATH = `${directory}/bin${delimiter}${env.PATH}`;
+    const shell = ["--signal=TERM", `${timeoutMs / 1_000}`, ...(place?.prefix ?? []), "bash", file];
     const { stdout } = await runCommand("timeout", shell, { env, timeoutMs: timeoutMs + 5_000 });
     const [, ...printed] = endings
       .reduce((all, ending, at) => all.replaceAll(ending, ENDINGS[at]!), stdout)

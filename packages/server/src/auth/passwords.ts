@@ -18,6 +18,8 @@ const VERIFIED_MAX = 10_000;
 /** An idle thread is terminated after this time. */
 const IDLE_MS = 10_000;
 
+export const newPassword = (): string => randomBytes(18).toString("base64url");
+
 /** Records that a password matched a hash. */
 interface VerifiedPassword {
   readonly hash: string;

@@ -28,6 +28,20 @@ const DAYS = 365;
 /** Added to every certificate, for clients on the same machine. */
 const LOOPBACK = ["localhost", "127.0.0.1", "::1"];
 
+export const newAuthority = (): Promise<IssuedCertificate> =>
+  createAuthority({ commonName: "Conclave", days: AUTHORITY_DAYS });
+
+export const issueFor = (
+  authority: IssuedCertificate,
+  name: string,
+  hosts: readonly string[],
+): Promise<IssuedCertificate> =>
+  issueCertificate(authority, {
+    commonName: name,
+    hosts: [...new Set([...hosts, ...LOOPBACK])],
+    days: DAYS,
+  });
+
 /** @returns the exit code */
 export async function runCertsCommand(host: ProcessHost, args: readonly string[]): Promise<number> {
   const [directory = "", ...names] = args;
@@ -51,12 +65,7 @@ export async function runCertsCommand(host: ProcessHost, args: readonly string[]
       if (stop.signal.aborted) return codeOfSignal(stop.signal.reason);
       const [name = "", hosts = ""] = argument.split("=");
       const all = [...parseList(hosts), ...LOOPBACK];
-      const issued = await issueCertificate(authority, {
-        commonName: name,
-        hosts: [...new Set(all)],
-        days: DAYS,
-      });
-      await save(directory, name, issued);
+      await save(directory, name, await issueFor(authority, name, all));
       host.printLine(
         `${join(directory, name)}.crt, .key: certificate and key of ${name} for ${all.join(", ")}, valid for ${DAYS} days\n`,
       );
@@ -83,7 +92,7 @@ async function authorityIn(directory: string, host: ProcessHost): Promise<Issued
   const [held, missing] = cert != null ? [".crt", ".key"] : [".key", ".crt"];
   if ((cert ?? key) != null)
     throw new Error(`${path}${held} exists, but ${path}${missing} is missing; ${remedy}`);
-  const authority = await createAuthority({ commonName: "Conclave", days: AUTHORITY_DAYS });
+  const authority = await newAuthority();
   await save(directory, AUTHORITY, authority);
   host.printLine(
     `${path}.crt: the CA certificate, for all members and clients; ${path}.key: its private key, which signs further certificates: keep it secret\n`,

@@ -1,5 +1,5 @@
-import { randomBytes } from "node:crypto";
 import { type Client, ConclaveError, type Permission } from "@conclave/client";
+import { newPassword } from "../auth/passwords.ts";
 import type { ClientArguments } from "./client-arguments.ts";
 import { limitUser } from "./client-limits.ts";
 import { UsageError } from "./usage.ts";
@@ -10,8 +10,6 @@ type Users = Client["users"];
 const ROOT = "root";
 
 const SAVE_IT = "Save the password now: the cluster keeps only a hash of it.";
-
-const newPassword = (): string => randomBytes(18).toString("base64url");
 
 /** The access to each prefix. */
 type Grants = ReadonlyMap<string, Permission["kind"]>;

@@ -3,6 +3,7 @@ import { runCertsCommand } from "./certs-command.ts";
 import { isClientCommand, takesValue } from "./client-arguments.ts";
 import { type ExitCode, exitCodes } from "./exit.ts";
 import { commandHelpText, commandNames, flagsText, overviewText } from "./help.ts";
+import { runInitCommand } from "./init/init-command.ts";
 import { isOfflineCommand, runOfflineCommand } from "./offline-command.ts";
 import { OutputError } from "./output.ts";
 import type { ProcessHost } from "./process-host.ts";
@@ -59,6 +60,7 @@ async function dispatch(
     return exitCodes.refused;
   }
   if (command === "certs") return runCertsCommand(host, rest);
+  if (command === "init") return runInitCommand(host, rest);
   const fileCommand = command === "snapshot" ? snapshotCommandOf(rest) : null;
   if (fileCommand !== null) return runSnapshotCommand(host, fileCommand, rest);
   if (isClientCommand(command)) {

@@ -1,6 +1,7 @@
 import { type Flag, flags } from "../config/flags.ts";
 import { certsCommand } from "./certs-command.ts";
 import { clientCommands, isClientCommand } from "./client-arguments.ts";
+import { initCommand } from "./init/init-command.ts";
 import { offlineCommands } from "./offline-command.ts";
 import { snapshotCommands } from "./snapshot-command.ts";
 import { tableLines, type Usage } from "./usage.ts";
@@ -31,13 +32,14 @@ const snapshotCommand: Usage = {
 };
 
 const { put, get, del, watch, lock, elect, why, status, member, user, auth } = clientCommands;
+const { "run-once": runOnce, locks, register, services } = clientCommands;
 
 const GROUPS: Readonly<Record<string, Readonly<Record<string, Usage>>>> = {
   Keys: { put, get, del, watch },
-  Locks: { lock, elect, "run-once": clientCommands["run-once"], locks: clientCommands.locks, why },
-  Services: { register: clientCommands.register, services: clientCommands.services },
+  "Locks and services": { lock, elect, "run-once": runOnce, locks, why, register, services },
   Cluster: { serve: serveCommand, status, member, snapshot: snapshotCommand, user, auth },
   Tools: {
+    init: initCommand,
     certs: certsCommand,
     ...offlineCommands,
     version: { usage: "version", summary: "Print the versions of Conclave, its etcd API and Node" },

@@ -1,0 +1,103 @@
+import { randomUUID } from "node:crypto";
+import { mkdir, rm, writeFile } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
+import { newPassword } from "../../auth/passwords.ts";
+import { serverDefaults } from "../../config/options.ts";
+import { errorCode } from "../../storage/disk/errors.ts";
+import { issueFor, newAuthority } from "../certs-command.ts";
+import { exitCodes } from "../exit.ts";
+import type { ProcessHost } from "../process-host.ts";
+import { parseOptions, tableLines, type Usage, UsageError } from "../usage.ts";
+import { CLIENT_PORT, INSTALL_SCRIPT, settingsOf, UNIT } from "./member-files.ts";
+import { type PlannedMember, parseMembers, urlOf } from "./members.ts";
+
+export const initCommand: Usage = {
+  usage: "init DIR NAME=HOST[,HOST...] ...",
+  summary: "Create the files for a new cluster with TLS, users and backups",
+  rows: [
+    ["DIR", "a new directory for the members' folders, the credentials and the CA"],
+    ["NAME", "a member; give 1, 3 or 5"],
+    ["HOST", "its host name or IP address; further ones are only added to its certificate"],
+  ],
+};
+
+/** Paths within the directory, and their contents. */
+type Files = Record<string, string>;
+
+/** @returns the exit code */
+export async function runInitCommand(host: ProcessHost, args: readonly string[]): Promise<number> {
+  try {
+    const [directory = "", ...rest] = parseOptions(args, {}, initCommand).positionals;
+    if (/^[^/]*=|^$/.test(directory) || rest.length === 0) {
+      throw new UsageError("a directory and at least one member are required", initCommand);
+    }
+    const members = parseMembers(rest);
+    await writeAll(directory, await filesOf(members, resolve(directory)));
+    const rows = [
+      ...members.map(({ name, hosts }) => [
+        join(directory, name),
+        `copy this folder to ${hosts[0]}, and run there: sudo sh ${name}/install.sh`,
+      ]),
+      [join(directory, "admin.env"), "the administrator's credentials: source it in a shell"],
+      [join(directory, "app.json"), "the application's credentials, for the keys below app/"],
+      [join(directory, "ca"), "the CA, which renews certificates: keep it away from the members"],
+    ];
+    host.printLine(`${tableLines(rows).join("\n")}\n`);
+    return exitCodes.stopped;
+  } catch (error) {
+    if (!(error instanceof UsageError) && errorCode(error) === undefined) throw error;
+    host.printError(`conclave: ${(error as Error).message}\n`);
+    return error instanceof UsageError ? exitCodes.refused : exitCodes.failed;
+  }
+}
+
+/** A member's folder has only its own key, and only hashes of the passwords. */
+async function filesOf(members: readonly PlannedMember[], directory: string): Promise<Files> {
+  const { hashSync } = await import("bcryptjs");
+  const hashOf = (password: string): string => hashSync(password, serverDefaults.bcryptCost);
+  const [root, app] = [newPassword(), newPassword()];
+  const users = `root,password-hash=${hashOf(root)}\napp,prefix=app/,password-hash=${hashOf(app)}\n`;
+  const authority = await newAuthority();
+  const endpoints = members.map((member) => urlOf(member, CLIENT_PORT));
+  const auth = { username: "app", password: app };
+  const options = { namespace: "app/", auth, tls: { ca: authority.cert } };
+  const files: Files = {
+    "ca/ca.crt": authority.cert,
+    "ca/ca.key": authority.key,
+    "app.json": `${JSON.stringify({ endpoints, options }, null, 2)}\n`,
+    "admin.env": `export ETCDCTL_ENDPOINTS='${endpoints.join()}'
+export ETCDCTL_CACERT='${join(directory, "ca/ca.crt").replaceAll("'", "'\\''")}'
+export ETCDCTL_USER=root:${root}
+`,
+  };
+  const token = randomUUID();
+  for (const member of members) {
+    const { name, hosts } = member;
+    const { cert, key } = await issueFor(authority, name, hosts);
+    files[`${name}/${name}.crt`] = cert;
+    files[`${name}/${name}.key`] = key;
+    files[`${name}/ca.crt`] = authority.cert;
+    files[`${name}/users`] = users;
+    files[`${name}/conclave.env`] = settingsOf(member, members, token);
+    files[`${name}/conclave.service`] = UNIT;
+    files[`${name}/install.sh`] = INSTALL_SCRIPT;
+  }
+  return files;
+}
+
+/** Leaves nothing behind if a write fails. @throws UsageError if the directory exists */
+async function writeAll(directory: string, files: Files): Promise<void> {
+  const privately = { recursive: true, mode: 0o700 } as const;
+  if ((await mkdir(directory, privately)) === undefined) {
+    throw new UsageError(`${directory} exists, and init never overwrites; name a new directory`);
+  }
+  try {
+    for (const [path, content] of Object.entries(files)) {
+      await mkdir(dirname(join(directory, path)), privately);
+      await writeFile(join(directory, path), content, { mode: 0o600, flag: "wx" });
+    }
+  } catch (error) {
+    await rm(directory, { recursive: true, force: true });
+    throw error;
+  }
+}

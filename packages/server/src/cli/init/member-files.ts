@@ -1,0 +1,93 @@
+import { isIP } from "node:net";
+import { type PlannedMember, urlOf } from "./members.ts";
+
+export const CLIENT_PORT = 2379;
+const PEER_PORT = 2380;
+
+/** The default of systemd, after the place of a local installation. */
+const SERVICE_PATH =
+  "/opt/conclave/node_modules/.bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+/** Also published as examples/deploy/conclave.service. */
+export const UNIT = `# A member under systemd. It needs a system user named conclave, and settings in /etc/default/conclave.
+[Unit]
+Description=Conclave, a coordination server
+After=network-online.target
+Wants=network-online.target
+
+[Service]
+ExecStart=/usr/bin/env conclave serve
+Environment=PATH=${SERVICE_PATH}
+Environment=ETCD_DATA_DIR=/var/lib/conclave
+# ETCD_CONFIG_FILE replaces all other variables, so a configuration file must set data-dir itself.
+EnvironmentFile=-/etc/default/conclave
+Type=notify
+NotifyAccess=all
+TimeoutStartSec=10min
+TimeoutStopSec=30s
+Restart=on-failure
+RestartSec=2s
+LimitNOFILE=65536
+User=conclave
+StateDirectory=conclave
+StateDirectory=conclave-backups
+StateDirectoryMode=0700
+# Only the state directories are writable. Add any other directory with ReadWritePaths.
+ProtectSystem=strict
+ProtectHome=read-only
+PrivateTmp=yes
+NoNewPrivileges=yes
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+export const INSTALL_SCRIPT = `#!/bin/sh
+# Installs this member as a systemd service, and starts it. Run it as root.
+set -eu
+cd "$(dirname "$0")"
+fail() { echo "install.sh: $1" >&2; exit 1; }
+[ "$(id -u)" = 0 ] || fail "run this script as root"
+[ ! -e /etc/default/conclave ] || cmp -s conclave.env /etc/default/conclave ||
+  fail "/etc/default/conclave exists and has other settings; remove it to replace them"
+id conclave > /dev/null 2>&1 || useradd --system --user-group --home-dir /var/lib/conclave --shell /bin/false conclave
+runuser -u conclave -- env PATH=${SERVICE_PATH} conclave version > /dev/null ||
+  fail "the user conclave cannot run conclave; install Node and Conclave in /usr or /usr/local"
+install -d -m 750 -g conclave /etc/conclave
+install -m 640 -g conclave ./*.key ./*.crt users /etc/conclave
+install -m 644 conclave.env /etc/default/conclave
+install -m 644 conclave.service /etc/systemd/system
+systemctl daemon-reload
+# A new cluster is not ready until all its members have started.
+systemctl enable --now --no-block conclave
+echo "The member is starting. Its log: journalctl -u conclave"
+`;
+
+/** The content of /etc/default/conclave, which is valid for both systemd and a shell. */
+export function settingsOf(
+  member: PlannedMember,
+  members: readonly PlannedMember[],
+  token: string,
+): string {
+  // The address may belong to a NAT, so listen on all interfaces.
+  const everywhere = { hosts: [isIP(member.hosts[0]) === 6 ? "::" : "0.0.0.0"] } as const;
+  const files = `/etc/conclave/${member.name}`;
+  return `ETCD_NAME=${member.name}
+ETCD_LISTEN_CLIENT_URLS=${urlOf(everywhere, CLIENT_PORT)}
+ETCD_ADVERTISE_CLIENT_URLS=${urlOf(member, CLIENT_PORT)}
+ETCD_LISTEN_PEER_URLS=${urlOf(everywhere, PEER_PORT)}
+ETCD_INITIAL_ADVERTISE_PEER_URLS=${urlOf(member, PEER_PORT)}
+ETCD_INITIAL_CLUSTER=${members.map((each) => `${each.name}=${urlOf(each, PEER_PORT)}`).join()}
+ETCD_INITIAL_CLUSTER_TOKEN=${token}
+ETCD_INITIAL_USERS=/etc/conclave/users
+ETCD_CERT_FILE=${files}.crt
+ETCD_KEY_FILE=${files}.key
+ETCD_PEER_CERT_FILE=${files}.crt
+ETCD_PEER_KEY_FILE=${files}.key
+ETCD_PEER_TRUSTED_CA_FILE=/etc/conclave/ca.crt
+ETCD_AUTO_COMPACTION_RETENTION=1h
+ETCD_SNAPSHOT_DIR=/var/lib/conclave-backups
+ETCD_SNAPSHOT_SCHEDULE=24h
+ETCD_SNAPSHOT_INCREMENTS=15m
+`;
+}

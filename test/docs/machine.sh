@@ -1,0 +1,44 @@
+#!/bin/sh
+# Stands in for ssh, scp, sudo and systemctl, depending on the name under which it is called. $MACHINES has a directory for each machine, with
+# its /etc, /var/lib and home directory, and the command `enter`, which joins its network. $MACHINES/bin has the programs of all machines.
+set -e
+unit=/etc/systemd/system/conclave.service
+values() { sed -n "s/^$1=-\{0,1\}//p" $unit; }
+
+case $(basename "$0") in
+sudo) exec "$@" ;;
+scp)
+  for last; do :; done
+  for each; do [ "$each" = -r ] || [ "$each" = "$last" ] || cp -r "$each" "$MACHINES/${last%:}/home"; done
+  ;;
+ssh)
+  machine=$MACHINES/$1
+  shift
+  # The mounts are private to this command. Other users may be unable to reach the repository or Node at their real paths.
+  exec sh "$machine/enter" sh -ec '
+    cd "$0"
+    mount -n --bind "$MACHINES/opt" /opt
+    mount -n --bind -o ro "$REPOSITORY" /opt/conclave/repository
+    mount -n --bind -o ro "$NODE_BINARY" /opt/conclave/node_modules/.bin/node
+    mount -n --bind lib /var/lib
+    mount -n --bind etc /etc
+    cd home
+    PATH=/opt/conclave/node_modules/.bin:$PATH:/usr/sbin exec sh -c "$1"' "$machine" "$*"
+  ;;
+systemctl)
+  case $1 in
+  enable | start)
+    user=$(values User)
+    for each in $(values StateDirectory); do install -d -m 700 -o "$user" -g "$user" "/var/lib/$each"; done
+    cd /
+    env -i $(values Environment) $(cat "$(values EnvironmentFile)") \
+      setpriv --reuid "$user" --regid "$user" --clear-groups --no-new-privs $(values ExecStart) >> /var/lib/log 2>&1 < /dev/null &
+    echo $! > /var/lib/pid
+    ;;
+  stop)
+    kill "$(cat /var/lib/pid)"
+    while grep -qs '^State:.[^Z]' "/proc/$(cat /var/lib/pid)/status"; do sleep 0.1; done
+    ;;
+  esac
+  ;;
+esac

@@ -1,0 +1,97 @@
+import { existsSync, readFileSync } from "node:fs";
+import { cp, mkdir, readdir, symlink, writeFile } from "node:fs/promises";
+import { join, relative } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect, test } from "vitest";
+import { Network, ROUTER, separateHosts } from "../support/hosts/network.ts";
+import { builtClient, conclaveServer, curl, missingOf } from "../support/tools.ts";
+import { matchesPage, runSteps, type Step, stepsOf } from "./shell-steps.ts";
+
+const TIMEOUT_MS = 300_000;
+const PAGE = "production.md";
+const MACHINES = ["vm1", "vm2", "vm3"];
+/** What useradd and runuser need. */
+const SYSTEM_FILES = ["passwd", "group", "login.defs", "nsswitch.conf", "pam.d", "security"];
+
+const root = fileURLToPath(new URL("../..", import.meta.url));
+const missing = missingOf([conclaveServer, builtClient, curl, separateHosts]);
+
+/** Prepares the directory that machine.sh describes. */
+async function createMachines(network: Network): Promise<void> {
+  const at = (...parts: readonly string[]): string => join(network.directory, ...parts);
+  const programs = "opt/conclave/node_modules/.bin";
+  for (const path of ["bin", programs, "opt/conclave/repository"]) {
+    await mkdir(at(path), { recursive: true });
+  }
+  await writeFile(at(programs, "node"), "");
+  const server = join("/opt/conclave/repository", relative(root, conclaveServer.path));
+  await symlink(server, at(programs, "conclave"));
+  for (const name of ["ssh", "scp", "sudo", "systemctl"]) {
+    await symlink(join(root, "test/docs/machine.sh"), at("bin", name));
+  }
+  for (const name of MACHINES) {
+    for (const path of ["home", "lib", "etc/default", "etc/systemd/system"]) {
+      await mkdir(at(name, path), { recursive: true });
+    }
+    for (const file of SYSTEM_FILES.filter((each) => existsSync(`/etc/${each}`))) {
+      await cp(`/etc/${file}`, at(name, "etc", file), { recursive: true, dereference: true });
+    }
+    await writeFile(at(name, "etc/resolv.conf"), `nameserver ${ROUTER}\n`);
+    const words = network.commandOn(name).map((word) => `'${word}'`);
+    await writeFile(at(name, "enter"), `exec ${words.join(" ")} "$@"\n`);
+  }
+}
+
+const check = (typed: string, shown: string): Step => ({ page: "the test", typed, shown });
+
+test.skipIf(missing !== "")(
+  `${PAGE} leads from empty machines to a secured cluster, and through a renewal and a restore${missing}`,
+  async () => {
+    await using network = await Network.create("admin", ...MACHINES);
+    await createMachines(network);
+    const text = readFileSync(join(root, "docs/operate", PAGE), "utf8");
+    const [, program = ""] = /^ {3}```js\n(.*?)```/ms.exec(text) ?? [];
+    const [init, install, renew, restore, ...others] = stepsOf(PAGE);
+    expect(others).toEqual([]);
+    const greeting = check("conclave get --print-value-only app/greeting", "hello");
+    const steps = [
+      init!,
+      install!,
+      check(
+        `mkdir node_modules; ln -s '${root}' node_modules/conclave
+        '${process.execPath}' --input-type=module <<'END'\n${program}\nEND`,
+        "",
+      ),
+      greeting,
+      check(
+        `curl -s --cacert cluster/ca/ca.crt https://vm2:2379/v3/kv/range -d '{"key":"YQ=="}'`,
+        "…user name is empty…",
+      ),
+      check(
+        `until ssh vm3 'ls /var/lib/conclave-backups/*.db' > /dev/null 2>&1; do sleep 1; done
+        conclave status | grep -c '+conclave\\..* ok$'`,
+        "3",
+      ),
+      check(
+        "scp -r cluster/m2 vm1:; ssh vm1 sudo sh m2/install.sh || echo refused",
+        "install.sh: /etc/default/conclave exists and has other settings…\nrefused",
+      ),
+      renew!,
+      restore!,
+      greeting,
+      check("ssh vm1 grep -c 'TLS.files.were.reloaded' /var/lib/log", "1"),
+    ];
+    const outcomes = await runSteps(steps, TIMEOUT_MS, {
+      prefix: network.commandOn("admin"),
+      env: {
+        MACHINES: network.directory,
+        REPOSITORY: root,
+        NODE_BINARY: process.execPath,
+        PATH: `${join(network.directory, "bin")}:${process.env.PATH}`,
+      },
+    });
+    expect(outcomes.filter((outcome) => !matchesPage(outcome))).toEqual([]);
+    expect(await readdir(join(network.directory, "vm2/home"))).toEqual(["backup.db"]);
+  },
+  TIMEOUT_MS + 20_000,
+);
