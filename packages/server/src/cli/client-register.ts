@@ -15,12 +15,12 @@ import { inCommands } from "./texts.ts";
 const GRACE_MS = 10_000;
 /** A lost lease does not end the command, because the registration recovers. About thirty years. */
 const NEVER_MS = 1e12;
-/** The pause between two attempts to register with `--no-wait`. */
+/** The pause between two attempts to register with `--no-wait`, and between two probes. */
 const RETRY_MS = 1_000;
 /** How long a signal waits for the removal after the drain. In an outage, the command still needs time to stop before it is killed. */
 const REMOVAL_WAIT_MS = 2_000;
 /** The timeout of the request that finds out why a session was lost. */
-const PROBE_MS = 1_000;
+const PROBE_MS = 100;
 /** How often the parent process is checked under npm. */
 const PARENT_CHECK_MS = 250;
 
@@ -135,15 +135,20 @@ class RegisteredInstance implements AsyncDisposable {
       if (state === "registered") this.#log("is registered");
       else if (state === "blocked" || state === "healing")
         this.#log(`is not registered: ${messageOf(registration.error)}`);
-      if (state === "healing" && this.#args.connection.tls !== undefined) this.#checkCertificate();
+      if (state === "healing" && this.#args.connection.tls !== undefined)
+        void this.#logCertificateFailure();
     }
   }
 
-  /** An expired session does not know why its renewals failed, and the next attempt to register takes several seconds to fail. */
-  #checkCertificate(): void {
-    this.#client?.admin.status({ timeout: PROBE_MS }).catch((error: unknown) => {
-      if (isCertificateFailure(error)) this.#log(`cannot connect: ${messageOf(error)}`);
-    });
+  /** An expired session does not know why its renewals failed, and each attempt to register takes several seconds to fail. */
+  async #logCertificateFailure(): Promise<void> {
+    while (this.#registration?.state === "healing") {
+      const outcome = await this.#client?.admin
+        .status({ timeout: PROBE_MS })
+        .catch((error) => error);
+      if (isCertificateFailure(outcome)) return this.#log(`cannot connect: ${messageOf(outcome)}`);
+      await sleep(RETRY_MS, undefined, { ref: false });
+    }
   }
 
   get isLeaving(): boolean {

@@ -26,7 +26,8 @@ export async function findingsOf(
 }
 
 async function readMetrics(endpoint: string, tls: ConnectOptions["tls"]): Promise<string> {
-  const url = new URL("/metrics", endpoint.includes("://") ? endpoint : `http://${endpoint}`);
+  const scheme = endpoint.includes("://") ? "" : tls === undefined ? "http://" : "https://";
+  const url = new URL("/metrics", scheme + endpoint);
   const options = { ...(tls as object), agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) };
   const request = (url.protocol === "https:" ? https : http).get(url, options);
   request.on("error", () => {}); // After the response has started, reading it fails too.
