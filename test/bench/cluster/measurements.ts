@@ -11,8 +11,11 @@ export const ROUND_TRIP_MS = 50;
 const LOCKS_PER_ROUND = 3;
 
 /** Puts per second of one caller of etcd's Go client, averaged over the members that it may be connected to. */
-export async function goPuts({ address }: BenchServer, { durationMs }: Effort): Promise<number> {
-  const members = address.split(",");
+export async function goPuts(
+  { address }: BenchServer,
+  { durationMs, isQuick }: Effort,
+): Promise<number> {
+  const members = address.split(",", isQuick ? 1 : undefined);
   const seconds = durationMs / 1000 / members.length;
   const settings = { connections: 1, callers: 1, seconds, warm: seconds / 4 };
   let secondsPerPut = 0;

@@ -67,6 +67,12 @@ async function release(): Promise<BenchServer | null> {
   return member("conclave", conclaveServer, 3, command)();
 }
 
+/** For the smoke test, whose time goes into starting processes. The rows that keep all libraries cover the code of the others. */
+function shortened(row: ClusterRow): ClusterRow {
+  if (row.processes !== undefined) return { ...row, processes: 2 };
+  return row.isCold ? row : { ...row, libraries: { conclave: row.libraries.conclave! } };
+}
+
 function lineOf(row: ClusterRow, results: readonly Result[]): Line {
   const figure = row.intervalMs === undefined ? "operationsPerSecond" : "medianMs";
   const columns = results
@@ -108,7 +114,7 @@ export const clusterSection: Section = {
     const effort = { ...given, durationMs: given.durationMs / 2, warmUpMs: given.warmUpMs * 0.75 };
     const chosen = clusterRows
       .filter(({ name }) => rows.includes(name))
-      .map((row) => (effort.isQuick && row.processes ? { ...row, processes: 2 } : row));
+      .map((row) => (effort.isQuick ? shortened(row) : row));
     const needsRelease = !effort.isQuick && chosen.some(({ libraries }) => "release" in libraries);
     const servers = { ...(needsRelease && { release }), ...plan.servers };
     const others: Line[] = [];

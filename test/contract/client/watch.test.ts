@@ -170,10 +170,10 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    // Failure mode 12. With six clients on three members, the member that hangs is sure to carry some of the streams.
+    // Failure mode 12. Each client chooses a random member, so the one that hangs almost always carries some of the streams.
     test("watches move to another member, and miss nothing", async () => {
       const watches = [];
-      for (let n = 0; n < 6; n += 1) {
+      for (let n = 0; n < 12; n += 1) {
         const watch = (await clients.connect()).watch("n/");
         await watch.started();
         watches.push(watch);
