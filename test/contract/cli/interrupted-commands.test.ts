@@ -101,6 +101,7 @@ const COMMANDS: readonly Command[] = [
     isOffline: true,
   },
   { name: "certs", args: () => [newPath(), "m1"], prints: /valid for 365 days/, isOffline: true },
+  { name: "init", args: () => [newPath(), "m1=10.0.0.1"], prints: /install\.sh/, isOffline: true },
   { name: "version", args: () => [], prints: /Node OS/, isOffline: true },
   { name: "help", args: () => [], prints: /a member's flags/, isOffline: true },
 ];

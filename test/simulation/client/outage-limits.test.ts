@@ -6,11 +6,11 @@ import { describe, expect, test, vi } from "vitest";
 // The bounds are in virtual time. Simulating them can take long on a busy machine.
 vi.setConfig({ testTimeout: 120_000 });
 
-const guide = (name: string): string =>
-  readFileSync(new URL(`../../../docs/guides/${name}.md`, import.meta.url), "utf8");
+const page = (name: string): string =>
+  readFileSync(new URL(`../../../docs/${name}.md`, import.meta.url), "utf8");
 
 const [, anyMoment, afterRenewal] =
-  /an outage of (\d+) s at any moment, and of (\d+) s if/.exec(guide("guard-a-section")) ?? [];
+  /an outage of (\d+) s at any moment, and of (\d+) s just after/.exec(page("concepts")) ?? [];
 /** For the default TTL. ms */
 const [ANY_MOMENT_MS, AFTER_RENEWAL_MS] = [Number(anyMoment) * 1_000, Number(afterRenewal) * 1_000];
 /** Moments of the renewal cycle at which an outage begins. Count. */
@@ -100,7 +100,7 @@ test.each([1, 2, 3])(
   (seed) =>
     simulate({ seed }, async (sim) => {
       const ttlSeconds = Number(
-        /session: \{ ttl: "(\d+)s" \}/.exec(guide("workers-as-cluster"))?.[1],
+        /session: \{ ttl: "(\d+)s" \}/.exec(page("guides/workers-as-cluster"))?.[1],
       );
       const leader = sim.leader!;
       const { lost } = await holders(sim, (ttlSeconds * 1_000) / 3, (at) => {

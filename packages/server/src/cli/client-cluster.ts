@@ -8,9 +8,9 @@ import { idText } from "../config/initial-cluster.ts";
 import { isLocalUrl } from "../config/values.ts";
 import type { ClientArguments } from "./client-arguments.ts";
 import { connectInTime } from "./client-connect.ts";
+import { conclaveVersionIn, type Findings, warningsFor } from "./client-status-advice.ts";
+import { findingsOf, NO_FINDINGS } from "./client-status-findings.ts";
 import type { ProcessHost } from "./process-host.ts";
-import { conclaveVersionIn, type Findings, warningsFor } from "./status-advice.ts";
-import { findingsOf, NO_FINDINGS } from "./status-findings.ts";
 import { sizeText } from "./texts.ts";
 import { tableLines, UsageError } from "./usage.ts";
 

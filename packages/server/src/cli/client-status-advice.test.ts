@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Findings, warningsFor } from "./status-advice.ts";
+import { type Findings, warningsFor } from "./client-status-advice.ts";
 
 const DAY_SECONDS = 86_400;
 const backups = (ageSeconds: number): string =>

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import http from "node:http";
 import https from "node:https";
 import type { Client, ConnectOptions } from "@conclave/client";
-import type { Findings } from "./status-advice.ts";
+import type { Findings } from "./client-status-advice.ts";
 
 const TIMEOUT_MS = 3_000;
 const METRICS_BYTES_MAX = 16 * 1024 ** 2;
