@@ -78,5 +78,5 @@ describeEachServer(
       expect(Math.max(...earlyMs)).toBeLessThan(1_000);
     }, 60_000);
   },
-  { sizes: [3], kinds: ["conclave"], isLong: true },
+  { sizes: [3], kinds: ["conclave"] },
 );
