@@ -20,6 +20,10 @@ async function succeed(cwd: string, command: string, ...args: readonly string[])
   if (code !== 0) throw new Error(`${command} ${args.join(" ")} exited with ${code}: ${output}`);
 }
 
+/** Adds the SDK to a release that {@link builtRelease} has built. */
+export const buildReleasedSdk = (commit: string): Promise<void> =>
+  succeed(releaseFolder(commit), process.execPath, "scripts/build.mjs", "client");
+
 /** The CLI of a release, built as its users built it. The build is kept for other tests and later runs. */
 export async function builtRelease(commit: string): Promise<string> {
   const kept = releaseFolder(commit);

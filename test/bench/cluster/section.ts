@@ -1,4 +1,4 @@
-import { builtRelease, isInHistory } from "../../support/built-release.ts";
+import { buildReleasedSdk, builtRelease, isInHistory } from "../../support/built-release.ts";
 import { goWithEtcd } from "../../support/go-program.ts";
 import { separateHosts } from "../../support/hosts/network.ts";
 import { conclaveServer, etcdServer, python, redisServer } from "../../support/tools.ts";
@@ -64,6 +64,7 @@ const plan: Plan = {
 async function release(): Promise<BenchServer | null> {
   if (!isInHistory(RELEASE)) return null;
   const command = [process.execPath, await builtRelease(RELEASE), "serve"];
+  await buildReleasedSdk(RELEASE);
   return member("conclave", conclaveServer, 3, command)();
 }
 
