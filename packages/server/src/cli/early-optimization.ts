@@ -1,7 +1,7 @@
 import type { Clock } from "@conclave/base";
 
-/** Code that runs only at startup is not worth optimizing. Milliseconds. */
-export const OPTIMIZE_AFTER_MS = 5_000;
+/** Compiling takes about a second of CPU, which should not compete with startup and catching up. Milliseconds. */
+export const OPTIMIZE_AFTER_MS = 30_000;
 
 /** An eighth of the default. V8 considers a function for optimization each time it has executed this many bytes of bytecode. */
 const INTERRUPT_BUDGET = 8_000;
