@@ -111,8 +111,8 @@ export const clusterSection: Section = {
   title: plan.title,
   rows: [...clusterRows, GO_PUTS, ROUND_TRIPS],
   async run({ rows, effort: given, remark, progress }) {
-    // Short rounds, because there are many contestants.
-    const effort = { ...given, durationMs: given.durationMs / 2, warmUpMs: given.warmUpMs * 0.75 };
+    // Short rounds, because there are many contestants. A long warm-up, because V8 needs about 2,000 cycles to optimize the SDK.
+    const effort = { ...given, durationMs: given.durationMs / 2, warmUpMs: given.warmUpMs * 2.5 };
     const chosen = clusterRows
       .filter(({ name }) => rows.includes(name))
       .map((row) => (effort.isQuick ? shortened(row) : row));

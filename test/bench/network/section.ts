@@ -11,8 +11,7 @@ import { CLIENTS, type Outcome, prepareTrial, RECOVERY_MS_MAX } from "./trial.ts
 
 const TITLE = "Network faults";
 const ROW = { name: "recovery", title: "Time until writes succeed, and locks lost" };
-/** Trials spend most of their time waiting, so this many rounds run together. Their faults are spaced, so that they do not compete for CPU. */
-const ROUNDS_AT_ONCE = 5;
+/** The trials of one round run together, because they mostly wait. Their faults are spaced, so that they do not compete for CPU. */
 const FAULT_SPACING_MS = 1_000;
 
 type Outcomes = readonly (Outcome & { readonly kind: ServerKind })[];
@@ -22,15 +21,13 @@ async function measure(
   kinds: readonly ServerKind[],
   { rounds, isQuick }: Effort,
 ): Promise<Outcomes> {
-  const waiting = Array.from({ length: rounds }, () => kinds).flat();
   const outcomes: Outcomes[] = [];
-  while (waiting.length > 0) {
-    const batch = waiting.splice(0, ROUNDS_AT_ONCE * kinds.length);
-    const trials = await Promise.all(batch.map((kind) => prepareTrial(kind, fault, isQuick)));
+  for (let round = 0; round < rounds; round += 1) {
+    const trials = await Promise.all(kinds.map((kind) => prepareTrial(kind, fault, isQuick)));
     const running = trials.map(async (trial, at) => {
       await using _ = trial;
       await sleep(at * FAULT_SPACING_MS);
-      return { kind: batch[at]!, ...(await trial.run()) };
+      return { kind: kinds[at]!, ...(await trial.run()) };
     });
     outcomes.push(await Promise.all(running));
   }
