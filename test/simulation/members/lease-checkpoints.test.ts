@@ -85,3 +85,13 @@ test("a lease that is in use causes at most one write after a leader change", as
   }
   expect(machine.appliedIndex).toBe(appliedIndex);
 });
+
+test("a pause of all members does not count against a lease", async () => {
+  const { three, isExpired, renew } = await withLease(1);
+  const { leader } = three;
+  for (const member of three.cluster.running) member.pause(2 * TTL_MS);
+  await three.pass(2 * TTL_MS + 1_000);
+  expect(three.leader).toBe(leader);
+  expect(await renew()).toBe(25);
+  await three.until(isExpired);
+});

@@ -15,6 +15,7 @@ import type { ProposalWaiter } from "./proposer.ts";
 import type { ReadWaiter } from "./read-gate.ts";
 
 const TERM = 3;
+const TICK_MS = 100;
 /** A leader that responds only when the test releases it. */
 const HUNG = 9n;
 const ANSWERED = { code: Status.OK, message: "", mayHaveReachedServer: true };
@@ -96,8 +97,10 @@ function keeper() {
     return outcome;
   };
   const tick = (byMs: number): void => {
-    clock.advance(byMs);
-    leases.onTick();
+    for (let leftMs = byMs; leftMs > 0; leftMs -= TICK_MS) {
+      clock.advance(Math.min(leftMs, TICK_MS));
+      leases.onTick();
+    }
   };
   const remaining = (id: bigint): number | undefined => {
     let seconds: number | undefined;
@@ -314,4 +317,18 @@ test("a lease that reuses an ID does not inherit the process of the previous one
   expect(leases.processes.headerOf(1n)).toBe("8@new");
   leases.onLoaded(); // The snapshot may contain yet another lease with this ID.
   expect(leases.processes.headerOf(1n)).toBe("");
+});
+
+test("a pause of the leader counts against a lease as one election timeout", () => {
+  const { clock, lead, grant, tick, renew, expired } = keeper();
+  lead();
+  grant(1n, 10);
+  grant(2n, 10);
+  tick(4_000);
+  clock.advance(60_000);
+  expect(renew(1n).text).toBe("TTL 10");
+  tick(4_999);
+  expect(expired).toEqual([]);
+  tick(1);
+  expect(expired.flatMap(({ leases }) => leases)).toEqual([2n]);
 });

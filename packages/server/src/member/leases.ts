@@ -21,6 +21,7 @@ import type { MemberOptions } from "./member-options.ts";
 import type { Peers } from "./peers.ts";
 import type { ProposalWaiter } from "./proposer.ts";
 import type { ReadWaiter } from "./read-gate.ts";
+import { RunningTime } from "./running-time.ts";
 import type { MemberState, StateListener } from "./state.ts";
 
 /** Lease expirations proposed per tick. Count. */
@@ -60,6 +61,8 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   readonly #consensus: LeaseConsensus;
   readonly #peers: LeasePeers;
   readonly #expiry = new LeaseExpiry();
+  /** The clock of all deadlines. Nobody can renew while the leader is paused, so that time does not count. */
+  readonly #time: RunningTime;
   /** Renewals of leases that have expired and are being revoked. Answered 0 after the revocation, `null` if this member stops leading. */
   readonly #awaitingEnd = new Map<bigint, RenewalAnswer[]>();
   /** For each request that waits for a remote leader: repeats it if that leader was replaced. Bounded by the calls of clients. */
@@ -80,6 +83,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     this.#machine = state.machine;
     this.#consensus = consensus;
     this.#peers = peers;
+    this.#time = new RunningTime(options.clock, options.electionTimeoutMs);
     this.processes = new LeaseProcesses(options.clock, {
       links: peers.links,
       members: () => state.machine.members().keys(),
@@ -128,8 +132,8 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
 
   onLeading(term: Term): void {
     this.#term = term;
-    const { clock, electionTimeoutMs } = this.#o;
-    const nowMs = clock.nowMs();
+    const { electionTimeoutMs } = this.#o;
+    const nowMs = this.#time.nowMs();
     this.#expiry.promote(nowMs, electionTimeoutMs, (id) => this.#machine.inheritedLeaseMs(id));
     // Checkpoints are kept in memory, so only another member can use them.
     const leases = this.#machine.members().size > 1 ? this.#expiry.byDeadline() : [];
@@ -149,7 +153,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
 
   /** Updates the clock, so that the TTLs of the grants about to be applied start now. */
   beforeApply(): void {
-    this.#expiry.advance(this.#o.clock.nowMs());
+    this.#expiry.advance(this.#time.nowMs());
   }
 
   /**
@@ -159,18 +163,18 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   onTick(): void {
     if (!this.#expiry.isLeader || !this.#consensus.isHealthyLeader) return;
     this.#maybeCheckpoint();
-    const due = this.#expiry.takeDue(this.#o.clock.nowMs(), EXPIRE_BATCH_MAX, (id) =>
+    const due = this.#expiry.takeDue(this.#time.nowMs(), EXPIRE_BATCH_MAX, (id) =>
       Math.ceil((this.#machine.costs.ofRevoke(id) + 1) / KEYS_PER_EXPIRY),
     );
     if (due.length === 0) return;
     const retry = (): void => {
-      const dueMs = this.#o.clock.nowMs() + EXPIRE_RETRY_MS;
+      const dueMs = this.#time.nowMs() + EXPIRE_RETRY_MS;
       for (const id of due) this.#expiry.retry(id, dueMs);
     };
     const waiter = { onResult: retry, onRefused: retry };
     this.#provingLeadership(retry, () => {
       // Meanwhile, a lease may have been revoked and its id granted again.
-      const leases = due.filter((id) => this.#expiry.isExpiring(id, this.#o.clock.nowMs()));
+      const leases = due.filter((id) => this.#expiry.isExpiring(id, this.#time.nowMs()));
       if (leases.length === 0) return;
       const body = encodeLeaseExpire({ term: this.#term, leases });
       this.#consensus.propose(CommandKind.LEASE_EXPIRE, body, waiter, true);
@@ -179,8 +183,8 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
 
   #maybeCheckpoint(): void {
     const checkpointer = this.#checkpointer;
-    if (checkpointer === null || !checkpointer.takeDue(this.#o.clock.nowMs())) return;
-    const measuredMs = this.#o.clock.nowMs();
+    if (checkpointer === null || !checkpointer.takeDue(this.#time.nowMs())) return;
+    const measuredMs = this.#time.nowMs();
     this.#provingLeadership(ignore, () => {
       if (checkpointer !== this.#checkpointer) return;
       const usedMs = checkpointer.takeTimes(measuredMs);
@@ -240,7 +244,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   /** Serves this member's clients, or the follower `from`. Responds with `null` if it cannot confirm its leadership. */
   renewAsLeader(id: bigint, answer: RenewalAnswer, from?: MemberId): void {
     const renew = (): void => {
-      const nowMs = this.#o.clock.nowMs();
+      const nowMs = this.#time.nowMs();
       const ttlSeconds = this.#expiry.renew(id, nowMs);
       if (ttlSeconds > 0) this.#acknowledgeRenewal(id, ttlSeconds, answer);
       else if (this.#expiry.isExpiring(id, nowMs)) this.#whenEnded(id, answer);
@@ -252,7 +256,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
 
   remainingAsLeader(id: bigint, answer: (time: LeaseTime | null) => void): void {
     this.#provingLeadership(answer, () => {
-      const remainingMs = this.#expiry.remainingMs(id, this.#o.clock.nowMs());
+      const remainingMs = this.#expiry.remainingMs(id, this.#time.nowMs());
       const granted = this.#machine.lease(id)?.ttlSeconds ?? 0;
       answer({ remaining: remainingMs === null ? -1 : Math.floor(remainingMs / 1000), granted });
     });
@@ -266,7 +270,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   /** The remaining fraction of a lease's TTL, at least 0; null if the lease does not exist or this member is not the leader. */
   partLeft(id: bigint): number | null {
     if (!this.#expiry.isLeader) return null;
-    const remainingMs = this.#expiry.remainingMs(id, this.#o.clock.nowMs());
+    const remainingMs = this.#expiry.remainingMs(id, this.#time.nowMs());
     const ttlSeconds = this.#machine.lease(id)?.ttlSeconds;
     return remainingMs === null || !ttlSeconds ? null : remainingMs / (ttlSeconds * 1_000);
   }
