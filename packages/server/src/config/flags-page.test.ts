@@ -20,24 +20,13 @@ function tableOf(group: Flag["group"]): string {
   return `## ${group}\n\n${table(["flag", "default", "description"], rows)}\n`;
 }
 
-/** Flags with the same reason share a row. */
-function withoutEffect(): string {
-  const byReason = new Map<string, string[]>();
-  for (const [name, { inertValues, reason }] of foreignFlags) {
-    if (inertValues !== "any") continue;
-    byReason.set(reason, [...(byReason.get(reason) ?? []), `\`--${name}\``]);
-  }
-  return table(
-    ["flags", "why they have no effect"],
-    [...byReason].map(([reason, names]) => [names.join(", "), reason]),
-  );
-}
-
-function refused(): string {
-  const names = [...foreignFlags].filter(([, { inertValues }]) => inertValues !== "any");
-  return names
+/** etcd's flags that are accepted with any value, or the others. */
+function foreign(areIgnored: boolean): string {
+  return [...foreignFlags]
+    .filter(
+      ([name, { inertValues }]) => (inertValues === "any") === areIgnored && name !== "config-file",
+    )
     .map(([name]) => `\`--${name}\``)
-    .filter((name) => name !== "`--config-file`")
     .join(", ");
 }
 
@@ -62,15 +51,16 @@ refused in the path of a new directory or log file. \`\${NAME}\` and \`~\` are n
 ${(["Member", "Cluster", "Limits", "Logging and HTTP"] as const).map(tableOf).join("\n")}
 ## etcd flags that have no effect
 
-These flags are accepted, so existing start scripts keep working. Each one is logged as ignored.
+These flags are accepted, so existing start scripts keep working. The member logs each one that is set, with the reason why it has no effect. In
+particular, every write is synced, the v2 API is not served, and memory cannot be locked, so disable swap instead.
 
-${withoutEffect()}
+${foreign(true)}
 
 Older flag names are also accepted: \`--experimental-NAME\` is \`--NAME\`, ${former.join(", ")}.
 
 ## etcd flags that are refused
 
-These flags request features that Conclave lacks, so a member refuses to start with them: ${refused()}. An empty value is accepted, and so is \`--proxy=off\`.
+These flags request features that Conclave lacks, so a member refuses to start with them: ${foreign(false)}. An empty value is accepted, and so is \`--proxy=off\`.
 `;
   await expect(page).toMatchFileSnapshot(PAGE);
 });
