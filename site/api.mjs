@@ -22,7 +22,7 @@ Most programs import only [\`connect()\`](/functions/conclave_client.connect.md)
 [\`Client\`](/classes/conclave_client.Client.md) that it returns. Fencing checks, adapters, the testing kit and the server have their own
 [entry points](/modules.md), and each page names the one to import from.
 
-A duration is a number of milliseconds, or a string such as \`"10s"\`. Calls take their options last, usually with a \`timeout\` and a \`signal\`.
+A duration is a number of milliseconds, or a string such as \`"10s"\`. Calls that wait take the options \`timeout\` and \`signal\`.
 Each topic lists its classes and functions first, and then its types.
 `;
 

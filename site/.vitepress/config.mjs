@@ -71,10 +71,17 @@ export default {
     outline: [2, 3],
     search: {
       provider: "local",
-      // Otherwise a word such as "fence" finds a dozen properties before the page that explains it.
       options: {
         miniSearch: {
+          // SESSION_LOST and max-request-keys are also words of their own, so that a page with the exact name ranks first.
+          options: {
+            tokenize: (text) => [
+              ...text.split(/[\s\p{P}]+/u),
+              ...(text.match(/\w+(?:[-_][a-z\d]+)+/gi) ?? []),
+            ],
+          },
           searchOptions: {
+            // Otherwise a word such as "fence" finds a dozen properties before the page that explains it.
             boostDocument: (id) => (/^\/docs\/(?!inside|bench)/.test(id) ? 2.5 : 1),
           },
         },
