@@ -39,6 +39,26 @@ describeEachServer(
       60_000,
     );
 
+    test.each([DAY_MS, -DAY_MS])(
+      "delays the jobs that it adds by the requested time (%i ms)",
+      async (skewMs) => {
+        const skewed = await connectSkewed(() => skewMs);
+        const jobs = skewed.queue<string>("jobs");
+        await jobs.add("later", { delay: "1h" });
+        const ops = [jobs.op("later", { delay: "1h" }), jobs.op("soon", { delay: "300ms" })];
+        await skewed
+          .txn()
+          .then(...ops)
+          .commit();
+        await jobs.add("soon", { delay: "1s" });
+        const ran: string[] = [];
+        await using _worker = jobs.work((job) => void ran.push(job.value));
+        await expect.poll(() => ran, { timeout: 30_000 }).toEqual(["soon", "soon"]);
+        expect(await jobs.counts()).toMatchObject({ delayed: 2 });
+      },
+      60_000,
+    );
+
     test("starts no delayed job when its clock is set while it works", async () => {
       let skewMs = 0;
       const jobs = (await clients.connect()).queue<string>("jobs");

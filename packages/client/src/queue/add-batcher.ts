@@ -7,6 +7,7 @@ import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
 import { retry } from "../retry.ts";
 import { drawNonce, wallNowMs } from "../runtime.ts";
+import { AgreedClock } from "../session/agreed-clock.ts";
 import { Batcher, type Entry } from "./batcher.ts";
 import { expireIds } from "./finished-ids.ts";
 import {
@@ -95,7 +96,16 @@ export class AddBatcher {
   async #write(batch: Batch): Promise<void> {
     const limits = { signal: this.#context.closed, timeoutMs: BATCH_TIMEOUT_MS };
     using limit = this.#context.limit("adding jobs", limits);
-    for (let left = batch; left.length > 0; ) left = await this.#commit(left, limit.signal);
+    const clock = this.#context.shared(AgreedClock);
+    const isNewDelay = ({ lane, from }: Placement): boolean => lane === null && from === undefined;
+    if (batch.some(({ item }) => isNewDelay(item))) {
+      await clock.check(this.#keys.of("paused"), limit.signal).catch(() => {}); // The write reports an outage.
+    }
+    let left: Batch = batch.map(({ item, settled }) => ({
+      item: isNewDelay(item) ? { ...item, job: corrected(item.job, clock.correctionMs) } : item,
+      settled,
+    }));
+    while (left.length > 0) left = await this.#commit(left, limit.signal);
   }
 
   /** Returns the entries that need another transaction. */
@@ -172,6 +182,12 @@ export class AddBatcher {
     if (lane === null) return this.#keys.at("later", header.due ?? 0, uid);
     return this.#keys.page(lane, this.#tails.get(lane)?.page ?? 0) + uid;
   }
+}
+
+/** Shifts the due time of a new job, which was computed with the local clock, by that clock's correction. */
+export function corrected(job: StoredJob, correctionMs: number): StoredJob {
+  const { due } = job.header;
+  return due === undefined ? job : { ...job, header: { ...job.header, due: due + correctionMs } };
 }
 
 /** Writes a job to `key`, and points its id there. */

@@ -6,6 +6,8 @@ import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { wallNowMs } from "../runtime.ts";
+import { AgreedClock } from "../session/agreed-clock.ts";
+import { corrected } from "./add-batcher.ts";
 import { DeadLetters } from "./dead-letters.ts";
 import { FinishedIds } from "./finished-ids.ts";
 import {
@@ -132,8 +134,10 @@ export class Queue<T> {
    * ```
    */
   op(value: T, options: AddOptions = {}): Op<unknown> {
-    const { uid, header, payload } = this.#jobs.create(this.#parts.adds.nextUid(), value, options);
-    return op.put(this.#parts.keys.of(`in/${uid}`), encodeJob(header, payload));
+    const { context, keys, adds } = this.#parts;
+    const job = this.#jobs.create(adds.nextUid(), value, options);
+    const { uid, header, payload } = corrected(job, context.shared(AgreedClock).correctionMs);
+    return op.put(keys.of(`in/${uid}`), encodeJob(header, payload));
   }
 
   /**

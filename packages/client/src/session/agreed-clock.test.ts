@@ -1,5 +1,47 @@
-import { expect, test } from "vitest";
-import { majorityOf } from "./agreed-clock.ts";
+import { VirtualClock } from "@conclave/base";
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { ClientContext } from "../context.ts";
+import type { CallLimits } from "../transport/transport.ts";
+import { AgreedClock, majorityOf } from "./agreed-clock.ts";
+
+const HOUR_MS = 3_600_000;
+
+interface FakeMember {
+  readonly id: bigint;
+  /** Null: it does not send its time. */
+  aheadMs: number | null;
+  isDown?: boolean;
+}
+
+const member = (id: bigint, aheadMs: number | null = 0): FakeMember => ({ id, aheadMs });
+
+/** A client with an endpoint for each entry. A call without an endpoint goes to the first. */
+function clientOf(members: readonly FakeMember[], aheadMs: number) {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const clock = new VirtualClock();
+  const trueMs = (): number => 100 * HOUR_MS + clock.nowMs();
+  const host = { aheadMs, pauseMs: 0 };
+  const call = async (_method: unknown, _request: unknown, _effect: string, limits: CallLimits) => {
+    const { id, aheadMs, isDown } = members[Number(limits.endpoint ?? 0)]!;
+    if (isDown) throw new Error("timed out");
+    if (aheadMs !== null) limits.onTime?.(trueMs() + aheadMs);
+    await null;
+    clock.advance(host.pauseMs);
+    return { header: { memberId: id } };
+  };
+  const agreed = new AgreedClock({
+    runtime: { clock, wallMs: () => trueMs() + host.aheadMs },
+    namespace: { rangeOf: () => ({}) },
+    transport: { members: members.map((_, at) => String(at)), call },
+  } as unknown as ClientContext);
+  /** How far the agreed time is from the true time after the next comparison. */
+  const errorMs = async (): Promise<number> => {
+    clock.advance(10_000);
+    return (await agreed.check("key", new AbortController().signal)) - trueMs();
+  };
+  return { host, errorMs };
+}
 
 test.each([
   { why: "three members outvote the local clock", members: [50, 51, 52], agreed: 50 },
@@ -10,3 +52,36 @@ test.each([
   { why: "a tie keeps the local clock", members: [-50, -50, 0], agreed: 0 },
   { why: "no member responds", members: [], agreed: 0 },
 ])("$why", ({ members, agreed }) => expect(majorityOf(members)).toBe(agreed));
+
+test("a correction outlasts an outage of members, and ends when the clock is set", async () => {
+  const members = [member(1n), member(2n), member(3n)];
+  const { host, errorMs } = clientOf(members, HOUR_MS);
+  expect(await errorMs()).toBe(0);
+  for (const each of members.slice(1)) each.isDown = true;
+  expect(await errorMs()).toBe(0);
+  members[0]!.aheadMs = HOUR_MS;
+  expect(await errorMs()).toBe(0);
+  [host.aheadMs, members[0]!.aheadMs] = [0, 0];
+  expect(await errorMs()).toBe(0);
+});
+
+test("a correction ends when the clock is adjusted gradually", async () => {
+  const { host, errorMs } = clientOf([member(1n), member(2n)], 60_000);
+  for (; host.aheadMs > 0; host.aheadMs -= 800) {
+    expect(Math.abs(await errorMs())).toBeLessThanOrEqual(10_000);
+  }
+  expect(await errorMs()).toBe(0);
+});
+
+test.each([
+  { why: "has two addresses", others: [member(1n, HOUR_MS)] },
+  { why: "is the only one that sends its time", others: [member(2n, null), member(3n, null)] },
+])("a wrong member that $why does not outvote a client", async ({ others }) => {
+  expect(await clientOf([member(1n, HOUR_MS), ...others], 0).errorMs()).toBe(0);
+});
+
+test("pauses of the process are not taken for a wrong clock", async () => {
+  const { host, errorMs } = clientOf([member(1n), member(2n), member(3n)], 0);
+  host.pauseMs = 15_000;
+  expect(await errorMs()).toBe(0);
+});

@@ -1,4 +1,5 @@
 import { KV, SortOrder, SortTarget } from "@conclave/wire";
+import { endedBy } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { wallNowMs } from "../runtime.ts";
 
@@ -7,11 +8,11 @@ const TOLERANCE_MS = 10_000;
 /** How long a comparison with the members is reused, ms. */
 const CHECK_INTERVAL_MS = 10_000;
 /** How long a comparison waits for each member after a disagreement, ms. */
-const MEMBER_TIMEOUT_MS = 1_000;
+const MEMBER_TIMEOUT_MS = 3_000;
 
 /**
  * The wall clock for decisions that affect other processes: the local one, unless the members outvote it. One wrong clock, local or a
- * member's, therefore has no effect. A single endpoint cannot outvote it, and neither can etcd, which does not send its time.
+ * member's, therefore has no effect. A single member cannot outvote it, and neither can etcd, which does not send its time.
  */
 export class AgreedClock {
   readonly #context: ClientContext;
@@ -24,13 +25,18 @@ export class AgreedClock {
     this.#context = context;
   }
 
-  /** In ms since 1970. After the local clock has been set, it is not corrected until the next {@link check}. */
+  /** What to add to the local clock. After that has been set, it is not corrected until the next {@link check}. */
+  get correctionMs(): number {
+    return this.#wasSet() ? 0 : this.#correctionMs;
+  }
+
+  /** In ms since 1970. */
   nowMs(): number {
-    return wallNowMs(this.#context.runtime) + (this.#wasSet() ? 0 : this.#correctionMs);
+    return wallNowMs(this.#context.runtime) + this.correctionMs;
   }
 
   /**
-   * Compares the local clock with the members', unless that was done recently.
+   * Compares this clock with the members', unless that was done recently. A correction lasts until the members outvote it in turn.
    * @param key any key that the user may read
    * @returns the time, as {@link nowMs} does
    * @throws ConclaveError
@@ -41,10 +47,18 @@ export class AgreedClock {
     const isRecent = runtime.clock.nowMs() - this.#checkedAtMs < CHECK_INTERVAL_MS;
     if (members.length < 2 || (isRecent && !this.#wasSet())) return this.nowMs();
     const originMs = this.#currentOriginMs();
-    const isDisputed = (await this.#differenceMs(key, signal)) !== 0;
-    const asked = isDisputed ? members.map((each) => this.#differenceMs(key, signal, each)) : [];
-    const answers = await Promise.allSettled(asked);
-    const correctionMs = majorityOf(answers.flatMap((each) => ("value" in each ? each.value : [])));
+    const previousMs = this.correctionMs;
+    // By member ID, because a member can have several addresses.
+    const votes = new Map<bigint, number>();
+    const ask = async (endpoint?: string): Promise<void> => {
+      const vote = await this.#voteOf(originMs + previousMs, key, signal, endpoint);
+      if (vote !== null) votes.set(...vote);
+    };
+    await ask();
+    if ([...votes.values()].some(Boolean)) await Promise.allSettled(members.map(ask));
+    if (signal.aborted) throw endedBy(signal, "not-applied");
+    const votedMs = previousMs + majorityOf([...votes.values()]);
+    const correctionMs = Math.abs(votedMs) > TOLERANCE_MS ? votedMs : 0;
     if (correctionMs !== 0 && this.#correctionMs === 0) {
       const difference = `${Math.round(Math.abs(correctionMs) / 1_000)} s ${correctionMs < 0 ? "ahead of" : "behind"}`;
       const warning = `this host's clock is ${difference} the members' clocks; schedules, queues and once use the members' time`;
@@ -56,8 +70,13 @@ export class AgreedClock {
     return this.nowMs();
   }
 
-  /** A member's clock minus the local one; 0 if they agree, or if the member's time is unknown. */
-  async #differenceMs(key: string, signal: AbortSignal, endpoint?: string): Promise<number> {
+  /** A member's ID, and its clock minus the one with this origin, or 0 if they agree. Null if the member does not send its time. */
+  async #voteOf(
+    originMs: number,
+    key: string,
+    signal: AbortSignal,
+    endpoint?: string,
+  ): Promise<readonly [bigint, number] | null> {
     const { namespace, runtime, transport } = this.#context;
     const sorted = { sortOrder: SortOrder.ASCEND, sortTarget: SortTarget.KEY }; // see TIME_TRAILER
     const request = {
@@ -67,11 +86,15 @@ export class AgreedClock {
       serializable: true,
     };
     const timeoutMs = endpoint === undefined ? undefined : MEMBER_TIMEOUT_MS;
-    await transport.call(KV.Range, request, "read", { signal, endpoint, timeoutMs });
-    const differenceMs = Math.round(transport.memberTimeMs - wallNowMs(runtime));
-    return Number.isFinite(differenceMs) && Math.abs(differenceMs) > TOLERANCE_MS
-      ? differenceMs
-      : 0;
+    const sentMs = originMs + runtime.clock.nowMs();
+    let timeMs = 0;
+    const limits = { signal, endpoint, timeoutMs, onTime: (ms: number) => (timeMs = ms) };
+    const { header } = await transport.call(KV.Range, request, "read", limits);
+    if (timeMs === 0 || header === null) return null;
+    const differenceMs = Math.round(timeMs - originMs - runtime.clock.nowMs());
+    // The member read its clock at some time during the call, which is long if this process was paused.
+    const agrees = timeMs >= sentMs - TOLERANCE_MS && differenceMs <= TOLERANCE_MS;
+    return [header.memberId, agrees ? 0 : differenceMs];
   }
 
   #wasSet(): boolean {
