@@ -365,6 +365,21 @@ test.each(["/health", "/readyz", "/version", "/metrics"])(
   },
 );
 
+test("pipelined requests are cancelled when their connection closes", async () => {
+  let open = 0;
+  const answer: HttpGateway["answer"] = (request) => {
+    open += 1;
+    request.onCancel = () => (open -= 1);
+    return true;
+  };
+  const { port } = await serve({ gateway: { answer } });
+  const socket = connect(port, "127.0.0.1");
+  socket.write("GET /v3/text/watch HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(20));
+  await expect.poll(() => open, { timeout: 10_000 }).toBe(20);
+  socket.destroy();
+  await expect.poll(() => open, { timeout: 10_000 }).toBe(0);
+}, 30_000);
+
 test("requests other than health checks are rejected for unknown host names", async () => {
   const { port } = await serve();
   const request = "GET /v3/kv/range HTTP/1.1\r\nHost: evil.example\r\nConnection: close\r\n\r\n";

@@ -93,6 +93,8 @@ export class HttpService {
   readonly #counts: HttpCounts;
   readonly #logger: Logger;
   readonly #sockets = new Map<Socket, PeerAddress>();
+  /** The responses to pipelined requests that wait for their turn. Node does not close them with their connection. */
+  readonly #pipelined = new WeakMap<Socket, Set<ServerResponse>>();
   readonly #arriving: ArrivingBodies;
   #isClosed = false;
 
@@ -117,6 +119,7 @@ export class HttpService {
     });
     const serve = (request: IncomingMessage, response: ServerResponse): void => {
       const peer = this.#sockets.get(request.socket) ?? UNKNOWN_PEER;
+      if (response.socket === null) this.#addPipelined(request.socket, response);
       this.onWebRequest(new Http1Request(request, response, peer, this.#arriving, this.#unread));
     };
     this.#server.on("request", serve);
@@ -131,6 +134,12 @@ export class HttpService {
     this.#server.timeout = this.#limits.idleTimeoutMs;
     // Node starts to enforce the headers timeout on this event, but this server never listens.
     this.#server.emit("listening");
+  }
+
+  #addPipelined(socket: Socket, response: ServerResponse): void {
+    const waiting = this.#pipelined.get(socket) ?? new Set();
+    this.#pipelined.set(socket, waiting.add(response));
+    response.once("socket", () => waiting.delete(response));
   }
 
   /** Node emits "upgrade" for any protocol, as requested by `curl --http2`. Such a connection continues with HTTP/1.1 (RFC 9110 7.8). */
@@ -152,7 +161,10 @@ export class HttpService {
       return;
     }
     this.#sockets.set(socket, peerOf(socket));
-    socket.once("close", () => this.#sockets.delete(socket));
+    socket.once("close", () => {
+      this.#sockets.delete(socket);
+      for (const response of this.#pipelined.get(socket) ?? []) response.destroy().emit("close");
+    });
     this.#server.emit("connection", socket);
     if (received !== undefined && received.length > 0) socket.unshift(received);
   }
