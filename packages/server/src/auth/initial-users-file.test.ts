@@ -17,6 +17,9 @@ test.each([
   ["root,password-hash=s3cret", "line 1: expected a bcrypt hash"],
   ["root,prefix=a/,no-password=true", "line 1: every user except root needs a prefix"],
   [`${ROOT}app,prefix=,no-password=true`, "line 2: every user except root needs a prefix"],
+  [`${ROOT}app,no-password=true,prefix=app/*`, "line 2: a prefix covers all keys"],
+  [`${ROOT}app,no-password=true,prefix=app/ # shop`, "line 2: a comment needs a line"],
+  [`${ROOT}app,no-password=true,prefix=caf\uFFFD/`, "line 2: it is not in UTF-8"],
   [ROOT + ROOT, "line 2: an earlier line has the same name"],
   [`${ROOT}app,no-password=true,prefix=${"x".repeat(512)}`, "line 2: it is longer than"],
   [ROOT + many(USERS_MAX), `at most ${USERS_MAX} users`],
@@ -25,14 +28,25 @@ test.each([
   expect(() => parseInitialUsers(text)).not.toThrow("s3cret");
 });
 
+test("a name may be quoted or padded, and a line may end in CR", () => {
+  const users = parseInitialUsers('root , no-password=true\r"app",prefix="a/",no-password=true');
+  expect(users).toMatchObject([{ name: "root" }, { name: "app", prefix: "a/" }]);
+});
+
 test("a password file is found beside the list, and its final line break is dropped", async () => {
   const directory = await temporaryDirectory();
   await writeFile(join(directory, "users"), "root,password-file=password\r\n");
-  const read = async (password: string) => {
+  const read = async (password: string | Buffer) => {
     await writeFile(join(directory, "password"), password);
     return readInitialUsers(join(directory, "users"), { hash: async (text) => `<${text}>` });
   };
   expect(await read(" a b\r\n")).toMatchObject([{ name: "root", passwordHash: "< a b>" }]);
+  for (const saved of ["\uFEFFé", "é\n\n", Buffer.from("\uFEFFé\r\n", "utf16le")]) {
+    expect(await read(saved)).toMatchObject([{ passwordHash: "<é>" }]);
+  }
+  for (const saved of ["a\nb", Buffer.from("é", "latin1"), Buffer.from("ab", "utf16le")]) {
+    await expect(read(saved)).rejects.toThrow("needs a single line of UTF-8");
+  }
   await expect(read("\n")).rejects.toThrow("needs a password of 1 to 72 bytes");
   await expect(read("x".repeat(73))).rejects.toThrow("needs a password of 1 to 72 bytes");
 });

@@ -1,7 +1,9 @@
 import { readFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { optionsOf } from "../config/auth-settings.ts";
+import { unquoted } from "../config/typed-values.ts";
 import { ConfigError, checkSetting } from "../config/values.ts";
+import { decodeText } from "../tls/decode-text.ts";
 import { PASSWORD_BYTES_MAX, type Passwords } from "./passwords.ts";
 
 const SETTING = "initialUsers";
@@ -13,6 +15,8 @@ const CREDENTIALS = ["password-file", "password-hash", "no-password"];
 const FORM =
   "NAME[,prefix=PREFIX], then password-file=FILE, password-hash=HASH or no-password=true";
 const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z0-9]{53}$/;
+/** What remains of text in an unknown encoding. */
+const UNDECODED = /[\0\uFFFD]/;
 
 /** A line of the file given as `--initial-users`. */
 export interface InitialUser {
@@ -27,12 +31,15 @@ export interface InitialUser {
 /** Errors never quote the text, which may contain a misplaced password. @throws ConfigError */
 export function parseInitialUsers(text: string): readonly InitialUser[] {
   const users = new Map<string, InitialUser>();
-  for (const [index, line] of text.split("\n").entries()) {
+  for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
     const check = (condition: boolean, rule: string): void =>
       checkSetting(condition, SETTING, `has an error in line ${index + 1}: ${rule}`);
     check(Buffer.byteLength(line) <= LINE_BYTES_MAX, `it is longer than ${LINE_BYTES_MAX} bytes`);
-    const [name = "", ...parts] = line.trim().split(",");
+    check(!UNDECODED.test(line), "it is not in UTF-8");
+    check(!/\s#/.test(line), "a comment needs a line of its own");
+    const [first = "", ...parts] = line.split(",");
+    const name = unquoted(first);
     const options = optionsIn(parts);
     const isWellFormed =
       /^[^\s=]+$/.test(name) &&
@@ -42,6 +49,7 @@ export function parseInitialUsers(text: string): readonly InitialUser[] {
     check(!users.has(name), "an earlier line has the same name");
     const prefix = options.get("prefix") || null;
     check((name === "root") === (prefix === null), "every user except root needs a prefix");
+    check(!prefix?.endsWith("*"), "a prefix covers all keys that start with it, so omit the *");
     const passwordHash = options.get("password-hash") ?? null;
     check(passwordHash === null || BCRYPT_HASH.test(passwordHash), "expected a bcrypt hash");
     const passwordFile = options.get("password-file") ?? null;
@@ -67,13 +75,16 @@ export async function readInitialUsers(
   passwords: Pick<Passwords, "hash">,
 ): Promise<readonly InitialUser[]> {
   const read = (file: string): Promise<string> =>
-    readFile(file, "utf8").catch((error: Error) => {
+    readFile(file).then(decodeText, (error: Error) => {
       throw new ConfigError(SETTING, `cannot be read: ${error.message}`);
     });
   const withHash = async (user: InitialUser): Promise<InitialUser> => {
     if (user.passwordFile === null) return user;
     const file = resolve(dirname(path), user.passwordFile);
-    const password = (await read(file)).replace(/\r?\n$/, "");
+    const password = (await read(file)).replace(/[\r\n]+$/, "");
+    // The users are created only once, so a misread password would lock the administrator out.
+    const isLine = !/[\r\n]/.test(password) && !UNDECODED.test(password);
+    checkSetting(isLine, SETTING, `needs a single line of UTF-8 in ${file}`);
     const isValid = password !== "" && Buffer.byteLength(password) <= PASSWORD_BYTES_MAX;
     checkSetting(
       isValid,
