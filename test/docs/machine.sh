@@ -31,7 +31,12 @@ systemctl)
     user=$(values User)
     for each in $(values StateDirectory); do install -d -m 700 -o "$user" -g "$user" "/var/lib/$each"; done
     cd /
-    env -i $(values Environment) $(cat "$(values EnvironmentFile)") \
+    # As with ProtectSystem=strict, only the state directories are writable.
+    unshare --mount sh -ec '
+      for each in $0; do mount -n --bind "/var/lib/$each" "/var/lib/$each"; done
+      for each in / /etc /opt /var/lib; do mount -n -o remount,bind,ro "$each"; done
+      exec "$@"' "$(values StateDirectory)" \
+      env -i $(values Environment) $(cat "$(values EnvironmentFile)") \
       setpriv --reuid "$user" --regid "$user" --clear-groups --no-new-privs $(values ExecStart) >> /var/lib/log 2>&1 < /dev/null &
     echo $! > /var/lib/pid
     ;;

@@ -45,7 +45,7 @@ async function createMachines(network: Network): Promise<void> {
 const check = (typed: string, shown: string): Step => ({ page: "the test", typed, shown });
 
 test.skipIf(missing !== "")(
-  `${PAGE} leads from empty machines to a secured cluster, and through a renewal and a restore${missing}`,
+  `${PAGE} leads from empty machines to a secured cluster, and through a renewal, a restore and a replacement${missing}`,
   async () => {
     await using network = await Network.create("admin", ...MACHINES);
     await createMachines(network);
@@ -77,9 +77,18 @@ test.skipIf(missing !== "")(
         "install.sh: /etc/default/conclave exists and has other settings…\nrefused",
       ),
       renew!,
+      check("conclave snapshot save backup.db; conclave put app/greeting later", "…\nOK"),
       restore!,
       greeting,
       check("ssh vm1 grep -c 'TLS.files.were.reloaded' /var/lib/log", "1"),
+      check(
+        `ssh vm3 'sudo systemctl stop conclave; rm -r /var/lib/conclave* /etc/conclave /etc/default/conclave'
+        echo ETCD_REJOIN_WITHOUT_DATA=true >> cluster/m3/conclave.env
+        scp -r cluster/m3 vm3:; ssh vm3 sudo sh m3/install.sh > /dev/null 2>&1
+        until conclave status 2>&1 | grep -q 'vm3.* follower .* ok$'; do sleep 1; done
+        ETCDCTL_ENDPOINTS=https://vm3:2379 ${greeting.typed}`,
+        "hello",
+      ),
     ];
     const outcomes = await runSteps(steps, TIMEOUT_MS, {
       prefix: network.commandOn("admin"),
@@ -91,7 +100,7 @@ test.skipIf(missing !== "")(
       },
     });
     expect(outcomes.filter((outcome) => !matchesPage(outcome))).toEqual([]);
-    expect(await readdir(join(network.directory, "vm2/home"))).toEqual(["backup.db"]);
+    expect(await readdir(join(network.directory, "vm2/home"))).toEqual([]);
   },
   TIMEOUT_MS + 20_000,
 );

@@ -49,7 +49,7 @@ cd "$(dirname "$0")"
 fail() { echo "install.sh: $1" >&2; exit 1; }
 [ "$(id -u)" = 0 ] || fail "run this script as root"
 [ ! -e /etc/default/conclave ] || cmp -s conclave.env /etc/default/conclave ||
-  fail "/etc/default/conclave exists and has other settings; remove it to replace them"
+  fail "/etc/default/conclave exists and has other settings; to replace them, stop the service and remove that file, and for a new cluster also /var/lib/conclave"
 id conclave > /dev/null 2>&1 || useradd --system --user-group --home-dir /var/lib/conclave --shell /bin/false conclave
 runuser -u conclave -- env PATH=${SERVICE_PATH} conclave version > /dev/null ||
   fail "the user conclave cannot run conclave; install Node and Conclave in /usr or /usr/local"
