@@ -44,7 +44,7 @@ test("a password file is found beside the list, and its final line break is drop
   for (const saved of ["\uFEFFé", "é\n\n", Buffer.from("\uFEFFé\r\n", "utf16le")]) {
     expect(await read(saved)).toMatchObject([{ passwordHash: "<é>" }]);
   }
-  for (const saved of ["a\nb", Buffer.from("é", "latin1"), Buffer.from("ab", "utf16le")]) {
+  for (const saved of ["a\nb", "a \n", Buffer.from("é", "latin1"), Buffer.from("ab", "utf16le")]) {
     await expect(read(saved)).rejects.toThrow("needs a single line of UTF-8");
   }
   await expect(read("\n")).rejects.toThrow("needs a password of 1 to 72 bytes");

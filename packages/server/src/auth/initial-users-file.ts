@@ -83,8 +83,12 @@ export async function readInitialUsers(
     const file = resolve(dirname(path), user.passwordFile);
     const password = (await read(file)).replace(/[\r\n]+$/, "");
     // The users are created only once, so a misread password would lock the administrator out.
-    const isLine = !/[\r\n]/.test(password) && !UNDECODED.test(password);
-    checkSetting(isLine, SETTING, `needs a single line of UTF-8 in ${file}`);
+    const isLine = !/[\r\n]|\s$/.test(password) && !UNDECODED.test(password);
+    checkSetting(
+      isLine,
+      SETTING,
+      `needs a single line of UTF-8, without trailing spaces, in ${file}`,
+    );
     const isValid = password !== "" && Buffer.byteLength(password) <= PASSWORD_BYTES_MAX;
     checkSetting(
       isValid,
