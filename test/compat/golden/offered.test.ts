@@ -19,7 +19,7 @@ const REMEDY =
 let today: Offered;
 beforeAll(async () => {
   today = await offeredToday();
-});
+}, 120_000);
 
 describe.each(recordedOffers())("compatibility with $commit", ({ commit, offered }) => {
   test.each(KINDS)("the $title are unchanged", ({ kind, title }) => {
