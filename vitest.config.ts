@@ -3,6 +3,7 @@ import { defaultServerConditions } from "vite";
 import { defineConfig, type TestUserConfig } from "vitest/config";
 import { boundImports } from "./scripts/bound-imports.ts";
 import { readJson } from "./scripts/commands.mjs";
+import { keepExtraCertificatesForPackageManagers } from "./scripts/install.mjs";
 import { scriptModulesOfSources } from "./scripts/script-modules.ts";
 import { type FileRecord, recordOf, SUITES, type Suite } from "./scripts/suites.mjs";
 import { editOf, removalsOf } from "./test/contract/client/failure-modes/removals.ts";
@@ -73,6 +74,9 @@ function edits(): readonly SourceEdit[] {
   }
   return [editOf(removal)];
 }
+
+// Tests start thousands of processes, which connect only to local servers.
+keepExtraCertificatesForPackageManagers();
 
 export default defineConfig(({ mode }) => {
   // Without a suite, Vitest runs the named files, or all files, on every kind of server.

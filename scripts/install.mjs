@@ -15,6 +15,17 @@ function installFingerprint(folder) {
 }
 
 /**
+ * Removes `NODE_EXTRA_CA_CERTS` from the environment of child processes, except package managers, whose registry may need it. With that
+ * variable, Node parses all root certificates at startup, which takes a tenth of a second of CPU time.
+ */
+export function keepExtraCertificatesForPackageManagers() {
+  const { NODE_EXTRA_CA_CERTS } = process.env;
+  if (NODE_EXTRA_CA_CERTS === undefined) return;
+  process.env.PACKAGE_MANAGER_CA_CERTS = NODE_EXTRA_CA_CERTS;
+  delete process.env.NODE_EXTRA_CA_CERTS;
+}
+
+/**
  * The environment for a package manager that runs under npm, without the variables in which npm passes on its own settings.
  * CI keeps pnpm from prompting and from redrawing lines.
  * @returns {NodeJS.ProcessEnv}
@@ -23,7 +34,12 @@ export function packageManagerEnvironment() {
   const own = Object.entries(process.env).filter(
     ([name]) => !/^npm_(config|package|lifecycle)_/i.test(name),
   );
-  return { ...Object.fromEntries(own), CI: "true" };
+  const { PACKAGE_MANAGER_CA_CERTS: certificates } = process.env;
+  return {
+    ...(certificates !== undefined && { NODE_EXTRA_CA_CERTS: certificates }),
+    ...Object.fromEntries(own),
+    CI: "true",
+  };
 }
 
 /**
