@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { run } from "../../scripts/commands.mjs";
 import { packageManagerEnvironment } from "../../scripts/install.mjs";
+import { withLock } from "../../scripts/lock.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -25,7 +26,11 @@ export const buildReleasedSdk = (commit: string): Promise<void> =>
   succeed(releaseFolder(commit), process.execPath, "scripts/build.mjs", "client");
 
 /** The CLI of a release, built as its users built it. The build is kept for other tests and later runs. */
-export async function builtRelease(commit: string): Promise<string> {
+export function builtRelease(commit: string): Promise<string> {
+  return withLock(`release-${commit}`, () => buildRelease(commit));
+}
+
+async function buildRelease(commit: string): Promise<string> {
   const kept = releaseFolder(commit);
   const cli = join(kept, "packages/server/dist/cli.js");
   if (existsSync(cli)) return cli;
