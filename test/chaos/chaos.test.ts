@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { conclaveServer } from "../support/tools.ts";
 import { FAULT_KINDS } from "./faults/plan.ts";
 import { Launcher } from "./launch.ts";
+import { ABSENCES } from "./measurements/disruption.ts";
 import { STALL_TRIALS } from "./measurements/stalls.ts";
 import {
   hasMeasurements,
@@ -142,15 +143,17 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
     trials * TRIAL_TIMEOUT_MS,
   );
 
+  const absences = Math.max(ABSENCES.length, trials);
   // R14: pre-vote and check-quorum together.
   test(
-    `a follower that leaves and returns causes no leader change (${trials} trials)`,
+    `a follower that leaves and returns causes no leader change (${absences} trials)`,
     async () => {
-      const report = await launcher.launch("disruption", { trials }, trials * TRIAL_TIMEOUT_MS);
+      const timeoutMs = absences * TRIAL_TIMEOUT_MS;
+      const report = await launcher.launch("disruption", { trials: absences }, timeoutMs);
       results.disruption = report;
-      expect(report).toEqual({ trials, disrupted: [] });
+      expect(report).toEqual({ trials: absences, disrupted: [] });
     },
-    trials * TRIAL_TIMEOUT_MS,
+    absences * TRIAL_TIMEOUT_MS,
   );
 
   const stallTrials = Math.max(STALL_TRIALS.length, Math.ceil(trials / 2));

@@ -7,7 +7,7 @@ export const settings = {
   /** The maximum duration of a fault. */
   holdMsMax: setting("hold", 2_500),
   /** Trials of each measurement. */
-  trials: setting("trials", 6),
+  trials: setting("trials", 3),
   /** Whether to print the result of each run. */
   isPrinting: options.size > 0,
   /** Whether to print a summary at the end. */

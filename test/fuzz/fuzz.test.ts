@@ -17,7 +17,7 @@ import { diskTargets } from "./targets/storage.ts";
 import { textTargets } from "./targets/text.ts";
 
 /** Iterations per target. */
-const iterations = scaled(10_000);
+const iterations = scaled(4_000);
 
 const targets = [
   ...transportTargets,

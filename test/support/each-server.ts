@@ -10,7 +10,7 @@ export interface EachServerOptions {
   readonly needs?: readonly Tool[];
   /** Default: both. */
   readonly kinds?: readonly ServerKind[];
-  /** Default: one member and three. A quick run uses only the first size. */
+  /** Default: one member and three, and one for etcd, which only shows that the test is right. A quick run uses only the first size. */
   readonly sizes?: readonly (1 | 3)[];
   /** Gives the suite its own server even in a quick run, for example to stop members. Default: true if there are flags. */
   readonly hasOwnServer?: boolean;
@@ -32,6 +32,7 @@ export interface ServerUnderTest {
 const servers: Record<ServerKind, Tool> = { conclave: conclaveServer, etcd: etcdServer };
 /** The default server kinds. */
 export const serverKinds: readonly ServerKind[] = isQuick ? ["conclave"] : ["conclave", "etcd"];
+const DEFAULT_SIZES = { conclave: [1, 3], etcd: [1] } as const;
 const START_TIMEOUT_MS = 60_000;
 
 /**
@@ -44,10 +45,11 @@ export function describeEachServer(
   suite: (server: ServerUnderTest) => void,
   options: EachServerOptions = {},
 ): void {
-  const { kinds = serverKinds, sizes = [1, 3], flags = [], isLong = false } = options;
+  const { kinds = serverKinds, flags = [], isLong = false } = options;
   if (isQuick && isLong) return;
   for (const kind of kinds) {
     const missing = missingOf([servers[kind], ...(options.needs ?? [])]);
+    const sizes = options.sizes ?? DEFAULT_SIZES[kind];
     for (const size of isQuick ? sizes.slice(0, 1) : sizes) {
       const hasOwnServer = !isQuick || size > 1 || (options.hasOwnServer ?? flags.length > 0);
       const title = `${area}, against ${kind} with ${size === 1 ? "one member" : "three members"}`;

@@ -5,7 +5,7 @@ import { DEFAULT_CLUSTER, type MeasurementOptions } from "./failover.ts";
 import { Writers } from "./writers.ts";
 
 /** Ways to take a follower away from a leader that has a quorum without it. */
-const ABSENCES = ["cut off", "not receiving", "not sending", "stopped", "killed"] as const;
+export const ABSENCES = ["cut off", "not receiving", "not sending", "stopped", "killed"] as const;
 export type Absence = (typeof ABSENCES)[number];
 
 export interface DisruptionReport {

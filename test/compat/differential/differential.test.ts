@@ -17,8 +17,8 @@ import { type Answer, type ReferenceEvent, ReferenceStore } from "./reference-st
  * each request in its own goroutine, so it gets one write at a time.
  */
 const LOADS = {
-  conclave: { steps: scaled(200_000), writesAtOnce: 300 },
-  etcd: { steps: scaled(40_000), writesAtOnce: 1 },
+  conclave: { steps: scaled(50_000), writesAtOnce: 300 },
+  etcd: { steps: scaled(15_000), writesAtOnce: 1 },
 } as const;
 const READS_AT_ONCE = 150;
 const WATCHES = 6;

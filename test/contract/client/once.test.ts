@@ -27,162 +27,166 @@ test("a runner that is killed at any step is followed by another, which knows th
   });
 }, 60_000);
 
-describeEachServer("SDK once", (server) => {
-  const clients = clientsOf(server);
+describeEachServer(
+  "SDK once",
+  (server) => {
+    const clients = clientsOf(server);
 
-  test("runs one of many functions, and returns its result to all callers", async () => {
-    const all = await Promise.all([clients.connect(), clients.connect(), clients.connect()]);
-    let runs = 0;
-    const results = await Promise.all(
-      all.flatMap((client) =>
-        Array.from({ length: 4 }, () =>
-          client.once("migrate/42", async (run) => {
-            runs += 1;
-            expect(run.attempt).toBe(1);
-            return { rows: 7n };
-          }),
+    test("runs one of many functions, and returns its result to all callers", async () => {
+      const all = await Promise.all([clients.connect(), clients.connect(), clients.connect()]);
+      let runs = 0;
+      const results = await Promise.all(
+        all.flatMap((client) =>
+          Array.from({ length: 4 }, () =>
+            client.once("migrate/42", async (run) => {
+              runs += 1;
+              expect(run.attempt).toBe(1);
+              return { rows: 7n };
+            }),
+          ),
         ),
-      ),
-    );
-    expect(runs).toBe(1);
-    expect(results).toEqual(Array(12).fill({ rows: 7n }));
-    expect(await all[0]!.once("migrate/42", async () => ({ rows: 8n }))).toEqual({ rows: 7n });
-  });
-
-  test("a function that returns nothing is remembered too", async () => {
-    const client = await clients.connect();
-    let runs = 0;
-    const body = async () => {
-      runs += 1;
-    };
-    expect(await client.once("set-up", body)).toBeUndefined();
-    expect(await client.once("set-up", body)).toBeUndefined();
-    expect(runs).toBe(1);
-  });
-
-  test("a failure reaches the waiters, and a later call tries again", async () => {
-    const [one, two] = [await clients.connect(), await clients.connect()];
-    let begin = () => {};
-    const begun = new Promise<void>((resolve) => {
-      begin = resolve;
+      );
+      expect(runs).toBe(1);
+      expect(results).toEqual(Array(12).fill({ rows: 7n }));
+      expect(await all[0]!.once("migrate/42", async () => ({ rows: 8n }))).toEqual({ rows: 7n });
     });
-    let fail = () => {};
-    const failing = new Promise<void>((_, reject) => {
-      fail = () => reject(new Error("no such column"));
+
+    test("a function that returns nothing is remembered too", async () => {
+      const client = await clients.connect();
+      let runs = 0;
+      const body = async () => {
+        runs += 1;
+      };
+      expect(await client.once("set-up", body)).toBeUndefined();
+      expect(await client.once("set-up", body)).toBeUndefined();
+      expect(runs).toBe(1);
     });
-    const first = one.once("migrate", async () => {
-      begin();
-      await failing;
+
+    test("a failure reaches the waiters, and a later call tries again", async () => {
+      const [one, two] = [await clients.connect(), await clients.connect()];
+      let begin = () => {};
+      const begun = new Promise<void>((resolve) => {
+        begin = resolve;
+      });
+      let fail = () => {};
+      const failing = new Promise<void>((_, reject) => {
+        fail = () => reject(new Error("no such column"));
+      });
+      const first = one.once("migrate", async () => {
+        begin();
+        await failing;
+      });
+      await begun;
+      const second = two.once("migrate", async () => "not run");
+      second.catch(() => {}); // Checked after the first.
+      await expect.poll(async () => (await two.locks.query("")).pending.length).toBe(1);
+      fail();
+      await expect(first).rejects.toThrow("no such column");
+      await expect(second).rejects.toMatchObject({ code: "ABORTED", outcome: "unknown" });
+      await expect(second).rejects.toThrow(/"migrate" failed in attempt 1.*no such column/);
+      expect(await two.once("migrate", (run) => run.attempt)).toBe(2);
     });
-    await begun;
-    const second = two.once("migrate", async () => "not run");
-    second.catch(() => {}); // Checked after the first.
-    await expect.poll(async () => (await two.locks.query("")).pending.length).toBe(1);
-    fail();
-    await expect(first).rejects.toThrow("no such column");
-    await expect(second).rejects.toMatchObject({ code: "ABORTED", outcome: "unknown" });
-    await expect(second).rejects.toThrow(/"migrate" failed in attempt 1.*no such column/);
-    expect(await two.once("migrate", (run) => run.attempt)).toBe(2);
-  });
 
-  test("a failing function is retried up to its limit", async () => {
-    const client = await clients.connect();
-    const attempts: number[] = [];
-    const fences: number[] = [];
-    const result = await client.once(
-      "flaky",
-      async (run) => {
-        attempts.push(run.attempt);
-        fences.push(run.fence.revision);
-        if (run.attempt < 3) throw new Error("not yet");
-        return "done";
-      },
-      { retries: 2, backoff: 1 },
-    );
-    expect(result).toBe("done");
-    expect(attempts).toEqual([1, 2, 3]);
-    expect(fences).toEqual([...new Set(fences)].sort((a, b) => a - b));
-  });
-
-  test("writes that accompany the result are committed with it", async () => {
-    const client = await clients.connect();
-    await client.once("seed", async (run) => run.commitWith(op.put("seeded", "yes")));
-    const [record] = (await client.kv.getAll("conclave.jobs/once/")).items;
-    expect(record?.modRevision).toBe((await client.kv.get("seeded"))?.modRevision);
-  });
-
-  test("a result that cannot be stored is reported to every caller, and the function is not run again", async () => {
-    const client = await clients.connect();
-    let runs = 0;
-    const large = async () => {
-      runs += 1;
-      return "x".repeat(600_000);
-    };
-    await expect(client.once("large", large)).rejects.toThrow(/done, but its result has 600002/);
-    await expect(client.once("large", large)).rejects.toThrow(/at most 524288 are kept/);
-    expect(runs).toBe(1);
-  });
-
-  test("a result is forgotten when it expires", async () => {
-    const client = await clients.connect();
-    expect(await client.once("short", () => 1, { keep: "1s" })).toBe(1);
-    const again = () => client.once("short", () => 2, { keep: "1s" });
-    expect(await again()).toBe(1);
-    await expect.poll(again, { timeout: 15_000, interval: 500 }).toBe(2);
-  });
-
-  test("a caller that cancels aborts its function, and another caller takes over", async () => {
-    const [one, two] = [await clients.connect(), await clients.connect()];
-    const stop = new AbortController();
-    let begin = () => {};
-    const hasBegun = new Promise<void>((resolve) => {
-      begin = resolve;
+    test("a failing function is retried up to its limit", async () => {
+      const client = await clients.connect();
+      const attempts: number[] = [];
+      const fences: number[] = [];
+      const result = await client.once(
+        "flaky",
+        async (run) => {
+          attempts.push(run.attempt);
+          fences.push(run.fence.revision);
+          if (run.attempt < 3) throw new Error("not yet");
+          return "done";
+        },
+        { retries: 2, backoff: 1 },
+      );
+      expect(result).toBe("done");
+      expect(attempts).toEqual([1, 2, 3]);
+      expect(fences).toEqual([...new Set(fences)].sort((a, b) => a - b));
     });
-    const impatient = one.once(
-      "long",
-      (run) =>
-        new Promise((_, reject) => {
-          run.signal.addEventListener("abort", () => reject(run.signal.reason));
-          begin();
-        }),
-      { signal: stop.signal },
-    );
-    await hasBegun;
-    setTimeout(() => stop.abort(), 100); // while the other waits
-    const patient = two.once("long", (run) => run.attempt);
-    await expect(impatient).rejects.toThrow();
-    expect(await patient).toBe(2);
-  });
 
-  test("a function that exceeds the timeout is abandoned, and the timeout also ends a wait", async () => {
-    const [one, two] = [await clients.connect(), await clients.connect()];
-    const hung = one.once(
-      "hung",
-      (run) =>
-        new Promise((_, reject) => {
-          run.signal.addEventListener("abort", () => reject(run.signal.reason));
-        }),
-      { timeout: 500 },
-    );
-    hung.catch(() => {});
-    await expect.poll(async () => (await two.locks.query("")).held.length).toBe(1);
-    await expect(two.once("hung", () => 1, { timeout: 100 })).rejects.toMatchObject({
-      code: "TIMEOUT",
+    test("writes that accompany the result are committed with it", async () => {
+      const client = await clients.connect();
+      await client.once("seed", async (run) => run.commitWith(op.put("seeded", "yes")));
+      const [record] = (await client.kv.getAll("conclave.jobs/once/")).items;
+      expect(record?.modRevision).toBe((await client.kv.get("seeded"))?.modRevision);
     });
-    await expect(hung).rejects.toMatchObject({ code: "TIMEOUT" });
-  });
 
-  test("invalid arguments are rejected by name", async () => {
-    const client = await clients.connect();
-    await expect(client.once("", () => 1)).rejects.toThrow(/name must be a non-empty string/);
-    await expect(client.once("\ud800", () => 1)).rejects.toThrow(/name has a lone surrogate/);
-    await expect(client.once("a", { retries: 1 } as never)).rejects.toThrow(/body must be/);
-    await expect(client.once("a", () => 1, { retries: -1 })).rejects.toThrow(/retries must be/);
-    await expect(client.once("a", () => 1, { keep: "10" as never })).rejects.toThrow(
-      /keep must be/,
-    );
-  });
-});
+    test("a result that cannot be stored is reported to every caller, and the function is not run again", async () => {
+      const client = await clients.connect();
+      let runs = 0;
+      const large = async () => {
+        runs += 1;
+        return "x".repeat(600_000);
+      };
+      await expect(client.once("large", large)).rejects.toThrow(/done, but its result has 600002/);
+      await expect(client.once("large", large)).rejects.toThrow(/at most 524288 are kept/);
+      expect(runs).toBe(1);
+    });
+
+    test("a result is forgotten when it expires", async () => {
+      const client = await clients.connect();
+      expect(await client.once("short", () => 1, { keep: "1s" })).toBe(1);
+      const again = () => client.once("short", () => 2, { keep: "1s" });
+      expect(await again()).toBe(1);
+      await expect.poll(again, { timeout: 15_000, interval: 500 }).toBe(2);
+    });
+
+    test("a caller that cancels aborts its function, and another caller takes over", async () => {
+      const [one, two] = [await clients.connect(), await clients.connect()];
+      const stop = new AbortController();
+      let begin = () => {};
+      const hasBegun = new Promise<void>((resolve) => {
+        begin = resolve;
+      });
+      const impatient = one.once(
+        "long",
+        (run) =>
+          new Promise((_, reject) => {
+            run.signal.addEventListener("abort", () => reject(run.signal.reason));
+            begin();
+          }),
+        { signal: stop.signal },
+      );
+      await hasBegun;
+      setTimeout(() => stop.abort(), 100); // while the other waits
+      const patient = two.once("long", (run) => run.attempt);
+      await expect(impatient).rejects.toThrow();
+      expect(await patient).toBe(2);
+    });
+
+    test("a function that exceeds the timeout is abandoned, and the timeout also ends a wait", async () => {
+      const [one, two] = [await clients.connect(), await clients.connect()];
+      const hung = one.once(
+        "hung",
+        (run) =>
+          new Promise((_, reject) => {
+            run.signal.addEventListener("abort", () => reject(run.signal.reason));
+          }),
+        { timeout: 500 },
+      );
+      hung.catch(() => {});
+      await expect.poll(async () => (await two.locks.query("")).held.length).toBe(1);
+      await expect(two.once("hung", () => 1, { timeout: 100 })).rejects.toMatchObject({
+        code: "TIMEOUT",
+      });
+      await expect(hung).rejects.toMatchObject({ code: "TIMEOUT" });
+    });
+
+    test("invalid arguments are rejected by name", async () => {
+      const client = await clients.connect();
+      await expect(client.once("", () => 1)).rejects.toThrow(/name must be a non-empty string/);
+      await expect(client.once("\ud800", () => 1)).rejects.toThrow(/name has a lone surrogate/);
+      await expect(client.once("a", { retries: 1 } as never)).rejects.toThrow(/body must be/);
+      await expect(client.once("a", () => 1, { retries: -1 })).rejects.toThrow(/retries must be/);
+      await expect(client.once("a", () => 1, { keep: "10" as never })).rejects.toThrow(
+        /keep must be/,
+      );
+    });
+  },
+  { sizes: [1, 3] },
+);
 
 test("a function that blocks its process and then throws is not started forever", async () => {
   await simulate({ members: 1, seed: 1 }, async (sim) => {

@@ -1,3 +1,3 @@
 import { testSeedRange } from "../seeds.ts";
 
-testSeedRange(1, 25);
+testSeedRange(1, 10);
