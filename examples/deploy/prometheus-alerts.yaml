@@ -11,6 +11,25 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} is not responding.
+      # `up` has no series for a target that service discovery has dropped.
+      - alert: ConclaveMemberMissing
+        expr: |
+          max by (job) (conclave_cluster_members{job=~".*(conclave|etcd).*"})
+            - count by (job) (up{job=~".*(conclave|etcd).*"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prometheus has no target for {{ $value }} of the members of {{ $labels.job }}.
+      - alert: ConclaveClusterMissing
+        expr: |
+          (group by (job) (max_over_time(up{job=~".*(conclave|etcd).*"}[1d])) unless on (job) up{job=~".*(conclave|etcd).*"})
+            or on () absent(up{job=~".*(conclave|etcd).*"})
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Prometheus has no target for any member of {{ or $labels.job "Conclave" }}.
       - alert: ConclaveNoMajority
         expr: sum by (job) (up{job=~".*(conclave|etcd).*"}) <= count by (job) (up{job=~".*(conclave|etcd).*"}) / 2
         for: 1m

@@ -34,6 +34,12 @@ const METRICS: readonly MemberMetric[] = [
     read: ({ consensus: { raft } }) => Number(raft.role === "learner"),
   },
   {
+    name: "conclave_cluster_members",
+    type: "gauge",
+    help: "Members of the cluster, including learners, as far as this member knows.",
+    read: ({ state: { machine } }) => machine.members().size,
+  },
+  {
     name: "etcd_server_leader_changes_seen_total",
     type: "counter",
     help: "Leader changes seen by this member, one for each term with a leader.",

@@ -1,0 +1,26 @@
+import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { Image } from "../dns-bootstrap/pods.ts";
+
+export const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+export const DEPLOY = join(ROOT, "examples/deploy");
+/** The user `node` of the base image. */
+export const IMAGE_USER = 1_000;
+/** Every container of {@link linkedImage} needs this mount. */
+export const SOURCE_MOUNT = [ROOT, "/src"] as const;
+
+/** The Dockerfile's layout, with links to this build in place of the installed package. deploy.slow.test.ts runs the installation. */
+export function linkedImage(root: string): Image {
+  const dockerfile = readFileSync(join(DEPLOY, "Dockerfile"), "utf8");
+  const lastOf = (instruction: string): string =>
+    [...dockerfile.matchAll(new RegExp(`^${instruction} (.*)$`, "gm"))].at(-1)![1]!;
+  const entryPoint: [string] = JSON.parse(lastOf("ENTRYPOINT"));
+  const workingDirectory = lastOf("WORKDIR");
+  mkdirSync(join(root, dirname(entryPoint[0])), { recursive: true });
+  symlinkSync("/src/packages/server/dist/cli.js", join(root, entryPoint[0]));
+  symlinkSync("/src", join(root, workingDirectory, "node_modules/conclave"));
+  const env = Object.fromEntries([lastOf("ENV").split("=")]);
+  const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+  return { root, entryPoint, workingDirectory, env: { PATH, ...env } };
+}
