@@ -125,7 +125,18 @@ export const promtool = foreign("promtool", "promtool", ["--version"]);
 
 export const systemdAnalyze = foreign("systemd-analyze", "systemd-analyze", ["--version"]);
 
-export const kubectl = foreign("kubectl", "kubectl", ["version", "--client"]);
+export const kubectl = foreign("kubectl", process.env.KUBECTL_BINARY ?? "kubectl", [
+  "version",
+  "--client",
+]);
+
+export const helm = foreign("helm", process.env.HELM_BINARY ?? "helm", ["version"]);
+
+export const dockerCompose = foreign(
+  "docker-compose",
+  process.env.DOCKER_COMPOSE_BINARY ?? "docker-compose",
+  ["version"],
+);
 
 /** From conda-forge's `kubernetes-server`, which puts the controller manager and the scheduler beside it. */
 export const kubeApiserver = foreign(
