@@ -46,7 +46,7 @@ describe.skipIf(!kubectl.present)(`kubectl${missingOf([kubectl])}`, () => {
       expect(running).toHaveLength(1);
       for (const object of running) {
         expect(await readBack(object, ["image", "*=checked"])).toMatchObject(
-          JSON.parse(JSON.stringify(object).replaceAll(/"image":"\w+"/g, '"image":"checked"')),
+          JSON.parse(JSON.stringify(object).replaceAll(/"image":"[\w:]+"/g, '"image":"checked"')),
         );
       }
       for (const service of objects.filter(({ kind }) => kind === "Service")) {

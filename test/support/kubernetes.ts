@@ -90,18 +90,32 @@ export class ControlPlane implements AsyncDisposable {
     ]);
   }
 
+  /** The API server's port on 127.0.0.1. */
+  get port(): number {
+    return this.#port;
+  }
+
+  /** The path of an administrator's configuration for `kubectl` and `helm`. */
+  get kubeconfig(): string {
+    return this.#file("kubeconfig");
+  }
+
   startControllers(): void {
-    const shared = [
-      `--kubeconfig=${this.#file("kubeconfig")}`,
-      "--secure-port=0",
-      ...LEADER_ELECTION,
-    ];
+    this.startControllerManager(["deployment", "replicaset", "serviceaccount", "garbagecollector"]);
+    this.#start("kube-scheduler", this.#componentFlags);
+  }
+
+  startControllerManager(controllers: readonly string[]): void {
     this.#start("kube-controller-manager", [
-      ...shared,
-      "--controllers=deployment,replicaset,serviceaccount,garbagecollector",
+      ...this.#componentFlags,
+      `--controllers=${controllers.join()}`,
+      `--root-ca-file=${this.#authority.ca.certFile}`,
       `--flex-volume-plugin-dir=${this.#file("volume-plugins")}`,
     ]);
-    this.#start("kube-scheduler", shared);
+  }
+
+  get #componentFlags(): readonly string[] {
+    return [`--kubeconfig=${this.kubeconfig}`, "--secure-port=0", ...LEADER_ELECTION];
   }
 
   /** The components that are running. */

@@ -1,5 +1,5 @@
 import type { ChildProcess } from "node:child_process";
-import { chownSync, mkdirSync } from "node:fs";
+import { chownSync, mkdirSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -10,10 +10,16 @@ interface Probe {
   readonly httpGet: { readonly host?: string; readonly path: string; readonly port: string };
 }
 
+interface Variable {
+  readonly name: string;
+  readonly value?: string;
+  readonly valueFrom?: { readonly fieldRef?: { readonly fieldPath: string } };
+}
+
 interface Container {
   readonly command?: readonly string[];
   readonly args?: readonly string[];
-  readonly env?: readonly { readonly name: string; readonly value?: string }[];
+  readonly env?: readonly Variable[];
   readonly ports: readonly { readonly name: string; readonly containerPort: number }[];
   readonly startupProbe?: Probe;
   readonly livenessProbe: Probe;
@@ -28,6 +34,8 @@ export interface PodSet {
   readonly replicas: number;
   readonly name: string;
   readonly container: Container;
+  /** The files of each volume that is a ConfigMap of the manifest. */
+  readonly files: ReadonlyMap<string, Readonly<Record<string, string>>>;
   readonly user: number;
   readonly graceMs: number;
   /** For a static pod: the address of its node, which appears in its command line. */
@@ -40,7 +48,11 @@ export async function podSetOf(file: string): Promise<PodSet> {
   const owner = documents.find(({ kind }) => kind === "StatefulSet" || kind === "Pod");
   const { serviceName = "", replicas = 1, template = owner } = owner.spec;
   const { containers, securityContext, terminationGracePeriodSeconds = 30 } = template.spec;
+  const volumes: { name: string; configMap?: { name: string } }[] = template.spec.volumes ?? [];
+  const dataOf = (name?: string) =>
+    documents.find(({ kind, metadata }) => kind === "ConfigMap" && metadata.name === name)?.data;
   return {
+    files: new Map(volumes.map(({ name, configMap }) => [name, dataOf(configMap?.name) ?? {}])),
     serviceName,
     replicas,
     name: owner.metadata.name,
@@ -106,8 +118,12 @@ export class Pod {
     const { container, user, serviceName, nodeAddress } = this.#set;
     this.#address = await this.#machines.move(this.#place, nodeAddress);
     this.#machines.dns.addresses.set(`${this.name}.${serviceName}.${DOMAIN}`, [this.#address]);
-    const own = (container.env ?? []).map(({ name, value = this.name }) => [name, value] as const);
-    const env = { ...image.env, ...Object.fromEntries(own) };
+    const env = { ...image.env };
+    for (const { name, value, valueFrom } of container.env ?? []) {
+      const field = valueFrom?.fieldRef?.fieldPath;
+      if (value !== undefined) env[name] = expanded(value, env);
+      else if (field !== undefined) env[name] = field === "metadata.name" ? this.name : "default";
+    }
     const command = [
       ...(container.command ?? image.entryPoint),
       ...(container.args ?? []).map((text) => expanded(text, env)),
@@ -116,6 +132,9 @@ export class Pod {
       const path = join(volumes, name);
       mkdirSync(path, { recursive: true });
       chownSync(path, user, user);
+      for (const [file, text] of Object.entries(this.#set.files.get(name) ?? {})) {
+        writeFileSync(join(path, file), text, { mode: 0o555 });
+      }
       return [path, mountPath];
     });
     const { resolverFile } = this.#machines;
@@ -154,7 +173,7 @@ export class Pod {
 }
 
 /** $(NAME) is replaced if the variable is set, and $$ is a dollar sign. */
-function expanded(text: string, env: Readonly<Record<string, string>>): string {
+export function expanded(text: string, env: Readonly<Record<string, string>>): string {
   return text.replaceAll(/\$\$|\$\(([\w.-]+)\)/g, (all, name) =>
     all === "$$" ? "$" : (env[name] ?? all),
   );

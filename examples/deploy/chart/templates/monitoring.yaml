@@ -1,0 +1,28 @@
+{{- if .Values.monitoring.enabled }}
+{{- $name := include "conclave.name" . }}
+{{- $job := printf "conclave/%s/%s" .Release.Namespace $name }}
+{{- $labels := merge (include "conclave.labels" . | fromYaml) .Values.monitoring.labels -}}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ $name }}
+  labels: {{- toYaml $labels | nindent 4 }}
+spec:
+  selector:
+    matchLabels: {{- include "conclave.labels" . | nindent 6 }}
+      app.kubernetes.io/component: members
+  endpoints:
+    - port: metrics
+      relabelings:
+        - { action: replace, targetLabel: job, replacement: {{ $job }} }
+        # A pod's address changes at each start.
+        - { action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name] }
+---
+# The rules select only this release, so that other releases and the cluster's etcd do not trigger them.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ $name }}
+  labels: {{- toYaml $labels | nindent 4 }}
+spec: {{- .Files.Get "files/alerts.yaml" | replace `job=~".*(conclave|etcd).*"` (printf "job=%q" $job) | fromYaml | toYaml | nindent 2 }}
+{{- end }}

@@ -1,0 +1,27 @@
+{{- $name := include "conclave.name" . -}}
+# One address in front of the ready members, for clients that cannot use several.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  labels: {{- include "conclave.labels" . | nindent 4 }}
+spec:
+  selector: { app: {{ $name }} }
+  ports:
+    - { name: client, port: 2379 }
+---
+# Resolves to every member, which lets the SDK fail over. The members need each other's names before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-members
+  labels: {{- include "conclave.labels" . | nindent 4 }}
+    app.kubernetes.io/component: members
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: { app: {{ $name }} }
+  ports:
+    - { name: client, port: 2379 }
+    - { name: peer, port: 2380 }
+    - { name: metrics, port: 2381 }

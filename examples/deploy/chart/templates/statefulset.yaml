@@ -1,0 +1,191 @@
+{{- $name := include "conclave.name" . }}
+{{- $scheme := include "conclave.scheme" . }}
+{{- $hasTls := eq $scheme "https" }}
+{{- $members := list }}
+{{- range until (int .Values.replicas) }}
+{{- $members = append $members (printf "%s-%d=%s://%s-%d.%s-members:2380" $name . $scheme $name . $name) }}
+{{- end }}
+{{- $hosts := list (printf "$(NAME).%s-members" $name) (printf "$(NAME).%s-members.$(NAMESPACE).svc.cluster.local" $name) }}
+{{- range list $name (print $name "-members") }}
+{{- $hosts = concat $hosts (list . (print . ".$(NAMESPACE)") (print . ".$(NAMESPACE).svc") (print . ".$(NAMESPACE).svc.cluster.local")) }}
+{{- end -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{- include "conclave.labels" . | nindent 4 }}
+spec:
+  serviceName: {{ $name }}-members
+  replicas: {{ .Values.replicas }}
+  # No member is ready until a majority is running.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: { app: {{ $name }} }
+  template:
+    metadata:
+      labels: {{- include "conclave.labels" . | nindent 8 }}
+        app: {{ $name }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      {{- include "conclave.podSettings" . | nindent 6 }}
+      automountServiceAccountToken: false
+      # On SIGTERM a member transfers the leadership first, and stops in about a second.
+      terminationGracePeriodSeconds: 30
+      affinity:
+        podAntiAffinity:
+          {{- if eq .Values.spread.nodes "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: { app: {{ $name }} }
+          {{- else }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: { app: {{ $name }} }
+          {{- end }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (eq .Values.spread.zones "required") }}
+          labelSelector:
+            matchLabels: { app: {{ $name }} }
+      containers:
+        - name: conclave
+          {{- include "conclave.containerSettings" . | nindent 10 }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          env:
+            - name: PATH
+              value: {{ include "conclave.path" . }}
+            - name: NAME
+              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: NAMESPACE
+              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+            - name: PEER_URL
+              value: {{ $scheme }}://$(NAME).{{ $name }}-members:2380
+            - name: ETCD_INITIAL_CLUSTER
+              value: {{ join "," $members }}
+            # "existing" once the cluster has formed. From then on, members with empty volumes cannot form another.
+            - name: ETCD_INITIAL_CLUSTER_STATE
+              valueFrom:
+                configMapKeyRef: { name: {{ $name }}-state, key: initial-cluster-state, optional: true }
+            # For `conclave` commands in the container.
+            - name: ETCDCTL_ENDPOINTS
+              value: {{ $scheme }}://{{ $name }}-members:2379
+            {{- if $hasTls }}
+            - { name: ETCDCTL_CACERT, value: /etc/conclave/server/ca.crt }
+            {{- end }}
+            {{- if .Values.tls.requireClientCertificates }}
+            - { name: ETCDCTL_CERT, value: /etc/conclave/server/tls.crt }
+            - { name: ETCDCTL_KEY, value: /etc/conclave/server/tls.key }
+            {{- end }}
+            {{- if .Values.auth.enabled }}
+            - { name: ETCDCTL_USER, value: root }
+            - name: ETCDCTL_PASSWORD
+              valueFrom:
+                secretKeyRef: { name: {{ include "conclave.rootSecret" . | quote }}, key: password }
+            {{- end }}
+          command: [/opt/scripts/start-member]
+          args:
+            - --name=$(NAME)
+            - --data-dir=/data
+            - --listen-client-urls={{ $scheme }}://0.0.0.0:2379
+            - --advertise-client-urls={{ $scheme }}://$(NAME).{{ $name }}-members.$(NAMESPACE).svc:2379
+            - --listen-peer-urls={{ $scheme }}://0.0.0.0:2380
+            - --initial-advertise-peer-urls=$(PEER_URL)
+            # Probes and metrics need no certificate on this port, which gives no access to keys.
+            - --listen-metrics-urls=http://0.0.0.0:2381
+            # HTTP requests may use these names, besides the advertised one and IP addresses.
+            - --host-whitelist={{ join "," $hosts }}
+            # A member whose volume was lost has forgotten its votes, so it rejoins as a new member.
+            - --rejoin-without-data
+            {{- if $hasTls }}
+            - --peer-cert-file=/etc/conclave/peer/tls.crt
+            - --peer-key-file=/etc/conclave/peer/tls.key
+            - --peer-trusted-ca-file=/etc/conclave/peer/ca.crt
+            - --cert-file=/etc/conclave/server/tls.crt
+            - --key-file=/etc/conclave/server/tls.key
+            {{- end }}
+            {{- if .Values.tls.requireClientCertificates }}
+            - --trusted-ca-file=/etc/conclave/server/ca.crt
+            - --client-cert-identity=false
+            {{- end }}
+            {{- if .Values.auth.enabled }}
+            - --initial-users=/opt/scripts/users
+            {{- end }}
+            {{- with .Values.compactionRetention }}
+            - --auto-compaction-retention={{ . }}
+            {{- end }}
+            {{- with .Values.backups }}
+            {{- if .enabled }}
+            - --snapshot-dir=/backups
+            - --snapshot-schedule={{ .fullInterval }}
+            - --snapshot-increments={{ .incrementalInterval }}
+            - --snapshot-keep={{ .keep }}
+            {{- end }}
+            {{- end }}
+            {{- range .Values.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          ports:
+            - { name: client, containerPort: 2379 }
+            - { name: peer, containerPort: 2380 }
+            - { name: metrics, containerPort: 2381 }
+          # Allows an hour, because a member without data waits for the others or for a restore.
+          startupProbe:
+            httpGet: { path: /livez, port: metrics }
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 1800
+          livenessProbe:
+            httpGet: { path: /livez, port: metrics }
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: { path: /readyz, port: metrics }
+            periodSeconds: 5
+            timeoutSeconds: 5
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: scripts, mountPath: /opt/scripts }
+            {{- if .Values.backups.enabled }}
+            - { name: backups, mountPath: /backups }
+            {{- end }}
+            {{- if $hasTls }}
+            - { name: peer-tls, mountPath: /etc/conclave/peer }
+            - { name: server-tls, mountPath: /etc/conclave/server }
+            {{- end }}
+            {{- if .Values.auth.enabled }}
+            - { name: passwords, mountPath: /etc/conclave/passwords }
+            {{- end }}
+      volumes:
+        # The modes are decimal: 365 is 0555, and 288 is 0440.
+        - name: scripts
+          configMap: { name: {{ $name }}-scripts, defaultMode: 365 }
+        {{- if $hasTls }}
+        - name: peer-tls
+          secret: { secretName: {{ include "conclave.peerSecret" . | quote }}, defaultMode: 288 }
+        - name: server-tls
+          secret: { secretName: {{ include "conclave.serverSecret" . | quote }}, defaultMode: 288 }
+        {{- end }}
+        {{- if .Values.auth.enabled }}
+        - name: passwords
+          projected:
+            defaultMode: 288
+            sources:
+              - secret: { name: {{ include "conclave.rootSecret" . | quote }}, items: [{ key: password, path: root }] }
+              - secret: { name: {{ include "conclave.appSecret" . | quote }}, items: [{ key: password, path: app }] }
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec: {{- include "conclave.claim" .Values.storage | nindent 8 }}
+    {{- if .Values.backups.enabled }}
+    - metadata:
+        name: backups
+      spec: {{- include "conclave.claim" .Values.backups.storage | nindent 8 }}
+    {{- end }}

@@ -1,0 +1,89 @@
+# Settings marked "fixed" cannot be changed after the installation. docs/operate/kubernetes.md has the procedures.
+
+# No image is published. Build examples/deploy/Dockerfile, push it, and set the repository and a tag or digest.
+image:
+  repository: ""
+  tag: ""
+  digest: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# Fixed. The name of the objects, NAME below. Default: the release name, followed by "-conclave" unless it contains that word.
+fullnameOverride: ""
+
+# 1, 3, 5 or 7. New members join automatically.
+replicas: 3
+
+# A member sizes its buffers by the memory limit. A CPU limit would delay heartbeats.
+resources:
+  requests: { cpu: 250m, memory: 1Gi }
+  limits: { memory: 1Gi }
+
+# Fixed. An empty class selects the default class.
+storage:
+  size: 10Gi
+  className: ""
+
+# Whether the members must run on different nodes and in different zones: required or preferred.
+spread:
+  nodes: required
+  zones: preferred
+
+tls:
+  # generated: two CAs are created once, and their certificates are renewed monthly.
+  # cert-manager: cert-manager issues and renews the certificates.
+  # existing: peerSecret and serverSecret.
+  # none: no TLS. A cluster cannot be changed to or from none.
+  source: generated
+  # cert-manager: the issuer of the certificate that clients see, as { name, kind }. Default: a new CA. Members always have their own CA.
+  issuerRef: {}
+  # existing: Secrets with tls.crt, tls.key and ca.crt, from two different CAs, for server and client authentication. The peer certificate
+  # must name each NAME-N.NAME-members. The server certificate must name NAME-members, NAME-members.NAMESPACE.svc and each
+  # NAME-N.NAME-members.NAMESPACE.svc.
+  peerSecret: ""
+  serverSecret: ""
+  # Clients must also present a certificate from the server's CA. Unless the source is existing, the Secret NAME-client-tls has one.
+  requireClientCertificates: false
+
+# The users are created once, before the first request. Manage them with `conclave user` afterwards.
+auth:
+  enabled: true
+  # The application's user, and the keys that it may read and write.
+  username: app
+  prefix: app/
+  # Your own Secrets with the key "password". Default: NAME-root and NAME-app are created with random passwords.
+  rootSecret: ""
+  appSecret: ""
+
+# How long the history of the keys is kept. Empty: as long as space permits.
+compactionRetention: 1h
+
+# Each member writes backups to a second volume. `enabled` and `storage` are fixed.
+backups:
+  enabled: true
+  fullInterval: 6h
+  incrementalInterval: 15m
+  keep: 7
+  storage:
+    size: 20Gi
+    className: ""
+
+# A ServiceMonitor and a PrometheusRule for the Prometheus Operator, with the labels that your Prometheus selects.
+monitoring:
+  enabled: false
+  labels: {}
+
+# Further flags of `conclave serve`.
+extraArgs: []
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""

@@ -1,0 +1,10 @@
+# The values from which statefulset.yaml is generated. They keep the addresses, volumes and behavior of its earlier versions.
+image: { repository: conclave, tag: local }
+resources:
+  requests: { cpu: 100m, memory: 256Mi }
+  limits: null
+spread: { nodes: preferred }
+tls: { source: none }
+auth: { enabled: false }
+compactionRetention: ""
+backups: { enabled: false }

@@ -1,0 +1,138 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { parse, parseAllDocuments } from "yaml";
+import { generatedFiles } from "../../../examples/deploy/generate.mjs";
+import { runCommand } from "../../support/run-command.ts";
+import { helm, missingOf, promtool } from "../../support/tools.ts";
+import { DEPLOY } from "./image.ts";
+
+const TIMEOUT_MS = 120_000;
+
+function template(values: string, release = "conclave") {
+  const image = "image.repository=conclave,image.tag=v1";
+  const args = [
+    "template",
+    release,
+    join(DEPLOY, "chart"),
+    "--namespace=shop",
+    "--set",
+    image,
+    "--set",
+    values,
+  ];
+  return runCommand(helm.path, args, { timeoutMs: TIMEOUT_MS });
+}
+
+async function rendered(values: string, release?: string) {
+  const { code, stdout, stderr } = await template(values, release);
+  expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
+  const all = parseAllDocuments(stdout).map((document) => document.toJS());
+  return { all, of: (wanted: string) => all.filter(({ kind }) => kind === wanted) };
+}
+
+describe.skipIf(!helm.present)(`the chart${missingOf([helm])}`, { timeout: TIMEOUT_MS }, () => {
+  test("the generated files are current; if not, run examples/deploy/generate.mjs", () => {
+    for (const [path, text] of Object.entries(generatedFiles())) {
+      expect(readFileSync(path, "utf8"), path).toBe(text);
+    }
+  });
+
+  test("renders the same objects every time, and no Secret", async () => {
+    const [first, second] = [await rendered("replicas=3"), await rendered("replicas=3")];
+    expect(second.all).toEqual(first.all);
+    expect(first.of("Secret")).toEqual([]);
+  });
+
+  test("gives long release names distinct names that leave room for Kubernetes' suffixes", async () => {
+    const names: string[] = [];
+    for (const end of ["a", "b"]) {
+      const { of } = await rendered("replicas=3", "x".repeat(52) + end);
+      names.push(...[...of("StatefulSet"), ...of("CronJob")].map(({ metadata }) => metadata.name));
+    }
+    expect(new Set(names).size).toBe(4);
+    expect(names.filter((name) => name.length > 52)).toEqual([]);
+  });
+
+  test.each([
+    ["image.repository=", "No image is published"],
+    ["image.tag=latest", "other than latest"],
+    ["replicas=2", "'/replicas': value must be one of 1, 3, 5, 7"],
+    ["replicaCount=3", "'replicaCount' not allowed"],
+    ["backups.fullInterval=daily", "'/backups/fullInterval'"],
+    ["auth.prefix=app", "'/auth/prefix'"],
+    ["auth.username=root", "cannot be root"],
+    ["tls.source=existing,tls.peerSecret=a,tls.serverSecret=a", "two different Secrets"],
+    ["tls.serverSecret=a", "require tls.source=existing"],
+    ["tls.issuerRef.name=a", "tls.source=cert-manager"],
+    ["tls.source=none,tls.requireClientCertificates=true", "requires TLS"],
+  ])("refuses %s", async (values, message) => {
+    expect(await template(values)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(message),
+    });
+  });
+
+  test("gives the Job no access to Secrets if all of them exist", async () => {
+    const { of } = await rendered(
+      "tls.source=existing,tls.peerSecret=p,tls.serverSecret=s,auth.rootSecret=r,auth.appSecret=a",
+    );
+    const { volumes } = of("StatefulSet")[0].spec.template.spec;
+    expect(volumes.slice(1)).toMatchObject([
+      { secret: { secretName: "p" } },
+      { secret: { secretName: "s" } },
+      { projected: { sources: [{ secret: { name: "r" } }, { secret: { name: "a" } }] } },
+    ]);
+    expect(JSON.stringify(of("Role"))).not.toContain("secrets");
+    expect(of("CronJob")).toEqual([]);
+  });
+
+  test.each([
+    ["replicas=3", "conclave-server-ca"],
+    ["tls.issuerRef.name=company", "company"],
+  ])(
+    "asks cert-manager for the mounted Secrets, with a separate CA for members: %s",
+    async (values, issuer) => {
+      const { of } = await rendered(`tls.source=cert-manager,${values}`);
+      const issuers = Object.fromEntries(
+        of("Certificate").map(({ spec }) => [spec.secretName, spec.issuerRef.name]),
+      );
+      expect(issuers).toMatchObject({
+        "conclave-peer-tls": "conclave-peer-ca",
+        "conclave-server-tls": issuer,
+      });
+      expect(new Set([issuer, ...of("Issuer").map(({ metadata }) => metadata.name)])).toEqual(
+        new Set(Object.values(issuers)),
+      );
+    },
+  );
+
+  test.skipIf(!promtool.present)(
+    `has every alert, for the job of its ServiceMonitor${missingOf([promtool])}`,
+    async () => {
+      const { of } = await rendered("monitoring.enabled=true,monitoring.labels.release=prometheus");
+      const [[monitor], [{ spec }]] = [of("ServiceMonitor"), of("PrometheusRule")];
+      const job = monitor.spec.endpoints[0].relabelings[0].replacement;
+      const plain = readFileSync(join(DEPLOY, "prometheus-alerts.yaml"), "utf8");
+      expect(spec).toEqual(parse(plain.replaceAll(/job=~"[^"]+"/g, `job="${job}"`)));
+      expect(monitor.metadata.labels.release).toBe("prometheus");
+      const selected = of("Service").filter(({ metadata }) =>
+        Object.entries(monitor.spec.selector.matchLabels).every(
+          ([key, value]) => metadata.labels[key] === value,
+        ),
+      );
+      expect(selected).toMatchObject([
+        { spec: { ports: expect.arrayContaining([{ name: "metrics", port: 2381 }]) } },
+      ]);
+      const directory = await mkdtemp(join(tmpdir(), "promtool-"));
+      onTestFinished(() => rm(directory, { recursive: true }));
+      const file = join(directory, "rules.json");
+      writeFileSync(file, JSON.stringify(spec));
+      expect(
+        await runCommand(promtool.path, ["check", "rules", file], { timeoutMs: TIMEOUT_MS }),
+      ).toMatchObject({ code: 0 });
+    },
+  );
+});
