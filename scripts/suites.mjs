@@ -66,7 +66,7 @@ export const SUITES = [
     exclude: [...testsIn([...QUICK_FOLDERS, "test/contract", "test/simulation"]), ...HEAVY],
     workers: 4,
     isIsolated: true,
-    minutesMax: 20,
+    minutesMax: 28,
   },
   {
     name: "heavy",

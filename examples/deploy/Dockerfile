@@ -9,7 +9,8 @@ WORKDIR /opt/conclave
 COPY --from=build /tmp/conclave-*.tgz /tmp/
 RUN npm install --omit=dev /tmp/conclave-*.tgz && npm cache clean --force && rm /tmp/conclave-*.tgz
 RUN mkdir -m 0700 /data && chown node /data
-USER node
+# The user `node`. Kubernetes can verify runAsNonRoot only for a number.
+USER 1000
 VOLUME /data
 EXPOSE 2379 2380
 ENV ETCD_DATA_DIR=/data

@@ -1,5 +1,8 @@
 # The values from which statefulset.yaml is generated. They keep the addresses, volumes and behavior of its earlier versions.
 image: { repository: conclave, tag: local }
+# A Job cannot be applied again with another image, and many users may not create Roles.
+setupJob: false
+readinessDelaySeconds: 0
 resources:
   requests: { cpu: 100m, memory: 256Mi }
   limits: null

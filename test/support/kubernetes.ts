@@ -3,7 +3,7 @@ import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
-import { request } from "node:https";
+import { Agent, request } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { CertificateAuthority, type KeyPair } from "./certificates.ts";
@@ -19,12 +19,17 @@ const LEADER_ELECTION = [
   "--leader-elect-renew-deadline=290s",
 ];
 
+/** Unused connections are closed long before the API server would close them. */
+const IDLE_MS = 10_000;
+
 /** A Kubernetes control plane without kubelets. Only the API server listens, on loopback. */
 export class ControlPlane implements AsyncDisposable {
   readonly #authority: CertificateAuthority;
   readonly #serving: KeyPair;
   readonly #port: number;
   readonly #storage: readonly string[];
+  /** Reuses connections, because handshakes are most of the cost of polling. */
+  readonly #agent: Agent;
   readonly #token = randomUUID();
   readonly #children = new Map<Program, ChildProcess>();
   readonly #killAll = (): void => {
@@ -49,6 +54,8 @@ export class ControlPlane implements AsyncDisposable {
     this.#serving = serving;
     this.#port = port;
     this.#storage = storage;
+    const ca = readFileSync(authority.ca.certFile);
+    this.#agent = new Agent({ ca, keepAlive: true, timeout: IDLE_MS });
     const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
     writeFileSync(this.#file("accounts.key"), privateKey.export({ type: "sec1", format: "pem" }));
     writeFileSync(this.#file("tokens.csv"), `${this.#token},admin,admin,system:masters\n`);
@@ -128,8 +135,7 @@ export class ControlPlane implements AsyncDisposable {
     const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
     const call = request(`https://127.0.0.1:${this.#port}${path}`, {
       method,
-      agent: false,
-      ca: readFileSync(this.#authority.ca.certFile),
+      agent: this.#agent,
       headers: { authorization: `Bearer ${this.#token}`, "content-type": type },
     });
     call.on("error", () => {}).end(body && JSON.stringify(body));
@@ -148,6 +154,7 @@ export class ControlPlane implements AsyncDisposable {
       .map((child) => once(child, "exit"));
     this.#killAll();
     await Promise.all(exits);
+    this.#agent.destroy();
   }
 
   logTail(): string {

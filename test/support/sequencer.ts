@@ -12,7 +12,8 @@ const FIRST = [
     "/patroni.",
     "/cut.",
   ],
-  ...["dns-bootstrap/", "/durability.", "/log-repeats.", "/payments.", "/election-faults.outage."],
+  ...["deploy/procedures.", "dns-bootstrap/", "/durability.", "/log-repeats."],
+  ...["/payments.", "/election-faults.outage."],
   ...["/seeds", "-model.", "/random.", "/session.", "/examples.", "/grpc-no-quorum."],
 ];
 

@@ -14,6 +14,15 @@ fullnameOverride: ""
 # 1, 3, 5 or 7. New members join automatically.
 replicas: 3
 
+# A restarted pod has a new address. Upgrades and node drains wait this long before the next pod, so that DNS caches have expired.
+readinessDelaySeconds: 30
+
+# Listen on IPv6. Set this if IPv6 is the cluster's only or first address family.
+ipv6: false
+
+# A Job creates the passwords and CAs, and keeps members with empty volumes from forming a second cluster. It needs a Role.
+setupJob: true
+
 # A member sizes its buffers by the memory limit. A CPU limit would delay heartbeats.
 resources:
   requests: { cpu: 250m, memory: 1Gi }
@@ -30,7 +39,7 @@ spread:
   zones: preferred
 
 tls:
-  # generated: two CAs are created once, and their certificates are renewed monthly.
+  # generated: two CAs are created for ten years, and the certificates that they issue are renewed monthly.
   # cert-manager: cert-manager issues and renews the certificates.
   # existing: peerSecret and serverSecret.
   # none: no TLS. A cluster cannot be changed to or from none.
@@ -61,7 +70,7 @@ compactionRetention: 1h
 # Each member writes backups to a second volume. `enabled` and `storage` are fixed.
 backups:
   enabled: true
-  fullInterval: 6h
+  fullInterval: 24h
   incrementalInterval: 15m
   keep: 7
   storage:
@@ -76,6 +85,7 @@ monitoring:
 # Further flags of `conclave serve`.
 extraArgs: []
 
+# On OpenShift, the user and group IDs are omitted, because it assigns them.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000

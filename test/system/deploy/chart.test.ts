@@ -11,7 +11,7 @@ import { DEPLOY } from "./image.ts";
 
 const TIMEOUT_MS = 120_000;
 
-function template(values: string, release = "conclave") {
+function template(values: string, release = "conclave", ...flags: readonly string[]) {
   const image = "image.repository=conclave,image.tag=v1";
   const args = [
     "template",
@@ -22,12 +22,13 @@ function template(values: string, release = "conclave") {
     image,
     "--set",
     values,
+    ...flags,
   ];
   return runCommand(helm.path, args, { timeoutMs: TIMEOUT_MS });
 }
 
-async function rendered(values: string, release?: string) {
-  const { code, stdout, stderr } = await template(values, release);
+async function rendered(...args: Parameters<typeof template>) {
+  const { code, stdout, stderr } = await template(...args);
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
   const all = parseAllDocuments(stdout).map((document) => document.toJS());
   return { all, of: (wanted: string) => all.filter(({ kind }) => kind === wanted) };
@@ -68,11 +69,33 @@ describe.skipIf(!helm.present)(`the chart${missingOf([helm])}`, { timeout: TIMEO
     ["tls.serverSecret=a", "require tls.source=existing"],
     ["tls.issuerRef.name=a", "tls.source=cert-manager"],
     ["tls.source=none,tls.requireClientCertificates=true", "requires TLS"],
+    ["setupJob=false", "would create these Secrets: conclave-root"],
+    ["setupJob=false,tls.source=none,auth.enabled=false,replicas=1", "requires replicas=3"],
   ])("refuses %s", async (values, message) => {
     expect(await template(values)).toMatchObject({
       code: 1,
       stderr: expect.stringContaining(message),
     });
+  });
+
+  test("the plain manifest has no immutable Job, and needs no permission to create Roles", () => {
+    const documents = parseAllDocuments(readFileSync(join(DEPLOY, "statefulset.yaml"), "utf8"));
+    expect(new Set(documents.map((document) => document.get("kind")))).toEqual(
+      new Set(["ConfigMap", "PodDisruptionBudget", "Service", "StatefulSet"]),
+    );
+  });
+
+  test("leaves the user and group IDs to OpenShift", async () => {
+    const api = "--api-versions=security.openshift.io/v1";
+    const { all } = await rendered("replicas=3", "conclave", api);
+    expect(JSON.stringify(all)).toContain('"runAsNonRoot":true');
+    expect(JSON.stringify(all)).not.toMatch(/"(runAsUser|runAsGroup|fsGroup)"/);
+  });
+
+  test("listens on IPv6 with all three ports", async () => {
+    const { args } = (await rendered("ipv6=true")).of("StatefulSet")[0].spec.template.spec
+      .containers[0];
+    expect(args.filter((arg: string) => /^--listen-.*\/\[::\]:/.test(arg))).toHaveLength(3);
   });
 
   test("gives the Job no access to Secrets if all of them exist", async () => {

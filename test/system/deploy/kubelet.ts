@@ -119,6 +119,7 @@ export class Kubelet implements AsyncDisposable {
           claims: this.#network.directory,
           others: this.#directory,
         });
+        if (!(await inputs.hasClaims()) || this.#isClosed) continue;
         const running = { pod, inputs, host, isDeleted: false, container: null };
         this.#pods.set(uid, running);
         this.#start(this.#run(running));
@@ -198,7 +199,8 @@ export class Kubelet implements AsyncDisposable {
     const probes = [startupProbe, livenessProbe, readinessProbe].filter(
       (each) => each !== undefined,
     );
-    const urls = await Promise.all([...new Set(probes)].map(urlOf));
+    const byPath = new Map(probes.map((probe) => [JSON.stringify(probe.httpGet), probe]));
+    const urls = await Promise.all([...byPath.values()].map(urlOf));
     const passes = (url: string): Promise<boolean> =>
       fetch(url, { signal: AbortSignal.timeout(5_000) })
         .then(async (response) => (await response.text()) !== "" && response.ok)

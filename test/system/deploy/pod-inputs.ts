@@ -106,6 +106,19 @@ export class PodInputs {
     this.#api = `/api/v1/namespaces/${pod.metadata.namespace}`;
   }
 
+  /** A scheduler places a pod only if its claims exist and are not being deleted. */
+  async hasClaims(): Promise<boolean> {
+    const { items } = await this.#plane.call<{ items: Pick<PodObject, "metadata">[] }>(
+      "GET",
+      `${this.#api}/persistentvolumeclaims`,
+    );
+    const usable = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+    return (this.#pod.spec.volumes ?? []).every(
+      ({ persistentVolumeClaim: claim }) =>
+        claim === undefined || usable.some(({ metadata }) => metadata.name === claim.claimName),
+    );
+  }
+
   async variables(): Promise<Record<string, string>> {
     const { name: podName, namespace } = this.#pod.metadata;
     const fields: Record<string, string> = {

@@ -31,6 +31,7 @@ const CONTROLLERS = [
   "root-ca-cert-publisher",
 ];
 const TIMEOUT_MS = 4 * PATIENCE_MS;
+const INSTALL = "helm install conclave examples/deploy/chart --set image.repository=conclave --set";
 const missing = missingOf([separateHosts, kubeApiserver, helm, kubectl, openssl, builtClient]);
 
 const patiently = <T>(attempt: () => T | Promise<T>): Promise<T> =>
@@ -99,14 +100,20 @@ const secret = async (name: string) =>
 /** Waits until all pods are current and ready, and every Job has finished. */
 async function settled(members: number): Promise<void> {
   interface Workload {
-    readonly metadata: { readonly generation: number };
-    readonly status: { readonly succeeded?: number };
+    readonly metadata: { readonly generation: number; readonly deletionTimestamp?: string };
+    readonly status: { readonly succeeded?: number; readonly updateRevision?: string };
   }
   await patiently(async () => {
     const path = `/apis/apps/v1/namespaces/${namespace}/statefulsets/conclave`;
     const { metadata, status } = await plane.call<Workload>("GET", path);
-    const counts = { readyReplicas: members, updatedReplicas: members, currentReplicas: members };
-    expect(status).toMatchObject({ observedGeneration: metadata.generation, ...counts });
+    expect(status).toMatchObject({ observedGeneration: metadata.generation });
+    const { items } = await get<{ items: Workload[] }>("pods?labelSelector=app%3Dconclave");
+    const ready = {
+      metadata: { labels: { "controller-revision-hash": status.updateRevision } },
+      status: { conditions: [{ type: "Ready", status: "True" }] },
+    };
+    expect(items).toMatchObject(Array(members).fill(ready));
+    expect(items.filter(({ metadata }) => metadata.deletionTimestamp)).toEqual([]);
     const jobs = await plane.call<{ items: Workload[] }>(
       "GET",
       `/apis/batch/v1/namespaces/${namespace}/jobs`,
@@ -190,10 +197,13 @@ async function presented(pod: string): Promise<string> {
   return fingerprint;
 }
 
-async function removeAll(): Promise<void> {
+const withoutMembers = (): Promise<void> =>
+  patiently(async () => expect(await get("pods?labelSelector=app")).toMatchObject({ items: [] }));
+
+async function removeAll(command = "helm uninstall conclave"): Promise<void> {
   await run("kubectl delete pod app --ignore-not-found");
-  await run("helm uninstall conclave");
-  await patiently(async () => expect(await get("pods?labelSelector=app")).toMatchObject({ items: [] }));
+  await run(command);
+  await withoutMembers();
   expect(kubelet.failures).toEqual([]);
 }
 
@@ -217,7 +227,7 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, () => {
   }, TIMEOUT_MS);
 
   test(
-    "the default chart serves an application through an upgrade, a lost volume and a restore",
+    "the default chart serves an application through an upgrade, a renewal, lost volumes and a restore",
     async () => {
       await enter("shop");
       const notes = await follow("production.md", "Kubernetes");
@@ -250,47 +260,50 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, () => {
       await run("kubectl delete job renew");
 
       await follow("kubernetes.md", "Replace a lost volume");
-      await patiently(async () => {
-        const ids = await memberIds();
-        expect([ids.length, ids.filter((id) => founders.includes(id)).length]).toEqual([3, 2]);
-      });
       await settled(3);
+      const ids = await memberIds();
+      expect([ids.length, ids.filter((id) => founders.includes(id)).length]).toEqual([3, 2]);
+      await conclave("put app/latest unsaved");
+
+      // In a new installation, two members without data are a majority, and the only member that could reject them is down.
+      await run("helm uninstall conclave");
+      await withoutMembers();
+      await run("kubectl delete pvc data-conclave-0 data-conclave-1");
+      kubelet.held.add("conclave-2");
+      const start = kubelet.lines.length;
+      await run(`${INSTALL} image.tag=v2`);
+      for (const member of [0, 1]) {
+        await printed(new RegExp(`^conclave-${member}: .* has no data`), start);
+      }
+      kubelet.held.clear();
+      await follow("kubernetes.md", "Recover from a lost majority");
+      await settled(3);
+      expect(await conclave("get app/latest")).toContain("unsaved");
       await applicationWrites();
 
-      // Two members without data are a majority, and the only member that could reject them is down.
-      kubelet.held.add("conclave-0");
-      await run("kubectl delete pvc data-conclave-1 data-conclave-2 --wait=false");
-      await run("kubectl delete pod -l app=conclave");
-      const start = kubelet.lines.length;
-      for (const member of [1, 2])
-        await printed(new RegExp(`^conclave-${member}: .* has no data`), start);
-      expect(kubelet.lines.slice(start).join("\n")).not.toContain("ready to serve");
-
-      const restoring = follow("kubernetes.md", "Restore a backup");
-      await patiently(() =>
-        expect(get("persistentvolumeclaims/data-conclave-0")).rejects.toThrow(),
-      );
-      kubelet.held.clear();
-      await restoring;
+      await conclave("snapshot save /backups/chosen.db");
+      await follow("kubernetes.md", "Restore a backup");
       await settled(3);
       expect(await memberIds()).toHaveLength(3);
       expect(await conclave("get app/greeting", "conclave-2")).toContain("hello");
       await applicationWrites();
 
       await removeAll();
-      await patiently(() => expect(get("configmaps/conclave-state")).rejects.toThrow("NotFound"));
       expect(await permanent()).toEqual(secrets);
+      await run("kubectl delete pvc -l app=conclave");
+      await patiently(() => expect(get("configmaps/conclave-state")).rejects.toThrow("NotFound"));
     },
     TIMEOUT_MS,
   );
 
   test(
-    "one member that requires client certificates grows to three, and to four with kubectl scale",
+    "one member that requires client certificates grows to three, under an arbitrary user ID",
     async () => {
       await enter("growing");
-      const values =
-        "image.repository=conclave,image.tag=v1,replicas=1,tls.requireClientCertificates=true";
-      const notes = await run(`helm install conclave examples/deploy/chart --set ${values}`);
+      const user = ["runAsUser", "fsGroup"].map((key) => `podSecurityContext.${key}=1000660000`);
+      const notes = await run(
+        `${INSTALL} image.tag=v1,replicas=1,tls.requireClientCertificates=true,${user.join()}`,
+      );
       await settled(1);
       await startApplication(notes);
       const uncertified = await attempt(
@@ -308,37 +321,32 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, () => {
 
       const upgrade = "helm upgrade conclave examples/deploy/chart --reset-then-reuse-values --set";
       expect((await attempt(`${upgrade} replicas=1`)).stderr).toContain(
-        "would stop the majority of the 3 members",
+        "would stop some of the 3 members",
       );
       expect(
         (await attempt(`${upgrade} tls.source=none,tls.requireClientCertificates=false`)).stderr,
       ).toContain("cannot be changed to or from none");
-
-      await run("kubectl scale statefulset conclave --replicas=4");
-      await settled(4);
-      const status = await patiently(() => conclave("status --cluster -w json", "conclave-3"));
-      expect(JSON.parse(status)).toHaveLength(4);
       await removeAll();
     },
     TIMEOUT_MS,
   );
 
   test(
-    "the released StatefulSet keeps its members and keys under the current one, and then under Helm",
+    "the released StatefulSet keeps its members and keys under the current one, which can be scaled",
     async () => {
       await enter("plain");
       await run(`kubectl apply -f ${join(import.meta.dirname, "released-statefulset.yaml")}`);
       await settled(3);
       await conclave("put greeting hello");
       const founders = await memberIds();
-      await follow("kubernetes.md", "Without Helm", "local");
+      await follow("kubernetes.md", "Without Helm");
       await settled(3);
-      expect(await get("configmaps/conclave-state")).toMatchObject({
-        data: { "initial-cluster-state": "existing" },
-      });
       expect(await memberIds()).toEqual(founders);
+      await run("kubectl scale statefulset conclave --replicas=4");
+      await settled(4);
+      expect(await memberIds()).toHaveLength(4);
       expect(await conclave("get greeting")).toContain("hello");
-      await removeAll();
+      await removeAll("kubectl delete -f examples/deploy/statefulset.yaml");
     },
     TIMEOUT_MS,
   );

@@ -27,9 +27,10 @@ async function request(method, path, body) {
   return result;
 }
 
-async function create(collection, objectName, { ownerReferences, ...fields }) {
-  const metadata = { name: objectName, labels: { app: name }, ownerReferences };
-  await request("POST", collection, { metadata, ...fields });
+const metadataOf = (objectName) => ({ name: objectName, labels: { app: name } });
+
+async function create(collection, objectName, fields) {
+  await request("POST", collection, { metadata: metadataOf(objectName), ...fields });
   console.log(`created ${objectName}`);
 }
 
@@ -63,6 +64,30 @@ async function issue(authority, certificates) {
   }
 }
 
+/** Kubernetes deletes the record when all its owners are gone: the release and its volumes. Only then can a new cluster form. */
+async function recordCluster() {
+  const state = `${name}-state`;
+  const exists = (await request("GET", `${configMaps}/${state}`)) !== null;
+  if (!exists) {
+    console.log("waiting for a member to become ready");
+    const statefulSet = `apis/apps/v1/${namespace}/statefulsets/${name}`;
+    while (!(await request("GET", statefulSet))?.status.readyReplicas) await sleep(1_000);
+  }
+  const scripts = await request("GET", `${configMaps}/${name}-scripts`);
+  const claims = `api/v1/${namespace}/persistentvolumeclaims?labelSelector=app%3D${name}`;
+  const ownerReferences = [scripts, ...(await request("GET", claims)).items].map(
+    ({ kind = "PersistentVolumeClaim", metadata }) => {
+      return { apiVersion: "v1", kind, name: metadata.name, uid: metadata.uid };
+    },
+  );
+  const record = {
+    metadata: { ...metadataOf(state), ownerReferences },
+    data: { "initial-cluster-state": "existing" },
+  };
+  if (exists) await request("PUT", `${configMaps}/${state}`, record);
+  else await create(configMaps, state, record);
+}
+
 for (const secret of passwords) {
   if ((await request("GET", `${secrets}/${secret}`)) !== null) continue;
   const password = randomBytes(24).toString("hex");
@@ -71,14 +96,4 @@ for (const secret of passwords) {
 for (const [authority, certificates] of Object.entries(authorities)) {
   await issue(authority, certificates);
 }
-if ((await request("GET", `${configMaps}/${name}-state`)) === null) {
-  console.log("waiting for a member to become ready");
-  const statefulSet = `apis/apps/v1/${namespace}/statefulsets/${name}`;
-  while (!(await request("GET", statefulSet))?.status.readyReplicas) await sleep(1_000);
-  // The record is deleted with the release, so that a new installation can form a new cluster. The Secrets stay, like the volumes.
-  const { apiVersion, kind, metadata } = await request("GET", `${configMaps}/${name}-scripts`);
-  await create(configMaps, `${name}-state`, {
-    ownerReferences: [{ apiVersion, kind, name: metadata.name, uid: metadata.uid }],
-    data: { "initial-cluster-state": "existing" },
-  });
-}
+await recordCluster();

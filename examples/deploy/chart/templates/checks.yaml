@@ -25,8 +25,8 @@
 {{- fail "auth.username names the application's user, and cannot be root" }}
 {{- end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- if le (mul 2 $.Values.replicas) (int64 .spec.replicas) }}
-{{- fail (printf "replicas=%v would stop the majority of the %v members. First remove the last member with `conclave member remove` and `kubectl scale`, and repeat that as needed" $.Values.replicas .spec.replicas) }}
+{{- if lt (int64 $.Values.replicas) (int64 .spec.replicas) }}
+{{- fail (printf "replicas=%v would stop some of the %v members, and could lose their majority. First remove the last member with `conclave member remove` and `kubectl scale`, and repeat that as needed" $.Values.replicas .spec.replicas) }}
 {{- end }}
 {{- if not (contains (print "--listen-peer-urls=" (include "conclave.scheme" $) ":") (toJson .spec.template)) }}
 {{- fail "tls.source cannot be changed to or from none, because the members have stored their URLs. Install a new release, and restore a backup into it" }}

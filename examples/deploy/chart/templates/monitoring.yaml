@@ -9,8 +9,8 @@ metadata:
   labels: {{- toYaml $labels | nindent 4 }}
 spec:
   selector:
-    matchLabels: {{- include "conclave.labels" . | nindent 6 }}
-      app.kubernetes.io/component: members
+    # Not app.kubernetes.io/instance, which Argo CD may overwrite.
+    matchLabels: { app: {{ $name }}, app.kubernetes.io/component: members }
   endpoints:
     - port: metrics
       relabelings:

@@ -4,7 +4,7 @@ metadata:
   name: {{ include "conclave.name" . }}-scripts
   labels: {{- include "conclave.labels" . | nindent 4 }}
 data:
-  {{- (.Files.Glob "scripts/*").AsConfig | nindent 2 }}
+  {{- (.Files.Glob (ternary "scripts/*" "scripts/start-member" .Values.setupJob)).AsConfig | nindent 2 }}
   {{- with .Values.auth }}
   {{- if .enabled }}
   users: |

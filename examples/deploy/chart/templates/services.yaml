@@ -16,6 +16,7 @@ kind: Service
 metadata:
   name: {{ $name }}-members
   labels: {{- include "conclave.labels" . | nindent 4 }}
+    app: {{ $name }}
     app.kubernetes.io/component: members
 spec:
   clusterIP: None

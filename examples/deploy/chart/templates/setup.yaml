@@ -45,8 +45,9 @@ template:
         configMap: { name: {{ .plan.name }}-scripts }
       - name: tmp
         emptyDir: { medium: Memory }
-{{- end -}}
+{{- end }}
 
+{{- if .Values.setupJob }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -60,7 +61,10 @@ metadata:
   labels: {{- include "conclave.labels" . | nindent 4 }}
 rules:
   - { apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get] }
-  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-state, {{ $name }}-scripts], verbs: [get] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-scripts], verbs: [get] }
+  # Some clusters, such as OpenShift, require `delete` for a change of an object's owners.
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-state], verbs: [get, update, delete] }
+  - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list] }
   - { apiGroups: [""], resources: [configmaps], verbs: [create] }
   {{- with $secrets }}
   - { apiGroups: [""], resources: [secrets], resourceNames: {{ toJson . }}, verbs: [get, update] }
@@ -96,4 +100,9 @@ spec:
   concurrencyPolicy: Replace
   jobTemplate:
     spec: {{- $job | nindent 6 }}
+{{- end }}
+{{- else if $secrets }}
+{{- fail (printf "setupJob=false, but the Job would create these Secrets: %s" (join ", " $secrets)) }}
+{{- else if ne (int .Values.replicas) 3 }}
+{{- fail "setupJob=false requires replicas=3, because added members could form a second cluster. Add members with `kubectl scale`" }}
 {{- end }}

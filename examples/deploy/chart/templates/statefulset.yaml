@@ -1,6 +1,7 @@
 {{- $name := include "conclave.name" . }}
 {{- $scheme := include "conclave.scheme" . }}
 {{- $hasTls := eq $scheme "https" }}
+{{- $everywhere := ternary "[::]" "0.0.0.0" .Values.ipv6 }}
 {{- $members := list }}
 {{- range until (int .Values.replicas) }}
 {{- $members = append $members (printf "%s-%d=%s://%s-%d.%s-members:2380" $name . $scheme $name . $name) }}
@@ -69,10 +70,12 @@ spec:
               value: {{ $scheme }}://$(NAME).{{ $name }}-members:2380
             - name: ETCD_INITIAL_CLUSTER
               value: {{ join "," $members }}
+            {{- if .Values.setupJob }}
             # "existing" once the cluster has formed. From then on, members with empty volumes cannot form another.
             - name: ETCD_INITIAL_CLUSTER_STATE
               valueFrom:
                 configMapKeyRef: { name: {{ $name }}-state, key: initial-cluster-state, optional: true }
+            {{- end }}
             # For `conclave` commands in the container.
             - name: ETCDCTL_ENDPOINTS
               value: {{ $scheme }}://{{ $name }}-members:2379
@@ -91,14 +94,15 @@ spec:
             {{- end }}
           command: [/opt/scripts/start-member]
           args:
+            - serve
             - --name=$(NAME)
             - --data-dir=/data
-            - --listen-client-urls={{ $scheme }}://0.0.0.0:2379
+            - --listen-client-urls={{ $scheme }}://{{ $everywhere }}:2379
             - --advertise-client-urls={{ $scheme }}://$(NAME).{{ $name }}-members.$(NAMESPACE).svc:2379
-            - --listen-peer-urls={{ $scheme }}://0.0.0.0:2380
+            - --listen-peer-urls={{ $scheme }}://{{ $everywhere }}:2380
             - --initial-advertise-peer-urls=$(PEER_URL)
             # Probes and metrics need no certificate on this port, which gives no access to keys.
-            - --listen-metrics-urls=http://0.0.0.0:2381
+            - --listen-metrics-urls=http://{{ $everywhere }}:2381
             # HTTP requests may use these names, besides the advertised one and IP addresses.
             - --host-whitelist={{ join "," $hosts }}
             # A member whose volume was lost has forgotten its votes, so it rejoins as a new member.
@@ -147,6 +151,9 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: { path: /readyz, port: metrics }
+            {{- with .Values.readinessDelaySeconds }}
+            initialDelaySeconds: {{ . }}
+            {{- end }}
             periodSeconds: 5
             timeoutSeconds: 5
           volumeMounts:
@@ -180,12 +187,17 @@ spec:
               - secret: { name: {{ include "conclave.rootSecret" . | quote }}, items: [{ key: password, path: root }] }
               - secret: { name: {{ include "conclave.appSecret" . | quote }}, items: [{ key: password, path: app }] }
         {{- end }}
+  # The API server adds apiVersion and kind, which Argo CD would report as a difference.
   volumeClaimTemplates:
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec: {{- include "conclave.claim" .Values.storage | nindent 8 }}
     {{- if .Values.backups.enabled }}
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: backups
       spec: {{- include "conclave.claim" .Values.backups.storage | nindent 8 }}
     {{- end }}
