@@ -90,7 +90,7 @@ export class AgreedClock {
     let timeMs = 0;
     const limits = { signal, endpoint, timeoutMs, onTime: (ms: number) => (timeMs = ms) };
     const { header } = await transport.call(KV.Range, request, "read", limits);
-    if (timeMs === 0 || header === null) return null;
+    if (!timeMs || header === null) return null;
     const differenceMs = Math.round(timeMs - originMs - runtime.clock.nowMs());
     // The member read its clock at some time during the call, which is long if this process was paused.
     const agrees = timeMs >= sentMs - TOLERANCE_MS && differenceMs <= TOLERANCE_MS;

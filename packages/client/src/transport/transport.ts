@@ -96,7 +96,7 @@ export interface CallLimits {
    * not harmed if the abandoned request is applied later. Default false: it waits for its timeout.
    */
   readonly isMovable?: boolean;
-  /** Receives the member's wall clock, if the response carries it. */
+  /** Receives the member's wall clock, or 0 if the response does not carry it. */
   readonly onTime?: (timeMs: number) => void;
 }
 
@@ -357,7 +357,8 @@ export class Transport {
         try {
           const message = method.response.decode(response);
           const { header = null } = message as { readonly header?: ResponseHeader | null };
-          this.#learn(method.path, status, header, limits);
+          this.#learn(method.path, status, header);
+          limits.onTime?.(Number(status.trailers.get(TIME_TRAILER) ?? 0));
           if (isRouted && header !== null) this.#routes.observe(header, isForLeader);
           if (effect !== "read") this.restores.observe(message);
           else this.restores.observeRead(message, method.path, attempt.request);
@@ -385,21 +386,12 @@ export class Transport {
     this.#caller.members?.redial(endpoint);
   }
 
-  #learn(
-    path: string,
-    status: CallStatus,
-    header: ResponseHeader | null,
-    limits: CallLimits,
-  ): void {
-    const { trailers } = status;
+  #learn(path: string, { trailers }: CallStatus, header: ResponseHeader | null): void {
     // Every session starts again, because the cluster behind an address can be replaced.
     if (path === Lease.LeaseGrant.path) [this.#isConclave, this.#revision] = [false, 0];
     this.#isConclave ||= trailers.get(SERVER_TRAILER) !== undefined;
     const timeMs = Number(trailers.get(TIME_TRAILER));
-    if (timeMs > 0) {
-      this.#memberClockOffsetMs = timeMs - this.#runtime.clock.nowMs();
-      limits.onTime?.(timeMs);
-    }
+    if (timeMs > 0) this.#memberClockOffsetMs = timeMs - this.#runtime.clock.nowMs();
     this.#revision = Math.max(this.#revision, header?.revision ?? 0);
   }
 

@@ -45,7 +45,7 @@ test("a password file is found beside the list, and its final line break is drop
     expect(await read(saved)).toMatchObject([{ passwordHash: "<é>" }]);
   }
   for (const saved of ["a\nb", "a \n", Buffer.from("é", "latin1"), Buffer.from("ab", "utf16le")]) {
-    await expect(read(saved)).rejects.toThrow("needs a single line of UTF-8");
+    await expect(read(saved)).rejects.toThrow("a single line of UTF-8");
   }
   await expect(read("\n")).rejects.toThrow("needs a password of 1 to 72 bytes");
   await expect(read("x".repeat(73))).rejects.toThrow("needs a password of 1 to 72 bytes");

@@ -84,17 +84,9 @@ export async function readInitialUsers(
     const password = (await read(file)).replace(/[\r\n]+$/, "");
     // The users are created only once, so a misread password would lock the administrator out.
     const isLine = !/[\r\n]|\s$/.test(password) && !UNDECODED.test(password);
-    checkSetting(
-      isLine,
-      SETTING,
-      `needs a single line of UTF-8, without trailing spaces, in ${file}`,
-    );
-    const isValid = password !== "" && Buffer.byteLength(password) <= PASSWORD_BYTES_MAX;
-    checkSetting(
-      isValid,
-      SETTING,
-      `needs a password of 1 to ${PASSWORD_BYTES_MAX} bytes in ${file}`,
-    );
+    const fits = password !== "" && Buffer.byteLength(password) <= PASSWORD_BYTES_MAX;
+    const form = `1 to ${PASSWORD_BYTES_MAX} bytes, as a single line of UTF-8 without trailing spaces`;
+    checkSetting(isLine && fits, SETTING, `needs a password of ${form}, in ${file}`);
     return { ...user, passwordHash: await passwords.hash(password) };
   };
   return Promise.all(parseInitialUsers(await read(path)).map(withHash));

@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { readFile } from "node:fs/promises";
 import { isScalar, parseDocument, visit } from "yaml";
 import {
@@ -11,6 +12,7 @@ import {
 import { flagsByName } from "../config/flags.ts";
 import { isAmbiguousNumber } from "../config/typed-values.ts";
 import { ConfigError } from "../config/values.ts";
+import { decodeText } from "../tls/decode-text.ts";
 
 /** Sections of etcd's file, and the flags for their keys. A key that is not listed gets the section's prefix. */
 const SECTIONS: Readonly<
@@ -160,19 +162,11 @@ function parseYaml(text: string, onRepeated: (key: string) => void): unknown {
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark, as YAML specifies. Returns null for other encodings. */
 function decoded(bytes: Uint8Array): string | null {
-  const encoding =
-    bytes[0] === 0xff && bytes[1] === 0xfe
-      ? "utf-16le"
-      : bytes[0] === 0xfe && bytes[1] === 0xff
-        ? "utf-16be"
-        : "utf-8";
-  try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    // Examples copied from web pages contain non-breaking spaces. The parser does not know CR alone as a line break.
-    return text.includes("\0") ? null : text.replaceAll("\u00a0", " ").replace(/\r\n?/g, "\n");
-  } catch {
-    return null;
-  }
+  const text = decodeText(bytes);
+  const isUtf16 = (bytes[0] ?? 0) >= 0xfe && !text.includes("\uFFFD");
+  if (!(isUtf16 || isUtf8(bytes)) || text.includes("\0")) return null;
+  // Examples copied from web pages contain non-breaking spaces. The parser does not know CR alone as a line break.
+  return text.replaceAll("\u00a0", " ").replace(/\r\n?/g, "\n");
 }
 
 /** Converts a value to flag syntax. Returns null if the key sets nothing. */

@@ -119,7 +119,11 @@ export class HttpService {
     });
     const serve = (request: IncomingMessage, response: ServerResponse): void => {
       const peer = this.#sockets.get(request.socket) ?? UNKNOWN_PEER;
-      if (response.socket === null) this.#addPipelined(request.socket, response);
+      if (response.socket === null) {
+        const waiting = this.#pipelined.get(request.socket) ?? new Set();
+        this.#pipelined.set(request.socket, waiting.add(response));
+        response.once("socket", () => waiting.delete(response));
+      }
       this.onWebRequest(new Http1Request(request, response, peer, this.#arriving, this.#unread));
     };
     this.#server.on("request", serve);
@@ -134,12 +138,6 @@ export class HttpService {
     this.#server.timeout = this.#limits.idleTimeoutMs;
     // Node starts to enforce the headers timeout on this event, but this server never listens.
     this.#server.emit("listening");
-  }
-
-  #addPipelined(socket: Socket, response: ServerResponse): void {
-    const waiting = this.#pipelined.get(socket) ?? new Set();
-    this.#pipelined.set(socket, waiting.add(response));
-    response.once("socket", () => waiting.delete(response));
   }
 
   /** Node emits "upgrade" for any protocol, as requested by `curl --http2`. Such a connection continues with HTTP/1.1 (RFC 9110 7.8). */
