@@ -93,6 +93,25 @@ describe("writes and linearizable reads", () => {
       }
     }));
 
+  test.each(["hangs", "is cut off from its peers"])(
+    "avoid a leader that %s as soon as it is late, without waiting for the election",
+    (fault) =>
+      simulate({ seed: 1 }, async (sim) => {
+        const client = await settled(sim);
+        const [leader, faultMs] = [sim.leader!, sim.nowMs];
+        if (fault === "hangs") sim.member(leader).pause(10_000);
+        else for (const other of MEMBERS) sim.partition(leader, other);
+        const failedAtMs: number[] = [];
+        const writes: Promise<unknown>[] = [];
+        for (; sim.nowMs - faultMs < 4_000; await sim.sleep(20)) {
+          const sentMs = sim.nowMs - faultMs;
+          writes.push(client.kv.put("key", "x").catch(() => failedAtMs.push(sentMs)));
+        }
+        await Promise.all(writes);
+        expect(failedAtMs.filter((sentMs) => sentMs > 500)).toEqual([]);
+      }),
+  );
+
   test("are not delayed by a hung follower", () =>
     simulate({ seed: 1 }, async (sim) => {
       const client = await settled(sim);

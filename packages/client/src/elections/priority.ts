@@ -1,3 +1,8 @@
+/**
+ * Priorities in an election. The queue keeps its order, so that all etcd clients agree on the leader: a leader that finds a
+ * candidate with a higher priority transfers the term to it. The priority is part of the key, `<name>/0<three digits><lease>-…`.
+ * Lease ids have no leading zero, so the candidates above any priority are one range of keys.
+ */
 import { mustCount } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";

@@ -125,7 +125,8 @@ export interface RequestOptions extends LockOptions {
   /**
    * Settles as soon as the body has, without waiting for the server to confirm the release. This saves one of the two round trips.
    * Other clients may find the lock held for a moment longer, and a deletion of the lock that this client had not noticed when the
-   * body ended is not reported. Cannot be combined with `delay`. Default false.
+   * body ended is not reported. Close the client before `process.exit()`, or the lock may stay held until the session expires.
+   * Cannot be combined with `delay`. Default false.
    */
   readonly releaseInBackground?: boolean;
 }

@@ -327,19 +327,21 @@ class Balancer {
       return connection?.hasRoom === true ? connection : null;
     }
     const preferred = this.find(options.preferredEndpoint);
-    if (preferred?.connection?.hasRoom && options.preferredEndpoint !== options.avoidEndpoint) {
-      const { isSuspect, inquiry } = preferred.health;
-      if (!isSuspect && inquiry?.isOverdue !== true) return preferred.connection;
-    }
+    // It may have received all calls until now, so it gets no more while the others are compared with it.
+    const overdue = preferred?.health.inquiry?.isOverdue ? options.preferredEndpoint : undefined;
+    const rankOf = ({ target: { endpoint }, health }: Subchannel): number =>
+      health.isSuspect ? 2 : endpoint === options.avoidEndpoint || endpoint === overdue ? 1 : 0;
+    if (preferred?.connection?.hasRoom && rankOf(preferred) === 0) return preferred.connection;
     let best: ClientConnection | null = null;
     let bestRank = Number.POSITIVE_INFINITY;
     for (let tried = 0; tried < this.subchannels.length; tried += 1) {
       const at = this.#next % this.subchannels.length;
       this.#next = at + 1;
-      const { target, connection, health } = this.subchannels[at]!;
+      const subchannel = this.subchannels[at]!;
+      const { connection } = subchannel;
       if (connection === null) continue;
-      // A call waits for room on a preferred endpoint rather than go to a worse one.
-      const rank = health.isSuspect ? 2 : target.endpoint === options.avoidEndpoint ? 1 : 0;
+      // A call waits for room on a better endpoint rather than go to a worse one.
+      const rank = rankOf(subchannel);
       if (rank > bestRank || (rank === bestRank && best !== null)) continue;
       bestRank = rank;
       best = connection.hasRoom ? connection : null;

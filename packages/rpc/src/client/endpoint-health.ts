@@ -18,6 +18,6 @@ interface Inquiry {
   roundBeganMs: number;
   /** Until then the other endpoints are not probed, unless a unary call is waiting. Monotonic ms. */
   readonly compareFromMs: number;
-  /** The comparison has begun, so calls no longer prefer the endpoint. */
+  /** The comparison has begun, so calls that prefer the endpoint avoid it instead. */
   isOverdue?: true;
 }

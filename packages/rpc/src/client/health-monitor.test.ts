@@ -86,13 +86,13 @@ class Rig {
   }
 }
 
-test("an endpoint is not preferred while its probe is overdue, even if no other one answers", () => {
+test("a preferred endpoint is avoided while its probe is overdue, even if no other one answers", () => {
   const rig = new Rig();
   Object.assign(rig.delaysMs, { "a:1": 2_000, "b:1": 2_000, "c:1": 2_000 });
   const endpoints = () => new Set([1, 2, 3].map(() => rig.sendPreferring("a:1")));
   expect(endpoints().size).toBe(1);
   rig.clock.advance(450);
-  expect(endpoints().size).toBe(3);
+  expect(endpoints()).not.toContain("a:1");
   Object.assign(rig.delaysMs, { "a:1": 1, "b:1": 1, "c:1": 1 });
   rig.clock.advance(5_000);
   expect(endpoints()).toEqual(new Set(["a:1"]));
