@@ -113,7 +113,10 @@ function watchEvents(namespace: Namespace, events: readonly WireEvent[]): WatchE
  * ```
  */
 export interface WatchOptions {
-  /** The first revision to deliver, inclusive. Default: the next revision after the watch is created. */
+  /**
+   * The first revision to deliver, inclusive. Default: the next revision on the member that creates the watch. That member may lag, so a
+   * write that has just completed can still be delivered. To exclude it, pass its revision plus one.
+   */
   readonly from?: number;
   /** Delivers only this type of event. Default: both types. */
   readonly only?: "put" | "delete";
