@@ -129,9 +129,7 @@ class Workload {
       this.#repeat("add", 700, () => writer.queue("unread").add("job"));
     }
     const holder = await clientAt(this.#badMember);
-    // A request that was moved may still arrive later, and occupies its lock until the client has deleted the entry again.
-    let tries = 0;
-    this.#repeat("try", 300, async () => (await holder.locks.try(`free-${tries++}`))!.release());
+    this.#repeat("try", 300, async () => (await holder.locks.try("free"))!.release());
     const term = await holder.election("leader").campaign();
     let count = 0;
     this.#repeat("guarded write", 300, async () => {

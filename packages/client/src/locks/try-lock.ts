@@ -1,7 +1,9 @@
 import { pause } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
+import type { KeyValue } from "../kv/key-value.ts";
 import { op, type RangeResult } from "../kv/op.ts";
+import { PendingReleases } from "../ownership/cleanup.ts";
 import {
   abandon,
   type Creation,
@@ -58,8 +60,13 @@ export async function enterIfFree(
   return null;
 }
 
+/** Whether this client has given up the entry. A request that it left at a slow member can create one after the release. */
+function isAbandoned(context: ClientContext, { keyText }: KeyValue): boolean {
+  return context.shared(PendingReleases).has(keyText);
+}
+
 /**
- * Reads the queues to see whether the claim would be granted.
+ * Reads the queues to see whether the claim would be granted, and deletes this client's abandoned entries from them.
  * @returns null if not; otherwise conditions that hold as long as no entry is added
  */
 async function checkQueues(
@@ -72,8 +79,12 @@ async function checkQueues(
     .then(...names.map((name) => op.getAll({ prefix: queuePrefix(name) })))
     .commitAs("read", { signal });
   for (const [at, queue] of (results as RangeResult[]).entries()) {
+    const abandoned = queue.items.filter((item) => isAbandoned(context, item));
+    for (const { key } of abandoned) {
+      await context.txn().then(op.delete(key)).commitAs("idempotent", { signal });
+    }
     const places = queue.items
-      .filter(isEntry)
+      .filter((item) => isEntry(item) && !abandoned.includes(item))
       .map(placeOf)
       .sort((a, b) => a.createRevision - b.createRevision);
     const contradiction = disagreement(claim, places);
@@ -142,5 +153,6 @@ async function enterIf(
   }
   if (wasUncertain) giveUp(null);
   else context.shared(EntryNonces).giveBack(session, nonce);
-  return queues.some(({ items }) => items.some(isContenderKey)) ? "taken" : "unclear";
+  const isRival = (item: KeyValue) => isContenderKey(item) && !isAbandoned(context, item);
+  return queues.some(({ items }) => items.some(isRival)) ? "taken" : "unclear";
 }

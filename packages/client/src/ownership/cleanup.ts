@@ -68,6 +68,7 @@ export class PendingReleases {
   readonly #keys: ReleasedKeys;
   /** Each ends the watch on one key. Oldest first. */
   readonly #watched = new Set<AbortController>();
+  readonly #pending = new Set<string>();
 
   constructor(context: ClientContext, keys: ReleasedKeys = keysOf(context)) {
     this.#runtime = context.runtime;
@@ -75,7 +76,15 @@ export class PendingReleases {
   }
 
   add(session: KeySession, key: string, options: ReleaseOptions): void {
-    this.#clear(session, key, options).catch(() => options.onLost?.());
+    this.#pending.add(key);
+    void this.#clear(session, key, options)
+      .catch(() => options.onLost?.())
+      .finally(() => this.#pending.delete(key));
+  }
+
+  /** Whether the key is being deleted, or will be if it appears. */
+  has(key: string): boolean {
+    return this.#pending.has(key);
   }
 
   async #clear(session: KeySession, key: string, options: ReleaseOptions): Promise<void> {
