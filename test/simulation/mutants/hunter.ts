@@ -18,7 +18,7 @@ export interface HuntOptions {
 
 export interface Verdict {
   readonly mutant: Mutant;
-  readonly outcome: "killed" | "survived" | "unsound";
+  readonly outcome: "killed" | "survived" | "unsound" | "unfinished";
   /** Until it was killed, that one included. Count. */
   readonly seeds: number;
   /** What the failing run said; empty if none failed. */
@@ -40,7 +40,13 @@ export async function huntAll(
     const verdicts: Verdict[] = [];
     const worker = async (): Promise<void> => {
       for (let mutant = waiting.shift(); mutant !== undefined; mutant = waiting.shift()) {
-        const verdict = await hunt(mutant, options, directory, shipped);
+        const startedMs = performance.now();
+        const verdict = await hunt(mutant, options, directory, shipped).catch(
+          ({ message: reason }: Error): Verdict => {
+            const elapsedMs = performance.now() - startedMs;
+            return { mutant, outcome: "unfinished", seeds: 0, reason, elapsedMs };
+          },
+        );
         verdicts.push(verdict);
         onVerdict(verdict);
       }
@@ -85,7 +91,7 @@ function runHunt(
   return outcomeOf(child, timeoutMs);
 }
 
-/** What a hunt printed last. A process that says nothing was killed by what it ran, or by its time. */
+/** The result that the process printed last. */
 function outcomeOf(child: ChildProcess, timeoutMs: number): Promise<Hunt> {
   return new Promise((resolve, reject) => {
     let output = "";
@@ -102,7 +108,7 @@ function outcomeOf(child: ChildProcess, timeoutMs: number): Promise<Hunt> {
       clearTimeout(timer);
       const last = output.trimEnd().split("\n").at(-1) ?? "";
       if (last.startsWith("{")) resolve(JSON.parse(last) as Hunt);
-      else reject(new Error(`a hunt ended without a word: ${errors}`));
+      else reject(new Error(`the process crashed or timed out without a result: ${errors}`));
     });
   });
 }

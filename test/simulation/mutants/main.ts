@@ -11,7 +11,8 @@ import { type HuntOptions, huntAll, type Verdict } from "./hunter.ts";
 import { mutantsSection } from "./table.ts";
 
 const SEEDS_MAX_DEFAULT = 2_000;
-const HUNT_TIMEOUT_MS = 15 * 60_000;
+/** The rarest mutants need about a thousand seeds. */
+const HUNT_TIMEOUT_MS = 45 * 60_000;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
