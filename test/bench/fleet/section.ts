@@ -175,5 +175,5 @@ export const fleetSection = pairSection({
   ],
   contestants: ["Conclave", "etcd"],
   needs: etcdServer,
-  rows: [row("fleet-1000", 1_000), row("fleet-10000", 10_000)],
+  rows: [row("fleet-1000", 1_000), row("fleet-3000", 3_000)],
 });

@@ -111,7 +111,7 @@ function tableOf(columns: readonly string[], lines: readonly string[][]): string
 
 function conditions(contestants: readonly string[], { effort, remark }: Order): string {
   return [
-    `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; Node ${process.versions.node}. ${effort.rounds} rounds of ${effort.durationMs / 1000} s each after ${effort.warmUpMs / 1000} s of warm-up, alternating.`,
-    `Pairs of figures are ${contestants.join(" : ")}, medians; a ratio is the median of the rounds' ratios.\n`,
+    `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; Node ${process.versions.node}. ${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s.`,
+    `Pairs of figures are ${contestants.join(" : ")}.\n`,
   ].join("\n");
 }

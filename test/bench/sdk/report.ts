@@ -49,8 +49,7 @@ export function conditions(plan: Plan, effort: Effort, remark: string): string {
   const versions = Object.entries(plan.versions()).map(([name, version]) => `${name} ${version}`);
   return [
     `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; ${versions.join(", ")}.`,
-    `Client and server share the machine. ${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s, alternating;`,
-    `medians.`,
+    `${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s.`,
   ].join("\n");
 }
 

@@ -91,8 +91,7 @@ export function conditions({ effort, remark }: Order): string {
   const go = spawnSync("go", ["version"], { encoding: "utf8" }).stdout?.split(" ")[2];
   return [
     `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; Node ${process.versions.node}, etcd ${etcdVersion()}, ${go}.`,
-    `The load generator and the servers share the machine and its disk. ${effort.rounds} rounds of ${effort.durationMs / 1000} s each after ${effort.warmUpMs / 1000} s of warm-up, with the`,
-    "servers alternating; request workloads also warm up each member first. Figures are medians; a ratio is the median of the rounds' ratios.",
+    `${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s.`,
   ].join("\n");
 }
 

@@ -13,6 +13,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     bug: "etcd #12528, L6",
     title: "The end of a lease that an earlier leader asked for is carried out in a later term",
     simulator: "cluster",
+    isRare: true,
     edits: [
       {
         file: "packages/state-machine/src/command-executor.ts",
