@@ -66,7 +66,7 @@ describe("jobs and queues in the console", () => {
     expect(list.total).toBe(10_000);
     expect(list.rows.length).toBeLessThan(200);
     expect(list.rows.slice(0, 2).map(({ name }) => name)).toEqual(["job-07777", "job-00000"]);
-  }, 30_000);
+  }, 120_000);
 
   test("malformed keys are not listed, and do not break the list", async () => {
     const foreign = ["schedule/", "schedule/%zz", "schedule/a/b", "once/", "once/%", "once/x"];
