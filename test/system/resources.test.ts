@@ -5,10 +5,11 @@ import { connect as connectHttp2 } from "node:http2";
 import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls } from "node:tls";
 import * as sdk from "@conclave/client";
 import { Watch, WatchRequest } from "@conclave/wire";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { freePorts } from "../support/free-ports.ts";
 import { ProcessCluster } from "../support/process-cluster.ts";
 import { conclaveServer } from "../support/tools.ts";
@@ -97,36 +98,57 @@ function ownCgroup(): string | null {
   }
 }
 
-test.skipIf(ownCgroup() === null)(
-  "a member with 512 MiB survives 600 concurrent uploads of 1 MB",
-  LONG,
-  async () => {
-    const cgroup = `${ownCgroup()}/conclave-test-${process.pid}`;
-    await mkdir(cgroup);
-    onTestFinished(() => rmdir(cgroup));
-    await writeFile(`${cgroup}/memory.limit_in_bytes`, String(512 * 2 ** 20));
-    await using deployment = await startAfter(`echo $$ > ${cgroup}/cgroup.procs`);
+/** Starts a member with 512 MiB. */
+async function startSmall(): Promise<ProcessCluster> {
+  const cgroup = `${ownCgroup()}/conclave-test-${process.pid}`;
+  await mkdir(cgroup);
+  onTestFinished(() => rmdir(cgroup));
+  await writeFile(`${cgroup}/memory.limit_in_bytes`, String(512 * 2 ** 20));
+  return startAfter(`echo $$ > ${cgroup}/cgroup.procs`);
+}
+
+const BODY = Buffer.alloc(1_000_000);
+const HEAD = `PUT /v3/text/keys/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${BODY.length + 1}\r\n\r\n`;
+
+const statusOf = (socket: Socket): Promise<string> =>
+  new Promise((resolve) => {
+    socket.once("data", (response) => resolve(String(response).slice(9, 12)));
+    socket.once("close", () => resolve("closed"));
+  });
+
+describe.skipIf(ownCgroup() === null)("a member with 512 MiB", LONG, () => {
+  test("survives 600 concurrent uploads of 1 MB", async () => {
+    await using deployment = await startSmall();
     const { clientPort } = deployment.members[0]!.settings;
-    const body = Buffer.alloc(1_000_000);
     const sockets = await leak(clientPort, 600);
-    const head = `PUT /v3/text/keys/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${body.length + 1}\r\n\r\n`;
-    const statuses = sockets.map(
-      (socket) =>
-        new Promise<string>((resolve) => {
-          socket.once("data", (response) => resolve(String(response).slice(9, 12)));
-          socket.once("close", () => resolve("closed"));
-        }),
-    );
+    await get(connect(clientPort), "/version"); // The member has now accepted the others.
+    const statuses = sockets.map(statusOf);
     // No request is complete until all have sent their megabyte.
-    for (const socket of sockets) socket.write(head);
-    await Promise.all(sockets.map((socket) => new Promise((sent) => socket.write(body, sent))));
+    for (const socket of sockets) socket.write(HEAD);
+    await Promise.all(sockets.map((socket) => new Promise((sent) => socket.write(BODY, sent))));
     for (const socket of sockets) socket.write("x");
     expect(await Promise.all(statuses)).toContain("200");
     const metrics = await get(connect(clientPort), "/metrics");
     expect(metrics).toContain(`conclave_memory_limit_bytes ${512 * 2 ** 20}`);
     expect(metrics).toMatch(/refusals_total\{resource="request_bytes"\} [1-9]/);
-  },
-);
+  });
+
+  test("survives 500 uploads of 1 MB that arrive one by one, faster than it stores them", async () => {
+    await using deployment = await startSmall();
+    const member = deployment.members[0]!;
+    const { clientPort } = member.settings;
+    // The kernel queues the connections and their data, and the member then takes one in each turn.
+    process.kill(member.pid, "SIGSTOP");
+    const sockets = await leak(clientPort, 500);
+    const statuses = sockets.map(statusOf);
+    for (const socket of sockets) for (const part of [HEAD, BODY, "x"]) socket.write(part);
+    await sleep(1_500);
+    process.kill(member.pid, "SIGCONT");
+    expect(await Promise.all(statuses)).toContain("200");
+    await using client = await sdk.connect(deployment.endpoints, PATIENT);
+    await client.kv.put("k", BODY, PATIENT);
+  });
+});
 
 test(
   "a client that leaks watch streams is refused before the heap is full, and others are served",

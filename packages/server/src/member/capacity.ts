@@ -14,6 +14,7 @@ const UNIT_BYTES = {
   watches: KIB,
   /** A write is copied on its way through the log into the store. */
   request_bytes: 6,
+  write_bytes: 6,
   snapshots: 64 * KIB * KIB,
   index_bytes: 1,
 } as const;
@@ -53,6 +54,7 @@ export class Capacity {
     calls: 0,
     watches: 0,
     request_bytes: 0,
+    write_bytes: 0,
     snapshots: 0,
   };
   readonly #host: HostResources;

@@ -26,6 +26,8 @@ import type { MemberState } from "./state.ts";
 const READS_MAX = 100_000;
 /** Election timeouts are drawn in ticks: short ticks make it unlikely that two members draw the same. */
 const TICKS_PER_HEARTBEAT = 10;
+/** Smaller commands, such as those of locks and leases, are never refused for lack of memory. */
+const LARGE_COMMAND_BYTES = 2 * 1024;
 /** How often a leader checks whether its leadership transfer has completed. Milliseconds. */
 const HAND_OVER_POLL_MS = 2;
 
@@ -193,8 +195,20 @@ export class Consensus {
       waiter.onRefused(refusal);
       return;
     }
+    if (!isUrgent && !this.#hasMemoryFor(body)) {
+      waiter.onRefused(EtcdErrors.tooManyRequests);
+      return;
+    }
     this.#proposer.submit(kind, body, waiter, isUrgent);
     this.#driver.wake();
+  }
+
+  /** The queues between a client and the store have fixed limits, which together exceed the memory of a small container. */
+  #hasMemoryFor({ length }: Uint8Array): boolean {
+    if (length < LARGE_COMMAND_BYTES) return true;
+    const { unappliedBytes } = this.#driver;
+    if (unappliedBytes === 0) return true;
+    return this.#o.capacity?.admit("write_bytes", unappliedBytes + length) !== false;
   }
 
   /** Another member's batch: see {@link RaftDriver.proposeForwarded}. */

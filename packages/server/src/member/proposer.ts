@@ -62,6 +62,10 @@ export class Proposer {
     return this.#waiting.count;
   }
 
+  get unsentBytes(): number {
+    return this.#closedBytes + this.#open.sizeBytes;
+  }
+
   get hasUnsent(): boolean {
     return this.#closed.length > 0 || this.#open.count > 0;
   }
@@ -88,10 +92,9 @@ export class Proposer {
   }
 
   #hasRoomFor(body: Uint8Array): boolean {
-    const unsentBytes = this.#closedBytes + this.#open.sizeBytes;
     return (
       this.#waiting.count < this.#limits.waitersMax &&
-      unsentBytes + body.length <= this.#limits.unsentBytesMax
+      this.unsentBytes + body.length <= this.#limits.unsentBytesMax
     );
   }
 

@@ -142,6 +142,11 @@ export class RaftDriver {
     return this.#toApply.length > APPLY_QUEUE_MAX || this.#o.log.isFull;
   }
 
+  /** The size of this member's commands that have not been applied yet. */
+  get unappliedBytes(): number {
+    return this.#o.proposer.unsentBytes + this.#sent.bytes;
+  }
+
   /** True while this member leads and has applied everything committed before its term. */
   get isLeading(): boolean {
     return this.#leadingTerm !== 0 && this.#leadingTerm === this.#o.raft.term;

@@ -17,6 +17,8 @@ export class SentBatches {
   readonly #onAnswered: (batch: ProposalBatch, index: LogIndex) => void;
   /** In order of sending, hence of term. */
   #sent: SentBatch[] = [];
+  /** The size of these batches. */
+  bytes = 0;
 
   /** @param onAnswered called when a batch has no waiters left, usually because its commands completed */
   constructor(proposer: Proposer, onAnswered: (batch: ProposalBatch, index: LogIndex) => void) {
@@ -26,6 +28,7 @@ export class SentBatches {
 
   add(sent: SentBatch): void {
     this.#sent.push(sent);
+    this.bytes += sent.batch.entryData.length;
   }
 
   /**
@@ -36,6 +39,7 @@ export class SentBatches {
     const at = this.#sent.indexOf(sent);
     if (at === -1) return;
     this.#sent.splice(at, 1);
+    this.bytes -= sent.batch.entryData.length;
     if (this.#proposer.isAwaited(sent.batch)) this.#proposer.giveBack(sent.batch);
   }
 
@@ -46,6 +50,7 @@ export class SentBatches {
       const isAwaited = this.#proposer.isAwaited(batch);
       if (isAwaited && term >= appliedTerm) return;
       this.#sent.shift();
+      this.bytes -= batch.entryData.length;
       if (isAwaited) this.#proposer.giveBack(batch);
       else this.#onAnswered(batch, index);
     }
@@ -55,6 +60,7 @@ export class SentBatches {
   abandon(): void {
     const abandoned = this.#sent;
     this.#sent = [];
+    this.bytes = 0;
     for (const { batch } of abandoned) {
       this.#proposer.refuse(batch, EtcdErrors.timeoutDueToLeaderFail);
     }
