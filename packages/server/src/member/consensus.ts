@@ -151,6 +151,8 @@ export class Consensus {
       clock,
       tickMs: tickMsOf(options),
       defer: options.defer,
+      // Like requests that are still arriving, committed entries have yet to be copied into the store.
+      hasMemoryFor: (bytes) => options.capacity?.hasMemoryFor("request_bytes", bytes) ?? true,
     });
     peers.setListener({
       step: (message) => this.#driver.step(message),

@@ -18,6 +18,18 @@ import { ReadGate } from "./read-gate.ts";
 const TIMEOUT_MS = 7_000;
 const TICK_MS = 100;
 
+test("a member without memory for its apply backlog accepts no entries or proposals until it has applied it", () => {
+  const { driver, raft, append } = follower({}, 1_500);
+  const data = Buffer.alloc(1_000);
+  driver.holdApplying();
+  for (let index = 1; index <= 3; index += 1) append(1, index, index === 1 ? 0 : 1, data);
+  expect([raft.lastIndex, driver.isOverloaded]).toEqual([2, true]);
+  driver.releaseApplying(2);
+  driver.holdApplying();
+  append(1, 3, 1);
+  expect([raft.lastIndex, driver.isOverloaded]).toEqual([3, false]);
+});
+
 interface Forwarded {
   readonly term: number;
   readonly batch: ProposalBatch;
@@ -25,7 +37,7 @@ interface Forwarded {
 }
 
 /** Member 2 of two. The test sends the messages of member 1, the leader. */
-function follower(config: Partial<RaftConfig> = {}) {
+function follower(config: Partial<RaftConfig> = {}, backlogBytesMax = Number.POSITIVE_INFINITY) {
   const clock = new VirtualClock();
   const membership = membershipOf([1n, 2n], []);
   const raft = new Raft({
@@ -86,6 +98,7 @@ function follower(config: Partial<RaftConfig> = {}) {
     },
     clock,
     tickMs: TICK_MS,
+    hasMemoryFor: (bytes) => bytes <= backlogBytesMax,
     defer: (callback) => {
       clock.setTimer(0, callback);
     },

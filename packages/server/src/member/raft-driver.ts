@@ -73,12 +73,14 @@ export interface RaftDriverOptions {
   readonly tickMs: number;
   /** Runs a callback at the end of this turn of the event loop (setImmediate). */
   readonly defer: (callback: () => void) => void;
+  /** Whether there is memory for an apply backlog of this size. */
+  readonly hasMemoryFor: (backlogBytes: number) => boolean;
 }
 
 /** Proposals pause while more committed entries than this are waiting to be applied, as in etcd. Count. */
 const APPLY_QUEUE_MAX = 5_000;
 
-/** Above this apply backlog, a follower drops appends. The leader resends them, or sends a snapshot. Bytes. */
+/** Above this apply backlog, or earlier if memory is short, a follower drops appends. The leader resends them, or sends a snapshot. Bytes. */
 export const APPLY_QUEUE_BYTES_MAX = 128 * 1024 * 1024;
 
 /** Entries applied in one turn of the event loop; the rest follows in the next turn. Bytes. */
@@ -139,7 +141,10 @@ export class RaftDriver {
 
   /** The disk or the state machine is behind, so nothing is proposed until it has caught up. */
   get isOverloaded(): boolean {
-    return this.#toApply.length > APPLY_QUEUE_MAX || this.#o.log.isFull;
+    const { log, hasMemoryFor } = this.#o;
+    return (
+      this.#toApply.length > APPLY_QUEUE_MAX || log.isFull || !hasMemoryFor(this.#toApplyBytes)
+    );
   }
 
   /** The size of this member's commands that have not been applied yet. */
@@ -154,7 +159,8 @@ export class RaftDriver {
 
   step(message: Message): void {
     if (this.#stopped) return;
-    const isTooMuch = this.#toApplyBytes >= APPLY_QUEUE_BYTES_MAX;
+    const bytes = this.#toApplyBytes;
+    const isTooMuch = bytes >= APPLY_QUEUE_BYTES_MAX || !this.#o.hasMemoryFor(bytes);
     if (isTooMuch && message.type === "append" && message.entries.length > 0) return;
     this.wake();
     this.#o.raft.step(message);
