@@ -42,6 +42,7 @@ const STOPPED_BY_CORRUPT: ReadonlySet<number> = new Set([
   CommandKind.PUT,
   CommandKind.DELETE_RANGE,
   CommandKind.TXN,
+  CommandKind.RESERVE_TXN,
   CommandKind.COMPACT,
   CommandKind.LEASE_GRANT,
   CommandKind.LEASE_REVOKE,
@@ -124,6 +125,7 @@ export class CommandExecutor {
       case CommandKind.DELETE_RANGE:
         return this.#deleteRange(command, wantsAnswer);
       case CommandKind.TXN:
+      case CommandKind.RESERVE_TXN:
         return this.#txn(command, wantsAnswer);
       case CommandKind.COMPACT:
         return this.#compact(command.body());

@@ -113,6 +113,7 @@ test("each kind of command keeps the version of its batch, and none is above the
     ["AUTH", 2, 2],
     ["DOWNGRADE", 2, 2],
     ["USER_LIMITS", 3, 3],
+    ["RESERVE_TXN", 4, 4],
   ]);
   expect(Math.max(...versions.flat().map(Number).filter(Number.isInteger))).toBe(
     COMMAND_BATCH_VERSION,

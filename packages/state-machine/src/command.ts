@@ -14,7 +14,7 @@ import { assert, type ByteString, byteStringOf } from "@conclave/base";
  * The version is the lowest that supports every command in the batch. A member that does not support it stops instead of skipping the
  * entry. A release with new kinds raises the version by one, and `consensus.propose` refuses them until every member supports it.
  */
-export const COMMAND_BATCH_VERSION = 3;
+export const COMMAND_BATCH_VERSION = 4;
 
 const HEADER_BYTES = 17;
 const TWO_32 = 2 ** 32;
@@ -46,6 +46,8 @@ export const CommandKind = {
   DOWNGRADE: 11,
   /** conclavepb.SetLimitsRequest. */
   USER_LIMITS: 20,
+  /** Like TXN, but the NOSPACE alarm does not block it. */
+  RESERVE_TXN: 21,
 } as const;
 export type CommandKind = (typeof CommandKind)[keyof typeof CommandKind];
 
@@ -63,6 +65,7 @@ const KNOWN_SINCE: Readonly<Record<CommandKind, number>> = {
   [CommandKind.AUTH]: 2,
   [CommandKind.DOWNGRADE]: 2,
   [CommandKind.USER_LIMITS]: 3,
+  [CommandKind.RESERVE_TXN]: 4,
 };
 
 /** The lowest batch version that can contain a command of this kind, with or without a user. */

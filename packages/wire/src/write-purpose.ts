@@ -6,4 +6,10 @@
  */
 export const WRITE_PURPOSE_VERSIONS = { optional: -101, finishing: -102 } as const;
 
+/**
+ * A transaction that records the outcome of work that has started says so in the same way, with or without a purpose. It may use a reserve
+ * while the NOSPACE alarm is raised.
+ */
+export const OUTCOME_VERSION = -103;
+
 export type WritePurpose = keyof typeof WRITE_PURPOSE_VERSIONS;

@@ -1,10 +1,13 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { deferred } from "@conclave/base";
 import {
   type Client,
   type ConnectOptions,
+  compare,
   connect,
+  type Job,
   type Op,
   op,
   type UserLimits,
@@ -91,6 +94,9 @@ async function fill(write: (count: number) => Promise<unknown>): Promise<unknown
   }
   throw new Error("no write was refused");
 }
+
+const fillStore = (root: Client) => fill((count) => root.kv.put(`filler/${count}`, VALUE));
+const IS_OUTCOME = compare({ key: "k" }).version.ne(-103);
 
 const refusal = (code: string, text: string) => ({
   code,
@@ -402,7 +408,13 @@ describe.each(Object.entries(RECIPES))("a %s that has started", (_name, recipe) 
     },
   );
 
-  test("finishes and releases once a full store has space again", async () => {
+  test("finishes and releases while the store is full", async () => {
+    const { bank, root } = await tenants(null, { quotaBackendBytes: 1e6 });
+    await expectFinished(bank, () => fillStore(root));
+    await expect(bank.kv.put("k", "")).rejects.toMatchObject({ code: "NO_SPACE" });
+  });
+
+  test("finishes and releases once a full store without a reserve has space again", async () => {
     const { bank, root } = await tenants(null, { quotaBackendBytes: 1e6 });
     const makeSpace = async (): Promise<void> => {
       const { revision } = await root.kv.deleteAll("filler/");
@@ -411,7 +423,15 @@ describe.each(Object.entries(RECIPES))("a %s that has started", (_name, recipe) 
     };
     let freed: Promise<void> = Promise.resolve();
     await expectFinished(bank, async () => {
-      await fill((count) => root.kv.put(`filler/${count}`, VALUE));
+      await fillStore(root);
+      for (const size of [1_000_000, 20_000, 500, 0])
+        await fill(() =>
+          root
+            .txn()
+            .if(IS_OUTCOME)
+            .then(op.put("filler/k", "x".repeat(size)))
+            .commit(),
+        );
       freed = sleep(300).then(makeSpace);
     });
     await freed;
@@ -429,6 +449,39 @@ test.each([{ storedBytes: 1 }, { leases: 1 }, { watches: 1 }, { requestsPerSecon
     expect([await take(), await take(), await take()]).toEqual([true, true, false]);
   },
 );
+
+test("in a full store, running jobs record their outcomes, and no other work starts", async () => {
+  const { bank, root } = await tenants(null, { quotaBackendBytes: 1e6 });
+  const queue = bank.queue<string>("mail");
+  for (const value of ["commit", "transact", "fail", "next"]) await queue.add(value, { id: value });
+  const started: string[] = [];
+  const full = deferred<void>();
+  const handler = async (job: Job<string>): Promise<void> => {
+    started.push(job.value);
+    await full.promise;
+    if (job.value === "fail") throw new Error("no");
+    if (job.value === "commit") await job.kv.commit([op.put("result/commit", VALUE), job.done]);
+    else {
+      await bank.transact(async (tx) => {
+        tx.require(job);
+        tx.put("result/transact", VALUE);
+        tx.add(job.done);
+      });
+    }
+  };
+  await using _worker = queue.work(handler, { concurrency: 3, retries: 0, onError() {} });
+  await eventually(async () => expect(started).toHaveLength(3), 30_000);
+  await fillStore(root);
+  full.resolve();
+  await eventually(async () => {
+    expect(await queue.counts()).toEqual({ waiting: 1, delayed: 0, running: 0, dead: 1 });
+  }, 30_000);
+  expect(await bank.kv.count("result/")).toBe(2);
+  await expect(bank.once("charge", () => expect.unreachable())).rejects.toMatchObject({
+    code: "NO_SPACE",
+  });
+  expect(started).toHaveLength(3);
+});
 
 test("a once does not start at the storage limit", async () => {
   const { bank, root } = await tenants({ storedBytes: 1e6 });

@@ -3,7 +3,7 @@ import { orAborted } from "../abort.ts";
 import { checkOptions, nameOf, type Rules } from "../arguments.ts";
 import { type ClientContext, sessionFor } from "../context.ts";
 import { ConclaveError, hasCode, type Outcome } from "../errors.ts";
-import { type Comparison, compare } from "../kv/compare.ts";
+import { asOutcome, type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { textOf } from "../kv/keys.ts";
 import { type Op, op } from "../kv/op.ts";
@@ -156,7 +156,8 @@ class KeyBarrier implements Barrier {
     if (held.leaseId === 0n && held.text !== RELEASED) return await write([], op.delete(key));
     const { value } = compare({ key });
     const mark = op.put(key, RELEASED, { keepLease: true });
-    const wasHeld = held.text !== RELEASED && (await write([value.ne(RELEASED)], mark));
+    const wasHeld =
+      held.text !== RELEASED && (await write([value.ne(RELEASED), asOutcome(key)], mark));
     await write([value.eq(RELEASED)], op.delete(key));
     return wasHeld;
   }

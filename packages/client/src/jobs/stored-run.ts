@@ -2,7 +2,7 @@
 import { type Event, EventType, type WritePurpose } from "@conclave/wire";
 import { inDoubt } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
-import { type Comparison, compare, withPurpose } from "../kv/compare.ts";
+import { asOutcome, type Comparison, compare, withPurpose } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { textOf } from "../kv/keys.ts";
 import { type Op, op } from "../kv/op.ts";
@@ -69,7 +69,8 @@ export class StoredRun {
     const { runtime } = this.#context;
     const key = this.#key;
     const replacedLeaseId = this.pair?.leaseId ?? 0n;
-    const conditions = purpose === undefined ? guards : [...guards, withPurpose(key, purpose)];
+    const conditions = purpose === undefined ? [...guards] : [...guards, withPurpose(key, purpose)];
+    if (purpose === "finishing") conditions.push(asOutcome(key));
     const warnings = reporter ?? new ErrorReporter(`recording ${key}`, "CONCLAVE_JOB");
     const sentTexts = new Set<string | undefined>();
     const deniedUntilMs = runtime.clock.nowMs() + DENIED_RETRY_MS;

@@ -2,6 +2,7 @@ import {
   type CompareInit,
   CompareResult,
   CompareTarget,
+  OUTCOME_VERSION,
   WRITE_PURPOSE_VERSIONS,
   type WritePurpose,
 } from "@conclave/wire";
@@ -177,4 +178,9 @@ export function comparable<Value>(
 /** A comparison that is always true, and tells Conclave how a storage limit applies to the transaction. Requires: `key` may be read. */
 export function withPurpose(key: string, purpose: WritePurpose): Comparison {
   return compare({ key }).version.ne(WRITE_PURPOSE_VERSIONS[purpose]);
+}
+
+/** Like {@link withPurpose}: the transaction records the outcome of work that has started, so Conclave accepts it in a full store. */
+export function asOutcome(key: string): Comparison {
+  return compare({ key }).version.ne(OUTCOME_VERSION);
 }

@@ -1,5 +1,5 @@
 import { hasCode } from "../errors.ts";
-import { type Comparison, compare } from "../kv/compare.ts";
+import { asOutcome, type Comparison, compare } from "../kv/compare.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
 import { AgreedClock } from "../session/agreed-clock.ts";
 import { isFull } from "../session/full-store.ts";
@@ -13,7 +13,7 @@ import type { WorkerRegistration } from "./registration.ts";
 
 /** Characters of an error that are stored with a job. */
 const ERROR_CHARS_MAX = 2_000;
-/** Replaces an error that does not fit within the user's storage limit. */
+/** Replaces an error that does not fit within the user's storage limit or the quota. */
 const ERROR_OMITTED = "omitted: no space";
 
 /** What happens to a job after an attempt. */
@@ -125,6 +125,7 @@ export class Completions {
       await clock.check(keys.of("paused"), this.#signal).catch(() => {});
     }
     const conditions = this.#guard === undefined ? [] : [this.#guard];
+    if (!storesErrors) conditions.push(asOutcome(keys.of("paused")));
     const writes: Op<unknown>[] = [];
     const otherwise: Op<unknown>[] = [];
     const change = { ...NO_JOBS, running: -batch.length };

@@ -1,6 +1,6 @@
 import type { WritePurpose } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
-import { type Comparison, compare, withPurpose } from "../kv/compare.ts";
+import { asOutcome, type Comparison, compare, withPurpose } from "../kv/compare.ts";
 import { jsonIn, type KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
 import { isUncertain, retry } from "../retry.ts";
@@ -120,7 +120,7 @@ export class Ledger {
   async #rewrite(nonce: string, signal: AbortSignal): Promise<KeyValue | null> {
     const { results } = await this.#context
       .txn()
-      .if(this.#isUnchanged(), withPurpose(this.#key, "finishing"))
+      .if(this.#isUnchanged(), withPurpose(this.#key, "finishing"), asOutcome(this.#key))
       .then(this.#put(nonce, this.#counts), op.get(this.#key))
       .else(op.get(this.#key))
       .commitAs("idempotent", { signal });

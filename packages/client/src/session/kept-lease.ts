@@ -8,6 +8,7 @@ import type { ClientContext } from "../context.ts";
 import { hasCode } from "../errors.ts";
 import { isKind } from "../retry.ts";
 import { drawLeaseId } from "../runtime.ts";
+import { isFull } from "./full-store.ts";
 
 export interface KeptLease {
   readonly leaseId: bigint;
@@ -16,7 +17,7 @@ export interface KeptLease {
   readonly term: number;
 }
 
-/** @returns null at the user's lease limit. The work is done by then, so the caller stores its record without a lease. */
+/** @returns null at the user's lease limit, or in a full store. The work is done by then, so the caller stores its record without a lease. */
 export async function grantKeptLease(
   { transport, runtime }: ClientContext,
   ttlMs: number,
@@ -26,7 +27,7 @@ export async function grantKeptLease(
     const { ID, TTL, header } = await transport.call(Lease.LeaseGrant, request, "once", {});
     return { leaseId: ID, ttlMs: TTL * 1_000, term: Number(header?.raftTerm) };
   } catch (error) {
-    if (hasCode(error, "FAILED_PRECONDITION")) return null;
+    if (hasCode(error, "FAILED_PRECONDITION") || isFull(error)) return null;
     throw error;
   }
 }

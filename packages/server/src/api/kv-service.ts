@@ -47,7 +47,7 @@ import { KvReads } from "./kv-reads.ts";
 import { LongResponse } from "./long-response.ts";
 import { streamingRange } from "./range-stream.ts";
 import { leaseFull, type SizeLimits } from "./size-limits.ts";
-import { DELETE_RANGE, PUT, TXN, type WriteQueue } from "./write-queue.ts";
+import { DELETE_RANGE, PUT, RESERVE_TXN, TXN, type WriteQueue } from "./write-queue.ts";
 
 /**
  * The KV service: decodes and validates requests, passes them to the member, and encodes responses. The state machine implements the
@@ -175,8 +175,9 @@ class KvService {
       return;
     }
     const waiter = new CommandCall(call, "txn", this.#encodeTxn, this.#sendPending);
+    const type = this.#member.health.quota.usesReserve(request, body.length) ? RESERVE_TXN : TXN;
     const admitted = this.#member.limits.admitTxn(request, body.length, waiter);
-    if (admitted !== null) this.#writes.propose(TXN, call, request, body, admitted);
+    if (admitted !== null) this.#writes.propose(type, call, request, body, admitted);
   }
 
   compact(call: UnaryCall, request: CompactionRequest, body: Uint8Array): void {

@@ -55,6 +55,8 @@ export const TXN: WriteType<TxnRequestView> = {
   isAllowed: (rights, request) => rights.mayRunTxn(request, () => []),
 };
 
+export const RESERVE_TXN: WriteType<TxnRequestView> = { ...TXN, kind: CommandKind.RESERVE_TXN };
+
 /** Never refused for its cost, because the lease's expiry would cost the same. */
 export const LEASE_REVOKE: WriteType<LeaseRevokeRequest> = {
   kind: CommandKind.LEASE_REVOKE,

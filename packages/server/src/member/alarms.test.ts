@@ -1,14 +1,25 @@
 import { CommandBatch, CommandKind, MemoryStateStore, StateMachine } from "@conclave/state-machine";
-import { AlarmAction, AlarmRequest, AlarmType, PutRequest, TxnRequest } from "@conclave/wire";
+import {
+  AlarmAction,
+  AlarmRequest,
+  AlarmType,
+  CompareResult,
+  OUTCOME_VERSION,
+  PutRequest,
+  TxnRequest,
+} from "@conclave/wire";
 import { expect, test } from "vitest";
-import { Quota } from "./alarms.ts";
+import { OUTCOME_RESERVE_BYTES, Quota } from "./alarms.ts";
 
-function quotaOf(bytesMax: number) {
+function quotaOf(bytesMax: number, hasReserve = true) {
   const machine = new StateMachine({ store: new MemoryStateStore() });
   machine.finishLoad();
   let alarms = 0;
-  const quota = new Quota(machine, bytesMax, () => {
-    alarms += 1;
+  const quota = new Quota({
+    machine,
+    bytesMax,
+    raiseAlarm: () => (alarms += 1),
+    hasReserve: () => hasReserve,
   });
   let index = 0;
   const apply = (kind: CommandKind, body: Uint8Array): void => {
@@ -57,4 +68,39 @@ test("an alarm for any member refuses all growth until it is cleared", () => {
   expect(quota.checkTxn(txnOf({ success: [put] }), 1)).toMatchObject(NO_SPACE);
   apply(CommandKind.ALARM, AlarmRequest.encode({ action: AlarmAction.DEACTIVATE, ...alarm }));
   expect(quota.check(1)).toBeNull();
+});
+
+const MARK = { key: Buffer.from("k"), result: CompareResult.NOT_EQUAL, version: OUTCOME_VERSION };
+const OUTCOME = txnOf({ compare: [MARK], success: [put] });
+
+test("an outcome uses the reserve only if it does not fit, and raises the alarm", () => {
+  const { quota, alarms } = quotaOf(1_000);
+  expect([quota.usesReserve(OUTCOME, 100), quota.checkTxn(OUTCOME, 100)]).toEqual([false, null]);
+  expect([quota.usesReserve(OUTCOME, 900), quota.checkTxn(OUTCOME, 900)]).toEqual([true, null]);
+  expect(alarms()).toBe(1);
+});
+
+test("an outcome is refused while a member does not support the reserve", () => {
+  const { quota } = quotaOf(1_000, false);
+  expect(quota.usesReserve(OUTCOME, 900)).toBe(false);
+  expect(quota.checkTxn(OUTCOME, 900)).toMatchObject(NO_SPACE);
+});
+
+test("the reserve is bounded during the alarm of a full disk, and is renewed after it", () => {
+  const { quota, apply } = quotaOf(Number.POSITIVE_INFINITY);
+  const alarm = { memberID: 9n, alarm: AlarmType.NOSPACE };
+  const check = () => quota.checkTxn(OUTCOME, 0.4 * OUTCOME_RESERVE_BYTES);
+  for (let round = 0; round < 2; round += 1) {
+    apply(CommandKind.ALARM, AlarmRequest.encode({ action: AlarmAction.ACTIVATE, ...alarm }));
+    expect([check(), check(), check()]).toMatchObject([null, null, NO_SPACE]);
+    apply(CommandKind.ALARM, AlarmRequest.encode({ action: AlarmAction.DEACTIVATE, ...alarm }));
+    expect(quota.check(1)).toBeNull();
+  }
+});
+
+test("what other members admitted beyond the quota counts against the reserve", () => {
+  const { quota, apply } = quotaOf(1_000);
+  const value = Buffer.alloc(OUTCOME_RESERVE_BYTES);
+  apply(CommandKind.PUT, PutRequest.encode({ key: Buffer.from("k"), value }));
+  expect(quota.checkTxn(OUTCOME, 1_000)).toMatchObject(NO_SPACE);
 });

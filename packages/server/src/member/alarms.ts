@@ -5,6 +5,7 @@ import {
   AlarmRequest,
   AlarmType,
   type EtcdError,
+  OUTCOME_VERSION,
   type RequestOp,
   type TxnRequest,
 } from "@conclave/wire";
@@ -57,21 +58,29 @@ export class ClusterAlarms {
 /** etcd's quota cost of a put in addition to its key and value, and of a lease. Bytes. */
 const PUT_OVERHEAD_BYTES = 256;
 const LEASE_COST_BYTES = 64;
+/** What one member admits for outcomes until the store has space again, and how far they may take it beyond the quota. */
+export const OUTCOME_RESERVE_BYTES = 16 * 1024 * 1024;
+
+interface QuotaOptions {
+  readonly machine: StateMachine;
+  /** Infinity: none. */
+  readonly bytesMax: number;
+  readonly raiseAlarm: () => void;
+  /** Whether all members support RESERVE_TXN. */
+  readonly hasReserve: () => boolean;
+}
 
 /**
  * Refuses a request that would exceed the space quota, before it is proposed. Deletes, reads and compactions always pass, because they are
- * needed to free space. While the NOSPACE alarm is raised for any member, all members refuse.
+ * needed to free space. While the NOSPACE alarm is raised for any member, all members refuse, except for the outcomes of work that has started.
  */
 export class Quota {
-  readonly #machine: StateMachine;
-  /** Infinity: none. */
-  readonly #bytesMax: number;
-  readonly #raiseAlarm: () => void;
+  readonly #o: QuotaOptions;
+  /** Counted at admission, because the alarm may be for a disk that is full while the store is far below the quota. */
+  #reserveUsedBytes = 0;
 
-  constructor(machine: StateMachine, bytesMax: number, raiseAlarm: () => void) {
-    this.#machine = machine;
-    this.#bytesMax = bytesMax;
-    this.#raiseAlarm = raiseAlarm;
+  constructor(options: QuotaOptions) {
+    this.#o = options;
   }
 
   /** Why a put with a request of that size is refused, or null. */
@@ -85,16 +94,44 @@ export class Quota {
 
   /** A transaction without puts always passes. */
   checkTxn(request: TxnRequest, requestBytes: number): EtcdError | null {
-    const puts = Math.max(countPuts(request.success), countPuts(request.failure));
-    return puts === 0 ? null : this.#checkCost(PUT_OVERHEAD_BYTES * puts + requestBytes);
+    const costBytes = costOf(request, requestBytes);
+    const refusal = costBytes === 0 ? null : this.#checkCost(costBytes);
+    if (refusal === null || !this.usesReserve(request, requestBytes)) return refusal;
+    this.#reserveUsedBytes += costBytes;
+    return null;
+  }
+
+  /** Whether a transaction passes only because of the reserve, and must be proposed as RESERVE_TXN. Call it before {@link checkTxn}. */
+  usesReserve(request: TxnRequest, requestBytes: number): boolean {
+    if (!request.compare.some(({ version }) => version === OUTCOME_VERSION)) return false;
+    const costBytes = costOf(request, requestBytes);
+    if (costBytes === 0 || this.#fits(costBytes)) return false;
+    const usedBytes = Math.max(
+      this.#reserveUsedBytes,
+      this.#o.machine.sizeBytes - this.#o.bytesMax,
+    );
+    return usedBytes + costBytes <= OUTCOME_RESERVE_BYTES && this.#o.hasReserve();
   }
 
   #checkCost(costBytes: number): EtcdError | null {
-    if (this.#machine.isAlarmActive(AlarmType.NOSPACE)) return EtcdErrors.noSpace;
-    if (this.#machine.sizeBytes + costBytes < this.#bytesMax) return null;
-    this.#raiseAlarm();
+    if (this.#fits(costBytes)) {
+      this.#reserveUsedBytes = 0;
+      return null;
+    }
+    if (!this.#o.machine.isAlarmActive(AlarmType.NOSPACE)) this.#o.raiseAlarm();
     return EtcdErrors.noSpace;
   }
+
+  #fits(costBytes: number): boolean {
+    const isFull = this.#o.machine.isAlarmActive(AlarmType.NOSPACE);
+    return !isFull && this.#o.machine.sizeBytes + costBytes < this.#o.bytesMax;
+  }
+}
+
+/** 0 for a transaction without puts. */
+function costOf({ success, failure }: TxnRequest, requestBytes: number): number {
+  const puts = Math.max(countPuts(success), countPuts(failure));
+  return puts === 0 ? 0 : PUT_OVERHEAD_BYTES * puts + requestBytes;
 }
 
 /** Counts the puts in one branch. A nested transaction contributes its larger branch. */

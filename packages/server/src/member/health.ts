@@ -1,4 +1,5 @@
 import type { LogIndex, MemberId, Role, Term } from "@conclave/raft";
+import { CommandKind } from "@conclave/state-machine";
 import { AlarmType, type EtcdError } from "@conclave/wire";
 import { ClusterAlarms, Quota } from "./alarms.ts";
 import { AutoCompaction } from "./auto-compaction.ts";
@@ -50,7 +51,12 @@ export class Health implements ConsensusListener, StateListener {
       machine,
       propose: (kind, body, waiter) => consensus.propose(kind, body, waiter, true),
     });
-    this.quota = new Quota(machine, quotaBytes, () => this.#raiseNoSpace());
+    this.quota = new Quota({
+      machine,
+      bytesMax: quotaBytes,
+      raiseAlarm: () => this.#raiseNoSpace(),
+      hasReserve: () => peers.sharedCommands.refusalOf(CommandKind.RESERVE_TXN) === null,
+    });
     this.stateCheck = new StateCheck(options, state, consensus, peers, this.#alarms, (error) => {
       for (const callback of this.#onRefusing) callback(error);
     });

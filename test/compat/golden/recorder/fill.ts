@@ -198,6 +198,10 @@ export async function fillBeyondState(client: RawClient): Promise<void> {
   await compact(client, 30);
   await client.call("Maintenance.Alarm", { action: "ACTIVATE", alarm: "NOSPACE", memberID });
   await client.call("KV.DeleteRange", { key: "beyond/a" });
+  await client.call("KV.Txn", {
+    compare: [{ key: "beyond/outcome", target: "VERSION", result: "NOT_EQUAL", version: -103 }],
+    success: [{ request_put: { key: "beyond/outcome", value: "1" } }],
+  });
 }
 
 /** Adds a member that never starts, and removes it. Its ID is remembered permanently. */
