@@ -3,3 +3,9 @@ export const SERVER_TRAILER = "conclave-server";
 
 /** The member's wall clock, in ms since 1970. It is sent for a range with an explicit sort order by key, as schedules read their runs. */
 export const TIME_TRAILER = "conclave-time";
+
+/** For the same ranges. As a header, the client's clock: `MS PID@HOST`. As a trailer, all clocks that the member knows: `MS MS …`. */
+export const CLOCKS = "conclave-clocks";
+
+/** Clocks that differ by no more than this agree, ms. */
+export const CLOCK_TOLERANCE_MS = 10_000;

@@ -1,10 +1,31 @@
+import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { createChannel } from "@conclave/rpc";
+import { expect, onTestFinished, test } from "vitest";
+import { connectOver } from "../../../packages/client/src/client.ts";
 import { systemRuntime } from "../../../packages/client/src/runtime.ts";
 import { clientsOf } from "../../support/client-support.ts";
-import { describeEachServer } from "../../support/each-server.ts";
+import { describeEachServer, type ServerUnderTest } from "../../support/each-server.ts";
 
 const DAY_MS = 86_400_000;
+
+/** A client on the named host that knows one address. */
+async function connectFrom(
+  server: ServerUnderTest,
+  namespace: string,
+  host: string,
+  aheadMs: () => number,
+) {
+  const runtime = {
+    ...systemRuntime(),
+    process: `1@${host}`,
+    wallMs: () => Date.now() + aheadMs(),
+  };
+  const channel = createChannel({ endpoints: server.deployment.endpoints.slice(0, 1) });
+  const client = await connectOver(() => channel, { namespace }, runtime);
+  onTestFinished(() => client.close());
+  return client;
+}
 
 describeEachServer(
   "a process whose clock is wrong by a day",
@@ -12,8 +33,12 @@ describeEachServer(
     const clients = clientsOf(server);
 
     async function connectSkewed(aheadMs: () => number) {
-      const runtime = { ...systemRuntime(), wallMs: () => Date.now() + aheadMs() };
-      return (await clients.connectThrough((channel) => channel, {}, runtime)).client;
+      // A single member needs the word of a correct host.
+      if (server.deployment.endpoints.length === 1) {
+        const correct = await connectFrom(server, clients.namespace, "correct", () => 0);
+        await correct.queue<string>("other").add("", { delay: "1h" });
+      }
+      return await connectFrom(server, clients.namespace, "skewed", aheadMs);
     }
 
     test.each([DAY_MS, -DAY_MS])(
@@ -98,5 +123,29 @@ describeEachServer(
       expect(Math.max(...earlyMs)).toBeLessThan(1_000);
     }, 60_000);
   },
-  { sizes: [3], kinds: ["conclave"] },
+  { sizes: [3, 1], kinds: ["conclave"] },
+);
+
+describeEachServer(
+  "a wrong clock that nothing outvotes",
+  (server) => {
+    const clients = clientsOf(server);
+
+    test.each([
+      { who: "writer", writerMs: -DAY_MS, callerMs: 0 },
+      { who: "caller", writerMs: 0, callerMs: DAY_MS },
+    ])(
+      "does not repeat the once of another process as the $who",
+      async ({ writerMs, callerMs }) => {
+        const writer = await connectFrom(server, clients.namespace, hostname(), () => writerMs);
+        const caller = await connectFrom(server, clients.namespace, hostname(), () => callerMs);
+        await writer.once("digest", () => "first", { keep: "1h" });
+        const key = "conclave.jobs/once/digest";
+        const record = { ...JSON.parse((await writer.kv.get(key))!.text), pid: process.pid + 1 };
+        await writer.kv.put(key, JSON.stringify(record), { keepLease: true });
+        expect(await caller.once("digest", () => "second", { keep: "1h" })).toBe("first");
+      },
+    );
+  },
+  { sizes: [1] },
 );

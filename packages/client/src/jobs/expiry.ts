@@ -1,4 +1,5 @@
 /** Expiry of `once` records that have a `keep`, by the wall clock. See kept-lease.ts. */
+import { hostname } from "node:os";
 import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
@@ -18,20 +19,23 @@ interface ExpiryCheck {
   /** The caller's own `keep`: the server is not asked about a younger record. */
   readonly keepMs: number;
   readonly signal: AbortSignal;
-  /** The record is another caller's, so it is left to its lease unless that may have been reset. */
-  readonly isForeign?: boolean;
+  /** The record has another name than the caller's. */
+  readonly isSwept?: boolean;
 }
 
 /** Deletes a record if the `keep` that it was written with has passed. @returns whether the record is gone or has changed */
 export async function maybeExpire(
   context: ClientContext,
   pair: KeyValue | null,
-  { keepMs, signal, isForeign = false }: ExpiryCheck,
+  { keepMs, signal, isSwept = false }: ExpiryCheck,
 ): Promise<boolean> {
   if (pair === null) return false;
   const record = runRecordOf(pair.text);
   if (pair.leaseId === 0n && record.keepMs === undefined) return false;
-  const nowMs = await context.shared(AgreedClock).check(pair.keyText, signal);
+  // Another caller's record is left to its lease unless that may have been reset, and the member must agree that it is overdue.
+  const isForeign = isSwept || record.pid !== process.pid || record.host !== hostname();
+  const agreedMs = await context.shared(AgreedClock).check(pair.keyText, signal);
+  const nowMs = isForeign ? Math.min(agreedMs, context.transport.memberTimeMs) : agreedMs;
   const ageMs = nowMs - Date.parse(record.endedAt ?? "");
   const isOlderThan = (ttlMs: number) => ageMs > ttlMs + Math.min(ttlMs, CLOCK_SKEW_MS);
   if (pair.leaseId === 0n) {
@@ -67,7 +71,7 @@ export class OnceSweeper {
 
   async #sweep(keepMs: number): Promise<void> {
     const { kv, closed: signal } = this.#context;
-    const check = { keepMs, signal, isForeign: true };
+    const check = { keepMs, signal, isSwept: true };
     // Names are percent-encoded, so every key sorts below DEL.
     for (let from = ONCE_PREFIX, to = `${from}\x7f`; ; ) {
       const { items, more } = await kv.getAll({ from, to }, { signal, limit: SWEEP_PAGE });

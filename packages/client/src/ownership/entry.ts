@@ -11,13 +11,14 @@ import type { Session } from "../session/session.ts";
 import { discardEntry, type LeaseRef } from "./cleanup.ts";
 import { EntryNonces } from "./entry-nonces.ts";
 import { type Companion, EntryRequests } from "./entry-requests.ts";
-import { LocalQueues, type LocalTurn } from "./local-queue.ts";
+import type { LocalTurn } from "./local-queue.ts";
+import { LocalQueues } from "./local-queue.ts";
 import {
   isContenderKey,
   isGrantedJointly,
   isWide,
   obstacles,
-  placesIn,
+  placesBefore,
   queuePrefix,
   type View,
 } from "./order.ts";
@@ -133,9 +134,7 @@ export async function enterQueue(
   };
   const create = async (): Promise<Created> => {
     try {
-      // Sent synchronously if nothing is ahead: the next task relies on that.
-      if (local?.ahead) return await createBehind(context, entering, creation, local.ahead, signal);
-      return (await createEntry(context, entering, creation, null, signal))!;
+      return await createInOrder(context, entering, creation, signal);
     } catch (error) {
       if (!mayRepeat(error) || signal.aborted) throw error;
       creation.wasUncertain ||= isUncertain(error);
@@ -151,10 +150,28 @@ export async function enterQueue(
   };
   const mayRepeat = (error: unknown): boolean => isUncertain(error) || outages.retryIf(error);
   try {
-    const created = await retry(runtime, { signal, retryIf: mayRepeat }, create);
+    const { createRevision, wasGranted, ahead, view } = await retry(
+      runtime,
+      { signal, retryIf: mayRepeat },
+      create,
+    );
     const { wasUncertain } = creation;
-    const entry = { names, claim, value, keys, companionKeys, session, leaseId, nonce, local };
-    return Object.assign(entry, created, { wasUncertain });
+    return {
+      names,
+      claim,
+      value,
+      keys,
+      companionKeys,
+      session,
+      leaseId,
+      nonce,
+      local,
+      createRevision,
+      wasUncertain,
+      wasGranted,
+      ahead,
+      view,
+    };
   } catch (error) {
     const wasSent = local === null || local.key !== "";
     if (!wasSent) context.shared(EntryNonces).giveBack(session, nonce);
@@ -209,22 +226,23 @@ type EntryCreation = Creation & Pick<QueueEntry, "keys" | "local">;
 type Created = Pick<QueueEntry, "createRevision" | "wasGranted" | "ahead" | "view">;
 
 /** Creates the entry behind that of the previous local task, in whatever order the server processes the requests. */
-async function createBehind(
+async function createInOrder(
   context: ClientContext,
   entering: Entering,
   creation: EntryCreation,
-  ahead: LocalTurn,
   signal: AbortSignal,
 ): Promise<Created> {
   const localQueues = context.shared(LocalQueues);
-  if (ahead.isInFlight && localQueues.reliesOnOrder()) {
+  const ahead = creation.local?.ahead ?? null;
+  if (ahead?.isInFlight && localQueues.reliesOnOrder()) {
     const created = await createEntry(context, entering, creation, ahead, signal);
     if (created !== null) return created;
     creation.local?.repeat();
     await ahead.untilAnswered(signal);
     if (ahead.wasCreatedFirstTime) localQueues.onReordered();
   }
-  await ahead.untilAnswered(signal);
+  // No await if nothing is ahead: the next task relies on this request having been sent.
+  if (ahead !== null) await ahead.untilAnswered(signal);
   return (await createEntry(context, entering, creation, null, signal))!;
 }
 
@@ -269,7 +287,7 @@ async function createEntry(
 
 /** The entries ahead of a new one, if they show what it has to wait for. Keys that are not entries may hide them. */
 function viewOf(claim: Claim, revision: number, queue: RangeResult): View | undefined {
-  const ahead = placesIn(queue.items, revision);
+  const ahead = placesBefore(revision, queue);
   const showsObstacle = obstacles(claim, ahead).length > 0;
   return showsObstacle ? { revision, ahead, isWhole: !queue.more } : undefined;
 }

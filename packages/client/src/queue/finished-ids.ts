@@ -18,7 +18,7 @@ interface Expiry {
 
 /**
  * Keeps the ids of finished jobs on leases that are never renewed (see kept-lease.ts). Each lease has a key `expiry/MS/LEASE`, and producers
- * and the sweeper revoke the lease once that time has passed. At the lease limit, such a key lists the ids instead.
+ * and the sweeper revoke the lease once that time has passed. Without a lease, such a key lists the ids instead.
  */
 export class FinishedIds {
   readonly #context: ClientContext;
@@ -49,7 +49,7 @@ export class FinishedIds {
     this.#lease = null;
   }
 
-  /** @returns 0 at the lease limit */
+  /** @returns 0 at the lease limit, or in a full store */
   async #leaseId(): Promise<bigint> {
     const context = this.#context;
     const nowMs = context.runtime.clock.nowMs();
@@ -78,7 +78,7 @@ export async function expireIds(
   for (const pair of expiries) {
     const { key, keyText, leaseId } = pair;
     const nowMs = await context.shared(AgreedClock).check(keyText, signal);
-    if (Number(parentOf(keyText)) > nowMs) continue;
+    if (Number(parentOf(keyText)) > Math.min(nowMs, context.transport.memberTimeMs)) continue;
     const { term, ids } = jsonIn<Expiry>(pair) ?? {};
     if (leaseId !== 0n) {
       const lease = await readKeptLease(context, leaseId, signal);

@@ -1,4 +1,5 @@
 import { VirtualClock } from "@conclave/base";
+import { CLOCKS } from "@conclave/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { ClientContext } from "../context.ts";
 import type { CallLimits } from "../transport/transport.ts";
@@ -6,34 +7,23 @@ import { AgreedClock, majorityOf } from "./agreed-clock.ts";
 
 const HOUR_MS = 3_600_000;
 
-interface FakeMember {
-  readonly id: bigint;
-  /** Null: it does not send its time. */
-  aheadMs: number | null;
-  isDown?: boolean;
-}
-
-const member = (id: bigint, aheadMs: number | null = 0): FakeMember => ({ id, aheadMs });
-
-/** A client with an endpoint for each entry. A call without an endpoint goes to the first. */
-function clientOf(members: readonly FakeMember[], aheadMs: number) {
+/** @param clocksAheadMs the clocks that the member reports, its own first */
+function clientOf(clocksAheadMs: readonly number[], aheadMs: number) {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
   const clock = new VirtualClock();
   const trueMs = (): number => 100 * HOUR_MS + clock.nowMs();
   const host = { aheadMs, pauseMs: 0 };
   const call = async (_method: unknown, _request: unknown, _effect: string, limits: CallLimits) => {
-    const { id, aheadMs, isDown } = members[Number(limits.endpoint ?? 0)]!;
-    if (isDown) throw new Error("timed out");
-    if (aheadMs !== null) limits.onTime?.(trueMs() + aheadMs);
+    const times = clocksAheadMs.map((ms) => trueMs() + ms).join(" ");
+    limits.onTrailers?.(new Map([[CLOCKS, times]]));
     await null;
     clock.advance(host.pauseMs);
-    return { header: { memberId: id } };
   };
   const agreed = new AgreedClock({
     runtime: { clock, wallMs: () => trueMs() + host.aheadMs },
     namespace: { rangeOf: () => ({}) },
-    transport: { members: members.map((_, at) => String(at)), call },
+    transport: { call },
   } as unknown as ClientContext);
   /** How far the agreed time is from the true time after the next comparison. */
   const errorMs = async (): Promise<number> => {
@@ -54,19 +44,19 @@ test.each([
 ])("$why", ({ members, agreed }) => expect(majorityOf(members)).toBe(agreed));
 
 test("a correction outlasts an outage of members, and ends when the clock is set", async () => {
-  const members = [member(1n), member(2n), member(3n)];
+  const members = [0, 0, 0];
   const { host, errorMs } = clientOf(members, HOUR_MS);
   expect(await errorMs()).toBe(0);
-  for (const each of members.slice(1)) each.isDown = true;
+  members.length = 1;
   expect(await errorMs()).toBe(0);
-  members[0]!.aheadMs = HOUR_MS;
+  members[0] = HOUR_MS;
   expect(await errorMs()).toBe(0);
-  [host.aheadMs, members[0]!.aheadMs] = [0, 0];
+  [host.aheadMs, members[0]] = [0, 0];
   expect(await errorMs()).toBe(0);
 });
 
 test("a correction ends when the clock is adjusted gradually", async () => {
-  const { host, errorMs } = clientOf([member(1n), member(2n)], 60_000);
+  const { host, errorMs } = clientOf([0, 0], 60_000);
   for (; host.aheadMs > 0; host.aheadMs -= 800) {
     expect(Math.abs(await errorMs())).toBeLessThanOrEqual(10_000);
   }
@@ -74,14 +64,14 @@ test("a correction ends when the clock is adjusted gradually", async () => {
 });
 
 test.each([
-  { why: "has two addresses", others: [member(1n, HOUR_MS)] },
-  { why: "is the only one that sends its time", others: [member(2n, null), member(3n, null)] },
+  { why: "reports two correct clocks", others: [0, 0] },
+  { why: "is the only one that sends its time", others: [] },
 ])("a wrong member that $why does not outvote a client", async ({ others }) => {
-  expect(await clientOf([member(1n, HOUR_MS), ...others], 0).errorMs()).toBe(0);
+  expect(await clientOf([HOUR_MS, ...others], 0).errorMs()).toBe(0);
 });
 
 test("pauses of the process are not taken for a wrong clock", async () => {
-  const { host, errorMs } = clientOf([member(1n), member(2n), member(3n)], 0);
+  const { host, errorMs } = clientOf([0, 0, 0], 0);
   host.pauseMs = 15_000;
   expect(await errorMs()).toBe(0);
 });

@@ -1,18 +1,13 @@
-import { KV, SortOrder, SortTarget } from "@conclave/wire";
-import { endedBy } from "../abort.ts";
+import { CLOCK_TOLERANCE_MS, CLOCKS, KV, SortOrder, SortTarget } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
 import { wallNowMs } from "../runtime.ts";
 
-/** Clocks that differ by no more than this agree, ms. */
-const TOLERANCE_MS = 10_000;
 /** How long a comparison with the members is reused, ms. */
 const CHECK_INTERVAL_MS = 10_000;
-/** How long a comparison waits for each member after a disagreement, ms. */
-const MEMBER_TIMEOUT_MS = 3_000;
 
 /**
  * The wall clock for decisions that affect other processes: the local one, unless the members outvote it. One wrong clock, local or a
- * member's, therefore has no effect. A single member cannot outvote it, and neither can etcd, which does not send its time.
+ * member's, therefore has no effect. A member also reports the clocks of other hosts, so one address is enough. etcd sends no time.
  */
 export class AgreedClock {
   readonly #context: ClientContext;
@@ -42,23 +37,13 @@ export class AgreedClock {
    * @throws ConclaveError
    */
   async check(key: string, signal: AbortSignal): Promise<number> {
-    const { runtime, transport } = this.#context;
-    const { members = [] } = transport;
+    const { runtime } = this.#context;
     const isRecent = runtime.clock.nowMs() - this.#checkedAtMs < CHECK_INTERVAL_MS;
-    if (members.length < 2 || (isRecent && !this.#wasSet())) return this.nowMs();
+    if (isRecent && !this.#wasSet()) return this.nowMs();
     const originMs = this.#currentOriginMs();
     const previousMs = this.correctionMs;
-    // By member ID, because a member can have several addresses.
-    const votes = new Map<bigint, number>();
-    const ask = async (endpoint?: string): Promise<void> => {
-      const vote = await this.#voteOf(originMs + previousMs, key, signal, endpoint);
-      if (vote !== null) votes.set(...vote);
-    };
-    await ask();
-    if ([...votes.values()].some(Boolean)) await Promise.allSettled(members.map(ask));
-    if (signal.aborted) throw endedBy(signal, "not-applied");
-    const votedMs = previousMs + majorityOf([...votes.values()]);
-    const correctionMs = Math.abs(votedMs) > TOLERANCE_MS ? votedMs : 0;
+    const votedMs = previousMs + majorityOf(await this.#votes(originMs + previousMs, key, signal));
+    const correctionMs = Math.abs(votedMs) > CLOCK_TOLERANCE_MS ? votedMs : 0;
     if (correctionMs !== 0 && this.#correctionMs === 0) {
       const difference = `${Math.round(Math.abs(correctionMs) / 1_000)} s ${correctionMs < 0 ? "ahead of" : "behind"}`;
       const warning = `this host's clock is ${difference} the members' clocks; schedules, queues and once use the members' time`;
@@ -70,35 +55,33 @@ export class AgreedClock {
     return this.nowMs();
   }
 
-  /** A member's ID, and its clock minus the one with this origin, or 0 if they agree. Null if the member does not send its time. */
-  async #voteOf(
-    originMs: number,
-    key: string,
-    signal: AbortSignal,
-    endpoint?: string,
-  ): Promise<readonly [bigint, number] | null> {
+  /** Each clock that a member reports minus the one with this origin, or 0 if they agree. */
+  async #votes(originMs: number, key: string, signal: AbortSignal): Promise<readonly number[]> {
     const { namespace, runtime, transport } = this.#context;
-    const sorted = { sortOrder: SortOrder.ASCEND, sortTarget: SortTarget.KEY }; // see TIME_TRAILER
+    const sorted = { sortOrder: SortOrder.ASCEND, sortTarget: SortTarget.KEY }; // see CLOCKS
     const request = {
       ...namespace.rangeOf({ key }),
       ...sorted,
       keysOnly: true,
       serializable: true,
     };
-    const timeoutMs = endpoint === undefined ? undefined : MEMBER_TIMEOUT_MS;
     const sentMs = originMs + runtime.clock.nowMs();
-    let timeMs = 0;
-    const limits = { signal, endpoint, timeoutMs, onTime: (ms: number) => (timeMs = ms) };
-    const { header } = await transport.call(KV.Range, request, "read", limits);
-    if (!timeMs || header === null) return null;
-    const differenceMs = Math.round(timeMs - originMs - runtime.clock.nowMs());
-    // The member read its clock at some time during the call, which is long if this process was paused.
-    const agrees = timeMs >= sentMs - TOLERANCE_MS && differenceMs <= TOLERANCE_MS;
-    return [header.memberId, agrees ? 0 : differenceMs];
+    let times = "";
+    await transport.call(KV.Range, request, "read", {
+      signal,
+      metadata: { [CLOCKS]: `${wallNowMs(runtime)} ${runtime.process ?? ""}`.trim() },
+      onTrailers: (trailers) => (times = trailers.get(CLOCKS) ?? ""),
+    });
+    return (times.match(/\d+/g) ?? []).map(Number).map((timeMs) => {
+      const differenceMs = Math.round(timeMs - originMs - runtime.clock.nowMs());
+      // The member read the clocks at some time during the call, which is long if this process was paused.
+      const agrees = timeMs >= sentMs - CLOCK_TOLERANCE_MS && differenceMs <= CLOCK_TOLERANCE_MS;
+      return agrees ? 0 : differenceMs;
+    });
   }
 
   #wasSet(): boolean {
-    return Math.abs(this.#currentOriginMs() - this.#originMs) > TOLERANCE_MS;
+    return Math.abs(this.#currentOriginMs() - this.#originMs) > CLOCK_TOLERANCE_MS;
   }
 
   #currentOriginMs(): number {
@@ -107,7 +90,7 @@ export class AgreedClock {
   }
 }
 
-/** The median of the members' differences and the local clock's 0. A tie goes to the value nearer to 0. */
+/** The median of the other clocks' differences and the local clock's 0. A tie goes to the value nearer to 0. */
 export function majorityOf(differencesMs: readonly number[]): number {
   const sorted = [0, ...differencesMs].sort((a, b) => a - b);
   const [lower = 0, upper = 0] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];

@@ -96,15 +96,13 @@ export interface CallLimits {
    * not harmed if the abandoned request is applied later. Default false: it waits for its timeout.
    */
   readonly isMovable?: boolean;
-  /** Receives the member's wall clock, or 0 if the response does not carry it. */
-  readonly onTime?: (timeMs: number) => void;
+  readonly metadata?: Readonly<Record<string, string>>;
+  readonly onTrailers?: (trailers: CallStatus["trailers"]) => void;
 }
 
 export interface StreamOptions {
   /** Only this endpoint may serve it, and the stream waits for a connection. Default: any. */
   readonly endpoint?: string;
-  /** Used while it is healthy. Default: a near member for a watch, and any member for other streams. */
-  readonly preferredEndpoint?: string | undefined;
   /** The stream is opened on another endpoint, if there is one. */
   readonly avoidEndpoint?: string | null;
   /** Whether a member without a leader rejects or ends the stream. Default true. */
@@ -210,11 +208,6 @@ export class Transport {
   /** If the members have many clients, the time over which those spread work that can wait; otherwise 0. ms */
   get fleetSpreadMs(): number {
     return this.#probe.intervalMs;
-  }
-
-  /** The leader's endpoint, if it is known and the members do not have so many clients that all must share the watches. */
-  get leaderForWatches(): string | undefined {
-    return this.fleetSpreadMs > 0 ? undefined : this.#routes.leader;
   }
 
   /** Whether the server is known to be Conclave. Shortcuts that are not safe on etcd require it. */
@@ -344,6 +337,7 @@ export class Transport {
       if (avoidEndpoint) options.avoidEndpoint = avoidEndpoint;
       if (isRouted) options.preferredEndpoint = isForLeader ? this.#routes.leader : this.#near();
       if (needsLeader) options.metadata = REQUIRE_LEADER;
+      if (limits.metadata) options.metadata = { ...options.metadata, ...limits.metadata };
       if (method.path === Lease.LeaseGrant.path) this.#nameProcess(options);
       const moves = canMove && isMovable(method.path, attempt);
       if (!endpoint) options.failover = moves ? this.#probe.movable : this.#probe.patient;
@@ -365,7 +359,7 @@ export class Transport {
           const message = method.response.decode(response);
           const { header = null } = message as { readonly header?: ResponseHeader | null };
           this.#learn(method.path, status, header);
-          limits.onTime?.(Number(status.trailers.get(TIME_TRAILER) ?? 0));
+          limits.onTrailers?.(status.trailers);
           if (isRouted && header !== null) this.#routes.observe(header, isForLeader);
           if (effect !== "read") this.restores.observe(message);
           else this.restores.observeRead(message, method.path, attempt.request);
@@ -407,7 +401,6 @@ export class Transport {
     handler: MessageHandler<Response>,
     {
       endpoint,
-      preferredEndpoint = method.path === Watch.Watch.path ? this.#near() : this.#routes.any(),
       avoidEndpoint = null,
       needsLeader = true,
       isUrgent = false,
@@ -416,7 +409,7 @@ export class Transport {
   ): MessageStream<RequestInit> {
     if (this.#closed) return refusedStream(handler, closedError());
     const options = {
-      preferredEndpoint,
+      preferredEndpoint: method.path === Watch.Watch.path ? this.#near() : this.#routes.any(),
       ...(endpoint && { endpoint, waitForReady: true }),
       ...(needsLeader && { metadata: REQUIRE_LEADER }),
       ...(avoidEndpoint !== null && { avoidEndpoint }),

@@ -22,7 +22,6 @@ import {
   SERVER_TRAILER,
   SortOrder,
   SortTarget,
-  TIME_TRAILER,
   TxnRequestView,
   TxnResponse,
 } from "@conclave/wire";
@@ -47,6 +46,7 @@ import { KvReads } from "./kv-reads.ts";
 import { LongResponse } from "./long-response.ts";
 import { streamingRange } from "./range-stream.ts";
 import { leaseFull, type SizeLimits } from "./size-limits.ts";
+import { timeTrailers } from "./time-trailers.ts";
 import { DELETE_RANGE, PUT, RESERVE_TXN, TXN, type WriteQueue } from "./write-queue.ts";
 
 /**
@@ -63,10 +63,11 @@ export function registerKvService(
 ): void {
   const service = new KvService(member, limits, writes);
   const guarded = (handler: UnaryHandler): UnaryHandler => guard.guardUnary(handler);
+  const addTimes = wallMs && timeTrailers(member, wallMs);
   const range = decoding(RangeRequest, (call, request, body) => {
     const isSortedByKey =
       request.sortOrder !== SortOrder.NONE && request.sortTarget === SortTarget.KEY;
-    if (isSortedByKey && wallMs !== null) call.addTrailingMetadata(TIME_TRAILER, String(wallMs()));
+    if (isSortedByKey) addTimes?.(call);
     service.range(call, request, body);
   });
   server.unary(KV.Range.path, guard.guardUnary(range, true));

@@ -39,7 +39,7 @@ export const PeerPath = {
   describeCluster: "/conclave.Peer/DescribeCluster",
   /** Unary, called by a process that lost a member's data: replaces that member. Responds like `changeMembership`. */
   replaceMember: "/conclave.Peer/ReplaceMember",
-  /** Unary, with an empty request and response. Measures the round-trip time. */
+  /** Unary, with an empty request. Measures the round-trip time. Returns the wall clock, or nothing in earlier releases. */
   ping: "/conclave.Peer/Ping",
 } as const;
 

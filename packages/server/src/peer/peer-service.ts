@@ -187,7 +187,7 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
   });
   stream(PeerPath.snapshot, (from, opened) => peers.snapshots.accept(from, opened));
   stream(PeerPath.state, (from, opened) => peers.snapshots.acceptState(from, opened));
-  unary(PeerPath.ping, (call) => call.reply(NOTHING));
+  unary(PeerPath.ping, (call) => call.reply(sealFrame(encodeNumbers(Date.now()))));
   unary(PeerPath.introduce, (call, body, from) => introduce(call, body, from, peers));
   unary(PeerPath.checkpoints, (call, body) => {
     const [confirmedIndex] = decodeNumbers(body, 1) ?? [];

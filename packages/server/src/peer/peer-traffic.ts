@@ -15,6 +15,9 @@ export class PeerTraffic {
   readonly snapshots = { sending: 0, sent: 0, failed: 0 };
   /** Round-trip times in seconds. */
   readonly roundTrips = new Histogram(exponentialBounds(0.0001, 2, 16));
+  pingedMs = Number.NEGATIVE_INFINITY;
+  /** Its wall clock minus this member's monotonic clock; null if unknown. */
+  clockOriginMs: number | null = null;
 }
 
 /** The traffic with each peer. */

@@ -1,5 +1,6 @@
 import { type Clock, Status } from "@conclave/base";
 import { PeerPath } from "./peer-protocol.ts";
+import { decodeNumbers } from "./peer-service.ts";
 import type { PeerTraffics } from "./peer-traffic.ts";
 import type { PeerTransport } from "./peer-transport.ts";
 
@@ -8,12 +9,11 @@ const PING_INTERVAL_MS = 5_000;
 
 const NOTHING = new Uint8Array(0);
 
-/** Measures the round-trip time to each peer with empty calls, because followers otherwise exchange few messages. */
+/** Measures the round-trip time to each peer and reads its wall clock with pings, because followers otherwise exchange few messages. */
 export class RoundTrips {
   readonly #links: Pick<PeerTransport, "connected" | "call">;
   readonly #traffic: PeerTraffics;
   readonly #clock: Clock;
-  #pingedMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     links: Pick<PeerTransport, "connected" | "call">,
@@ -27,15 +27,17 @@ export class RoundTrips {
 
   /** Called at every heartbeat interval. */
   onTick(nowMs: number): void {
-    if (nowMs - this.#pingedMs < PING_INTERVAL_MS) return;
-    this.#pingedMs = nowMs;
     for (const peer of this.#links.connected) {
-      const startedMs = this.#clock.nowMs();
-      this.#links.call(peer, PeerPath.ping, NOTHING, ({ code }) => {
+      const traffic = this.#traffic.of(peer);
+      if (nowMs - traffic.pingedMs < PING_INTERVAL_MS) continue;
+      traffic.pingedMs = this.#clock.nowMs();
+      const startedMs = traffic.pingedMs;
+      this.#links.call(peer, PeerPath.ping, NOTHING, ({ code }, body) => {
         // An earlier release responds with UNIMPLEMENTED, which measures the same round trip.
         if (code !== Status.OK && code !== Status.UNIMPLEMENTED) return;
-        const { roundTrips } = this.#traffic.of(peer);
-        roundTrips.observe((this.#clock.nowMs() - startedMs) / 1_000);
+        traffic.roundTrips.observe((this.#clock.nowMs() - startedMs) / 1_000);
+        const [wallMs] = decodeNumbers(body ?? NOTHING, 1) ?? [];
+        if (wallMs !== undefined) traffic.clockOriginMs = wallMs - this.#clock.nowMs();
       });
     }
   }
