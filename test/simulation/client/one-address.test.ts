@@ -191,3 +191,21 @@ test("when a firewall forgets a client's connections, reads succeed within 2 s a
     await sim.sleep(FAULT_MS);
     expect(lost()).toEqual([]);
   }));
+
+test("a read succeeds soon after an outage, although only the responses of the old connection resume", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const [client, writer] = [sim.client(), sim.client()];
+    await client.watch("key").started();
+    const { name } = sim.member(0);
+    // As in TCP's backoff, one late packet holds back all later requests.
+    sim.network.setWeather("client 1", name, { delayMs: 30_000, lossProbability: 0 });
+    sim.network.cut(name, "client 1");
+    const read = client.kv.get("key", { timeout: "1m" });
+    await sim.sleep("3s");
+    await writer.kv.put("key", "x");
+    sim.network.clearWeather();
+    sim.network.heal();
+    const sinceMs = sim.nowMs;
+    await read;
+    expect(sim.nowMs - sinceMs).toBeLessThan(1_000);
+  }));

@@ -59,8 +59,8 @@ export class ClientConnection extends Connection implements CallConnection {
   #draining = false;
   /** Whether a call is waiting for the response to a PING. */
   #isAwaited = false;
-  /** When {@link challenge} last sent a PING, and when it may send the next. Monotonic ms. */
-  #challengedAtMs = Number.NEGATIVE_INFINITY;
+  /** When {@link challenge} sent the PING that is still unanswered, and when it may send the next. Monotonic ms. */
+  #challengedAtMs: number | null = null;
   #mayChallengeFromMs = Number.NEGATIVE_INFINITY;
   /** The reason in the peer's GOAWAY, reported to the calls that fail afterwards. */
   #goAwayReason: string | null = null;
@@ -133,9 +133,19 @@ export class ClientConnection extends Connection implements CallConnection {
     this.askFlush();
   }
 
-  /** The time since the last {@link challenge}; null if anything has been received since. ms */
+  /** The time since the last {@link challenge}; null once its PING is acknowledged. ms */
   get unansweredMs(): number | null {
-    return this.heardAtMs < this.#challengedAtMs ? this.clock.nowMs() - this.#challengedAtMs : null;
+    return this.#challengedAtMs === null ? null : this.clock.nowMs() - this.#challengedAtMs;
+  }
+
+  /**
+   * Whether a {@link challenge} is unanswered. Other input excuses that only for `patienceMs`, because after an outage one direction of a
+   * connection can resume long before the other.
+   */
+  isDead(patienceMs = Number.POSITIVE_INFINITY): boolean {
+    const sinceMs = this.#challengedAtMs;
+    if (sinceMs === null) return false;
+    return this.heardAtMs < sinceMs || this.clock.nowMs() - sinceMs > patienceMs;
   }
 
   // ---- requests -------------------------------------------------------------------------------------------------
@@ -318,6 +328,7 @@ export class ClientConnection extends Connection implements CallConnection {
 
   protected onPingAck(): void {
     this.#isAwaited = false;
+    this.#challengedAtMs = null;
     this.#owner.onRoom();
   }
 

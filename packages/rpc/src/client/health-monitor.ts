@@ -141,8 +141,8 @@ export class HealthMonitor {
     if (!calls.some(({ seenAtMs }) => seenAtMs !== null && seenAtMs <= sinceMs)) return;
     for (const subchannel of trusted) {
       const { connection } = subchannel;
-      if (connection === null || connection.heardAtMs > sinceMs) continue;
-      connection.challenge();
+      if (connection === null) continue;
+      if (connection.heardAtMs <= sinceMs) connection.challenge();
       const movable = connection.calls.filter(
         ({ options }) => options.failover?.kind === "repeatable",
       );

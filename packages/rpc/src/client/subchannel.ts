@@ -234,7 +234,9 @@ export class Subchannel {
     if (!this.#attempts.delete(attempt)) return;
     this.#stopConnecting();
     const previous = this.#connection;
-    if (previous?.unansweredMs === null && !attempt.isForced) {
+    // A round trip on a working connection is shorter than a dial, unless it waits behind other data.
+    const isDead = previous?.isDead(2 * (this.#context.clock.nowMs() - attempt.startedMs));
+    if (isDead === false && !attempt.isForced) {
       connection.retire();
       return;
     }
@@ -242,13 +244,12 @@ export class Subchannel {
     this.#state = "ready";
     this.#failure = null;
     this.#readyAtMs = this.#context.clock.nowMs();
-    if (previous !== null) this.#leave(previous);
+    if (previous !== null) this.#leave(previous, isDead);
     this.#owner.onRoom();
   }
 
   /** Drains a connection. If its server responds, only the movable calls that await a response stay. */
-  #leave(connection: ClientConnection): void {
-    const isDead = connection.unansweredMs !== null;
+  #leave(connection: ClientConnection, isDead = connection.isDead()): void {
     const message = `${this.target.endpoint} ${isDead ? NOT_RESPONDING : "has been replaced"}`;
     for (const call of connection.calls) {
       const { failover, isProbe } = call.options;
