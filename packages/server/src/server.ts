@@ -25,7 +25,6 @@ import { MetricsRegistry } from "./observe/metrics.ts";
 import { forceNewCluster, markForced } from "./offline/force-new-cluster.ts";
 import { checkRecoveryFinished } from "./offline/single-member-recovery.ts";
 import { PEER_SERVER_LIMITS, type PeerTls, peerChannels, peerDial } from "./peer/peer-channels.ts";
-import { RoundTrips } from "./peer/round-trips.ts";
 import { prepareDisk } from "./prepare-disk.ts";
 import {
   FATAL_MESSAGE,
@@ -217,8 +216,6 @@ async function startListening(
     }
     const metrics = new MetricsRegistry();
     registerCertificateMetrics(metrics, listeners.certificates);
-    const roundTrips = new RoundTrips(member.peers.links, member.peers.traffic, clock);
-    member.onTick((nowMs) => roundTrips.onTick(nowMs));
     member.onTick(() => {
       for (const certificate of listeners.certificates) certificate.checkExpiry();
     });

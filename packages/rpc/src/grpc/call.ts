@@ -74,6 +74,8 @@ export interface ServerStream {
   readonly queuedBytes: number;
   /** True if messages are converted, for example to JSON: sending the same bytes on many streams then takes memory for each. */
   readonly convertsMessages?: boolean | undefined;
+  /** When the call's connection last received any bytes; absent if it has no connection. Monotonic ms. */
+  readonly heardAtMs?: number | undefined;
   /** Ends the stream with a status. Later calls to `send` and `end` have no effect. */
   end(code: StatusCode, message?: string): void;
   /** Stops granting receive window until `resume`; at most one window of messages still arrives. */

@@ -23,6 +23,7 @@ export interface ServerCallConnection {
   /** Sends or queues a message. If it returns false, wait for `onSendable`. */
   sendOn(call: ServerCall, message: Uint8Array, rest?: Uint8Array): boolean;
   isWritable(call: ServerCall): boolean;
+  readonly heardAtMs: number;
   readonly inputBudget: InputBudget;
   readonly overloadText: string;
   /** Limits the queued unary responses. */
@@ -320,6 +321,10 @@ export class StreamServerCall extends ServerCall implements ServerStream {
 
   get writable(): boolean {
     return !this.#over && this.connection!.isWritable(this);
+  }
+
+  get heardAtMs(): number | undefined {
+    return this.connection?.heardAtMs;
   }
 
   end(code: StatusCode, message = ""): void {

@@ -214,7 +214,7 @@ export class Peers {
   }
 
   onLink(from: MemberId, { peerUrls, boot, batchVersion }: LinkCaller): void {
-    this.links.onPeerSeen(from, peerUrls);
+    this.links.onPeerSeen(from, peerUrls, boot);
     this.sharedCommands.onLink(from, batchVersion);
     const isMember = this.#state.machine.members().has(from);
     if (isMember && boot !== null) this.#known.onLink(from, boot);

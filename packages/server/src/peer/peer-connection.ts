@@ -37,6 +37,9 @@ export class PeerConnection {
   /** Oldest first. Invariant: at most {@link REPLACEMENTS_MAX}. */
   #replacements: LinkedChannel[] = [];
   #intervalsSinceDial = 0;
+  #hasDialedBack = false;
+  /** The nonce of the peer's start, once it has connected to this member. */
+  #boot: bigint | null = null;
 
   constructor(options: PeerConnectionOptions) {
     this.#o = options;
@@ -55,17 +58,22 @@ export class PeerConnection {
   onInterval(): void {
     this.link.onInterval();
     this.#intervalsSinceDial += 1;
-    if (!this.link.isSilent) return;
-    this.#closeReplacements(hasFailed);
-    if (this.#intervalsSinceDial >= REDIAL_INTERVALS) this.#dialReplacement();
+    this.#hasDialedBack = false;
+    const { isSilent } = this.link;
+    this.#closeReplacements((channel) => !isSilent || hasFailed(channel));
+    if (isSilent && this.#intervalsSinceDial >= REDIAL_INTERVALS) this.#dialReplacement();
   }
 
   /**
-   * The peer has connected to this member, so it is probably reachable again. At most one dial per interval, because the peer reacts to
-   * ours in the same way.
+   * The peer has connected to this member, so it is probably reachable again. If it has restarted, the link may lead to its previous
+   * process. Dials back at most once per interval, because the peer reacts to that in the same way.
    */
-  onPeerSeen(): void {
-    if (this.link.isSilent && this.#intervalsSinceDial > 0) this.#dialReplacement();
+  onPeerSeen(boot: bigint | null): void {
+    if (this.#boot !== null && boot !== this.#boot) this.link.suspect();
+    this.#boot = boot;
+    if (!this.link.isSilent || this.#hasDialedBack) return;
+    this.#hasDialedBack = true;
+    this.#dialReplacement();
   }
 
   close(): void {
@@ -75,15 +83,14 @@ export class PeerConnection {
 
   #dial(): LinkedChannel {
     const caller = this.#o.dial();
-    const link: PeerLink = new PeerLink({
-      ...this.#o,
+    const onResponse = (): void => {
+      if (channel !== this.#current)
+        this.#o.clock.setTimer(REPLACE_DELAY_MS, () => this.#replaceWith(channel));
+    };
+    const channel: LinkedChannel = {
       caller,
-      onResponse: () => {
-        if (link === this.link) this.#closeReplacements(() => true);
-        else this.#o.clock.setTimer(REPLACE_DELAY_MS, () => this.#replaceWith(channel));
-      },
-    });
-    const channel = { caller, link };
+      link: new PeerLink({ ...this.#o, caller, onResponse }),
+    };
     return channel;
   }
 
@@ -95,7 +102,7 @@ export class PeerConnection {
   }
 
   #replaceWith(channel: LinkedChannel): void {
-    if (!this.#replacements.includes(channel)) return;
+    if (!this.link.isSilent || !this.#replacements.includes(channel)) return;
     this.#replacements = this.#replacements.filter((other) => other !== channel);
     this.link.abandon();
     this.close();

@@ -28,7 +28,7 @@ export interface PeerLinkOptions {
   readonly onUnreachable: (id: MemberId) => void;
   /** The peer reports that this member was removed from the cluster. */
   readonly onRemoved: () => void;
-  /** The link opened, or a keep-alive arrived. */
+  /** The link opened, or a keep-alive confirmed that it works. */
   readonly onResponse: () => void;
 }
 
@@ -61,7 +61,7 @@ export class PeerLink {
     return this.#isOpen;
   }
 
-  /** Whether the link has been opening, or has delivered no keep-alive, for several intervals. */
+  /** Whether the link has been opening, or has delivered no keep-alive, for several intervals, or is suspect. */
   get isSilent(): boolean {
     return this.#intervalsSinceResponse >= SILENT_INTERVALS;
   }
@@ -100,6 +100,11 @@ export class PeerLink {
       this.#onClosed(`no response for ${silentMs} ms`);
   }
 
+  /** Makes the link count as silent until its next response. */
+  suspect(): void {
+    this.#intervalsSinceResponse = SILENT_INTERVALS;
+  }
+
   /** Reports that the link is being replaced, which loses the messages in flight. */
   abandon(): void {
     if (this.#isOpen) this.#onClosed("the peer responds only on a new connection");
@@ -120,9 +125,10 @@ export class PeerLink {
       { metadata: this.#o.identity, waitForReady: true },
       {
         onOpen: () => this.#onResponse(),
-        onMessage: () => {
+        onMessage: ({ length }) => {
           this.#expectsKeepAlives = true;
-          this.#onResponse();
+          if (length === 0) this.#onResponse();
+          else this.suspect();
         },
         onEnd: (status) => this.#onEnd(status),
       },

@@ -8,9 +8,7 @@ import { isHexId, type KnownMember, knownMembers } from "../storage/identity.ts"
  * wrong cluster or member id with a descriptive error. Every message ends with a checksum (peer-frame.ts).
  */
 export const PeerPath = {
-  /**
-   * Kept open. Each request is one encoded Raft message. Each response is empty, and is a keep-alive: see {@link LINK_KEEP_ALIVE_MS}.
-   */
+  /** Kept open. Each request is one encoded Raft message. Each response is a keep-alive: see {@link LINK_KEEP_ALIVE_MS}. */
   link: "/conclave.Peer/Link",
   /** Unary, sent first: identifies the caller's data directory and start. FAILED_PRECONDITION: the caller is rejected. */
   introduce: "/conclave.Peer/Introduce",
@@ -39,7 +37,7 @@ export const PeerPath = {
   describeCluster: "/conclave.Peer/DescribeCluster",
   /** Unary, called by a process that lost a member's data: replaces that member. Responds like `changeMembership`. */
   replaceMember: "/conclave.Peer/ReplaceMember",
-  /** Unary, with an empty request. Measures the round-trip time. Returns the wall clock, or nothing in earlier releases. */
+  /** Unary, with an empty request. Measures the round trip, and keeps idle connections busy. Returns the wall clock, or nothing in earlier releases. */
   ping: "/conclave.Peer/Ping",
 } as const;
 
@@ -62,8 +60,14 @@ export const PEER_PROTOCOL_VERSION = "2";
 /**
  * Interval between the keep-alives that a member sends on each incoming link. They travel against the direction of the data, so unlike a
  * ping they never wait behind appends or a snapshot. Releases up to 384c1d0a ignore them, and send none. Milliseconds.
+ *
+ * A keep-alive is empty, or one byte if the connection has stalled: it has received nothing for two ping intervals. TCP retransmits each
+ * direction on its own schedule, so after an outage the keep-alives can resume long before the data.
  */
 export const LINK_KEEP_ALIVE_MS = 250;
+
+/** Interval between pings to a peer. Count of keep-alive intervals. */
+export const PING_INTERVALS = 4;
 
 /** The status with which a removed member is rejected. Used for nothing else. */
 export const REMOVED_STATUS = Status.NOT_FOUND;

@@ -8,10 +8,13 @@ import { type DamagedFrames, openFrame, sealFrame } from "./peer-frame.ts";
 import {
   encodeForward,
   formatId,
+  LINK_KEEP_ALIVE_MS,
   PEER_PROTOCOL_VERSION,
   PeerHeader,
   PeerPath,
+  PING_INTERVALS,
 } from "./peer-protocol.ts";
+import { decodeNumbers } from "./peer-service.ts";
 import type { PeerTraffics } from "./peer-traffic.ts";
 
 export type Dial = (to: MemberId, peerUrls: readonly string[], onRefused: () => void) => PeerCaller;
@@ -92,59 +95,56 @@ export class PeerTransport {
 
   #setPeer(id: MemberId, loggedUrls: readonly string[]): void {
     const peer = this.#peers.get(id);
-    if (peer === undefined) {
-      this.#peers.set(id, this.#connect(id, loggedUrls, loggedUrls));
-      return;
-    }
-    const isMoved = peer.loggedUrls !== null && !sameUrls(peer.loggedUrls, loggedUrls);
-    if (isMoved && !sameUrls(peer.peerUrls, loggedUrls)) {
-      peer.connection.close();
-      this.#peers.set(id, this.#connect(id, loggedUrls, loggedUrls));
-    } else this.#peers.set(id, { ...peer, loggedUrls });
+    const isMoved = !sameUrls(peer?.loggedUrls ?? loggedUrls, loggedUrls);
+    if (peer === undefined || (isMoved && !sameUrls(peer.peerUrls, loggedUrls)))
+      this.#connect(id, loggedUrls, loggedUrls);
+    else this.#peers.set(id, { ...peer, loggedUrls });
   }
 
   /**
    * A peer connected and advertised its URLs. They are used until the local log has them, because a lagging member must be able to vote for
    * one that was added meanwhile.
    */
-  onPeerSeen(id: MemberId, peerUrls: readonly string[]): void {
+  onPeerSeen(id: MemberId, peerUrls: readonly string[], boot: bigint | null = null): void {
     const peer = this.#peers.get(id);
-    peer?.connection.onPeerSeen();
+    peer?.connection.onPeerSeen(boot);
     if (peer?.connection.link.isOpen === true || peerUrls.length === 0) return;
     if (peer === undefined) {
       const unknown = [...this.#peers.values()].filter(({ loggedUrls }) => loggedUrls === null);
-      if (unknown.length < UNKNOWN_PEERS_MAX)
-        this.#peers.set(id, this.#connect(id, peerUrls, null));
-    } else if (!sameUrls(peer.peerUrls, peerUrls)) {
-      peer.connection.close();
-      this.#peers.set(id, this.#connect(id, peerUrls, peer.loggedUrls));
-    }
+      if (unknown.length < UNKNOWN_PEERS_MAX) this.#connect(id, peerUrls, null);
+    } else if (!sameUrls(peer.peerUrls, peerUrls)) this.#connect(id, peerUrls, peer.loggedUrls);
   }
 
-  #connect(to: MemberId, peerUrls: readonly string[], loggedUrls: readonly string[] | null): Peer {
-    const { clock, logger, silenceMsMax, onUnreachable, onGone, onRemoved, onReplaced } = this.#o;
-    const dial = () => this.#o.dial(to, peerUrls, () => onGone(to));
+  /** Replaces any earlier connection to the peer. */
+  #connect(to: MemberId, peerUrls: readonly string[], loggedUrls: readonly string[] | null): void {
+    this.#peers.get(to)?.connection.close();
+    const dial = () => this.#o.dial(to, peerUrls, () => this.#o.onGone(to));
     const identity = this.#identity(to);
     const describe = () => ({ name: this.#o.nameOf(to), urls: peerUrls });
     const traffic = this.#o.traffic.of(to);
-    const reports = { onUnreachable, onRemoved, onReplaced };
-    const options = {
-      to,
-      describe,
-      dial,
-      identity,
-      clock,
-      silenceMsMax,
-      logger,
-      traffic,
-      ...reports,
-    };
-    return { connection: new PeerConnection(options), identity, peerUrls, loggedUrls };
+    const connection = new PeerConnection({ ...this.#o, to, describe, dial, identity, traffic });
+    this.#peers.set(to, { connection, identity, peerUrls, loggedUrls });
   }
 
   /** Called at every keep-alive interval. */
   onInterval(): void {
     for (const { connection } of this.#peers.values()) connection.onInterval();
+    for (const id of this.connected) this.#maybePing(id);
+  }
+
+  #maybePing(id: MemberId): void {
+    const { clock } = this.#o;
+    const traffic = this.#o.traffic.of(id);
+    const startedMs = clock.nowMs();
+    if (startedMs - traffic.pingedMs < PING_INTERVALS * LINK_KEEP_ALIVE_MS) return;
+    traffic.pingedMs = startedMs;
+    this.call(id, PeerPath.ping, new Uint8Array(0), ({ code }, body) => {
+      // An earlier release responds with UNIMPLEMENTED, which measures the same round trip.
+      if (code !== Status.OK && code !== Status.UNIMPLEMENTED) return;
+      traffic.roundTrips.observe((clock.nowMs() - startedMs) / 1_000);
+      const wallMs = body && decodeNumbers(body, 1)?.[0];
+      if (wallMs) traffic.clockOriginMs = wallMs - clock.nowMs();
+    });
   }
 
   /** When the link to a member opened; null while it is closed. */
