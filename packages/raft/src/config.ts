@@ -1,7 +1,7 @@
 /** The settings of one member. All members of a cluster should use the same values, although safety does not depend on it. */
 export interface RaftConfig {
   /**
-   * Ticks without contact from a leader before an election starts. Each timeout is drawn from (electionTicks, 2 * electionTicks] (Raft
+   * Ticks without contact from a leader before an election starts. Each timeout is in (electionTicks, 2 * electionTicks] (Raft
    * 5.2). Also the duration of the leader lease, during which votes are refused, and the time limit of a leadership transfer. Default 10.
    */
   readonly electionTicks: number;

@@ -52,7 +52,7 @@ test("learners and non-members do not count in elections or quorums", () => {
   expect(hasQuorum(membership, (id) => votes.get(id) === true)).toBe(false);
 });
 
-test("a pre-vote changes no member's term, vote or timer (thesis 9.6)", () => {
+test("a granted pre-vote changes no member's term, vote or timer (thesis 9.6)", () => {
   const raft = solo({ term: 3, vote: 3n, log: [1] });
   for (let n = 0; n < 10; n += 1) raft.tick();
   const before = { ...raft.inner };
@@ -384,4 +384,49 @@ test("a correct report to all followers elects a new leader well before the time
     }
     expect(cluster.leader, `seed ${seed}`).not.toBeNull();
   }
+});
+
+/** Member 1, which has just heard from its leader. An election timeout is 100 ticks. */
+function followerOf(leader: MemberId, voters = [1n, 2n, 3n]) {
+  const raft = solo({
+    term: 3,
+    log: [1, 1],
+    voters,
+    config: { preVote: true, electionTicks: 100 },
+  });
+  const hearLeader = () =>
+    raft.step({ type: "heartbeat", from: leader, to: 1n, term: 3, commit: 0, readSequence: 0 });
+  const ticksUntilPreVote = (): number => {
+    let ticks = 0;
+    for (drain(raft); only(drain(raft).messages, "pre-vote").length === 0; ticks += 1) raft.tick();
+    return ticks;
+  };
+  hearLeader();
+  return { raft, hearLeader, ticksUntilPreVote };
+}
+
+test.each([
+  { voters: [1n, 2n, 3n], ticks: [134, 101] },
+  { voters: [1n, 2n, 3n, 4n, 5n], ticks: [161, 141, 121, 101] },
+])("the followers of a lost leader campaign in turn, after $ticks ticks", ({ voters, ticks }) => {
+  const leaders = voters.slice(1);
+  expect(leaders.map((leader) => followerOf(leader, voters).ticksUntilPreVote())).toEqual(ticks);
+});
+
+test("the only other follower takes the turn of a candidate that it refuses, until it hears the leader", () => {
+  const { raft, hearLeader, ticksUntilPreVote } = followerOf(2n);
+  const refuse = () => raft.step(voteRequest(4, [2, 1], 3n, "pre-vote"));
+  refuse();
+  expect(ticksUntilPreVote()).toBe(101);
+  hearLeader();
+  refuse();
+  hearLeader();
+  expect(ticksUntilPreVote()).toBe(134);
+});
+
+test("a pre-candidate that refuses a shorter log repeats its own pre-vote early", () => {
+  const { raft, ticksUntilPreVote } = followerOf(3n);
+  ticksUntilPreVote();
+  raft.step(voteRequest(4, [1, 1], 2n, "pre-vote"));
+  expect(ticksUntilPreVote()).toBeLessThanOrEqual(20);
 });

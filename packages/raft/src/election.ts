@@ -3,6 +3,7 @@ import { becomeLeader } from "./leader.ts";
 import { electionResult } from "./membership.ts";
 import type { MemberId, MessageOf } from "./message.ts";
 import {
+  advanceTurn,
   becomeFollower,
   enterTerm,
   isHearingLeader,
@@ -117,12 +118,13 @@ export function onVote(state: RaftState, message: VoteRequest): void {
   answer(state, message, granted);
 }
 
-/** Reports how this member would vote, without changing its term, vote or timer (thesis 9.6). */
+/** Reports how this member would vote, without changing its term or vote (thesis 9.6). */
 export function onPreVote(state: RaftState, message: VoteRequest): void {
   const isNewTerm = message.term > state.term;
   const isFree = state.vote === 0n && state.leader === 0n;
   const couldVote = isNewTerm || isFree || state.vote === message.from;
   const granted = couldVote && !isIgnored(state, message) && isLogNewEnough(state, message);
+  if (!granted) advanceTurn(state);
   answer(state, message, granted);
 }
 

@@ -25,6 +25,7 @@ import {
 import type { Ready, Role } from "./ready.ts";
 import { Outbox } from "./ready.ts";
 import {
+  broadcastHeartbeat,
   isConfirmedBy,
   isReplicationDue,
   proveReads,
@@ -254,8 +255,9 @@ export class Raft {
     if (progress?.state === "replicate") progress.becomeProbe();
   }
 
-  /** Reports that a link works again after it lost messages. A pre-vote, which disrupts nothing, is repeated early. */
+  /** Reports that a link works again after it lost messages. A heartbeat or a pre-vote, which disrupts nothing, is repeated early. */
   reportReconnected(): void {
+    if (this.#state.role === "leader") broadcastHeartbeat(this.#state);
     if (this.#state.role === "pre-candidate") campaignSoon(this.#state);
   }
 

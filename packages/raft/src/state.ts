@@ -133,10 +133,33 @@ export function leadershipOf(state: RaftState): Leadership {
 /**
  * The timeout is at least one tick longer than the lease. Members do not tick in sync, so the first candidate would otherwise be refused by
  * a member whose lease has one tick left, and lose a whole timeout.
+ *
+ * The followers of a leader start their timers together, so instead of drawing a delay they take turns, in the order of the voters after
+ * the leader. The first one loses no time, and the turns are too far apart to split the vote. Later rounds are random.
  */
 export function drawElectionTimeout(state: RaftState): void {
   const { electionTicks } = state.config;
-  state.electionTimeout = electionTicks + 1 + nextBelow(state.prng, electionTicks);
+  const { voters } = state.log.memberships.current;
+  const after = voters.indexOf(state.id) - voters.indexOf(state.leader) - 1;
+  const delayTicks = takesTurn(state)
+    ? ((after + voters.length) % voters.length) * Math.floor(electionTicks / voters.length)
+    : nextBelow(state.prng, electionTicks);
+  state.electionTimeout = electionTicks + 1 + delayTicks;
+}
+
+/** Without pre-vote, an early candidate disrupts a healthy leader, so the delay stays random. */
+function takesTurn({ config, role, leader }: RaftState): boolean {
+  return config.preVote && role === "follower" && leader !== 0n;
+}
+
+/**
+ * This member refused a pre-vote, because of its newer log or its lease. If that candidate cannot win without it, as among three voters, it
+ * takes over the first turn. If it has had its turn, it tries again soon.
+ */
+export function advanceTurn(state: RaftState): void {
+  if (state.role === "pre-candidate") campaignSoon(state);
+  else if (takesTurn(state) && state.log.memberships.current.voters.length === 3)
+    state.electionTimeout = state.config.electionTicks + 1;
 }
 
 /**

@@ -114,3 +114,47 @@ test("a link is kept while its data is queued for seconds, as behind a snapshot"
   await three.pass(20_000);
   expect(traffic.disconnects).toBe(before);
 });
+
+test.each(SEEDS)(
+  "a link is replaced within 3 s if its keep-alives arrive but its data does not (seed %i)",
+  async (seed) => {
+    const three = await ThreeMembers.start(seed);
+    await three.pass(1_000 + 50 * seed);
+    const { leader, cluster } = three;
+    const follower = three.followers[0]!;
+    // As in TCP's backoff, one late packet holds back all later data of the old connection.
+    cluster.network.setWeather(leader.name, follower.name, { delayMs: 30_000, lossProbability: 0 });
+    await three.put(leader);
+    cluster.network.clearWeather();
+    const { appliedIndex } = leader.node!.state.machine;
+    await three.until(() => follower.node!.state.machine.appliedIndex >= appliedIndex, 3_000);
+  },
+);
+
+test.each(SEEDS)(
+  "the links to a member that restarts are replaced before they miss a keep-alive (seed %i)",
+  async (seed) => {
+    const three = await ThreeMembers.start(seed);
+    await three.pass(1_000 + 50 * seed);
+    const { leader } = three;
+    const follower = three.followers[0]!;
+    three.cluster.network.silence(follower.name);
+    follower.kill();
+    follower.start();
+    await three.until(() => follower.node?.peers.links.connected.length === 2);
+    await three.until(() => follower.node?.consensus.raft.leader === leader.id, 80);
+  },
+);
+
+test.each(SEEDS)(
+  "writes succeed 1.1 s after the leader's host vanishes (seed %i)",
+  async (seed) => {
+    const three = await ThreeMembers.start(seed);
+    await three.pass(1_000 + 20 * seed);
+    const { leader, followers, nowMs } = three;
+    three.cluster.network.silence(leader.name);
+    for (const { name } of followers) three.cluster.network.cut(leader.name, name);
+    for (const follower of followers) expect(await three.put(follower)).toBe("ok");
+    expect(three.nowMs - nowMs).toBeLessThan(1_100);
+  },
+);
