@@ -67,7 +67,7 @@ export function measurementsSection(measurements: Measurements): string {
     "",
     conditions(`npm run chaos -- --trials ${trials} --report`),
     "",
-    "Three members with default settings: heartbeats every 100 ms, and an election after 1 to 2 s of silence.",
+    "Three members with default settings: heartbeats every 100 ms, and an election after 1 s of silence.",
     "If there is enough space, data directories are in memory, so that a shared disk does not affect the results.",
     "Goals: p50 1,300 ms and p99 2,000 ms after the leader is killed; 100 ms and no failed write for a hand-over; no leader change caused by a follower.",
     "",

@@ -6,6 +6,8 @@ interface TimedLease {
   readonly ttlMs: number;
   /** The part of the TTL that was used under earlier leaders. Valid only until the first renewal. */
   inheritedMs: number;
+  /** When it was granted, or this member became the leader if that was later. */
+  sinceMs: number;
   /** When the lease expires. */
   dueMs: number;
   /** When to check it next: `dueMs`, or later if proposing its expiry failed. */
@@ -55,7 +57,7 @@ export class LeaseExpiry implements LeaseObserver {
   /** Called on every member. The lease's TTL starts now. */
   onLeaseGranted(id: bigint, ttlSeconds: number): void {
     const ttlMs = ttlSeconds * 1000;
-    const times = { dueMs: 0, wakeMs: 0, queuedMs: NOT_QUEUED };
+    const times = { dueMs: 0, wakeMs: 0, queuedMs: NOT_QUEUED, sinceMs: this.#nowMs };
     const lease = { id, ttlMs, inheritedMs: 0, ...times, isExpiring: false, isRevoked: false };
     this.#leases.set(id, lease);
     if (this.#isLeader) this.#schedule(lease, this.#nowMs + ttlMs);
@@ -78,6 +80,7 @@ export class LeaseExpiry implements LeaseObserver {
     for (const lease of this.#leases.values()) {
       lease.isExpiring = false;
       lease.queuedMs = NOT_QUEUED;
+      lease.sinceMs = nowMs;
       lease.inheritedMs = Math.min(lease.ttlMs, inheritedMsOf(lease.id));
       this.#schedule(lease, nowMs + lease.ttlMs - lease.inheritedMs + extendMs);
     }
@@ -92,7 +95,10 @@ export class LeaseExpiry implements LeaseObserver {
   usedMs(id: bigint, nowMs: number): number {
     const lease = this.#leases.get(id);
     if (lease === undefined) return 0;
-    return Math.max(lease.inheritedMs, Math.floor(lease.ttlMs - Math.max(0, lease.dueMs - nowMs)));
+    return Math.min(
+      lease.ttlMs,
+      lease.inheritedMs + Math.max(0, Math.floor(nowMs - lease.sinceMs)),
+    );
   }
 
   /** Called when this member stops being the leader. Leases no longer expire or renew here. */

@@ -48,6 +48,20 @@ test.each([
   expect(three.nowMs - grantedMs).toBeGreaterThanOrEqual(TTL_MS);
 });
 
+test.each([
+  ["is transferred every 1.5 s", 0, 1_500],
+  ["pauses for 1.5 s every 3 s", 1_500, 3_000],
+])("an abandoned lease expires although the leader %s", async (_, pauseMs, everyMs) => {
+  const { three, isExpired, transfer } = await withLease(1);
+  const grantedMs = three.nowMs;
+  while (!(await three.cluster.run(three.nowMs + everyMs, { onEvent() {} }, isExpired))) {
+    expect(three.nowMs - grantedMs).toBeLessThan(3.5 * TTL_MS);
+    if (pauseMs === 0) await transfer();
+    else three.leader.pause(pauseMs);
+  }
+  expect(three.nowMs - grantedMs).toBeGreaterThanOrEqual(TTL_MS);
+});
+
 test("a renewal after a checkpoint is valid for the full TTL under the next leader", async () => {
   const { three, isExpired, renew, transfer, killLeader } = await withLease(1);
   await transfer();

@@ -138,7 +138,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     // Checkpoints are kept in memory, so only another member can use them.
     const leases = this.#machine.members().size > 1 ? this.#expiry.byDeadline() : [];
     this.#checkpointer = new LeaseCheckpointer(this.#expiry, leases, nowMs, electionTimeoutMs);
-    this.#maybeCheckpoint();
+    this.#maybeCheckpoint(nowMs);
   }
 
   onRole(role: Role): void {
@@ -162,7 +162,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
    */
   onTick(): void {
     if (!this.#expiry.isLeader || !this.#consensus.isHealthyLeader) return;
-    this.#maybeCheckpoint();
+    this.#maybeCheckpoint(this.#time.nowMs());
     const due = this.#expiry.takeDue(this.#time.nowMs(), EXPIRE_BATCH_MAX, (id) =>
       Math.ceil((this.#machine.costs.ofRevoke(id) + 1) / KEYS_PER_EXPIRY),
     );
@@ -181,10 +181,9 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     });
   }
 
-  #maybeCheckpoint(): void {
+  #maybeCheckpoint(measuredMs: number): void {
     const checkpointer = this.#checkpointer;
-    if (checkpointer === null || !checkpointer.takeDue(this.#time.nowMs())) return;
-    const measuredMs = this.#time.nowMs();
+    if (checkpointer === null || !checkpointer.takeDue(measuredMs)) return;
     this.#provingLeadership(ignore, () => {
       if (checkpointer !== this.#checkpointer) return;
       const usedMs = checkpointer.takeTimes(measuredMs);
