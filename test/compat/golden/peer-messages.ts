@@ -87,7 +87,7 @@ const CODECS: Readonly<Record<string, readonly [request: Codec<unknown>, answer:
         (text) => Buffer.from(text),
       ),
     ],
-    [PeerPath.ping]: [nothing, nothing],
+    [PeerPath.ping]: [nothing, optionalNumbers],
     [PeerPath.snapshot]: [stateRecords, nothing],
     [PeerPath.checkpoints]: [optionalNumbers, numbers],
     [PeerPath.stateWanted]: [numbers, nothing],
