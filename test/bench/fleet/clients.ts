@@ -2,7 +2,7 @@
 import { type Client, connect } from "@conclave/client";
 
 export interface FleetState {
-  /** Sessions that were lost since the start. */
+  /** Clients that have lost their first session. */
   readonly lost: number;
   /** Clients that have a live session and are registered. */
   readonly registered: number;
@@ -11,7 +11,7 @@ export interface FleetState {
 }
 
 /** Clients of this process that join at the same time. */
-const JOINING = 8;
+const JOINING = 16;
 
 const [endpoints = "", name, count] = process.argv.slice(2);
 const isRegistered: (() => boolean)[] = [];

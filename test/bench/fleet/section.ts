@@ -9,17 +9,17 @@ import type { ProcessCluster } from "../../support/process-cluster.ts";
 import { etcdServer } from "../../support/tools.ts";
 import { type Figures, type PairRow, pairSection } from "../pairs/section.ts";
 import { cpuMicrosOf } from "../process-cost.ts";
-import type { Effort } from "../section.ts";
+import type { Effort, Section } from "../section.ts";
 import { start } from "../servers/runner.ts";
 import type { FleetState } from "./clients.ts";
 
 const PROGRAM = fileURLToPath(new URL("fleet-clients.mjs", import.meta.url));
-/** Each client may connect to three members, and a process may open 20,000 files. */
-const CLIENTS_PER_PROCESS = 2_500;
-/** The default TTL of a session: by then every loss has happened. */
-const TTL_MS = 10_000;
-const OUTAGE_MS = 15_000;
-const JOIN_TIMEOUT_MS = 120_000;
+/** The clients of a process share one event loop, which real clients do not. */
+const CLIENTS_PER_PROCESS = 1_000;
+/** The fixed phases. The outage lasts as long as a session's TTL, so that every session is lost. ms */
+const PHASES_MS = { settle: 3_000, idle: 5_000, rest: 4_000, lastLosses: 2_000, outage: 10_000 };
+const JOIN_TIMEOUT_MS = 60_000;
+const RECOVERY_TIMEOUT_MS = 30_000;
 
 /** Processes with so many clients in all. */
 class Fleet implements Disposable {
@@ -28,10 +28,9 @@ class Fleet implements Disposable {
   async join(endpoints: readonly string[], size: number): Promise<void> {
     for (let at = 0; at < size; at += CLIENTS_PER_PROCESS) {
       const args = [endpoints.join(), `host${at}`, `${Math.min(CLIENTS_PER_PROCESS, size - at)}`];
-      const child = fork(PROGRAM, args, { execArgv: ["--expose-gc"] });
-      this.#children.push(child);
-      await responseOf(child);
+      this.#children.push(fork(PROGRAM, args, { execArgv: ["--expose-gc"] }));
     }
+    await Promise.all(this.#children.map(responseOf));
   }
 
   get pids(): number[] {
@@ -63,12 +62,12 @@ async function cpuRates(durationMs: number, ...groups: readonly number[][]): Pro
   return spent().map((micros, at) => ((micros - before[at]!) * 1_000) / durationMs);
 }
 
-/** Waits until every client is registered, and is a candidate exactly once. */
-async function untilComplete(
+/** Waits until every client is registered, and is a candidate exactly once. @returns false after the timeout */
+function untilComplete(
   { endpoints }: ProcessCluster,
   fleet: Fleet,
   size: number,
-): Promise<void> {
+): Promise<boolean> {
   const check = async () => {
     const registered = await fleet.total("registered");
     if (registered < size) throw new Error(`${registered} of ${size} clients are registered`);
@@ -76,7 +75,10 @@ async function untilComplete(
     const count = await client.kv.count("fleet-leader/");
     if (count !== size) throw new Error(`${count} candidates for ${size} clients`);
   };
-  await eventually(check, JOIN_TIMEOUT_MS, 250);
+  return eventually(check, RECOVERY_TIMEOUT_MS, 250).then(
+    () => true,
+    () => false,
+  );
 }
 
 /** Restarts one member after the other, which includes a leader change. @returns the longest time to stop, ms */
@@ -100,6 +102,7 @@ const FIGURES = [
   "SDK CPU per client while disconnected, µs/s",
   "sessions lost",
   "time to stop, ms",
+  "clients that recovered, %",
   "time to recover, s",
 ] as const;
 type FleetFigures = Partial<Record<(typeof FIGURES)[number], number>>;
@@ -110,35 +113,39 @@ async function* phases(
   size: number,
   isQuick: boolean,
 ): AsyncGenerator<FleetFigures> {
-  const [ttlMs, outageMs] = isQuick ? [60, 60] : [TTL_MS, OUTAGE_MS];
+  const msOf = (phase: keyof typeof PHASES_MS) => (isQuick ? 60 : PHASES_MS[phase]);
   await using cluster = await start({ members: isQuick ? 1 : 3 }, kind);
   const { members } = cluster;
   const residentBytes = () => sum(members.map((member) => member.residentBytes()));
   const emptyBytes = residentBytes();
   using fleet = new Fleet();
   await fleet.join(cluster.endpoints, size);
-  await untilComplete(cluster, fleet, size);
-  await sleep(ttlMs);
+  if (!(await untilComplete(cluster, fleet, size))) throw new Error("the fleet did not join");
+  // Measuring the heap blocks the clients, so they settle afterwards.
+  const heapBytes = await fleet.total("heapBytes");
+  await sleep(msOf("settle"));
   const memberPids = members.map(({ pid }) => pid);
-  const [serverCpu = 0, clientCpu = 0] = await cpuRates(ttlMs, memberPids, fleet.pids);
+  const [serverCpu = 0, clientCpu = 0] = await cpuRates(msOf("idle"), memberPids, fleet.pids);
   yield {
     "server memory per client, KiB": (residentBytes() - emptyBytes) / 1024 / size,
     "server CPU per client, µs/s": serverCpu / size,
-    "SDK memory per client, KiB": (await fleet.total("heapBytes")) / 1024 / size,
+    "SDK memory per client, KiB": heapBytes / 1024 / size,
     "SDK CPU per client, µs/s": clientCpu / size,
   };
 
-  const stopMs = await restartEach(cluster, ttlMs / 2);
-  await sleep(ttlMs / 2);
-  yield { "sessions lost": await fleet.total("lost"), "time to stop, ms": stopMs };
+  const lostBefore = await fleet.total("lost");
+  const stopMs = await restartEach(cluster, msOf("rest"));
+  await sleep(msOf("lastLosses"));
+  yield { "sessions lost": (await fleet.total("lost")) - lostBefore, "time to stop, ms": stopMs };
 
   await Promise.all(members.map((member) => member.kill()));
-  const [disconnectedCpu = 0] = await cpuRates(outageMs, fleet.pids);
+  const [disconnectedCpu = 0] = await cpuRates(msOf("outage"), fleet.pids);
   yield { "SDK CPU per client while disconnected, µs/s": disconnectedCpu / size };
   const restartedMs = performance.now();
   for (const member of members) member.start();
-  await untilComplete(cluster, fleet, size);
-  yield { "time to recover, s": (performance.now() - restartedMs) / 1_000 };
+  if (await untilComplete(cluster, fleet, size))
+    yield { "time to recover, s": (performance.now() - restartedMs) / 1_000 };
+  yield { "clients that recovered, %": (100 * (await fleet.total("registered"))) / size };
 }
 
 /** A fleet can overwhelm either server. The figures of the earlier phases are kept, and the others appear as a dash. */
@@ -164,16 +171,21 @@ function row(name: string, fullSize: number): PairRow {
   };
 }
 
-export const fleetSection = pairSection({
+const section = pairSection({
   name: "fleet",
   title: "A large fleet",
   notes: [
     "Three members. Each client of the SDK has its own connections, a default session, a registration and a campaign in one election. The",
     "clients share the cores with the members. Memory and CPU are those of the idle fleet, summed over the members. Sessions are lost, and members",
-    "stop, in a rolling restart. Then all members are down for 15 s; the fleet has recovered when every client is registered and campaigns again.",
-    "A dash means that this phase or an earlier one did not complete in two minutes. These phases have fixed lengths, whatever the length of a round.",
+    "stop, in a rolling restart that waits 4 s after each member is healthy. Then all members are down for 10 s; the fleet has recovered when every",
+    "client is registered and campaigns again, and has 30 s to do so. A dash means that a phase did not complete. There is one round, of fixed length.",
   ],
   contestants: ["Conclave", "etcd"],
   needs: etcdServer,
   rows: [row("fleet-1000", 1_000), row("fleet-3000", 3_000)],
 });
+
+export const fleetSection: Section = {
+  ...section,
+  run: (order) => section.run({ ...order, effort: { ...order.effort, rounds: 1 } }),
+};
