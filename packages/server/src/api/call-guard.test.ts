@@ -16,6 +16,7 @@ function guarded() {
     isLearner: false,
   };
   const guard = new CallGuard({
+    clock,
     hasLeader: () => cluster.hasLeader,
     refusal: () => cluster.refusal,
     isLearner: () => cluster.isLearner,

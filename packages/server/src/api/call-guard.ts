@@ -1,4 +1,4 @@
-import type { ByteString, StatusCode } from "@conclave/base";
+import type { ByteString, Clock, StatusCode } from "@conclave/base";
 import {
   firstValueOf,
   type Metadata,
@@ -19,7 +19,11 @@ const NOT_FOR_LEARNERS = EtcdErrors.notSupportedForLearner;
 /** Number of election timeouts without a leader after which streams that require one are ended. */
 const LEADERLESS_TIMEOUTS_MAX = 3;
 
+/** With this many streams, routine requests wait this long for each other, and then share their messages to the other members. */
+const BATCHING = { streamsMin: 100, waitMs: 40 } as const;
+
 export interface CallGuardOptions {
+  readonly clock: Clock;
   readonly hasLeader: () => boolean;
   /** The error with which this member currently rejects all requests, or null. */
   readonly refusal: () => EtcdError | null;
@@ -35,6 +39,8 @@ export interface CallGuardOptions {
 export class CallGuard {
   readonly #o: CallGuardOptions;
   readonly #streams = new Set<GuardedStream>();
+  /** Bounded by the calls of clients. */
+  readonly #batch: (() => void)[] = [];
   #leaderlessSinceMs: number | null = null;
 
   constructor(options: CallGuardOptions) {
@@ -92,6 +98,16 @@ export class CallGuard {
   /** The number of open streams. */
   get streamCount(): number {
     return this.#streams.size;
+  }
+
+  /** Serves a request that idle clients repeat: a probe or a renewal. See {@link BATCHING}. */
+  batched(serve: () => void): void {
+    if (this.#streams.size < BATCHING.streamsMin) serve();
+    else if (this.#batch.push(serve) === 1) {
+      this.#o.clock.setTimer(BATCHING.waitMs, () => {
+        for (const each of this.#batch.splice(0)) each();
+      });
+    }
   }
 
   /** Ends every stream. */

@@ -2,7 +2,7 @@ import { Cluster, PROBE_INTERVAL_TRAILER, Watch } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { runningMember } from "../testing/running-member.ts";
 
-test("a member with many streams asks for one millisecond per stream between probes", async () => {
+test("a member with many streams asks for two milliseconds between probes for each stream beyond 800", async () => {
   const { channel } = await runningMember();
   const requestedInterval = () =>
     new Promise((resolve) => {
@@ -15,5 +15,5 @@ test("a member with many streams asks for one millisecond per stream between pro
   for (let count = 0; count < 900; count += 1) {
     channel.stream(Watch.Watch.path, {}, { onMessage: () => {}, onEnd: () => {} });
   }
-  await expect.poll(requestedInterval, { timeout: 15_000 }).toBe("900");
+  await expect.poll(requestedInterval, { timeout: 15_000 }).toBe("1000");
 });

@@ -20,8 +20,8 @@ import { decoding, failWith, ReadCall } from "./answers.ts";
 import type { CallGuard } from "./call-guard.ts";
 
 /**
- * SDK clients that watch probe their member with MemberList. From this number of streams on, the member asks them to wait one
- * millisecond per stream between probes, which keeps the total below 1,000 per second. Count.
+ * SDK clients that watch probe their member with MemberList. From this number of streams on, the member asks them to wait this many
+ * milliseconds between probes, and two more for each further stream, which keeps the total below 1,000 per second. Count.
  */
 const MANY_STREAMS = 800;
 
@@ -72,15 +72,14 @@ export function registerClusterService(server: RpcServer, member: Member, guard:
 function registerList(server: RpcServer, member: Member, guard: CallGuard): void {
   const answer = (call: UnaryCall): void => {
     const members = membersOf(member);
-    if (guard.streamCount >= MANY_STREAMS) {
-      call.addTrailingMetadata(PROBE_INTERVAL_TRAILER, `${guard.streamCount}`);
-    }
+    const intervalMs = 2 * guard.streamCount - MANY_STREAMS;
+    if (intervalMs >= MANY_STREAMS)
+      call.addTrailingMetadata(PROBE_INTERVAL_TRAILER, `${intervalMs}`);
     call.reply(MemberListResponse.encode({ header: member.state.header(0), members }));
   };
   const list = decoding(MemberListRequest, (call, request) => {
-    if (request.linearizable)
-      member.consensus.readLinearizable(new ReadCall(call, request, answer));
-    else answer(call);
+    if (!request.linearizable) return answer(call);
+    guard.batched(() => member.consensus.readLinearizable(new ReadCall(call, request, answer)));
   });
   server.unary(Cluster.MemberList.path, guard.exceptLearners(list));
 }

@@ -10,6 +10,7 @@ function healthOf() {
   const server = createRpcServer({ clock, atTurnEnd: clockTurn(clock) });
   const member = { isServing: true, isLearner: false };
   const guard = new CallGuard({
+    clock: new VirtualClock(),
     refusal: () => null,
     isLearner: () => member.isLearner,
     hasLeader: () => true,

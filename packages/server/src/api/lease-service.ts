@@ -1,4 +1,4 @@
-import { Status } from "@conclave/base";
+import { Status, type StatusCode } from "@conclave/base";
 import type {
   RpcServer,
   ServerStream,
@@ -33,6 +33,8 @@ import { CHEAP_COST_MAX, LEASE_REVOKE, type WriteQueue } from "./write-queue.ts"
 
 /** Maximum number of pending keep-alives on one stream before the stream is paused. */
 const KEEP_ALIVES_PENDING_MAX = 1_024;
+/** A renewal after such a pause on its stream is routine, and may wait for a batch. Milliseconds. */
+const ROUTINE_PAUSE_MS = 2_000;
 
 /** Registers a unary method behind the guard. */
 type Register = (method: { readonly path: string }, handler: UnaryHandler) => void;
@@ -49,7 +51,7 @@ export function registerLeaseService(
   registerQueries(register, member);
   server.stream(
     Lease.LeaseKeepAlive.path,
-    guard.guardStream((stream) => new KeepAliveCall(stream, member)),
+    guard.guardStream((stream) => new KeepAliveCall(stream, member, guard)),
   );
 }
 
@@ -129,6 +131,8 @@ function registerQueries(register: Register, member: Member): void {
   );
 }
 
+const FINISHED = { code: Status.OK, message: "" } as const;
+
 interface PendingKeepAlive {
   readonly id: bigint;
   /** The store's revision before the renewal, as etcd reports it. */
@@ -140,27 +144,28 @@ interface PendingKeepAlive {
 class KeepAliveCall implements ServerStreamHandler {
   readonly #stream: ServerStream;
   readonly #member: Member;
+  readonly #guard: CallGuard;
   #pending: PendingKeepAlive[] = [];
+  #routineFromMs = Number.POSITIVE_INFINITY;
   #isHalfClosed = false;
   #isEnded = false;
   #isPaused = false;
 
-  constructor(stream: ServerStream, member: Member) {
+  constructor(stream: ServerStream, member: Member, guard: CallGuard) {
     this.#stream = stream;
     this.#member = member;
+    this.#guard = guard;
   }
 
-  onMessage(message: Uint8Array): void {
+  onMessage(bytes: Uint8Array): void {
     if (this.#isEnded) return;
     let id: bigint;
     try {
-      id = LeaseKeepAliveRequest.decode(message).ID;
+      id = LeaseKeepAliveRequest.decode(bytes).ID;
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      this.#end(
-        Status.INTERNAL,
-        `grpc: failed to unmarshal the received message: ${error.message}`,
-      );
+      const message = `grpc: failed to unmarshal the received message: ${error.message}`;
+      this.#end({ code: Status.INTERNAL, message });
       return;
     }
     const { machine } = this.#member.state;
@@ -168,24 +173,26 @@ class KeepAliveCall implements ServerStreamHandler {
       rights.mayWriteAll(machine.keysOnLease(id)),
     );
     if (refusal !== null) {
-      this.#fail(errorOfRefusal(refusal));
+      this.#end(errorOfRefusal(refusal));
       return;
     }
-    const keepAlive: PendingKeepAlive = {
-      id,
-      revision: machine.revision,
-      ttlSeconds: null,
-    };
+    const keepAlive: PendingKeepAlive = { id, revision: machine.revision, ttlSeconds: null };
     this.#pending.push(keepAlive);
     this.#applyBackpressure();
-    this.#member.leases.renew(id, (ttlSeconds, error) => {
-      if (ttlSeconds === null) this.#fail(error ?? EtcdErrors.timeout);
-      else {
-        const processHeader = this.#stream.metadata.get(PROCESS_HEADER);
-        if (ttlSeconds > 0) this.#member.leases.processes.record(id, processHeader);
-        keepAlive.ttlSeconds = ttlSeconds;
-        this.#answer();
-      }
+    const nowMs = this.#member.clock.nowMs();
+    if (nowMs >= this.#routineFromMs) this.#guard.batched(() => this.#renew(keepAlive));
+    else this.#renew(keepAlive);
+    this.#routineFromMs = nowMs + ROUTINE_PAUSE_MS;
+  }
+
+  #renew(keepAlive: PendingKeepAlive): void {
+    const { leases } = this.#member;
+    leases.renew(keepAlive.id, (ttlSeconds, error) => {
+      if (ttlSeconds === null) return this.#end(error ?? EtcdErrors.timeout);
+      const processHeader = this.#stream.metadata.get(PROCESS_HEADER);
+      if (ttlSeconds > 0) leases.processes.record(keepAlive.id, processHeader);
+      keepAlive.ttlSeconds = ttlSeconds;
+      this.#answer();
     });
   }
 
@@ -213,7 +220,7 @@ class KeepAliveCall implements ServerStreamHandler {
     }
     this.#pending = this.#pending.slice(answered);
     this.#applyBackpressure();
-    if (this.#isHalfClosed && this.#pending.length === 0) this.#end(Status.OK, "");
+    if (this.#isHalfClosed && this.#pending.length === 0) this.#end(FINISHED);
   }
 
   #applyBackpressure(): void {
@@ -224,13 +231,9 @@ class KeepAliveCall implements ServerStreamHandler {
     else this.#stream.resume();
   }
 
-  #fail(error: EtcdError): void {
-    this.#end(error.code as typeof Status.UNAVAILABLE, error.message);
-  }
-
-  #end(code: (typeof Status)[keyof typeof Status], message: string): void {
+  #end({ code, message }: EtcdError): void {
     if (this.#isEnded) return;
     this.#isEnded = true;
-    this.#stream.end(code, message);
+    this.#stream.end(code as StatusCode, message);
   }
 }

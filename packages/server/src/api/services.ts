@@ -33,7 +33,8 @@ export function registerServices(
   const { electionTimeoutMs } = config;
   const refusal = () => member.health.refusal;
   const isLearner = () => member.membership.isLearner;
-  const guard = new CallGuard({ hasLeader, refusal, isLearner, electionTimeoutMs });
+  const { clock } = member;
+  const guard = new CallGuard({ clock, hasLeader, refusal, isLearner, electionTimeoutMs });
   member.health.onRefusing((error) => guard.refuseStreams(error));
   member.onTick((nowMs) => guard.onTick(nowMs));
   const limits = {

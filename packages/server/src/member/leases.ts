@@ -47,6 +47,25 @@ type LeasePeers = Pick<Peers, "timeoutMs"> & { readonly links: Pick<PeerTranspor
 
 type RenewalAnswer = (ttlSeconds: number | null) => void;
 
+/** A request that followers forward. `decode` returns null if the member is no longer the leader. */
+interface LeaderRequest<T> {
+  readonly path: string;
+  decode(body: Uint8Array): T | null;
+}
+
+const RENEW: LeaderRequest<number> = {
+  path: PeerPath.leaseRenew,
+  decode: (body) => decodeNumbers(body, 1)?.[0] ?? null,
+};
+
+const REMAINING: LeaderRequest<LeaseTime> = {
+  path: PeerPath.leaseRemaining,
+  decode(body) {
+    const numbers = decodeNumbers(body, 2);
+    return numbers && { remaining: numbers[0]!, granted: numbers[1]! };
+  },
+};
+
 /** Exactly one of the two is not null. */
 export type LeaseAnswer<T> = (value: T | null, error: EtcdError | null) => void;
 
@@ -214,30 +233,12 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
 
   /** Renews a lease, here or at the leader. The answer is its TTL in seconds, 0 if there is no such lease. */
   renew(id: bigint, answer: LeaseAnswer<number>): void {
-    this.#ask<number>(
-      (leader, onAnswer) => {
-        this.#askLeader(leader, PeerPath.leaseRenew, id, 1, (numbers) => {
-          onAnswer(numbers?.[0] ?? null);
-        });
-      },
-      (onAnswer) => this.renewAsLeader(id, onAnswer),
-      answer,
-    );
+    this.#ask<number>(id, RENEW, (onAnswer) => this.renewAsLeader(id, onAnswer), answer);
   }
 
   /** Reads the remaining time of a lease, locally or from the leader. */
   remaining(id: bigint, answer: LeaseAnswer<LeaseTime>): void {
-    this.#ask<LeaseTime>(
-      (leader, onAnswer) => {
-        this.#askLeader(leader, PeerPath.leaseRemaining, id, 2, (numbers) => {
-          const [remaining, granted] = numbers ?? [];
-          const isWhole = remaining !== undefined && granted !== undefined;
-          onAnswer(isWhole ? { remaining, granted } : null);
-        });
-      },
-      (onAnswer) => this.remainingAsLeader(id, onAnswer),
-      answer,
-    );
+    this.#ask<LeaseTime>(id, REMAINING, (onAnswer) => this.remainingAsLeader(id, onAnswer), answer);
   }
 
   /** Serves this member's clients, or the follower `from`. Responds with `null` if it cannot confirm its leadership. */
@@ -304,7 +305,8 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
 
   /** Sends a request to the current leader, and retries until it succeeds or times out. */
   #ask<T>(
-    askLeader: (leader: MemberId, onAnswer: (value: T | null) => void) => void,
+    id: bigint,
+    { path, decode }: LeaderRequest<T>,
     askHere: (onAnswer: (value: T | null) => void) => void,
     answer: LeaseAnswer<T>,
   ): void {
@@ -330,25 +332,12 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
         attempt();
       };
       this.#forwarded.add(onLeaderChange);
-      askLeader(leader, (value) => {
-        if (this.#forwarded.delete(onLeaderChange)) onAnswer(value);
+      this.#peers.links.call(leader, path, encodeLeaseId(id), (status, body) => {
+        if (!this.#forwarded.delete(onLeaderChange)) return;
+        onAnswer(status.code === Status.OK && body !== null ? decode(body) : null);
       });
     };
     attempt();
-  }
-
-  /** Responds with null if the member is no longer the leader or is unreachable. */
-  #askLeader(
-    leader: MemberId,
-    path: string,
-    id: bigint,
-    count: number,
-    answer: (numbers: readonly number[] | null) => void,
-  ): void {
-    this.#peers.links.call(leader, path, encodeLeaseId(id), (status, body) => {
-      const isAnswered = status.code === Status.OK && body !== null;
-      answer(isAnswered ? decodeNumbers(body, count) : null);
-    });
   }
 }
 
