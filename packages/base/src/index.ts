@@ -6,6 +6,7 @@ export { type Deferred, deferred } from "./deferred.ts";
 export { codeName, Status, type StatusCode } from "./grpc-status.ts";
 export { Heap } from "./heap.ts";
 export { exponentialBounds, Histogram } from "./histogram.ts";
+export { lenientClock } from "./lenient-clock.ts";
 export { editDistance, nearestOf } from "./nearest.ts";
 export { nextBelow, nextChance, nextUint64, type Prng, seededPrng } from "./prng.ts";
 export { systemClock } from "./system-clock.ts";

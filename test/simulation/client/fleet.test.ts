@@ -1,9 +1,11 @@
 /** A fleet in the simulator. Each client has a default session, a registration and a campaign. */
 
 import { testSeed } from "@conclave/base/testing";
+import type { Client } from "@conclave/client";
+import { Channel } from "@conclave/rpc";
 import { mutualExclusion, type Simulation, simulate } from "@conclave/testing";
-import { Watch } from "@conclave/wire";
-import { describe, expect, test, vi } from "vitest";
+import { Cluster, Lease, Maintenance, Watch } from "@conclave/wire";
+import { afterEach, describe, expect, test, vi } from "vitest";
 import { aborted } from "../../support/client-support.ts";
 import { scaled } from "../../support/scale.ts";
 
@@ -13,6 +15,11 @@ const JOIN_MS = 5_000;
 /** The longest backoffs of a connection and of a recipe, and the spread after them. */
 const RECOVERY_MS = 12_000;
 const WINDOW_MS = 100;
+
+afterEach(() => vi.restoreAllMocks());
+
+const probedMember = ({ context }: Client) =>
+  context.transport.routes.subscription?.endpoint?.split(":")[0];
 
 test(
   "a fleet keeps its sessions through a leader change and a rolling restart, and returns gradually after an outage",
@@ -42,6 +49,9 @@ test(
       }
       await sim.sleep("7s");
       expect([lostCount(), terms.length]).toEqual([0, 1]);
+      // Moving each binding to the next member would gather all of them, and the watches, on the first.
+      const onSecond = fleet.filter(({ client }) => probedMember(client) === sim.member(1).name);
+      expect(onSecond.length).toBeGreaterThan(SIZE / 10);
 
       for (const member of [0, 1, 2]) sim.kill(member);
       await sim.sleep("20s");
@@ -67,13 +77,45 @@ test(
   TIMEOUT_MS,
 );
 
-describe("clients of members that have 2,000 streams each", () => {
+test("a client whose event loop is late reads the responses before it blames a member", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    const client = sim.client();
+    await client.locks.acquire("job");
+    await sim.sleep("5s");
+    sim.delay(client, "20ms");
+    const dialer = vi.spyOn(sim.network, "dialer");
+    const stream = vi.spyOn(client.context.transport, "stream");
+    for (let turn = 0; turn < 10; turn += 1) {
+      client.session.renewNow();
+      await sim.sleep("1ms");
+      await sim.pause(client, "2s");
+      await sim.sleep("200ms");
+    }
+    expect(client.session.state).toBe("held");
+    expect([dialer.mock.calls, stream.mock.calls]).toEqual([[], []]);
+  }));
+
+test("a connection that has been idle takes a stream at once, but no write until it has responded", () =>
+  simulate({ seed: 1, members: 1 }, async (sim) => {
+    const client = sim.client();
+    await client.kv.get("connect");
+    await sim.sleep("10s");
+    sim.cut(client, 0);
+    const handler = { onMessage: () => {}, onEnd: () => {} };
+    const stream = client.context.transport.stream(Lease.LeaseKeepAlive, handler, { failover: {} });
+    expect(stream.endpoint).not.toBeNull();
+    await expect(client.kv.put("key", "value", { timeout: "1s" })).rejects.toMatchObject({
+      outcome: "not-applied",
+    });
+  }));
+
+describe("clients of members that have 1,400 streams each", () => {
   async function joinBusyCluster(sim: Simulation, count: number) {
     const handler = { onMessage: () => {}, onEnd: () => {} };
     for (const other of [sim.client(), sim.client(), sim.client()]) {
       await other.kv.get("connect");
       await sim.sleep("1s");
-      for (let at = 0; at < 2_000; at += 1) other.context.transport.stream(Watch.Watch, handler);
+      for (let at = 0; at < 1_400; at += 1) other.context.transport.stream(Watch.Watch, handler);
     }
     await sim.sleep("1s");
     const clients = Array.from({ length: count }, () =>
@@ -83,6 +125,64 @@ describe("clients of members that have 2,000 streams each", () => {
     await sim.sleep("4s");
     return clients;
   }
+
+  /** Records unary calls from now on. @returns a function that lists the required endpoint of each call of a method */
+  function recordCalls() {
+    const { calls } = vi.spyOn(Channel.prototype, "unary").mock;
+    return (method: { readonly path: string }) =>
+      calls.filter(([path]) => path === method.path).map(([, , { endpoint }]) => endpoint);
+  }
+
+  test("probe one member while idle, in shared rounds", { timeout: 60_000 }, () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const clients = await joinBusyCluster(sim, 150);
+      const callsOf = recordCalls();
+      const rounds = [0, 1, 2].map((at) =>
+        vi.spyOn(sim.member(at).node!.consensus.raft, "readIndex"),
+      );
+      await sim.sleep("10s");
+      // 1,400 streams and four for each client make an interval of 2.4 s.
+      const probes = callsOf(Cluster.MemberList).length;
+      expect(probes).toBeLessThanOrEqual(5 * clients.length);
+      const roundCount = rounds.reduce((sum, { mock }) => sum + mock.calls.length, 0);
+      expect(roundCount).toBeLessThan(probes / 2);
+    }),
+  );
+
+  test("look for a new leader only if they keep writing", { timeout: 60_000 }, () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const [client] = await joinBusyCluster(sim, 1);
+      await sim.changeLeader();
+      const callsOf = recordCalls();
+      for (let count = 0; count < 5; count += 1) await client!.kv.put("key", "value");
+      expect(callsOf(Maintenance.Status)).toEqual([]);
+      for (let count = 0; count < 20; count += 1) await client!.kv.put("key", "value");
+      expect(callsOf(Maintenance.Status)).toHaveLength(3);
+    }),
+  );
+
+  test("replace an expired session at once, unless responses are slow", { timeout: 60_000 }, () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const [prompt, ...slow] = await joinBusyCluster(sim, 11);
+      const reopen = (client: Client) => client.context.sessions.usable().open();
+      await Promise.all([prompt!, ...slow].map((client) => sim.pause(client)));
+      await sim.sleep("8s");
+      for (const client of slow) sim.delay(client, "600ms");
+      for (const client of [prompt!, ...slow]) sim.resume(client);
+      await sim.sleep("100ms");
+      const startedMs = sim.nowMs;
+      await reopen(prompt!);
+      expect(sim.nowMs - startedMs).toBeLessThan(100);
+
+      const callsOf = recordCalls();
+      const reopened = Promise.all(slow.map(reopen));
+      await sim.sleep("5s");
+      expect(callsOf(Lease.LeaseGrant)).toEqual([]);
+      // The wait is limited, even if the responses stay slow.
+      await Promise.all([reopened, sim.sleep("40s")]);
+      expect(slow.map(({ session }) => session.state)).toEqual(slow.map(() => "held"));
+    }),
+  );
 
   test("send a slow renewal only once", { timeout: 60_000 }, () =>
     simulate({ seed: 1 }, async (sim) => {
@@ -120,8 +220,13 @@ describe("clients of members that have 2,000 streams each", () => {
       const unbound = () =>
         clients.filter(({ session }) => session.failover.mode !== "fast").length;
       expect(unbound()).toBe(0);
+      const dialer = vi.spyOn(sim.network, "dialer");
+      const stopped = sim.member((sim.leader! + 1) % 3).name;
       sim.kill((sim.leader! + 1) % 3);
       await sim.sleep("300ms");
+      const clientDials = dialer.mock.calls.filter(([, , , host]) => host === `${stopped}/client`);
+      // Only the three clients that hold the other streams do not know that the members are busy.
+      expect(new Set(clientDials.map(([from]) => from)).size).toBeLessThanOrEqual(3);
       expect(unbound()).toBeGreaterThan(0);
       await sim.sleep("2200ms");
       expect(unbound()).toBe(0);

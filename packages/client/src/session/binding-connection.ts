@@ -55,8 +55,13 @@ export class BindingConnection {
   ) {
     this.endpoint = endpoint;
     this.#processId = network.processId;
-    const dial: Dial = (target, result) =>
-      network.dial(target, {
+    const dial: Dial = (target, result) => {
+      // The route belongs to one socket. Its successor is a new BindingConnection, usually to another member.
+      if (this.#route !== undefined) {
+        const timer = clock.setTimer(0, () => result.onFailed("the connection was closed"));
+        return () => timer.cancel();
+      }
+      return network.dial(target, {
         onFailed: (...failure) => result.onFailed(...failure),
         onLink: (link) => {
           this.#route = link.route?.() ?? null;
@@ -64,6 +69,7 @@ export class BindingConnection {
           result.onLink(link);
         },
       });
+    };
     const limits = { keepaliveTimeMs: Number.POSITIVE_INFINITY };
     this.#channel = new Channel({ ...network, endpoints: [endpoint], dial, clock, prng, limits });
     const onEnd = (error: unknown) => isOutage(error) && this.close();

@@ -152,6 +152,8 @@ export class Bindings {
     }
     const tokens = this.#connectionOptions?.tokens;
     const token = tokens?.token ?? "";
+    const probed = this.#transport.routes.subscription?.endpoint ?? "";
+    if (endpoints.includes(probed) && !failed.has(probed)) this.#turn = endpoints.indexOf(probed);
     this.#turn ??= this.#runtime.prng.nextUint32();
     while (this.#proxies.has(endpoints[this.#turn % endpoints.length]!)) this.#turn += 1;
     const endpoint = endpoints[this.#turn % endpoints.length]!;
@@ -178,7 +180,8 @@ export class Bindings {
       await tokens.replace(token).catch(() => {}); // The client's other calls report why.
     } else if (this.#connection === connection) {
       this.#disconnect();
-      this.#turn += 1;
+      // Not simply the next member, or a rolling restart would gather all bindings on one.
+      this.#turn += 1 + (wasBound ? nextBelow(this.#runtime.prng, endpoints.length - 1 || 1) : 0);
     }
     const isRepeated = failed.has(connection.endpoint);
     failed.set(connection.endpoint, reason);

@@ -39,7 +39,7 @@ export interface WorkerLink {
 /** One lease that a worker keeps alive, seen from the main thread. */
 export class WorkerKeepAlive implements KeepAlive {
   readonly #lease: LeaseToKeep;
-  readonly #listener: KeepAliveListener;
+  readonly listener: KeepAliveListener;
   readonly #link: WorkerLink;
   readonly #shared = new SharedLease();
   #renewalsSeen = 0;
@@ -50,7 +50,7 @@ export class WorkerKeepAlive implements KeepAlive {
 
   constructor(lease: LeaseToKeep, listener: KeepAliveListener, link: WorkerLink) {
     this.#lease = lease;
-    this.#listener = listener;
+    this.listener = listener;
     this.#link = link;
     this.#proven = lease;
   }
@@ -89,31 +89,19 @@ export class WorkerKeepAlive implements KeepAlive {
   /** Called just before the main thread sends a heartbeat. */
   onBeat(): void {
     this.#shared.withhold(!this.#link.renewWhile());
-    if (this.#isStalled()) this.#listener.onUpdate();
+    if (this.#isStalled()) this.listener.onUpdate();
   }
 
   /** Ignores the report if a renewal was acknowledged while the report was queued. */
   onLate(afterRenewals: number): void {
-    if (this.#shared.renewals === afterRenewals) this.#listener.onLate();
-  }
-
-  onFailed(error: ConclaveError): void {
-    this.#listener.onFailed(error);
-  }
-
-  onGone(): void {
-    this.#listener.onGone();
-  }
-
-  onRestored(): void {
-    this.#listener.onRestored?.();
+    if (this.#shared.renewals === afterRenewals) this.listener.onLate();
   }
 
   onWorkerDown(): void {
-    this.#listener.onUpdate();
+    this.listener.onUpdate();
     if (this.#isStopped) return;
     const { sentAtMs, ttlMs } = this.#proven;
-    this.#substitute = this.#link.startHere({ ...this.#lease, sentAtMs, ttlMs }, this.#listener);
+    this.#substitute = this.#link.startHere({ ...this.#lease, sentAtMs, ttlMs }, this.listener);
   }
 
   /** Both threads apply the same limit, each on its own clock. A stall that the worker detected is final. */
@@ -239,15 +227,14 @@ export class KeepAliveWorker {
   }
 
   #onReport(report: WorkerReport): void {
-    if (report.kind === "late") this.#kept.get(report.leaseId)?.onLate(report.afterRenewals);
     // The next call reports the failure.
     if (report.kind === "refused") this.#tokens?.replace(report.token).catch(() => {});
-    if (report.kind === "failed") {
-      const error = new ConclaveError(report.code, "not-applied", report.message);
-      this.#kept.get(report.leaseId)?.onFailed(error);
-    }
-    if (report.kind === "gone") this.#kept.get(report.leaseId)?.onGone();
-    if (report.kind === "restored") this.#kept.get(report.leaseId)?.onRestored();
+    const kept = "leaseId" in report ? this.#kept.get(report.leaseId) : undefined;
+    if (report.kind === "late") kept?.onLate(report.afterRenewals);
+    if (report.kind === "failed")
+      kept?.listener.onFailed(new ConclaveError(report.code, "not-applied", report.message));
+    if (report.kind === "gone") kept?.listener.onGone();
+    if (report.kind === "restored") kept?.listener.onRestored?.();
   }
 
   #onExit(): void {

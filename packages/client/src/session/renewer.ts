@@ -1,4 +1,4 @@
-import type { Timer } from "@conclave/base";
+import { lenientClock, type Timer } from "@conclave/base";
 import type { ConclaveError } from "../errors.ts";
 import { Backoff } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
@@ -42,8 +42,7 @@ const URGENT_TTL_PART = 0.2;
 export class Renewer implements KeepAlive, KeepAliveStreamListener {
   readonly #transport: Transport;
   readonly #runtime: Runtime;
-  readonly #leaseId: bigint;
-  readonly #marginMs: number;
+  readonly #lease: LeaseToKeep;
   readonly #lateAfterMs: number;
   readonly #mayRenew: () => boolean;
   readonly #listener: KeepAliveListener;
@@ -71,8 +70,7 @@ export class Renewer implements KeepAlive, KeepAliveStreamListener {
   ) {
     this.#transport = transport;
     this.#runtime = runtime;
-    this.#leaseId = lease.leaseId;
-    this.#marginMs = lease.marginMs;
+    this.#lease = lease;
     this.#lateAfterMs = lease.marginMs * LATE_AFTER_MARGIN_PART;
     this.#mayRenew = mayRenew;
     this.#listener = listener;
@@ -136,7 +134,7 @@ export class Renewer implements KeepAlive, KeepAliveStreamListener {
   #scheduleAfter(provenAtMs: number, ttlMs: number): void {
     const { clock } = this.#runtime;
     const dueMs = provenAtMs + ttlMs * RENEW_AFTER_TTL_PART;
-    this.#urgentFromMs = provenAtMs + ttlMs * (1 - URGENT_TTL_PART) - this.#marginMs;
+    this.#urgentFromMs = provenAtMs + ttlMs * (1 - URGENT_TTL_PART) - this.#lease.marginMs;
     this.#nextRound = clock.setTimer(dueMs - clock.nowMs(), () => this.#beginRound());
   }
 
@@ -160,7 +158,7 @@ export class Renewer implements KeepAlive, KeepAliveStreamListener {
 
   #resendUntilLate(): void {
     const afterMs = this.#lateAfterMs * RESEND_AFTER_LATE_PART;
-    this.#resend = this.#runtime.clock.setTimer(afterMs, () => {
+    this.#resend = lenientClock(this.#runtime.clock).setTimer(afterMs, () => {
       this.#resendUntilLate();
       // Only a member itself reports a large fleet, so there is no proxy, and repeating the request would add to its load.
       if (this.#transport.fleetSpreadMs > 0 || !this.#mayRenew()) return;
@@ -169,7 +167,7 @@ export class Renewer implements KeepAlive, KeepAliveStreamListener {
   }
 
   #watchForLateness(afterMs: number): void {
-    this.#late = this.#runtime.clock.setTimer(afterMs, () => {
+    this.#late = lenientClock(this.#runtime.clock).setTimer(afterMs, () => {
       this.#resend?.cancel();
       const isFleet = this.#transport.fleetSpreadMs > 0;
       this.#watchForLateness(this.#lateAfterMs * (isFleet ? 1 : RESEND_AFTER_LATE_PART));
@@ -190,7 +188,7 @@ export class Renewer implements KeepAlive, KeepAliveStreamListener {
   }
 
   #openStream(): KeepAliveStream {
-    const stream = new KeepAliveStream(this.#transport, this.#leaseId, this, {
+    const stream = new KeepAliveStream(this.#transport, this.#lease.leaseId, this, {
       avoidEndpoint: this.#failedEndpoint,
       isUrgent: this.#runtime.clock.nowMs() >= this.#urgentFromMs,
     });

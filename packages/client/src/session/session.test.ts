@@ -297,6 +297,8 @@ test("during an outage a session waits for a connection with one call, which doe
     clock.advance(100);
     await new Promise(setImmediate);
   }
+  caller.takeUnary().reply(Lease.LeaseTimeToLive, { TTL: -1 }); // The cluster is not overloaded.
+  await new Promise(setImmediate);
   caller.takeUnary().reply(Lease.LeaseGrant, { TTL: 9 });
   await third;
   expect(session.remaining()).toBe(6_000);

@@ -189,20 +189,11 @@ export class Session implements AsyncDisposable {
    */
   open(options: { readonly signal?: AbortSignal } = {}): Promise<bigint> {
     this.#loseIfOverdue();
+    if (this.#phase.kind === "idle") this.#phase = { kind: "opening", granted: this.#grant() };
     const phase = this.#phase;
-    switch (phase.kind) {
-      case "live":
-        return Promise.resolve(phase.leaseId);
-      case "lost":
-        return Promise.reject(phase.error);
-      case "opening":
-        return awaited(phase.granted, options.signal);
-      case "idle": {
-        const granted = this.#grant();
-        this.#phase = { kind: "opening", granted };
-        return awaited(granted, options.signal);
-      }
-    }
+    if (phase.kind === "live") return Promise.resolve(phase.leaseId);
+    if (phase.kind === "lost") return Promise.reject(phase.error);
+    return options.signal === undefined ? phase.granted : orAborted(phase.granted, options.signal);
   }
 
   /**
@@ -283,7 +274,7 @@ export class Session implements AsyncDisposable {
         onUpdate: () => this.#loseIfOverdue(),
         onLate: () => this.#onLate(),
         onFailed: (error) => this.#onFailed(error),
-        onGone: () => this.#onGone(),
+        onGone: () => this.onLeaseNotFound(),
         onRestored: () => this.onRestored(),
       },
     );
@@ -315,9 +306,12 @@ export class Session implements AsyncDisposable {
     if (this.#phase.kind === "live") this.#phase.keepAlive.renewNow();
   }
 
-  /** Called when the server rejects a request because this lease no longer exists. @internal */
+  /** Called when the server reports that this lease no longer exists. @internal */
   onLeaseNotFound(): void {
-    this.#onGone();
+    const phase = this.#phase;
+    if (phase.kind !== "live") return;
+    const mayHaveExpired = this.#parts.runtime.clock.nowMs() >= phase.validity.earliestExpiryMs;
+    this.#lose(mayHaveExpired ? "expired" : "revoked");
   }
 
   /** Lets the lease expire, because a released key on it cannot be deleted. Other holders get the margin to stop. @internal */
@@ -337,13 +331,6 @@ export class Session implements AsyncDisposable {
     this.#parts.revokeLater(phase.leaseId, this.#options.marginMs);
     const message = "the cluster was restored, recovered or replaced";
     this.#lose("revoked", new ConclaveError("REVISION_REGRESSED", "not-applied", message));
-  }
-
-  #onGone(): void {
-    const phase = this.#phase;
-    if (phase.kind !== "live") return;
-    const mayHaveExpired = this.#parts.runtime.clock.nowMs() >= phase.validity.earliestExpiryMs;
-    this.#lose(mayHaveExpired ? "expired" : "revoked");
   }
 
   #timerFor(dueMs: number): Timer {
@@ -398,6 +385,8 @@ export class Session implements AsyncDisposable {
       phase.timer.cancel();
       phase.keepAlive.stop();
       phase.stopGuarding();
+      const nowMs = this.#parts.runtime.clock.nowMs();
+      if (!phase.validity.isProvenAt(nowMs)) this.#parts.transport.sessionExpiredAtMs = nowMs;
     }
     const { keepalive, stallLimitMs } = this.#options;
     const isWorkerStall = reason === "stalled" && keepalive === "worker";
@@ -415,7 +404,3 @@ printed(Session.prototype, (session) => ({
   state: session.state,
   remaining: Math.round(session.remaining()),
 }));
-
-function awaited<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  return signal === undefined ? promise : orAborted(promise, signal);
-}

@@ -22,9 +22,9 @@ test("times are rounded down, so that a lease never seems to live longer", () =>
   expect(shared.lastRenewal().sentAtMs).toBe(1);
 });
 
-test("the age of a heartbeat counts from the last beat", () => {
+test("the worker reads the time of the last heartbeat", () => {
   const main = new Heartbeat();
   const worker = new Heartbeat(main.buffer);
   main.beat(10_000);
-  expect(worker.ageMs(10_250)).toBe(250);
+  expect(worker.lastMs).toBe(10_000);
 });

@@ -26,11 +26,6 @@ export class Heartbeat {
   get lastMs(): number {
     return Number(Atomics.load(this.#beatAtUs, 0)) / US_PER_MS;
   }
-
-  /** Time since the last heartbeat. `nowMs` is shared time. */
-  ageMs(nowMs: number): number {
-    return nowMs - this.lastMs;
-  }
 }
 
 const EXPIRES_AT_US = 0;

@@ -9,6 +9,7 @@ import { assert } from "@conclave/base";
  */
 export class Validity {
   readonly #marginMs: number;
+  /** Send time of the last acknowledged renewal. Never decreases. */
   #provenAtMs: number;
   #ttlMs: number;
 
@@ -18,15 +19,6 @@ export class Validity {
     this.#marginMs = marginMs;
     this.#provenAtMs = sentAtMs;
     this.#ttlMs = ttlMs;
-  }
-
-  /** Send time of the last acknowledged renewal. Never decreases. */
-  get provenAtMs(): number {
-    return this.#provenAtMs;
-  }
-
-  get ttlMs(): number {
-    return this.#ttlMs;
   }
 
   /** The lease must not be relied on after this time. Monotonic ms. */

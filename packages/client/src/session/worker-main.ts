@@ -38,7 +38,7 @@ function report(message: WorkerReport): void {
 function keep(lease: LeaseToKeep, shared: SharedLease, stallLimitMs: number): void {
   const { leaseId } = lease;
   const mayRenew = () => {
-    if (heartbeat.ageMs(clock.nowMs()) > stallLimitMs) shared.stall();
+    if (clock.nowMs() - heartbeat.lastMs > stallLimitMs) shared.stall();
     return !shared.isStalled && !shared.isWithheld;
   };
   const listener = {

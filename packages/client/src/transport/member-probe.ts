@@ -40,7 +40,7 @@ export class MemberProbe {
       if (response !== null) {
         const askedMs = Number(status.trailers.get(PROBE_INTERVAL_TRAILER)) || 0;
         // It falls gradually: a member that has just restarted has few clients, although the fleet is large.
-        const intervalMs = Math.min(INTERVAL_MS.max, Math.max(askedMs, this.#intervalMs / 2));
+        const intervalMs = Math.min(INTERVAL_MS.max, Math.max(askedMs, this.#intervalMs * 0.85));
         this.#intervalMs = intervalMs < INTERVAL_MS.min ? 0 : intervalMs;
         onResult({ isHealthy: true, intervalMs: this.#intervalMs });
         return;

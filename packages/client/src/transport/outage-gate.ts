@@ -1,7 +1,7 @@
 import { nextBelow } from "@conclave/base";
 import { Lease } from "@conclave/wire";
 import { pause } from "../abort.ts";
-import { ConclaveError } from "../errors.ts";
+import { ConclaveError, hasCode } from "../errors.ts";
 import { BACKGROUND_DELAY, isCertificateFailure } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Transport } from "./transport.ts";
@@ -13,7 +13,9 @@ const POLLED_MIN_MS = 1_000;
 /** The timeout of a call that only fetches the reason why there is no connection. */
 const FAIL_FAST_MS = 50;
 /** Members hold calls until they have a leader, and then answer a whole fleet at once. Its next steps are spread over this time. */
-const SPREAD_MS = 1_000;
+const SPREAD_MS = { min: 1_000, max: 30_000 } as const;
+/** A slower response shows that the cluster or this process is overloaded. The step then waits again, and the spread doubles. */
+const OVERLOADED_MS = 1_000;
 
 /**
  * Holds back a step that is retried throughout an outage. Each of its calls would poll for a connection by itself; the gate
@@ -30,25 +32,41 @@ export class OutageGate {
   }
 
   /**
-   * Runs `step`. If the previous step could not reach the cluster, waits for a response first.
+   * Runs `step`. If the previous step could not reach the cluster, or a fleet's session has expired, waits for a prompt response first.
    * @throws what `step` throws; the previous error if the outage outlasts the client's timeout; the signal's reason
    */
   async pass<Result>(signal: AbortSignal, step: () => Promise<Result>): Promise<Result> {
-    const { clock, prng } = this.#runtime;
+    const { clock } = this.#runtime;
     const startedMs = clock.nowMs();
-    const failure = this.#failure;
+    const isRecent = (atMs: number): boolean => startedMs < atMs + SAME_OUTAGE_MS;
+    const previous = this.#failure && isRecent(this.#failure.atMs) ? this.#failure.error : null;
+    const { fleetSpreadMs, sessionExpiredAtMs } = this.#transport;
     this.#failure = null;
     try {
-      if (failure !== null && startedMs < failure.atMs + SAME_OUTAGE_MS) {
-        if (await this.#staysSilent(signal)) throw await this.#currentCause(failure.error, signal);
-        await pause(clock, nextBelow(prng, SPREAD_MS), signal);
-      }
+      // A fleet that lost its sessions to overload would lose their successors too, if it replaced them all at once.
+      if (previous !== null || (fleetSpreadMs > 0 && isRecent(sessionExpiredAtMs)))
+        await this.#untilResponsive(previous, signal);
       return await step();
     } catch (error) {
       const atMs = clock.nowMs();
-      const isUnreachable = error instanceof ConclaveError && error.code === "UNAVAILABLE";
-      if (isUnreachable && atMs - startedMs >= POLLED_MIN_MS) this.#failure = { error, atMs };
+      const hasPolled = atMs - startedMs >= POLLED_MIN_MS;
+      if (hasPolled && hasCode(error, "UNAVAILABLE")) this.#failure = { error, atMs };
       throw error;
+    }
+  }
+
+  /** @param previous null if no step has failed; a prompt response then ends the wait at once */
+  async #untilResponsive(previous: ConclaveError | null, signal: AbortSignal): Promise<void> {
+    const { clock, prng } = this.#runtime;
+    let lateFromMs = previous === null ? clock.nowMs() + OVERLOADED_MS : Number.NEGATIVE_INFINITY;
+    let spreadMs = Math.max(SPREAD_MS.min, this.#transport.fleetSpreadMs);
+    for (; spreadMs <= SPREAD_MS.max; spreadMs *= 2) {
+      const timeout = await this.#timeoutOfProbe(signal);
+      if (timeout !== null) throw await this.#currentCause(previous ?? timeout, signal);
+      if (clock.nowMs() < lateFromMs) return;
+      const delayMs = nextBelow(prng, spreadMs);
+      lateFromMs = clock.nowMs() + delayMs + OVERLOADED_MS;
+      await pause(clock, delayMs, signal);
     }
   }
 
@@ -63,14 +81,15 @@ export class OutageGate {
     return new ConclaveError("UNAVAILABLE", previous.outcome, (error as Error).message);
   }
 
-  async #staysSilent(signal: AbortSignal): Promise<boolean> {
+  async #timeoutOfProbe(signal: AbortSignal): Promise<ConclaveError | null> {
     try {
       // The leader answers this call, and it needs no permission. "once" gives its first attempt the whole timeout.
       await this.#transport.call(Lease.LeaseTimeToLive, {}, "once", { signal, waitForReady: true });
-      return false;
+      return null;
     } catch (error) {
       signal.throwIfAborted();
-      return error instanceof ConclaveError && error.code === "TIMEOUT";
+      if (!hasCode(error, "TIMEOUT")) return null;
+      return new ConclaveError("UNAVAILABLE", "not-applied", error.message);
     }
   }
 }

@@ -9,6 +9,8 @@ const SURVEY_TIMEOUT_MS = 5_000;
 const SURVEY_DELAY_MS = { min: 100, max: 5_000 } as const;
 /** A member is near if its round trip takes at most this much longer than the shortest one. ms */
 const NEAR_MS = 10;
+/** In a fleet, a survey takes this many calls that missed the leader. Most of its clients make too few to benefit. */
+const FLEET_MISSES = 16;
 
 /**
  * Knows the endpoint of the Raft leader, and those of the near members. Both are only preferences: every member serves every call,
@@ -17,8 +19,13 @@ const NEAR_MS = 10;
  * A survey asks every endpoint for its status. Only the response to a call starts one, so an idle client sends nothing.
  */
 export class Routes {
+  /** The latest watch stream or binding. Its member is probed regularly, so the client's other streams join it. */
+  subscription: { readonly endpoint: string | null } | null = null;
   readonly #caller: Caller;
   readonly #runtime: Runtime;
+  readonly #isFleet: () => boolean;
+  /** Calls that should have gone to the leader, and did not. Count. */
+  #misses = 0;
   #leader: { readonly endpoint: string; readonly memberId: bigint } | null = null;
   /** The Raft term that {@link #leader} belongs to. It decreases if the cluster is replaced. */
   #term = 0;
@@ -31,27 +38,36 @@ export class Routes {
   /** Starts at a random value, so that clients with the same endpoints choose different ones. */
   #turn: number | null = null;
 
-  constructor(caller: Caller, runtime: Runtime) {
+  constructor(caller: Caller, runtime: Runtime, isFleet: () => boolean) {
     this.#caller = caller;
     this.#runtime = runtime;
+    this.#isFleet = isFleet;
   }
 
   get leader(): string | undefined {
     return this.#leader?.endpoint;
   }
 
-  /** Each endpoint in turn. */
-  any(): string | undefined {
-    return this.#next(this.#endpoints);
+  /** Each near endpoint in turn. */
+  near(): string | undefined {
+    return this.#next(this.#nearEndpoints);
   }
 
-  /** Each near endpoint in turn. One that has not been measured counts as near until its status is overdue. */
-  near(): string | undefined {
+  /** The endpoint of {@link subscription} if it is suitable, and otherwise each suitable one in turn. */
+  forStream(mustBeNear: boolean, avoided: string | null): string | undefined {
+    const all = mustBeNear ? this.#nearEndpoints : this.#endpoints;
+    const suitable = all.filter((each) => each !== avoided);
+    return suitable.find((each) => each === this.subscription?.endpoint) ?? this.#next(suitable);
+  }
+
+  /** One that has not been measured counts as near until its status is overdue. In a fleet, all must share the load. */
+  get #nearEndpoints(): readonly string[] {
+    if (this.#isFleet()) return this.#endpoints;
     const nowMs = this.#runtime.clock.nowMs();
     const limitMs = Math.min(...this.#roundTripsMs.values()) + NEAR_MS;
     const roundTripMs = (endpoint: string) =>
       this.#roundTripsMs.get(endpoint) ?? nowMs - (this.#askedAtMs.get(endpoint) ?? nowMs);
-    return this.#next(this.#endpoints.filter((endpoint) => roundTripMs(endpoint) <= limitMs));
+    return this.#endpoints.filter((endpoint) => roundTripMs(endpoint) <= limitMs);
   }
 
   /** Takes the header of a response. `wasForLeader`: whether the leader should have sent it. */
@@ -62,7 +78,9 @@ export class Routes {
       this.#leader = null;
       this.#delayMs = SURVEY_DELAY_MS.min;
     }
-    if (memberId !== this.#leader?.memberId) this.#maybeSurvey();
+    if (memberId === this.#leader?.memberId) return;
+    this.#misses += 1;
+    if (!this.#isFleet() || this.#misses % FLEET_MISSES === 0) this.#maybeSurvey();
   }
 
   get #endpoints(): readonly string[] {

@@ -165,11 +165,13 @@ export class Transport {
   readonly restores: RestoreDetector = new RestoreDetector(
     async () => (await this.call(KV.Txn, { success: [{ requestTxn: {} }] }, "idempotent")).header,
   );
+  readonly routes: Routes;
+  /** When a session of this client last ended for lack of a renewal. Monotonic ms. */
+  sessionExpiredAtMs: number = Number.NEGATIVE_INFINITY;
   readonly #caller: Caller;
   readonly #runtime: Runtime;
   readonly #defaults: TransportDefaults;
   readonly #probe: MemberProbe;
-  readonly #routes: Routes;
   #closed = false;
   #isConclave = false;
   /** A member's wall clock minus the local monotonic clock, ms. */
@@ -186,7 +188,7 @@ export class Transport {
     this.#runtime = runtime;
     this.#defaults = defaults;
     this.#probe = new MemberProbe(caller);
-    this.#routes = new Routes(caller, runtime);
+    this.routes = new Routes(caller, runtime, () => this.fleetSpreadMs > 0);
     this.#redials = new Backoff(runtime.prng, BACKGROUND_DELAY.minMs, BACKGROUND_DELAY.maxMs);
   }
 
@@ -317,7 +319,7 @@ export class Transport {
       const nowMs = clock.nowMs();
       const remainingMs = Math.max(1, deadlineMs - nowMs);
       const { retry, endpoints } = this.#defaults;
-      const { members } = this;
+      const { members, routes } = this;
       const isSingle = endpoints?.length === 1 && (members ?? endpoints).length === 1;
       // A channel can reach another member even through a single endpoint, by dialling again.
       const canMove = retry.retriesMax > 0 && (!isSingle || members !== undefined);
@@ -335,7 +337,7 @@ export class Transport {
       if (limits.waitForReady) options.waitForReady = true;
       if (endpoint) options.endpoint = endpoint;
       if (avoidEndpoint) options.avoidEndpoint = avoidEndpoint;
-      if (isRouted) options.preferredEndpoint = isForLeader ? this.#routes.leader : this.#near();
+      if (isRouted) options.preferredEndpoint = isForLeader ? routes.leader : routes.near();
       if (needsLeader) options.metadata = REQUIRE_LEADER;
       if (limits.metadata) options.metadata = { ...options.metadata, ...limits.metadata };
       if (method.path === Lease.LeaseGrant.path) this.#nameProcess(options);
@@ -360,7 +362,7 @@ export class Transport {
           const { header = null } = message as { readonly header?: ResponseHeader | null };
           this.#learn(method.path, status, header);
           limits.onTrailers?.(status.trailers);
-          if (isRouted && header !== null) this.#routes.observe(header, isForLeader);
+          if (isRouted && header !== null) routes.observe(header, isForLeader);
           if (effect !== "read") this.restores.observe(message);
           else this.restores.observeRead(message, method.path, attempt.request);
           resolve(message);
@@ -369,11 +371,6 @@ export class Transport {
         }
       });
     });
-  }
-
-  /** A near member, unless the members have so many clients that all must share the load. */
-  #near(): string | undefined {
-    return this.fleetSpreadMs > 0 ? this.#routes.any() : this.#routes.near();
   }
 
   /** Steers the next calls away from a member that has no leader: to another endpoint, or else to a new connection. */
@@ -409,7 +406,7 @@ export class Transport {
   ): MessageStream<RequestInit> {
     if (this.#closed) return refusedStream(handler, closedError());
     const options = {
-      preferredEndpoint: method.path === Watch.Watch.path ? this.#near() : this.#routes.any(),
+      preferredEndpoint: this.routes.forStream(method.path === Watch.Watch.path, avoidEndpoint),
       ...(endpoint && { endpoint, waitForReady: true }),
       ...(needsLeader && { metadata: REQUIRE_LEADER }),
       ...(avoidEndpoint !== null && { avoidEndpoint }),
@@ -428,6 +425,7 @@ export class Transport {
       { ...handler, onEnd },
       this.restores,
     );
+    if (failover?.isSubscribed) this.routes.subscription = stream;
     return stream;
   }
 

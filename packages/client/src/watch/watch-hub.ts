@@ -146,11 +146,8 @@ export class WatchHub implements WatchStreamOwner {
     }
     this.#olderStreams.add(stream);
     const [oldest] = this.#olderStreams;
-    if (this.#olderStreams.size > OLDER_STREAMS_MAX) this.#move(this.#closeStream(oldest!));
-  }
-
-  #move(watches: readonly Subscription[]): void {
-    for (const subscription of watches) subscription.sink.onInterrupted?.();
+    if (this.#olderStreams.size <= OLDER_STREAMS_MAX) return;
+    for (const subscription of this.#closeStream(oldest!)) subscription.sink.onInterrupted?.();
     this.#attachAll();
   }
 

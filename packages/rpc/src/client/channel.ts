@@ -1,5 +1,13 @@
 import { isIP } from "node:net";
-import { type Clock, type Prng, Status, seededPrng, systemClock } from "@conclave/base";
+import {
+  type Clock,
+  lenientClock,
+  type Prng,
+  Status,
+  type StatusCode,
+  seededPrng,
+  systemClock,
+} from "@conclave/base";
 import { AbortRegistry } from "../grpc/abort-registry.ts";
 import type {
   Caller,
@@ -83,7 +91,8 @@ export class Channel implements Caller, CallOwner {
   #connected = false;
 
   constructor(options: ChannelOptions) {
-    const clock = options.clock ?? systemClock();
+    const exactClock = options.clock ?? systemClock();
+    const clock = lenientClock(exactClock);
     const atTurnEnd = options.atTurnEnd ?? eventLoopTurn();
     const limits = { ...CLIENT_LIMITS, ...options.limits };
     this.#context = {
@@ -96,7 +105,7 @@ export class Channel implements Caller, CallOwner {
       backoff: { ...CONNECT_BACKOFF, ...options.backoff },
       connectTimeoutMs: options.connectTimeoutMs ?? 5_000,
     };
-    this.deadlines = new DeadlineWheel(clock);
+    this.deadlines = new DeadlineWheel(exactClock);
     this.#monitor = new HealthMonitor(
       clock,
       () => this.#balancer.subchannels,
@@ -174,7 +183,7 @@ export class Channel implements Caller, CallOwner {
   unary(path: string, request: Uint8Array, options: CallOptions, callback: UnaryCallback): void {
     const call = new UnaryClientCall(path, request, options, callback, this);
     if (!this.#admit(call)) return;
-    const connection = this.#balancer.pick(options);
+    const connection = this.#balancer.pick(call);
     if (connection !== null) connection.openUnary(call);
     else if (this.#wait(call)) call.request = Buffer.from(request);
   }
@@ -184,7 +193,7 @@ export class Channel implements Caller, CallOwner {
     const call = new StreamClientCall(path, options, handler, this, highWaterBytes);
     if (!this.#admit(call)) return call;
     if (options.isUrgent) this.#monitor.onUrgent(this.#balancer.find(options.avoidEndpoint));
-    const connection = this.#balancer.pick(options);
+    const connection = this.#balancer.pick(call);
     if (connection !== null) connection.openStream(call);
     else this.#wait(call);
     return call;
@@ -210,7 +219,7 @@ export class Channel implements Caller, CallOwner {
     return true;
   }
 
-  #refuse(call: ClientCall, code: Refusal, message: string): false {
+  #refuse(call: ClientCall, code: StatusCode, message: string): false {
     this.defer(() => call.finish(code, message, NO_METADATA, false));
     return false;
   }
@@ -224,15 +233,12 @@ export class Channel implements Caller, CallOwner {
       if (failure !== null) return this.#refuse(call, Status.UNAVAILABLE, failure);
     }
     if (this.#pending.size >= this.#pendingCallsMax) {
-      return this.#refuse(
-        call,
-        Status.RESOURCE_EXHAUSTED,
-        "too many calls are waiting for a connection",
-      );
+      const message = "too many calls are waiting for a connection";
+      return this.#refuse(call, Status.RESOURCE_EXHAUSTED, message);
     }
     this.#pending.add(call);
     if (hasEndpointPreference(call)) this.#pinnedPending += 1;
-    this.#balancer.probeStaleConnections(call.options);
+    for (const { connection } of this.#balancer.eligible(call.options)) connection?.probeIfStale();
     return true;
   }
 
@@ -258,7 +264,7 @@ export class Channel implements Caller, CallOwner {
         if (this.#pinnedPending === 0) return;
         continue;
       }
-      const connection = this.#balancer.pick(call.options);
+      const connection = this.#balancer.pick(call);
       if (connection === null) {
         if (!hasPreference) full = true;
         continue;
@@ -298,12 +304,6 @@ export class Channel implements Caller, CallOwner {
   }
 }
 
-type Refusal =
-  | typeof Status.CANCELLED
-  | typeof Status.DEADLINE_EXCEEDED
-  | typeof Status.UNAVAILABLE
-  | typeof Status.RESOURCE_EXHAUSTED;
-
 /** Whether a call requires or avoids a particular endpoint. */
 function hasEndpointPreference(call: ClientCall): boolean {
   return call.options.endpoint !== undefined || call.options.avoidEndpoint !== undefined;
@@ -319,19 +319,20 @@ class Balancer {
   #next = 0;
 
   /** @returns null if no endpoint that may serve the call can take it now. */
-  pick(options: CallOptions): ClientConnection | null {
+  pick(call: ClientCall): ClientConnection | null {
+    const { options } = call;
     if (options.endpoint !== undefined) {
       const subchannel = this.find(options.endpoint);
       if (options.isProbe !== true) subchannel?.hasten();
-      const connection = subchannel?.connection ?? null;
-      return connection?.hasRoom === true ? connection : null;
+      return subchannel?.connection?.hasRoomFor(call) ? subchannel.connection : null;
     }
     const preferred = this.find(options.preferredEndpoint);
     // It may have received all calls until now, so it gets no more while the others are compared with it.
     const overdue = preferred?.health.inquiry?.isOverdue ? options.preferredEndpoint : undefined;
     const rankOf = ({ target: { endpoint }, health }: Subchannel): number =>
       health.isSuspect ? 2 : endpoint === options.avoidEndpoint || endpoint === overdue ? 1 : 0;
-    if (preferred?.connection?.hasRoom && rankOf(preferred) === 0) return preferred.connection;
+    if (preferred?.connection?.hasRoomFor(call) && rankOf(preferred) === 0)
+      return preferred.connection;
     let best: ClientConnection | null = null;
     let bestRank = Number.POSITIVE_INFINITY;
     for (let tried = 0; tried < this.subchannels.length; tried += 1) {
@@ -344,7 +345,7 @@ class Balancer {
       const rank = rankOf(subchannel);
       if (rank > bestRank || (rank === bestRank && best !== null)) continue;
       bestRank = rank;
-      best = connection.hasRoom ? connection : null;
+      best = connection.hasRoomFor(call) ? connection : null;
       if (rank === 0 && best !== null) break;
     }
     if (bestRank > 0) this.hasten();
@@ -360,12 +361,7 @@ class Balancer {
     for (const subchannel of this.subchannels) subchannel.hasten();
   }
 
-  /** Pings the idle connections that must prove to be alive before they accept a pending call. */
-  probeStaleConnections(options: CallOptions): void {
-    for (const { connection } of this.#eligible(options)) connection?.probeIfStale();
-  }
-
-  #eligible({ endpoint }: CallOptions): readonly Subchannel[] {
+  eligible({ endpoint }: CallOptions): readonly Subchannel[] {
     return this.subchannels.filter(
       ({ target }) => (endpoint ?? target.endpoint) === target.endpoint,
     );
@@ -380,7 +376,7 @@ class Balancer {
    * first attempt.
    */
   failureOf(options: CallOptions): string | null {
-    const candidates = this.#eligible(options);
+    const candidates = this.eligible(options);
     if (candidates.length === 0) {
       return options.endpoint === undefined ? "no endpoints" : `no endpoint ${options.endpoint}`;
     }

@@ -17,9 +17,8 @@ import {
 } from "../http2/frame.ts";
 import type { ConnectionLimits } from "../http2/limits.ts";
 import type { ByteLink } from "../http2/link.ts";
-import type { Stream } from "../http2/stream.ts";
 import { MESSAGE_PREFIX_BYTES } from "../http2/stream.ts";
-import type { CallConnection, ClientCall, UnaryClientCall } from "./client-call.ts";
+import { type CallConnection, type ClientCall, UnaryClientCall } from "./client-call.ts";
 
 const USER_AGENT = "conclave-rpc/0.1";
 /** The GOAWAY debug data for a client that pings too often (gRPC proposal A8). */
@@ -57,7 +56,7 @@ export class ClientConnection extends Connection implements CallConnection {
   readonly #heads: HeaderCache<ResponseHead>;
   #nextStreamId = 1;
   #draining = false;
-  /** Whether a call is waiting for the response to a PING. */
+  /** Whether a stale connection has been pinged, and has not responded yet. */
   #isAwaited = false;
   /** When {@link challenge} sent the PING that is still unanswered, and when it may send the next. Monotonic ms. */
   #challengedAtMs: number | null = null;
@@ -93,14 +92,15 @@ export class ClientConnection extends Connection implements CallConnection {
     return this.streams.values() as ClientCall[];
   }
 
-  /** Whether one more call may be made now. */
-  get hasRoom(): boolean {
+  /** Whether one more call may be made now. A stream that its owner reopens need not wait until a stale connection has responded. */
+  hasRoomFor(call: ClientCall): boolean {
+    const isReopened = call.options.failover !== undefined && !(call instanceof UnaryClientCall);
     return (
       this.phase === "open" &&
       this.settingsReceived &&
       !this.#draining &&
       this.streams.size < this.peerStreamsMax &&
-      !this.#isStale
+      (isReopened || !this.#isStale)
     );
   }
 
@@ -110,10 +110,10 @@ export class ClientConnection extends Connection implements CallConnection {
    */
   get #isStale(): boolean {
     const silentMs = this.clock.nowMs() - this.heardAtMs;
-    return this.streams.size === 0 && silentMs >= this.limits.keepaliveTimeMs;
+    return (this.streams.size === 0 || this.#isAwaited) && silentMs >= this.limits.keepaliveTimeMs;
   }
 
-  /** Pings the server if the connection is stale. Called when a call has to wait. */
+  /** Pings the server if the connection is stale. Called when a call has to wait, or a stream is opened. */
   probeIfStale(): void {
     if (this.phase !== "open" || !this.#isStale) return;
     this.#isAwaited = true;
@@ -150,7 +150,7 @@ export class ClientConnection extends Connection implements CallConnection {
 
   // ---- requests -------------------------------------------------------------------------------------------------
 
-  /** Assigns a stream to a call. Requires: `hasRoom`. */
+  /** Assigns a stream to a call. Requires: `hasRoomFor(call)`. */
   open(call: ClientCall): void {
     call.id = this.#nextStreamId;
     this.#nextStreamId += 2;
@@ -190,6 +190,7 @@ export class ClientConnection extends Connection implements CallConnection {
   }
 
   openStream(call: ClientCall): void {
+    this.probeIfStale();
     this.open(call);
     this.writeHeaders(call.id, false, this.#headBlock(call));
     // Messages queued before the connection existed are sent now, as far as flow control allows.
@@ -340,8 +341,6 @@ export class ClientConnection extends Connection implements CallConnection {
   protected onConnectionClosed(reason: string): void {
     this.#owner.onGone(this.#goAwayReason ?? reason);
   }
-
-  protected override onLocalEnd(_stream: Stream): void {}
 }
 
 /** Larger header blocks take the slow path, which can split them into frames. */

@@ -45,8 +45,8 @@ export class HealthMonitor {
   /** Consecutive successful probes, of any endpoint, that took longer than a tick. */
   #slowProbes = 0;
   #timer: Timer | null = null;
-  /** Whether the timer is due within a tick. */
-  #isTicking = false;
+  /** The delay with which the timer was set; infinite without one. ms */
+  #delayMs = Number.POSITIVE_INFINITY;
   #isStopped = false;
 
   constructor(
@@ -65,10 +65,11 @@ export class HealthMonitor {
   }
 
   /** A call has sent a request, or a stream was opened. */
-  onRequest({ options: { failover } }: ClientCall): void {
-    if (this.#isTicking || failover === undefined) return;
+  onRequest(call: ClientCall): void {
+    const { failover } = call.options;
+    if (failover === undefined || this.#delayMs <= this.#tickMs(call)) return;
     this.#prober = failover.probe;
-    this.#wakeAfter(TICK_MS);
+    this.#wakeAfter(this.#tickMs(call));
   }
 
   /** A call is about to miss its deadline after it failed on `subchannel`, which may lead to another server next time. */
@@ -86,7 +87,7 @@ export class HealthMonitor {
 
   #wakeAfter(delayMs: number): void {
     this.#timer?.cancel();
-    this.#isTicking = delayMs <= TICK_MS;
+    this.#delayMs = delayMs;
     if (this.#isStopped || delayMs === Number.POSITIVE_INFINITY) return;
     this.#timer = this.#clock.setTimer(delayMs, () => this.#tick());
   }
@@ -123,9 +124,12 @@ export class HealthMonitor {
         if (opens) health.inquiry = { lostRounds: 0, roundBeganMs: nowMs, compareFromMs };
         if (opens || isWitness || mayRecover) this.#probe(subchannel, nowMs);
       }
-      const awaited = calls.filter(({ isAwaited }) => isAwaited);
-      for (const call of awaited) call.seenAtMs ??= nowMs;
-      if (awaited.length > 0 || health.inquiry !== null) delayMs = TICK_MS;
+      for (const call of calls.filter(({ isAwaited }) => isAwaited)) {
+        call.seenAtMs ??= nowMs;
+        delayMs = Math.min(delayMs, this.#tickMs(call));
+      }
+      if (health.inquiry !== null)
+        delayMs = Math.min(delayMs, Math.max(TICK_MS, health.inquiry.compareFromMs - nowMs));
       else if (isSubscribed)
         delayMs = Math.min(delayMs, this.#intervalMs - (isDue ? 0 : sinceProbeMs));
     }
@@ -143,10 +147,7 @@ export class HealthMonitor {
       const { connection } = subchannel;
       if (connection === null) continue;
       if (connection.heardAtMs <= sinceMs) connection.challenge();
-      const movable = connection.calls.filter(
-        ({ options }) => options.failover?.kind === "repeatable",
-      );
-      const allowedMs = (1 + uploadRounds(movable)) * TICK_MS;
+      const allowedMs = (1 + uploadRounds(connection.calls.filter(isMovable))) * TICK_MS;
       if ((connection.unansweredMs ?? 0) >= allowedMs) subchannel.redial(false);
     }
   }
@@ -154,6 +155,11 @@ export class HealthMonitor {
   /** How long a renewal or a routine probe may take. A busy server must not get more probes whenever it is slow. ms */
   get #patienceMs(): number {
     return (this.#intervalMs - INTERVAL_MIN_MS) / 4;
+  }
+
+  /** The time between two inspections of a call. In a fleet, frequent ones would saturate the processes that wait. ms */
+  #tickMs(call: ClientCall): number {
+    return call instanceof UnaryClientCall ? TICK_MS : Math.max(TICK_MS, this.#patienceMs / 2);
   }
 
   /** Whether the other endpoints are probed for comparison. Unary calls are not made to wait for that. */
@@ -228,7 +234,7 @@ export class HealthMonitor {
     inquiry.lostRounds += 1;
     if (inquiry.lostRounds < SUSPECT_ROUNDS) return;
     health.isSuspect = true;
-    const movable = calls.filter(({ options }) => options.failover?.kind === "repeatable");
+    const movable = calls.filter(isMovable);
     if (inquiry.lostRounds < SUSPECT_ROUNDS + uploadRounds(movable)) return;
     health.inquiry = null;
     const message = `${subchannel.target.endpoint} ${NOT_RESPONDING}`;
@@ -239,6 +245,8 @@ export class HealthMonitor {
 function monitoredCalls(subchannel: Subchannel): ClientCall[] {
   return subchannel.calls.filter(({ options }) => options.failover !== undefined);
 }
+
+const isMovable = ({ options }: ClientCall): boolean => options.failover?.kind === "repeatable";
 
 function uploadRounds(calls: readonly ClientCall[]): number {
   const unary = calls.filter((call) => call instanceof UnaryClientCall);

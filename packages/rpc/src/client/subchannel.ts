@@ -204,18 +204,16 @@ export class Subchannel {
           this.#connections.delete(connection);
           onGone(reason);
         },
-        onTooManyPings: () => this.#pingLessOften(),
+        // As gRPC proposal A8 specifies.
+        onTooManyPings: () => {
+          this.#limits = { ...this.#limits, keepaliveTimeMs: this.#limits.keepaliveTimeMs * 2 };
+        },
       },
     );
     attempt.isReached = true;
     attempt.stop = () => connection.destroy("connection not needed");
     this.#connections.add(connection);
     link.start(connection);
-  }
-
-  /** Doubles the keepalive interval, as gRPC proposal A8 specifies. */
-  #pingLessOften(): void {
-    this.#limits = { ...this.#limits, keepaliveTimeMs: this.#limits.keepaliveTimeMs * 2 };
   }
 
   /** A server that resumes, or that has become distant, can answer on the new connection just before the old one. */
