@@ -81,5 +81,6 @@ async function bundle({ files, isSimulation = false }, folder) {
     outdir: folder,
     outExtension: { ".js": ".mjs" },
     sourcemap: "inline",
+    sourcesContent: false, // every process parses the map when it starts
   });
 }

@@ -8,6 +8,7 @@
  *     --twice                each seed is run again by its own fault script, and the traces are compared
  *     --report               prints what the runs amounted to: faults, interesting states, failpoints
  *     --demanding            fails, too, if a fault or an interesting state was not reached (see probes.ts)
+ *     --first A,B,…          runs these seeds of the range, and the others only until --demanding is satisfied
  */
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
@@ -36,6 +37,7 @@ const { values } = parseArgs({
     twice: { type: "boolean", default: false },
     report: { type: "boolean", default: false },
     demanding: { type: "boolean", default: false },
+    first: { type: "string" },
     quiet: { type: "boolean", default: false },
     worker: { type: "boolean", default: false },
   },
@@ -80,16 +82,20 @@ async function runMany(from: number, count: number): Promise<void> {
   const totals = new Totals();
   let failed = 0;
   let toldMs = startedMs;
-  const orders = Array.from({ length: count }, (_, at) => ({
-    seed: from + at,
-    isTwice: values.twice,
-    get shrinks() {
-      return failed < SHRUNK_MAX;
-    },
-  }));
-  const pool = new SeedPool(wholeNumber(values.jobs), orders, (outcome) => {
-    if (outcome.failure === null) totals.add(outcome.report);
-    else {
+  const range = Array.from({ length: count }, (_, at) => from + at);
+  const first = values.first?.split(",").map(wholeNumber) ?? range;
+  function* orders() {
+    for (const seed of totals.seedsToRun(range, first)) {
+      yield { seed, isTwice: values.twice, shrinks: failed < SHRUNK_MAX };
+    }
+  }
+  const pool = new SeedPool(wholeNumber(values.jobs), orders(), (outcome) => {
+    if (outcome.failure === null) {
+      const missing = totals.missing(count).join();
+      totals.add(outcome.report);
+      const isNeeded = !first.includes(outcome.seed) && totals.missing(count).join() !== missing;
+      if (isNeeded) console.log(`seed ${outcome.seed} reached what the first seeds did not`);
+    } else {
       failed += 1;
       console.log(failureText(outcome));
     }

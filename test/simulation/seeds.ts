@@ -15,22 +15,32 @@ export function runSimulations(
   return runCommand(process.execPath, [program, "sim", "--jobs", "1", ...args], { timeoutMs });
 }
 
-/** Defines a test of consecutive seeds. They run outside the test runner, whose modules run at half the speed. */
-export function testSeedRange(first: number, count: number): void {
+/**
+ * Defines a test of consecutive seeds. They run outside the test runner, whose modules run at half the speed.
+ * @param chosen the seeds that always run. The others run only until the faults and states required of the whole range have been reached, so
+ * a choice that has become outdated only makes the test slower. `CONCLAVE_SEED` and `CONCLAVE_SEEDS` run their whole range.
+ */
+export function testSeedRange(first: number, count: number, chosen: readonly number[]): void {
   const seeds = testSeeds(first, count);
+  const isUsual = (process.env.CONCLAVE_SEED ?? process.env.CONCLAVE_SEEDS) === undefined;
   const timeoutMs = 120_000 + seeds.length * SEED_TIMEOUT_MS;
   test(
-    `${seeds.length} seeds violate no invariant, and reach the required faults and states`,
+    `up to ${seeds.length} seeds violate no invariant, and reach the required faults and states`,
     async () => {
       const range = ["--from", String(seeds[0]), "--count", String(seeds.length)];
-      const args = [...range, "--quiet", "--demanding"];
+      const args = [
+        ...range,
+        "--quiet",
+        "--demanding",
+        ...(isUsual ? ["--first", chosen.join()] : []),
+      ];
       const { code, stdout, stderr } = await runSimulations(args, timeoutMs);
       expect(code, `${stdout}\n${stderr}`).toBe(0);
       const wall = stdout.trim().split("\n").at(-1);
       expect(wall).toMatch(
         /seeds, .* faults, .* operations, .* simulated years, .* distinct states/,
       );
-      console.log(wall);
+      console.log(stdout.trim());
     },
     timeoutMs,
   );

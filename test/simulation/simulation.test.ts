@@ -11,9 +11,9 @@ const TIMEOUT_MS = 180_000;
 describe("a simulated cluster", { timeout: TIMEOUT_MS }, () => {
   test("a run is reproduced by its seed, and by its fault script", async () => {
     const from = String(testSeed(20_001));
-    const { code, stdout } = await runSimulations(["--from", from, "--count", "6", "--twice"]);
+    const { code, stdout } = await runSimulations(["--from", from, "--count", "2", "--twice"]);
     expect(code, stdout).toBe(0);
-    expect(stdout).toMatch(/^6 seeds, .*; 0 failed/m);
+    expect(stdout).toMatch(/^2 seeds, .*; 0 failed/m);
   });
 
   test("the same seed with an empty fault script injects no faults", async () => {

@@ -40,6 +40,13 @@ test("coverage is complete when every fault, state and failpoint was reached", (
   expect(totalsOf({}).missing(SEEDS)).toEqual([]);
 });
 
+test("seeds beyond the first ones run only while coverage is incomplete", () => {
+  const range = Array.from({ length: SEEDS }, (_, at) => at);
+  expect([...totalsOf({}).seedsToRun(range, [3, 7, SEEDS])]).toEqual([3, 7]);
+  const others = range.filter((seed) => seed !== 7);
+  expect([...totalsOf({ probes: [] }).seedsToRun(range, [7])]).toEqual([7, ...others]);
+});
+
 test("reports too few pairs of failpoint and action, and lists an unused pair as the rarest", () => {
   const [first = "", ...others] = FAILPOINT_ACTIONS;
   const totals = totalsOf({ failpoints: everywhere(others, 1) });

@@ -74,6 +74,18 @@ export class Totals {
     return [...faults, ...probes, ...failpoints];
   }
 
+  /**
+   * The seeds of `range` that are in `first`, and then the others while something is {@link missing}. Totals only grow, so the seeds that
+   * are left out could not change that verdict.
+   */
+  *seedsToRun(range: readonly number[], first: readonly number[]): Generator<number> {
+    const chosen = new Set(first);
+    yield* range.filter((seed) => chosen.has(seed));
+    for (const seed of range) {
+      if (!chosen.has(seed) && this.missing(range.length).length > 0) yield seed;
+    }
+  }
+
   /** The failpoints that were taken least often, those that never were among them. */
   get rarestFailpoints(): readonly (readonly [name: string, count: number])[] {
     return this.#failpointsByCount().slice(0, RAREST_MAX);

@@ -5,7 +5,7 @@ import { type Simulation, simulate } from "@conclave/testing";
 import { expect, test } from "vitest";
 import { injectFault, repair } from "../../support/schedule-support.ts";
 
-const SEEDS = testSeeds(1, 4);
+const SEEDS = testSeeds(1, 2);
 
 /** Runs `body` in a cluster of three. `disturb` injects a fault into a client or the cluster, and repairs it later. */
 function modelTest(

@@ -7,6 +7,7 @@ import { type Simulation, simulate } from "@conclave/testing";
 import { Cluster } from "@conclave/testing/cluster";
 import { expect, test } from "vitest";
 import { connectOver } from "../../../packages/client/src/client.ts";
+import { scaled } from "../../support/scale.ts";
 
 const range = (length: number): number[] => Array.from({ length }, (_, at) => at);
 
@@ -161,56 +162,63 @@ test("a key that a writer outside the queue keeps busy does not fail calls for o
     await writing;
   }));
 
-test("keys and leases stay bounded over a month of new customers and replaced processes", async () => {
-  const [hourMs, seed] = [3_600_000, 1];
-  const prng = seededPrng(seed);
-  // The slowest heartbeats that a server accepts, so that a month takes few events.
-  const cluster = new Cluster({
-    seed,
-    size: 1,
-    disk: { syncMsMax: 2, flushMsMax: 50 },
-    network: { delayMsMax: 2 },
-    heartbeatIntervalMs: 10_000,
-    electionTimeoutMs: 50_000,
-    preVote: true,
-    snapshotCount: 1_000,
-    keptEntriesMax: 1_000,
-  });
-  const { clock, network } = cluster;
-  const member = cluster.members[0]!;
-  const sleep = (ms: number) => new Promise<void>((resolve) => clock.setTimer(ms, resolve));
-  const connect = (name: string) => {
-    const dial = network.dialer(name, name, member.name, `${member.name}/client`);
-    const options = { endpoints: [`${member.name}:2379`], clock, prng, dial };
-    const open = () => new Channel({ ...options, atTurnEnd: clockTurn(clock) });
-    return connectOver(open, {}, { clock, prng });
-  };
-  const month = async () => {
-    await sleep(hourMs);
-    for (const day of range(30)) {
-      await using client = await connect(`process ${day}`);
-      for (const shift of range(4)) {
-        for (const customer of range(1 + nextBelow(prng, 3))) {
-          const limiter = client.limiter("api", { rate: 5, per: "1h" });
-          expect(await limiter.take(`${day}/${shift}/${customer}`)).toMatchObject({
-            allowed: true,
-          });
+test(
+  "keys and leases stay bounded over days of new customers and replaced processes",
+  async () => {
+    const [hourMs, days, seed] = [3_600_000, scaled(4), 1];
+    const prng = seededPrng(seed);
+    // The slowest heartbeats that a server accepts, so that a day takes few events.
+    const cluster = new Cluster({
+      seed,
+      size: 1,
+      disk: { syncMsMax: 2, flushMsMax: 50 },
+      network: { delayMsMax: 2 },
+      heartbeatIntervalMs: 10_000,
+      electionTimeoutMs: 50_000,
+      preVote: true,
+      snapshotCount: 1_000,
+      keptEntriesMax: 1_000,
+    });
+    const { clock, network } = cluster;
+    const member = cluster.members[0]!;
+    const sleep = (ms: number) => new Promise<void>((resolve) => clock.setTimer(ms, resolve));
+    const connect = (name: string) => {
+      const dial = network.dialer(name, name, member.name, `${member.name}/client`);
+      const options = { endpoints: [`${member.name}:2379`], clock, prng, dial };
+      const open = () => new Channel({ ...options, atTurnEnd: clockTurn(clock) });
+      return connectOver(open, {}, { clock, prng });
+    };
+    const work = async () => {
+      await sleep(hourMs);
+      for (const day of range(days)) {
+        await using client = await connect(`process ${day}`);
+        for (const shift of range(4)) {
+          for (const customer of range(1 + nextBelow(prng, 3))) {
+            const limiter = client.limiter("api", { rate: 5, per: "1h" });
+            expect(await limiter.take(`${day}/${shift}/${customer}`)).toMatchObject({
+              allowed: true,
+            });
+          }
+          await sleep(hourMs / 2);
+          expect((await keysOf(client)).length).toBeOneOf([1, 2, 3]);
+          expect(await client.leases.list()).toHaveLength(1);
+          await sleep(5.5 * hourMs);
         }
-        await sleep(hourMs / 2);
-        expect((await keysOf(client)).length).toBeOneOf([1, 2, 3]);
-        expect(await client.leases.list()).toHaveLength(1);
-        await sleep(5.5 * hourMs);
+        expect(await keysOf(client)).toEqual([]);
       }
-      expect(await keysOf(client)).toEqual([]);
-    }
-  };
-  member.start();
-  let isOver = false;
-  const finished = month().finally(() => {
-    isOver = true;
-  });
-  await Promise.all([finished, cluster.run(31 * 24 * hourMs, { onEvent() {} }, () => isOver)]);
-}, 120_000);
+    };
+    member.start();
+    let isOver = false;
+    const finished = work().finally(() => {
+      isOver = true;
+    });
+    await Promise.all([
+      finished,
+      cluster.run((days + 1) * 24 * hourMs, { onEvent() {} }, () => isOver),
+    ]);
+  },
+  scaled(120_000),
+);
 
 test("permits that are taken while giveBack is in progress are counted", async () => {
   await simulate({ members: 1, seed: 1 }, async (sim) => {

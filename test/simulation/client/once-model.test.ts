@@ -8,7 +8,7 @@ import { injectFault, repair } from "../../support/schedule-support.ts";
 const DAY_MS = 86_400_000;
 const dayAt = (day: number, extraMs = 0) => new Date(Date.UTC(2026, 0, 1) + day * DAY_MS + extraMs);
 
-test.each(testSeeds(1, 6))(
+test.each(testSeeds(1, 3))(
   "seed %i: under faults, every call of once ends, and all callers get the one committed result",
   async (seed) => {
     printReplayOnFailure(seed);

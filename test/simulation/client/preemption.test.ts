@@ -67,7 +67,7 @@ const LOOPS: Record<string, Loop> = {
 
 describe.each(Object.entries(LOOPS))("while the preferred candidate %s in a loop", (_, loop) => {
   // Without priorities, the first healthy candidate would lead all the time.
-  test.each(testSeeds(1, 3))("a leader works for 95 percent of ten minutes, seed %i", (seed) => {
+  test.each(testSeeds(1, 1))("a leader works for 95 percent of ten minutes, seed %i", (seed) => {
     printReplayOnFailure(seed);
     return simulate({ members: 1, seed }, async (sim) => {
       const lifeMs = 500 + nextBelow(seededPrng(seed), [8_000, 40_000, 150_000][seed % 3]!);

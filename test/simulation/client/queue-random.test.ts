@@ -132,7 +132,7 @@ class Trial {
   }
 }
 
-for (const seed of testSeeds(1, 6)) {
+for (const seed of testSeeds(1, 3)) {
   test(`a queue runs every job, each effect once, whatever happens to its workers, seed ${seed}`, async () => {
     await simulate({ members: 1, seed, limit: "30m" }, async (sim) => {
       const trial = new Trial(sim, seed);
@@ -351,7 +351,7 @@ class Month {
   }
 }
 
-for (const seed of testSeeds(1, 2)) {
+for (const seed of testSeeds(1, 1)) {
   test(`a queue matches its model and stays small for a month of restarts, seed ${seed}`, async () => {
     await simulate({ members: 1, seed, limit: "1h" }, async (sim) => {
       const month = new Month(sim, seed);

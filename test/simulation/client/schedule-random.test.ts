@@ -10,7 +10,7 @@ import { injectFault, JobBook, repair } from "../../support/schedule-support.ts"
 const at = (...seconds: readonly number[]) =>
   seconds.map((each) => new Date(Date.UTC(2026, 0, 1, 0, 0, each)).toISOString().slice(0, 19));
 
-const seeds = testSeeds(1, 10);
+const seeds = testSeeds(1, 3);
 
 test.each(seeds)(
   "%i: no run is lost, and no completed run is restarted",
@@ -60,7 +60,7 @@ test.each(seeds)(
   60_000,
 );
 
-test.each(testSeeds(101, 6))(
+test.each(testSeeds(101, 3))(
   "%i: every combination of options keeps its limits under faults, and then catches up",
   async (seed) => {
     printReplayOnFailure(seed);

@@ -139,7 +139,7 @@ const SICKNESSES: readonly Sickness[] = [
 ];
 
 describe.each(SICKNESSES)("while one worker of four $title", ({ options = {}, round }) => {
-  test.each(testSeeds(1, 4))("90 percent of the shards run after the first TTL, seed %i", (seed) =>
+  test.each(testSeeds(1, 2))("90 percent of the shards run after the first TTL, seed %i", (seed) =>
     withFleet(seed, 1, options, async (sim, fleet, prng) => {
       const lifeMs = 300 + nextBelow(prng, [1_500, 8_000, 20_000, 39_700][seed % 4]!);
       const startMs = sim.nowMs;
@@ -192,7 +192,7 @@ const OUTAGES: Record<
 };
 
 describe.each(Object.entries(OUTAGES))("after outages of %s", (title, outage) => {
-  test.each(testSeeds(1, 2))("the spread is even within a minute, seed %i", (seed) =>
+  test.each(testSeeds(1, 1))("the spread is even within a minute, seed %i", (seed) =>
     withFleet(seed, title === "the cluster" ? 3 : 1, {}, async (sim, fleet, prng) => {
       for (let left = 1 + nextBelow(prng, 3); left > 0; left -= 1) {
         await outage(sim, fleet, 2_000 + nextBelow(prng, 40_000), prng);

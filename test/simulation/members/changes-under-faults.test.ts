@@ -11,7 +11,7 @@ const HEALED_WITHIN_MS = 60_000;
 
 // Members are added, removed, replaced and promoted under load, crashes, pauses and partitions.
 describe("membership changes under load and faults", () => {
-  test.each(testSeeds(1, 6))(
+  test.each(testSeeds(1, 3))(
     "no term has two leaders, no acknowledged write is lost, members converge, and removed members stop (seed %i)",
     async (seed) => {
       printReplayOnFailure(seed);

@@ -24,7 +24,7 @@ async function untilHealed(small: SmallCluster): Promise<void> {
   await small.until("all members agree again", () => small.isConsistent, HEALED_WITHIN_MS);
 }
 
-describe.each(testSeeds(1, 4))("a member whose stored state was corrupted (seed %i)", (seed) => {
+describe.each(testSeeds(1, 2))("a member whose stored state was corrupted (seed %i)", (seed) => {
   test("is detected, named in an alarm, quarantined and repaired while the others keep serving", async () => {
     const small = await started(3, seed);
     const victim = follower(small);

@@ -1,3 +1,3 @@
 import { testSeedRange } from "../seeds.ts";
 
-testSeedRange(1, 10);
+testSeedRange(1, 10, [1, 2, 3]);
