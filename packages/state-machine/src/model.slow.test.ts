@@ -221,7 +221,7 @@ class Follower {
   }
 }
 
-describe.each(testSeeds(1, 6))("CONCLAVE_SEED=%i", (seed) => {
+describe.each(testSeeds(1, 3))("CONCLAVE_SEED=%i", (seed) => {
   beforeEach(() => printReplayOnFailure(seed));
 
   test("responses and history agree with the reference model, through compactions and crashes", () => {

@@ -66,7 +66,9 @@ test.skipIf(process.env.CONCLAVE_REPORT === undefined)(
   "prints a summary of the crash images and bit flips (CONCLAVE_REPORT)",
   () => {
     const paths = RUNS.map((name) => `${STORAGE}/${name}`);
-    const run = spawnSync("npx", ["vitest", "run", ...paths], { encoding: "utf8" });
+    // More than the test suite runs.
+    const env = { CONCLAVE_SEEDS: "5", CONCLAVE_FLIPS: "3000", ...process.env };
+    const run = spawnSync("npx", ["vitest", "run", ...paths], { encoding: "utf8", env });
     expect(run.status, problemsIn(run.stdout)).toBe(0);
     const found = run.stdout.matchAll(/DISK-FIGURES (\{.*\})/g);
     const sums = sum([...found].map(([, text = ""]) => JSON.parse(text) as Figures));

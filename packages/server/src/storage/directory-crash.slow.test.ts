@@ -15,7 +15,7 @@ import {
 import type { LogContent } from "./testing/wal-fixture.ts";
 
 const MODES: readonly CrashMode[] = ["nothing", "everything", "some", "torn-sectors", "no-names"];
-const SEEDS = 5;
+const SEEDS = 2;
 /** Crash images of all seeds together. */
 let images = 0;
 

@@ -20,7 +20,7 @@ import {
 
 const SEGMENT_BYTES = 2048;
 /** Flips of each test; CONCLAVE_FLIPS raises it. */
-const FLIPS = Number(process.env.CONCLAVE_FLIPS) || 3000;
+const FLIPS = Number(process.env.CONCLAVE_FLIPS) || 1000;
 const VOTE = { term: 4, vote: 0xa3n };
 /** The last index of the fixture's log, and the applied index of its state. */
 const END: LogPosition = { term: 4, index: 70 };

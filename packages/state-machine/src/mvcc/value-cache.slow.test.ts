@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { nextBelow, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";
@@ -60,11 +61,11 @@ describe.each(testSeeds(1, 5))("seed %i", (seed) => {
           const pair = cache.get(slot);
           if (pair !== null) {
             found += 1;
-            expect(Buffer.compare(pair, model.get(slot)!)).toBe(0);
+            assert.equal(Buffer.compare(pair, model.get(slot)!), 0);
           }
         }
       }
-      for (const one of newest) expect(cache.get(one), `${one}, one of the newest`).not.toBeNull();
+      for (const one of newest) assert.notEqual(cache.get(one), null, `${one}, one of the newest`);
       if (at % 5_000 === 0) {
         cache.clear();
         for (const one of model.keys()) expect(cache.get(one)).toBeNull();

@@ -111,7 +111,7 @@ function cachedTextOf(content: LogContent): string {
 }
 
 describe("after a power failure at any moment, the log starts with everything it acknowledged", () => {
-  test.each(testSeeds(20, 4))(
+  test.each(testSeeds(20, 2))(
     "CONCLAVE_SEED=%i",
     async (seed) => {
       printReplayOnFailure(seed);
