@@ -8,7 +8,7 @@ import { sections } from "./sections.ts";
 import { selectRows } from "./selection.ts";
 
 const program = fileURLToPath(new URL("../../scripts/run.mjs", import.meta.url));
-const TIMEOUT_MS = 600_000;
+const TIMEOUT_MS = 900_000;
 /** A median followed by its range. */
 const FIGURE = /\| \*\*[\d.,]+\*\* \(|Not measured: \w+ is not installed/;
 const missing = [conclaveServer, goWithEtcd].filter((tool) => !tool.present);

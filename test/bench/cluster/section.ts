@@ -5,7 +5,7 @@ import { conclaveServer, etcdServer, python, redisServer } from "../../support/t
 import { versionOf } from "../sdk/plan.ts";
 import { conditions, rowTables } from "../sdk/report.ts";
 import type { BenchServer, Plan } from "../sdk/row.ts";
-import { type Result, runRows, withServers } from "../sdk/runner.ts";
+import { type Result, runRows, withFewProcesses, withServers } from "../sdk/runner.ts";
 import { floor, member, redis } from "../sdk/servers.ts";
 import type { Effort, Section } from "../section.ts";
 import { goPuts, ROUND_TRIP_MS, roundTrips } from "./measurements.ts";
@@ -70,7 +70,7 @@ async function release(): Promise<BenchServer | null> {
 
 /** For the smoke test, whose time goes into starting processes. The rows that keep all libraries cover the code of the others. */
 function shortened(row: ClusterRow): ClusterRow {
-  if (row.processes !== undefined) return { ...row, processes: 2 };
+  if (row.processes !== undefined) return withFewProcesses(row);
   return row.isCold ? row : { ...row, libraries: { conclave: row.libraries.conclave! } };
 }
 

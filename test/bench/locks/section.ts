@@ -3,7 +3,7 @@ import { conclaveServer, postgresql, redisServer } from "../../support/tools.ts"
 import { versionOf } from "../sdk/plan.ts";
 import { reportOf } from "../sdk/report.ts";
 import type { BenchServer, Plan } from "../sdk/row.ts";
-import { runPlan } from "../sdk/runner.ts";
+import { runPlan, withFewProcesses } from "../sdk/runner.ts";
 import { floor, member, redis } from "../sdk/servers.ts";
 import type { Section } from "../section.ts";
 import { lockRows } from "./rows.ts";
@@ -51,7 +51,8 @@ export const locksSection: Section = {
   title: plan.title,
   rows: plan.rows,
   async run({ rows, effort, remark, progress }) {
-    const chosen = { ...plan, rows: plan.rows.filter(({ name }) => rows.includes(name)) };
+    const named = plan.rows.filter(({ name }) => rows.includes(name));
+    const chosen = { ...plan, rows: effort.isQuick ? named.map(withFewProcesses) : named };
     const { details } = reportOf(chosen, await runPlan(chosen, effort, progress), effort, remark);
     return { page: details, details, drawings: new Map() };
   },

@@ -14,7 +14,8 @@ export async function loadRun(
   warmUps: number = servers.members.length,
 ): Promise<Run> {
   const settings = { ...(effort.isQuick ? small(load) : load), ...loadTimes(effort) };
-  await measureLoad(servers, workload, { ...settings, warm: settings.warm * warmUps });
+  if (!effort.isQuick)
+    await measureLoad(servers, workload, { ...settings, warm: settings.warm * warmUps });
   return async () => {
     const measured = await measureLoad(servers, workload, settings);
     const { operations, seconds, serverCpuMicros, cpuMicros } = measured;

@@ -26,7 +26,11 @@ function row(
   return {
     name,
     title,
-    open: async (effort, keep) => [await runAt(10, effort, keep), await runAt(1, effort, keep)],
+    async open(effort, keep) {
+      const large = await runAt(10, effort, keep);
+      // The contestants differ only in size, so a smoke test needs only one.
+      return [large, effort.isQuick ? large : await runAt(1, effort, keep)];
+    },
   };
 }
 

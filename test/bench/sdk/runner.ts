@@ -9,6 +9,11 @@ export interface Result {
   readonly rounds: readonly Measurement[];
 }
 
+/** For the smoke test, whose time goes into starting processes. */
+export function withFewProcesses<Shape extends Row>(row: Shape): Shape {
+  return row.processes === undefined ? row : { ...row, processes: 2 };
+}
+
 /** Starts the plan's servers and runs its rows. Servers that are not installed are skipped. */
 export function runPlan(
   plan: Plan,

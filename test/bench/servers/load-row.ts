@@ -13,6 +13,8 @@ export interface LoadRowOptions {
   readonly warmUpLoad?: LoadSettings;
   /** See {@link ServerRow.roundsFactor}. */
   readonly roundsFactor?: number;
+  /** See {@link ServerRow.isAlone}. */
+  readonly isAlone?: boolean;
   /** The unit of work. Default: calls. */
   readonly unit?: string;
   /** Goals for Conclave ÷ etcd. `p99` defaults to 1, so that no row has a worse tail latency than etcd. */
@@ -30,12 +32,14 @@ export function loadRow(options: LoadRowOptions): ServerRow {
     title,
     members,
     roundsFactor,
+    isAlone: options.isAlone ?? false,
     figures: figuresOf(options),
     // The members share the cores, so the warm-up grows with their number.
     async prepare(deployment, effort) {
+      if (effort.isQuick) return;
       const { seconds, warm } = loadTimes(effort);
       const settings = { ...load, ...options.warmUpLoad, seconds, warm: warm * members };
-      await measureLoad(deployment, workload, effort.isQuick ? small(settings) : settings);
+      await measureLoad(deployment, workload, settings);
     },
     async measure(deployment, effort) {
       const settings = { ...(effort.isQuick ? small(load) : load), ...loadTimes(effort) };

@@ -34,6 +34,8 @@ export interface ServerRow {
   readonly needs?: Tool;
   /** Whether each round needs new servers. By default, the rounds of a row share them. */
   readonly isFresh?: boolean;
+  /** Whether the row needs servers that no earlier row has used, even in a smoke test. */
+  readonly isAlone?: boolean;
   /** Multiplies the number of rounds, for noisy rows. Default 1. */
   readonly roundsFactor?: number;
   /** Runs on each server before the first round. */

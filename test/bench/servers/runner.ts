@@ -21,29 +21,45 @@ function installedServers(): ServerKind[] {
   return (["conclave", "etcd"] as const).filter((kind) => tools[kind].present);
 }
 
+/** The servers of the rows of one section, by their number of members. A smoke test reuses them, because starting them takes most of its time. */
+export class Deployments implements AsyncDisposable {
+  readonly #running = new Map<number, ReadonlyMap<ServerKind, ProcessCluster>>();
+
+  async of(row: ServerRow, { isQuick }: Effort): Promise<ReadonlyMap<ServerKind, ProcessCluster>> {
+    if (!isQuick || row.isAlone === true) await this[Symbol.asyncDispose]();
+    if (row.isFresh === true) return new Map();
+    const running = this.#running.get(row.members) ?? (await startAll(row));
+    this.#running.set(row.members, running);
+    return running;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const all = [...this.#running.values()].flatMap((each) => [...each.values()]);
+    this.#running.clear();
+    for (const deployment of all) await deployment[Symbol.asyncDispose]();
+  }
+}
+
 /**
  * Measures a row on both servers alternately (A B A B …), so that background load affects both equally. One server is idle while the other is
  * measured.
  */
 export async function runRow(
   row: ServerRow,
+  deployments: Deployments,
   effort: Effort,
   progress: (line: string) => void,
 ): Promise<RowResult> {
   const samples = new Map(installedServers().map((kind) => [kind, [] as Sample[]]));
-  const shared = row.isFresh === true ? new Map<ServerKind, ProcessCluster>() : await startAll(row);
-  try {
-    for (const deployment of shared.values()) await row.prepare?.(deployment, effort);
-    const rounds = effort.rounds * (effort.isQuick ? 1 : (row.roundsFactor ?? 1));
-    for (let round = 1; round <= rounds; round++) {
-      for (const [kind, ofKind] of samples) {
-        const sample = await measure(row, kind, shared.get(kind), effort);
-        ofKind.push(sample);
-        progress(`${row.name} ${round}/${rounds} ${kind}: ${summaryOf(row, sample)}`);
-      }
+  const shared = await deployments.of(row, effort);
+  for (const deployment of shared.values()) await row.prepare?.(deployment, effort);
+  const rounds = effort.rounds * (effort.isQuick ? 1 : (row.roundsFactor ?? 1));
+  for (let round = 1; round <= rounds; round++) {
+    for (const [kind, ofKind] of samples) {
+      const sample = await measure(row, kind, shared.get(kind), effort);
+      ofKind.push(sample);
+      progress(`${row.name} ${round}/${rounds} ${kind}: ${summaryOf(row, sample)}`);
     }
-  } finally {
-    for (const deployment of shared.values()) await deployment[Symbol.asyncDispose]();
   }
   return { row, samples };
 }

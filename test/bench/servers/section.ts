@@ -5,7 +5,7 @@ import type { Order, Section, SectionReport } from "../section.ts";
 import { latencyDrawing, ratiosDrawing } from "./drawings.ts";
 import { compared, conditions, figuresTable, rowTable, workloadsTable } from "./report.ts";
 import type { ServerRow } from "./row.ts";
-import { type RowResult, runRow } from "./runner.ts";
+import { Deployments, type RowResult, runRow } from "./runner.ts";
 
 /** `TMPFS_MAGIC` of statfs(2). */
 const MEMORY_FILE_SYSTEM = 0x01021994;
@@ -33,9 +33,10 @@ export function serverSection({ name, title, notes, rows }: ServerSectionOptions
   async function measured(heading: readonly string[], order: Order): Promise<SectionReport> {
     const chosen = rows.filter((row) => order.rows.includes(row.name));
     const results: RowResult[] = [];
+    await using deployments = new Deployments();
     for (const row of chosen) {
       if (row.needs?.present === false) order.progress(absenceOf(row));
-      else results.push(await runRow(row, order.effort, order.progress));
+      else results.push(await runRow(row, deployments, order.effort, order.progress));
     }
     const absences = chosen.filter(({ needs }) => needs?.present === false).map(absenceOf);
     const drawings = drawingsOf(name, title, results);
