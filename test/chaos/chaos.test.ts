@@ -1,7 +1,7 @@
 import { testSeeds } from "@conclave/base/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { conclaveServer } from "../support/tools.ts";
-import { FAULT_KINDS } from "./faults/plan.ts";
+import { FAULT_KINDS, turnEveryOf } from "./faults/plan.ts";
 import { Launcher } from "./launch.ts";
 import { ABSENCES } from "./measurements/disruption.ts";
 import { STALL_TRIALS } from "./measurements/stalls.ts";
@@ -18,12 +18,16 @@ import { settings } from "./settings.ts";
 import { summaryOf } from "./summary.ts";
 
 /** Enough runs to include every kind of fault. */
-const DEFAULT_RUNS = 6;
+const DEFAULT_RUNS = 3;
+/** Its runs have five, three and three members, and two of them end with a power loss. */
+const FIRST_SEED = 3;
 /** Allows for a concurrent run and a busy machine. */
 const RUN_TIMEOUT_MS = 60_000;
 
 /** Members replaced in the run that has no other faults. */
-const REPLACEMENTS = 4;
+const REPLACEMENTS = settings.isBrief ? 3 : 4;
+/** The leader loses its directory, the next one is removed while running, and a member is replaced at its own address. */
+const REPLACEMENTS_SEED = 23;
 
 /** For one trial and the restart that follows it, on a busy machine. */
 const TRIAL_TIMEOUT_MS = 30_000;
@@ -35,8 +39,8 @@ const STALL_MS_MAX = 5_000;
 /** Far above the session margin plus the longest reconnection backoff, and far below the TTL of the revived leases. */
 const RESTORE_STALL_MS_MAX = 45_000;
 
-const seeds = testSeeds(1, DEFAULT_RUNS);
-const { faults, holdMsMax, trials, isPrinting, isReporting } = settings;
+const seeds = testSeeds(FIRST_SEED, DEFAULT_RUNS);
+const { faults, holdMsMax, trials, isBrief, isPrinting, isReporting } = settings;
 const missing = conclaveServer.present ? sandbox().missing : "conclave: not built";
 const because = missing === null ? "" : ` (${missing})`;
 
@@ -74,23 +78,28 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
       // A seed reproduces the cluster and the faults, but not the timing.
       const failures = failed.map(
         ({ seed, reason }) =>
-          `seed ${seed}: npm run chaos -- --seed ${seed} --runs 1 --faults ${faults} --hold ${holdMsMax} --trials ${trials}\n${reason}`,
+          `seed ${seed}: npm run chaos -- --seed ${seed} --runs 1 --faults ${faults} --hold ${holdMsMax} --trials ${trials}${isBrief ? " --brief" : ""}\n${reason}`,
       );
       expect(failures).toEqual([]);
-      if (seeds.length * Math.ceil(faults / 2) < FAULT_KINDS.length) return;
+      if (seeds.length * Math.ceil(faults / turnEveryOf(isBrief)) < FAULT_KINDS.length) return;
       // Every kind of fault must have occurred.
       const kinds = FAULT_KINDS.filter((kind) => kind !== "clock-step" || hasFaketime());
       const totals = faultTotals(reports);
       expect(kinds.filter((kind) => !totals.has(kind))).toEqual([]);
     },
-    seeds.length * RUN_TIMEOUT_MS,
+    seeds.length * 2 * RUN_TIMEOUT_MS,
   );
 
   // The runs above contain few replacements.
   test(
     "after successive replacements under load, the member list matches the running members",
     async () => {
-      const options = { seed: 1, faults: REPLACEMENTS, holdMsMax, hasFaketime: false };
+      const options = {
+        seed: REPLACEMENTS_SEED,
+        faults: REPLACEMENTS,
+        holdMsMax,
+        hasFaketime: false,
+      };
       const timeoutMs = REPLACEMENTS * RUN_TIMEOUT_MS;
       const kinds = ["replace"] as const;
       const report = await launcher.launch("run", { ...options, kinds }, timeoutMs);
@@ -103,7 +112,7 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
     "the checks detect a cluster that has lost its data",
     async () => {
       const options = {
-        seed: 1,
+        seed: 4, // three members
         faults: 1,
         holdMsMax,
         hasFaketime: false,

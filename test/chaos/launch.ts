@@ -8,11 +8,12 @@ import { sourceProgram } from "../support/source-program.ts";
 import { conclaveServer } from "../support/tools.ts";
 import type { Jobs } from "./program.ts";
 import { sandbox } from "./sandbox.ts";
+import { settings } from "./settings.ts";
 
 const PROGRAM = fileURLToPath(new URL("program.ts", import.meta.url));
 
 /** The options that the launcher adds to every job. */
-type LauncherOption = "server" | "directory";
+type LauncherOption = "server" | "directory" | "isBrief";
 
 /** Runs each job in its own process and sandbox. */
 export class Launcher implements AsyncDisposable {
@@ -36,7 +37,8 @@ export class Launcher implements AsyncDisposable {
     timeoutMs: number,
   ): Promise<Awaited<ReturnType<Jobs[Name]>>> {
     const directory = mkdtempSync(join(await dataPlace(), `chaos-${job}-`));
-    const request = { job, options: { ...options, server: conclaveServer.path, directory } };
+    const common = { server: conclaveServer.path, directory, isBrief: settings.isBrief };
+    const request = { job, options: { ...options, ...common } };
     const [file = "", ...args] = [...sandbox().command, process.execPath, this.#program.file];
     const ended = await runCommand(file, [...args, JSON.stringify(request)], { timeoutMs });
     if (ended.code === 0) {

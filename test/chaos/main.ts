@@ -1,6 +1,6 @@
 /**
- * `npm run chaos -- [--runs N] [--faults N] [--seed S] [--hold MS] [--trials N] [--report [--remark TEXT]]`: runs test/chaos for longer
- * than the test suite does. With --report, it prints a summary.
+ * `npm run chaos -- [--runs N] [--faults N] [--seed S] [--hold MS] [--trials N] [--brief] [--report [--remark TEXT]]`: runs test/chaos for longer
+ * than the test suite does. With --brief, it uses the suite's workload and order of faults. With --report, it prints a summary.
  */
 import { spawnSync } from "node:child_process";
 import { parseArgs } from "node:util";
@@ -13,18 +13,20 @@ const { values } = parseArgs({
     trials: { type: "string", default: "50" },
     seed: { type: "string", default: "1" },
     remark: { type: "string", default: "" },
+    brief: { type: "boolean", default: false },
     report: { type: "boolean", default: false },
   },
 });
 
 const { faults, hold, trials, remark } = values;
+const brief = String(values.brief);
 const { status } = spawnSync("node_modules/.bin/vitest", ["run", "test/chaos"], {
   stdio: "inherit",
   env: {
     ...process.env,
     CONCLAVE_SEEDS: values.runs,
     CONCLAVE_SEED: values.seed,
-    CONCLAVE_CHAOS_OPTIONS: String(new URLSearchParams({ faults, hold, trials, remark })),
+    CONCLAVE_CHAOS_OPTIONS: String(new URLSearchParams({ faults, hold, trials, brief, remark })),
     ...(values.report ? { CONCLAVE_REPORT: "1" } : {}),
   },
 });

@@ -11,6 +11,8 @@ export interface RunOptions {
   /** The maximum duration of a fault. */
   readonly holdMsMax: number;
   readonly hasFaketime: boolean;
+  /** Whether the clients pause longer, and all faults take turns instead of every other one. */
+  readonly isBrief: boolean;
   /** The kinds of faults to inject. Default: all. */
   readonly kinds?: readonly FaultKind[];
 }

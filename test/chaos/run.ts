@@ -5,7 +5,7 @@ import { History as Holds } from "../../packages/testing/src/history.ts";
 import { checkMembers } from "./checks/members.ts";
 import { ChaosCluster } from "./cluster.ts";
 import { FaultInjector } from "./faults/fault-injector.ts";
-import { drawPlan, FAULT_KINDS } from "./faults/plan.ts";
+import { drawPlan, FAULT_KINDS, turnEveryOf } from "./faults/plan.ts";
 import { History as Operations } from "./operations.ts";
 import { drawCluster, type RunOptions, type RunReport } from "./run-options.ts";
 import { agreedLedger, agreedRevision, verify } from "./verify.ts";
@@ -19,6 +19,9 @@ const WRITES_MS_MAX = 90_000;
 /** V1: the limit for the first acknowledged write after the last fault. */
 const RECOVERY_MS_MAX = 30_000;
 
+/** Without it, the clients and members of one run keep both cores of a small machine busy. */
+const BRIEF_SLOWDOWN = 16;
+
 /** Starts a cluster and its clients, injects the planned faults, waits for recovery, and checks every guarantee. */
 export async function run(options: RunOptions, losesData = false): Promise<RunReport> {
   const prng = seededPrng(options.seed);
@@ -26,6 +29,7 @@ export async function run(options: RunOptions, losesData = false): Promise<RunRe
   const limits = {
     faults: options.faults,
     holdMsMax: options.holdMsMax,
+    turnEvery: turnEveryOf(options.isBrief),
     kinds: (options.kinds ?? FAULT_KINDS).filter(
       (kind) => options.hasFaketime || kind !== "clock-step",
     ),
@@ -38,7 +42,9 @@ export async function run(options: RunOptions, losesData = false): Promise<RunRe
   const holds = new Holds(nowMs, `seed ${options.seed}`);
   const problems: string[] = [];
   const fail = (problem: string) => problems.push(problem);
-  const context: RunContext = { cluster, prng, operations: new Operations(), holds, nowMs, fail };
+  const slowdown = options.isBrief ? BRIEF_SLOWDOWN : 1;
+  const operations = new Operations();
+  const context: RunContext = { cluster, prng, slowdown, operations, holds, nowMs, fail };
   const faults = new FaultInjector(cluster, (text) => holds.note(`FAULT ${text}`));
   try {
     await using workload = new Workload(context);

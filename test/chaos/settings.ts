@@ -3,11 +3,13 @@ const options = new URLSearchParams(process.env.CONCLAVE_CHAOS_OPTIONS);
 
 export const settings = {
   /** Faults in each run. */
-  faults: setting("faults", 5),
+  faults: setting("faults", 6),
   /** The maximum duration of a fault. */
   holdMsMax: setting("hold", 2_500),
   /** Trials of each measurement. */
-  trials: setting("trials", 3),
+  trials: setting("trials", 2),
+  /** Whether this is the short run of the test suite, whose clients leave CPU time to other tests, and whose faults take turns. */
+  isBrief: options.size === 0 || options.get("brief") === "true",
   /** Whether to print the result of each run. */
   isPrinting: options.size > 0,
   /** Whether to print a summary at the end. */

@@ -25,6 +25,9 @@ export type FaultKind = keyof typeof KINDS;
 
 export const FAULT_KINDS = Object.keys(KINDS) as readonly FaultKind[];
 
+/** One in this many faults is the next kind in turn. */
+export const turnEveryOf = (isBrief: boolean): number => (isBrief ? 1 : 2);
+
 /** A fault as generated before the run. Its target is resolved when it starts. `target`, `other` and `strength` range from 0 to 1. */
 export interface PlannedFault {
   readonly kind: FaultKind;
@@ -45,14 +48,17 @@ export interface PlanLimits {
   readonly holdMsMax: number;
   /** The kinds that this machine supports. */
   readonly kinds: readonly FaultKind[];
+  /** One in this many faults is the next kind in turn. */
+  readonly turnEvery: number;
 }
 
-/** Every other fault is the next kind in turn, so that a few consecutive seeds include every kind. The others are drawn by weight. */
+/** Some faults are the next kind in turn, so that a few consecutive seeds include every kind. The others are drawn by weight. */
 export function drawPlan(seed: number, prng: Prng, limits: PlanLimits): readonly PlannedFault[] {
-  const { faults, kinds } = limits;
-  const firstTurn = seed * Math.ceil(faults / 2);
+  const { faults, kinds, turnEvery } = limits;
+  const firstTurn = seed * Math.ceil(faults / turnEvery);
   return Array.from({ length: faults }, (_, at) => {
-    const inTurn = at % 2 === 0 ? kinds[(firstTurn + at / 2) % kinds.length] : undefined;
+    const inTurn =
+      at % turnEvery === 0 ? kinds[(firstTurn + at / turnEvery) % kinds.length] : undefined;
     return drawFault(prng, inTurn ?? drawKind(prng, kinds), limits);
   });
 }

@@ -22,7 +22,7 @@ const BACK_MS = 1_200;
 /** Checks that a follower that leaves and returns does not depose the leader (thesis 4.2.3, R14). */
 export async function disruption(options: MeasurementOptions): Promise<DisruptionReport> {
   await using cluster = await ChaosCluster.start({ ...options, ...DEFAULT_CLUSTER });
-  await using _writers = await Writers.start(cluster.endpoints, 1);
+  await using _writers = await Writers.start(cluster.endpoints, 1, options.isBrief);
   const disrupted: Absence[] = [];
   for (let trial = 0; trial < options.trials; trial += 1) {
     const absence = ABSENCES[trial % ABSENCES.length] ?? "cut off";

@@ -6,6 +6,8 @@ export interface MeasurementOptions {
   readonly server: string;
   readonly directory: string;
   readonly trials: number;
+  /** Whether the clients work more slowly, to save CPU time. */
+  readonly isBrief: boolean;
 }
 
 export interface FailoverReport {
@@ -28,13 +30,15 @@ export const DEFAULT_CLUSTER = {
 /** Measures how long writes are unavailable after the leader is killed. */
 export async function failover(options: MeasurementOptions): Promise<FailoverReport> {
   await using cluster = await ChaosCluster.start({ ...options, ...DEFAULT_CLUSTER });
-  await using writers = await Writers.start(cluster.endpoints, WRITERS);
+  await using writers = await Writers.start(cluster.endpoints, WRITERS, options.isBrief);
   const timesMs: number[] = [];
   for (let trial = 0; trial < options.trials; trial += 1) {
+    writers.isSlow = false;
     const leader = await cluster.awaitLeader();
     const killedMs = performance.now();
     await leader.process.kill();
     const next = await eventually(() => firstSince(writers, killedMs), NEXT_WRITE_MS_MAX, 5);
+    writers.isSlow = options.isBrief;
     timesMs.push(Math.round(next - killedMs));
     await leader.process.restart();
     await cluster.healthy();

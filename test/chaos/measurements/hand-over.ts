@@ -17,9 +17,10 @@ const REST_MS = 500;
 /** Measures write gaps and failures while the leader shuts down gracefully. */
 export async function handOver(options: MeasurementOptions): Promise<HandOverReport> {
   await using cluster = await ChaosCluster.start({ ...options, ...DEFAULT_CLUSTER });
-  await using writers = await Writers.start(cluster.endpoints, WRITERS);
+  await using writers = await Writers.start(cluster.endpoints, WRITERS, options.isBrief);
   const gapsMs: number[] = [];
   for (let trial = 0; trial < options.trials; trial += 1) {
+    writers.isSlow = false;
     await sleep(REST_MS);
     const leader = await cluster.awaitLeader();
     const fromMs = performance.now();
@@ -27,6 +28,7 @@ export async function handOver(options: MeasurementOptions): Promise<HandOverRep
     const toMs = performance.now();
     if (code !== 0) throw new Error(`${leader.name} exited with code ${code} after SIGTERM`);
     await sleep(REST_MS);
+    writers.isSlow = options.isBrief;
     gapsMs.push(longestGap(writers, fromMs, toMs));
     await leader.process.restart();
     await cluster.healthy();

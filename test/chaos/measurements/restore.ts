@@ -25,7 +25,7 @@ export async function restore(options: MeasurementOptions): Promise<readonly num
   const served = new Set<Client>();
   let isOver = false;
   const loops = [app, other].map(async (client) => {
-    for (; !isOver; await sleep(20)) {
+    for (; !isOver; await sleep(options.isBrief ? 100 : 20)) {
       const request = client.locks.request("contended", ({ fence }) => {
         fences.push(fence.revision);
         served.add(client);

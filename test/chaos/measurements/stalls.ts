@@ -14,8 +14,8 @@ import { DEFAULT_CLUSTER, type MeasurementOptions } from "./failover.ts";
 /** Enough for each member to carry some of the streams. */
 const CLIENTS = 6;
 /** Rounds of each client during a fault. Together they take longer than one renewal period. */
-const ROUNDS = 12;
-const ROUND_PAUSE_MS = 300;
+const ROUNDS = { count: 12, pauseMs: 300 };
+const BRIEF_ROUNDS = { count: 5, pauseMs: 800 };
 /** At the throttled rate, a snapshot of this many values takes ten minutes. */
 const LARGE_VALUES = 6;
 const LARGE_VALUE_BYTES = 1_000_000;
@@ -110,6 +110,7 @@ export async function stalls(options: MeasurementOptions): Promise<readonly Stal
     isStrict: false,
   });
   await requireLargeSnapshot(cluster);
+  const pace = options.isBrief ? BRIEF_ROUNDS : ROUNDS;
   const found: Stall[] = [];
   for (let trial = 0; trial < options.trials; trial += 1) {
     const { role, fault } = STALL_TRIALS[trial % STALL_TRIALS.length]!;
@@ -117,7 +118,7 @@ export async function stalls(options: MeasurementOptions): Promise<readonly Stal
       Array.from({ length: CLIENTS }, () => connect(cluster.endpoints)),
     );
     const rounds = await Promise.all(
-      clients.map((client, at) => prepare(client, `${trial}-${at}`, cluster.endpoints[at])),
+      clients.map((client, at) => prepare(client, `${trial}-${at}`, cluster.endpoints[at], pace)),
     );
     const leader = await cluster.awaitLeader();
     const member = cluster.members.find((each) => (each === leader) === (role === "leader"))!;
@@ -146,12 +147,13 @@ async function requireLargeSnapshot(cluster: ChaosCluster): Promise<void> {
 
 /**
  * Opens a session, a watch and a queue worker. Watch streams take turns among the members, so the watch is on the one after `endpoint`.
- * @returns a function that works until ROUNDS rounds after the fault has started, and returns the longest step in ms
+ * @returns a function that works for `rounds` after the fault has started, and returns the longest step in ms
  */
 async function prepare(
   client: Client,
   name: string,
   endpoint: string | undefined,
+  rounds: typeof ROUNDS,
 ): Promise<(impaired: Promise<unknown>) => Promise<number>> {
   await client.session.open();
   for (let turn = 0; turn < CLIENTS; turn += 1) {
@@ -181,7 +183,7 @@ async function prepare(
     jobRun = deferred<void>();
     await timed(() => queue.add("job"));
     await timed(() => jobRun.promise);
-    await sleep(ROUND_PAUSE_MS);
+    await sleep(rounds.pauseMs);
   };
   return async (impaired) => {
     let isImpaired = false;
@@ -190,7 +192,7 @@ async function prepare(
     };
     impaired.then(onImpaired, onImpaired);
     while (!isImpaired) await round();
-    for (let count = 0; count < ROUNDS; count += 1) await round();
+    for (let count = 0; count < rounds.count; count += 1) await round();
     return longestMs;
   };
 }

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, ConclaveError, connect } from "@conclave/client";
 
 /** A write that was acknowledged. */
@@ -6,22 +7,32 @@ export interface Acknowledged {
   readonly ackedMs: number;
 }
 
+/** Between the writes of a slow writer. */
+const PAUSE_MS = 100;
+
 /** Writers that put values in a loop, using an SDK client with default options, and record the results. */
 export class Writers implements AsyncDisposable {
   readonly acknowledged: Acknowledged[] = [];
   /** The errors of failed writes. */
   readonly failures: string[] = [];
+  /** While this is true, each writer pauses between its writes. */
+  isSlow: boolean;
   readonly #client: Client;
   readonly #loops: readonly Promise<void>[];
   #isStopping = false;
 
-  private constructor(client: Client, count: number) {
+  private constructor(client: Client, count: number, isSlow: boolean) {
+    this.isSlow = isSlow;
     this.#client = client;
     this.#loops = Array.from({ length: count }, (_, at) => this.#write(`writers/${at}`));
   }
 
-  static async start(endpoints: readonly string[], count: number): Promise<Writers> {
-    return new Writers(await connect(endpoints), count);
+  static async start(
+    endpoints: readonly string[],
+    count: number,
+    isSlow: boolean,
+  ): Promise<Writers> {
+    return new Writers(await connect(endpoints), count, isSlow);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -40,6 +51,7 @@ export class Writers implements AsyncDisposable {
         if (!(error instanceof ConclaveError)) throw error;
         this.failures.push(`${error.code} ${error.outcome}: ${error.message}`);
       }
+      if (this.isSlow) await sleep(PAUSE_MS);
     }
   }
 }

@@ -11,6 +11,7 @@ export const ELECTION_NAME = "election";
 /** Written only by the lock's holder. */
 export const FENCED_KEY = `${PREFIX.fenced}data`;
 
+const THINK_MS_MAX = 10;
 const HOLD_MS_MAX = 60;
 const WAIT = "2s";
 
@@ -31,7 +32,7 @@ export class LockWorker implements Worker {
 
   async run(): Promise<void> {
     while (!this.#isStopping) {
-      await sleep(nextBelow(this.#context.prng, 10));
+      await sleep(nextBelow(this.#context.prng, THINK_MS_MAX));
       const held = this.#kind === "lock" ? this.#lock() : this.#lead();
       await held.catch(ignoreSdkErrors);
     }
@@ -57,7 +58,10 @@ export class LockWorker implements Worker {
   }
 
   async #work(hold: Lock | Term): Promise<void> {
-    await sleep(nextBelow(this.#context.prng, HOLD_MS_MAX));
+    // The lock is always held, so this time sets the pace of both contenders.
+    await sleep(
+      nextBelow(this.#context.prng, HOLD_MS_MAX + THINK_MS_MAX * (this.#context.slowdown - 1)),
+    );
     const key = this.#kind === "lock" ? FENCED_KEY : `${PREFIX.fenced}${ELECTION_NAME}`;
     await hold.kv.put(key, `${this.#kind} ${hold.fence.revision} ${this.#context.nowMs()}`);
   }

@@ -50,7 +50,8 @@ export class RawWorker implements Worker {
   async run(): Promise<void> {
     while (!this.#isStopping) {
       const isAnswered = await this.#operate();
-      await sleep(isAnswered ? nextBelow(this.#prng, THINK_MS_MAX) : PAUSE_MS);
+      const thinkMs = nextBelow(this.#prng, THINK_MS_MAX * this.#context.slowdown);
+      await sleep(isAnswered ? thinkMs : Math.max(thinkMs, PAUSE_MS));
     }
   }
 

@@ -26,7 +26,7 @@ export class SdkWriter implements Worker {
 
   async run(): Promise<void> {
     while (!this.#isStopping) {
-      await sleep(nextBelow(this.#context.prng, THINK_MS_MAX));
+      await sleep(nextBelow(this.#context.prng, THINK_MS_MAX * this.#context.slowdown));
       const key = `${PREFIX.shared}${nextBelow(this.#context.prng, SHARED_KEYS)}`;
       const write = nextChance(this.#context.prng, 0.5) ? this.#put(key) : this.#replace(key);
       await write.catch(ignoreSdkErrors);

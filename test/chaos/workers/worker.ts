@@ -7,6 +7,8 @@ import type { History as Operations } from "../operations.ts";
 export interface RunContext {
   readonly cluster: ChaosCluster;
   readonly prng: Prng;
+  /** Multiplies the pauses of the workers between their operations. */
+  readonly slowdown: number;
   /** Key and lease operations, with their responses. */
   readonly operations: Operations;
   /** Locks, terms and watches. */
