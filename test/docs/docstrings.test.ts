@@ -7,11 +7,11 @@ import {
   isAsynchronous,
   isDeprecated,
   type PublicSymbol,
-  publicSymbols,
+  publicSymbolsIn,
 } from "./public-api.ts";
 
-const symbols = publicSymbols();
 const examples = compiled(allExamples());
+const symbols = publicSymbolsIn(examples.program);
 const namesOf = (wanting: readonly PublicSymbol[]) =>
   wanting.map(({ name, file }) => `${file}: ${name}`).sort();
 

@@ -13,6 +13,8 @@ export interface AcknowledgedWrite {
 }
 
 const WRITERS = 4;
+/** Keeps the load below one core. */
+const WRITE_PAUSE_MS = 25;
 const CALL_TIMEOUT_MS = 3_000;
 /** Longer than an election on a busy machine, and shorter than the test. */
 const SESSION_TTL_SECONDS = 10;
@@ -104,7 +106,7 @@ export class ClusterWorkload implements AsyncDisposable {
       if (revision <= floor) this.#violation(`${key} written at ${revision}, after ${floor}`);
       this.#revisionSeen = Math.max(this.#revisionSeen, revision);
       this.acknowledged.push({ key, value, revision });
-      await sleep(2);
+      await sleep(WRITE_PAUSE_MS);
     }
   }
 
@@ -125,7 +127,7 @@ export class ClusterWorkload implements AsyncDisposable {
         }
         this.#revisionSeen = Math.max(this.#revisionSeen, revision);
       }
-      await sleep(10);
+      await sleep(WRITE_PAUSE_MS);
     }
   }
 

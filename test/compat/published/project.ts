@@ -4,13 +4,20 @@ import { expect } from "vitest";
 import { root, run } from "../../../scripts/commands.mjs";
 import { packageManagerEnvironment } from "../../../scripts/install.mjs";
 
+/** Turns off the requests of npm that an installation does not need. */
+const WITHOUT_EXTRAS = {
+  NO_COLOR: "1",
+  npm_config_audit: "false",
+  npm_config_update_notifier: "false",
+};
+
 /** Runs a command as a user would, outside of the package manager that started the tests. @returns its stdout and stderr */
 export async function succeed(
   cwd: string,
   [command = "", ...args]: readonly string[],
   variables: NodeJS.ProcessEnv = {},
 ): Promise<string> {
-  const env = { ...packageManagerEnvironment(), NO_COLOR: "1", ...variables };
+  const env = { ...packageManagerEnvironment(), ...WITHOUT_EXTRAS, ...variables };
   const { code, output } = await run(command, args, { cwd, env, isQuiet: true });
   expect(code, output).toBe(0);
   return output;

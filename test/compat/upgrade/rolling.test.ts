@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@conclave/client";
 import { expect, onTestFailed, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
@@ -9,6 +10,11 @@ import { builtRelease, RELEASES } from "./releases.ts";
 const WITHOUT_COMMANDS: readonly string[] = ["4fce948"];
 const WITHOUT_USER_LIMITS: readonly string[] = ["4fce948", "7c6e8af"];
 const TIMEOUT_MS = 300_000;
+const SNAPSHOT_COUNT = 40;
+/** Enough for the members to truncate their logs in every phase. */
+const WRITES_PER_PHASE = 1.5 * SNAPSHOT_COUNT;
+/** Leaves CPU time to the members that are starting. */
+const WRITE_PAUSE_MS = 10;
 
 /** Writes one key after another. A write with an unknown outcome is not counted. */
 class Writer implements AsyncDisposable {
@@ -29,6 +35,7 @@ class Writer implements AsyncDisposable {
         () => this.written.push(key),
         () => {},
       );
+      await sleep(WRITE_PAUSE_MS);
     }
   }
 
@@ -37,7 +44,6 @@ class Writer implements AsyncDisposable {
     return this.#ended;
   }
 
-  /** Call this before closing the client: writes that fail immediately would starve the event loop. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
   }
@@ -90,8 +96,7 @@ for (const { commit, title } of RELEASES) {
     async () => {
       const isLacking = WITHOUT_COMMANDS.includes(commit);
       const command = [process.execPath, await builtRelease(commit), "serve"];
-      // Members that were down also catch up by snapshot.
-      const flags = ["--snapshot-count=200"];
+      const flags = [`--snapshot-count=${SNAPSHOT_COUNT}`];
       await using cluster = await ProcessCluster.start({ members: 3, command, flags });
       onTestFailed(() => console.error(cluster.logTail()));
       const { names, endpoints } = cluster;
@@ -101,7 +106,7 @@ for (const { commit, title } of RELEASES) {
       const goOn = () => {
         const before = writer.written.length;
         return eventually(
-          () => expect(writer.written.length).toBeGreaterThan(before + 300),
+          () => expect(writer.written.length).toBeGreaterThan(before + WRITES_PER_PHASE),
           60_000,
         );
       };
@@ -115,7 +120,7 @@ for (const { commit, title } of RELEASES) {
           await eventually(() => expect(limiting()).rejects.toThrow("runs an earlier release"));
         }
         await member.terminate();
-        await goOn(); // more than the log retains for it
+        await goOn();
         await cluster.reconfigure(member.name, { command: undefined }).restart();
         await goOn();
       }

@@ -7,9 +7,10 @@ import { mutated } from "../../fuzz/inputs.ts";
 import { freePorts } from "../../support/free-ports.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient, type RpcError } from "../../support/raw-client.ts";
+import { scaled } from "../../support/scale.ts";
 import { builtRelease, RELEASES } from "./releases.ts";
 
-const REQUESTS = 6_000;
+const REQUESTS = scaled(3_000);
 const TIMEOUT_MS = 300_000;
 /** Unknown fields: a number, bytes, and a group. */
 const UNKNOWN_FIELDS = ["7801", "7a0178", "7b08017c"].map((hex) => Buffer.from(hex, "hex"));
@@ -90,11 +91,11 @@ async function answersOf(
   return answers;
 }
 
-for (const { commit, title } of RELEASES) {
+for (const [at, { commit, title }] of RELEASES.entries()) {
   test.skipIf(title !== commit)(
     `a member of ${title} and a current one return the same bytes for random requests, and store the same data`,
     async () => {
-      const seed = testSeed(1);
+      const seed = testSeed(1 + at);
       printReplayOnFailure(seed);
       const requests = randomRequests(seed);
       const command = [process.execPath, await builtRelease(commit), "serve"];

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { commandNames } from "../../../packages/server/src/cli/help.ts";
 import { dataPlace } from "../../support/data-place.ts";
 import { freePorts } from "../../support/free-ports.ts";
+import { scaled } from "../../support/scale.ts";
 import { conclaveServer } from "../../support/tools.ts";
 import {
   CTRL_C,
@@ -187,10 +188,18 @@ describe.skipIf(missing !== "")(`an interrupted command${missing}`, { timeout: T
         silent.close();
         return status;
       };
-      const signals = ["SIGTERM", "SIGINT", "SIGHUP"] as const;
-      const statuses = await Promise.all(signals.map(statusAfter));
       // SIGTERM and SIGINT are the normal end of an observer.
-      expect(statuses).toEqual(/watch|listen/.test(command.name) ? [0, 0, 129] : [143, 130, 129]);
+      const isObserver = /watch|listen/.test(command.name);
+      const all = [
+        { signal: "SIGTERM", status: isObserver ? 0 : 143 },
+        { signal: "SIGINT", status: isObserver ? 0 : 130 },
+        { signal: "SIGHUP", status: 129 },
+      ] as const;
+      // Commands that end by themselves share their handlers, so they take turns.
+      const turn = all[COMMANDS.indexOf(command) % all.length]!;
+      const cases = command.isEndless || scaled(1) > 1 ? all : [turn];
+      const statuses = await Promise.all(cases.map(({ signal }) => statusAfter(signal)));
+      expect(statuses).toEqual(cases.map(({ status }) => status));
     },
   );
 

@@ -25,8 +25,6 @@ export interface Operation {
   readonly session: SessionOptions;
   /** The number of networks between client and server. The one that the client uses first is cut. */
   readonly networks: 1 | 2;
-  /** The number of resets in each direction: one per byte, except in very large exchanges. */
-  readonly resetsMax: number;
   /** Prepares the exchange. Called again if it fails. */
   prepare(scene: Scene): Promise<{
     exchange(): Promise<unknown>;
@@ -37,7 +35,6 @@ export interface Operation {
 
 /** Longer than any run, so that lease expiry does not clean anything up. */
 const LONG = { ttl: "5m" } as const;
-const EVERY_BYTE = Number.POSITIVE_INFINITY;
 export const CALL_TIMEOUT_MS = 500;
 export const LOCK_TIMEOUT_MS = 2 * CALL_TIMEOUT_MS;
 /** Conditions that are checked after the network is restored may be delayed by a busy disk. */
@@ -67,7 +64,6 @@ const acquisition: Operation = {
   title: "an acquisition",
   session: LONG,
   networks: 1,
-  resetsMax: EVERY_BYTE,
   async prepare(scene) {
     const { client, name } = scene;
     await client.session.open();
@@ -82,7 +78,6 @@ const waiting: Operation = {
   title: "a wait for a lock",
   session: LONG,
   networks: 1,
-  resetsMax: 60,
   async prepare(scene) {
     const { client, observer, name } = scene;
     await client.session.open();
@@ -104,7 +99,6 @@ const release: Operation = {
   title: "a release",
   session: LONG,
   networks: 1,
-  resetsMax: EVERY_BYTE,
   async prepare(scene) {
     const { client, observer, name } = scene;
     const lock = await client.locks.acquire(name);
@@ -125,7 +119,6 @@ const commit: Operation = {
   title: "a commit",
   session: LONG,
   networks: 1,
-  resetsMax: EVERY_BYTE,
   async prepare({ client, observer, name }) {
     const [one, two] = [`${name}/one`, `${name}/two`];
     const written = () => observer.kv.count({ prefix: `${name}/` });
@@ -158,7 +151,6 @@ const renewal: Operation = {
   title: "a renewal",
   session: { ttl: "6s", margin: "1s" },
   networks: 2,
-  resetsMax: EVERY_BYTE,
   async prepare({ client, observer }) {
     const { session } = client;
     const leaseId = await session.open();

@@ -19,8 +19,8 @@ import {
 } from "./cut-operations.ts";
 
 /**
- * The network is cut at each byte of an exchange, in each direction, in three ways. Afterwards every error must be truthful, nothing may
- * be left behind, and no operation may have exceeded its timeout.
+ * The network is cut throughout an exchange, in each direction, in three ways. Afterwards every error must be truthful, nothing may
+ * be left behind, and no operation may have exceeded its timeout. `CONCLAVE_SCALE=100` cuts at every byte.
  */
 
 /** An allowance for a busy test machine. */
@@ -29,18 +29,14 @@ const SLACK_MS = 3_000;
 const STALL_MS = 60_000;
 const SWEEP_TIMEOUT_MS = 900_000;
 /** The number of runs in each direction. A silent cut takes the full timeout. */
-const runsMax = ({ resetsMax }: Operation): Record<CutKind, number> => ({
-  reset: resetsMax,
-  "half-close": 24,
-  "black-hole": 8,
-});
+const RUNS_MAX: Record<CutKind, number> = { reset: 40, "half-close": 12, "black-hole": 5 };
 
 /** `CONCLAVE_CUT_TRANSPORT=grpc-js` tests the grpc-js transport instead. */
 const transport =
   process.env.CONCLAVE_CUT_TRANSPORT === "grpc-js" ? { transport: grpcTransport() } : {};
 
 describeEachServer(
-  "a network cut at each byte",
+  "a network cut at any byte",
   (server) => {
     let observer: Client;
     let runs = 0;
@@ -82,7 +78,7 @@ describeEachServer(
       async (_title, operation) => {
         const size = await run(operation, null);
         const before = handlesOpen();
-        const cuts = cutsOf(size, runsMax(operation));
+        const cuts = cutsOf(size, RUNS_MAX);
         const failures = await sweep(cuts, async (cut) => {
           await run(operation, cut);
         });

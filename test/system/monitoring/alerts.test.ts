@@ -64,11 +64,14 @@ function clientOf({ members }: ProcessCluster, at = 0): RawClient {
   return client;
 }
 
+const PUT_PAUSE_MS = 20;
+
 /** Puts keys sequentially for `forMs`, and ignores errors. */
 async function putting(client: RawClient, forMs: number, value = "v"): Promise<void> {
   const endMs = performance.now() + forMs;
   for (let at = 0; performance.now() < endMs; at += 1) {
     await client.call("KV.Put", { key: `key/${at}`, value }, { timeoutMs: 1_000 }).catch(() => {});
+    await sleep(PUT_PAUSE_MS);
   }
 }
 

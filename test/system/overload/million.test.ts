@@ -1,10 +1,9 @@
 import { expect, onTestFailed, test } from "vitest";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient } from "../../support/raw-client.ts";
-import { scaled } from "../../support/scale.ts";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
+import { KEYS } from "./sizes.ts";
 
-const KEYS = scaled(1_000_000);
 const PUTS_PER_TXN = 128; // the most that etcd's limit allows
 const CONNECTIONS = 4;
 const TXNS_IN_FLIGHT_PER_CONNECTION = 4;
