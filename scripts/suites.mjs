@@ -24,12 +24,14 @@ export const QUICK_FOLDERS = [
   ...["test/compat/golden", "test/simulation/smoke"],
 ];
 
-/** Tests next to the code that take more than a few seconds. */
-const SLOW = ["{packages,examples}/**/*.slow.test.ts"];
+/** Tests in the quick folders that take more than a few seconds. */
+const SLOW_UNITS = "{packages,test/compat/golden}/**/*.slow.test.ts";
+const SLOW_EXAMPLES = "examples/**/*.slow.test.ts";
+const SLOW = [SLOW_UNITS, SLOW_EXAMPLES];
 
 /** Tests that keep one core or more busy. With more workers, they would starve tests that depend on real time. */
 const HEAVY = testsIn([
-  ...["test/bench", "test/docs", "test/fuzz"],
+  ...["test/docs", "test/fuzz"],
   ...["test/compat/differential", "test/compat/published", "test/system/overload"],
 ]);
 
@@ -53,8 +55,8 @@ export const SUITES = [
   },
   {
     name: "simulation",
-    include: testsIn(["test/simulation"]),
-    exclude: testsIn(QUICK_FOLDERS),
+    include: [...testsIn(["test/simulation"]), SLOW_UNITS],
+    exclude: testsIn(["test/simulation/smoke"]),
     workers: 2,
     isIsolated: false,
     minutesMax: 13,
@@ -64,13 +66,13 @@ export const SUITES = [
     name: "system",
     include: testsIn(["test"]),
     exclude: [...testsIn([...QUICK_FOLDERS, "test/contract", "test/simulation"]), ...HEAVY],
-    workers: 4,
-    isIsolated: true,
+    workers: 5,
+    isIsolated: false,
     minutesMax: 28,
   },
   {
     name: "heavy",
-    include: [...HEAVY, ...SLOW],
+    include: [...HEAVY, SLOW_EXAMPLES],
     exclude: [],
     workers: 2,
     isIsolated: true,

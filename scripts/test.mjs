@@ -30,10 +30,12 @@ await main(async () => {
   await install();
   // Declarations take most of the build's time, and no quick test needs them.
   const built = build(PUBLISHED, { hasTypes: isSlow });
-  const afterBuild = (/** @type {string} */ script) => built.then(() => check(script));
-  const checks = args.length > 0 ? [] : [check("lint"), afterBuild("types"), afterBuild("imports")];
-  await Promise.all([built, ...checks]);
+  const checked = async (/** @type {string} */ script) => args.length > 0 || check(script);
   const mode = isSlow ? [] : ["--mode", "quick"];
-  const { code } = await run("node_modules/.bin/vitest", ["run", ...mode, ...args]);
+  const tested = Promise.all([checked("lint"), built.then(() => checked("types"))]).then(() =>
+    run("node_modules/.bin/vitest", ["run", ...mode, ...args]),
+  );
+  // The import rules take longest and use one core, so the tests do not wait for them.
+  const [{ code }] = await Promise.all([tested, built.then(() => checked("imports"))]);
   process.exitCode = code;
 });

@@ -1,21 +1,16 @@
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** Parts of the paths of files that take long for their size. They start first, in this order, so that no suite ends with one busy worker. */
-const FIRST = [
-  ...["chaos/chaos.", "published/install.", "bench/bench.", "/million.", "fuzz/fuzz."],
-  ...[
-    "/differential.",
-    "/deploy.slow.",
-    "docs/api-reference.",
-    "/rolling.",
-    "/kubernetes.",
-    "/patroni.",
-    "/cut.",
-  ],
-  ...["deploy/procedures.", "dns-bootstrap/", "/durability.", "/log-repeats."],
-  ...["/payments.", "/election-faults.outage."],
-  ...["/seeds", "-model.", "/random.", "/session.", "/examples.", "/grpc-no-quorum."],
-];
+const FIRST = `
+  chaos/chaos. deploy/procedures. bench/bench. /rolling. /cut. /same-answers. /patroni. monitoring/alerts. /everything. /durability.
+  /log-repeats. client/auth. /full-disk. /mixed-clients. members/members. /payments. /kubernetes. /snapshot. service-discovery/commands.
+  /lost-majority. /directories. fast-failover/ /shards-processes. system/console/ /users/ /election-faults.outage. dns-bootstrap/ /guide.
+  published/install. published/package. /overload.test docs/site. /deploy.slow. docs/examples. fuzz/fuzz. /operate. /manifests.
+  /seeds /restored-cluster. /bad-member. /rejoining-server. /fleet. -model. /random. /interrupted- /etcdctl-kv. cli/run. cli/cluster.
+  /schedule. /side-by-side. golden/data. /session. /examples. /grpc-no-quorum.
+`
+  .trim()
+  .split(/\s+/);
 
 function rankOf({ moduleId }: TestSpecification): number {
   const rank = FIRST.findIndex((part) => moduleId.includes(part));

@@ -88,3 +88,8 @@ function sdkOf(commit: string): ReleasedSdk {
 function commitsWith(file: string): readonly string[] {
   return readdirSync(releases).filter((commit) => existsSync(join(releases, commit, file)));
 }
+
+/** The message of a failed comparison with a recorded data directory. */
+export const DATA_REMEDY =
+  "User data would be lost or misread. Keep reading what this release wrote. " +
+  "A new format needs a new version and its own recording: see test/compat/golden/record.mjs";

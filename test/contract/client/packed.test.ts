@@ -64,5 +64,5 @@ describeEachServer(
       );
     }
   },
-  { sizes: [1], needs: [builtClient, npm, tar] },
+  { sizes: [1], needs: [builtClient, npm, tar], isLong: true },
 );

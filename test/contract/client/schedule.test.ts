@@ -3,6 +3,7 @@ import { simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
+import { isQuick } from "../../support/quick.ts";
 import { JobBook } from "../../support/schedule-support.ts";
 
 const EVERY_TEN_SECONDS = "*/10 * * * * *";
@@ -26,34 +27,38 @@ describe("a schedule", () => {
     });
   });
 
-  test("continues in another process when its runner is killed at any step", async () => {
-    await simulate({ members: 1, seed: 2 }, async (sim) => {
-      const book = new JobBook(sim, "*/20 * * * * *", { missed: "all" });
-      book.workMs = 10;
-      const processes = [book.start(), book.start()];
-      const steps = 20;
-      for (let step = 1; step <= steps; step += 1) {
-        await sim.sleep(20_000 * step + 2 * step - 4 - sim.nowMs);
-        const running = book.attempts.findLast(({ endedMs }) => endedMs === null)?.client;
-        const victim = processes.find(({ client }) => client === running) ?? processes[0]!;
-        await sim.pause(victim.client); // permanently
-        processes.splice(processes.indexOf(victim), 1, book.start());
-      }
-      await sim.sleep("1m");
-      const moments = at(...Array.from({ length: steps }, (_, step) => 20 * (step + 1)));
-      const ran = new Set(book.attempts.map(({ moment }) => moment));
-      expect([...ran].sort().slice(0, steps)).toEqual(moments);
-      const isAlive = new Set(processes.map(({ client }) => client));
-      for (const [place, { moment, attempt, fence }] of book.attempts.entries()) {
-        const before = book.attempts.slice(0, place).filter((other) => other.moment === moment);
-        // A second attempt is marked as such, and only follows a runner that was killed.
-        expect(attempt, moment).toBeGreaterThan(before.at(-1)?.attempt ?? 0);
-        expect(fence).toBeGreaterThan(before.at(-1)?.fence ?? 0);
-        expect(before.some(({ client }) => isAlive.has(client))).toBe(false);
-      }
-      expect(book.attempts.some(({ attempt }) => attempt === 2)).toBe(true);
-    });
-  }, 60_000);
+  test.skipIf(isQuick)(
+    "continues in another process when its runner is killed at any step",
+    async () => {
+      await simulate({ members: 1, seed: 2 }, async (sim) => {
+        const book = new JobBook(sim, "*/20 * * * * *", { missed: "all" });
+        book.workMs = 10;
+        const processes = [book.start(), book.start()];
+        const steps = 20;
+        for (let step = 1; step <= steps; step += 1) {
+          await sim.sleep(20_000 * step + 2 * step - 4 - sim.nowMs);
+          const running = book.attempts.findLast(({ endedMs }) => endedMs === null)?.client;
+          const victim = processes.find(({ client }) => client === running) ?? processes[0]!;
+          await sim.pause(victim.client); // permanently
+          processes.splice(processes.indexOf(victim), 1, book.start());
+        }
+        await sim.sleep("1m");
+        const moments = at(...Array.from({ length: steps }, (_, step) => 20 * (step + 1)));
+        const ran = new Set(book.attempts.map(({ moment }) => moment));
+        expect([...ran].sort().slice(0, steps)).toEqual(moments);
+        const isAlive = new Set(processes.map(({ client }) => client));
+        for (const [place, { moment, attempt, fence }] of book.attempts.entries()) {
+          const before = book.attempts.slice(0, place).filter((other) => other.moment === moment);
+          // A second attempt is marked as such, and only follows a runner that was killed.
+          expect(attempt, moment).toBeGreaterThan(before.at(-1)?.attempt ?? 0);
+          expect(fence).toBeGreaterThan(before.at(-1)?.fence ?? 0);
+          expect(before.some(({ client }) => isAlive.has(client))).toBe(false);
+        }
+        expect(book.attempts.some(({ attempt }) => attempt === 2)).toBe(true);
+      });
+    },
+    60_000,
+  );
 
   test.each([
     { missed: "none", ran: [1, 6] },
@@ -441,24 +446,28 @@ describe("a run", () => {
   });
 });
 
-test("at most a hundred runs are unfinished; later runs wait, and none is lost", async () => {
-  await simulate({ members: 1, seed: 18 }, async (sim) => {
-    const options = { missed: "all", overlap: true } as const;
-    const book = new JobBook(sim, "* * * * * *", options);
-    book.workMs = 20_000;
-    const { client } = book.start();
-    await sim.sleep("100ms");
-    sim.setTime(client, time("00:03:00")); // 180 runs are due at once
-    await sim.sleep("19s");
-    expect((await client.kv.getAll("conclave.jobs/open/")).count).toBe(100);
-    expect(book.attempts).toHaveLength(10); // at once, in one process
-    book.workMs = 1;
-    await sim.sleep("40s");
-    const moments = Array.from({ length: 180 }, (_, n) => n + 1);
-    expect(book.moments.toSorted().slice(0, 180)).toEqual(at(...moments));
-    expect(new Set(book.moments).size).toBe(book.attempts.length);
-  });
-}, 60_000);
+test.skipIf(isQuick)(
+  "at most a hundred runs are unfinished; later runs wait, and none is lost",
+  async () => {
+    await simulate({ members: 1, seed: 18 }, async (sim) => {
+      const options = { missed: "all", overlap: true } as const;
+      const book = new JobBook(sim, "* * * * * *", options);
+      book.workMs = 20_000;
+      const { client } = book.start();
+      await sim.sleep("100ms");
+      sim.setTime(client, time("00:03:00")); // 180 runs are due at once
+      await sim.sleep("19s");
+      expect((await client.kv.getAll("conclave.jobs/open/")).count).toBe(100);
+      expect(book.attempts).toHaveLength(10); // at once, in one process
+      book.workMs = 1;
+      await sim.sleep("40s");
+      const moments = Array.from({ length: 180 }, (_, n) => n + 1);
+      expect(book.moments.toSorted().slice(0, 180)).toEqual(at(...moments));
+      expect(new Set(book.moments).size).toBe(book.attempts.length);
+    });
+  },
+  60_000,
+);
 
 test("invalid arguments of a schedule are rejected by name", async () => {
   await simulate({ members: 1, seed: 19 }, async (sim) => {

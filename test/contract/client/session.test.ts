@@ -159,5 +159,5 @@ describeEachServer(
       expect(await lock.release()).toBe("released");
     }, 60_000);
   },
-  { sizes: [3] },
+  { sizes: [3], isLong: true },
 );
