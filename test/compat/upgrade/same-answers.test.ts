@@ -91,11 +91,11 @@ async function answersOf(
   return answers;
 }
 
-for (const [at, { commit, title }] of RELEASES.entries()) {
+for (const { commit, title } of RELEASES) {
   test.skipIf(title !== commit)(
     `a member of ${title} and a current one return the same bytes for random requests, and store the same data`,
     async () => {
-      const seed = testSeed(1 + at);
+      const seed = testSeed(1);
       printReplayOnFailure(seed);
       const requests = randomRequests(seed);
       const command = [process.execPath, await builtRelease(commit), "serve"];
