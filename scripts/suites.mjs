@@ -66,7 +66,7 @@ export const SUITES = [
     name: "system",
     include: testsIn(["test"]),
     exclude: [...testsIn([...QUICK_FOLDERS, "test/contract", "test/simulation"]), ...HEAVY],
-    workers: 5,
+    workers: 4,
     isIsolated: false,
     minutesMax: 28,
   },
