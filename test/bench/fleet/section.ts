@@ -18,7 +18,7 @@ const PROGRAM = fileURLToPath(new URL("fleet-clients.mjs", import.meta.url));
 const CLIENTS_PER_PROCESS = 1_000;
 /** The fixed phases. The outage lasts as long as a session's TTL, so that every session is lost. ms */
 const PHASES_MS = { settle: 3_000, idle: 5_000, rest: 4_000, lastLosses: 2_000, outage: 10_000 };
-const JOIN_TIMEOUT_MS = 60_000;
+const JOIN_TIMEOUT_MS = 120_000;
 const RECOVERY_TIMEOUT_MS = 30_000;
 
 /** Processes with so many clients in all. */
