@@ -1,4 +1,10 @@
-import { connect as connectTcp, isIP, type LookupFunction, type Socket } from "node:net";
+import {
+  connect as connectTcp,
+  isIP,
+  type LookupFunction,
+  type OnReadOpts,
+  type Socket,
+} from "node:net";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
 import { type ByteLink, SocketLink } from "../http2/link.ts";
 import { announceClose } from "../http2/peer-exit.ts";
@@ -102,7 +108,8 @@ export function socketDial(
 ): Dial {
   return (target, result) => {
     const encrypted = target.tls ?? tls !== undefined;
-    const socket = encrypted ? openTls(target, tls ?? {}) : openPlain(target);
+    const reads = directReads(() => socket);
+    const socket: Socket = encrypted ? openTls(target, tls ?? {}, reads) : openPlain(target, reads);
     let over = false;
     let failure: Error | null = null;
     socket.on("error", (error) => {
@@ -133,22 +140,37 @@ export function socketDial(
   };
 }
 
-function openPlain({ address, resolved }: Target): Socket {
-  if (address.kind === "unix") return connectTcp({ path: address.path });
-  return connectTcp({
-    host: address.host,
-    port: address.port,
-    noDelay: true,
-    lookup: lookupOf(resolved),
-  });
+/** All sockets read into it, because each read is copied at once. Null in Bun and Deno, which only emulate Node's streams. */
+const READ_BUFFER = process.versions.bun || process.versions.deno ? null : Buffer.alloc(64 * 1024);
+
+type Reads = { readonly onread?: OnReadOpts };
+
+/** Emits `data` without going through the readable stream, which allocates a buffer and queues a tick for each read. */
+function directReads(socketOf: () => Socket): Reads {
+  if (READ_BUFFER === null) return {};
+  const callback = (length: number): boolean => {
+    const socket = socketOf();
+    const chunk = Buffer.from(READ_BUFFER.subarray(0, length));
+    if (!socket.readableFlowing || socket.readableLength > 0) return socket.push(chunk);
+    socket.emit("data", chunk);
+    return true;
+  };
+  return { onread: { buffer: READ_BUFFER, callback } };
 }
 
-function openTls({ address, resolved }: Target, tls: TlsClientOptions): TLSSocket {
+function openPlain({ address, resolved }: Target, reads: Reads): Socket {
+  if (address.kind === "unix") return connectTcp({ ...reads, path: address.path });
+  const { host, port } = address;
+  return connectTcp({ ...reads, host, port, noDelay: true, lookup: lookupOf(resolved) });
+}
+
+function openTls({ address, resolved }: Target, tls: TlsClientOptions, reads: Reads): TLSSocket {
   const options: ConnectionOptions = {
     minVersion: "TLSv1.2",
     // As in Go, an intermediate CA in `ca` is trusted without its root. Requires Node 20.18 or 22.9.
     allowPartialTrustChain: tls.ca !== undefined,
     ...tls,
+    ...reads,
     ALPNProtocols: ["h2"],
   };
   if (address.kind === "unix") return connectTls({ ...options, path: address.path });
