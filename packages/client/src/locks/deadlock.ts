@@ -1,10 +1,10 @@
 import type { Timer } from "@conclave/base";
-import { JointSignal } from "../abort.ts";
+import { orAborted } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { type ConclaveError, DeadlockError, type WaitingLock } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
-import type { QueueEntry } from "../ownership/entry.ts";
+import { type QueueEntry, releaseLater } from "../ownership/entry.ts";
 import type { Hold } from "../ownership/hold.ts";
 import { waitUntilGranted } from "../ownership/wait.ts";
 import { Backoff } from "../retry.ts";
@@ -37,8 +37,7 @@ export async function waitForLock(
   within: readonly Hold[],
   signal: AbortSignal,
 ): Promise<number> {
-  using ending = new JointSignal(signal);
-  const waiting = waitUntilGranted(context, entry, "LOCK_LOST", ending.signal);
+  const waiting = waitUntilGranted(context, entry, "LOCK_LOST", signal);
   const held = within.length > 0 ? within : await awaitedHolds(context, waiting);
   const heldKeys = new Map<string, number>();
   for (const { isTerm, keys, fence } of held) {
@@ -50,9 +49,12 @@ export async function waitForLock(
   }
   if (heldKeys.size === 0) return await waiting;
   const deadlock = new DeadlockWatch(context, entry, heldKeys);
-  ending.alsoEndWith(deadlock.signal);
   try {
-    return await waiting;
+    return await orAborted(waiting, deadlock.signal);
+  } catch (error) {
+    // The wait of a victim ends in the background, when it sees this deletion.
+    if (deadlock.signal.aborted) releaseLater(context, entry);
+    throw error;
   } finally {
     deadlock.close();
   }
