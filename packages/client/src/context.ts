@@ -29,6 +29,7 @@ export class ClientContext {
   readonly sessions: Sessions;
   readonly lifecycle: Lifecycle = new Lifecycle();
   readonly #caller: ClosableCaller;
+  readonly #leaderHub: WatchHub;
   readonly #closed = new AbortController();
   readonly #state = new Map<unknown, unknown>();
 
@@ -38,6 +39,7 @@ export class ClientContext {
     this.transport = new Transport(caller, runtime, terms.transport);
     this.namespace = new Namespace(terms.namespace);
     this.hub = new WatchHub(this.transport, runtime);
+    this.#leaderHub = new WatchHub(this.transport, runtime);
     this.sessions = new Sessions(this.transport, runtime, terms.session, terms.worker);
     this.kv = new Kv(this.transport, this.namespace);
     this.leases = new Leases(this.transport, this.namespace, runtime);
@@ -46,6 +48,12 @@ export class ClientContext {
   /** Aborts with CLOSED when the client is closed, after any grace period. */
   get closed(): AbortSignal {
     return this.#closed.signal;
+  }
+
+  /** For the few watches whose events hand a lock over. They go to the leader, because followers learn of a commit later. */
+  get handoverHub(): WatchHub {
+    const leader = this.transport.leaderForWatches;
+    return leader === undefined ? this.hub : this.#leaderHub.prefer(leader);
   }
 
   /** This client's only instance of `type`, created on first use. Recipes keep their per-client state in such classes. */
@@ -80,7 +88,7 @@ export class ClientContext {
   async close(): Promise<void> {
     this.#closed.abort(closedError());
     await this.sessions.closeAll("shutdown");
-    this.hub.close(closedError());
+    for (const hub of [this.hub, this.#leaderHub]) hub.close(closedError());
     this.transport.close();
     this.#caller.close();
   }

@@ -66,7 +66,8 @@ export class FrontWatches {
 
   #watchAfter(name: string, revision: number): FrontWatch {
     const known = this.#watches.get(name);
-    if (known !== undefined && known.completeAfter <= revision) return known;
+    const leader = this.#context.transport.leaderForWatches;
+    if (known && known.completeAfter <= revision && known.leader === leader) return known;
     const watch: FrontWatch = new FrontWatch(this.#context, name, revision, () => {
       if (this.#watches.get(name) === watch) this.#watches.delete(name);
     });
@@ -82,6 +83,8 @@ export class FrontWatches {
 class FrontWatch {
   /** Every deletion after this revision is remembered, or has yet to arrive. */
   completeAfter: number;
+  /** The endpoint that it preferred. Under constant contention it would otherwise stay with a former leader. */
+  readonly leader: string | undefined;
   readonly #context: ClientContext;
   readonly #subscription: Subscription;
   readonly #onClosed: () => void;
@@ -94,10 +97,11 @@ class FrontWatch {
 
   constructor(context: ClientContext, name: string, revision: number, onClosed: () => void) {
     this.completeAfter = revision;
+    this.leader = context.transport.leaderForWatches;
     this.#context = context;
     this.#onClosed = onClosed;
     const queue = context.namespace.rangeOf({ prefix: queuePrefix(name) });
-    this.#subscription = context.hub.open(
+    this.#subscription = context.handoverHub.open(
       { ...queue, startRevision: revision + 1, filters: [FilterType.NOPUT] },
       {
         onEvents: (events) => this.#onEvents(events),

@@ -103,6 +103,8 @@ export interface CallLimits {
 export interface StreamOptions {
   /** Only this endpoint may serve it, and the stream waits for a connection. Default: any. */
   readonly endpoint?: string;
+  /** Used while it is healthy. Default: a near member for a watch, and any member for other streams. */
+  readonly preferredEndpoint?: string | undefined;
   /** The stream is opened on another endpoint, if there is one. */
   readonly avoidEndpoint?: string | null;
   /** Whether a member without a leader rejects or ends the stream. Default true. */
@@ -210,6 +212,11 @@ export class Transport {
   /** If the members have many clients, the time over which those spread work that can wait; otherwise 0. ms */
   get fleetSpreadMs(): number {
     return this.#probe.intervalMs;
+  }
+
+  /** The leader's endpoint, if it is known and the members do not have so many clients that all must share the watches. */
+  get leaderForWatches(): string | undefined {
+    return this.fleetSpreadMs > 0 ? undefined : this.routes.leader;
   }
 
   /** Whether the server is known to be Conclave. Shortcuts that are not safe on etcd require it. */
@@ -398,6 +405,7 @@ export class Transport {
     handler: MessageHandler<Response>,
     {
       endpoint,
+      preferredEndpoint,
       avoidEndpoint = null,
       needsLeader = true,
       isUrgent = false,
@@ -406,7 +414,8 @@ export class Transport {
   ): MessageStream<RequestInit> {
     if (this.#closed) return refusedStream(handler, closedError());
     const options = {
-      preferredEndpoint: this.routes.forStream(method.path === Watch.Watch.path, avoidEndpoint),
+      preferredEndpoint:
+        preferredEndpoint ?? this.routes.forStream(method.path === Watch.Watch.path, avoidEndpoint),
       ...(endpoint && { endpoint, waitForReady: true }),
       ...(needsLeader && { metadata: REQUIRE_LEADER }),
       ...(avoidEndpoint !== null && { avoidEndpoint }),
@@ -425,7 +434,7 @@ export class Transport {
       { ...handler, onEnd },
       this.restores,
     );
-    if (failover?.isSubscribed) this.routes.subscription = stream;
+    if (failover?.isSubscribed && !preferredEndpoint) this.routes.subscription = stream;
     return stream;
   }
 

@@ -56,7 +56,7 @@ function isTransient(error: unknown): boolean {
 }
 
 /**
- * All watches of a client. They share a stream. When it breaks, each watch is recreated on the next stream from its own cursor, so
+ * Watches that share a stream. When it breaks, each watch is recreated on the next stream from its own cursor, so
  * that it delivers each event once and in order across any number of streams and members.
  *
  * Servers check a stream's token only when a watch is created. When the token changes, existing watches therefore stay on their stream
@@ -75,6 +75,8 @@ export class WatchHub implements WatchStreamOwner {
   #reopening: Timer | null = null;
   /** The endpoint of the last broken stream, which the next stream avoids. */
   #failedEndpoint: string | null = null;
+  /** The endpoint that new streams prefer, if any. */
+  #preferredEndpoint: string | undefined;
   /** Whether a new token is being obtained for watches whose token was rejected. */
   #isSigningIn = false;
   #refusedTokens = 0;
@@ -91,6 +93,15 @@ export class WatchHub implements WatchStreamOwner {
     this.#subscriptions.add(subscription);
     this.attach(subscription);
     return subscription;
+  }
+
+  /** Creates later watches on `endpoint`, while it is healthy. Existing ones stay where they are. */
+  prefer(endpoint: string): this {
+    if (endpoint === this.#preferredEndpoint) return this;
+    this.#preferredEndpoint = endpoint;
+    this.#failedEndpoint = null;
+    if (this.#stream !== null) this.#retire(this.#stream);
+    return this;
   }
 
   /** Ends the streams and fails every watch with `error`. */
@@ -120,7 +131,11 @@ export class WatchHub implements WatchStreamOwner {
   }
 
   #openStream(): WatchStream {
-    const stream = new WatchStream(this.#transport, this, this.#failedEndpoint);
+    const route = {
+      preferredEndpoint: this.#preferredEndpoint,
+      avoidEndpoint: this.#failedEndpoint,
+    };
+    const stream = new WatchStream(this.#transport, this, route);
     this.#progress.begin(stream);
     return stream;
   }

@@ -6,7 +6,7 @@ import {
 } from "@conclave/wire";
 import { ConclaveError } from "../errors.ts";
 import type { MessageStream } from "../transport/message-stream.ts";
-import type { Transport } from "../transport/transport.ts";
+import type { StreamOptions, Transport } from "../transport/transport.ts";
 import type { Subscription } from "./subscription.ts";
 
 /** The ID in responses that belong to no watch: a rejected create request, or a progress response. */
@@ -47,7 +47,7 @@ export class WatchStream {
   #lastId = 0;
   #keepsOurIds = false;
 
-  constructor(transport: Transport, owner: WatchStreamOwner, avoidEndpoint: string | null) {
+  constructor(transport: Transport, owner: WatchStreamOwner, route: StreamOptions) {
     this.#owner = owner;
     const handler = {
       onMessage: (response: WatchResponse) => this.#onResponse(response),
@@ -55,7 +55,7 @@ export class WatchStream {
       onNewToken: () => owner.onNewToken(this),
     };
     const failover = { isSubscribed: () => !this.isEmpty };
-    this.#stream = transport.stream(WatchService.Watch, handler, { avoidEndpoint, failover });
+    this.#stream = transport.stream(WatchService.Watch, handler, { ...route, failover });
   }
 
   get endpoint(): string | null {
