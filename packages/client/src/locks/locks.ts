@@ -5,7 +5,7 @@ import { checkBytes } from "../kv/keys.ts";
 import { limitsOf } from "../limits.ts";
 import { type Entering, enterQueue, type QueueEntry } from "../ownership/entry.ts";
 import { Hold } from "../ownership/hold.ts";
-import { LocalQueues, LocalTurn } from "../ownership/local-queue.ts";
+import type { LocalTurn } from "../ownership/local-queue.ts";
 import { isOutage, retry } from "../retry.ts";
 import { Acquisition, waitToAcquire } from "./acquisition.ts";
 import { waitForLock } from "./deadlock.ts";
@@ -23,8 +23,9 @@ import {
 } from "./options.ts";
 import { type LockQuery, type LockQueryOptions, queryLocks } from "./query.ts";
 import { removeThoseAhead } from "./steal.ts";
-import { awaitedHolds, heldByThisTask, runHeld, runInside, runReentrant } from "./task-holds.ts";
+import { heldByThisTask, runHeld, runInside, runReentrant } from "./task-holds.ts";
 import { enterIfFree } from "./try-lock.ts";
+import { endAll, leaveAll, takeTurns, tryTurns } from "./turns.ts";
 
 export type { Lock, LockName } from "./options.ts";
 
@@ -106,7 +107,7 @@ export class Locks {
     const { names, session, within } = terms;
     const wait = { kind: "lock", names, session, mayBeDeadlock: within.length === 0 } as const;
     return await waitToAcquire(this.#context, acquisition, wait, async () => {
-      const { turns, held } = await this.#takeTurns(terms, acquisition.signal);
+      const { turns, held } = await takeTurns(this.#context, terms, acquisition.signal);
       const lock = await this.#hold(terms, acquisition, turns, true, (entering) =>
         this.#enqueue(entering, terms.steals, held, acquisition),
       );
@@ -128,7 +129,7 @@ export class Locks {
     const releases = [...this.#releasing].filter(isOwn).map((lock) => lock.release());
     if (releases.length > 0) await orAborted(Promise.all(releases), acquisition.signal);
     // A shared lock may be available although another task of this client is about to request it too.
-    const turns = steals || claim.kind !== "exclusive" ? [] : this.#tryTurns(terms);
+    const turns = steals || claim.kind !== "exclusive" ? [] : tryTurns(context, terms);
     if (turns === null) return null;
     try {
       const waitsOutOutages = options.timeout !== undefined;
@@ -206,54 +207,6 @@ export class Locks {
   #begin({ names }: ResolvedLockOptions, options: LockOptions): Acquisition {
     const what = () => `locking ${names.map((name) => JSON.stringify(name)).join(", ")}`;
     return new Acquisition(this.#context, limitsOf(options, LOCK_RULES), what);
-  }
-
-  /**
-   * Waits behind the other tasks of this client, for one name after the other in sorted order. A task that holds other locks
-   * takes no turns: a wait inside a client is invisible to deadlock detection, so it waits at the server instead.
-   * @returns its turns, and the locks that it is known to hold
-   */
-  async #takeTurns(terms: ResolvedLockOptions, signal: AbortSignal): Promise<Turns> {
-    if (terms.steals || terms.within.length > 0) return { turns: [], held: terms.within };
-    const turns: LocalTurn[] = [];
-    try {
-      for (const name of terms.names) {
-        const queue = this.#context.shared(LocalQueues).of(name);
-        const turn =
-          queue.enterNow(terms.share) ??
-          (await this.#waitForTurn(queue.enter(signal, terms.share)));
-        if (!(turn instanceof LocalTurn)) {
-          endAll(turns);
-          return { turns: [], held: turn };
-        }
-        turns.push(turn);
-      }
-    } catch (error) {
-      endAll(turns);
-      throw error;
-    }
-    return { turns, held: [] };
-  }
-
-  /** @returns the turn, or the locks that the waiting task turns out to hold */
-  async #waitForTurn(waiting: Promise<LocalTurn>): Promise<LocalTurn | readonly Hold[]> {
-    const held = await awaitedHolds(this.#context, waiting);
-    if (held.length === 0) return await waiting;
-    waiting.then((turn) => turn.end()).catch(() => {});
-    return held;
-  }
-
-  #tryTurns({ names, share }: ResolvedLockOptions): readonly LocalTurn[] | null {
-    const turns: LocalTurn[] = [];
-    for (const name of names) {
-      const turn = this.#context.shared(LocalQueues).of(name).tryEnter(share);
-      if (turn === null) {
-        endAll(turns);
-        return null;
-      }
-      turns.push(turn);
-    }
-    return turns;
   }
 
   /** Creates the entry in the server's queue, and waits until it is granted. `held`: the locks that the task holds meanwhile. */
@@ -340,21 +293,8 @@ export class Locks {
   }
 }
 
-interface Turns {
-  readonly turns: readonly LocalTurn[];
-  readonly held: readonly Hold[];
-}
-
 interface Granted {
   readonly entry: QueueEntry;
   /** The revision of the read or write that proved the grant. */
   readonly revision: number;
-}
-
-function leaveAll(turns: readonly LocalTurn[]): void {
-  for (const turn of turns) turn.leave();
-}
-
-function endAll(turns: readonly LocalTurn[]): void {
-  for (const turn of turns) turn.end();
 }

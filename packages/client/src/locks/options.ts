@@ -15,6 +15,8 @@ import { claimFields } from "../ownership/order.ts";
 import type { Session } from "../session/session.ts";
 
 const HOST = hostname();
+/** The entry value of a request without a label, up to its time. */
+const PLAIN_VALUE_START = `{"host":${JSON.stringify(HOST)},"pid":${process.pid},"since":"`;
 
 /** A lock that is held. */
 export type Lock = Hold;
@@ -245,20 +247,19 @@ function claimAsked({ mode = "exclusive", permits, of }: LockOptions): Claim {
 /** The JSON value of the queue entry, which describes the requester. */
 function entryValue({ label }: LockOptions, claim: Claim, names: readonly string[]): string {
   must(label === undefined || representsValue(String(label), label), "label", "a string", label);
-  if (label != null || names.length > 1 || claim.kind !== "exclusive") {
-    const text = label == null ? undefined : String(label);
-    return describeRequester(text, { ...(names.length > 1 && { names }), ...claimFields(claim) });
-  }
-  const nowMs = Date.now();
-  if (plainValue.atMs !== nowMs)
-    plainValue = { atMs: nowMs, text: describeRequester(undefined, {}) };
-  return plainValue.text;
-}
-
-/** The value of the last request without a label, which is the same for a whole millisecond. */
-let plainValue = { atMs: Number.NaN, text: "" };
-
-function describeRequester(label: string | undefined, fields: object): string {
   const since = new Date().toISOString();
-  return JSON.stringify({ host: HOST, pid: process.pid, label, since, ...fields });
+  if (label == null && names.length === 1 && claim.kind === "exclusive") {
+    return `${PLAIN_VALUE_START}${since}"}`;
+  }
+  const requester = {
+    host: HOST,
+    pid: process.pid,
+    label: label == null ? undefined : String(label),
+  };
+  return JSON.stringify({
+    ...requester,
+    since,
+    ...(names.length > 1 && { names }),
+    ...claimFields(claim),
+  });
 }

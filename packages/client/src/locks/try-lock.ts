@@ -2,7 +2,7 @@ import { pause } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { op, type RangeResult } from "../kv/op.ts";
+import { op } from "../kv/op.ts";
 import { PendingReleases } from "../ownership/cleanup.ts";
 import {
   abandon,
@@ -18,9 +18,8 @@ import {
   disagreement,
   disagreementError,
   isContenderKey,
-  isEntry,
   obstacles,
-  placeOf,
+  placesIn,
   queuePrefix,
 } from "../ownership/order.ts";
 import { Backoff, isUncertain } from "../retry.ts";
@@ -74,19 +73,14 @@ async function checkQueues(
   { names, claim }: Entering,
   signal: AbortSignal,
 ): Promise<readonly Comparison[] | null> {
-  const { results, revision } = await context
-    .txn()
-    .then(...names.map((name) => op.getAll({ prefix: queuePrefix(name) })))
-    .commitAs("read", { signal });
-  for (const [at, queue] of (results as RangeResult[]).entries()) {
+  const reads = names.map((name) => op.getAll({ prefix: queuePrefix(name) }));
+  const { results, revision } = await context.readAll({ signal }, ...reads);
+  for (const [at, queue] of results.entries()) {
     const abandoned = queue.items.filter((item) => isAbandoned(context, item));
     for (const { key } of abandoned) {
       await context.txn().then(op.delete(key)).commitAs("idempotent", { signal });
     }
-    const places = queue.items
-      .filter((item) => isEntry(item) && !abandoned.includes(item))
-      .map(placeOf)
-      .sort((a, b) => a.createRevision - b.createRevision);
+    const places = placesIn(queue.items.filter((item) => !abandoned.includes(item)));
     const contradiction = disagreement(claim, places);
     if (contradiction !== null) throw disagreementError(names[at]!, contradiction);
     if (obstacles(claim, places).length > 0) return null;

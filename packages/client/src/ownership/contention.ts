@@ -4,7 +4,7 @@ import type { ClientContext } from "../context.ts";
 import { KeyValue } from "../kv/key-value.ts";
 import type { QueueEntry } from "./entry.ts";
 import { LocalQueues } from "./local-queue.ts";
-import { isEntry, obstacles, placeOf, queuePrefix } from "./order.ts";
+import { isEntry, obstacles, placesIn, queuePrefix } from "./order.ts";
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -48,10 +48,7 @@ const isNewEntry = (pair: KeyValue): boolean =>
   pair.createRevision === pair.modRevision && isEntry(pair);
 
 function hasWaiterBehind({ createRevision }: QueueEntry, queue: readonly KeyValue[]): boolean {
-  const places = queue
-    .filter(isEntry)
-    .map(placeOf)
-    .sort((a, b) => a.createRevision - b.createRevision);
+  const places = placesIn(queue);
   return places.some(
     (place, at) =>
       place.createRevision > createRevision &&

@@ -11,14 +11,13 @@ import type { Session } from "../session/session.ts";
 import { discardEntry, type LeaseRef } from "./cleanup.ts";
 import { EntryNonces } from "./entry-nonces.ts";
 import { type Companion, EntryRequests } from "./entry-requests.ts";
-import type { LocalTurn } from "./local-queue.ts";
-import { LocalQueues } from "./local-queue.ts";
+import { LocalQueues, type LocalTurn } from "./local-queue.ts";
 import {
   isContenderKey,
   isGrantedJointly,
   isWide,
   obstacles,
-  placesBefore,
+  placesIn,
   queuePrefix,
   type View,
 } from "./order.ts";
@@ -134,7 +133,9 @@ export async function enterQueue(
   };
   const create = async (): Promise<Created> => {
     try {
-      return await createInOrder(context, entering, creation, signal);
+      // Sent synchronously if nothing is ahead: the next task relies on that.
+      if (local?.ahead) return await createBehind(context, entering, creation, local.ahead, signal);
+      return (await createEntry(context, entering, creation, null, signal))!;
     } catch (error) {
       if (!mayRepeat(error) || signal.aborted) throw error;
       creation.wasUncertain ||= isUncertain(error);
@@ -150,28 +151,10 @@ export async function enterQueue(
   };
   const mayRepeat = (error: unknown): boolean => isUncertain(error) || outages.retryIf(error);
   try {
-    const { createRevision, wasGranted, ahead, view } = await retry(
-      runtime,
-      { signal, retryIf: mayRepeat },
-      create,
-    );
+    const created = await retry(runtime, { signal, retryIf: mayRepeat }, create);
     const { wasUncertain } = creation;
-    return {
-      names,
-      claim,
-      value,
-      keys,
-      companionKeys,
-      session,
-      leaseId,
-      nonce,
-      local,
-      createRevision,
-      wasUncertain,
-      wasGranted,
-      ahead,
-      view,
-    };
+    const entry = { names, claim, value, keys, companionKeys, session, leaseId, nonce, local };
+    return Object.assign(entry, created, { wasUncertain });
   } catch (error) {
     const wasSent = local === null || local.key !== "";
     if (!wasSent) context.shared(EntryNonces).giveBack(session, nonce);
@@ -226,23 +209,22 @@ type EntryCreation = Creation & Pick<QueueEntry, "keys" | "local">;
 type Created = Pick<QueueEntry, "createRevision" | "wasGranted" | "ahead" | "view">;
 
 /** Creates the entry behind that of the previous local task, in whatever order the server processes the requests. */
-async function createInOrder(
+async function createBehind(
   context: ClientContext,
   entering: Entering,
   creation: EntryCreation,
+  ahead: LocalTurn,
   signal: AbortSignal,
 ): Promise<Created> {
   const localQueues = context.shared(LocalQueues);
-  const ahead = creation.local?.ahead ?? null;
-  if (ahead?.isInFlight && localQueues.reliesOnOrder()) {
+  if (ahead.isInFlight && localQueues.reliesOnOrder()) {
     const created = await createEntry(context, entering, creation, ahead, signal);
     if (created !== null) return created;
     creation.local?.repeat();
     await ahead.untilAnswered(signal);
     if (ahead.wasCreatedFirstTime) localQueues.onReordered();
   }
-  // No await if nothing is ahead: the next task relies on this request having been sent.
-  if (ahead !== null) await ahead.untilAnswered(signal);
+  await ahead.untilAnswered(signal);
   return (await createEntry(context, entering, creation, null, signal))!;
 }
 
@@ -287,7 +269,7 @@ async function createEntry(
 
 /** The entries ahead of a new one, if they show what it has to wait for. Keys that are not entries may hide them. */
 function viewOf(claim: Claim, revision: number, queue: RangeResult): View | undefined {
-  const ahead = placesBefore(revision, queue);
+  const ahead = placesIn(queue.items, revision);
   const showsObstacle = obstacles(claim, ahead).length > 0;
   return showsObstacle ? { revision, ahead, isWhole: !queue.more } : undefined;
 }

@@ -1,12 +1,13 @@
 /** How a waiter near the front of a queue learns of its grant from events alone, without another read. */
 import { type ByteString, byteStringOf, type Timer } from "@conclave/base";
-import { FilterType, type Event as WireEvent } from "@conclave/wire";
+import { type Claim, FilterType, type Event as WireEvent } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
 import type { ConclaveError } from "../errors.ts";
 import { bytesToSend } from "../kv/keys.ts";
 import type { Subscription } from "../watch/subscription.ts";
 import { untilEvent } from "../watch/until-event.ts";
-import { queuePrefix, type View } from "./order.ts";
+import type { QueueEntry } from "./entry.ts";
+import { obstacles, type Place, queuePrefix, type View } from "./order.ts";
 
 /** A watch without waiters is kept for the next one, for one to two times this long, ms. */
 const LINGER_MS = 100;
@@ -20,8 +21,9 @@ interface Deletion {
 
 interface Waiter {
   readonly ownKey: ByteString;
-  /** The keys before its own that have not been deleted yet. */
-  readonly ahead: Set<ByteString>;
+  readonly claim: Claim;
+  /** The entries before its own that have not been deleted yet, by key, the oldest first. */
+  readonly ahead: Map<ByteString, Place>;
   /** At which `ahead` was read. */
   readonly revision: number;
   readonly onOver: (grantRevision: number | null) => void;
@@ -38,24 +40,25 @@ export class FrontWatches {
   }
 
   /**
-   * Waits until all keys of `view` are deleted. Requires: `view` is whole, and `ownKey` existed at its revision.
-   * @returns the revision at which `ownKey` became the first; null if it was deleted too, or events were compacted away
+   * Waits until no entry of `view` blocks `entry` in its queue number `at`. Requires: its key existed at the view's revision.
+   * @returns the revision at which that was so; null if its own key was deleted too, or events were compacted away
    * @throws the signal's reason, or the error of the watch
    */
-  async untilFirst(
-    name: string,
-    ownKey: string,
+  async untilUnblocked(
+    { names, keys, claim }: QueueEntry,
+    at: number,
     { revision, ahead }: View,
     signal: AbortSignal,
   ): Promise<number | null> {
     let grantRevision: number | null = null;
     await untilEvent(signal, (resolve, onFailed) => [
-      this.#watchAfter(name, revision).add({
-        ownKey: byteStringOf(bytesToSend(ownKey)),
-        ahead: new Set(ahead.map(({ key }) => key)),
+      this.#watchAfter(names[at]!, revision).add({
+        ownKey: byteStringOf(bytesToSend(keys[at]!)),
+        claim,
+        ahead: new Map(ahead.map((place) => [place.key, place])),
         revision,
-        onOver: (at) => {
-          grantRevision = at;
+        onOver: (result) => {
+          grantRevision = result;
           resolve();
         },
         onFailed,
@@ -122,7 +125,7 @@ class FrontWatch {
       close: () => {
         this.#waiters.delete(waiter);
         // A waiter that gave up is unlikely to return.
-        if (this.#waiters.size === 0 && waiter.ahead.size > 0) this.#close();
+        if (this.#waiters.size === 0 && isBlocked(waiter)) this.#close();
         else this.#linger();
       },
     };
@@ -161,6 +164,9 @@ class FrontWatch {
   }
 }
 
+const isBlocked = ({ claim, ahead }: Waiter): boolean =>
+  obstacles(claim, [...ahead.values()]).length > 0;
+
 /** Requires: `deletions` end with a whole revision. */
 function notify(waiter: Waiter, deletions: readonly Deletion[]): void {
   let grantRevision: number | null = null;
@@ -168,8 +174,8 @@ function notify(waiter: Waiter, deletions: readonly Deletion[]): void {
   for (const { key, revision } of deletions) {
     if (revision <= waiter.revision) continue;
     isOwnDeleted ||= key === waiter.ownKey;
-    if (waiter.ahead.delete(key) && waiter.ahead.size === 0) grantRevision = revision;
+    if (waiter.ahead.delete(key)) grantRevision = revision;
   }
   if (isOwnDeleted) waiter.onOver(null);
-  else if (grantRevision !== null) waiter.onOver(grantRevision);
+  else if (grantRevision !== null && !isBlocked(waiter)) waiter.onOver(grantRevision);
 }

@@ -168,10 +168,8 @@ export class Hold extends Ownership implements AsyncDisposable {
 
   /** @internal */
   protected async isStored(options: CallOptions): Promise<boolean> {
-    const { results } = await this.context
-      .txn()
-      .then(...this.keys.map((key) => op.get(key)))
-      .commitAs("read", limitsOf(options));
+    const reads = this.keys.map((key) => op.get(key));
+    const { results } = await this.context.readAll(limitsOf(options), ...reads);
     const { leaseId } = this.#entry;
     const isOurs = (own: KeyValue | null) =>
       own?.createRevision === this.fence.revision && own.leaseId === leaseId;

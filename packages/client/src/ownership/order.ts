@@ -127,10 +127,13 @@ export function disagreementError(name: string, why: string): ConclaveError {
   return new ConclaveError("FAILED_PRECONDITION", "not-applied", `${JSON.stringify(name)}: ${why}`);
 }
 
-/** The entries created before a revision, oldest first. */
-export function placesBefore(createRevision: number, { items }: RangeResult): readonly Place[] {
-  return items
-    .filter((other) => isEntry(other) && other.createRevision < createRevision)
+/** The entries among `pairs`, oldest first. With `before`, only those created before that revision. */
+export function placesIn(
+  pairs: readonly KeyValue[],
+  before = Number.POSITIVE_INFINITY,
+): readonly Place[] {
+  return pairs
+    .filter((other) => other.createRevision < before && isEntry(other))
     .map(placeOf)
     .sort((a, b) => a.createRevision - b.createRevision);
 }
@@ -146,15 +149,15 @@ export async function isGrantedJointly(
   queues: readonly RangeResult[],
   readAll: (name: string) => Promise<RangeResult>,
 ): Promise<boolean> {
-  const placesIn = (queue: RangeResult) => placesBefore(createRevision, queue);
+  const aheadIn = ({ items }: RangeResult) => placesIn(items, createRevision);
   let isGranted = true;
   for (const [at, name] of names.entries()) {
     let queue = queues[at]!;
     // The first non-exclusive entry determines how the name is used.
-    if (queue.more && placesIn(queue).every((place) => place.claim.kind === "exclusive")) {
+    if (queue.more && aheadIn(queue).every((place) => place.claim.kind === "exclusive")) {
       queue = await readAll(name);
     }
-    const places = placesIn(queue);
+    const places = aheadIn(queue);
     const contradiction = disagreement(claim, places);
     if (contradiction !== null) throw disagreementError(name, contradiction);
     isGranted &&= !queue.more && obstacles(claim, places).length === 0;

@@ -1,5 +1,4 @@
-import { byteStringOf, bytesOf, utf8ByteString } from "@conclave/base";
-import { FilterType } from "@conclave/wire";
+import { bytesOf } from "@conclave/base";
 import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import { textOf } from "../kv/keys.ts";
@@ -7,7 +6,8 @@ import { op } from "../kv/op.ts";
 import { retry } from "../retry.ts";
 import { onFirst, untilEvent } from "../watch/until-event.ts";
 import { NOTIFYING_SUFFIX, type QueueEntry } from "./entry.ts";
-import { NEXT_MAX, obstacles, type Place, queuePrefix, type View, waitersIn } from "./order.ts";
+import { FrontWatches } from "./front-watch.ts";
+import { NEXT_MAX, type Place, type View, waitersIn } from "./order.ts";
 
 /** How long a waiter relies on a single entry ahead of it, whose process may be dead, ms. */
 const ONE_NOTIFIER_MS = 500;
@@ -30,7 +30,8 @@ export async function untilPermits(
   // Older versions of this SDK do not rewrite their entries.
   const notifiers = waiters.slice(-NEXT_MAX).filter(isNotifying);
   if (waiters.length < NEXT_MAX || notifiers.length === 0) {
-    return (await untilEnoughAreGone(context, entry, view, signal)) && view.isWhole;
+    const revision = await context.shared(FrontWatches).untilUnblocked(entry, 0, view, signal);
+    return revision !== null && view.isWhole;
   }
   const { hub, namespace, runtime } = context;
   await untilEvent(signal, (onEvents, onFailed) => {
@@ -56,37 +57,6 @@ export async function untilPermits(
 
 const isNotifying = ({ key, claim }: Place): boolean =>
   claim.kind === "permits" && textOf(bytesOf(key)).endsWith(NOTIFYING_SUFFIX);
-
-/** Watches the whole queue and counts locally, so that only waiters that are granted send a request. */
-async function untilEnoughAreGone(
-  { hub, namespace }: ClientContext,
-  entry: QueueEntry,
-  { ahead, revision }: View,
-  signal: AbortSignal,
-): Promise<boolean> {
-  const prefix = queuePrefix(entry.names[0]!);
-  const request = {
-    ...namespace.rangeOf({ prefix }),
-    startRevision: revision + 1,
-    filters: [FilterType.NOPUT],
-  };
-  const ownKey = utf8ByteString(entry.keys[0]!);
-  let left = ahead;
-  let hasRoom = false;
-  await untilEvent(signal, (resolve, onFailed) => {
-    const subscription = hub.open(request, {
-      onEvents: (events) => {
-        const gone = new Set(events.map(({ kv }) => byteStringOf(namespace.strip(kv!.key))));
-        left = left.filter(({ key }) => !gone.has(key));
-        hasRoom = obstacles(entry.claim, left).length === 0;
-        if (hasRoom || gone.has(ownKey)) resolve();
-      },
-      onFailed,
-    });
-    return [subscription];
-  });
-  return hasRoom;
-}
 
 /** Rewrites, in the background, an entry that was granted after a wait: see {@link untilPermits}. */
 export function notifyGranted(context: ClientContext, entry: QueueEntry): void {

@@ -2,7 +2,7 @@ import { bytesOf } from "@conclave/base";
 import type { ClientContext } from "../context.ts";
 import { LockLostError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { op, type RangeResult } from "../kv/op.ts";
+import { op } from "../kv/op.ts";
 import { retry } from "../retry.ts";
 import { onFirst, untilEvent } from "../watch/until-event.ts";
 import { type LossCode, type QueueEntry, releaseLater } from "./entry.ts";
@@ -92,13 +92,9 @@ async function waitInQueue(
     // No entry after the last obstacle blocks a claim without permits, so the next read can start there.
     if (entry.claim.kind !== "permits") newest = inTheWay[0]!.createRevision;
     if (entry.claim.kind === "exclusive" && view.isWhole && ahead.length <= FRONT_MAX) {
-      const watches = context.shared(FrontWatches);
-      const grantRevision = await watches.untilFirst(
-        entry.names[at]!,
-        entry.keys[at]!,
-        view,
-        signal,
-      );
+      const grantRevision = await context
+        .shared(FrontWatches)
+        .untilUnblocked(entry, at, view, signal);
       // A watch on etcd that falls behind a compaction can miss the deletion of the own key, so there the grant is read.
       if (grantRevision !== null && context.transport.isConclave) return grantRevision;
     } else if (inTheWay.length > WATCHED_MAX) {
@@ -134,10 +130,9 @@ async function lookAhead(
       limit,
     },
   );
-  const { revision, results } = await retry(context.runtime, { signal }, () =>
-    context.txn().then(op.get(entry.keys[at]!), before).commit({ signal }),
-  );
-  const [own, queue] = results as [KeyValue | null, RangeResult];
+  const read = () => context.readAll({ signal }, op.get(entry.keys[at]!), before);
+  const { revision, results } = await retry(context.runtime, { signal }, read);
+  const [own, queue] = results;
   if (own?.createRevision !== entry.createRevision) throw goneError(entry, code);
   const ahead = queue.items.filter(isEntry).map(placeOf).reverse();
   // Conflicts were checked at creation, unless that response was lost.
@@ -156,14 +151,9 @@ async function findAllKeys(
   code: LossCode,
   signal: AbortSignal,
 ): Promise<number> {
-  const { revision, results } = await retry(context.runtime, { signal }, () =>
-    context
-      .txn()
-      .then(...entry.keys.map((key) => op.get(key)))
-      .commit({ signal }),
-  );
-  const isOurs = (found: unknown) =>
-    (found as KeyValue | null)?.createRevision === entry.createRevision;
+  const read = () => context.readAll({ signal }, ...entry.keys.map((key) => op.get(key)));
+  const { revision, results } = await retry(context.runtime, { signal }, read);
+  const isOurs = (found: KeyValue | null) => found?.createRevision === entry.createRevision;
   if (!results.every(isOurs)) throw goneError(entry, code);
   return revision;
 }
