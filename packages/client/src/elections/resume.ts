@@ -3,7 +3,7 @@ import { inDoubt } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError, hasCode } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
-import type { KeyValue } from "../kv/key-value.ts";
+import { jsonOrNull, type KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { limitsOf } from "../limits.ts";
 import { Acquisition } from "../locks/acquisition.ts";
@@ -82,12 +82,8 @@ interface Place {
 
 /** @throws TypeError */
 function placeIn(name: string, token: string): Place {
-  let decoded: unknown;
-  try {
-    decoded = JSON.parse(Buffer.from(token, "base64url").toString());
-  } catch {
-    // Reported below.
-  }
+  const decoded =
+    typeof token === "string" && jsonOrNull(Buffer.from(token, "base64url").toString());
   const [key, createRevision] = Array.isArray(decoded) ? decoded : [];
   if (typeof key !== "string" || !Number.isSafeInteger(createRevision) || createRevision < 1) {
     throw new TypeError("token must be the token of a term");

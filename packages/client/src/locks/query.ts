@@ -1,7 +1,7 @@
 import { type Claim, claimOf, isDelayValue, queueOf, whichWait } from "@conclave/wire";
 import { mustCount } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
-import type { KeyValue } from "../kv/key-value.ts";
+import { jsonOrNull, type KeyValue } from "../kv/key-value.ts";
 import type { CallOptions } from "../limits.ts";
 import { Fence } from "../ownership/fence.ts";
 import { blocks } from "../ownership/order.ts";
@@ -71,12 +71,8 @@ export function isDelay(kv: KeyValue): boolean {
 
 /** The requester's metadata in an entry, or null if another client library wrote it. */
 export function entryFacts(kv: KeyValue): Readonly<Record<string, unknown>> | null {
-  try {
-    const facts: unknown = JSON.parse(kv.text);
-    return typeof facts === "object" && facts !== null ? { ...facts } : null;
-  } catch {
-    return null;
-  }
+  const facts = jsonOrNull(kv.text);
+  return typeof facts === "object" && facts !== null ? { ...facts } : null;
 }
 
 /** The requester of a lock. This SDK records it; other etcd clients do not. */

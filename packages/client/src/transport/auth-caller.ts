@@ -147,40 +147,21 @@ export class AuthCaller implements ClosableCaller {
       this.#inner.unary(path, request, withToken(options, token), callback);
       return;
     }
-    const { timeoutMs } = options;
     const startedMs = this.#clock.nowMs();
+    const rest = (): CallOptions => {
+      if (options.timeoutMs === undefined) return options;
+      return { ...options, timeoutMs: options.timeoutMs - (this.#clock.nowMs() - startedMs) };
+    };
     this.#inner.unary(path, request, withToken(options, token), (status, response) => {
       if (!isTokenRefusal(status)) {
         callback(status, response);
         return;
       }
-      const passedMs = this.#clock.nowMs() - startedMs;
-      const left =
-        timeoutMs === undefined ? options : { ...options, timeoutMs: timeoutMs - passedMs };
-      void this.#retry(path, request, left, token, status, callback);
+      this.#replace(token, rest()).then(
+        () => this.#inner.unary(path, request, withToken(rest(), this.#tokens.token), callback),
+        (error: unknown) => callback(statusOfFailedSignIn(error, status), null),
+      );
     });
-  }
-
-  async #retry(
-    path: string,
-    request: Uint8Array,
-    options: CallOptions,
-    token: string,
-    refused: CallStatus,
-    callback: UnaryCallback,
-  ): Promise<void> {
-    const startedMs = this.#clock.nowMs();
-    const { timeoutMs } = options;
-    try {
-      await this.#replace(token, options);
-    } catch (error) {
-      callback(statusOfFailedSignIn(error, refused), null);
-      return;
-    }
-    const passedMs = this.#clock.nowMs() - startedMs;
-    const left =
-      timeoutMs === undefined ? options : { ...options, timeoutMs: timeoutMs - passedMs };
-    this.#inner.unary(path, request, withToken(left, this.#tokens.token), callback);
   }
 
   /** Waits for a new token, within the call's timeout. */
