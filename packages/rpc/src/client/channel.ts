@@ -328,9 +328,13 @@ class Balancer {
     }
     const preferred = this.find(options.preferredEndpoint);
     // It may have received all calls until now, so it gets no more while the others are compared with it.
-    const overdue = preferred?.health.inquiry?.isOverdue ? options.preferredEndpoint : undefined;
+    if (preferred?.health.inquiry?.isOverdue) preferred.health.inquiry.isAvoided = true;
     const rankOf = ({ target: { endpoint }, health }: Subchannel): number =>
-      health.isSuspect ? 2 : endpoint === options.avoidEndpoint || endpoint === overdue ? 1 : 0;
+      health.isSuspect
+        ? 2
+        : endpoint === options.avoidEndpoint || health.inquiry?.isAvoided
+          ? 1
+          : 0;
     if (preferred?.connection?.hasRoomFor(call) && rankOf(preferred) === 0)
       return preferred.connection;
     let best: ClientConnection | null = null;

@@ -20,4 +20,6 @@ interface Inquiry {
   readonly compareFromMs: number;
   /** The comparison has begun, so calls that prefer the endpoint avoid it instead. */
   isOverdue?: true;
+  /** Such a call was made. All calls now avoid the endpoint, also after the preference has ended with an election. */
+  isAvoided?: true;
 }
