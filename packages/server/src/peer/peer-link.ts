@@ -61,6 +61,11 @@ export class PeerLink {
     return this.#isOpen;
   }
 
+  /** The peer URL that carries the link, once it is connected. */
+  get endpoint(): string | undefined {
+    return this.#stream?.endpoint ?? undefined;
+  }
+
   /** Whether the link has been opening, or has delivered no keep-alive, for several intervals, or is suspect. */
   get isSilent(): boolean {
     return this.#intervalsSinceResponse >= SILENT_INTERVALS;

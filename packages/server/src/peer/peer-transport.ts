@@ -230,7 +230,13 @@ export class PeerTransport {
       onAnswer({ code: Status.UNAVAILABLE, message, mayHaveReachedServer: false }, null);
       return;
     }
-    const options = { metadata: peer.identity, timeoutMs: this.#o.callTimeoutMs };
+    // A peer with several URLs would report the link as stalled if the pings took another connection.
+    const preferredEndpoint = peer.connection.link.endpoint;
+    const options = {
+      metadata: peer.identity,
+      timeoutMs: this.#o.callTimeoutMs,
+      preferredEndpoint,
+    };
     const frame = sealFrame(body);
     const traffic = this.#o.traffic.of(to);
     traffic.bytesSent += frame.length;
