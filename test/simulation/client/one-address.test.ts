@@ -3,7 +3,8 @@ import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeeds } from "@conclave/base/testing";
 import type { Client } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { CallGuard } from "../../../packages/server/src/api/call-guard.ts";
 
 // The bounds are in virtual time. Simulating them can take long on a busy machine.
 vi.setConfig({ testTimeout: 120_000 });
@@ -142,6 +143,26 @@ test("a slow cluster behind a load balancer keeps its sessions", () =>
     );
     for (const client of clients) sim.delay(client, "1500ms");
     await sim.sleep("20s");
+    expect(lost()).toEqual([]);
+  }));
+
+test("no lock is lost behind a load balancer when a follower hangs in a very large fleet", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    const bad = (sim.leader! + 1) % 3;
+    const streams = vi.spyOn(CallGuard.prototype, "streamCount", "get").mockReturnValue(6_000);
+    onTestFinished(() => streams.mockRestore());
+    const front = { choose: () => bad };
+    const { clients, lost } = await holders(sim, () => sim.clientBehind(front));
+    // A client with one endpoint learns of the fleet when a renewal is very late.
+    for (const client of clients) sim.delay(client, "1200ms");
+    await sim.sleep("15s");
+    for (const client of clients) sim.delay(client, 0);
+    await sim.sleep("5s");
+    expect(clients.map(({ context }) => context.transport.fleetSpreadMs)).not.toContain(0);
+    expect(lost()).toEqual([]);
+    front.choose = () => sim.leader!;
+    FAULTS.hangs(sim, bad);
+    await sim.sleep(FAULT_MS);
     expect(lost()).toEqual([]);
   }));
 

@@ -22,6 +22,8 @@ const SUSPECT_ROUNDS = 3;
 const BYTES_PER_ROUND = 16 * 1024;
 /** A connection is challenged when a call has waited for this long, and nothing has been received meanwhile. ms */
 const SILENT_MS = 900;
+/** With a single endpoint, only a new connection leaves a hung server, and it must do so before a default session ends. ms */
+const SINGLE_PATIENCE_MAX_MS = 600;
 
 /**
  * Finds endpoints that keep their connection open but do not serve, and moves calls away from them.
@@ -154,7 +156,9 @@ export class HealthMonitor {
 
   /** How long a renewal or a routine probe may take. A busy server must not get more probes whenever it is slow. ms */
   get #patienceMs(): number {
-    return (this.#intervalMs - INTERVAL_MIN_MS) / 4;
+    const patienceMs = (this.#intervalMs - INTERVAL_MIN_MS) / 4;
+    const isSingle = this.#subchannels().length === 1;
+    return isSingle ? Math.min(patienceMs, SINGLE_PATIENCE_MAX_MS) : patienceMs;
   }
 
   /** The time between two inspections of a call. In a fleet, frequent ones would saturate the processes that wait. ms */
