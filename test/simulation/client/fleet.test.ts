@@ -109,6 +109,24 @@ test("a connection that has been idle takes a stream at once, but no write until
     });
   }));
 
+test("a renewal that waits for its batch ends with its stream", () =>
+  simulate({ seed: 1, members: 1 }, async (sim) => {
+    const { transport } = sim.client().context;
+    const { ID } = await transport.call(Lease.LeaseGrant, { TTL: 60 }, "once");
+    const handler = { onMessage: () => {}, onEnd: () => {} };
+    for (let at = 0; at < 100; at += 1) transport.stream(Watch.Watch, handler);
+    const stream = transport.stream(Lease.LeaseKeepAlive, handler);
+    const renew = vi.spyOn(sim.member(0).node!.leases, "renew");
+    for (let count = 0; count < 3; count += 1) {
+      await sim.sleep("3s");
+      stream.send({ ID });
+    }
+    await sim.sleep("10ms");
+    stream.cancel();
+    await sim.sleep("1s");
+    expect(renew).toHaveBeenCalledTimes(2);
+  }));
+
 describe("clients of members that have 1,400 streams each", () => {
   async function joinBusyCluster(sim: Simulation, count: number) {
     const handler = { onMessage: () => {}, onEnd: () => {} };

@@ -186,6 +186,8 @@ class KeepAliveCall implements ServerStreamHandler {
   }
 
   #renew(keepAlive: PendingKeepAlive): void {
+    // The member may have stopped while the renewal waited for its batch.
+    if (this.#isEnded) return;
     const { leases } = this.#member;
     leases.renew(keepAlive.id, (ttlSeconds, error) => {
       if (ttlSeconds === null) return this.#end(error ?? EtcdErrors.timeout);
