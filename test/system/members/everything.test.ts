@@ -17,7 +17,7 @@ const WAIT_MS = 90_000;
 const TIMEOUT_MS = 600_000;
 /** Ends an attempt that would wait forever after a restore. */
 const ATTEMPT = { timeout: "5s" } as const;
-const PAUSE_MS = 500;
+const PAUSE_MS = 100;
 /** Steps that every recipe must complete in every phase. */
 const STEPS = 3;
 const MONEY = 100;
