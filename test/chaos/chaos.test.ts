@@ -19,8 +19,8 @@ import { summaryOf } from "./summary.ts";
 
 /** Enough runs to include every kind of fault. */
 const DEFAULT_RUNS = 3;
-/** Its runs have five, three and three members, and two of them end with a power loss. */
-const FIRST_SEED = 3;
+/** Its runs have three members, which start sooner than five, and end with a power loss. */
+const FIRST_SEED = 4;
 /** Allows for a concurrent run and a busy machine. */
 const RUN_TIMEOUT_MS = 60_000;
 
