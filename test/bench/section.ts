@@ -5,6 +5,8 @@ export interface Effort {
   readonly durationMs: number;
   /** Duration of the same workload before each run, so that JIT compilation is not measured. */
   readonly warmUpMs: number;
+  /** The SDK's rows repeat the warm-up until this many operations have run, because V8 optimizes code by the number of calls. */
+  readonly warmUpOperations?: number;
   /** Whether this is a smoke test with a minimal workload. */
   readonly isQuick: boolean;
 }

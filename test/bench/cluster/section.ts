@@ -5,7 +5,7 @@ import { conclaveServer, etcdServer, python, redisServer } from "../../support/t
 import { versionOf } from "../sdk/plan.ts";
 import { conditions, rowTables } from "../sdk/report.ts";
 import type { BenchServer, Plan } from "../sdk/row.ts";
-import { type Result, runRows, withFewProcesses, withServers } from "../sdk/runner.ts";
+import { type Result, runRows, WARM_UPS_MAX, withFewProcesses, withServers } from "../sdk/runner.ts";
 import { floor, member, redis } from "../sdk/servers.ts";
 import type { Effort, Section } from "../section.ts";
 import { goPuts, ROUND_TRIP_MS, roundTrips } from "./measurements.ts";
@@ -16,6 +16,9 @@ const KINDS = [
   ["Conclave", "conclave"],
   ["etcd", "etcd"],
 ] as const;
+
+/** V8 has optimized the members and the SDK after about this many cycles. The first row shows the time before that. */
+const WARM_UP_OPERATIONS = 4_000;
 
 const GO_PUTS = {
   name: "go-puts",
@@ -89,11 +92,16 @@ async function goFigures(
   effort: Effort,
 ): Promise<Figures> {
   const figures = new Map<string, number[]>();
-  for (let round = 0; round < effort.rounds && goWithEtcd.present; round += 1) {
-    for (const [title, kind] of KINDS) {
-      const server = running.get(kind);
-      if (server) figures.set(title, [...(figures.get(title) ?? []), await goPuts(server, effort)]);
-    }
+  const servers = KINDS.flatMap(([title, kind]) => {
+    const server = running.get(kind);
+    return server && goWithEtcd.present ? [{ title, server }] : [];
+  });
+  // No earlier row has run a put, or forwarded a write to the leader.
+  const warmUp = { ...effort, durationMs: effort.warmUpMs * WARM_UPS_MAX };
+  for (const { server } of effort.isQuick ? [] : servers) await goPuts(server, warmUp);
+  for (let round = 0; round < effort.rounds; round += 1) {
+    for (const { title, server } of servers)
+      figures.set(title, [...(figures.get(title) ?? []), await goPuts(server, effort)]);
   }
   return figures;
 }
@@ -111,8 +119,12 @@ export const clusterSection: Section = {
   title: plan.title,
   rows: [...clusterRows, GO_PUTS, ROUND_TRIPS],
   async run({ rows, effort: given, remark, progress }) {
-    // Short rounds, because there are many contestants. A long warm-up, because V8 needs about 2,000 cycles to optimize the SDK.
-    const effort = { ...given, durationMs: given.durationMs / 2, warmUpMs: given.warmUpMs * 2.5 };
+    // Short rounds, because there are many contestants.
+    const effort = {
+      ...given,
+      durationMs: given.durationMs / 2,
+      ...(!given.isQuick && { warmUpOperations: WARM_UP_OPERATIONS }),
+    };
     const chosen = clusterRows
       .filter(({ name }) => rows.includes(name))
       .map((row) => (effort.isQuick ? shortened(row) : row));

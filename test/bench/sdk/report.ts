@@ -3,7 +3,7 @@ import type { Effort, SectionReport } from "../section.ts";
 import { table } from "../servers/report.ts";
 import { figureText, median } from "../statistics.ts";
 import type { Measurement, Plan, Row } from "./row.ts";
-import type { Result } from "./runner.ts";
+import { type Result, WARM_UPS_MAX } from "./runner.ts";
 
 /** Returns the section for the page, and the detailed report. */
 export function reportOf(
@@ -49,7 +49,7 @@ export function conditions(plan: Plan, effort: Effort, remark: string): string {
   const versions = Object.entries(plan.versions()).map(([name, version]) => `${name} ${version}`);
   return [
     `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; ${versions.join(", ")}.`,
-    `${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s.`,
+    `${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${warmUpText(effort)}.`,
   ].join("\n");
 }
 
@@ -90,4 +90,10 @@ function rateText(rate: number): string {
 function microsText(micros: number): string {
   if (Number.isNaN(micros)) return "–";
   return micros >= 10 ? Math.round(micros).toLocaleString("en") : micros.toFixed(1);
+}
+
+function warmUpText({ warmUpMs, warmUpOperations }: Effort): string {
+  const seconds = warmUpMs / 1000;
+  if (warmUpOperations === undefined) return `${seconds} s`;
+  return `${warmUpOperations.toLocaleString("en-US")} operations (${seconds} to ${seconds * WARM_UPS_MAX} s)`;
 }

@@ -2,6 +2,9 @@ import type { Effort } from "../section.ts";
 import { Workers } from "./measure.ts";
 import type { BenchServer, Contestant, Measurement, Plan, Row } from "./row.ts";
 
+/** Limits the time that a slow contestant spends on `warmUpOperations`. Count. */
+export const WARM_UPS_MAX = 6;
+
 /** The rounds of one contestant in one row, in run order. */
 export interface Result {
   readonly row: Row;
@@ -59,8 +62,7 @@ export async function runRows(
     });
     try {
       await Promise.all(fields.map(({ workers }) => workers.connected));
-      for (const { workers } of row.isCold ? [] : fields)
-        await workers.work({ forMs: effort.warmUpMs, intervalMs: 0 });
+      for (const { workers } of row.isCold ? [] : fields) await warmUp(workers, effort);
       const shift = { forMs: effort.durationMs, intervalMs: row.intervalMs ?? 0 };
       for (let round = 1; round <= effort.rounds; round++) {
         for (const { contestant, workers, rounds } of fields) {
@@ -75,4 +77,13 @@ export async function runRows(
     results.push(...fields.map(({ contestant, rounds }) => ({ row, contestant, rounds })));
   }
   return results;
+}
+
+async function warmUp(workers: Workers, { warmUpMs, warmUpOperations = 0 }: Effort): Promise<void> {
+  let operations = 0;
+  for (let count = 0; count < WARM_UPS_MAX; count += 1) {
+    const { operationsPerSecond } = await workers.work({ forMs: warmUpMs, intervalMs: 0 });
+    operations += (operationsPerSecond * warmUpMs) / 1000;
+    if (operations >= warmUpOperations) return;
+  }
 }
