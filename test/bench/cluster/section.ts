@@ -5,7 +5,13 @@ import { conclaveServer, etcdServer, python, redisServer } from "../../support/t
 import { versionOf } from "../sdk/plan.ts";
 import { conditions, rowTables } from "../sdk/report.ts";
 import type { BenchServer, Plan } from "../sdk/row.ts";
-import { type Result, runRows, WARM_UPS_MAX, withFewProcesses, withServers } from "../sdk/runner.ts";
+import {
+  type Result,
+  runRows,
+  WARM_UPS_MAX,
+  withFewProcesses,
+  withServers,
+} from "../sdk/runner.ts";
 import { floor, member, redis } from "../sdk/servers.ts";
 import type { Effort, Section } from "../section.ts";
 import { goPuts, ROUND_TRIP_MS, roundTrips } from "./measurements.ts";

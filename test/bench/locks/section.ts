@@ -21,7 +21,7 @@ const plan: Plan = {
       "Each operation acquires a lock, runs a body that yields once, and releases the lock, with default options. Conclave syncs every grant and",
       "release to the disk, and gives every holder a fence. Redis syncs only with `appendfsync always`, and PostgreSQL's advisory locks are in",
       "memory; neither has a fence. redlock runs `using` with a retry delay of 10 ms, and PostgreSQL has one connection for each task. The baseline is",
-      "a minimal Node server and client that only queue the requests and sync them.",
+      "a minimal Node server and client that only queue the requests and sync them. Client CPU time per operation is in parentheses.",
     ].join("\n"),
   ],
   rows: lockRows,
@@ -53,7 +53,7 @@ export const locksSection: Section = {
   async run({ rows, effort, remark, progress }) {
     const named = plan.rows.filter(({ name }) => rows.includes(name));
     const chosen = { ...plan, rows: effort.isQuick ? named.map(withFewProcesses) : named };
-    const { details } = reportOf(chosen, await runPlan(chosen, effort, progress), effort, remark);
-    return { page: details, details, drawings: new Map() };
+    const report = reportOf(chosen, await runPlan(chosen, effort, progress), effort, remark);
+    return { ...report, drawings: new Map() };
   },
 };

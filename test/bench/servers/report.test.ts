@@ -22,6 +22,6 @@ test("the page has one line per workload, with the medians of both servers", () 
   const measure = () => Promise.reject(new Error("not measured here"));
   const line = compared({ row: { ...row, measure }, samples }, "requests-put.svg");
   expect(workloadsTable([line]).split("\n")[2]).toBe(
-    "| [Put](benchmarks/requests-put.svg) | **200** | 100 | 2.00 × | 5.00 : 10.0 | 20.0 : 20.0 | – | – |",
+    "| [Put](benchmarks/requests-put.svg) | **200** | 100 | 2.00 × | 5.00 : 10.0 | 20.0 : 20.0 | – |",
   );
 });

@@ -54,14 +54,14 @@ export function compared({ row, samples }: RowResult, drawing: string): Compared
 
 /** One line per workload, with the throughput and resource use of both servers. */
 export function workloadsTable(rows: readonly ComparedRow[]): string {
-  const costs = ["p99, ms", "server CPU, µs/op", "client CPU, µs/op", "RSS, MiB"];
+  const costs = ["p99, ms", "server CPU, µs/op", "RSS, MiB"];
   const heading = ["workload", "Conclave, per second", "etcd", "ratio", ...costs];
   const both = (figure: Compared | undefined, name = "") => {
     if (figure === undefined) return "–";
     return `${name}${figure.conclave} : ${figure.etcd}`;
   };
   const lines = rows.map(({ title, drawing, figures }) => {
-    const { rate, p99, mean, serverCpu, loadCpu, resident } = figures;
+    const { rate, p99, mean, serverCpu, resident } = figures;
     return [
       drawing === "" ? title : `[${title}](benchmarks/${drawing})`,
       `**${rate?.conclave}**`,
@@ -69,7 +69,6 @@ export function workloadsTable(rows: readonly ComparedRow[]): string {
       rate?.ratio ?? "–",
       mean === undefined ? both(p99) : both(mean, "mean "),
       both(serverCpu),
-      both(loadCpu),
       both(resident),
     ];
   });

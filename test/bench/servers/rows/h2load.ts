@@ -12,12 +12,10 @@ const VALUE = "v".repeat(256);
 interface H2loadRowOptions {
   readonly name: string;
   readonly title: string;
-  readonly members?: 1 | 3;
   /** An etcd request message and its path. */
   readonly request: Pick<H2loadSettings, "path" | "message">;
   readonly writes: boolean;
   readonly reads: boolean;
-  readonly load: Pick<H2loadSettings, "connections" | "streams">;
   /** The goal for Conclave ÷ etcd. */
   readonly rateGoal: number;
 }
@@ -29,17 +27,10 @@ function requestOf(name: string, request: object) {
 
 const PUT = requestOf("KV.Put", { key: KEY, value: VALUE });
 const GET = requestOf("KV.Range", { key: KEY });
-const SERIALIZABLE_GET = requestOf("KV.Range", { key: KEY, serializable: true });
-const TXN = requestOf("KV.Txn", {
-  compare: [{ key: KEY, target: "VERSION", result: "GREATER", version: -1 }],
-  success: [{ request_put: { key: KEY, value: VALUE } }, { request_range: { key: KEY } }],
-});
 
 const PUTS = { request: PUT, writes: true, reads: false } as const;
 const GETS = { request: GET, writes: false, reads: true } as const;
-const MANY_CALLERS = { connections: 16, streams: 16 } as const;
-/** For three members, each with a third of the connections. */
-const MANY_CALLERS_SPREAD = { connections: 15, streams: 17 } as const;
+const load = { connections: 16, streams: 16 } as const;
 
 /** The same requests from a generator that uses almost no CPU, so that the server has a core to itself. */
 export const h2loadRows: readonly ServerRow[] = [
@@ -47,72 +38,22 @@ export const h2loadRows: readonly ServerRow[] = [
     name: "put-h2load",
     title: "Put of one key, 1 member, 256 concurrent h2load requests",
     ...PUTS,
-    load: MANY_CALLERS,
     rateGoal: 2.5,
-  }),
-  h2loadRow({
-    name: "put-1000-h2load",
-    title: "Put of one key, 1 member, 1,008 concurrent h2load requests",
-    ...PUTS,
-    load: { connections: 16, streams: 63 },
-    rateGoal: 2.2,
-  }),
-  h2loadRow({
-    name: "put-lone-h2load",
-    title: "Put of one key, 1 member, one h2load request at a time",
-    ...PUTS,
-    load: { connections: 1, streams: 1 },
-    rateGoal: 1.3,
-  }),
-  h2loadRow({
-    name: "put-3-h2load",
-    title: "Put of one key, 3 members, 255 concurrent h2load requests over all members",
-    members: 3,
-    ...PUTS,
-    load: MANY_CALLERS_SPREAD,
-    rateGoal: 2.5,
-  }),
-  h2loadRow({
-    name: "txn-h2load",
-    title: "Transaction (1 compare, put and get) on one key, 256 concurrent h2load requests",
-    request: TXN,
-    writes: true,
-    reads: true,
-    load: MANY_CALLERS,
-    rateGoal: 4,
   }),
   h2loadRow({
     name: "get-h2load",
     title: "Linearizable get of one key, 1 member, 256 concurrent h2load requests",
     ...GETS,
-    load: MANY_CALLERS,
-    rateGoal: 5,
-  }),
-  h2loadRow({
-    name: "get-3-h2load",
-    title:
-      "Linearizable get of one key, 3 members, 255 concurrent h2load requests over all members",
-    members: 3,
-    ...GETS,
-    load: MANY_CALLERS_SPREAD,
-    rateGoal: 3.5,
-  }),
-  h2loadRow({
-    name: "get-serializable-h2load",
-    title: "Serializable get of one key, 1 member, 256 concurrent h2load requests",
-    ...GETS,
-    request: SERIALIZABLE_GET,
-    load: MANY_CALLERS,
     rateGoal: 5,
   }),
 ];
 
 function h2loadRow(options: H2loadRowOptions): ServerRow {
-  const { name, title, members = 1, load, request, writes, reads, rateGoal } = options;
+  const { name, title, request, writes, reads, rateGoal } = options;
   return {
     name,
     title,
-    members,
+    members: 1,
     needs: h2load,
     figures: figuresWith(rateGoal),
     async measure(deployment, effort) {
