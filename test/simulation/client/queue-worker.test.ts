@@ -1,5 +1,5 @@
 import { deferred } from "@conclave/base";
-import { connect, type Job, op } from "@conclave/client";
+import { compare, connect, type Job, op } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { expect, test } from "vitest";
 import { aborted } from "../../support/client-support.ts";
@@ -112,6 +112,20 @@ test.each(["job.kv", "job.guard", "transact"])(
     });
   },
 );
+
+test("job.guard leaves 125 of a transaction's 128 comparisons to the handler", async () => {
+  await simulate(ONE_MEMBER, async (sim) => {
+    const client = sim.client();
+    const others = Array.from({ length: 125 }, (_, at) => compare({ key: `${at}` }).absent());
+    const result = deferred<unknown>();
+    await client.queue<number>("payments").add(1);
+    client.queue<number>("payments").work(async (job) => {
+      const txn = client.txn().if(job.guard, ...others);
+      await txn.then(job.done).commit().then(result.resolve, result.resolve);
+    });
+    expect(await result.promise).toMatchObject({ succeeded: true });
+  });
+});
 
 test("a worker reports a denied permission to onError, and works once it is granted", async () => {
   await using deployment = await ProcessCluster.start({ kind: "conclave" });

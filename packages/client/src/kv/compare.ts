@@ -184,3 +184,12 @@ export function withPurpose(key: string, purpose: WritePurpose): Comparison {
 export function asOutcome(key: string): Comparison {
   return compare({ key }).version.ne(OUTCOME_VERSION);
 }
+
+/**
+ * `absent()` and {@link asOutcome} in one comparison, for transactions of users, who may need all the others that a server allows. Servers
+ * take an operand that does not match the target as 0.
+ */
+export function absentAsOutcome(key: string): Comparison {
+  const init = () => ({ target: CompareTarget.CREATE, version: OUTCOME_VERSION });
+  return new RelationsOf({ key }, init).eq(0);
+}

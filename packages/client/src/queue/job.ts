@@ -1,6 +1,6 @@
 import type { Json } from "../discovery/endpoint.ts";
 import { ConclaveError, LockLostError } from "../errors.ts";
-import { allOf, asOutcome, type Comparison, compare } from "../kv/compare.ts";
+import { absentAsOutcome, allOf, type Comparison, compare } from "../kv/compare.ts";
 import { type Op, op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { Fence } from "../ownership/fence.ts";
@@ -120,8 +120,7 @@ export class Job<T> {
    * `tx.require(job)` does the same in {@link Client.transact}.
    */
   get guard(): Comparison {
-    const key = this.#keyOf("over");
-    return allOf(this.#isOwned(), compare({ key }).absent(), asOutcome(key));
+    return allOf(this.#isOwned(), absentAsOutcome(this.#keyOf("over")));
   }
 
   /**
