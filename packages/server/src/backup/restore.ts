@@ -220,7 +220,8 @@ async function writeMember(
     const reset = { index: FIRST, term: FIRST, membership };
     // Every leader's term must be above the terms of all restart entries.
     const term = entries.length > 0 ? FIRST + identity.members.length : FIRST;
-    const hardState = { term, vote: 0n, commit: FIRST };
+    // No term is used again, because clients take an unchanged term as proof that a lease was not reset.
+    const hardState = { term: Math.max(term, survey.term), vote: 0n, commit: FIRST };
     const written = new Promise<void>((done) => wal.append({ reset, entries, hardState }, done));
     await Promise.race([written, failed]);
   } finally {

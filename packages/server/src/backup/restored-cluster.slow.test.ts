@@ -57,6 +57,22 @@ test(
 );
 
 test(
+  "a restored member leads in a later term than the backup's, because its leases start again",
+  async () => {
+    const { start, stop, save, restore, callAt } = await clusterOf(1);
+    const term = async () => (await callAt(0)(KV.Put, KEY)).header!.raftTerm;
+    await stop();
+    await start();
+    const before = await term();
+    await save();
+    await restore();
+    await start();
+    expect(await term()).toBeGreaterThan(before);
+  },
+  TIMEOUT_MS,
+);
+
+test(
   "members of a restored cluster that start without data are refused, or replaced if they ask for it",
   async () => {
     const { launch, start, stop, erase, save, restore, callAt, fence } = await clusterOf(3);

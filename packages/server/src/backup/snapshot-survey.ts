@@ -12,6 +12,8 @@ export interface SnapshotSurvey {
   readonly revision: number;
   /** -1: nothing was ever compacted. */
   readonly compactRevision: number;
+  /** The Raft term of the last applied entry; 0 if not recorded. */
+  readonly term: number;
   /** Keys that exist. */
   readonly keys: number;
   /** Includes {@link lostLeases}. */
@@ -64,11 +66,13 @@ export function surveySnapshot(content: BackupContent): SnapshotSurvey {
   const { settings, leases, revision, compactRevision } = pass;
   const lostLeases = new Set([...leasedKeys.values()].filter((id) => !leases.has(id)));
   const countOf = (bucket: string): number => counts.get(bucket) ?? 0;
+  const term = settings.get(MetaKey.term);
   const known = new Set<string>(Object.values(Bucket));
   return {
     hash,
     revision,
     compactRevision,
+    term: term?.length === 8 ? term.readUIntBE(2, 6) : 0,
     keys: keys.size,
     leases: leases.size + lostLeases.size,
     lostLeases,
