@@ -104,3 +104,18 @@ test("what other members admitted beyond the quota counts against the reserve", 
   apply(CommandKind.PUT, PutRequest.encode({ key: Buffer.from("k"), value }));
   expect(quota.checkTxn(OUTCOME, 1_000)).toMatchObject(NO_SPACE);
 });
+
+test("small outcomes that copy a large value use up the reserve of a full disk", () => {
+  const { quota, apply } = quotaOf(Number.POSITIVE_INFINITY);
+  const key = Buffer.from("k");
+  const value = Buffer.alloc(0.4 * OUTCOME_RESERVE_BYTES);
+  apply(CommandKind.PUT, PutRequest.encode({ key, value }));
+  const alarm = { action: AlarmAction.ACTIVATE, memberID: 9n, alarm: AlarmType.NOSPACE };
+  apply(CommandKind.ALARM, AlarmRequest.encode(alarm));
+  const copy = txnOf({ compare: [MARK], success: [{ requestPut: { key, ignoreValue: true } }] });
+  for (let count = 0; count < 3; count += 1) {
+    expect(quota.checkTxn(copy, 30)).toBeNull();
+    apply(CommandKind.RESERVE_TXN, TxnRequest.encode(copy));
+  }
+  expect(quota.checkTxn(copy, 30)).toMatchObject(NO_SPACE);
+});

@@ -78,6 +78,8 @@ export class Quota {
   readonly #o: QuotaOptions;
   /** Counted at admission, because the alarm may be for a disk that is full while the store is far below the quota. */
   #reserveUsedBytes = 0;
+  /** The store's smallest size since the reserve was first used. Growth counts too, because `ignore_value` stores more than it sends. */
+  #smallestFullBytes = Number.POSITIVE_INFINITY;
 
   constructor(options: QuotaOptions) {
     this.#o = options;
@@ -98,6 +100,7 @@ export class Quota {
     const refusal = costBytes === 0 ? null : this.#checkCost(costBytes);
     if (refusal === null || !this.usesReserve(request, requestBytes)) return refusal;
     this.#reserveUsedBytes += costBytes;
+    this.#smallestFullBytes = Math.min(this.#smallestFullBytes, this.#o.machine.sizeBytes);
     return null;
   }
 
@@ -106,16 +109,15 @@ export class Quota {
     if (!request.compare.some(({ version }) => version === OUTCOME_VERSION)) return false;
     const costBytes = costOf(request, requestBytes);
     if (costBytes === 0 || this.#fits(costBytes)) return false;
-    const usedBytes = Math.max(
-      this.#reserveUsedBytes,
-      this.#o.machine.sizeBytes - this.#o.bytesMax,
-    );
+    const fullBytes = Math.min(this.#smallestFullBytes, this.#o.bytesMax);
+    const usedBytes = Math.max(this.#reserveUsedBytes, this.#o.machine.sizeBytes - fullBytes);
     return usedBytes + costBytes <= OUTCOME_RESERVE_BYTES && this.#o.hasReserve();
   }
 
   #checkCost(costBytes: number): EtcdError | null {
     if (this.#fits(costBytes)) {
       this.#reserveUsedBytes = 0;
+      this.#smallestFullBytes = Number.POSITIVE_INFINITY;
       return null;
     }
     if (!this.#o.machine.isAlarmActive(AlarmType.NOSPACE)) this.#o.raiseAlarm();

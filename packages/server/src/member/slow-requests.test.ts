@@ -64,3 +64,10 @@ test("three lines are logged per second, followed by the number of suppressed on
   slow.onTick(3_000);
   expect(lines.slice(3)).toEqual([{ msg: `${msg}: similar messages suppressed`, count: 7 }]);
 });
+
+test("a slow transaction that used the reserve of a full store is logged like any other", () => {
+  const { slow, lines } = logged();
+  const txn = TxnRequest.encode({ success: [{ requestPut: { key: key("d") } }] });
+  slow.onAnswered(batchOf([CommandKind.RESERVE_TXN, txn]), 101, () => DISK);
+  expect(lines).toMatchObject([{ msg, method: "Txn", key: "d" }]);
+});

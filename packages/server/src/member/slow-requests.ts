@@ -109,17 +109,20 @@ const DESCRIPTIONS: Readonly<Record<number, (body: Uint8Array) => LogFields>> = 
     const { key, rangeEnd } = DeleteRangeRequest.decode(body);
     return { method: "DeleteRange", ...rangeFields(key, rangeEnd) };
   },
-  [CommandKind.TXN]: (body) => {
-    const { compare, success, failure } = TxnRequest.decode(body);
-    const operations = [...success, ...failure];
-    const [first] = compare;
-    const keys = first ? rangeFields(first.key, first.rangeEnd) : keysOf(operations[0]);
-    return { method: "Txn", ...keys, operations: operations.length };
-  },
+  [CommandKind.TXN]: describeTxn,
+  [CommandKind.RESERVE_TXN]: describeTxn,
   [CommandKind.COMPACT]: () => ({ method: "Compact" }),
   [CommandKind.LEASE_GRANT]: () => ({ method: "LeaseGrant" }),
   [CommandKind.LEASE_REVOKE]: () => ({ method: "LeaseRevoke" }),
 };
+
+function describeTxn(body: Uint8Array): LogFields {
+  const { compare, success, failure } = TxnRequest.decode(body);
+  const operations = [...success, ...failure];
+  const [first] = compare;
+  const keys = first ? rangeFields(first.key, first.rangeEnd) : keysOf(operations[0]);
+  return { method: "Txn", ...keys, operations: operations.length };
+}
 
 /** The keys of an operation; none for a nested transaction. */
 function keysOf(operation: RequestOp | undefined): LogFields {
