@@ -64,5 +64,5 @@ describeEachServer(
       );
     }
   },
-  { sizes: [1], needs: [builtClient, npm, tar], isLong: true },
+  { sizes: [1], needs: [builtClient, npm, tar] },
 );
