@@ -171,7 +171,7 @@ function row(name: string, fullSize: number): PairRow {
   };
 }
 
-const section = pairSection({
+export const fleetSection: Section = pairSection({
   name: "fleet",
   title: "A large fleet",
   notes: [
@@ -182,10 +182,6 @@ const section = pairSection({
   ],
   contestants: ["Conclave", "etcd"],
   needs: etcdServer,
+  isFixed: true,
   rows: [row("fleet-1000", 1_000), row("fleet-3000", 3_000)],
 });
-
-export const fleetSection: Section = {
-  ...section,
-  run: (order) => section.run({ ...order, effort: { ...order.effort, rounds: 1 } }),
-};

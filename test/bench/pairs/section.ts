@@ -25,6 +25,8 @@ interface PairSectionOptions {
   readonly notes: readonly string[];
   readonly contestants: readonly [string, string];
   readonly needs?: Tool;
+  /** Whether each row runs once, for a length of its own. */
+  readonly isFixed?: boolean;
   /** All rows must report the same figures. */
   readonly rows: readonly PairRow[];
 }
@@ -33,7 +35,7 @@ type Round = readonly [Figures, Figures];
 
 /** A section that alternates between two contestants, neither of which is etcd. */
 export function pairSection(options: PairSectionOptions): Section {
-  const { name, title, notes, contestants, needs, rows } = options;
+  const { name, title, notes, contestants, needs, isFixed = false, rows } = options;
   const heading = [`## ${title}\n`, `${notes.join("\n")}\n`];
   const measured = async (order: Order) => {
     const details: string[] = [];
@@ -45,13 +47,13 @@ export function pairSection(options: PairSectionOptions): Section {
         details.push(`Not measured: ${needs.name} is not installed.\n`);
         continue;
       }
-      const rounds = await roundsOf(row, order);
+      const rounds = await roundsOf(row, isFixed ? 1 : order.effort.rounds, order);
       titles = Object.keys(rounds[0]![0]);
       lines.push([row.title, ...titles.map((figure) => cellOf(rounds, figure))]);
       const ranges = titles.map((figure) => [figure, ...seriesOf(rounds, figure).map(rangeText)]);
       details.push(tableOf([...contestants, "ratio"], ranges));
     }
-    const begin = [...heading, conditions(contestants, order)];
+    const begin = [...heading, conditions(options, order)];
     const page = lines.length === 0 ? details : [tableOf(titles, lines)];
     return {
       page: [...begin, ...page].join("\n"),
@@ -67,7 +69,11 @@ export function pairSection(options: PairSectionOptions): Section {
   };
 }
 
-async function roundsOf(row: PairRow, { effort, progress }: Order): Promise<Round[]> {
+async function roundsOf(
+  row: PairRow,
+  count: number,
+  { effort, progress }: Order,
+): Promise<Round[]> {
   const kept: AsyncDisposable[] = [];
   try {
     const [first, second] = await row.open(effort, (opened) => {
@@ -75,10 +81,10 @@ async function roundsOf(row: PairRow, { effort, progress }: Order): Promise<Roun
       return opened;
     });
     const rounds: Round[] = [];
-    while (rounds.length < effort.rounds) {
+    while (rounds.length < count) {
       const round = [await first(), await second()] as const;
       const cells = Object.keys(round[0]).map((figure) => `${figure} ${cellOf([round], figure)}`);
-      progress(`${row.name} ${rounds.push(round)}/${effort.rounds}: ${cells.join("; ")}`);
+      progress(`${row.name} ${rounds.push(round)}/${count}: ${cells.join("; ")}`);
     }
     return rounds;
   } finally {
@@ -90,15 +96,18 @@ async function roundsOf(row: PairRow, { effort, progress }: Order): Promise<Roun
 function seriesOf(rounds: readonly Round[], figure: string): number[][] {
   const firsts = rounds.map(([first]) => first[figure]!);
   const seconds = rounds.map(([, second]) => second[figure]!);
-  return [firsts, seconds, firsts.map((value, round) => value / seconds[round]!)];
+  return [firsts, seconds, firsts.map((value, round) => ratioOf(value, seconds[round]!))];
 }
 
-/** There is no ratio if a run was too short for the kernel to count any CPU time. */
+const ratioOf = (first: number, second: number): number =>
+  Number.isFinite(second) ? first / second : second;
+
+/** A figure is missing if its phase did not complete, and a ratio also if a run was too short for the kernel to count any CPU time. */
 const textOf = (value: number): string => (Number.isFinite(value) ? figureText(value) : "–");
 
 function cellOf(rounds: readonly Round[], figure: string): string {
   const [first, second, ratio] = seriesOf(rounds, figure).map((values) => textOf(median(values)));
-  return `${first} : ${second} (**${ratio} ×**)`;
+  return `${first} : ${second}${ratio === "–" ? "" : ` (**${ratio} ×**)`}`;
 }
 
 function rangeText(values: readonly number[]): string {
@@ -109,9 +118,13 @@ function tableOf(columns: readonly string[], lines: readonly string[][]): string
   return table([["", ...columns], ["---", ...columns.map(() => "--:")], ...lines]);
 }
 
-function conditions(contestants: readonly string[], { effort, remark }: Order): string {
+function conditions(
+  { contestants, isFixed }: PairSectionOptions,
+  { effort, remark }: Order,
+): string {
+  const rounds = ` ${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s.`;
   return [
-    `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; Node ${process.versions.node}. ${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s.`,
+    `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; Node ${process.versions.node}.${isFixed ? "" : rounds}`,
     `Pairs of figures are ${contestants.join(" : ")}.\n`,
   ].join("\n");
 }
