@@ -107,7 +107,8 @@ test.each(testSeeds(1, 3))("shards survive kills, pauses and partitions, seed %i
   });
 });
 
-test.each(testSeeds(1, 5))(
+// With the last seed, a worker registers again during the 200 ms in which its lost shards stop.
+test.each([...testSeeds(1, 5), 193_871_998])(
   "a restore repeats no fence and leaves no shard stuck, seed %i",
   (seed) => {
     printReplayOnFailure(seed);

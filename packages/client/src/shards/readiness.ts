@@ -36,6 +36,11 @@ type Health =
       readonly size: number;
     };
 
+interface Report {
+  readonly stage: Stage;
+  readonly trialSize?: number;
+}
+
 /**
  * Decides the {@link Stage} of one worker, across its sessions. The worker reports its own stage, because a registration
  * outlives a crashed process by up to one TTL: only a write proves that the process is alive.
@@ -68,7 +73,14 @@ export class Readiness implements Disposable {
     this.#timer = this.#nextTick();
   }
 
-  get report(): { readonly stage: Stage; readonly trialSize?: number } {
+  /** For a registration. A stage that began since the last tick may end before the next, which must then report the change. */
+  get report(): Report {
+    const current = this.#current;
+    if (JSON.stringify(current) !== this.#reported) this.#reported = "";
+    return current;
+  }
+
+  get #current(): Report {
     const [liveness, health] = [this.#liveness, this.#health];
     if (health.kind === "failing") return { stage: "failing" };
     if (!this.#isSettled) return { stage: liveness.kind === "stalled" ? "stalled" : "new" };
@@ -146,8 +158,8 @@ export class Readiness implements Disposable {
       runner.forgiveAbsent();
     }
     // Until then, a crash that the planner discovers can still extend the wait.
-    if (this.report.stage === "proven") this.#liveness = { kind: "settled" };
-    const reported = JSON.stringify(this.report);
+    if (this.#current.stage === "proven") this.#liveness = { kind: "settled" };
+    const reported = JSON.stringify(this.#current);
     if (reported !== this.#reported) this.onChanged();
     this.#reported = reported;
   }
