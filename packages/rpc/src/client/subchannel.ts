@@ -204,7 +204,7 @@ export class Subchannel {
           this.#connections.delete(connection);
           onGone(reason);
         },
-        // As gRPC proposal A8 specifies.
+        // A client that the server disconnects for too many pings must double its interval.
         onTooManyPings: () => {
           this.#limits = { ...this.#limits, keepaliveTimeMs: this.#limits.keepaliveTimeMs * 2 };
         },
