@@ -1,4 +1,4 @@
-import { readdir, rm } from "node:fs/promises";
+import { access, link, readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { BackupLabel } from "./backup-label.ts";
 import { labelsOnThread } from "./backup-thread.ts";
@@ -102,6 +102,27 @@ export class BackupDirectory {
     return (await readdir(this.#directory)).filter(isNamed).sort();
   }
 }
+
+/**
+ * Gives a complete file its final name. Two members can choose the same name at once, and only a hard link fails atomically then.
+ * @throws Error if the name is taken
+ */
+export async function finishFile(unfinishedPath: string, path: string): Promise<void> {
+  try {
+    await link(unfinishedPath, path);
+  } catch {
+    if (await exists(path)) throw new Error("another member has written a file with the same name");
+    // The file system has no hard links.
+    await rename(unfinishedPath, path);
+  }
+  await rm(unfinishedPath, { force: true });
+}
+
+export const exists = (path: string): Promise<boolean> =>
+  access(path).then(
+    () => true,
+    () => false,
+  );
 
 /** Formats a time so that file names sort chronologically. */
 const textOf = (time: Date): string => time.toISOString().replaceAll(":", "-");

@@ -1,4 +1,4 @@
-import { access, rename, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import type { Clock, Timer } from "@conclave/base";
 import type { BackupSchedule } from "../config/options.ts";
@@ -7,7 +7,14 @@ import type { CatchUp } from "../member/catch-up.ts";
 import type { Logger } from "../observe/logger.ts";
 import { makeDirectories } from "../storage/data-directory.ts";
 import { nodeDisk } from "../storage/disk/node-disk.ts";
-import { BackupDirectory, FULL, INCREMENT, timeOf } from "./backup-directory.ts";
+import {
+  BackupDirectory,
+  exists,
+  FULL,
+  finishFile,
+  INCREMENT,
+  timeOf,
+} from "./backup-directory.ts";
 import { checkOnThread, type SaveOptions } from "./backup-thread.ts";
 import type { BackupWriter } from "./backup-writer.ts";
 import type { SavedBackup } from "./member-backup.ts";
@@ -153,9 +160,7 @@ export class ScheduledBackups {
       const since = isFullDue ? null : await this.#endOfLast(options);
       const { end, isIncrement, whyFull } = await save(since, unfinishedPath, options);
       const madePath = path + (isIncrement ? INCREMENT : FULL);
-      if (await exists(madePath))
-        throw new Error("another member has written a file with the same name");
-      await rename(unfinishedPath, madePath);
+      await finishFile(unfinishedPath, madePath);
       await nodeDisk.syncDirectory(directory);
       this.#last = { path: madePath, madeMs, end };
       if (!isIncrement) this.#lastFullMs = madeMs;
@@ -211,9 +216,3 @@ export class ScheduledBackups {
     );
   }
 }
-
-const exists = (path: string): Promise<boolean> =>
-  access(path).then(
-    () => true,
-    () => false,
-  );
