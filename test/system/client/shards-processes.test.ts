@@ -134,7 +134,8 @@ describeEachServer(
       async () => {
         const client = await clients.connect();
         const member = server.deployment.members[0]!;
-        const { dataDir, initialCluster, name } = member.settings;
+        const { initialCluster, name } = member.settings;
+        const dataDir = member.dataDirectory;
         const conclave = async (...args: string[]) => {
           const { code, stderr } = await runCommand(process.execPath, [
             conclaveServer.path,
@@ -148,6 +149,7 @@ describeEachServer(
           );
         startProcess(server, clients.namespace, "a");
         await untilWorking(client, "a");
+        await client.kv.put("backed-up", "yes");
         await conclave("snapshot", "save", `${dataDir}.db`, "--endpoints", member.endpoint);
         startProcess(server, clients.namespace, "b");
         await untilWorking(client, "a", "b");
@@ -162,6 +164,7 @@ describeEachServer(
         );
         member.start();
         await member.waitHealthy();
+        expect((await client.kv.get("backed-up"))?.text).toBe("yes");
         await expect
           .poll(async () => Math.min(...(await fences())), PATIENCE)
           .toBeGreaterThan(highest);
