@@ -1,6 +1,7 @@
 import { expect, test, vi } from "vitest";
 
 test("the unknown option prefix suggests namespace, if that is an option", async () => {
+  vi.resetModules(); // Each warning is emitted once per process.
   const { checkOptions } = await import("./arguments.ts");
   const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
   checkOptions({ prefix: "shop/" }, { namespace: 0, tls: 0 });

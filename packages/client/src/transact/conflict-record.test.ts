@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { byteStringOf } from "@conclave/base";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { ConclaveError } from "../errors.ts";
 import { bytesFrom } from "../kv/keys.ts";
 import { ConflictRecord } from "./conflict-record.ts";
@@ -31,8 +31,10 @@ test.each([
 });
 
 test("a transaction without a timeout warns after twenty conflicts over one key", async () => {
+  vi.resetModules(); // The warning is emitted once per process.
+  const conflicts = new (await import("./conflict-record.ts")).ConflictRecord();
   const warned = once(process, "warning");
-  messageAfter(...Array<string>(20).fill("n"));
+  for (let count = 0; count < 20; count += 1) conflicts.add(byteStringOf(bytesFrom("n")));
   const [warning] = await warned;
   expect(warning).toMatchObject({ code: "CONCLAVE_TRANSACT_CONFLICTS" });
   expect(warning.message).toContain('key "n" changes on every attempt');

@@ -1,20 +1,8 @@
-import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
+import { freePorts } from "../../../../test/support/free-ports.ts";
 import { type Logger, silentLogger } from "../observe/logger.ts";
 import { startServer } from "../server.ts";
 import { IN_MEMORY } from "../testing/running-member.ts";
-
-/** Held until all are allocated, so that they are distinct. */
-async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer());
-  const ports: number[] = [];
-  for (const server of servers) {
-    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-    ports.push((server.address() as { readonly port: number }).port);
-  }
-  for (const server of servers) await new Promise((resolve) => server.close(resolve));
-  return ports;
-}
 
 test("a member that is left without a majority logs that writes have stopped", async () => {
   const urls = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
