@@ -9,7 +9,8 @@ import { builtRelease, RELEASES } from "./releases.ts";
 /** Releases that lack some of the current log commands. */
 const WITHOUT_COMMANDS: readonly string[] = ["4fce948"];
 const WITHOUT_USER_LIMITS: readonly string[] = ["4fce948", "7c6e8af"];
-const TIMEOUT_MS = 300_000;
+/** Includes building the release. */
+const TIMEOUT_MS = 600_000;
 const SNAPSHOT_COUNT = 40;
 /** Enough for the members to truncate their logs in every phase. */
 const WRITES_PER_PHASE = 1.5 * SNAPSHOT_COUNT;
@@ -112,12 +113,13 @@ for (const { commit, title } of RELEASES) {
       };
       await goOn();
       for (const [at, member] of cluster.members.entries()) {
-        if (isLacking && at > 0) {
-          await expect(downgrade(cluster.member("m1"))).rejects.toThrow("runs an earlier release");
-        }
         if (WITHOUT_USER_LIMITS.includes(commit) && at > 0) {
+          // The refusal has another reason until the old members have connected to m1.
           const limiting = () => limitUser(cluster.member("m1"));
           await eventually(() => expect(limiting()).rejects.toThrow("runs an earlier release"));
+        }
+        if (isLacking && at > 0) {
+          await expect(downgrade(cluster.member("m1"))).rejects.toThrow("runs an earlier release");
         }
         await member.terminate();
         await goOn();
