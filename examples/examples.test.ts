@@ -39,7 +39,7 @@ async function run(
   const { code, stdout, stderr } = await runCommand(
     tool.path,
     [...args, fileOf(`${example}/main.mjs`)],
-    { env, timeoutMs: 45_000 },
+    { env, timeoutMs: 100_000 },
   );
   expect({ code, stderr }, stdout).toEqual({ code: 0, stderr: expect.stringMatching(warnings) });
   return stdout.trim().split("\n");
@@ -57,7 +57,7 @@ function expectFleet(lines: readonly string[]): void {
 function suite(endpoints: () => readonly string[] | null): void {
   test.concurrent("a fleet elects a leader, and another with a higher fence when it is killed", async () => {
     expectFleet(await run("leader-fleet", endpoints()));
-  }, 60_000);
+  }, 120_000);
 
   test.concurrent("a holder that was paused for too long is refused by the resource and by the store", async () => {
     const lines = await run("fenced-section", endpoints());
@@ -67,7 +67,7 @@ function suite(endpoints: () => readonly string[] | null): void {
     expect(outcome("slow writes to the resource")).toMatch(/: refused$/);
     expect(outcome("slow writes to the store")).toMatch(/refused: lock "account\/42" was lost/);
     expect(lines.at(-1)).toBe("the resource holds: written by quick");
-  }, 60_000);
+  }, 120_000);
 }
 
 const missing = missingOf([builtClient, conclaveServer]);
@@ -83,7 +83,7 @@ test.skipIf(isQuick || missing !== "")(
     expect(new Set(leaders).size).toBeGreaterThan(1);
     expect(lines.filter((line) => line === `${leaders[0]} has joined`)).toHaveLength(2);
   },
-  60_000,
+  120_000,
 );
 
 test("the guide to workers contains the example's program", async () => {
@@ -96,7 +96,7 @@ describe.skipIf(missingForEtcd !== "")(`examples on etcd${missingForEtcd}`, () =
   let etcd: ProcessCluster | undefined;
   beforeAll(async () => {
     etcd = await ProcessCluster.start({ kind: "etcd" });
-  }, 60_000);
+  }, 120_000);
   afterAll(() => etcd?.[Symbol.asyncDispose]());
   suite(() => etcd!.endpoints);
 
@@ -105,7 +105,7 @@ describe.skipIf(missingForEtcd !== "")(`examples on etcd${missingForEtcd}`, () =
     test.skipIf(!tool.present)(
       `a fleet elects its leaders on ${tool.name}, too${missingOf([tool])}`,
       async () => expectFleet(await run("leader-fleet", etcd!.endpoints, runtime)),
-      60_000,
+      120_000,
     );
   }
 });

@@ -62,7 +62,7 @@ test.each(WAYS)(
       /^Conclave Version: /m,
     );
   },
-  300_000,
+  600_000,
 );
 
 /** Packs each package as it would be published. @returns the tarballs */

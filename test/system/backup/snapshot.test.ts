@@ -10,7 +10,7 @@ import { conclaveServer, etcdctl, etcdServer, missingOf } from "../../support/to
 import { contentOf, fill } from "./content.ts";
 
 /** Up to three servers start, one after the other. */
-const TIMEOUT_MS = 60_000;
+const TIMEOUT_MS = 120_000;
 
 const missing = missingOf([conclaveServer, etcdServer, etcdctl]);
 

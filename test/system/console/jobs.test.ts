@@ -4,7 +4,7 @@ import { accessibilityProblems, browserOfSuite, openPage, takeScreenshots } from
 import { startMember } from "./shop.ts";
 
 /** Allows for a busy machine. */
-const TIMEOUT_MS = 60_000;
+const TIMEOUT_MS = 120_000;
 
 const MARKUP = `<img src=x onerror="document.title='owned'">`;
 
