@@ -94,6 +94,23 @@ describe("balance", () => {
   });
 });
 
+test("a stage that reaches the cluster late does not replace a newer one", () =>
+  simulate({ seed: 1, members: 3 }, async (sim) => {
+    await fleet(sim, 10, {});
+    const [joiner] = await fleet(sim, 10, { settle: "4s", name: "joiner" });
+    // It reports its trial when it has settled, and repeats that request on another member.
+    await sim.advance("1950ms");
+    sim.cut(joiner.client, sim.leader!);
+    await sim.advance("10s");
+    sim.heal();
+    await sim.advance("5s");
+    const stages = sim.history.changes
+      .filter(({ key }) => key.startsWith(`${PREFIX}group/worker/joiner/`))
+      .map(({ value }) => JSON.parse(value!).stage);
+    expect(stages).toEqual(["new", "trial", "proven"]);
+    checkSettled(sim, 10, 2);
+  }));
+
 describe("handover", () => {
   simulated("a move waits for the body, whose checkpoint the next owner reads", async (sim) => {
     const client = sim.client();

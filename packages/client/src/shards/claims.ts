@@ -50,9 +50,9 @@ export interface Membership {
  * Creates and deletes the owner keys of one registration, so that they follow its assignment. Events move shards through the
  * states of a {@link ClaimTable}, and one loop sends the requests that those states call for, one at a time.
  *
- * A request without a response can arrive at any later time, and must be harmless then. A claim is conditional on the mod
- * revision of the registration, which is rewritten after such a request. A release applies only to keys that were created
- * before it was sent.
+ * A request without a response can arrive at any later time, and must be harmless then. Claims and writes of the registration
+ * are conditional on its mod revision, and it is rewritten after such a request. A release applies only to keys that were
+ * created before it was sent.
  */
 export class Claims {
   readonly #context: ClientContext;
@@ -418,10 +418,19 @@ export class Claims {
     this.#published = value;
     const write = term.lost.aborted ? op.delete(term.key) : op.put(term.key, value, { leaseId });
     try {
-      const txn = this.#context.txn().if(compare({ key: term.key }).leaseId.eq(leaseId));
-      const { succeeded, revision } = await txn
+      const stored = compare({ key: term.key });
+      const { succeeded, revision, results } = await this.#context
+        .txn()
+        .if(stored.leaseId.eq(leaseId), stored.modRevision.eq(this.#registeredAt))
         .then(write)
+        .else(op.get(term.key))
         .commitAs("once", { signal: this.#over.signal, isMovable: true });
+      if (!succeeded && results[0]?.leaseId === leaseId) {
+        // A write without a response took effect, or the store was restored.
+        this.#registeredAt = results[0].modRevision;
+        this.#published = null;
+        return await this.#publish();
+      }
       this.#registeredAt = revision;
       this.#revision = revision;
       if (!succeeded && !term.lost.aborted) await term.verify();
