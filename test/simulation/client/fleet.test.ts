@@ -1,7 +1,7 @@
 /** A fleet in the simulator. Each client has a default session, a registration and a campaign. */
 
 import { testSeed } from "@conclave/base/testing";
-import type { Client } from "@conclave/client";
+import type { Client, RetryOptions } from "@conclave/client";
 import { Channel } from "@conclave/rpc";
 import { mutualExclusion, type Simulation, simulate } from "@conclave/testing";
 import { Cluster, Lease, Maintenance, Watch } from "@conclave/wire";
@@ -128,7 +128,7 @@ test("a renewal that waits for its batch ends with its stream", () =>
   }));
 
 describe("clients of members that have 1,400 streams each", () => {
-  async function joinBusyCluster(sim: Simulation, count: number) {
+  async function joinBusyCluster(sim: Simulation, count: number, retry: RetryOptions = {}) {
     const handler = { onMessage: () => {}, onEnd: () => {} };
     for (const other of [sim.client(), sim.client(), sim.client()]) {
       await other.kv.get("connect");
@@ -137,7 +137,7 @@ describe("clients of members that have 1,400 streams each", () => {
     }
     await sim.sleep("1s");
     const clients = Array.from({ length: count }, () =>
-      sim.client({ session: { fastFailover: true } }),
+      sim.client({ retry, session: { fastFailover: true } }),
     );
     await Promise.all(clients.map((client, at) => client.locks.acquire(`jobs/${at}`)));
     await sim.sleep("4s");
@@ -199,6 +199,68 @@ describe("clients of members that have 1,400 streams each", () => {
       // The wait is limited, even if the responses stay slow.
       await Promise.all([reopened, sim.sleep("40s")]);
       expect(slow.map(({ session }) => session.state)).toEqual(slow.map(() => "held"));
+    }),
+  );
+
+  /** Pauses the clients until their sessions have expired. */
+  async function expireSessions(sim: Simulation, clients: readonly Client[]): Promise<void> {
+    await Promise.all(clients.map((client) => sim.pause(client)));
+    await sim.sleep("8s");
+    for (const client of clients) sim.resume(client);
+    for (const { session, context } of clients)
+      expect([session.state, context.transport.fleetSpreadMs > 0]).toEqual(["lost", true]);
+  }
+
+  test.for([
+    { retries: 0, withinMs: 100 },
+    { retries: 7, withinMs: 4_000 },
+  ])(
+    "fail to replace a session in an outage after $retries retries",
+    { timeout: 60_000 },
+    ({ retries, withinMs }) =>
+      simulate({ seed: 1 }, async (sim) => {
+        const [client] = await joinBusyCluster(sim, 1, { retries });
+        await expireSessions(sim, [client!]);
+        for (const member of [0, 1, 2]) sim.kill(member);
+        await sim.sleep("1s");
+        const startedMs = sim.nowMs;
+        await expect(client!.context.sessions.usable().open()).rejects.toMatchObject({
+          code: "UNAVAILABLE",
+          outcome: "not-applied",
+        });
+        expect(sim.nowMs - startedMs).toBeLessThan(withinMs);
+      }),
+  );
+
+  test("end a call on time while its session is held back", { timeout: 60_000 }, () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const stop = new AbortController();
+      const [timeout, { signal }] = ["5s" as const, stop];
+      const calls: readonly (readonly [string, (client: Client) => Promise<unknown>])[] = [
+        ["TIMEOUT", ({ locks }) => locks.acquire("a", { timeout })],
+        ["TIMEOUT", ({ locks }) => locks.acquire("b", { timeout, session: "own" })],
+        ["TIMEOUT", (client) => client.election("c").campaign({ timeout })],
+        ["TIMEOUT", ({ services }) => services.register("d", { addr: "d:80" }, { timeout })],
+        ["CANCELLED", ({ locks }) => locks.acquire("e", { signal })],
+        ["CANCELLED", (client) => client.election("f").campaign({ signal })],
+        ["CANCELLED", ({ services }) => services.register("g", { addr: "g:80" }, { signal })],
+        ["CLOSED", ({ locks }) => locks.acquire("h")],
+      ];
+      const clients = await joinBusyCluster(sim, calls.length);
+      for (const client of clients) sim.delay(client, "600ms");
+      await expireSessions(sim, clients);
+      const callsOf = recordCalls();
+      const ends: unknown[] = [];
+      for (const [at, [, call]] of calls.entries())
+        call(clients[at]!).catch(({ code }) => (ends[at] = code));
+      await sim.sleep(timeout);
+      stop.abort();
+      const closed = vi.fn();
+      void clients.at(-1)!.close().then(closed);
+      await sim.sleep("510ms"); // A wait that has timed out looks for the holder for 500 ms.
+      expect(callsOf(Lease.LeaseGrant)).toEqual([]);
+      expect(ends).toEqual(calls.map(([code]) => code));
+      expect(closed).toHaveBeenCalled();
     }),
   );
 

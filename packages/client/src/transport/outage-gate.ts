@@ -2,7 +2,7 @@ import { nextBelow } from "@conclave/base";
 import { Lease } from "@conclave/wire";
 import { pause } from "../abort.ts";
 import { ConclaveError, hasCode } from "../errors.ts";
-import { BACKGROUND_DELAY, isCertificateFailure } from "../retry.ts";
+import { BACKGROUND_DELAY, isCertificateFailure, isUncertain } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Transport } from "./transport.ts";
 
@@ -61,7 +61,7 @@ export class OutageGate {
     let lateFromMs = previous === null ? clock.nowMs() + OVERLOADED_MS : Number.NEGATIVE_INFINITY;
     let spreadMs = Math.max(SPREAD_MS.min, this.#transport.fleetSpreadMs);
     for (; spreadMs <= SPREAD_MS.max; spreadMs *= 2) {
-      const timeout = await this.#timeoutOfProbe(signal);
+      const timeout = await this.#timeoutOfProbe(previous !== null, signal);
       if (timeout !== null) throw await this.#currentCause(previous ?? timeout, signal);
       if (clock.nowMs() < lateFromMs) return;
       const delayMs = nextBelow(prng, spreadMs);
@@ -81,13 +81,15 @@ export class OutageGate {
     return new ConclaveError("UNAVAILABLE", previous.outcome, (error as Error).message);
   }
 
-  async #timeoutOfProbe(signal: AbortSignal): Promise<ConclaveError | null> {
+  /** @throws UNAVAILABLE if it does not wait for a connection and gets none within the client's retries, as the step would */
+  async #timeoutOfProbe(waitForReady: boolean, signal: AbortSignal): Promise<ConclaveError | null> {
     try {
       // The leader answers this call, and it needs no permission. "once" gives its first attempt the whole timeout.
-      await this.#transport.call(Lease.LeaseTimeToLive, {}, "once", { signal, waitForReady: true });
+      await this.#transport.call(Lease.LeaseTimeToLive, {}, "once", { signal, waitForReady });
       return null;
     } catch (error) {
       signal.throwIfAborted();
+      if (!waitForReady && hasCode(error, "UNAVAILABLE") && !isUncertain(error)) throw error;
       if (!hasCode(error, "TIMEOUT")) return null;
       return new ConclaveError("UNAVAILABLE", "not-applied", error.message);
     }
