@@ -1,5 +1,5 @@
 import { readdirSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { readdir, readlink, realpath, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { nextBelow, nextChance, type Prng, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
@@ -76,6 +76,15 @@ function tablesIn(path: string): readonly string[] {
   return readdirSync(path).filter((name) => name.endsWith(".ldb"));
 }
 
+/** The files in a directory that this process has open. Only Linux lists them. */
+async function openFilesIn(path: string): Promise<readonly string[]> {
+  if (process.platform !== "linux") return [];
+  const descriptors = await readdir("/proc/self/fd");
+  const links = descriptors.map((each) => readlink(`/proc/self/fd/${each}`).catch(() => ""));
+  const directory = await realpath(path);
+  return (await Promise.all(links)).filter((file) => file.startsWith(directory));
+}
+
 /** Blocks this thread while LevelDB's thread continues. */
 function waitUntil(isSo: () => boolean): void {
   const cell = new Int32Array(new SharedArrayBuffer(4));
@@ -141,7 +150,7 @@ test("a missing table causes a fallback to LevelDB instead of reading as empty",
   await level.close();
 });
 
-test("compressed tables are left to LevelDB", async () => {
+test("compressed tables are left to LevelDB, and closed", async () => {
   const path = await temporaryDirectory();
   for (const key of ["a", "b"]) {
     const packed = new Level<string, string>(path, { compression: true });
@@ -152,6 +161,7 @@ test("compressed tables are left to LevelDB", async () => {
   expect(await readPastLevel(level)).toBeNull();
   expect(await readByLevel(level)).toHaveLength(2);
   await level.close();
+  expect(await openFilesIn(path)).toEqual([]);
 });
 
 test("a visitor's error is passed on unchanged, and leaves no file open", async () => {
@@ -163,4 +173,5 @@ test("a visitor's error is passed on unchanged, and leaves no file open", async 
   });
   await expect(reading).rejects.toThrow("not mine");
   await level.close();
+  expect(await openFilesIn(path)).toEqual([]);
 });

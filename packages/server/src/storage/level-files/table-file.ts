@@ -239,8 +239,13 @@ export class TableCursor {
   /** Opens a cursor at the first record. @throws TableUnreadable */
   static async open(path: string, sizeBytes: number): Promise<TableCursor> {
     const cursor = new TableCursor(await TableFile.open(path, sizeBytes));
-    if (await cursor.nextOfNextWindow()) return cursor;
-    throw new TableUnreadable(`the LevelDB table ${path} is empty`);
+    try {
+      if (await cursor.nextOfNextWindow()) return cursor;
+      throw new TableUnreadable(`the LevelDB table ${path} is empty`);
+    } catch (error) {
+      await cursor.close();
+      throw error;
+    }
   }
 
   /** The buffer that contains the value. Valid until the cursor advances. */
