@@ -225,7 +225,6 @@ describe("the peer's limits and ours", () => {
     expect(ended.response).toBe("answer");
   });
 
-  // grpc proposal A8
   test("too_many_pings halves the ping rate", () => {
     const server = new RawServer(keepalive);
     server.call();

@@ -21,7 +21,7 @@ import { MESSAGE_PREFIX_BYTES } from "../http2/stream.ts";
 import { type CallConnection, type ClientCall, UnaryClientCall } from "./client-call.ts";
 
 const USER_AGENT = "conclave-rpc/0.1";
-/** The GOAWAY debug data for a client that pings too often (gRPC proposal A8). */
+/** The GOAWAY debug data for a client that pings too often. */
 const TOO_MANY_PINGS = "too_many_pings";
 const CHALLENGE_PING = new Uint8Array(8);
 /** The number of paths whose encoded header prefix is cached, per connection. */
