@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { deferred } from "@conclave/base";
 import type { Term } from "@conclave/client";
 import { expect, test } from "vitest";
@@ -38,6 +39,7 @@ describeEachServer(
         code: "LEADERSHIP_LOST",
         outcome: "not-applied",
       });
+      await sleep(1_000); // A second term would first need a new session and a campaign.
       expect(terms).toBe(1);
       ending.resolve();
       await leading;
