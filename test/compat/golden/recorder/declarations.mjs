@@ -195,6 +195,8 @@ class DeclarationWriter {
       if (isHidden(node)) return undefined;
       if (isMethod(node)) return this.#property(node, visit);
       if (ts.isIdentifier(node) && isReference(node)) return this.#reference(node, needed);
+      const declared = node.parent === root && this.checker.getSymbolAtLocation(node);
+      if (declared && needed.has(declared)) return localName(declared, needed);
       return ts.visitEachChild(node, visit, context);
     };
     return /** @type {Root} */ (ts.visitEachChild(root, visit, context));
@@ -234,7 +236,7 @@ class DeclarationWriter {
     const symbol = this.#original(found);
     const isBase = ts.isExpressionWithTypeArguments(node.parent);
     // Refer to a local copy of a base class, because some classes are exported only as types and cannot be extended.
-    if (isBase && needed.has(symbol)) return factory.createIdentifier(symbol.name);
+    if (isBase && needed.has(symbol)) return localName(symbol, needed);
     const known = this.#public.get(symbol);
     if (known !== undefined) return factory.createIdentifier(known);
     const isImported = found.declarations?.some(ts.isImportSpecifier) ?? false;
@@ -249,8 +251,14 @@ class DeclarationWriter {
       if (this.#isShallow && isPart) return factory.createIdentifier("any");
       needed.add(symbol);
     }
-    return factory.createIdentifier(symbol.name);
+    return localName(symbol, needed);
   }
+}
+
+/** Two modules can declare the same name, and their declarations must not merge. @param {ts.Symbol} symbol @param {Set<ts.Symbol>} needed */
+function localName(symbol, needed) {
+  const rank = [...needed].filter(({ name }) => name === symbol.name).indexOf(symbol);
+  return factory.createIdentifier(rank > 0 ? `${symbol.name}_${rank}` : symbol.name);
 }
 
 /** @param {ts.Symbol} imported */
@@ -277,6 +285,8 @@ const isMethod = (node) => ts.isMethodDeclaration(node) || ts.isMethodSignature(
 function isHidden(node) {
   if (!ts.isClassElement(node) && !ts.isTypeElement(node)) return false;
   if (ts.getJSDocTags(node).some(({ tagName }) => tagName.text === "internal")) return true;
+  // The build replaces the members of an opaque type with this one.
+  if (node.name?.getText().startsWith("[opaque")) return true;
   if (!ts.isClassElement(node)) return false;
   if (node.name !== undefined && ts.isPrivateIdentifier(node.name)) return true;
   const hidden = ts.ModifierFlags.Private | ts.ModifierFlags.Protected;
