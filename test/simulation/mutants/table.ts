@@ -9,12 +9,10 @@ export function mutantsSection(verdicts: readonly Verdict[], options: HuntOption
   const seeds = killed.map((verdict) => verdict.seeds).sort((a, b) => a - b);
   const median = seeds[Math.floor(seeds.length / 2)] ?? 0;
   return [
-    "## Known bugs, put back",
+    "## Known bugs",
     "",
-    "Each row is a change of the shipped sources that brings a historical bug, or a classic mistake of Raft, back. The simulator of whole",
-    "members (`cluster`) or that of consensus alone (`consensus`) has to find it, by seeds from the first on; the seed that does must pass",
-    "without the change. `npm run test:all` hunts all of consensus, and a third of the others each day. `npm run mutants -- --all --report`",
-    "hunts all of them, the few too that take hundreds of seeds of whole members.",
+    "Each row is a source edit that reintroduces a historical bug, or a classic mistake in Raft. The simulator of whole members (`cluster`)",
+    "or of consensus alone (`consensus`) must detect it, with a seed that passes without the edit.",
     "",
     `${dayAndMachine()}: ${killed.length} of ${verdicts.length} killed, within ${options.seedsMax} seeds from ${options.firstSeed} on;`,
     `the median needs ${median}, the slowest ${seeds.at(-1) ?? 0}.`,
