@@ -7,8 +7,8 @@ import { recordedSdks } from "./releases.ts";
 const directions = recordedSdks()
   .filter(({ keys }) => "shards" in keys)
   .flatMap(({ commit, sdk }) => [
-    { title: `${commit} first`, connects: [sdk.connect, connect] },
-    { title: `the current SDK before ${commit}`, connects: [connect, sdk.connect] },
+    { title: `${commit} first`, commit, connects: [sdk.connect, connect] },
+    { title: `the current SDK before ${commit}`, commit, connects: [connect, sdk.connect] },
   ]);
 
 const poll = <Value>(read: () => Value) => expect.poll(read, { interval: 10, timeout: 25_000 });
@@ -20,15 +20,16 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-describe.each(directions)("$title", ({ connects }) => {
-  /** The options that only the current SDK has are given only to it. */
+describe.each(directions)("$title", ({ commit, connects }) => {
+  /** Work moves only after a renewal, so the TTL sets the test's duration. 384c1d0 has no `settle`. */
   async function open(at: number, namespace: string) {
     const client: Client = await connects[at]!(server.endpoint, {
       namespace,
-      session: { ttl: "60s" },
+      session: { ttl: "15s" },
     });
     onTestFinished(() => client.close({ grace: 0 }));
-    return { client, own: connects[at] === connect ? { settle: 200 } : {} };
+    const hasSettle = connects[at] === connect || commit !== "384c1d0";
+    return { client, own: hasSettle ? { settle: 200 } : {} };
   }
 
   test("workers share the shards, follow each other's changes, and take over the planning", async () => {
