@@ -88,9 +88,7 @@ describe.skipIf(!canRun)("an almost full disk (a loop mount; needs root)", () =>
     // The remaining data, plus what the start wrote, must fit in the 27 MiB that the ballast frees.
     const { header } = await client.call("KV.DeleteRange", { key: "0", range_end: "3/7" });
     await client.call("KV.Compact", { revision: header.revision, physical: true });
-    // LevelDB releases the compacted space with a delay.
-    const defragment = () => client.call("Maintenance.Defragment", {}, { timeoutMs: 60_000 });
-    await eventually(defragment, 30_000);
+    await client.call("Maintenance.Defragment", {}, { timeoutMs: 60_000 });
     disk.freeSpace();
     await eventually(() => put(member, "served again"), 20_000);
     const left = (await client.call("KV.Range", all)).kvs.map(({ key }) => key.toString());

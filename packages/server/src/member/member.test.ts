@@ -1,7 +1,14 @@
 import { seededPrng, VirtualClock } from "@conclave/base";
 import { clockTurn } from "@conclave/rpc";
 import { CommandKind, type CommandResult } from "@conclave/state-machine";
-import { AlarmAction, AlarmRequest, AlarmType, PutRequest, RangeRequest } from "@conclave/wire";
+import {
+  AlarmAction,
+  AlarmRequest,
+  AlarmType,
+  CompactionRequest,
+  PutRequest,
+  RangeRequest,
+} from "@conclave/wire";
 import { expect, onTestFinished, test } from "vitest";
 import { silentLogger } from "../observe/logger.ts";
 import { openVolatileStorage } from "../storage/recovery.ts";
@@ -63,7 +70,7 @@ async function lonelyMember() {
     });
     return until(() => outcome);
   };
-  return { member, until, propose };
+  return { member, clock, until, propose };
 }
 
 test("a single member elects itself, publishes its name, and answers a command once it is applied", async () => {
@@ -117,4 +124,29 @@ test("a stopping member rejects all pending requests", async () => {
   member.consensus.readLinearizable(waiter);
   member.stop();
   expect(told).toEqual(["etcdserver: server stopped", "etcdserver: server stopped"]);
+});
+
+test("a defragmentation waits for a sweep that a reader holds, but at most 30 seconds", async () => {
+  const { member, clock, until, propose } = await lonelyMember();
+  const { state, consensus } = member;
+  member.start();
+  await until(() => (consensus.isLeading ? true : null));
+  const put = PutRequest.encode({ key: Buffer.from("key") });
+  await propose(CommandKind.PUT, put);
+  await propose(CommandKind.PUT, put);
+  const release = state.sweeper.hold();
+  await propose(CommandKind.COMPACT, CompactionRequest.encode({ revision: 3 }));
+  const ends: string[] = [];
+  const defragment = () =>
+    void state.defragment().then(() => ends.push(state.machine.needsCompaction ? "held" : "swept"));
+  defragment();
+  const startMs = clock.nowMs();
+  for (const afterMs of [9_000, 18_000, 27_000, 29_900]) {
+    await until(() => (clock.nowMs() - startMs >= afterMs ? true : null));
+  }
+  expect(ends).toEqual([]);
+  defragment();
+  expect(await until(() => ends[0] ?? null)).toBe("held");
+  release();
+  expect(await until(() => ends[1] ?? null)).toBe("swept");
 });

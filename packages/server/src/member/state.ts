@@ -21,6 +21,10 @@ import { WatchThrottle } from "./watch-throttle.ts";
 /** Size of the store's metadata. Included so that no store reports a size of 0. */
 const BOOKKEEPING_BYTES = 64;
 
+/** How long a defragmentation waits for the sweep, which a slow reader or further compactions can delay indefinitely. Milliseconds. */
+const SWEEP_WAIT_MS_MAX = 30_000;
+const SWEEP_POLL_MS = 20;
+
 /** Keys and events delivered to lagging watchers per turn. Count. */
 const CATCH_UP_BUDGET = 2_000;
 
@@ -206,8 +210,14 @@ export class MemberState {
     return { clusterId, memberId: id, revision, raftTerm: this.#raft.term };
   }
 
-  /** See {@link defragment}. */
-  defragment(): Promise<string | null> {
+  /** See {@link defragment}. LevelDB can free a compacted record only after the sweep has deleted it and the store has written that. */
+  async defragment(): Promise<string | null> {
+    const { clock } = this.#o;
+    const deadlineMs = clock.nowMs() + SWEEP_WAIT_MS_MAX;
+    while (this.machine.needsCompaction && !this.#isStopped && clock.nowMs() < deadlineMs) {
+      await new Promise<void>((resolve) => clock.setTimer(SWEEP_POLL_MS, resolve));
+    }
+    await this.store.sync();
     return defragment(this.store, this.machine, this.#o.diskSpace ?? null);
   }
 
