@@ -1,36 +1,88 @@
 import { randomBytes } from "node:crypto";
-import { expect, test } from "vitest";
+import { once } from "node:events";
+import { connect } from "node:http2";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { eventually } from "../../support/eventually.ts";
 import { rawClientOf } from "../../support/member-clients.ts";
+import type { MemberProcess } from "../../support/member-process.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { conclaveServer } from "../../support/tools.ts";
 
 const MIB = 1024 * 1024;
 
-test.skipIf(!conclaveServer.present).each([
-  { physical: true, keys: 40, valueBytes: MIB },
-  { physical: false, keys: 40, valueBytes: MIB },
-  { physical: false, keys: 40_000, valueBytes: 1024 },
-])(
-  "one defragmentation directly after a compaction frees $keys deleted keys (physical: $physical)",
-  async ({ physical, keys, valueBytes }) => {
-    await using cluster = await ProcessCluster.start({});
-    const client = rawClientOf(cluster.members[0]!);
-    const value = randomBytes(valueBytes / 2).toString("hex");
-    const keysPerTxn = Math.min(100, MIB / valueBytes);
-    for (let first = 0; first < keys; first += keysPerTxn) {
-      const success = Array.from({ length: keysPerTxn }, (_, at) => ({
-        request_put: { key: `big/${first + at}`, value },
-      }));
-      await client.call("KV.Txn", { success });
-    }
-    const sizeMiB = async () => Number((await client.call("Maintenance.Status", {})).dbSize) / MIB;
-    expect(await sizeMiB()).toBeGreaterThan(30);
-    const { header } = await client.call("KV.DeleteRange", { key: "big/", range_end: "big0" });
-    await client.call("KV.Put", { key: "kept", value: "v" });
-    await client.call("KV.Compact", { revision: header.revision + 1, physical });
-    await client.call("Maintenance.Defragment", {}, { timeoutMs: 60_000 });
-    expect(await sizeMiB()).toBeLessThan(1);
-    expect((await client.call("KV.Range", { key: "kept" })).kvs).toHaveLength(1);
-  },
-  120_000,
-);
+async function sizeMiB(member: MemberProcess): Promise<number> {
+  return Number((await rawClientOf(member).call("Maintenance.Status", {})).dbSize) / MIB;
+}
+
+async function fill(member: MemberProcess, keys: number, valueBytes: number): Promise<void> {
+  const value = randomBytes(valueBytes / 2).toString("hex");
+  const keysPerTxn = Math.min(100, MIB / valueBytes);
+  for (let first = 0; first < keys; first += keysPerTxn) {
+    const success = Array.from({ length: keysPerTxn }, (_, at) => ({
+      request_put: { key: `big/${first + at}`, value },
+    }));
+    await rawClientOf(member).call("KV.Txn", { success });
+  }
+  expect(await sizeMiB(member)).toBeGreaterThan(30);
+}
+
+async function deleteAndCompact(member: MemberProcess, physical: boolean): Promise<void> {
+  const client = rawClientOf(member);
+  const { header } = await client.call("KV.DeleteRange", { key: "big/", range_end: "big0" });
+  await client.call("KV.Put", { key: "kept", value: "v" });
+  await client.call("KV.Compact", { revision: header.revision + 1, physical });
+}
+
+/** Starts a call whose response is not read. @returns a function that cancels it */
+async function stall(member: MemberProcess, path: string, request: Buffer): Promise<() => void> {
+  const session = connect(`http://${member.endpoint}`).on("error", () => {});
+  onTestFinished(() => session.destroy());
+  const stream = session.request({
+    ":method": "POST",
+    ":path": path,
+    "content-type": "application/grpc",
+    te: "trailers",
+  });
+  stream.on("error", () => {});
+  stream.end(Buffer.concat([Buffer.of(0, 0, 0, 0, request.length), request]));
+  await once(stream, "readable");
+  return () => session.destroy();
+}
+
+describe.skipIf(!conclaveServer.present)("one defragmentation", { timeout: 120_000 }, () => {
+  test.each([
+    { physical: true, keys: 40, valueBytes: MIB },
+    { physical: false, keys: 40, valueBytes: MIB },
+    { physical: false, keys: 40_000, valueBytes: 1024 },
+  ])(
+    "directly after a compaction frees $keys deleted keys (physical: $physical)",
+    async ({ physical, keys, valueBytes }) => {
+      await using cluster = await ProcessCluster.start({});
+      const [member] = cluster.members as [MemberProcess];
+      const client = rawClientOf(member);
+      await fill(member, keys, valueBytes);
+      await deleteAndCompact(member, physical);
+      await client.call("Maintenance.Defragment", {}, { timeoutMs: 60_000 });
+      expect(await sizeMiB(member)).toBeLessThan(1);
+      expect((await client.call("KV.Range", { key: "kept" })).kvs).toHaveLength(1);
+    },
+  );
+
+  test.each([
+    { reader: "backup", path: "/etcdserverpb.Maintenance/Snapshot", request: "" },
+    { reader: "range", path: "/etcdserverpb.KV/Range", request: "\x0a\x04big/\x12\x04big0" },
+  ])(
+    "during a stalled $reader succeeds within etcdctl's timeout, and frees the space afterwards",
+    async ({ path, request }) => {
+      await using cluster = await ProcessCluster.start({});
+      const [member] = cluster.members as [MemberProcess];
+      await fill(member, 40_000, 1024);
+      const cancel = await stall(member, path, Buffer.from(request));
+      await deleteAndCompact(member, false);
+      await rawClientOf(member).call("Maintenance.Defragment", {}, { timeoutMs: 5_000 });
+      expect(await sizeMiB(member)).toBeGreaterThan(30);
+      cancel();
+      await eventually(async () => expect(await sizeMiB(member)).toBeLessThan(1), 20_000);
+    },
+  );
+});

@@ -251,7 +251,7 @@ export class Admin {
   }
 
   /**
-   * Returns a member's unused storage to the file system. The member does not serve requests while it defragments. Set a long `timeout`.
+   * Returns a member's unused storage to the file system. Conclave keeps serving requests meanwhile; etcd does not. Set a long `timeout`.
    * @throws ConclaveError TIMEOUT with the outcome `"unknown"`, in which case defragmentation continues; FAILED_PRECONDITION if there is not
    * enough free disk space; UNAVAILABLE, CANCELLED
    */

@@ -46,7 +46,7 @@ export function registerMaintenanceService(
   });
   forVoters(Maintenance.Defragment, (call) => {
     void answerLater(call, async () => {
-      const refusal = await member.state.defragment();
+      const refusal = await member.state.defragmenter.run(call.deadlineMs);
       if (refusal === null) return DefragmentResponse.encode({});
       call.fail(Status.FAILED_PRECONDITION, refusal);
       return null;

@@ -138,7 +138,9 @@ test("a defragmentation waits for a sweep that a reader holds, but at most 30 se
   await propose(CommandKind.COMPACT, CompactionRequest.encode({ revision: 3 }));
   const ends: string[] = [];
   const defragment = () =>
-    void state.defragment().then(() => ends.push(state.machine.needsCompaction ? "held" : "swept"));
+    void state.defragmenter
+      .run(Number.POSITIVE_INFINITY)
+      .then(() => ends.push(state.machine.needsCompaction ? "held" : "swept"));
   defragment();
   const startMs = clock.nowMs();
   for (const afterMs of [9_000, 18_000, 27_000, 29_900]) {
@@ -149,4 +151,19 @@ test("a defragmentation waits for a sweep that a reader holds, but at most 30 se
   expect(await until(() => ends[0] ?? null)).toBe("held");
   release();
   expect(await until(() => ends[1] ?? null)).toBe("swept");
+});
+
+test("a waiting defragmentation is refused when the member stops", async () => {
+  const { member, until, propose } = await lonelyMember();
+  member.start();
+  await until(() => (member.consensus.isLeading ? true : null));
+  await propose(CommandKind.PUT, PutRequest.encode({ key: Buffer.from("key") }));
+  member.state.sweeper.hold();
+  await propose(CommandKind.COMPACT, CompactionRequest.encode({ revision: 2 }));
+  let refusal: string | null = null;
+  void member.state.defragmenter.run(Number.POSITIVE_INFINITY).then((result) => {
+    refusal = result;
+  });
+  member.stop();
+  expect(await until(() => refusal)).toBe("the member is stopping");
 });

@@ -11,7 +11,7 @@ import type { ResponseHeader } from "@conclave/wire";
 import type { StateInstall } from "../storage/state/state-install.ts";
 import type { DurableStateStore } from "../storage/state/state-store.ts";
 import { CompactionSweeper } from "./compaction-sweeper.ts";
-import { defragment } from "./defragment.ts";
+import { Defragmenter } from "./defragmenter.ts";
 import { LONG_READ_LIMITS, LongReads } from "./long-reads.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { SlowRequests } from "./slow-requests.ts";
@@ -20,10 +20,6 @@ import { WatchThrottle } from "./watch-throttle.ts";
 
 /** Size of the store's metadata. Included so that no store reports a size of 0. */
 const BOOKKEEPING_BYTES = 64;
-
-/** How long a defragmentation waits for the sweep, which a slow reader or further compactions can delay indefinitely. Milliseconds. */
-const SWEEP_WAIT_MS_MAX = 30_000;
-const SWEEP_POLL_MS = 20;
 
 /** Keys and events delivered to lagging watchers per turn. Count. */
 const CATCH_UP_BUDGET = 2_000;
@@ -64,6 +60,7 @@ export class MemberState {
   readonly machine: StateMachine;
   readonly store: DurableStateStore;
   readonly sweeper: CompactionSweeper;
+  readonly defragmenter: Defragmenter;
   readonly longReads: LongReads;
   /** Runs a callback at the end of this turn of the event loop. */
   readonly defer: (callback: () => void) => void;
@@ -106,6 +103,13 @@ export class MemberState {
     });
     this.#watchThrottle = new WatchThrottle(clock, () => this.machine.watchHub.releaseGroups());
     this.sweeper = new CompactionSweeper({ machine: this.machine, store, defer });
+    this.defragmenter = new Defragmenter({
+      store,
+      machine: this.machine,
+      clock,
+      logger: options.logger,
+      diskSpace: options.diskSpace ?? null,
+    });
     const { gatheredBytesMax: bytesMax } = LONG_READ_LIMITS;
     // Twice the usual share, because one sorted range may take half of the default.
     const gatheredBytesMax = 2 * (options.capacity?.bufferBytes(bytesMax / 2) ?? bytesMax / 2);
@@ -148,6 +152,7 @@ export class MemberState {
     this.#progressTimer?.cancel();
     this.#watchThrottle.stop();
     this.sweeper.stop();
+    this.defragmenter.stop();
     this.longReads.close();
   }
 
@@ -208,17 +213,6 @@ export class MemberState {
   header(revision: number): ResponseHeader {
     const { clusterId, id } = this.#o;
     return { clusterId, memberId: id, revision, raftTerm: this.#raft.term };
-  }
-
-  /** See {@link defragment}. LevelDB can free a compacted record only after the sweep has deleted it and the store has written that. */
-  async defragment(): Promise<string | null> {
-    const { clock } = this.#o;
-    const deadlineMs = clock.nowMs() + SWEEP_WAIT_MS_MAX;
-    while (this.machine.needsCompaction && !this.#isStopped && clock.nowMs() < deadlineMs) {
-      await new Promise<void>((resolve) => clock.setTimer(SWEEP_POLL_MS, resolve));
-    }
-    await this.store.sync();
-    return defragment(this.store, this.machine, this.#o.diskSpace ?? null);
   }
 
   /** Hashes all revisions up to `revision` in a consistent view of the store. The compaction sweep waits meanwhile. */

@@ -28,12 +28,14 @@ export class LevelSnapshot implements StateSnapshot {
   readonly #view: LevelView;
   readonly #facts: SnapshotFacts;
   readonly #chain: WriteChain;
+  readonly #onClosed: () => void;
 
-  constructor(level: LevelDatabase, facts: SnapshotFacts, chain: WriteChain) {
+  constructor(level: LevelDatabase, facts: SnapshotFacts, chain: WriteChain, onClosed: () => void) {
     this.#level = level;
     this.#view = level.snapshot();
     this.#facts = facts;
     this.#chain = chain;
+    this.#onClosed = onClosed;
   }
 
   get appliedIndex(): LogIndex {
@@ -87,7 +89,7 @@ export class LevelSnapshot implements StateSnapshot {
   }
 
   close(): Promise<void> {
-    return this.#view.close();
+    return this.#view.close().finally(this.#onClosed);
   }
 }
 

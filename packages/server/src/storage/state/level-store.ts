@@ -80,6 +80,8 @@ export class LevelStore implements DurableStateStore {
   #wantsWrite = false;
   /** Callers that have temporarily suspended writes. Count. */
   #writesHeld = 0;
+  /** One token for each open snapshot of either kind. */
+  readonly #snapshots = new Set<object>();
   #flushTimer: Timer | null = null;
   #durableWaiters: DurableWaiter[] = [];
   #limitWaiters: (() => void)[] = [];
@@ -130,6 +132,10 @@ export class LevelStore implements DurableStateStore {
 
   get isOverlayFull(): boolean {
     return this.overlayBytes >= this.#overlayBytesMax;
+  }
+
+  get hasOpenSnapshots(): boolean {
+    return this.#snapshots.size > 0;
   }
 
   get(key: string): Uint8Array | undefined {
@@ -185,7 +191,8 @@ export class LevelStore implements DurableStateStore {
     return this.#onceSealedIsDurable(() => {
       const isAsOpened = this.#chain.write === this.#openedWrites;
       const [appliedIndex, applied] = [this.#durableIndex, this.#durableApplied];
-      return new LevelSnapshot(this.#level, { appliedIndex, applied, isAsOpened }, this.#chain);
+      const facts = { appliedIndex, applied, isAsOpened };
+      return new LevelSnapshot(this.#level, facts, this.#chain, this.#trackSnapshot());
     });
   }
 
@@ -198,7 +205,9 @@ export class LevelStore implements DurableStateStore {
     });
     try {
       const held = await this.#level.holdTables();
-      return held === null ? null : { ...held, applied };
+      if (held === null) return null;
+      const onClosed = this.#trackSnapshot();
+      return { tables: held.tables, applied, release: () => held.release().finally(onClosed) };
     } finally {
       this.#writesHeld -= 1;
       if (this.#wantsWrite) this.#maybeStartWrite();
@@ -223,6 +232,13 @@ export class LevelStore implements DurableStateStore {
     await written.catch(() => {});
     await this.#batch?.close();
     await this.#level.close();
+  }
+
+  /** @returns a function to call when the snapshot is closed */
+  #trackSnapshot(): () => void {
+    const token = {};
+    this.#snapshots.add(token);
+    return () => void this.#snapshots.delete(token);
   }
 
   #openBatch(key: string): LevelBatch {

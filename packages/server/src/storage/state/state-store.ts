@@ -35,6 +35,8 @@ export interface DurableStateStore extends StateStore {
   snapshot(): Promise<StateSnapshot>;
   /** Like {@link snapshot}, as files that another thread can read. Null or absent if unavailable. Must be released. */
   snapshotTables?(): Promise<TableSnapshot | null>;
+  /** Whether a snapshot of either kind keeps deleted records on disk. Absent if snapshots take no disk space. */
+  readonly hasOpenSnapshots?: boolean;
   /** Frees the disk space of deleted records in [from, to). May be slow; writes continue meanwhile. */
   compactRange(from: string, to: string): Promise<void>;
   /** Bytes on disk, estimated. */
@@ -195,6 +197,9 @@ export class SwitchableStore implements DurableStateStore {
   }
   get writeDurations(): Histogram {
     return this.#store.writeDurations;
+  }
+  get hasOpenSnapshots(): boolean {
+    return this.#store.hasOpenSnapshots ?? false;
   }
 
   get(key: string): Uint8Array | undefined {
