@@ -252,6 +252,7 @@ export class Admin {
 
   /**
    * Returns a member's unused storage to the file system. Conclave keeps serving requests meanwhile; etcd does not. Set a long `timeout`.
+   * If a long backup or compaction is running, Conclave responds first and frees the space afterwards.
    * @throws ConclaveError TIMEOUT with the outcome `"unknown"`, in which case defragmentation continues; FAILED_PRECONDITION if there is not
    * enough free disk space; UNAVAILABLE, CANCELLED
    */
