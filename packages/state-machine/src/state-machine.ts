@@ -461,6 +461,11 @@ export class StateMachine {
     return this.#state.members.removed();
   }
 
+  /** The latest compact revision whose records have all been removed. */
+  get sweptRevision(): number {
+    return this.#sweep.sweptRevision;
+  }
+
   /** Whether compacted records remain to be removed. */
   get needsCompaction(): boolean {
     return !this.#sweep.isDone;
