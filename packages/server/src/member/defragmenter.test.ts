@@ -14,7 +14,7 @@ function setUp(availableBytes = 1024 * MIB) {
   const pieces = { started: 0, ended: 0 };
   const store = {
     hasOpenSnapshots: false,
-    sync: async () => {},
+    sync: async () => 0,
     sizeBytes: async () => sizeBytes,
     compactRange: vi.fn(async (_from: string, _to: string) => {
       pieces.started += 1;
