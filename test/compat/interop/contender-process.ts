@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 
-/** One turn as reported by the contender. Times are wall-clock milliseconds. */
+/** One turn as reported by the contender. Times are milliseconds of CLOCK_MONOTONIC. */
 export interface ReportedTurn {
   readonly who: string;
   readonly key: string;

@@ -26,7 +26,7 @@ class Lost(Exception):
 
 
 def report(event, **more):
-    print(json.dumps({"event": event, "atMs": time.time() * 1000, **more}), flush=True)
+    print(json.dumps({"event": event, "atMs": time.monotonic() * 1000, **more}), flush=True)
 
 
 def keep_alive(lease, over):

@@ -6,12 +6,13 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect, type Lock, type Term } from "@conclave/client";
+import { monotonicMs } from "./clock.ts";
 
 const [recipe, endpoint = "", name = "", register = "", who = "", ttlSeconds, holdMs] =
   process.argv.slice(2);
 
 function report(event: string, more: object): void {
-  const line = { event, atMs: performance.timeOrigin + performance.now(), ...more };
+  const line = { event, atMs: monotonicMs(), ...more };
   process.stdout.write(`${JSON.stringify(line)}\n`);
 }
 

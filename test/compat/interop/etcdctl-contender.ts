@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { RawClient } from "../../support/raw-client.ts";
 import { RunningCommand } from "../../support/run-command.ts";
 import { etcdctl } from "../../support/tools.ts";
+import { monotonicMs } from "./clock.ts";
 import { type Contender, Reports } from "./contender-process.ts";
 import type { QueueSettings } from "./queue-settings.ts";
 
@@ -69,7 +70,7 @@ export class EtcdctlContender implements Contender {
     const { register, holdMs } = this.#settings;
     const own = await client.call("KV.Range", { key });
     const fence = own.kvs[0]?.create_revision ?? 0;
-    this.reports.acquired(key, fence, performance.timeOrigin + performance.now());
+    this.reports.acquired(key, fence, monotonicMs());
     const before = await client.call("KV.Range", { key: register });
     const text = before.kvs[0]?.value ?? "";
     await sleep(holdMs);
@@ -78,7 +79,7 @@ export class EtcdctlContender implements Contender {
       compare: [{ key, target: "CREATE", create_revision: fence }],
       success: [{ request_put: { key: register, value } }],
     });
-    if (succeeded) this.reports.released(fence, performance.timeOrigin + performance.now());
+    if (succeeded) this.reports.released(fence, monotonicMs());
     else this.reports.lost("refused by the fence");
   }
 }

@@ -78,7 +78,7 @@ function linesOf(text: string): Appended[] {
   });
 }
 
-/** Describes the turns that overlap according to the holders' clocks. All holders run on one machine. */
+/** Describes the turns that overlap according to the holders' reports. All holders read the same clock. */
 export function overlaps(
   turns: readonly {
     readonly who: string;

@@ -87,8 +87,9 @@ function suite(recipe: Recipe): void {
         expect(history.violations).toEqual([]);
       });
 
-      test("turns do not overlap in wall-clock time", () => {
-        expect(overlaps(run.turns)).toEqual([]);
+      test("turns do not overlap in time", () => {
+        const found = overlaps(run.turns);
+        expect(found, found.join("; ")).toEqual([]);
       });
 
       test("every contender gets turns, even when holders and waiters are killed", () => {

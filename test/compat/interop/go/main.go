@@ -10,7 +10,9 @@ import (
 	"fmt"
 	"os"
 	"strconv"
+	"syscall"
 	"time"
+	"unsafe"
 
 	"go.etcd.io/etcd/clientv3"
 	"go.etcd.io/etcd/clientv3/concurrency"
@@ -117,10 +119,21 @@ func (c *contender) section(ctx context.Context, mine *turn) error {
 
 func report(event string, more map[string]interface{}) {
 	more["event"] = event
-	more["atMs"] = float64(time.Now().UnixNano()) / 1e6
+	more["atMs"] = monotonicMs()
 	line, err := json.Marshal(more)
 	check(err)
 	fmt.Println(string(line))
+}
+
+// monotonicMs reads CLOCK_MONOTONIC, like the other contenders. Package time exposes only differences of that clock.
+func monotonicMs() float64 {
+	const clockMonotonic = 1
+	var now syscall.Timespec
+	_, _, errno := syscall.Syscall(syscall.SYS_CLOCK_GETTIME, clockMonotonic, uintptr(unsafe.Pointer(&now)), 0)
+	if errno != 0 {
+		panic(errno)
+	}
+	return float64(now.Nano()) / 1e6
 }
 
 func check(err error) {
