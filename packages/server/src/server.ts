@@ -393,8 +393,6 @@ class Server implements RejoinableServer {
     const { member, storage, listeners, clientListeners, peerServer, auditLog, backups, held } =
       this.#parts;
     for (const listener of [...listeners.client, ...listeners.http]) listener.close();
-    // Ending a backup would otherwise start a postponed rewrite, which cannot be cancelled.
-    member.state.defragmenter.stop();
     await backups?.close();
     await member.consensus.handOver();
     await clientListeners.endCalls();

@@ -6,9 +6,11 @@ import { eventually } from "../../support/eventually.ts";
 import { rawClientOf } from "../../support/member-clients.ts";
 import type { MemberProcess } from "../../support/member-process.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
+import type { RpcError } from "../../support/raw-client.ts";
 import { conclaveServer } from "../../support/tools.ts";
 
 const MIB = 1024 * 1024;
+const SNAPSHOT = "/etcdserverpb.Maintenance/Snapshot";
 
 async function sizeMiB(member: MemberProcess): Promise<number> {
   return Number((await rawClientOf(member).call("Maintenance.Status", {})).dbSize) / MIB;
@@ -69,7 +71,7 @@ describe.skipIf(!conclaveServer.present)("one defragmentation", { timeout: 120_0
   );
 
   test.each([
-    { reader: "backup", path: "/etcdserverpb.Maintenance/Snapshot", request: "" },
+    { reader: "backup", path: SNAPSHOT, request: "" },
     { reader: "range", path: "/etcdserverpb.KV/Range", request: "\x0a\x04big/\x12\x04big0" },
   ])(
     "during a stalled $reader succeeds within etcdctl's timeout, and frees the space afterwards",
@@ -85,4 +87,39 @@ describe.skipIf(!conclaveServer.present)("one defragmentation", { timeout: 120_0
       await eventually(async () => expect(await sizeMiB(member)).toBeLessThan(1), 20_000);
     },
   );
+
+  test("over HTTP is answered during a stalled backup, although it has no deadline", async () => {
+    await using cluster = await ProcessCluster.start({});
+    const [member] = cluster.members as [MemberProcess];
+    await fill(member, 40, MIB);
+    await stall(member, SNAPSHOT, Buffer.of());
+    const request = { method: "POST", body: "{}", signal: AbortSignal.timeout(20_000) };
+    const response = await fetch(`http://${member.endpoint}/v3/maintenance/defragment`, request);
+    expect(response.status).toBe(200);
+    await eventually(async () => expect(member.log()).toContain("defragmentation postponed"));
+  });
+
+  test("in progress at SIGTERM gets the same time to finish as any other call", async () => {
+    await using cluster = await ProcessCluster.start({});
+    const [member] = cluster.members as [MemberProcess];
+    await fill(member, 40, MIB);
+    const cancel = await stall(member, SNAPSHOT, Buffer.of());
+    await deleteAndCompact(member, false);
+    const outcome = rawClientOf(member)
+      .call("Maintenance.Defragment", {}, { timeoutMs: 60_000 })
+      .then(
+        () => "OK",
+        (error: RpcError) => error.code,
+      );
+    await eventually(async () => {
+      const metrics = await fetch(`http://${member.endpoint}/metrics`);
+      expect(await metrics.text()).toContain("etcd_disk_defrag_inflight 1");
+    });
+    const exited = member.terminate();
+    await eventually(async () => expect(member.log()).toContain("SIGTERM"));
+    cancel();
+    // On a slow machine, the shutdown's time limit ends the call first.
+    expect(["OK", "UNAVAILABLE"]).toContain(await outcome);
+    expect(await exited).toBe(0);
+  });
 });

@@ -61,6 +61,19 @@ test("a call whose rewrite fits its timeout is answered in time after a delay", 
   expect(logger.info).toHaveBeenLastCalledWith("postponed defragmentation finished");
 });
 
+test.each([
+  { timeoutMs: NO_DEADLINE, waitMs: 2_000 },
+  { timeoutMs: 600_000, waitMs: 30_000 },
+])("a blocked call with timeout $timeoutMs is answered after $waitMs ms", async (row) => {
+  const { store, replies, call, advance } = setUp();
+  store.hasOpenSnapshots = true;
+  call(row.timeoutMs);
+  await advance(row.waitMs - 200);
+  expect(replies).toEqual([]);
+  await advance(400);
+  expect(replies).toEqual([null]);
+});
+
 test("later compactions do not delay the rewrite", async () => {
   const { machine, replies, call, advance } = setUp();
   machine.compactRevision = 7;

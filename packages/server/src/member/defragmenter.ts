@@ -12,6 +12,8 @@ const PIECE_BYTES = 16 * MIB;
 const MERGE_BYTES = 96 * MIB;
 /** How long a call waits for the sweep and for open snapshots, which a slow reader can delay by minutes. Milliseconds. */
 const WAIT_MS_MAX = 30_000;
+/** The same for a call without a deadline. An HTTP client has a timeout that it does not send. Milliseconds. */
+const WAIT_WITHOUT_DEADLINE_MS_MAX = 2_000;
 /** The part of its timeout after which a delayed call is answered. */
 const TIMEOUT_SHARE = 0.8;
 const POLL_MS = 20;
@@ -59,6 +61,7 @@ export class Defragmenter {
   async run(deadlineMs: number): Promise<Refusal> {
     const { clock, machine } = this.#o;
     const replyAtMs = clock.nowMs() + TIMEOUT_SHARE * (deadlineMs - clock.nowMs());
+    const waitMsMax = Number.isFinite(deadlineMs) ? WAIT_MS_MAX : WAIT_WITHOUT_DEADLINE_MS_MAX;
     const blockedBeforeMs = this.#blockedMs;
     const isQueued = this.#isRewriting;
     this.#compactRevision = machine.compactRevision;
@@ -70,7 +73,7 @@ export class Defragmenter {
     rewrite.then(onEnd, onEnd);
     while (!hasEnded) {
       const delayMs = this.#blockedMs - blockedBeforeMs;
-      if (delayMs >= WAIT_MS_MAX || ((isQueued || delayMs > 0) && clock.nowMs() >= replyAtMs)) {
+      if (delayMs >= waitMsMax || ((isQueued || delayMs > 0) && clock.nowMs() >= replyAtMs)) {
         void this.#logResult(rewrite);
         return this.#refusalFor(await this.#sizeBytes());
       }
