@@ -139,7 +139,7 @@ test("a defragmentation waits for a sweep that a reader holds, but at most 30 se
   const ends: string[] = [];
   const defragment = () =>
     void state.defragmenter
-      .run(Number.POSITIVE_INFINITY)
+      .run(clock.nowMs() + 600_000)
       .then(() => ends.push(state.machine.needsCompaction ? "held" : "swept"));
   defragment();
   const startMs = clock.nowMs();
