@@ -21,6 +21,8 @@ const conditions = [
   ...defaultServerConditions.filter((condition) => condition !== "module"),
 ];
 
+const PAUSES = "./test/support/pauses.ts";
+
 /** Tests that must fail, for the tests of the test commands. */
 const PLANTED = "test/system/test-runner/*.planted.ts";
 const isPlanted = process.env.CONCLAVE_PLANTED !== undefined;
@@ -53,7 +55,7 @@ function optionsOf({ name, workers, isIsolated }: Suite): TestUserConfig {
       "default",
       ["./scripts/test-summary.mjs", isPlanted ? {} : { record: recordOf(name) }],
     ],
-    ...(name === "quick" && { globalSetup: ["./test/support/quick-servers.ts"] }),
+    ...(name === "quick" && { globalSetup: [PAUSES, "./test/support/quick-servers.ts"] }),
     ...(name === "contract" && { testNamePattern: notPassedInQuickSuite() }),
   };
 }
@@ -95,6 +97,7 @@ export default defineConfig(({ mode }) => {
       exclude: ["**/node_modules/**", "**/dist/**", ...exclude],
       // A simulation without a seed would draw a random one. Child processes inherit the variable.
       env: { CONCLAVE_DEFAULT_SEED: "1", ...(mode === "quick" && { CONCLAVE_QUICK: "1" }) },
+      globalSetup: [PAUSES],
       setupFiles: ["./test/support/setup.ts"],
       cache: false, // with it, the order of files depends on the previous run
       sequence: { sequencer: LongFirstSequencer },

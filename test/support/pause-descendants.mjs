@@ -1,0 +1,82 @@
+// @ts-check
+/**
+ * `node pause-descendants.mjs PID PAUSE_MS PERIOD_MS` stops the descendants of a process periodically, until its standard input ends.
+ *
+ * Tests also stop and continue their own children. Parents are therefore stopped first and continued last: while a child is paused, its parent
+ * cannot signal it, or see that it is stopped.
+ */
+import { readdirSync, readFileSync } from "node:fs";
+import { constants } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+
+const [root = 0, pauseMs = 0, periodMs = 0] = process.argv.slice(2).map(Number);
+/** A process that waits for the disk, or for a child of vfork(2), does not stop until the wait ends. */
+const STOP_TIMEOUT_MS = 200;
+const SIGSTOP_BIT = 1n << BigInt(constants.signals.SIGSTOP - 1);
+
+/** The processes that this program has stopped, parents first. @type {number[]} */
+const stopped = [];
+
+/** Empty if the process has ended. @param {number} pid @param {string} file */
+function read(pid, file) {
+  try {
+    return readFileSync(`/proc/${pid}/${file}`, "latin1");
+  } catch {
+    return "";
+  }
+}
+
+/** Fields 3 and 4 of proc_pid_stat(5). @param {number} pid */
+function statOf(pid) {
+  const [state, parent] = read(pid, "stat").split(") ").at(-1)?.split(" ") ?? [];
+  return { state: state || "X", parent: Number(parent) };
+}
+
+/** Neither stopped nor ended. @param {number} pid */
+const isRunning = (pid) => !"TtZX".includes(statOf(pid).state);
+
+/** @param {number} pid */
+function isStopPending(pid) {
+  const pending = /^ShdPnd:\s+(\w+)$/m.exec(read(pid, "status"))?.[1] ?? "0";
+  return (BigInt(`0x${pending}`) & SIGSTOP_BIT) !== 0n;
+}
+
+/** @param {readonly number[]} parents */
+function childrenOf(parents) {
+  const pids = readdirSync("/proc").map(Number).filter(Number.isInteger);
+  return pids.filter((pid) => pid !== process.pid && parents.includes(statOf(pid).parent));
+}
+
+/** @param {number} pid @param {NodeJS.Signals} name */
+function signal(pid, name) {
+  try {
+    process.kill(pid, name);
+  } catch (error) {
+    if (/** @type {NodeJS.ErrnoException} */ (error).code !== "ESRCH") throw error;
+  }
+}
+
+async function stop() {
+  for (let level = childrenOf([root]); level.length > 0; level = childrenOf(level)) {
+    const running = level.filter((pid) => !isStopPending(pid) && isRunning(pid));
+    stopped.push(...running);
+    for (const pid of running) signal(pid, "SIGSTOP");
+    const deadline = performance.now() + STOP_TIMEOUT_MS;
+    while (running.some(isRunning) && performance.now() < deadline) await sleep(1);
+  }
+}
+
+function resume() {
+  for (const pid of stopped.splice(0).reverse()) signal(pid, "SIGCONT");
+}
+
+process.on("exit", resume);
+for (const name of ["SIGHUP", "SIGINT", "SIGTERM"]) process.on(name, () => process.exit(1));
+process.stdin.on("close", () => process.exit(0)).resume();
+
+for (;;) {
+  await sleep(periodMs - pauseMs);
+  await stop();
+  await sleep(pauseMs);
+  resume();
+}
