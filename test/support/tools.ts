@@ -175,3 +175,8 @@ const builtTestingKitPath = fileURLToPath(new URL("../../packages/testing/dist",
 export const builtTestingKit = tool("the built testing kit", builtTestingKitPath, () =>
   existsSync(join(builtTestingKitPath, "index.js")),
 );
+
+export const rclone = foreign("rclone", process.env.RCLONE_BINARY ?? "rclone", ["version"]);
+
+/** Provides an S3 server. */
+export const seaweedfs = foreign("SeaweedFS", process.env.WEED_BINARY ?? "weed", ["version"]);
