@@ -96,7 +96,11 @@ export default defineConfig(({ mode }) => {
       include: isPlanted ? [PLANTED] : [...include],
       exclude: ["**/node_modules/**", "**/dist/**", ...exclude],
       // A simulation without a seed would draw a random one. Child processes inherit the variable.
-      env: { CONCLAVE_DEFAULT_SEED: "1", ...(mode === "quick" && { CONCLAVE_QUICK: "1" }) },
+      env: {
+        CONCLAVE_DEFAULT_SEED: "1",
+        ...(mode === "quick" && { CONCLAVE_QUICK: "1" }),
+        ...(mode === "full" && { CONCLAVE_FULL: "1" }),
+      },
       globalSetup: [PAUSES],
       setupFiles: ["./test/support/setup.ts"],
       cache: false, // with it, the order of files depends on the previous run

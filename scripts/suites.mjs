@@ -1,11 +1,12 @@
 // @ts-check
-/** The test suites, in the order in which `npm run test:all` runs them. Each is a mode of Vitest. See test/README.md. */
+/** The test suites, in the order in which they run. Each is a mode of Vitest. See test/README.md. */
 import { join } from "node:path";
 import { root } from "./commands.mjs";
 
 /**
  * @typedef {object} Suite
  * @property {string} name
+ * @property {"ci" | "release"} group `npm run test:ci` or `npm run test:release`
  * @property {readonly string[]} include globs of its test files
  * @property {readonly string[]} exclude
  * @property {number} workers files that run concurrently, chosen for two cores
@@ -29,54 +30,92 @@ const SLOW_UNITS = "{packages,test/compat/golden}/**/*.slow.test.ts";
 const SLOW_EXAMPLES = "examples/**/*.slow.test.ts";
 const SLOW = [SLOW_UNITS, SLOW_EXAMPLES];
 
-/** Tests that keep one core or more busy. With more workers, they would starve tests that depend on real time. */
+/** Tests that the full suite repeats at their full size. See test/support/full.ts. */
+const FULL_SIMULATION = ["test/simulation/seeds.test.ts", "test/simulation/smoke/seeds.test.ts"];
+const FULL_PROCESSES = [
+  "test/compat/upgrade/rolling.test.ts",
+  "test/compat/published/package.test.ts",
+];
+
+const PROCESSES = [...FULL_PROCESSES, ...testsIn(["test/chaos", "test/docs"])];
+/** The expensive tests of those folders. */
+const RELEASE_PROCESSES = ["test/docs/site.test.ts", "test/chaos/five-members.test.ts"];
+
+/** Tests that keep one core or more busy. With more workers, they would starve the members of other tests. */
 const HEAVY = testsIn([
-  ...["test/docs", "test/fuzz"],
-  ...["test/compat/differential", "test/compat/published", "test/system/overload"],
+  ...["test/fuzz", "test/system/overload"],
+  ...["test/compat/differential", "test/compat/published"],
 ]);
 
 /** @type {readonly Suite[]} */
 export const SUITES = [
   {
     name: "quick",
+    group: "ci",
     include: testsIn(QUICK_FOLDERS),
     exclude: SLOW,
     workers: 4,
     isIsolated: false,
-    minutesMax: 10,
+    minutesMax: 15,
   },
   {
     name: "contract",
+    group: "ci",
     include: testsIn(["test/contract", "examples"]),
     exclude: SLOW,
     workers: 4,
     isIsolated: false,
-    minutesMax: 10,
+    minutesMax: 15,
   },
   {
     name: "simulation",
+    group: "ci",
     include: [...testsIn(["test/simulation"]), SLOW_UNITS],
     exclude: testsIn(["test/simulation/smoke"]),
     workers: 2,
     isIsolated: false,
-    minutesMax: 13,
+    minutesMax: 15,
+  },
+  {
+    name: "processes",
+    group: "ci",
+    include: PROCESSES,
+    exclude: RELEASE_PROCESSES,
+    workers: 3,
+    isIsolated: true,
+    minutesMax: 15,
   },
   {
     // These tests mostly wait. The suite takes every other folder, so that a new one is never left out.
     name: "system",
+    group: "release",
     include: testsIn(["test"]),
-    exclude: [...testsIn([...QUICK_FOLDERS, "test/contract", "test/simulation"]), ...HEAVY],
+    exclude: [
+      ...testsIn([...QUICK_FOLDERS, "test/contract", "test/simulation"]),
+      ...PROCESSES,
+      ...HEAVY,
+    ],
     workers: 4,
     isIsolated: false,
-    minutesMax: 28,
+    minutesMax: 45,
   },
   {
     name: "heavy",
-    include: [...HEAVY, SLOW_EXAMPLES],
+    group: "release",
+    include: [...HEAVY, ...RELEASE_PROCESSES, SLOW_EXAMPLES],
+    exclude: FULL_PROCESSES,
+    workers: 2,
+    isIsolated: true,
+    minutesMax: 30,
+  },
+  {
+    name: "full",
+    group: "release",
+    include: [...FULL_PROCESSES, ...FULL_SIMULATION],
     exclude: [],
     workers: 2,
     isIsolated: true,
-    minutesMax: 22,
+    minutesMax: 30,
   },
 ];
 

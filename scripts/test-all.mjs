@@ -1,7 +1,8 @@
 // @ts-check
 /**
- * `npm run test:all [-- SUITE …]`: runs all suites in sequence. A suite that exceeds its time limit is killed, and counts as a failure.
- * Unused time carries over to the next suite. The last line is `N passed, N failed, N skipped`, summed over all suites.
+ * `npm run test:all [-- SUITE …]`: runs all suites in sequence, or the named suites and groups. A suite that exceeds its time limit is
+ * killed, and counts as a failure. Unused time carries over to the next suite.
+ * The last line is `N passed, N failed, N skipped`, summed over all suites.
  */
 import { spawn } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
@@ -57,7 +58,7 @@ function runFor([command = "", ...args], minutes) {
 
 await main(async () => {
   const named = process.argv.slice(2);
-  const names = SUITES.map(({ name }) => name);
+  const names = [...new Set(SUITES.flatMap(({ group, name }) => [group, name]))];
   const unknown = named.filter((name) => !names.includes(name));
   if (unknown.length > 0) {
     throw new CommandFailed(`unknown suite ${unknown.join(", ")}; expected ${names.join(", ")}`);
@@ -66,7 +67,10 @@ await main(async () => {
   /** @type {string[]} */
   const times = [];
   let minutes = 0;
-  const chosen = SUITES.filter(({ name }) => named.length === 0 || named.includes(name));
+  const allStartedMs = performance.now();
+  const chosen = SUITES.filter(
+    ({ name, group }) => named.length === 0 || named.includes(name) || named.includes(group),
+  );
   for (const { name, minutesMax } of chosen) {
     minutes += minutesMax;
     rmSync(recordOf(name), { force: true });
@@ -89,6 +93,7 @@ await main(async () => {
     times.push(...(output.match(/^(failed: |timed out after \d+ minutes$).*/gm) ?? []));
   }
   printSlowest(chosen.map(({ name }) => name));
+  times.push(`total: ${Math.round((performance.now() - allStartedMs) / 1000)} s`);
   console.log(`\n${times.join("\n")}`);
   console.log(`${sum.passed} passed, ${sum.failed} failed, ${sum.skipped} skipped`);
   if (sum.failed > 0) process.exitCode = 1;

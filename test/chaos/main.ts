@@ -20,7 +20,7 @@ const { values } = parseArgs({
 
 const { faults, hold, trials, remark } = values;
 const brief = String(values.brief);
-const { status } = spawnSync("node_modules/.bin/vitest", ["run", "test/chaos"], {
+const { status } = spawnSync("node_modules/.bin/vitest", ["run", "test/chaos/chaos.test.ts"], {
   stdio: "inherit",
   env: {
     ...process.env,

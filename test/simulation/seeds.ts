@@ -1,6 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { testSeeds } from "@conclave/base/testing";
 import { expect, test } from "vitest";
+import { isFullSuite } from "../support/full.ts";
 import { type CommandResult, runCommand } from "../support/run-command.ts";
 
 const program = fileURLToPath(new URL("../../scripts/run.mjs", import.meta.url));
@@ -18,14 +19,15 @@ export function runSimulations(
 /**
  * Defines a test of consecutive seeds. They run outside the test runner, whose modules run at half the speed.
  * @param chosen the seeds that always run. The others run only until the faults and states required of the whole range have been reached, so
- * a choice that has become outdated only makes the test slower. `CONCLAVE_SEED` and `CONCLAVE_SEEDS` run their whole range.
+ * a choice that has become outdated only makes the test slower. The full suite, `CONCLAVE_SEED` and `CONCLAVE_SEEDS` run the whole range.
  */
 export function testSeedRange(first: number, count: number, chosen: readonly number[]): void {
   const seeds = testSeeds(first, count);
-  const isUsual = (process.env.CONCLAVE_SEED ?? process.env.CONCLAVE_SEEDS) === undefined;
+  const isUsual =
+    !isFullSuite && (process.env.CONCLAVE_SEED ?? process.env.CONCLAVE_SEEDS) === undefined;
   const timeoutMs = 120_000 + seeds.length * SEED_TIMEOUT_MS;
   test(
-    `up to ${seeds.length} seeds violate no invariant, and reach the required faults and states`,
+    `${isUsual ? "up to " : ""}${seeds.length} seeds violate no invariant, and reach the required faults and states`,
     async () => {
       const range = ["--from", String(seeds[0]), "--count", String(seeds.length)];
       const args = [

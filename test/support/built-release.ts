@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, rename, rm } from "node:fs/promises";
+import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { run } from "../../scripts/commands.mjs";
@@ -12,8 +13,12 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 export const isInHistory = (commit: string): boolean =>
   spawnSync("git", ["cat-file", "-e", commit], { cwd: root, stdio: "ignore" }).status === 0;
 
+/** Outside the checkout, so that all clones share it. `.ci/run` keeps third-party programs there too. */
+const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "conclave-tests");
+
 /** Where {@link builtRelease} keeps a release. */
-export const releaseFolder = (commit: string): string => join(root, ".cache/releases", commit);
+export const releaseFolder = (commit: string): string =>
+  join(cache, "releases", commit.slice(0, 7));
 
 async function succeed(cwd: string, command: string, ...args: readonly string[]): Promise<void> {
   const options = { cwd, env: packageManagerEnvironment(), isQuiet: true };

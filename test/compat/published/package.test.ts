@@ -15,6 +15,7 @@ import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { readJson, root, run } from "../../../scripts/commands.mjs";
 import { EXAMPLE_ADDRESS, guideExamples, SCOPE } from "../../docs/examples.ts";
+import { isFullSuite } from "../../support/full.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { bun, deno, missingOf, node26, npm, type Tool } from "../../support/tools.ts";
 import {
@@ -228,7 +229,7 @@ const MANAGERS: readonly { name: string; tool: Tool; command: string[]; isPnp?: 
   { name: "Bun", tool: bun, command: [bun.path] },
 ];
 
-for (const { name, tool, command, isPnp = false } of MANAGERS) {
+for (const { name, tool, command, isPnp = false } of isFullSuite ? MANAGERS : []) {
   test.skipIf(!tool.present)(
     `${name} installs the tarball without build scripts; a member on disk, the kit and the command work${missingOf([tool])}`,
     { timeout },
@@ -259,7 +260,7 @@ for (const { name, tool, command, isPnp = false } of MANAGERS) {
 
 const node: Tool = { name: "this Node", path: process.execPath, present: true };
 
-const RUNTIMES = [node, node26, deno, bun];
+const RUNTIMES = isFullSuite ? [node, node26, deno, bun] : [node];
 
 function outputOf(tool: Tool, file: string, variables: NodeJS.ProcessEnv = {}): Promise<string> {
   const start = tool === deno ? [tool.path, "run", "--allow-all"] : [tool.path];

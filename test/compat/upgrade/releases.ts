@@ -7,3 +7,5 @@ export const RELEASES = recordedOffers().map(({ commit }) => ({
   commit,
   title: isInHistory(commit) ? commit : `${commit} (not in this clone's history)`,
 }));
+
+export const LAST_RELEASE = "6dfbb14";

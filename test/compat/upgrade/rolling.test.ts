@@ -2,16 +2,17 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@conclave/client";
 import { expect, onTestFailed, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { isFullSuite } from "../../support/full.ts";
 import type { MemberProcess } from "../../support/member-process.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { builtRelease, RELEASES } from "./releases.ts";
+import { builtRelease, LAST_RELEASE, RELEASES } from "./releases.ts";
 
 /** Releases that lack some of the current log commands. */
 const WITHOUT_COMMANDS: readonly string[] = ["4fce948"];
 const WITHOUT_USER_LIMITS: readonly string[] = ["4fce948", "7c6e8af"];
 /** Includes building the release. */
 const TIMEOUT_MS = 600_000;
-const SNAPSHOT_COUNT = 40;
+const SNAPSHOT_COUNT = isFullSuite ? 200 : 40;
 /** Enough for the members to truncate their logs in every phase. */
 const WRITES_PER_PHASE = 1.5 * SNAPSHOT_COUNT;
 /** Leaves CPU time to the members that are starting. */
@@ -91,7 +92,9 @@ async function expectNoWayBack(
   await cluster.reconfigure("m1", { command: undefined }).restart();
 }
 
-for (const { commit, title } of RELEASES) {
+for (const { commit, title } of RELEASES.filter(
+  (each) => isFullSuite || each.commit === LAST_RELEASE,
+)) {
   test.skipIf(title !== commit)(
     `a rolling upgrade from ${title} under writes loses nothing and keeps a lock, all members agree, and new commands wait for the last member`,
     async () => {

@@ -1,0 +1,29 @@
+import { seededPrng } from "@conclave/base";
+import { expect, test } from "vitest";
+import { conclaveServer } from "../support/tools.ts";
+import { Launcher } from "./launch.ts";
+import { drawCluster } from "./run-options.ts";
+import { hasFaketime, sandbox } from "./sandbox.ts";
+import { runSeries } from "./series.ts";
+import { settings } from "./settings.ts";
+
+const RUNS = 3;
+const TIMEOUT_MS = 900_000;
+
+const seeds = Array.from({ length: 100 }, (_, at) => at + 1)
+  .filter((seed) => drawCluster(seededPrng(seed)).size === 5)
+  .slice(0, RUNS);
+const missing = conclaveServer.present ? sandbox().missing : "conclave: not built";
+
+test.skipIf(missing !== null)(
+  `five members lose no acknowledged write in ${RUNS} runs, and recover after each${missing === null ? "" : ` (${missing})`}`,
+  async () => {
+    await using launcher = await Launcher.create();
+    const { faults, holdMsMax } = settings;
+    const terms = { faults, holdMsMax, hasFaketime: hasFaketime() };
+    const { reports, failed } = await runSeries(launcher, seeds, terms, () => {});
+    expect(failed).toEqual([]);
+    expect(reports.map(({ members }) => members)).toEqual(Array(RUNS).fill(5));
+  },
+  TIMEOUT_MS,
+);
