@@ -3,6 +3,7 @@ import { type ServerConfig, serverDefaults } from "./config/options.ts";
 import { initialIds } from "./config/resolve.ts";
 import { discoverMembers } from "./discover-members.ts";
 import { type JoinServices, joinCluster } from "./join-cluster.ts";
+import { checkNoBackups } from "./refuse-empty-cluster.ts";
 import { identityOf } from "./storage/data-directory.ts";
 import { DataDirectoryError } from "./storage/disk/errors.ts";
 import { nodeDisk } from "./storage/disk/node-disk.ts";
@@ -24,7 +25,9 @@ export async function identityFor(
   const known = storage.kind === "directory" ? await identityIn(storage.path, isConfigured) : null;
   if (known === null) {
     const configured = await withMembers(config, services);
-    return isJoining ? joinCluster(configured, services) : configuredIdentity(configured);
+    if (isJoining) return joinCluster(configured, services);
+    await checkNoBackups(configured, services);
+    return configuredIdentity(configured);
   }
   if (!isConfigured) return known;
   const isListed = config.initialMembers.some(({ name }) => name === config.name);

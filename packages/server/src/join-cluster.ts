@@ -74,7 +74,7 @@ export async function joinCluster(config: ServerConfig, services: JoinServices):
 }
 
 /** Requests the cluster description from the member at these URLs. Returns null if it does not respond. */
-async function describedBy(
+export async function describedBy(
   endpoints: readonly string[],
   services: JoinServices,
 ): Promise<ClusterDescription | null> {

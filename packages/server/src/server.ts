@@ -5,14 +5,14 @@ import type { MemberId } from "@conclave/raft";
 import { createRpcServer, eventLoopTurn, type RpcServer } from "@conclave/rpc";
 import { AuditLog } from "./auth/audit-log.ts";
 import { initialUsersOf } from "./auth/initial-users.ts";
-import { backupWriterFor } from "./backup/backup-writer.ts";
-import { saveBackup } from "./backup/member-backup.ts";
 import { nameRestored } from "./backup/restored-member.ts";
-import { ScheduledBackups, type ScheduledBackupsOptions } from "./backup/scheduled-backups.ts";
+import type { ScheduledBackups } from "./backup/scheduled-backups.ts";
+import { startBackups } from "./backup/start-backups.ts";
 import { MemberLog } from "./cli/member-log.ts";
 import { ClientListeners, redirectClients } from "./client-listeners.ts";
 import type { ServerConfig, ServerOptions } from "./config/options.ts";
 import { resolveServerConfig } from "./config/resolve.ts";
+import { registerDiskMetrics } from "./disk-metrics.ts";
 import { identityFor } from "./identity-for.ts";
 import { withPort } from "./listener.ts";
 import { Listeners } from "./listeners.ts";
@@ -222,7 +222,8 @@ async function startListening(
     const auditLog = await openAuditLog(config, clock, logger, metrics);
     const catchUp = new CatchUp(member.consensus, member.state.machine.appliedIndex > 0, users);
     member.onTick(() => catchUp.check());
-    const backups = await scheduleBackups(config, member, catchUp, logger, metrics);
+    const backups = await startBackups(config, member, catchUp, logger, metrics);
+    registerDiskMetrics(metrics, config, backups?.room);
     const clientListeners = new ClientListeners({
       config,
       clientUrls,
@@ -274,39 +275,6 @@ async function openAuditLog(
   const name = "conclave_audit_log_failing";
   metrics.add({ name, type: "gauge", help }, () => Number(log.isFailing));
   return log;
-}
-
-async function scheduleBackups(
-  { name, backupSchedule: schedule, storage }: ServerConfig,
-  member: Member,
-  catchUp: CatchUp,
-  logger: Logger,
-  metrics: MetricsRegistry,
-): Promise<ScheduledBackups | null> {
-  if (schedule === null) return null;
-  const memberPath = storage.kind === "directory" ? join(storage.path, MEMBER) : null;
-  const writer = await backupWriterFor(member.clusterId, memberPath);
-  const save: ScheduledBackupsOptions["save"] = async (since, path, options) => {
-    // A state that may be corrupt must not replace good backups.
-    const { refusal } = member.health;
-    if (refusal !== null) throw new Error(refusal.message);
-    return saveBackup(member, writer.id, since, path, options);
-  };
-  const options = { schedule, name, writer, save, catchUp, clock: member.clock, logger };
-  const backups = await ScheduledBackups.start(options);
-  const help =
-    "Seconds since the last successful scheduled backup, or since the start if there is none.";
-  metrics.add(
-    { name: "conclave_backup_age_seconds", type: "gauge", help },
-    () => backups.ageSeconds,
-  );
-  const everyMs = Math.min(schedule.everyMs, schedule.incrementsEveryMs);
-  const interval = "Seconds between two scheduled backups.";
-  metrics.add(
-    { name: "conclave_backup_interval_seconds", type: "gauge", help: interval },
-    () => everyMs / 1_000,
-  );
-  return backups;
 }
 
 function logPlaceOf(directory: string | null): Pick<StorageOptions, "placeLog"> {

@@ -4,7 +4,7 @@ import { optionsOf } from "../config/auth-settings.ts";
 import { unquoted } from "../config/typed-values.ts";
 import { ConfigError, checkSetting } from "../config/values.ts";
 import { decodeText } from "../tls/decode-text.ts";
-import { PASSWORD_BYTES_MAX, type Passwords } from "./passwords.ts";
+import { PASSWORD_BYTES_MAX } from "./passwords.ts";
 
 const SETTING = "initialUsers";
 /** These limits keep the commands for all users within one log entry. */
@@ -72,7 +72,7 @@ function optionsIn(parts: readonly string[]): ReadonlyMap<string, string> {
 /** Reads the users, and hashes the passwords that are in files. @throws ConfigError */
 export async function readInitialUsers(
   path: string,
-  passwords: Pick<Passwords, "hash">,
+  passwords: { hash(password: string, user: string): Promise<string> },
 ): Promise<readonly InitialUser[]> {
   const read = (file: string): Promise<string> =>
     readFile(file).then(decodeText, (error: Error) => {
@@ -87,7 +87,7 @@ export async function readInitialUsers(
     const fits = password !== "" && Buffer.byteLength(password) <= PASSWORD_BYTES_MAX;
     const form = `1 to ${PASSWORD_BYTES_MAX} bytes, as a single line of UTF-8 without trailing spaces`;
     checkSetting(isLine && fits, SETTING, `needs a password of ${form}, in ${file}`);
-    return { ...user, passwordHash: await passwords.hash(password) };
+    return { ...user, passwordHash: await passwords.hash(password, user.name) };
   };
   return Promise.all(parseInitialUsers(await read(path)).map(withHash));
 }

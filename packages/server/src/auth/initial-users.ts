@@ -1,5 +1,5 @@
 import { AuthChange, CommandKind, encodeAuthChange } from "@conclave/state-machine";
-import { Auth, type EtcdError, PermissionType } from "@conclave/wire";
+import { Auth, type EtcdError, type Permission, PermissionType } from "@conclave/wire";
 import type { ServerConfig } from "../config/options.ts";
 import type { InitialUsers } from "../member/catch-up.ts";
 import type { Member } from "../member/member.ts";
@@ -58,10 +58,14 @@ function changesFor({ name, prefix, passwordHash }: InitialUser): Uint8Array[] {
   ];
 }
 
-function roleChangesFor(name: string, prefix: string): Uint8Array[] {
+export function permissionFor(prefix: string): Permission {
   const rangeEnd = Buffer.from(prefix);
   rangeEnd[rangeEnd.length - 1]! += 1; // No text in UTF-8 ends with 0xff.
-  const perm = { permType: PermissionType.READWRITE, key: Buffer.from(prefix), rangeEnd };
+  return { permType: PermissionType.READWRITE, key: Buffer.from(prefix), rangeEnd };
+}
+
+function roleChangesFor(name: string, prefix: string): Uint8Array[] {
+  const perm = permissionFor(prefix);
   const permission = Auth.RoleGrantPermission.request.encode({ name, perm });
   return [
     encodeAuthChange(AuthChange.ROLE_ADD, Auth.RoleAdd.request.encode({ name })),

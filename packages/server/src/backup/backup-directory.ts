@@ -1,34 +1,55 @@
-import { access, link, readdir, rename, rm } from "node:fs/promises";
+import { access, link, readdir, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { BackupLabel } from "./backup-label.ts";
-import { labelsOnThread } from "./backup-thread.ts";
+import {
+  type BackupName,
+  backupsAmong,
+  chainsOf,
+  FULL,
+  memberInName,
+  stemOf,
+} from "./backup-names.ts";
+import { checkOnThread, labelsOnThread } from "./backup-thread.ts";
 import type { BackupWriter } from "./backup-writer.ts";
 
-export const FULL = ".db";
-export const INCREMENT = ".inc";
 /** The suffix that the first release used. */
 const UNFINISHED = ".db.part";
 
+/** A file that is named like a scheduled backup. */
+export interface StoredBackup extends BackupName {
+  readonly path: string;
+  /** Null if the file is not a backup. */
+  readonly label: BackupLabel | null;
+}
+
+/** A full backup and its increments, the oldest first. */
+export type StoredChain = readonly StoredBackup[];
+
 /**
  * The directory of a member's scheduled backups. It can contain backups with the same member name from other clusters, or from before this
- * member lost its data, so ownership is determined from each file's label.
+ * member lost its data, and this member's backups under an earlier name. So ownership is determined from each file's label.
  */
 export class BackupDirectory {
-  readonly #directory: string;
-  readonly #prefix: string;
+  /** Absolute. */
+  readonly path: string;
+  readonly #name: string;
   readonly #writer: BackupWriter;
-  /** Cached by file name. */
+  /** Cached by path. */
   #labels: ReadonlyMap<string, BackupLabel | null> = new Map();
+  /** The last revisions of the files that this process has verified, by path. */
+  readonly #verified = new Map<string, number>();
+  /** Full backups that failed their verification, which is too slow to repeat. */
+  readonly #damaged = new Set<string>();
 
-  constructor(directory: string, name: string, writer: BackupWriter) {
-    this.#directory = directory;
-    this.#prefix = `${encodeURIComponent(name)}-`;
+  constructor(path: string, name: string, writer: BackupWriter) {
+    this.path = path;
+    this.#name = name;
     this.#writer = writer;
   }
 
   /** Returns the path without an extension. */
   pathFor(time: Date): string {
-    return join(this.#directory, `${this.#prefix}${textOf(time)}`);
+    return join(this.path, stemOf(this.#name, time));
   }
 
   /** Suffix of a file being written. It includes the writer's id, so that other members do not remove the file as a leftover. */
@@ -38,69 +59,117 @@ export class BackupDirectory {
 
   /** Removes the partial files of an earlier process. */
   async clear(): Promise<void> {
-    for (const name of await this.#named(UNFINISHED, this.unfinished)) {
-      await rm(join(this.#directory, name));
+    for (const file of backupsAmong(await readdir(this.path), [UNFINISHED, this.unfinished])) {
+      if (file.ending !== UNFINISHED || this.#hasOwnName(file))
+        await rm(join(this.path, file.name));
     }
   }
 
-  /** Names of this member's backups, the oldest first. */
-  async own(): Promise<readonly string[]> {
-    await this.#read();
-    return [...this.#labels.keys()].filter((name) => this.#isOwn(name));
+  /** This member's backups, the oldest first. */
+  async own(): Promise<readonly StoredBackup[]> {
+    return (await this.#read()).filter((file) => this.#isOwn(file));
   }
 
-  /**
-   * Keeps this member's newest `count` full backups and their increments, and removes its older backups. Backups that are dated after the
-   * newest one were written before the clock was set back, and count as the oldest.
-   */
-  async keepNewest(count: number, newest: Date): Promise<void> {
-    const own = await this.own();
-    const isFuture = (name: string): boolean => timeOf(name) > newest.getTime();
-    const ordered = [...own.filter(isFuture), ...own.filter((name) => !isFuture(name))];
-    const fulls = ordered.filter((name) => name.endsWith(FULL));
-    const oldest = fulls.at(-count) ?? fulls[0];
-    if (oldest === undefined) return;
-    for (const name of ordered.slice(0, ordered.indexOf(oldest))) {
-      await rm(join(this.#directory, name), { force: true });
-    }
-  }
-
-  /** @returns the path of a backup with this member's name, other data and a later revision, or null */
-  async foreignAfter(revision: number): Promise<string | null> {
-    await this.#read();
-    const found = [...this.#labels].findLast(
-      ([name, label]) => (label?.revision ?? 0) > revision && !this.#isOwn(name),
+  /** The backups that no member deletes. @param members the names of the cluster's members, which may share the directory */
+  async abandoned(members: readonly string[]): Promise<readonly StoredBackup[]> {
+    const names = members.map(memberInName);
+    const isOfPeer = (file: StoredBackup): boolean =>
+      !this.#hasOwnName(file) &&
+      names.includes(file.member) &&
+      file.label?.clusterId === this.#writer.clusterId;
+    return (await this.#read()).filter(
+      (file) => file.label !== null && !this.#isOwn(file) && !isOfPeer(file),
     );
-    return found === undefined ? null : join(this.#directory, found[0]);
   }
 
-  #isOwn(name: string): boolean {
-    const label = this.#labels.get(name);
+  /** This member's chains, the oldest first. Backups that are dated after `now` were written before the clock was set back, and count as the oldest. */
+  async chains(now: Date): Promise<readonly StoredChain[]> {
+    const own = await this.own();
+    const isFuture = ({ timeMs }: StoredBackup): boolean => timeMs > now.getTime();
+    return chainsOf([...own.filter(isFuture), ...own.filter((file) => !isFuture(file))]);
+  }
+
+  onVerified(path: string, revision: number): void {
+    this.#verified.set(path, revision);
+  }
+
+  /** Verifies a file, unless this process already has. @returns its last revision. @throws the verification error */
+  async revisionOf({ path }: StoredBackup, signal: AbortSignal): Promise<number> {
+    const revision =
+      this.#verified.get(path) ?? (await checkOnThread(path, { signal, onProgress() {} })).revision;
+    this.#verified.set(path, revision);
+    return revision;
+  }
+
+  /** Keeps this member's newest `count` chains, and removes its older backups. Requires: the newest chain was just verified. */
+  async keepNewest(count: number, newest: Date): Promise<void> {
+    const chains = await this.chains(newest);
+    for (const chain of chains.slice(0, -count)) await removeChain(chain);
+  }
+
+  /** The chains before the newest one that can be restored, the oldest first. */
+  async dispensable(now: Date, signal: AbortSignal): Promise<readonly StoredChain[]> {
+    const chains = await this.chains(now);
+    for (let at = chains.length - 1; at > 0; at -= 1) {
+      if (await this.#isComplete(chains[at]!, signal)) return chains.slice(0, at);
+    }
+    return [];
+  }
+
+  /** Increments only add to a full backup, which is newer than all earlier chains. */
+  async #isComplete([first]: StoredChain, signal: AbortSignal): Promise<boolean> {
+    if (first?.ending !== FULL || this.#damaged.has(first.path)) return false;
+    try {
+      await this.revisionOf(first, signal);
+      return true;
+    } catch {
+      signal.throwIfAborted();
+      this.#damaged.add(first.path);
+      return false;
+    }
+  }
+
+  #hasOwnName({ member }: BackupName): boolean {
+    return member === memberInName(this.#name);
+  }
+
+  #isOwn(file: StoredBackup): boolean {
+    const { label, timeMs } = file;
     const { clusterId, id, sinceMs } = this.#writer;
     if (label?.clusterId !== clusterId) return false;
-    return label.writer === null ? timeOf(name) >= sinceMs : label.writer === id;
+    return label.writer === null
+      ? this.#hasOwnName(file) && timeMs >= sinceMs
+      : label.writer === id;
   }
 
-  async #read(): Promise<void> {
-    const names = await this.#named(FULL, INCREMENT);
-    const unread = names.filter((name) => !this.#labels.has(name));
-    const paths = unread.map((name) => join(this.#directory, name));
-    const read = paths.length === 0 ? [] : await labelsOnThread(paths);
-    const labels = new Map(unread.map((name, at) => [name, read[at] ?? null]));
-    this.#labels = new Map(
-      names.map((name) => [name, labels.get(name) ?? this.#labels.get(name) ?? null]),
-    );
+  /** Omits copies, which an operator has put here. */
+  async #read(): Promise<readonly StoredBackup[]> {
+    const named = backupsAmong(await readdir(this.path))
+      .filter(({ revision }) => revision === null)
+      .map((file) => ({ ...file, path: join(this.path, file.name) }));
+    const labels = new Map(this.#labels);
+    const unread = named.map(({ path }) => path).filter((path) => !labels.has(path));
+    const read = unread.length === 0 ? [] : await labelsOnThread(unread);
+    for (const [at, path] of unread.entries()) labels.set(path, read[at] ?? null);
+    const files = named.map((file) => ({ ...file, label: labels.get(file.path) ?? null }));
+    this.#labels = new Map(files.map(({ path, label }) => [path, label]));
+    for (const known of [this.#verified, this.#damaged]) {
+      for (const path of known.keys())
+        if (labels.has(path) && !this.#labels.has(path)) known.delete(path);
+    }
+    return files;
   }
+}
 
-  /** File names for this member name with the given suffixes, oldest first. */
-  async #named(...endings: readonly string[]): Promise<readonly string[]> {
-    const isNamed = (name: string): boolean => {
-      const ending = endings.find((each) => name.endsWith(each));
-      const stem = name.slice(0, -(ending?.length ?? 0));
-      return ending !== undefined && TIME.test(stem) && stem.replace(TIME, "") === this.#prefix;
-    };
-    return (await readdir(this.#directory)).filter(isNamed).sort();
-  }
+/** Starts at the end, so that an interruption leaves a chain that can be restored. */
+export async function removeChain(chain: StoredChain): Promise<void> {
+  for (const { path } of chain.toReversed()) await rm(path, { force: true });
+}
+
+export async function sizeOf(files: readonly StoredBackup[]): Promise<number> {
+  let bytes = 0;
+  for (const { path } of files) bytes += (await stat(path).catch(() => null))?.size ?? 0;
+  return bytes;
 }
 
 /**
@@ -123,13 +192,3 @@ export const exists = (path: string): Promise<boolean> =>
     () => true,
     () => false,
   );
-
-/** Formats a time so that file names sort chronologically. */
-const textOf = (time: Date): string => time.toISOString().replaceAll(":", "-");
-const TIME = /(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d\.\d{3}Z)$/;
-
-/** The creation time of a backup, parsed from its name. */
-export function timeOf(name: string): number {
-  const [, hour, minute, second] = TIME.exec(name.replace(/\.(db|inc)$/, "")) ?? [];
-  return Date.parse(`${hour}:${minute}:${second}`);
-}

@@ -4,7 +4,7 @@ import { recordsOf } from "./backup-reader.ts";
 import { BoltReader } from "./bolt-reader.ts";
 import { CHECKSUM_BYTES } from "./etcd-file.ts";
 import { Bucket, MetaKey, readMain } from "./etcd-records.ts";
-import { INCREMENT_MARK, IncrementReader } from "./increment-file.ts";
+import { baseIn, INCREMENT_MARK, IncrementReader } from "./increment-file.ts";
 
 /** The metadata of a backup, which can be read without scanning the file. */
 export interface BackupLabel {
@@ -12,8 +12,12 @@ export interface BackupLabel {
   readonly clusterId: bigint | null;
   /** Id of the writer of a scheduled backup. Null if not recorded, as in backups of the first release. */
   readonly writer: string | null;
-  /** The last revision with a change. 0 for an increment, which would have to be read to its end. */
+  /** The last revision. For an increment, which would have to be read to its end, that of the backup before it. */
   readonly revision: number;
+  /** The checksum, unverified. */
+  readonly digest: string;
+  /** The checksum of the backup that an increment follows; null for a full backup. */
+  readonly previous: string | null;
 }
 
 /** Blocking; call it on a worker thread. @returns null if the file is not a backup or cannot be read */
@@ -40,13 +44,20 @@ function labelIn(descriptor: number): BackupLabel {
   const file = { sizeBytes: fstatSync(descriptor).size - CHECKSUM_BYTES, read };
   const isIncrement = read(0, INCREMENT_MARK.length).equals(INCREMENT_MARK);
   const reader = isIncrement ? new IncrementReader(file) : new BoltReader(file);
-  const meta = new Map(
-    [...recordsOf(reader, Bucket.meta)].map(([key, value]) => [`${key}`, value] as const),
-  );
+  const settingsIn = (bucket: string): Map<string, Buffer> =>
+    new Map([...recordsOf(reader, bucket)].map(([key, value]) => [`${key}`, value]));
+  const meta = settingsIn(Bucket.meta);
+  const base = isIncrement ? baseIn(settingsIn(Bucket.increment)) : null;
   const last = reader instanceof BoltReader ? reader.lastKey(Bucket.key) : null;
+  // After a restore, the revision is that of the compaction until the first write.
+  const revisions = [last, meta.get(MetaKey.finishedCompact)].map((bytes) =>
+    bytes ? readMain(bytes) : 0,
+  );
   return {
     clusterId: originIn(meta)?.clusterId ?? null,
     writer: meta.get(MetaKey.writer)?.toString("hex") ?? null,
-    revision: last === null ? 0 : readMain(last),
+    revision: Math.max(base?.revision ?? 1, ...revisions),
+    digest: read(file.sizeBytes, CHECKSUM_BYTES).toString("hex"),
+    previous: base?.digest ?? null,
   };
 }

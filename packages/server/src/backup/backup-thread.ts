@@ -62,10 +62,15 @@ export async function etcdFileOnThread({ state, facts }: BackupSource): Promise<
   }
 }
 
-export interface SaveOptions {
+export interface CheckOptions {
   readonly onProgress: (progress: SaveProgress) => void;
   /** Aborting leaves the partial file in place. */
   readonly signal: AbortSignal;
+}
+
+export interface SaveOptions extends CheckOptions {
+  /** The free space that the backup must leave on its volume. */
+  readonly floorBytes: number;
 }
 
 /** Writes and verifies a backup. @throws the verification error, or the signal's reason */
@@ -75,11 +80,19 @@ export function saveOnThread(
   options: SaveOptions,
 ): Promise<BackupEnd> {
   const { tables, applied } = state;
-  return endFrom({ kind: "save", source: { state: { tables, applied }, facts }, path }, options);
+  return endFrom(
+    {
+      kind: "save",
+      source: { state: { tables, applied }, facts },
+      path,
+      floorBytes: options.floorBytes,
+    },
+    options,
+  );
 }
 
 /** Verifies a backup, and returns what the next increment needs to know about it. @throws the verification error */
-export function checkOnThread(path: string, options: SaveOptions): Promise<BackupEnd> {
+export function checkOnThread(path: string, options: CheckOptions): Promise<BackupEnd> {
   return endFrom({ kind: "check", path }, options);
 }
 
@@ -93,7 +106,7 @@ export function labelsOnThread(paths: readonly string[]): Promise<readonly (Back
   });
 }
 
-async function endFrom(task: BackupTask, options: SaveOptions): Promise<BackupEnd> {
+async function endFrom(task: BackupTask, options: CheckOptions): Promise<BackupEnd> {
   const { onProgress, signal } = options;
   const worker = threadFor(task);
   const stop = (): void => void worker.terminate();

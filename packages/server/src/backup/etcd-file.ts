@@ -11,7 +11,7 @@ import {
 import type { RecordVisitor } from "../storage/level-files/read-tables.ts";
 import type { StateSnapshot } from "../storage/state/state-store.ts";
 import { type BackupOrigin, encodeOrigin } from "./backup-origin.ts";
-import { BoltWriter, type BucketSize, pagesFor } from "./bolt-writer.ts";
+import { BoltWriter, type BucketSize, PAGE_BYTES, pagesFor } from "./bolt-writer.ts";
 import {
   Bucket,
   type EtcdRecord,
@@ -169,6 +169,15 @@ function sizeOf(records: readonly EtcdRecord[]): BucketSize {
   const bytes = records.reduce((sum, [key, value]) => sum + key.length + value.length, 0);
   const keyBytesMax = records.reduce((most, [key]) => Math.max(most, key.length), 0);
   return { records: records.length, bytes, keyBytesMax };
+}
+
+/** Allows for the leases, users and members, and for changes before the backup starts. Bytes. */
+const SMALL_BUCKETS_BYTES = 256 * 1024;
+
+/** An estimate of the size of a full backup. An increment is smaller, because the state still has all its revisions. */
+export function fullBytesOf({ records, bytes }: BucketSize): number {
+  const pages = pagesFor({ records, bytes: bytes + records * REVISION_GROWTH_BYTES });
+  return pages * PAGE_BYTES + SMALL_BUCKETS_BYTES;
 }
 
 /** An upper bound of the pages that the whole state needs. */

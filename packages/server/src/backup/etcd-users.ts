@@ -10,7 +10,7 @@ import {
 import { type BackupReader, recordsOf } from "./backup-reader.ts";
 import { Bucket, type EtcdRecord, encodeUint64, readMain } from "./etcd-records.ts";
 
-type StateRecord = readonly [key: string, value: Uint8Array];
+export type StateRecord = readonly [key: string, value: Uint8Array];
 
 const AUTH_ENABLED = "authEnabled";
 const AUTH_REVISION = "authRevision";

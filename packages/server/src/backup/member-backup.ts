@@ -3,6 +3,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { countAt, hashOfBytes, META, revisionKey } from "@conclave/state-machine";
 import type { Member } from "../member/member.ts";
 import type { StateSnapshot, TableSnapshot } from "../storage/state/state-store.ts";
+import { leavingFree } from "./backup-space.ts";
 import {
   checkOnThread,
   etcdFileOnThread,
@@ -122,7 +123,11 @@ export async function saveBackup(
     const end =
       "tables" in state
         ? await saveOnThread({ state, facts }, path, options)
-        : await saveHere(await etcdFileOf(state, facts), path, options);
+        : await saveHere(
+            leavingFree(await etcdFileOf(state, facts), path, options.floorBytes),
+            path,
+            options,
+          );
     return { end, whyFull, isIncrement: facts.base !== null };
   } finally {
     await release();

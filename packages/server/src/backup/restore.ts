@@ -16,6 +16,7 @@ import {
   UNFINISHED_RESTORE,
 } from "../storage/data-directory.ts";
 import { DataDirectoryError, errorCode, textOf } from "../storage/disk/errors.ts";
+import { giveTo, ownerOf } from "../storage/disk/file-owner.ts";
 import { diskSpaceOf, nodeDisk } from "../storage/disk/node-disk.ts";
 import type { Identity } from "../storage/identity.ts";
 import { placeLog } from "../storage/log-place.ts";
@@ -24,7 +25,7 @@ import { levelDatabases } from "../storage/state/level-database.ts";
 import type { DurableStateStore } from "../storage/state/state-store.ts";
 import { recordsOf } from "./backup-reader.ts";
 import { Bucket, EtcdRevision, readEtcdLease } from "./etcd-records.ts";
-import { usersIn } from "./etcd-users.ts";
+import { type StateRecord, usersIn } from "./etcd-users.ts";
 import { markRestored } from "./restored-member.ts";
 import type { BackupContent } from "./snapshot-file.ts";
 import type { SnapshotSurvey } from "./snapshot-survey.ts";
@@ -51,6 +52,13 @@ export interface RestoreOptions {
   readonly dropsLeases: boolean;
   /** Gives leases new ids. Their clients can then no longer renew them, and their keys are deleted when the TTL ends. */
   readonly expiresLeases?: boolean;
+  /** Changes the records of users and roles. Members with different values of `id` form different clusters. */
+  readonly users?:
+    | {
+        readonly id: string;
+        readonly change: (records: Iterable<StateRecord>) => Iterable<StateRecord>;
+      }
+    | undefined;
   /** Whether the peer URLs were given explicitly. */
   readonly hasExplicitPeerUrls?: boolean;
 }
@@ -80,6 +88,7 @@ export async function restoreSnapshot(
   const existed = await checkFree(path);
   const logPlaceExisted = walPath === null || (await checkEmpty(walPath));
   await checkSpace(path, survey);
+  const owner = await ownerOf(path);
   const unfinished = join(path, UNFINISHED_RESTORE);
   try {
     await makeDirectories(nodeDisk, resolve(unfinished));
@@ -87,6 +96,8 @@ export async function restoreSnapshot(
     if (identity.members.length === 1) {
       await markRestored(join(unfinished, MEMBER), options.hasExplicitPeerUrls ?? true);
     }
+    if (owner !== null)
+      await giveTo(owner, ...(walPath === null ? [] : [walPath]), existed ? unfinished : path);
     await nodeDisk.rename(join(unfinished, MEMBER), join(path, MEMBER));
     await rmdir(unfinished);
     await nodeDisk.syncDirectory(path);
@@ -112,9 +123,9 @@ const needsAgreement = ({ config, revisionsSkipped }: RestoreOptions): boolean =
   revisionsSkipped === null && config.initialMembers.length > 1;
 
 function identityOf(file: BackupContent, options: RestoreOptions): Identity {
-  const { config, expiresLeases } = options;
-  // Members that begin with different logs or leases must not form one cluster.
-  const variant = `${needsAgreement(options) ? " restart" : ""}${expiresLeases ? " expire" : ""}`;
+  const { config, expiresLeases, users } = options;
+  // Members that begin with different logs, leases or users must not form one cluster.
+  const variant = `${needsAgreement(options) ? " restart" : ""}${expiresLeases ? " expire" : ""}${users?.id ?? ""}`;
   const initialClusterToken = `${config.initialClusterToken} ${file.digest}${variant}`;
   const { clusterId, memberId, memberIds } = initialIds({ ...config, initialClusterToken });
   const members = config.initialMembers.map(({ name, peerUrls }, at) => {
@@ -251,7 +262,7 @@ async function writeState(
   file: BackupContent,
   { revision, compactRevision, leasedKeys, lostLeases }: SnapshotSurvey,
   reached: number,
-  { revisionsSkipped, dropsLeases, expiresLeases }: RestoreOptions,
+  { revisionsSkipped, dropsLeases, expiresLeases, users }: RestoreOptions,
 ): Promise<void> {
   const put = (key: string, value: Uint8Array): void => {
     store.put(key, value);
@@ -271,7 +282,8 @@ async function writeState(
     }
     for (const id of lostLeases) put(leaseKey(leaseIdOf(id)), encodeCounts(LOST_LEASE_SECONDS));
   }
-  for (const record of usersIn(reader, isByClock ? reached : 0)) put(...record);
+  const userRecords = usersIn(reader, isByClock ? reached : 0);
+  for (const record of users?.change(userRecords) ?? userRecords) put(...record);
   const stored = new EtcdRevision();
   const visiting = reader.visit(Bucket.key, (bytes, key, value, end) => {
     stored.read(bytes, key, value, end);

@@ -1,23 +1,23 @@
 import { rm } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import type { Clock, Timer } from "@conclave/base";
 import type { BackupSchedule } from "../config/options.ts";
 import { ConfigError } from "../config/values.ts";
 import type { CatchUp } from "../member/catch-up.ts";
 import type { Logger } from "../observe/logger.ts";
 import { makeDirectories } from "../storage/data-directory.ts";
+import { textOf } from "../storage/disk/errors.ts";
 import { nodeDisk } from "../storage/disk/node-disk.ts";
-import {
-  BackupDirectory,
-  exists,
-  FULL,
-  finishFile,
-  INCREMENT,
-  timeOf,
-} from "./backup-directory.ts";
-import { checkOnThread, type SaveOptions } from "./backup-thread.ts";
+import { AbandonedBackups } from "./abandoned-backups.ts";
+import { BackupCopier } from "./backup-copier.ts";
+import { BackupDirectory, exists, finishFile, type StoredBackup } from "./backup-directory.ts";
+import { FULL, INCREMENT, memberInName } from "./backup-names.ts";
+import { BackupRoom } from "./backup-room.ts";
+import { mibOf } from "./backup-space.ts";
+import { type CheckOptions, checkOnThread, type SaveOptions } from "./backup-thread.ts";
 import type { BackupWriter } from "./backup-writer.ts";
 import type { SavedBackup } from "./member-backup.ts";
+import { Remote } from "./rclone.ts";
 import type { BackupEnd } from "./snapshot-survey.ts";
 
 /** Maximum delay before a failed backup is retried. Milliseconds. */
@@ -30,11 +30,26 @@ const CATCH_UP_POLL_MS = 100;
 /** If the wall clock has moved this far against the monotonic clock, it was set. Milliseconds. */
 const CLOCK_STEP_MS = 60_000;
 
+/** Interval of free space checks. Milliseconds. */
+const WATCH_INTERVAL_MS = 1_000;
+/** Allows for the growth of the state until the next backup. */
+const GROWTH_FACTOR = 1.25;
+
 export interface ScheduledBackupsOptions {
   readonly schedule: BackupSchedule;
   /** The member's name. Other members may write to the same directory. */
   readonly name: string;
   readonly writer: BackupWriter;
+  /** The directories of the state and the log, whose space the backups must not take. */
+  readonly dataPaths: readonly string[];
+  /** @throws Error if the state must not be backed up */
+  readonly state: () => {
+    readonly revision: number;
+    /** The names of the cluster's members. */
+    readonly members: readonly string[];
+    /** The estimated size of a full backup. */
+    readonly fullBytes: number;
+  };
   /** Writes and verifies a backup. `since` is the end of the previous backup for an increment, and null for a full backup. */
   readonly save: (
     since: BackupEnd | null,
@@ -51,6 +66,8 @@ export interface ScheduledBackupsOptions {
 /** A verified backup in the directory. */
 interface MadeBackup {
   readonly path: string;
+  /** The time in its name. */
+  readonly timeMs: number;
   /** Monotonic, like all times that are not in a file name. */
   readonly madeMs: number;
   /** Null until the file has been read. */
@@ -59,13 +76,18 @@ interface MadeBackup {
 
 /** Writes backups on a schedule that persists across restarts, and verifies each before it deletes older ones. */
 export class ScheduledBackups {
+  /** Null if backups are not copied. */
+  readonly copier: BackupCopier | null;
+  readonly abandoned: AbandonedBackups;
+  readonly room: BackupRoom;
   readonly #o: ScheduledBackupsOptions;
   readonly #now: () => Date;
   readonly #backups: BackupDirectory;
   readonly #startedMs: number;
   #lastFullMs: number;
   #last: MadeBackup | null;
-  #hasWarned = false;
+  #isDirectoryChanged = true;
+  #watchTimer: Timer | null = null;
   #timer: Timer | null = null;
   #running: Promise<unknown> = Promise.resolve();
   readonly #stop = new AbortController();
@@ -73,21 +95,44 @@ export class ScheduledBackups {
   private constructor(
     options: ScheduledBackupsOptions,
     backups: BackupDirectory,
-    own: readonly string[],
+    own: readonly StoredBackup[],
   ) {
     this.#o = options;
     this.#now = options.now ?? (() => new Date());
     this.#backups = backups;
     this.#startedMs = options.clock.nowMs();
     const wallMs = this.#now().getTime();
-    const madeMsOf = (name: string): number => this.#startedMs - (wallMs - timeOf(name));
+    const madeMsOf = ({ timeMs }: StoredBackup): number => this.#startedMs - (wallMs - timeMs);
     // The age of a backup that is dated in the future is unknown.
-    const made = own.filter((name) => timeOf(name) <= wallMs);
-    const full = made.findLast((name) => name.endsWith(FULL));
+    const past = own.filter(({ timeMs }) => timeMs <= wallMs);
+    // A renamed member starts a new chain, because the copies of a chain are found by their names.
+    const made = past.slice(
+      past.findLastIndex(({ member }) => member !== memberInName(options.name)) + 1,
+    );
+    const full = made.findLast(({ ending }) => ending === FULL);
     const last = full === undefined ? undefined : made.at(-1);
     this.#lastFullMs = full === undefined ? Number.NEGATIVE_INFINITY : madeMsOf(full);
-    const path = join(options.schedule.directory, last ?? "");
-    this.#last = last === undefined ? null : { path, madeMs: madeMsOf(last), end: null };
+    this.#last = last === undefined ? null : { ...last, madeMs: madeMsOf(last), end: null };
+    const { schedule, dataPaths, clock, logger } = options;
+    this.room = new BackupRoom({
+      directory: backups,
+      dataPaths,
+      now: this.#now,
+      signal: this.#stop.signal,
+      logger,
+    });
+    this.abandoned = new AbandonedBackups(backups, logger);
+    this.copier =
+      schedule.copyTo === null
+        ? null
+        : new BackupCopier({
+            directory: backups,
+            remote: new Remote(schedule.copyTo, process.env),
+            clock,
+            logger,
+          });
+    this.copier?.request();
+    void this.#watchDirectory();
     this.#waitForNext();
   }
 
@@ -104,8 +149,7 @@ export class ScheduledBackups {
       await backups.clear();
       return new ScheduledBackups(options, backups, await backups.own());
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      throw new ConfigError("snapshotDirectory", `cannot be used: ${reason}`);
+      throw new ConfigError("snapshotDirectory", `cannot be used: ${textOf(error)}`);
     }
   }
 
@@ -119,7 +163,8 @@ export class ScheduledBackups {
   async close(): Promise<void> {
     this.#stop.abort(new Error("the member is stopping"));
     this.#timer?.cancel();
-    await this.#running;
+    this.#watchTimer?.cancel();
+    await Promise.all([this.#running, this.copier?.close()]);
   }
 
   #waitForNext(): void {
@@ -145,54 +190,107 @@ export class ScheduledBackups {
   }
 
   async #run(): Promise<void> {
+    const { schedule, logger } = this.#o;
+    const { everyMs, incrementsEveryMs } = schedule;
+    try {
+      await this.#backUp();
+      this.#waitForNext();
+    } catch (error) {
+      if (this.#stop.signal.aborted) return;
+      logger.warn("backup failed; trying again later", {
+        path: this.#backups.path,
+        reason: textOf(error),
+      });
+      this.#wait(Math.min(everyMs, incrementsEveryMs, RETRY_MS_MAX));
+    }
+    this.#isDirectoryChanged = true;
+  }
+
+  async #backUp(): Promise<void> {
+    const { schedule, logger, state, clock } = this.#o;
+    const { fullBytes } = state();
+    const hasIncrements = Number.isFinite(schedule.incrementsEveryMs);
+    // Either kind fits into the room for a full backup. Less room is of use only to increments.
+    const fitsFull = await this.room.make(fullBytes, hasIncrements ? "any" : "all");
+    const isFullDue = clock.nowMs() >= this.#lastFullMs + schedule.everyMs;
+    if (isFullDue && hasIncrements && !fitsFull && this.#last !== null) {
+      logger.warn(
+        "a full backup is due, but does not fit; making increments while they fit: enlarge the volume",
+        { path: this.#backups.path, sizeMiB: mibOf(fullBytes) },
+      );
+    }
+    const isFull = this.#last === null || (isFullDue && (fitsFull || !hasIncrements));
+    await this.#write(isFull, async () => {
+      // A chain can be deleted only after a later full backup, so it must not take the room for that.
+      return !fitsFull || (await this.room.make(fullBytes * GROWTH_FACTOR, "any"));
+    });
+  }
+
+  /** @param mayKeepIncrement called when an increment has been written; if it returns false, a full backup is made instead */
+  async #write(isFull: boolean, mayKeepIncrement: () => Promise<boolean>): Promise<void> {
     const { schedule, logger, save } = this.#o;
-    const { directory, everyMs, incrementsEveryMs } = schedule;
     const madeAt = this.#now();
     const madeMs = this.#o.clock.nowMs();
     const path = this.#backups.pathFor(madeAt);
     const unfinishedPath = path + this.#backups.unfinished;
     const options: SaveOptions = {
       signal: this.#stop.signal,
+      floorBytes: await this.room.floorBytes(),
       onProgress: (progress) => logger.info("writing a backup", { path, ...progress }),
     };
     try {
-      const isFullDue = madeMs >= this.#lastFullMs + everyMs || this.#wasClockSet(madeAt, madeMs);
-      const since = isFullDue ? null : await this.#endOfLast(options);
-      const { end, isIncrement, whyFull } = await save(since, unfinishedPath, options);
+      const since =
+        isFull || this.#wasClockSet(madeAt, madeMs) ? null : await this.#endOfLast(options);
+      let saved = await save(since, unfinishedPath, options);
+      if (saved.isIncrement && !(await mayKeepIncrement())) {
+        await rm(unfinishedPath);
+        saved = {
+          ...(await save(null, unfinishedPath, options)),
+          whyFull: "the volume is almost full",
+        };
+      }
+      const { end, isIncrement, whyFull } = saved;
       const madePath = path + (isIncrement ? INCREMENT : FULL);
       await finishFile(unfinishedPath, madePath);
-      await nodeDisk.syncDirectory(directory);
-      this.#last = { path: madePath, madeMs, end };
+      await nodeDisk.syncDirectory(this.#backups.path);
+      this.#backups.onVerified(madePath, end.revision);
+      this.#last = { path: madePath, timeMs: madeAt.getTime(), madeMs, end };
       if (!isIncrement) this.#lastFullMs = madeMs;
       const why = whyFull === null ? {} : { fullBecause: whyFull };
-      logger.info("backup written and checked", {
-        path: madePath,
-        revision: end.revision,
-        ...why,
-      });
-      if (!isIncrement) {
-        await this.#warnOfOthers(end.revision);
-        await this.#backups.keepNewest(schedule.keep, madeAt);
-      }
-      this.#waitForNext();
-    } catch (error) {
+      logger.info("backup written and checked", { path: madePath, revision: end.revision, ...why });
+      this.copier?.request();
+      if (!isIncrement) await this.#backups.keepNewest(schedule.keep, madeAt);
+    } finally {
       await rm(unfinishedPath, { force: true }).catch(() => {});
-      if (this.#stop.signal.aborted) return;
-      const reason = error instanceof Error ? error.message : String(error);
-      logger.warn("backup failed; trying again later", { path: path + FULL, reason });
-      this.#wait(Math.min(everyMs, incrementsEveryMs, RETRY_MS_MAX));
     }
+  }
+
+  /** The data also grows between backups. Errors are ignored, because the next backup reports them. */
+  async #watchDirectory(): Promise<void> {
+    const { signal } = this.#stop;
+    await this.room.make(0, "any").catch(() => {});
+    if (signal.aborted) return;
+    if (this.#isDirectoryChanged && !this.#isCatchingUp)
+      await this.#checkAbandoned().catch(() => {});
+    if (signal.aborted) return;
+    this.#watchTimer = this.#o.clock.setTimer(WATCH_INTERVAL_MS, () => void this.#watchDirectory());
+  }
+
+  async #checkAbandoned(): Promise<void> {
+    const { members, revision } = this.#o.state();
+    this.#isDirectoryChanged = false;
+    await this.abandoned.check(members, revision, this.#stop.signal);
   }
 
   /** Rotation goes by names, so the names of a full backup and its increments must be in order, without other backups between them. */
   #wasClockSet(now: Date, nowMs: number): boolean {
-    const { path, madeMs } = this.#last!;
-    const byNamesMs = now.getTime() - timeOf(path);
+    const { timeMs, madeMs } = this.#last!;
+    const byNamesMs = now.getTime() - timeMs;
     return byNamesMs <= 0 || Math.abs(byNamesMs - (nowMs - madeMs)) > CLOCK_STEP_MS;
   }
 
   /** @returns null if there is no usable previous backup */
-  async #endOfLast(options: SaveOptions): Promise<BackupEnd | null> {
+  async #endOfLast(options: CheckOptions): Promise<BackupEnd | null> {
     const { path, end } = this.#last!;
     if (!(await exists(path))) return null;
     if (end !== null) return end;
@@ -202,17 +300,5 @@ export class ScheduledBackups {
       this.#o.logger.warn("the last backup is damaged; making a full backup", { path, reason });
       return null;
     });
-  }
-
-  /** A member that lost its data restarts at revision 1, and would otherwise look healthy. */
-  async #warnOfOthers(revision: number): Promise<void> {
-    if (this.#hasWarned) return;
-    const path = await this.#backups.foreignAfter(revision);
-    if (path === null) return;
-    this.#hasWarned = true;
-    this.#o.logger.warn(
-      "the directory contains backups of another cluster, or of earlier data of this one, with later revisions; they will not be deleted: if this member should have that data, check that its data directory is mounted",
-      { path, revision },
-    );
   }
 }

@@ -1,5 +1,6 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { labelOf } from "./backup-label.ts";
+import { leavingFree } from "./backup-space.ts";
 import { RingWriter } from "./byte-ring.ts";
 import { etcdFileOf } from "./etcd-file.ts";
 import { openTableState } from "./table-state.ts";
@@ -26,7 +27,10 @@ async function run(task: BackupTask): Promise<void> {
   if (task.kind === "send") await send(task.source, task.ring);
   else if (task.kind === "check") report(checkFile(task.path));
   else if (task.kind === "label") port.postMessage(task.paths.map(labelOf));
-  else report(await writeFile(await fileOf(task.source), task.path, report));
+  else {
+    const file = leavingFree(await fileOf(task.source), task.path, task.floorBytes);
+    report(await writeFile(file, task.path, report));
+  }
 }
 
 lowerThreadPriority();

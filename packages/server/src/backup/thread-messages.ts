@@ -13,7 +13,12 @@ export type BackupTask =
   /** Reports the file size (0 if unknown) and writes the file to a ring. Reports 0 to wake the reader, and null at the end. */
   | { readonly kind: "send"; readonly source: BackupSource; readonly ring: SharedArrayBuffer }
   /** Writes and verifies a file. Reports progress, then its `BackupEnd`. */
-  | { readonly kind: "save"; readonly source: BackupSource; readonly path: string }
+  | {
+      readonly kind: "save";
+      readonly source: BackupSource;
+      readonly path: string;
+      readonly floorBytes: number;
+    }
   /** Verifies a file and reports its `BackupEnd`. */
   | { readonly kind: "check"; readonly path: string }
   /** Reports the labels of all files in one message. */

@@ -5,6 +5,8 @@ import { isLocalUrl } from "../config/values.ts";
 const DAY_SECONDS = 86_400;
 /** The member's log and the example alert use the same period. */
 const EXPIRY_WARNING_DAYS = 14;
+/** Time for an upload, as in the example alert. */
+const COPY_SECONDS = 900;
 
 /** What an endpoint has revealed. */
 export interface Findings {
@@ -44,6 +46,16 @@ export function warningsFor(
   if (ageSeconds > 2 * numberIn(metrics, "conclave_backup_interval_seconds")) {
     const minutes = Math.floor(ageSeconds / 60);
     warnings.push(`${endpoint} has made no backup for ${minutes} min; its log has the cause`);
+  }
+  const copySeconds = numberIn(metrics, "conclave_backup_copy_age_seconds");
+  if (copySeconds > 2 * numberIn(metrics, "conclave_backup_interval_seconds") + COPY_SECONDS) {
+    const minutes = Math.floor(copySeconds / 60);
+    warnings.push(`${endpoint} has copied no new backup for ${minutes} min; its log has the cause`);
+  }
+  if (numberIn(metrics, "conclave_backup_ahead") === 1) {
+    warnings.push(
+      `${endpoint} has earlier backups with later revisions than its data started with, so data may be lost and fences may repeat; restore one, or move them away if they are not needed`,
+    );
   }
   // One member with a schedule is enough, and etcd has no schedules.
   const lacksSchedule = (each: Findings): boolean =>

@@ -24,7 +24,7 @@ const serveCommand: Usage = {
 };
 
 const snapshotCommand: Usage = {
-  usage: "snapshot save|status|restore [OPTIONS] FILE",
+  usage: "snapshot save|status|restore|fetch [OPTIONS] FILE",
   summary: "Save, check or restore a backup",
   rows: Object.entries({ save: clientCommands.snapshot, ...snapshotCommands }).map(
     ([name, { summary }]) => [`conclave snapshot ${name}`, summary],
@@ -97,9 +97,11 @@ export function overviewText(): string {
 
 /** The output of `conclave NAME [ARGS] --help`, or null if there is no such command. */
 export function commandHelpText(name: string, args: readonly string[]): string | null {
-  const action = name === "snapshot" ? args.find((arg) => /^(save|status|restore)$/.test(arg)) : "";
+  const action =
+    name === "snapshot" ? args.find((arg) => /^(save|status|restore|fetch)$/.test(arg)) : "";
   if (action === "save") return usageText(clientCommands.snapshot, CONNECTION_ROWS);
-  if (action === "status" || action === "restore") return usageText(snapshotCommands[action]);
+  if (action === "status" || action === "restore" || action === "fetch")
+    return usageText(snapshotCommands[action]);
   const command = COMMANDS.get(name);
   if (command === undefined) return null;
   const connects = isClientCommand(name) && name !== "snapshot";

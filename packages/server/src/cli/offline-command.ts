@@ -1,4 +1,5 @@
 import { connect } from "node:net";
+import { join } from "node:path";
 import { idText } from "../config/initial-cluster.ts";
 import { variableOf } from "../config/typed-values.ts";
 import { ConfigError } from "../config/values.ts";
@@ -7,7 +8,9 @@ import { type DirectoryReport, inspectDirectory, reportOf } from "../offline/ins
 import { OfflineMember } from "../offline/offline-member.ts";
 import { recoverAsSingleMember } from "../offline/single-member-recovery.ts";
 import { prepareDisk } from "../prepare-disk.ts";
+import { MEMBER } from "../storage/data-directory.ts";
 import { DataDirectoryError } from "../storage/disk/errors.ts";
+import { keepingOwners } from "../storage/disk/file-owner.ts";
 import { exitCodes, refusalOf } from "./exit.ts";
 import type { ProcessHost } from "./process-host.ts";
 import { ProgressLine } from "./progress-line.ts";
@@ -48,7 +51,9 @@ export async function runOfflineCommand(
     const { directory, isJson } = argumentsOf(name, args, host.environment);
     using line = new ProgressLine(isJson ? null : host, `reading ${directory}`);
     const text = await (name === "recover"
-      ? recover(directory, line)
+      ? keepingOwners([join(directory, MEMBER), join(directory, MEMBER, "wal")], () =>
+          recover(directory, line),
+        )
       : inspect(directory, isJson, line));
     line.clear();
     host.printLine(`${text}\n`);

@@ -1,5 +1,6 @@
+import { readRestoredUsers, withUsers } from "../auth/restored-users.ts";
 import { BackupChain, type ChainOptions } from "../backup/backup-chain.ts";
-import { LOST_LEASE_SECONDS, restoreSnapshot } from "../backup/restore.ts";
+import { LOST_LEASE_SECONDS, type RestoreOptions, restoreSnapshot } from "../backup/restore.ts";
 import { SnapshotDamage } from "../backup/snapshot-damage.ts";
 import { type SnapshotSurvey, surveySnapshot } from "../backup/snapshot-survey.ts";
 import { checkOwnPlace, idText } from "../config/initial-cluster.ts";
@@ -7,6 +8,7 @@ import { resolveServerConfig } from "../config/resolve.ts";
 import { parseCount, parseList } from "../config/typed-values.ts";
 import { ConfigError } from "../config/values.ts";
 import { errorCode } from "../storage/disk/errors.ts";
+import { backupAt, fetchBackup } from "./backup-source.ts";
 import { type ExitCode, exitCodes, refusalOf } from "./exit.ts";
 import type { ProcessHost } from "./process-host.ts";
 import { ProgressLine } from "./progress-line.ts";
@@ -15,15 +17,15 @@ import { parseOptions, type Usage, UsageError } from "./usage.ts";
 
 const SKIP_HASH_CHECK = ["--skip-hash-check", "do not verify the file's checksum"] as const;
 
-/** Commands that work on a saved file, without a cluster. */
+/** Commands that work on saved files, without a cluster. */
 export const snapshotCommands = {
   status: {
-    usage: "snapshot status [-w simple|json|table] FILE",
+    usage: "snapshot status [-w simple|json|table] FILE|DIR",
     summary: "Check a snapshot and print its hash, revision, key count and size",
     rows: [["-w, --write-out FORMAT", "simple (default), json or table"], SKIP_HASH_CHECK],
   },
   restore: {
-    usage: "snapshot restore [OPTIONS] FILE",
+    usage: "snapshot restore [OPTIONS] FILE|DIR",
     summary: "Create a data directory for a new cluster from a snapshot",
     rows: [
       ["--data-dir DIR", "data directory to create"],
@@ -32,6 +34,7 @@ export const snapshotCommands = {
       ["--initial-cluster NAME=URL,...", "all members of the new cluster"],
       ["--initial-cluster-token TOKEN", "distinguishes the new cluster from others"],
       ["--initial-advertise-peer-urls URLS", "where the other members reach this member"],
+      ["--initial-users FILE", "set these users' passwords, and enable authentication"],
       ["--revision N", "restore the state at this revision"],
       ["--bump-revision N", "revisions to skip, so that no fencing token repeats"],
       ["--drop-leases", "omit leases and their keys"],
@@ -39,12 +42,20 @@ export const snapshotCommands = {
       SKIP_HASH_CHECK,
     ],
   },
+  fetch: {
+    usage: "snapshot fetch REMOTE DIR",
+    summary: "Download and check the newest backup that members have copied",
+    rows: [
+      ["REMOTE", "the members' --snapshot-copy-to; rclone must be installed"],
+      ["DIR", "directory for the full backup and its increments"],
+    ],
+  },
 } as const satisfies Readonly<Record<string, Usage>>;
 
 type SnapshotCommandName = keyof typeof snapshotCommands;
 
 const isSnapshotCommand = (name: string | undefined): name is SnapshotCommandName =>
-  name === "status" || name === "restore";
+  name === "status" || name === "restore" || name === "fetch";
 
 /** @returns the subcommand if it works on a file; null for `snapshot save`, which needs a cluster */
 export function snapshotCommandOf(args: readonly string[]): SnapshotCommandName | null {
@@ -60,7 +71,7 @@ export async function runSnapshotCommand(
 ): Promise<ExitCode> {
   const rest = args.toSpliced(args.indexOf(name), 1);
   try {
-    const lines = await (name === "status" ? status(host, rest) : restore(host, rest));
+    const lines = await { status, restore, fetch }[name](host, rest);
     host.printLine(`${lines}\n`);
     return exitCodes.stopped;
   } catch (error) {
@@ -81,7 +92,7 @@ async function status(host: ProcessHost, args: readonly string[]): Promise<strin
     throw new UsageError(`-w must be simple, json or table; received ${form}`);
   using line = new ProgressLine(form === "json" ? null : host, "checking the snapshot");
   const fileOptions = { skipsChecksum, upToRevision: null, onProgress: line.onProgress };
-  return await withFile("status", positionals, fileOptions, (file) =>
+  return await withFile(host, "status", positionals, fileOptions, (file) =>
     write(surveySnapshot(file), file),
   );
 }
@@ -123,6 +134,7 @@ async function restore(host: ProcessHost, args: readonly string[]): Promise<stri
     "initial-cluster": { type: "string" },
     "initial-cluster-token": { type: "string" },
     "initial-advertise-peer-urls": { type: "string", multiple: true },
+    "initial-users": { type: "string" },
     revision: { type: "string" },
     "bump-revision": { type: "string" },
     "mark-compacted": { type: "boolean" },
@@ -154,7 +166,7 @@ async function restore(host: ProcessHost, args: readonly string[]): Promise<stri
   const skipsChecksum = values["skip-hash-check"] === true;
   using line = new ProgressLine(host, "checking the snapshot");
   const fileOptions = { skipsChecksum, upToRevision, onProgress: line.onProgress };
-  return await withFile("restore", positionals, fileOptions, async (file) => {
+  return await withFile(host, "restore", positionals, fileOptions, async (file) => {
     const survey = surveySnapshot(file);
     if (upToRevision !== null) checkHas(survey, upToRevision);
     line.setLabel(`writing ${path}`);
@@ -162,7 +174,8 @@ async function restore(host: ProcessHost, args: readonly string[]): Promise<stri
       (values["initial-cluster"] ?? values["initial-advertise-peer-urls"]) !== undefined;
     const settings = { config, path, walPath, revisionsSkipped, dropsLeases, hasExplicitPeerUrls };
     const expiresLeases = values["expire-leases"] === true;
-    const restored = await restoreSnapshot(file, survey, { ...settings, expiresLeases });
+    const users = await usersChangeOf(values["initial-users"], file.digest);
+    const restored = await restoreSnapshot(file, survey, { ...settings, expiresLeases, users });
     const { clusterId, name, members } = restored.identity;
     line.clear();
     for (const warning of warningsOf(survey, dropsLeases))
@@ -179,6 +192,31 @@ async function restore(host: ProcessHost, args: readonly string[]): Promise<stri
         : []),
     ].join("\n");
   });
+}
+
+async function usersChangeOf(
+  path: string | undefined,
+  digest: string,
+): Promise<RestoreOptions["users"]> {
+  if (!path) return undefined;
+  const users = await readRestoredUsers(path, digest);
+  const id = users
+    .map(({ name, prefix, passwordHash }) => ` ${name} ${prefix} ${passwordHash}`)
+    .sort()
+    .join("");
+  return { id, change: (records) => withUsers(records, users) };
+}
+
+async function fetch(host: ProcessHost, args: readonly string[]): Promise<string> {
+  const [remote = "", directory, ...others] = parseOptions(
+    args,
+    {},
+    snapshotCommands.fetch,
+  ).positionals;
+  if (!directory || others.length > 0) {
+    throw new UsageError("a remote and a directory are required", snapshotCommands.fetch);
+  }
+  return (await fetchBackup(host, remote, directory)).paths.at(-1)!;
 }
 
 /** Warnings about contents of the file that were not restored as they were. */
@@ -213,6 +251,7 @@ function countIn(text: string | undefined, rule: string): number | null {
 }
 
 async function withFile<T>(
+  host: ProcessHost,
   name: SnapshotCommandName,
   words: readonly string[],
   options: ChainOptions,
@@ -223,12 +262,13 @@ async function withFile<T>(
     throw new UsageError("exactly one file is required", snapshotCommands[name]);
   }
   try {
-    using file = BackupChain.open(path, options);
+    using file = BackupChain.open(await backupAt(host, path), options);
     return await read(file);
   } catch (error) {
     if (error instanceof SnapshotDamage) throw new UsageError(`${path}: ${error.message}`);
     const { syscall, message } = error as NodeJS.ErrnoException;
-    if (syscall === "open" && errorCode(error) !== undefined) throw new UsageError(message);
+    if ((syscall === "open" || syscall === "scandir") && errorCode(error) !== undefined)
+      throw new UsageError(message);
     throw error;
   }
 }

@@ -66,6 +66,8 @@ const KIND_OF: Readonly<Record<keyof ServerOptions, keyof typeof KINDS | null>> 
   snapshotIncrementsMs: null,
   snapshotDirectory: "text",
   snapshotKeep: null,
+  snapshotCopyTo: "text",
+  refuseEmptyCluster: "switch",
   quotaBackendBytes: null,
   autoCompactionMode: null,
   autoCompactionRetention: null,

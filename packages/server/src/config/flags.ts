@@ -308,6 +308,10 @@ export const flags: readonly Flag[] = [
     "false",
     "If this member lost its data, have the cluster remove it and add it again as a new member.",
   ]),
+  flag("Cluster", "refuse-empty-cluster", "refuseEmptyCluster", boolean, [
+    "false",
+    "Exit instead of forming a new cluster if --snapshot-dir or --snapshot-copy-to has backups of the initial members.",
+  ]),
   flag("Cluster", "strict-reconfig-check", "strictReconfigCheck", boolean, [
     "true",
     "Refuse membership changes that would lose the quorum.",
@@ -335,6 +339,10 @@ export const flags: readonly Flag[] = [
   flag("Member", "snapshot-keep", "snapshotKeep", integer, [
     String(d.snapshotKeep),
     "Number of full backups to keep, each with its incremental backups.",
+  ]),
+  flag("Member", "snapshot-copy-to", "snapshotCopyTo", emptyIsNone(text), [
+    "none",
+    "Destination to which rclone copies the scheduled backups, such as remote:bucket/path.",
   ]),
   flag("Limits", "quota-backend-bytes", "quotaBackendBytes", size, [
     "0",

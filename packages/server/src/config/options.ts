@@ -116,6 +116,10 @@ export interface ServerOptions {
   readonly snapshotDirectory?: string | undefined;
   /** The number of scheduled backups to keep, each with its incremental backups. Default 7. */
   readonly snapshotKeep?: number | undefined;
+  /** An rclone destination, such as "remote:bucket/path", to which scheduled backups are copied. Requires `rclone` on the `PATH`. */
+  readonly snapshotCopyTo?: string | undefined;
+  /** Refuses to form a new cluster if `snapshotDirectory` or `snapshotCopyTo` has backups of the initial members. Default false. */
+  readonly refuseEmptyCluster?: boolean | undefined;
   /** The storage quota in bytes. 0 selects the default of 2 GiB, and a negative number disables the quota. */
   readonly quotaBackendBytes?: number | undefined;
   /** Whether `autoCompactionRetention` is a time ("periodic") or a number of revisions ("revision"). Default "periodic". */
@@ -252,6 +256,7 @@ export interface ServerConfig {
   /** If null, `initialMembers` lists the members. */
   readonly discovery: SrvDiscovery | null;
   readonly rejoinWithoutData: boolean;
+  readonly refuseEmptyCluster: boolean;
   readonly initialClusterToken: string;
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;
@@ -322,6 +327,8 @@ export interface BackupSchedule {
   readonly incrementsEveryMs: number;
   /** The number of backups to keep. */
   readonly keep: number;
+  /** An rclone destination, or null. */
+  readonly copyTo: string | null;
 }
 
 /** The defaults for {@link ServerOptions}. */

@@ -90,6 +90,13 @@ const FULL_BACKUP_INTERVAL_MS = 24 * 3_600_000;
 /** Stays below the maximum delay of a timer. */
 const BACKUP_INTERVAL_MS_MAX = 20 * 24 * 3_600_000;
 
+export const REMOTE_RULE =
+  "must be an rclone remote such as NAME:BUCKET/PATH or :s3:BUCKET/PATH, or an absolute path";
+
+/** rclone takes a name without a colon for a local directory, and `s3://bucket` for a remote named s3. */
+export const isRemote = (text: string): boolean =>
+  /^(\/|:?[^:/]+[:,])/.test(text) && !/^\w+:\/\//.test(text);
+
 function backupScheduleOf(options: ServerOptions): BackupSchedule | null {
   const { snapshotDirectory: directory = "" } = options;
   const max = BACKUP_INTERVAL_MS_MAX;
@@ -97,6 +104,11 @@ function backupScheduleOf(options: ServerOptions): BackupSchedule | null {
   const wantedMs = integerOf(options, "snapshotScheduleMs", { min: 0, max });
   const everyMs = wantedMs === 0 && incrementsMs > 0 ? FULL_BACKUP_INTERVAL_MS : wantedMs;
   const keep = integerOf(options, "snapshotKeep", { min: 1 });
+  const copyTo = options.snapshotCopyTo || null;
+  if (copyTo !== null) {
+    checkSetting(isRemote(copyTo), "snapshotCopyTo", REMOTE_RULE);
+    checkSetting(everyMs > 0, "snapshotScheduleMs", "is required if backups are copied");
+  }
   if (everyMs === 0 && directory === "") return null;
   checkSetting(everyMs > 0, "snapshotScheduleMs", "is required if a directory for backups is set");
   checkSetting(directory !== "", "snapshotDirectory", "is required if backups are scheduled");
@@ -106,7 +118,7 @@ function backupScheduleOf(options: ServerOptions): BackupSchedule | null {
     "must be shorter than the time between full backups",
   );
   const incrementsEveryMs = zeroIsNever(incrementsMs);
-  return { directory, everyMs, incrementsEveryMs, keep };
+  return { directory, everyMs, incrementsEveryMs, keep, copyTo };
 }
 
 function storageOf(options: ServerOptions, name: string): StorageLocation {
@@ -229,6 +241,7 @@ type Cluster = Pick<
   | "initialClusterToken"
   | "discovery"
   | "rejoinWithoutData"
+  | "refuseEmptyCluster"
   | "strictReconfigCheck"
   | "forceNewCluster"
   | "maxLearners"
@@ -254,6 +267,7 @@ function clusterOf(
     initialClusterState,
     discovery,
     rejoinWithoutData: options.rejoinWithoutData ?? false,
+    refuseEmptyCluster: options.refuseEmptyCluster ?? false,
     initialClusterToken: options.initialClusterToken ?? serverDefaults.initialClusterToken,
     strictReconfigCheck: options.strictReconfigCheck ?? true,
     forceNewCluster: options.forceNewCluster ?? false,

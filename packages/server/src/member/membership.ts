@@ -112,9 +112,12 @@ export class Membership implements ConsensusListener, StateListener {
   /** Describes the cluster to a joining process. */
   describe(): ClusterDescription {
     const { clusterId, founders } = this.#o;
+    // A member without data knows the founders only from its settings.
+    const isUnseen = (id: bigint): boolean =>
+      this.#machine.appliedIndex === 0 && founders.some((founder) => founder.id === id);
     const members = [...this.#machine.members()].map(([id, { name, peerUrls }]) => ({
       id,
-      name,
+      name: isUnseen(id) ? "" : name,
       peerUrls,
     }));
     return { clusterId, founders, members };

@@ -1,0 +1,53 @@
+import { stat } from "node:fs/promises";
+import { dirname } from "node:path";
+import { reserveOf } from "../member/disk-space.ts";
+import { diskSpaceOf } from "../storage/disk/node-disk.ts";
+import type { EtcdFile } from "./etcd-file.ts";
+
+const MIB = 1024 * 1024;
+/** The NOSPACE alarm is cleared above two reserves, and the ballast may need a third. Count. */
+const RESERVES = 3;
+/** Interval of free space checks while a backup is written. Bytes. */
+const CHECK_BYTES = MIB;
+
+export const mibOf = (bytes: number): number => Math.ceil(bytes / MIB);
+
+/** The free space that backups must leave in their directory: none, unless it shares its space with one of `dataPaths`. Bytes. */
+export async function floorOf(directory: string, dataPaths: readonly string[]): Promise<number> {
+  const [own, ...others] = await Promise.all(
+    [directory, ...dataPaths].map(async (path) => ({
+      ...(await diskSpaceOf(path)),
+      device: (await stat(path)).dev,
+    })),
+  );
+  // The subvolumes of Btrfs and the datasets of ZFS are separate devices with common free space.
+  const isShared = others.some(
+    ({ device, availableBytes }) =>
+      device === own!.device || Math.abs(availableBytes - own!.availableBytes) < MIB,
+  );
+  return isShared ? RESERVES * reserveOf(own!.totalBytes) : 0;
+}
+
+/** Ends a file with an error before it leaves less than `floorBytes` free. The size of an increment is unknown, and others write too. */
+export function leavingFree(file: EtcdFile, path: string, floorBytes: number): EtcdFile {
+  async function* pieces(): AsyncGenerator<Uint8Array> {
+    let [writtenBytes, checkedBytes] = [0, 0];
+    for await (const piece of file.pieces) {
+      if (writtenBytes + piece.length > checkedBytes) {
+        const { availableBytes } = await diskSpaceOf(dirname(path));
+        const neededBytes = Math.max(piece.length, (file.sizeBytes ?? 0) - writtenBytes);
+        if (availableBytes - floorBytes < neededBytes) {
+          const kept =
+            floorBytes > 0 ? `, of which ${mibOf(floorBytes)} MiB are kept for the data` : "";
+          throw new Error(
+            `skipped for lack of space: the backup needs at least ${mibOf(writtenBytes + neededBytes)} MiB, and its volume has ${Math.floor((availableBytes + writtenBytes) / MIB)} MiB free${kept}; enlarge the volume, or delete other files`,
+          );
+        }
+        checkedBytes = writtenBytes + Math.min(CHECK_BYTES, availableBytes - floorBytes);
+      }
+      writtenBytes += piece.length;
+      yield piece;
+    }
+  }
+  return { sizeBytes: file.sizeBytes, pieces: pieces() };
+}

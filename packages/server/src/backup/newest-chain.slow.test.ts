@@ -1,0 +1,56 @@
+import { copyFile, open, rm, truncate } from "node:fs/promises";
+import { join } from "node:path";
+import { KV } from "@conclave/wire";
+import { expect, test } from "vitest";
+import { temporaryDirectory } from "../storage/testing/directory-run.ts";
+import { runConclave } from "../testing/run-conclave.ts";
+import { bytes, runningMember } from "../testing/running-member.ts";
+
+test("a directory stands for its complete chain with the highest revision, and skipped files are reported", async () => {
+  const directory = await temporaryDirectory();
+  const at = (name: string): string => join(directory, name);
+  const [member, empty] = [await runningMember(), await runningMember()];
+  const save = async (
+    { server, call }: typeof member,
+    name: string,
+    since?: string,
+  ): Promise<void> => {
+    await call(KV.Put, { key: bytes(name) });
+    const flags = ["--endpoints", server.clientUrls[0]!, ...(since ? ["--since", at(since)] : [])];
+    expect(await runConclave("snapshot", "save", at(name), ...flags)).toMatchObject({ code: 0 });
+  };
+  const status = () => runConclave("snapshot", "status", directory);
+  expect(await status()).toMatchObject({
+    code: 2,
+    errors: expect.stringContaining("no complete backup"),
+  });
+  await save(member, "a.db");
+  await save(member, "a1.inc", "a.db");
+  await save(member, "b.db");
+  await save(member, "b1.inc", "b.db");
+  await save(member, "b2.inc", "b1.inc");
+  await save(member, "b3.inc", "b2.inc");
+  await save(empty, "latest.db");
+  await copyFile(at("b3.inc"), at("unfinished.part"));
+  expect((await status()).errors).toBe(
+    "conclave: the newest complete backup is b3.inc, at revision 7\n",
+  );
+
+  await rm(at("b2.inc"));
+  expect((await status()).errors).toMatch(
+    /skipping .*b3.inc.*missing.*\n.* is b1.inc, at revision 5/,
+  );
+  {
+    await using file = await open(at("b.db"), "r+");
+    await file.write("damage", 4_000);
+  }
+  expect((await status()).errors).toMatch(/b.db: wrong checksum.* is a1.inc, at revision 3/s);
+  await truncate(at("a1.inc"), 40);
+  expect(
+    await runConclave("snapshot", "restore", directory, "--data-dir", at("new")),
+  ).toMatchObject({
+    code: 0,
+    output: expect.stringContaining("up to revision 2"),
+    errors: expect.stringMatching(/skipping .*a1.inc/),
+  });
+}, 120_000);

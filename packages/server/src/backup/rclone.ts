@@ -1,0 +1,78 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { text } from "node:stream/consumers";
+
+/** rclone's exit code for a directory or bucket that does not exist. */
+const NOT_FOUND = 3;
+const ERROR_CHARACTERS_MAX = 1_000;
+
+export class RcloneError extends Error {
+  override readonly name = "RcloneError";
+}
+
+/** A directory that rclone can reach, such as a bucket. Nothing in it is ever deleted or overwritten. */
+export class Remote {
+  readonly #place: string;
+  readonly #environment: NodeJS.ProcessEnv;
+
+  /** @param environment has the `PATH`, and possibly rclone's settings */
+  constructor(place: string, environment: NodeJS.ProcessEnv) {
+    this.#place = place;
+    // Otherwise rclone tries to create the bucket, which a key that may only upload must not do.
+    this.#environment = {
+      RCLONE_S3_NO_CHECK_BUCKET: "true",
+      ...environment,
+      NOTIFY_SOCKET: undefined,
+    };
+  }
+
+  /** @throws RcloneError */
+  async list(signal?: AbortSignal): Promise<readonly string[]> {
+    const names = await this.#run(["lsf", "--files-only", "--", this.#place], "", signal);
+    return names.split("\n").filter((name) => name !== "");
+  }
+
+  /** @param path absolute. @throws RcloneError */
+  async upload(path: string, name: string, signal: AbortSignal): Promise<void> {
+    const target = /[:/]$/.test(this.#place) ? this.#place + name : `${this.#place}/${name}`;
+    // One part at a time, because rclone shares the member's memory limit.
+    const flags = ["--ignore-existing", "--multi-thread-streams=0", "--s3-upload-concurrency=1"];
+    await this.#run(["copyto", ...flags, "--", path, target], "", signal);
+  }
+
+  /** @param directory absolute. @throws RcloneError */
+  async download(names: readonly string[], directory: string): Promise<void> {
+    await this.#run(["copy", "--files-from-raw=-", "--", this.#place, directory], names.join("\n"));
+  }
+
+  async #run(args: readonly string[], input: string, signal?: AbortSignal): Promise<string> {
+    const child = spawn("rclone", args, { env: this.#environment, ...(signal && { signal }) });
+    let errors = "";
+    child.stderr.on("data", (chunk) => {
+      errors = this.#withoutSecrets(errors + chunk).slice(-ERROR_CHARACTERS_MAX);
+    });
+    child.stdin.on("error", () => {}).end(input); // the exit code reports the failure
+    const [output, [code, ending]] = await Promise.all([
+      text(child.stdout),
+      once(child, "close"),
+    ]).catch((error: Error) => {
+      throw new RcloneError(`rclone cannot be run; install it on the PATH: ${error.message}`);
+    });
+    if (code === 0 || (code === NOT_FOUND && args[0] === "lsf")) return output;
+    const reason = errors
+      .trim()
+      .split("\n")
+      .at(-1)!
+      .replace(/^[\d/]+ [\d:]+ \w+ ?: /, "");
+    throw new RcloneError(`rclone ${args[0]} ended with ${code ?? ending}: ${reason}`);
+  }
+
+  /** A remote can include its settings, as in `:s3,secret_access_key=KEY:bucket`, and rclone quotes it in errors. */
+  #withoutSecrets(message: string): string {
+    const [, settings] = /^:?[^:,/]+,(.*):/.exec(this.#place) ?? [];
+    if (!settings) return message;
+    return message
+      .replaceAll(settings, "***")
+      .replaceAll(JSON.stringify(settings).slice(1, -1), "***");
+  }
+}

@@ -1,0 +1,66 @@
+import { join } from "node:path";
+import type { ServerConfig } from "../config/options.ts";
+import type { CatchUp } from "../member/catch-up.ts";
+import type { Member } from "../member/member.ts";
+import type { Logger } from "../observe/logger.ts";
+import type { MetricsRegistry } from "../observe/metrics.ts";
+import { MEMBER } from "../storage/data-directory.ts";
+import { backupWriterFor } from "./backup-writer.ts";
+import { fullBytesOf } from "./etcd-file.ts";
+import { saveBackup } from "./member-backup.ts";
+import { ScheduledBackups } from "./scheduled-backups.ts";
+
+/** Starts a member's scheduled backups, and registers their metrics. @returns null if there is no schedule. @throws ConfigError */
+export async function startBackups(
+  { name, backupSchedule: schedule, storage }: ServerConfig,
+  member: Member,
+  catchUp: CatchUp,
+  logger: Logger,
+  metrics: MetricsRegistry,
+): Promise<ScheduledBackups | null> {
+  if (schedule === null) return null;
+  const memberPath = storage.kind === "directory" ? join(storage.path, MEMBER) : null;
+  const writer = await backupWriterFor(member.clusterId, memberPath);
+  const backups = await ScheduledBackups.start({
+    schedule,
+    name,
+    writer,
+    dataPaths: memberPath === null ? [] : [memberPath, join(memberPath, "wal")],
+    state: () => {
+      const { machine } = member.state;
+      // A state that may be corrupt must not replace good backups.
+      const { refusal } = member.health;
+      if (refusal !== null) throw new Error(refusal.message);
+      return {
+        revision: machine.revision,
+        members: [...machine.members().values()].map((each) => each.name),
+        fullBytes: fullBytesOf({ records: machine.revisionCount, bytes: machine.sizeBytes }),
+      };
+    },
+    save: (since, path, options) => saveBackup(member, writer.id, since, path, options),
+    catchUp,
+    clock: member.clock,
+    logger,
+  });
+  metrics.gauge(
+    "conclave_backup_age_seconds",
+    "Seconds since the last successful scheduled backup, or since the start if there is none.",
+    () => backups.ageSeconds,
+  );
+  metrics.gauge(
+    "conclave_backup_interval_seconds",
+    "Seconds between two scheduled backups.",
+    () => Math.min(schedule.everyMs, schedule.incrementsEveryMs) / 1_000,
+  );
+  metrics.gauge(
+    "conclave_backup_copy_age_seconds",
+    "Age in seconds of the newest backup at --snapshot-copy-to, or the time since the start if none is known.",
+    () => backups.copier?.ageSeconds ?? null,
+  );
+  metrics.gauge(
+    "conclave_backup_ahead",
+    "1 if the backup directory has earlier backups with later revisions than this member's data started with.",
+    () => Number(backups.abandoned.isAhead),
+  );
+  return backups;
+}

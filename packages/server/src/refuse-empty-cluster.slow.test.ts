@@ -1,0 +1,67 @@
+import { existsSync } from "node:fs";
+import { readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { KV } from "@conclave/wire";
+import { expect, test, vi } from "vitest";
+import { temporaryDirectory } from "./storage/testing/directory-run.ts";
+import { clusterOf, KEY } from "./testing/restorable-cluster.ts";
+import { runConclave } from "./testing/run-conclave.ts";
+
+const PATIENCE = { timeout: 60_000 };
+vi.setConfig({ testTimeout: 120_000 });
+
+test("members without data refuse to form a cluster beside their backups, but one of them can rejoin", async () => {
+  const snapshotDirectory = await temporaryDirectory();
+  const settings = {
+    snapshotScheduleMs: 3_600_000,
+    refuseEmptyCluster: true,
+    rejoinWithoutData: true,
+  };
+  const cluster = await clusterOf(3, { ...settings, snapshotDirectory });
+  const fence = await cluster.fence();
+  const backups = async () =>
+    (await readdir(snapshotDirectory)).filter((name) => name.endsWith(".db"));
+  await expect.poll(backups, PATIENCE).toHaveLength(3);
+
+  await cluster.stop([2]);
+  await cluster.erase(2);
+  await cluster.start([2]);
+  expect((await cluster.callAt(2)(KV.Range, KEY)).kvs).toMatchObject([{ modRevision: fence }]);
+
+  await cluster.stop();
+  for (const at of [0, 1, 2]) await cluster.erase(at);
+  const refusal = /has backups of this cluster.*conclave snapshot restore/;
+  await expect(cluster.launch(0)).rejects.toThrow(refusal);
+  expect(existsSync(cluster.pathOf(0))).toBe(false);
+  // A new machine has no backups either, and waits for a majority.
+  await cluster.launch(1, { snapshotDirectory: await temporaryDirectory() });
+  await expect(cluster.launch(0)).rejects.toThrow(refusal);
+});
+
+test("without the setting, status warns until the backups are moved away, even after the revision has passed theirs", async () => {
+  const snapshotDirectory = await temporaryDirectory();
+  const cluster = await clusterOf(1, { snapshotDirectory, snapshotIncrementsMs: 300 });
+  const names = async () =>
+    (await readdir(snapshotDirectory)).filter((name) => !name.endsWith(".part"));
+  const status = async () =>
+    Object.values(await runConclave("--endpoints", cluster.clientUrl(0), "status")).join();
+  // The full backup is empty, so only an increment shows the later revision.
+  await expect.poll(names, PATIENCE).not.toEqual([]);
+  await cluster.fence();
+  const count = (await names()).length;
+  await expect.poll(async () => (await names()).length, PATIENCE).toBeGreaterThan(count + 1);
+  expect(await status()).not.toContain("fences may repeat");
+  await cluster.stop();
+  const earlier = await names();
+
+  await cluster.erase(0);
+  await cluster.start();
+  await expect.poll(status, PATIENCE).toContain("fences may repeat");
+  await expect.poll(async () => (await names()).length, PATIENCE).toBeGreaterThan(earlier.length);
+  for (let nth = 0; nth < 3; nth += 1) await cluster.fence();
+  await cluster.stop();
+  await cluster.start();
+  await expect.poll(status, PATIENCE).toContain("fences may repeat");
+  for (const name of earlier) await rm(join(snapshotDirectory, name));
+  await expect.poll(status, PATIENCE).not.toContain("fences may repeat");
+});
