@@ -11,7 +11,7 @@ test("a restore sets the same new passwords on all members, keeps roles and othe
   const cluster = await clusterOf(3, { bcryptCost: 4 });
   const at = (name: string): string => join(cluster.directory, name);
   const run = (...args: readonly string[]) =>
-    runConclave("--endpoints", cluster.clientUrl(0), "--command-timeout=60s", ...args);
+    runConclave("--endpoints", cluster.clientUrl(0), ...args);
   const passwordOf = async (name: string): Promise<string> =>
     /^password +(.+)$/m.exec(
       (await run("user", "add", name, "--prefix", `old-${name}/`)).output,
