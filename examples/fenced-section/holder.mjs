@@ -5,7 +5,7 @@ import { connect } from "conclave/client";
 const [name, ...endpoints] = process.argv.slice(2);
 const client = await connect(endpoints, {
   namespace: "fenced-section/",
-  session: { ttl: "2s", margin: "600ms" },
+  session: { ttl: "5s", margin: "600ms" },
 });
 
 const lock = await client.locks.acquire("account/42", { label: name });

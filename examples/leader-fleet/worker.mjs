@@ -4,7 +4,7 @@ import { connect } from "conclave/client";
 const [name, ...endpoints] = process.argv.slice(2);
 const client = await connect(endpoints, {
   namespace: "leader-fleet/",
-  session: { ttl: "2s", margin: "600ms" }, // a dead leader is replaced after about two seconds
+  session: { ttl: "5s", margin: "600ms" }, // a dead leader is replaced after about five seconds
 });
 
 const shutdown = new AbortController();

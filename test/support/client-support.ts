@@ -8,12 +8,26 @@ import { FaultyCaller } from "../../packages/client/src/testing/faulty-caller.ts
 import type { ClosableCaller } from "../../packages/client/src/transport/transport.ts";
 import type { ServerUnderTest } from "./each-server.ts";
 
+/**
+ * For tests in which a session must outlive its TTL in real time: the shortest that survives a stall of 3 s. All other tests use the default
+ * TTL or a longer one, and move a manual clock if they need a deadline.
+ */
+export const SHORTEST_SESSION = { ttl: "5s", margin: "200ms" } as const;
+
+const TICK_MS = 5;
+
 /** The clients of one suite. Each uses the namespace of the running test, and is closed after it. */
 export function clientsOf(server: ServerUnderTest) {
   const open: Client[] = [];
   let namespace = server.prefix("sdk");
+  const clocks: VirtualClock[] = [];
+  const tickers: NodeJS.Timeout[] = [];
+  const run = (clock: VirtualClock) =>
+    tickers.push(setInterval(() => clock.advance(TICK_MS), TICK_MS));
   afterEach(async () => {
+    clocks.splice(0).forEach(run); // Closing may wait for a retry.
     await Promise.all(open.splice(0).map((client) => client.close()));
+    tickers.splice(0).forEach(clearInterval);
     namespace = server.prefix("sdk");
   });
   return {
@@ -52,13 +66,33 @@ export function clientsOf(server: ServerUnderTest) {
       return { client, faults: caller };
     },
 
-    /** A client on a manual clock: nothing is renewed or times out until the test advances it. */
-    async connectTimeless() {
+    /** Like `connectThrough`, on a manual clock: nothing is renewed or times out until the test advances it. */
+    async connectTimelessThrough<Caller extends ClosableCaller>(
+      wrap: (channel: ClosableCaller, clock: VirtualClock) => Caller,
+      options: ConnectOptions = {},
+    ) {
       const clock = new VirtualClock();
-      const wrap = (channel: ClosableCaller) => new FaultyCaller(channel);
+      clocks.push(clock);
       const runtime = { ...systemRuntime(), clock };
-      const { client, caller } = await this.connectThrough(wrap, {}, runtime);
+      const connected = await this.connectThrough((each) => wrap(each, clock), options, runtime);
+      return { ...connected, clock };
+    },
+
+    /** Like `connectFaulty`, on a manual clock. */
+    async connectTimeless(options: ConnectOptions = {}) {
+      const wrap = (channel: ClosableCaller) => new FaultyCaller(channel);
+      const { client, caller, clock } = await this.connectTimelessThrough(wrap, options);
       return { client, faults: caller, clock };
+    },
+
+    /**
+     * A client whose clock runs, and can also be advanced. To end a call by its timeout at a known step, give it a timeout of a minute, wait for
+     * the step, and advance the clock by that minute.
+     */
+    async connectSkipping(options: ConnectOptions = {}) {
+      const connected = await this.connectTimeless({ session: { ttl: "1h" }, ...options });
+      run(connected.clock);
+      return connected;
     },
   };
 }
@@ -68,6 +102,16 @@ export async function renewals({ session }: Client, count: number): Promise<void
   const timings = session.timings();
   await timings.next(); // Yields the current timing.
   for (let renewed = 0; renewed < count; renewed += 1) await timings.next();
+}
+
+/** Resolves when the client has no request in flight, and the server has created its watches. */
+export async function idle(client: Client, faults: FaultyCaller): Promise<void> {
+  for (;;) {
+    const { answers } = faults;
+    await using last = client.watch("idle"); // Watches are created in order.
+    await last.started();
+    if (faults.underWay === 0 && faults.answers === answers) return;
+  }
 }
 
 /** Resolves when the signal aborts, or immediately if it already has. */

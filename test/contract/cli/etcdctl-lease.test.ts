@@ -20,7 +20,7 @@ describeEachServer(
       expect(await ctl.ok("lease", "timetolive", id)).toMatch(
         new RegExp(`^lease ${id} granted with TTL\\(100s\\), remaining\\((99|100)s\\)\n$`),
       );
-      await expect.poll(() => ctl.lines("lease", "list"), { timeout: 5_000 }).toContain(id);
+      await expect.poll(() => ctl.lines("lease", "list"), { timeout: 10_000 }).toContain(id);
     });
 
     test.each([["0"], ["1"], ["-5"]])("grant raises a TTL of %s to the minimum", async (ttl) => {
@@ -106,16 +106,16 @@ describeEachServer(
 
     test("keep-alive extends a short lease beyond its TTL; without it, the lease expires with its keys", async () => {
       const at = server.prefix("lease");
-      const [renewed, left] = [await grant(2), await grant(2)];
+      const [renewed, left] = [await grant(6), await grant(6)];
       await using keepAlive = ctl.start("lease", "keep-alive", renewed);
       await ctl.ok("put", `${at}renewed`, "v", `--lease=${renewed}`);
       await ctl.ok("put", `${at}left`, "v", `--lease=${left}`);
       await expect
-        .poll(() => ctl.ok("get", `${at}left`), { timeout: 10_000, interval: 200 })
+        .poll(() => ctl.ok("get", `${at}left`), { timeout: 30_000, interval: 500 })
         .toBe("");
       expect(await ctl.ok("lease", "timetolive", left)).toBe(`lease ${left} already expired\n`);
       expect(await ctl.ok("get", `${at}renewed`)).toBe(`${at}renewed\nv\n`);
-      const line = `lease ${renewed} keepalived with TTL(2)\n`;
+      const line = `lease ${renewed} keepalived with TTL(6)\n`;
       await keepAlive.waitForOutput((output) => output.startsWith(line.repeat(3)));
       await ctl.ok("lease", "revoke", renewed);
       await keepAlive.waitForOutput(/expired or revoked/);

@@ -51,11 +51,11 @@ describeEachServer(
 
     test("the lock of a holder that died is free once its lease has expired", async () => {
       const name = `${server.prefix("lock")}l`;
-      await using first = ctl.start("lock", name, "--ttl=2");
+      await using first = ctl.start("lock", name, "--ttl=5");
       await first.waitForOutput(/\n/);
       first.kill("SIGKILL");
       await using second = ctl.start("lock", name);
-      await second.waitForOutput(/\n/, 15_000);
+      await second.waitForOutput(/\n/, 30_000);
       expect(second.stdout.split("\n")[0]).toMatch(ownKey(name));
       expect((await ctl.lines("get", name, "--prefix", "--keys-only")).length).toBe(1);
     });

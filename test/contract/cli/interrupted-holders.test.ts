@@ -155,7 +155,7 @@ describe.skipIf(missing !== "")(
       test("the worker is killed while conclave is stopped, and conclave then reports the loss", async ({
         expect,
       }) => {
-        await using holder = await holding(runner, { ttl: "6s" });
+        await using holder = await holding(runner, { ttl: "10s" });
         holder.started.signalGroup("SIGSTOP");
         await until(() => expect(holder.isWorking()).toBe(false));
         holder.started.signalGroup("SIGCONT");
@@ -249,7 +249,7 @@ describe.skipIf(missing !== "")(
         "--endpoints",
         server.clientUrls.join(),
         "--ttl",
-        "6",
+        "10",
         name,
         "sh",
         "-c",
@@ -257,7 +257,7 @@ describe.skipIf(missing !== "")(
       ];
       await using holder = new Started([conclaveServer.path, ...words], { hasTerminal: true });
       const daemon = Number((await holder.printed(/daemon (\d+)\./))[1]);
-      const { leaseId } = await client.leases.grant("7s");
+      const { leaseId } = await client.leases.grant("11s");
       await until(async () => expect(await client.leases.timeToLive(leaseId)).toBeNull());
       holder.child.stdin?.write("typed\n");
       expect([await holder.status, holder.output]).toEqual([

@@ -141,7 +141,7 @@ describeEachServer(
       "a run-once that is killed or stopped leaves the command to a waiter",
       async () => {
         const job = name();
-        await using first = start("run-once", "--ttl", "2", job, "--", "sh", "-c", UNTIL_TOLD);
+        await using first = start("run-once", job, "--", "sh", "-c", UNTIL_TOLD);
         await first.waitForOutput(/runs/, START_MS);
         const busy = await conclave("run-once", "--no-wait", job, "--", "echo", "ran");
         expect(busy).toMatchObject({ code: 75, stdout: "" });

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@conclave/client";
 import { expect, test } from "vitest";
 import type { FaultyCaller } from "../../../packages/client/src/testing/faulty-caller.ts";
-import { clientsOf } from "../../support/client-support.ts";
+import { clientsOf, idle } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -13,7 +13,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
     const fleet = (size: number) =>
-      Promise.all(Array.from({ length: size }, () => clients.connect({ session: { ttl: "5s" } })));
+      Promise.all(Array.from({ length: size }, () => clients.connect()));
     const pair = (client: Client) => client.barrier("b", { parties: 2 });
     const untilWaiting = (client: Client, count: number) =>
       eventually(async () => expect(await pair(client).waiting()).toBe(count));
@@ -65,7 +65,7 @@ describeEachServer(
         outcome: "unknown",
       });
       await untilWaiting(b!, 1);
-      await sleep(100); // Its watch is established.
+      await idle(a, faults);
       faults.cutOffStreams();
       await b!.kv.deleteAll({ prefix: "b/" });
       const done = await Promise.all([pair(b!).arriveAndWait(), pair(c!).arriveAndWait()]);
@@ -76,7 +76,7 @@ describeEachServer(
 
     test("a surplus party that gave up is not counted", async () => {
       const { client: b, faults: lost } = await clients.connectFaulty();
-      const { client: c, faults } = await clients.connectFaulty();
+      const { client: c, faults, clock } = await clients.connectSkipping();
       const [a, d] = await fleet(2);
       const first = pair(a!).arriveAndWait();
       await untilWaiting(d!, 1);
@@ -84,7 +84,10 @@ describeEachServer(
       const second = pair(b).arriveAndWait();
       await untilWaiting(d!, 2);
       faults.faultOf = (path) => (path.endsWith("/DeleteRange") ? "drop-request" : undefined);
-      const third = pair(c).arriveAndWait({ timeout: 200 });
+      const third = pair(c).arriveAndWait({ timeout: "1m" });
+      await c.session.open();
+      await idle(c, faults);
+      clock.advance(60_000);
       await expect(third).rejects.toMatchObject({ code: "TIMEOUT", outcome: "not-applied" });
       lost.faultOf = () => undefined;
       await Promise.all([first, second]);
@@ -92,28 +95,29 @@ describeEachServer(
     });
 
     test("a party that cannot determine whether the barrier tripped reports an unknown outcome", async () => {
-      const { client: a, faults } = await clients.connectFaulty();
+      const { client: a, faults, clock } = await clients.connectSkipping();
       const [b] = await fleet(1);
-      const waiting = pair(a).arriveAndWait({ timeout: 500 });
+      const waiting = pair(a).arriveAndWait({ timeout: "1m" });
       const told = expect(waiting).rejects.toMatchObject({ code: "TIMEOUT", outcome: "unknown" });
       await untilWaiting(b!, 1);
       faults.cutOffStreams();
       faults.faultOf = () => "drop-request";
       await pair(b!).arriveAndWait();
+      clock.advance(60_000);
       await told;
       faults.faultOf = () => undefined; // Otherwise close() waits for its timeout.
     });
 
     test("an arrival that is delivered after its party has moved on is not counted", async () => {
       const [b] = await fleet(1);
-      let deliver = () => {};
+      let deliver = async () => {};
       const { client: a } = await clients.connectThrough((channel) => {
         let sent = 0;
         return {
           unary(path, request, options, callback) {
             if (path === TXN) sent += 1;
             if (path !== TXN || sent !== 1) return channel.unary(path, request, options, callback);
-            deliver = () => channel.unary(path, request, { timeoutMs: 5_000 }, () => {});
+            deliver = () => new Promise((done) => channel.unary(path, request, {}, () => done()));
             const lost = { code: 14, message: "connection lost" };
             setImmediate(() => callback({ ...lost, metadata: {}, details: [] } as never, null));
           },
@@ -124,7 +128,7 @@ describeEachServer(
       await a.session.open();
       await Promise.all([pair(a).arriveAndWait(), pair(b!).arriveAndWait()]);
       await untilWaiting(b!, 0);
-      deliver();
+      await deliver();
       await sleep(100);
       expect(await pair(b!).waiting()).toBe(0);
       expect(await stateOf(pair(b!).arriveAndWait(), 300)).toBe("pending");
@@ -141,10 +145,7 @@ describeEachServer(
           unary(path, request, options, callback) {
             if (stop.signal.aborted) return;
             if (path !== TXN) return channel.unary(path, request, options, callback);
-            deliver = () =>
-              new Promise((done) =>
-                channel.unary(path, request, { timeoutMs: 5_000 }, () => done()),
-              );
+            deliver = () => new Promise((done) => channel.unary(path, request, {}, () => done()));
             stop.abort();
             const cancelled = { code: 1, message: "cancelled", metadata: {}, details: [] };
             setImmediate(() => callback(cancelled as never, null));
@@ -255,7 +256,7 @@ describeEachServer(
       const { client: waiter, faults } = await clients.connectFaulty();
       const [a] = await fleet(1);
       const waiting = waiter.latch("warm").wait();
-      await sleep(100);
+      await idle(waiter, faults);
       faults.cutOffStreams();
       await a!.latch("warm", { count: 1 }).countDown();
       await a!.latch("warm").remove();

@@ -12,7 +12,7 @@ describeEachServer(
 
     /** One client per party, each with its own session. */
     const fleet = (size: number) =>
-      Promise.all(Array.from({ length: size }, () => clients.connect({ session: { ttl: "5s" } })));
+      Promise.all(Array.from({ length: size }, () => clients.connect()));
 
     const threeWaiting = async () => {
       const all = await fleet(3);
@@ -73,10 +73,13 @@ describeEachServer(
     };
 
     test("a party that gives up breaks the generation for all waiters, and the next generation works", async () => {
-      const all = await fleet(4);
+      const { client: impatient, clock } = await clients.connectSkipping();
+      const all = [...(await fleet(3)), impatient];
       const barrier = (at: number) => all[at]!.barrier("job", { parties: 4 });
       const { told } = await letTwoWait(barrier);
-      const giving = barrier(2).arriveAndWait({ timeout: 300 });
+      const giving = barrier(3).arriveAndWait({ timeout: "1m" });
+      await eventually(async () => expect(await barrier(0).waiting()).toBe(3));
+      clock.advance(60_000);
       await expect(giving).rejects.toMatchObject({ code: "TIMEOUT", outcome: "not-applied" });
       await told;
       const next = await Promise.all(all.map((_, at) => barrier(at).arriveAndWait()));
@@ -339,13 +342,15 @@ describeEachServer(
     });
 
     test("a count-down cancelled before it is sent does not count, and one in flight may", async () => {
-      const { client, faults } = await clients.connectFaulty();
+      const { client, faults, clock } = await clients.connectSkipping();
       const latch = client.latch("warm", { count: 3 });
       faults.faultOf = () => "drop-request";
-      const first = latch.countDown({ timeout: 200 });
+      const first = latch.countDown({ timeout: "2m" });
       await setImmediate();
-      const second = latch.countDown({ timeout: 100 });
+      const second = latch.countDown({ timeout: "1m" });
+      clock.advance(60_000);
       await expect(second).rejects.toMatchObject({ code: "TIMEOUT", outcome: "not-applied" });
+      clock.advance(60_000);
       await expect(first).rejects.toMatchObject({ code: "TIMEOUT", outcome: "unknown" });
       faults.faultOf = () => undefined;
       expect(await latch.countDown({ by: "stock" })).toBeLessThan(3);
@@ -368,8 +373,14 @@ describeEachServer(
       const [client] = await fleet(1);
       await client!.latch("warm", { count: 1 }).countDown();
       await client!.latch("warm").remove();
+      expect(await client!.latch("warm").left()).toBeNull();
       const waiting = client!.latch("warm").wait();
-      await client!.latch("warm", { count: 1 }).countDown();
+      // The earlier latch would reject this count, and would be open.
+      expect(await client!.latch("warm", { count: 2 }).countDown()).toBe(1);
+      await expect(client!.latch("warm").wait({ timeout: 100 })).rejects.toMatchObject({
+        code: "TIMEOUT",
+      });
+      expect(await client!.latch("warm").countDown()).toBe(0);
       await waiting;
     });
   },

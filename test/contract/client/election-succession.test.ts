@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, Term } from "@conclave/client";
 import { expect, test } from "vitest";
-import { aborted, clientsOf } from "../../support/client-support.ts";
+import { aborted, clientsOf, idle } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -114,7 +114,7 @@ describeEachServer(
         return fault;
       };
       let isSettled = false;
-      const transferring = term.transfer(successor!, { timeout: "3s" }).finally(() => {
+      const transferring = term.transfer(successor!, { timeout: "30s" }).finally(() => {
         isSettled = true;
       });
       transferring.catch(() => {});
@@ -226,7 +226,7 @@ describeEachServer(
     test("a resumption abandoned with an unknown outcome leaves no orphaned leader", async () => {
       const former = await clients.connect();
       const { token } = await former.election("e").campaign();
-      const { client: heir, faults } = await clients.connectFaulty();
+      const { client: heir, faults, clock } = await clients.connectSkipping();
       await heir.session.open();
       let wasTaken = false;
       faults.faultOf = (path) => {
@@ -236,7 +236,10 @@ describeEachServer(
         }
         return wasTaken ? "drop-request" : undefined;
       };
-      const resuming = heir.election("e").resume(token, { timeout: 200 });
+      const resuming = heir.election("e").resume(token, { timeout: "1m" });
+      await eventually(() => expect(wasTaken).toBe(true));
+      await idle(heir, faults);
+      clock.advance(60_000);
       await expect(resuming).rejects.toMatchObject({ code: "TIMEOUT" });
       faults.faultOf = () => undefined;
       await eventually(async () => expect(await candidates(former)).toEqual([]));
@@ -348,7 +351,7 @@ describeEachServer(
     });
 
     test("a transfer whose response never arrives reports an unknown outcome", async () => {
-      const { client, faults } = await clients.connectFaulty();
+      const { client, faults, clock } = await clients.connectSkipping();
       const term = await client.election("e").campaign();
       const other = await clients.connect();
       const next = other.election("e", { value: "a" }).campaign();
@@ -360,7 +363,10 @@ describeEachServer(
         if (sent === 0) return undefined;
         return path === TXN && sent === 1 ? "drop-answer" : "drop-request";
       };
-      const handing = term.transfer(to!, { timeout: 500 });
+      const handing = term.transfer(to!, { timeout: "1m" });
+      await eventually(() => expect(sent).toBeGreaterThan(0));
+      await next;
+      clock.advance(60_000);
       await expect(handing).rejects.toMatchObject({ outcome: "unknown" });
       await (await next).verify();
       faults.faultOf = () => undefined; // Otherwise close() waits for its timeout.

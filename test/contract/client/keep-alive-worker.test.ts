@@ -1,14 +1,13 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
 import { connect, type SessionOptions } from "@conclave/client";
 import { describe, expect, test } from "vitest";
 import { ScriptedCaller } from "../../../packages/client/src/testing/scripted-caller.ts";
-import { aborted, clientsOf, renewals } from "../../support/client-support.ts";
+import { aborted, clientsOf, renewals, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 
 /** The test machine may stall for longer than the default stall limit. */
-const WORKER = { ttl: "2s", margin: "600ms", keepalive: "worker", stallLimit: "10s" } as const;
+const WORKER = { ...SHORTEST_SESSION, keepalive: "worker", stallLimit: "1m" } as const;
 
 /** The next thread that is started. */
 function nextThread(): Promise<Worker> {
@@ -37,15 +36,15 @@ describeEachServer(
       const client = await connectKept();
       const fork = client.session.fork();
       const [leaseId, forkedId] = [await client.session.open(), await fork.open()];
-      await sleep(2_600);
-      expect([client.session.state, fork.state]).toEqual(["held", "held"]);
+      await renewals(client, 4); // Three per TTL.
+      expect([client.session.signal.aborted, fork.signal.aborted]).toEqual([false, false]);
       expect(await client.leases.timeToLive(leaseId)).not.toBeNull();
       expect(await client.leases.timeToLive(forkedId)).not.toBeNull();
     });
 
     test("when the worker exits, the main thread continues renewing", async () => {
       const started = nextThread();
-      const client = await connectKept({ ttl: "5s" });
+      const client = await connectKept();
       const leaseId = await client.session.open();
       const warned = new Promise((resolve) => process.once("warning", resolve));
       await (await started).terminate();
@@ -59,9 +58,10 @@ describeEachServer(
     });
 
     test("a lease that an administrator revokes ends the session as revoked", async () => {
-      const client = await connectKept({ ttl: "5s" });
+      const client = await connectKept({ ttl: "1m" });
       const { session } = client;
       await client.leases.revoke(await session.open());
+      session.renewNow();
       await aborted(session.signal);
       expect(session.signal.reason).toMatchObject({ reason: "revoked" });
     });
@@ -73,9 +73,10 @@ describeEachServer(
       await renewals(client, 1);
       expect(client.session.state).toBe("held");
       isHealthy = false;
-      await eventually(() => expect(client.session.state).toBe("doubt"), 3_000, 5);
+      await eventually(() => expect(client.session.state).toBe("doubt"));
       await aborted(client.session.signal);
-      expect(client.session.signal.reason).toMatchObject({ reason: "expired" });
+      // "stalled" if the machine delays the timer. The unit test of sessions checks the exact reason.
+      expect(client.session.signal.reason.reason).toMatch(/^(expired|stalled)$/);
     });
   },
   { sizes: [1] },

@@ -2,6 +2,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
+import { eventually } from "../../support/eventually.ts";
 import { isQuick } from "../../support/quick.ts";
 import { RunningCommand } from "../../support/run-command.ts";
 import { sourceProgram } from "../../support/source-program.ts";
@@ -22,6 +23,7 @@ describeEachServer(
     test("shares the rate among all clients, and reports the remaining permits and when to retry", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const options = { rate: 3, per: "1m" } as const;
+      const startedMs = performance.now();
       const first = await a.limiter("api", options).take("ada");
       expect(first).toEqual({ allowed: true, remaining: 2, retryAfter: 0 });
       expect(await b.limiter("api", options).take("ada", { count: 2 })).toMatchObject({
@@ -30,7 +32,7 @@ describeEachServer(
       });
       const refused = await a.limiter("api", options).take("ada");
       expect(refused).toMatchObject({ allowed: false, remaining: 0 });
-      expect(refused.retryAfter).toBeGreaterThan(55_000);
+      expect(refused.retryAfter).toBeGreaterThan(59_000 - (performance.now() - startedMs));
       expect(refused.retryAfter).toBeLessThan(62_000);
       expect(await a.limiter("api", options).take("bob")).toMatchObject({ remaining: 2 });
       expect(await a.limiter("web", options).take("ada")).toMatchObject({ remaining: 2 });
@@ -77,12 +79,13 @@ describeEachServer(
     });
 
     test("frees a permit after its period, and keeps its key on a lease that is not renewed", async () => {
-      const client = await clients.connect();
-      const limiter = client.limiter("api", { rate: 1, per: 400 });
+      const { client, clock } = await clients.connectTimeless();
+      const limiter = client.limiter("api", { rate: 1, per: "20s" });
       expect((await limiter.take()).allowed).toBe(true);
-      const { retryAfter } = await limiter.take();
-      expect(retryAfter).toBeLessThan(600);
-      await new Promise((resolve) => setTimeout(resolve, retryAfter + 1));
+      const { allowed, retryAfter } = await limiter.take();
+      expect(allowed).toBe(false);
+      expect(retryAfter).toBeLessThan(21_000);
+      clock.advance(retryAfter + 1);
       expect((await limiter.take()).allowed).toBe(true);
       const [key] = (await client.kv.getAll("conclave.limits/")).items;
       expect(key?.leaseId).not.toBe(0n);
@@ -92,14 +95,15 @@ describeEachServer(
     });
 
     test("of a newly started process knows the age of other processes' permits", async () => {
-      const options = { rate: 2, per: "10s", exact: true } as const;
+      const options = { rate: 2, per: "20s", exact: true } as const;
+      const startedMs = performance.now();
       await (await clients.connect()).limiter("api", options).take("ada", { count: 2 });
       await new Promise((resolve) => setTimeout(resolve, 2_500)); // The server's clock cannot be moved.
       const limiter = (await clients.connect()).limiter("api", options);
       const { allowed, retryAfter } = await limiter.take("ada");
       expect(allowed).toBe(false);
-      expect(retryAfter).toBeGreaterThan(7_000);
-      expect(retryAfter).toBeLessThan(9_000);
+      expect(retryAfter).toBeGreaterThan(19_500 - (performance.now() - startedMs));
+      expect(retryAfter).toBeLessThan(19_000);
     });
 
     test("returns, reports and resets taken permits", async () => {
@@ -134,8 +138,8 @@ describeEachServer(
     });
 
     test("applies its configured policy while the server is unavailable, and retries after a second", async () => {
-      const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
-      const options = { rate: 2, per: "1m", timeout: "200ms" } as const;
+      const { client, faults, clock } = await clients.connectTimeless({ retry: { retries: 0 } });
+      const options = { rate: 2, per: "1m" } as const;
       faults.faultOf = () => "drop-request";
       await expect(client.limiter("api", options).take()).rejects.toMatchObject({
         code: expect.stringMatching(/^(UNAVAILABLE|TIMEOUT)$/),
@@ -144,11 +148,11 @@ describeEachServer(
       expect(await allowing.take()).toEqual({ allowed: true, remaining: 1, retryAfter: 0 });
       const refusing = client.limiter("api", { ...options, unavailable: "refuse" });
       expect(await refusing.take()).toEqual({ allowed: false, remaining: 0, retryAfter: 1_000 });
-      const asked = faults.calls.size;
+      const asked = new Map(faults.calls);
       await Promise.all(Array.from({ length: 50 }, () => refusing.take()));
-      expect(faults.calls.size).toBe(asked);
+      expect(faults.calls).toEqual(asked);
       faults.faultOf = () => undefined;
-      await new Promise((resolve) => setTimeout(resolve, 1_001));
+      clock.advance(1_001);
       expect(await refusing.take()).toMatchObject({ allowed: true, remaining: 1 });
     });
 
@@ -190,12 +194,19 @@ describeEachServer(
             ...[endpoint, clients.namespace, rate, perMs, wrongByMs].map(String),
           ]);
         const processes = [0, 3_600_000, -7_200_000, 86_400_000].map(start);
+        const taken = () =>
+          processes
+            .map(({ stdout }) => stdout)
+            .join("")
+            .split("\n").length - 1;
+        const untilTaken = (count: number) =>
+          eventually(() => expect(taken()).toBeGreaterThan(count), 40_000);
         try {
-          await Promise.all(processes.slice(0, 2).map((each) => each.waitForOutput(/\n/)));
-          await new Promise((resolve) => setTimeout(resolve, 1_000));
+          await Promise.all(processes.slice(0, 2).map((each) => each.waitForOutput(/\n/, 40_000)));
+          await untilTaken(taken() + rate);
           for (const killed of processes.slice(0, 2)) killed.kill("SIGKILL");
           processes.push(start(-60_000));
-          await new Promise((resolve) => setTimeout(resolve, 4_000));
+          await untilTaken(taken() + 3 * rate);
         } finally {
           for (const each of processes) each.kill("SIGKILL");
         }
@@ -205,12 +216,9 @@ describeEachServer(
         // A process can be descheduled between a grant and its timestamp, so a window counts the calls that lie entirely within it.
         const countFrom = (startMs: number) =>
           takes.filter(([from, to]) => from >= startMs && to < startMs + perMs).length;
-        const timesMs = takes.map(([, returnedMs]) => returnedMs);
-        const last = Math.max(...timesMs);
         expect(Math.max(...takes.map(([from]) => countFrom(from)))).toBeLessThanOrEqual(rate);
-        expect(timesMs.filter((timeMs) => timeMs > last - 2_000).length).toBeGreaterThan(rate);
       },
-      30_000,
+      120_000,
     );
   },
   { sizes: [1] },

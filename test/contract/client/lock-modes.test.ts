@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, type Lock, type LockOptions, op } from "@conclave/client";
 import { describe, expect, test } from "vitest";
-import { aborted, clientsOf } from "../../support/client-support.ts";
+import { aborted, clientsOf, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -23,7 +23,7 @@ describeEachServer(
       lock.catch(() => {});
       await eventually(
         async () => expect(await client.kv.count(`${name}/`)).toBeGreaterThan(before),
-        5_000,
+        undefined,
         5,
       );
       return { lock };
@@ -383,7 +383,7 @@ describeEachServer(
         await expect(delayed).rejects.toMatchObject({ code: "TIMEOUT" });
         await held.release();
         await eventually(async () => expect(await a.kv.count("l/")).toBe(0));
-        const lock = await b.locks.acquire(["l", "l/x"], { timeout: "5s" });
+        const lock = await b.locks.acquire(["l", "l/x"], { timeout: "10s" });
         expect(await lock.release()).toBe("released");
       });
     });
@@ -457,10 +457,10 @@ describeEachServer(
       test("a clean release is immediate, and leaves neither key nor lease", async () => {
         const [a, b] = await two();
         const leasesBefore = (await a.leases.list()).length;
-        const lock = await a.locks.acquire("l", { delay: "5s" });
+        const lock = await a.locks.acquire("l", { delay: "1m" });
         expect(await a.kv.count("l/")).toBe(2);
         expect(await lock.release()).toBe("released");
-        await (await b.locks.acquire("l", { timeout: "2s" })).release();
+        await (await b.locks.acquire("l", { timeout: "10s" })).release();
         expect(await a.kv.count("l/")).toBe(0);
         await eventually(async () =>
           expect((await a.leases.list()).length).toBeLessThanOrEqual(leasesBefore + 2),
@@ -468,23 +468,23 @@ describeEachServer(
       });
 
       test("also applies after maxHold, because the holder still has work in progress", async () => {
-        const a = await clients.connect({ session: { ttl: "2s" } });
+        const a = await clients.connect({ session: SHORTEST_SESSION });
         const [b] = await two();
+        const startedMs = performance.now();
         const lock = await a.locks.acquire("l", { delay: "1s", maxHold: 100 });
         await aborted(lock.signal);
-        await eventually(async () => expect(await b.kv.get(lock.key)).toBeNull());
-        expect(await b.locks.try("l")).toBeNull();
-        await (await b.locks.acquire("l", { timeout: "15s" })).release();
+        await (await b.locks.acquire("l", { timeout: "30s" })).release();
+        expect(performance.now() - startedMs).toBeGreaterThan(1_100);
       });
 
       test("after a loss nobody gets the lock before the delay is over", async () => {
-        const a = await clients.connect({ session: { ttl: "2s" } });
+        const a = await clients.connect({ session: SHORTEST_SESSION });
         const b = await clients.connect();
         const lock = await a.locks.acquire("l", { delay: "1s", session: "own" });
         const { lock: next } = await queued(b, "l", {});
         const key = await b.kv.get(lock.key);
-        await b.leases.revoke(key!.leaseId);
         const lostMs = performance.now();
+        await b.leases.revoke(key!.leaseId);
         await aborted(lock.signal);
         await (await next).release();
         expect(performance.now() - lostMs).toBeGreaterThan(1_000);

@@ -588,10 +588,10 @@ describeEachServer(
 
     // Failure mode 20.
     test("closing a client releases its locks immediately, in one call, after their signals have aborted", async () => {
-      const { client, faults } = await clients.connectFaulty();
+      const { client, faults } = await clients.connectFaulty({ session: { ttl: "1h" } });
       const other = await clients.connect();
       const lock = await client.locks.acquire("l");
-      const next = other.locks.acquire("l", { timeout: "3s" });
+      const next = other.locks.acquire("l");
       await client.close();
       expect(lock.signal.reason).toMatchObject({ code: "LOCK_LOST", reason: "shutdown" });
       expect(faults.calls.get(LEASE_REVOKE)).toBe(1);

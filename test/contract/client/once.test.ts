@@ -157,20 +157,22 @@ describeEachServer(
     });
 
     test("a function that exceeds the timeout is abandoned, and the timeout also ends a wait", async () => {
-      const [one, two] = [await clients.connect(), await clients.connect()];
+      const { client: one, clock } = await clients.connectSkipping();
+      const two = await clients.connect();
       const hung = one.once(
         "hung",
         (run) =>
           new Promise((_, reject) => {
             run.signal.addEventListener("abort", () => reject(run.signal.reason));
           }),
-        { timeout: 500 },
+        { timeout: "1m" },
       );
       hung.catch(() => {});
       await expect.poll(async () => (await two.locks.query("")).held.length).toBe(1);
       await expect(two.once("hung", () => 1, { timeout: 100 })).rejects.toMatchObject({
         code: "TIMEOUT",
       });
+      clock.advance(60_000);
       await expect(hung).rejects.toMatchObject({ code: "TIMEOUT" });
     });
 

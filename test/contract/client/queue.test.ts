@@ -3,7 +3,7 @@ import { deferred, nextChance, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { type Client, compare, type Job, LockLostError, op, type Queue } from "@conclave/client";
 import { expect, test } from "vitest";
-import { clientsOf } from "../../support/client-support.ts";
+import { clientsOf, idle } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -294,7 +294,7 @@ describeEachServer(
     });
 
     test("reassign the job of a lost worker, and reject further writes of that worker", async () => {
-      const first = await clients.connect({ session: { ttl: "2s" } });
+      const first = await clients.connect();
       const second = await clients.connect();
       const mails = mailsOf(first);
       await mails.add({ to: "ada" });
@@ -360,6 +360,7 @@ describeEachServer(
         for (let before = "", now = callsOf().join(); before !== now; now = callsOf().join()) {
           before = now;
           await sleep(300);
+          await Promise.all(rigs.map(({ client, faults }) => idle(client, faults)));
         }
       };
       await eventually(async () => {

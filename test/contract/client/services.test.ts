@@ -2,7 +2,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type Client, compare, type Endpoint, FOREVER, type Service } from "@conclave/client";
 import { afterEach, expect, test } from "vitest";
-import { clientsOf } from "../../support/client-support.ts";
+import { clientsOf, idle } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -97,20 +97,24 @@ describeEachServer(
 
     test("a registration with a ttl has its own session, which ends with it", async () => {
       const client = await clients.connect();
-      const options = { ttl: "5s", drain: 0 } as const;
+      const options = { ttl: "30s", drain: 0 } as const;
       const me = await client.services.register("catalog", { addr: ADDR }, options);
       const { leaseId } = (await client.kv.get(me.key))!;
-      expect((await client.leases.timeToLive(leaseId))?.grantedTtl).toBe(5_000);
+      expect((await client.leases.timeToLive(leaseId))?.grantedTtl).toBe(30_000);
       expect(client.session.state).toBe("idle");
       await me.close();
       expect(await client.leases.timeToLive(leaseId)).toBeNull();
     });
 
     test("another process's registration is not overwritten: register waits for it, and names its owner", async () => {
-      const [client, other] = await Promise.all([clients.connect(), clients.connect()]);
+      const { client, faults, clock } = await clients.connectSkipping();
+      const other = await clients.connect();
+      await client.session.open();
       const first = await other.services.register("catalog", { addr: ADDR }, { drain: 0 });
       const value = (await client.kv.get(first.key))!.text;
-      const refused = client.services.register("catalog", { addr: ADDR }, { timeout: 200 });
+      const refused = client.services.register("catalog", { addr: ADDR }, { timeout: "1m" });
+      await idle(client, faults);
+      clock.advance(60_000);
       await expect(refused).rejects.toMatchObject({ code: "ALREADY_EXISTS" });
       expect((await client.kv.get(first.key))!.text).toBe(value);
       const waiting = client.services.register("catalog", { addr: ADDR, weight: 7 }, { drain: 0 });
@@ -122,7 +126,7 @@ describeEachServer(
     test("with replace, a crashed predecessor is taken over immediately", async () => {
       const client = await clients.connect();
       await client.kv.put(`catalog/${ADDR}`, '{"Op":0,"Addr":"10.0.0.1:80","Metadata":null}');
-      const options = { replace: true, drain: 0, timeout: "2s" } as const;
+      const options = { replace: true, drain: 0, timeout: "10s" } as const;
       await using me = await client.services.register("catalog", { addr: ADDR }, options);
       expect(me.state).toBe("registered");
     });
@@ -326,7 +330,9 @@ describeEachServer(
         outcome: "not-applied",
         message,
       });
-      const cancelled = catalog.fetch("/", { method: "PUT", signal: AbortSignal.timeout(50) });
+      const stop = new AbortController();
+      silent.on("request", ({ method }) => method === "PUT" && stop.abort());
+      const cancelled = catalog.fetch("/", { method: "PUT", signal: stop.signal });
       await expect(cancelled).rejects.toMatchObject({ code: "CANCELLED", outcome: "unknown" });
       silent.closeAllConnections();
     });

@@ -1,13 +1,17 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { VirtualClock } from "@conclave/base";
 import { type Client, connect } from "@conclave/client";
+import { createChannel } from "@conclave/rpc";
 import { expect, test } from "vitest";
-import { aborted, clientsOf, renewals } from "../../support/client-support.ts";
+import { connectOver } from "../../../packages/client/src/client.ts";
+import { systemRuntime } from "../../../packages/client/src/runtime.ts";
+import { aborted, clientsOf, renewals, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
-import { eventually } from "../../support/eventually.ts";
 import { freePorts } from "../../support/free-ports.ts";
 import { blockThread } from "./block-thread.ts";
 
-const BRISK = { session: { ttl: "2s", margin: "600ms" } } as const;
+const SHORT = { session: SHORTEST_SESSION };
+/** Renewed after 20 s, in doubt after 29 s, and lost after 42 s. */
+const MINUTE = { session: { ttl: "60s" } } as const;
 const opened = async (client: Client) => client.leases.timeToLive(await client.session.open());
 
 describeEachServer(
@@ -16,25 +20,25 @@ describeEachServer(
     const clients = clientsOf(server);
 
     test("a session keeps its lease for longer than its TTL, even while its stream is cut repeatedly", async () => {
-      const quiet = await clients.connect(BRISK);
-      const { client: disturbed, faults } = await clients.connectFaulty(BRISK);
+      const quiet = await clients.connect(SHORT);
+      const { client: disturbed, faults } = await clients.connectFaulty(SHORT);
       const leases = [await quiet.session.open(), await disturbed.session.open()];
       const cutting = setInterval(() => faults.cutStreams(), 100);
-      await sleep(2_600);
+      await Promise.all([renewals(quiet, 4), renewals(disturbed, 4)]); // Three per TTL.
       clearInterval(cutting);
-      expect(quiet.session.state).toBe("held");
+      expect(quiet.session.signal.aborted).toBe(false);
       expect(disturbed.session.signal.aborted).toBe(false);
       for (const id of leases) expect(await quiet.leases.timeToLive(id)).not.toBeNull();
     });
 
     test("no shard starts after another one has blocked the process beyond the TTL", async () => {
-      const client = await clients.connect(BRISK);
+      const client = await clients.connect(SHORT);
       const stop = new AbortController();
       const wasLost: boolean[] = [];
       await client.shards("blocked", { count: 2 }).run(
         (shard) => {
           if (wasLost.push(shard.lost.aborted) > 1) return;
-          blockThread(2_100);
+          blockThread(5_100);
           setImmediate(() => stop.abort());
         },
         { signal: stop.signal },
@@ -44,19 +48,20 @@ describeEachServer(
 
     // Failure mode 25.
     test("a lease that an administrator revokes ends the session as revoked", async () => {
-      const [a, b] = [await clients.connect(BRISK), await clients.connect()];
+      const { client: a, clock } = await clients.connectTimeless(MINUTE);
+      const b = await clients.connect();
       const { session } = a;
       await b.leases.revoke(await session.open());
+      clock.advance(20_000);
       await aborted(session.signal);
       expect(session.signal.reason).toMatchObject({ code: "SESSION_LOST", reason: "revoked" });
     });
 
     test("an uncontended lock reports its remaining validity, and a fork has its own lease", async () => {
-      const client = await clients.connect(BRISK);
+      const { client } = await clients.connectTimeless(MINUTE);
       await using lock = await client.locks.acquire("l");
-      expect(lock.remaining()).toBeGreaterThan(0);
-      expect(lock.remaining()).toBeLessThanOrEqual(1_400);
-      await using fork = client.session.fork({ ttl: "5s" });
+      expect(lock.remaining()).toBe(42_000);
+      await using fork = client.session.fork({ ttl: "2m" });
       expect(await fork.open()).not.toBe(await client.session.open());
       expect(fork.remaining()).toBeGreaterThan(client.session.remaining());
     });
@@ -73,13 +78,19 @@ describeEachServer(
 
     test("connecting to a closed port fails with UNAVAILABLE, within the timeout", async () => {
       const [port] = await freePorts(1);
-      const started = performance.now();
       const options = { timeout: "400ms" } as const;
-      await expect(connect(`127.0.0.1:${port}`, options)).rejects.toMatchObject({
+      const refused = {
         code: expect.stringMatching(/^(UNAVAILABLE|TIMEOUT)$/),
         outcome: "not-applied",
-      });
-      expect(performance.now() - started).toBeLessThan(2_000);
+      };
+      const endpoints = [`127.0.0.1:${port}`];
+      await expect(connect(endpoints, options)).rejects.toMatchObject(refused);
+
+      const clock = new VirtualClock();
+      const open = () => createChannel({ endpoints, clock });
+      const connecting = connectOver(open, options, { ...systemRuntime(), clock });
+      clock.advance(400); // And no further.
+      await expect(connecting).rejects.toMatchObject(refused);
     });
 
     test("connecting with an aborted signal rejects", async () => {
@@ -105,19 +116,16 @@ describeEachServer(
 
     // Failure modes 1, 2 and 3: the server is silent, so validity can no longer be proven.
     test("while the server is silent a lock enters doubt, and is lost before its TTL has passed", async () => {
-      const client = await clients.connect(BRISK);
+      const { client, clock } = await clients.connectTimeless(MINUTE);
       const lock = await client.locks.acquire("l");
       const { session } = client;
-      const lost = new Promise<number>((resolve) =>
-        lock.signal.addEventListener("abort", () => resolve(performance.now())),
-      );
-      const silentSince = performance.now();
       const [member] = server.deployment.members;
       process.kill(member!.pid, "SIGSTOP");
       try {
-        await eventually(() => expect(session.state).toBe("doubt"), 3_000, 5);
+        clock.advance(30_000);
+        expect(session.state).toBe("doubt");
         expect(lock.signal.aborted).toBe(false);
-        expect((await lost) - silentSince).toBeLessThan(2_000);
+        clock.advance(12_000);
         expect(lock.signal.reason).toMatchObject({ code: "LOCK_LOST", reason: "expired" });
       } finally {
         process.kill(member!.pid, "SIGCONT");
@@ -133,7 +141,8 @@ describeEachServer(
     const clients = clientsOf(server);
 
     test("reads sent to a hung member move to another one in time", async () => {
-      const client = await clients.connect({ timeout: "3s" });
+      // A read that stayed with the member would time out. simulation/client/bad-member.test.ts checks how soon it moves.
+      const client = await clients.connect({ timeout: "15s" });
       await client.kv.put("a", "1");
       const [member] = server.deployment.members;
       process.kill(member!.pid, "SIGSTOP");
@@ -142,10 +151,10 @@ describeEachServer(
       } finally {
         process.kill(member!.pid, "SIGCONT");
       }
-    }, 40_000);
+    }, 90_000);
 
     test("a lock is kept while any one member of three is killed and restarted", async () => {
-      const client = await clients.connect({ session: { ttl: "6s", margin: "2s" } });
+      const client = await clients.connect({ session: { ttl: "30s", margin: "2s" } });
       const lock = await client.locks.acquire("l");
       for (const member of server.deployment.members) {
         await member.kill();

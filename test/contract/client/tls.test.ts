@@ -74,7 +74,7 @@ function suite(kind: ServerKind): void {
     await install(authority);
     await using proxy = await CuttingProxy.start(new URL(endpoint).host);
     const files = { caFile: authority.ca.certFile, keyFile: keyFile!, certFile: certFile! };
-    const options = { tls: { ...files, servername: SERVER_NAME }, timeout: "2s" } as const;
+    const options = { tls: { ...files, servername: SERVER_NAME } };
     await using client = await connect(`https://${proxy.endpoint}`, options);
     const errors: unknown[] = [];
     const done: string[] = [];
@@ -83,10 +83,7 @@ function suite(kind: ServerKind): void {
       onError: (error) => void errors.push(error),
     });
     await queue.add("before");
-    await using holder = await connect(`https://${proxy.endpoint}`, {
-      ...options,
-      session: { ttl: "5s" },
-    });
+    await using holder = await connect(`https://${proxy.endpoint}`, options);
     await holder.session.open();
     const { signal } = holder.session;
 
@@ -110,7 +107,7 @@ function suite(kind: ServerKind): void {
 
   describe.each(transports)("%s", (_name, transport) => {
     const connectWith = (options: TlsOptions) =>
-      connect(endpoint, { ...transport, tls: options, timeout: "2s", retry: { retries: 0 } });
+      connect(endpoint, { ...transport, tls: options, retry: { retries: 0 } });
 
     test("works with the CA, a client certificate, and the server's name", async () => {
       await using client = await connectWith(tls);
@@ -131,7 +128,7 @@ function suite(kind: ServerKind): void {
     ] as const)("%s is named in the error", async (_title, scheme, isTls, problem) => {
       const address = `${scheme}://${(isTls ? endpoint : cluster.member("m1").endpoint).replace(/^.*:\/\//, "")}`;
       await expect(
-        connect(address, { ...transport, tls, timeout: "2s", retry: { retries: 0 } }),
+        connect(address, { ...transport, tls, retry: { retries: 0 } }),
       ).rejects.toMatchObject({
         code: "UNAVAILABLE",
         message: expect.stringMatching(`${address}: .*${problem}`),
@@ -245,11 +242,13 @@ describeEachServer(
 
     test.each(transports)("%s names a missing socket", async (_name, transport) => {
       const nowhere = `unix://${join(directory, "nobody.sock")}`;
-      await expect(connect(nowhere, { ...transport, timeout: "300ms" })).rejects.toMatchObject({
-        code: expect.stringMatching(/UNAVAILABLE|TIMEOUT/),
-        outcome: "not-applied",
-        message: expect.stringContaining("nobody.sock"),
-      });
+      await expect(connect(nowhere, { ...transport, retry: { retries: 0 } })).rejects.toMatchObject(
+        {
+          code: expect.stringMatching(/UNAVAILABLE|TIMEOUT/),
+          outcome: "not-applied",
+          message: expect.stringContaining("nobody.sock"),
+        },
+      );
     });
   },
   { sizes: [1] },

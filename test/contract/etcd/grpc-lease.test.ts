@@ -154,27 +154,30 @@ describeEachServer("gRPC Lease", (server) => {
     });
 
     test("resets the time to live", async () => {
-      const { ID } = await grant(4);
+      const { ID } = await grant(60);
       using stream = clients.next().stream("Lease.LeaseKeepAlive");
-      await expect.poll(async () => (await timeToLive(ID)).TTL, { timeout: 8_000 }).toBeLessThan(3);
+      await expect
+        .poll(async () => (await timeToLive(ID)).TTL, { timeout: 10_000 })
+        .toBeLessThan(58);
+      const renewedMs = performance.now();
       stream.send({ ID });
-      expect(await stream.next()).toMatchObject({ TTL: 4 });
-      expect((await timeToLive(ID)).TTL).toBeGreaterThanOrEqual(3);
+      expect(await stream.next()).toMatchObject({ TTL: 60 });
+      const { TTL } = await timeToLive(ID);
+      expect(TTL).toBeGreaterThanOrEqual(59 - (performance.now() - renewedMs) / 1_000);
     });
   });
 
   test("an expired lease deletes its keys in one revision, and not before its TTL", async () => {
     const at = server.prefix("expiry");
-    const { ID: lease, TTL } = await grant(2);
-    const granted = performance.now();
+    const requestedMs = performance.now();
+    const { ID: lease, TTL } = await grant(5);
     for (const key of ["a", "b"]) await clients.call("KV.Put", { key: at + key, lease });
     const before = await clients.revision();
     const range = { key: at, range_end: prefixEnd(at) };
     await expect
-      .poll(() => clients.call("KV.Range", range), { timeout: 10_000 })
+      .poll(() => clients.call("KV.Range", range), { timeout: 30_000 })
       .toMatchObject({ count: 0, header: { revision: before + 1 } });
-    // Measured from the grant's response: the lease may be older by the time that the response took.
-    expect(performance.now() - granted).toBeGreaterThan(TTL * 1000 - 500);
+    expect(performance.now() - requestedMs).toBeGreaterThan(TTL * 1000);
     expect(await timeToLive(lease)).toMatchObject({ TTL: -1 });
     expect(await refusalOf(clients.call("KV.Put", { key: at, lease }))).toEqual(notFound);
   });

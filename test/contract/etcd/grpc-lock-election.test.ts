@@ -76,7 +76,7 @@ describeEachServer("gRPC Lock and Election", (server) => {
       await expect.poll(() => queueLength(name)).toBe(2);
       abort.abort();
       expect((await refusalOf(waiting)).code).toBe("CANCELLED");
-      await expect.poll(() => queueLength(name), { timeout: 5_000 }).toBe(1);
+      await expect.poll(() => queueLength(name), { timeout: 10_000 }).toBe(1);
       expect(await present(holder.key)).toBe(true);
     });
 

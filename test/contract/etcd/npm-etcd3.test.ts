@@ -120,12 +120,12 @@ describeEachServer("npm etcd3", (server) => {
   describe("lease", () => {
     test("is kept alive, and its keys are deleted when it is revoked", async () => {
       const key = `${server.prefix("npm")}k`;
-      const lease = client.lease(3);
+      const lease = client.lease(6);
       const renewed = once(lease, "keepaliveSucceeded");
       await lease.put(key).value("v");
       const id = await lease.grant();
       const [answer] = (await renewed) as [{ ID: string; TTL: string }];
-      expect(answer).toMatchObject({ ID: id, TTL: "3" });
+      expect(answer).toMatchObject({ ID: id, TTL: "6" });
       expect(
         (await client.leaseClient.leaseTimeToLive({ ID: id, keys: true })).keys.map(String),
       ).toEqual([key]);

@@ -30,7 +30,9 @@ describeEachServer(
 
         for (const client of clients.all()) {
           // A channel whose member died may still be in its reconnect backoff.
-          await expect.poll(() => client.call("KV.Range", range), { timeout: 5_000 }).toBeDefined();
+          await expect
+            .poll(() => client.call("KV.Range", range), { timeout: 10_000 })
+            .toBeDefined();
           const after = await client.call("KV.Range", range);
           expect(after.kvs).toEqual(before.kvs);
           expect(after.header.revision).toBe(last.revision);

@@ -1,8 +1,9 @@
+import type { Clock } from "@conclave/base";
 import { expect, test } from "vitest";
+import { systemRuntime } from "../../../../packages/client/src/runtime.ts";
 import { clientsOf } from "../../../support/client-support.ts";
 import { describeEachServer } from "../../../support/each-server.ts";
 import { eventually } from "../../../support/eventually.ts";
-import { blockThread } from "../block-thread.ts";
 import { HeldCaller } from "./held-caller.ts";
 
 const TXN = "/etcdserverpb.KV/Txn";
@@ -13,9 +14,19 @@ describeEachServer(
     const clients = clientsOf(server);
 
     test("a holder that was paused beyond its deadline finds its signal aborted on the next line", async () => {
-      const client = await clients.connect({ session: { ttl: "2s" } });
+      const system = systemRuntime();
+      let pausedMs = 0;
+      const clock: Clock = {
+        nowMs: () => system.clock.nowMs() + pausedMs,
+        setTimer: (delayMs, callback) => system.clock.setTimer(delayMs, callback),
+      };
+      const options = { session: { ttl: "1m" } } as const;
+      const { client } = await clients.connectThrough((channel) => channel, options, {
+        ...system,
+        clock,
+      });
       const lock = await client.locks.acquire("job");
-      blockThread(2_500);
+      pausedMs = 60_000; // No timer has run, and the server would still accept the write.
       expect(lock.signal.aborted).toBe(true);
       expect(() => lock.assert()).toThrow(/lost/);
       const late = lock.kv.put("state", "late");
@@ -32,7 +43,7 @@ describeEachServer(
       const refused = expect(late).rejects.toMatchObject({ code: "LOCK_LOST" });
       await eventually(() => expect(caller.heldCount).toBe(1));
       await other.leases.revoke(await client.session.open());
-      const next = await other.locks.acquire("job", { timeout: "3s" });
+      const next = await other.locks.acquire("job");
       expect(next.fence > lock.fence).toBe(true);
       await next.kv.put("state", "new");
       caller.letGo();

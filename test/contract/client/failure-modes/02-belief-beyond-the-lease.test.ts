@@ -5,9 +5,10 @@ import { eventually } from "../../../support/eventually.ts";
 import { HeldCaller } from "./held-caller.ts";
 
 const GRANT = "/etcdserverpb.Lease/LeaseGrant";
-const TTL_MS = 6_000;
-const MARGIN_MS = 1_000;
-const LATE_MS = 1_500;
+const TTL_MS = 60_000;
+const MARGIN_MS = 10_000;
+const LATE_MS = 15_000;
+const session = { ttl: TTL_MS, margin: MARGIN_MS };
 
 describeEachServer(
   "failure mode 2, the client that overestimates its lease",
@@ -15,33 +16,32 @@ describeEachServer(
     const clients = clientsOf(server);
 
     test("a late response extends the lease from the time of the request, minus the margin", async () => {
-      const { client, caller } = await clients.connectThrough(
+      const { client, caller, clock } = await clients.connectTimelessThrough(
         (channel) => new HeldCaller(channel),
-        {
-          session: { ttl: TTL_MS, margin: MARGIN_MS },
-        },
+        { session },
       );
       caller.hold("answers", GRANT);
-      const askedMs = performance.now();
       const opening = client.session.open();
-      await eventually(() => expect(performance.now() - askedMs).toBeGreaterThan(LATE_MS));
+      await eventually(() => expect(caller.heldCount).toBe(1));
+      clock.advance(LATE_MS);
       caller.letGo();
       await opening;
-      const sinceMs = performance.now() - askedMs;
-      expect(client.session.remaining()).toBeLessThanOrEqual(TTL_MS - MARGIN_MS - LATE_MS);
-      expect(client.session.remaining()).toBeGreaterThan(TTL_MS - MARGIN_MS - sinceMs - 100);
+      expect(client.session.remaining()).toBe(TTL_MS - MARGIN_MS - LATE_MS);
     });
 
-    test("the signal aborts while the key still exists on the server", async () => {
-      const { client, faults } = await clients.connectFaulty({
-        session: { ttl: "2s", margin: "800ms" },
-      });
+    test("the signal aborts one margin before the server can delete the key", async () => {
+      const { client, faults, clock } = await clients.connectTimeless({ session });
       const observer = await clients.connect();
       const lock = await client.locks.acquire("job");
       faults.cutOffStreams();
       faults.faultOf = () => "drop-request";
-      await eventually(() => expect(lock.signal.aborted).toBe(true), 4_000, 5);
-      expect(await observer.kv.get(lock.key)).not.toBeNull();
+      clock.advance(TTL_MS - MARGIN_MS - 1);
+      expect(lock.signal.aborted).toBe(false);
+      clock.advance(1);
+      expect(lock.signal.aborted).toBe(true);
+      const { leaseId } = (await observer.kv.get(lock.key))!;
+      expect(await observer.leases.timeToLive(leaseId)).toMatchObject({ grantedTtl: TTL_MS });
+      faults.faultOf = () => undefined;
     });
   },
   { sizes: [1] },

@@ -44,7 +44,7 @@ describeEachServer(
       const { client, faults } = await clients.connectFaulty();
       await client.session.open();
       faults.failNext(TXN, "drop-answer");
-      const lock = await client.locks.acquire("job", { timeout: "5s" });
+      const lock = await client.locks.acquire("job", { timeout: "10s" });
       const { items } = await client.kv.getAll("job/");
       expect(items.map((entry) => [entry.version, entry.createRevision])).toEqual([
         [1, lock.fence.revision],

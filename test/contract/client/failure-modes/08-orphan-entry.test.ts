@@ -30,8 +30,8 @@ describeEachServer(
     const clients = clientsOf(server);
 
     test("an entry whose creation got no response and was then cancelled blocks nobody", async () => {
-      // A session that is renewed for other locks would keep the orphan forever. Here its lease alone would keep it for a minute.
-      const { client, faults } = await clients.connectFaulty({ session: { ttl: "60s" } });
+      // A session that is renewed for other locks would keep the orphan forever. Here its lease alone would keep it for an hour.
+      const { client, faults, clock } = await clients.connectSkipping();
       await client.session.open();
       let lost = 0;
       faults.faultOf = (path) => {
@@ -39,12 +39,13 @@ describeEachServer(
         lost += 1;
         return path === TXN ? "drop-answer" : "drop-request";
       };
-      const given = client.locks.acquire("job", { timeout: 300 });
+      const given = client.locks.acquire("job", { timeout: "1m" });
+      await eventually(() => expect(lost).toBeGreaterThan(1));
+      clock.advance(60_000);
       await expect(given).rejects.toMatchObject({ code: "TIMEOUT" });
-      expect(lost).toBeGreaterThan(0);
       faults.faultOf = () => undefined;
       const other = await clients.connect();
-      await (await other.locks.acquire("job", { timeout: "3s" })).release();
+      await (await other.locks.acquire("job", { timeout: "10s" })).release();
     });
 
     test.each(Object.keys(USES))(
@@ -61,10 +62,8 @@ describeEachServer(
         const before = await read();
         expect(await faults.sendHeld()).toBe(1);
         // Two revisions: the key was created, and deleted.
-        await eventually(
-          async () =>
-            expect(await read()).toMatchObject({ items: [], revision: before.revision + 2 }),
-          3_000,
+        await eventually(async () =>
+          expect(await read()).toMatchObject({ items: [], revision: before.revision + 2 }),
         );
       },
     );

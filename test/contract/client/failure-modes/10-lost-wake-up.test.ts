@@ -24,7 +24,7 @@ describeEachServer(
         );
         await client.session.open();
         caller.hold("answers", TXN); // The transaction that creates the entry also reads the queue.
-        const waiting = client.locks.acquire("job", { timeout: "4s" });
+        const waiting = client.locks.acquire("job", { timeout: "10s" });
         await eventually(() => expect(caller.heldCount).toBe(1));
         await Promise.all(locks.map((lock) => lock.release()));
         caller.letGo();

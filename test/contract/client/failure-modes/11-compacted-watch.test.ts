@@ -22,10 +22,7 @@ describeEachServer(
       const { revision } = await writer.kv.put("flags/new", "1");
       await writer.kv.compact(revision);
       faults.restoreStreams();
-      await eventually(
-        () => expect([...flags.keys()].sort()).toEqual(["flags/kept", "flags/new"]),
-        3_000,
-      );
+      await eventually(() => expect([...flags.keys()].sort()).toEqual(["flags/kept", "flags/new"]));
       const { value: batch } = await batches.next();
       expect(batch).toMatchObject({ resync: true, deletes: new Set(["flags/deleted"]) });
     });
@@ -36,8 +33,7 @@ describeEachServer(
       const last = await client.kv.put("a", "2");
       await client.kv.compact(last.revision);
       const ended = client.watch("a", { from: first.revision }).next();
-      const late = new Promise((_, reject) => setTimeout(reject, 3_000, new Error("silence")));
-      await expect(Promise.race([ended, late])).rejects.toMatchObject({
+      await expect(ended).rejects.toMatchObject({
         code: "COMPACTED",
         compactRevision: last.revision,
       });

@@ -17,7 +17,7 @@ describeEachServer(
       await eventually(() => expect(flags.synced).toBe(true));
       for (const member of others) await member.signal("SIGSTOP");
       try {
-        await eventually(() => expect(flags.synced).toBe(false), 4_000);
+        await eventually(() => expect(flags.synced).toBe(false));
         expect(flags.size).toBe(1);
       } finally {
         for (const member of others) await member.signal("SIGCONT");
@@ -26,5 +26,5 @@ describeEachServer(
       await eventually(() => expect([flags.synced, flags.size]).toEqual([true, 2]));
     });
   },
-  { sizes: [3], flags: ["--heartbeat-interval=50", "--election-timeout=250"] },
+  { sizes: [3] },
 );

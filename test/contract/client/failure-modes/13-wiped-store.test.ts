@@ -39,11 +39,11 @@ describeEachServer(
       const lock = await client.locks.acquire("job");
       await eventually(() => expect(flags.size).toBe(1));
       await wipe(server);
-      await eventually(() => expect(lock.signal.aborted).toBe(true), 8_000);
+      await eventually(() => expect(lock.signal.aborted).toBe(true));
       expect(lock.signal.reason).toMatchObject({ code: "LOCK_LOST" });
-      await eventually(() => expect(flags.size).toBe(0), 8_000);
+      await eventually(() => expect(flags.size).toBe(0));
       await eventually(() => client.kv.put("flags/new", "1"));
-      await eventually(() => expect([...flags.keys()]).toEqual(["flags/new"]), 8_000);
+      await eventually(() => expect([...flags.keys()]).toEqual(["flags/new"]));
     });
   },
   { sizes: [1], hasOwnServer: true },

@@ -9,18 +9,19 @@ describeEachServer(
     const clients = clientsOf(server);
 
     test("a lock whose renewals hang briefly is in doubt, not lost, and is held again afterwards", async () => {
-      const client = await clients.connect({ session: { ttl: "6s" } });
+      const { client, clock } = await clients.connectTimeless({ session: { ttl: "60s" } });
       const lock = await client.locks.acquire("job");
       const [member] = server.deployment.members;
       await member!.signal("SIGSTOP");
       try {
-        await eventually(() => expect(client.session.state).toBe("doubt"), 5_000, 20);
+        clock.advance(30_000); // The renewal was due after 20 s, and late after 29 s.
+        expect(client.session.state).toBe("doubt");
         expect(lock.signal.aborted).toBe(false);
         expect(lock.remaining()).toBeGreaterThan(0);
       } finally {
         await member!.signal("SIGCONT");
       }
-      await eventually(() => expect(client.session.state).toBe("held"), 5_000, 20);
+      await eventually(() => expect(client.session.state).toBe("held"));
       await lock.verify();
       expect(await lock.release()).toBe("released");
     });

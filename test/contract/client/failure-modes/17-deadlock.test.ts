@@ -16,7 +16,7 @@ describeEachServer(
         held: typeof first,
       ): Promise<string> => {
         try {
-          await (await client.locks.acquire(name, { within: held, timeout: "4s" })).release();
+          await (await client.locks.acquire(name, { within: held, timeout: "15s" })).release();
           return "went on";
         } catch (error) {
           return (error as { code: string }).code;
@@ -33,7 +33,7 @@ describeEachServer(
       const turns = Array.from({ length: 12 }, (_, turn) => {
         const names = turn % 2 === 0 ? ["x", "y"] : ["y", "x"];
         const client = turn % 3 === 0 ? a : b;
-        return client.locks.request(names, { timeout: "3s" }, () => turn);
+        return client.locks.request(names, { timeout: "15s" }, () => turn);
       });
       expect(await Promise.all(turns)).toEqual(turns.map((_, turn) => turn));
     });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { clientsOf } from "../../../support/client-support.ts";
+import { clientsOf, SHORTEST_SESSION } from "../../../support/client-support.ts";
 import { describeEachServer } from "../../../support/each-server.ts";
 import { blockThread } from "../block-thread.ts";
 
@@ -9,10 +9,10 @@ describeEachServer(
     const clients = clientsOf(server);
 
     test("a thread that computes for longer than its TTL keeps its lock, renewed by a worker", async () => {
-      const session = { ttl: "2s", keepalive: "worker", stallLimit: "10s" } as const;
+      const session = { ...SHORTEST_SESSION, keepalive: "worker", stallLimit: "1m" } as const;
       const client = await clients.connect({ session });
       await client.locks.request("job", async (lock) => {
-        blockThread(2_500);
+        blockThread(5_500);
         expect(lock.remaining()).toBeGreaterThan(0);
         await null;
         expect(lock.signal.aborted).toBe(false);

@@ -19,8 +19,8 @@ describeEachServer(
         expect(signal.reason).toMatchObject({ reason: "shutdown" });
       }
       expect(faults.calls.get(LEASE_REVOKE)).toBe(1);
-      await (await other.locks.acquire(["a", "b"], { timeout: "2s" })).release();
-      await (await other.election("boss").campaign({ timeout: "2s" })).resign();
+      await (await other.locks.acquire(["a", "b"], { timeout: "10s" })).release();
+      await (await other.election("boss").campaign({ timeout: "10s" })).resign();
     });
   },
   { sizes: [1] },

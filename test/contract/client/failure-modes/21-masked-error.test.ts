@@ -23,7 +23,7 @@ describeEachServer(
       const [first, second] = await Promise.all([clients.connect(), clients.connect()]);
       const lost = await first.locks.acquire("job");
       await second.kv.delete(lost.key);
-      const lock = await second.locks.acquire("job", { timeout: "3s" });
+      const lock = await second.locks.acquire("job");
       expect(await lost.release()).toBe("already-lost");
       await lock.verify();
       expect(await lock.release()).toBe("released");

@@ -14,7 +14,7 @@ describeEachServer(
       const scope = await term.scope();
       const cache = scope.adopt(new Map([["price", 7]]), (entries) => entries.clear());
       await administrator.kv.delete(term.key);
-      await eventually(() => expect(cache.size).toBe(0), 2_000);
+      await eventually(() => expect(cache.size).toBe(0));
       expect(() => scope.defer(() => {})).toThrow(ReferenceError);
     });
   },

@@ -18,7 +18,7 @@ describeEachServer(
       const foreign = new Etcdctl(server).start("lock", name);
       await eventually(async () => expect(await entries()).toBe(2));
       expect(foreign.stdout).toBe("");
-      const next = client.locks.acquire(name, { timeout: "10s" });
+      const next = client.locks.acquire(name, { timeout: "30s" });
       await lock.release();
       await eventually(() => expect(foreign.stdout).toContain(name));
       expect(await Promise.race([next.then(() => "held"), entries().then(() => "waits")])).toBe(
