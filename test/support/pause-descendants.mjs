@@ -41,10 +41,15 @@ function isStopPending(pid) {
   return (BigInt(`0x${pending}`) & SIGSTOP_BIT) !== 0n;
 }
 
-/** @param {readonly number[]} parents */
+/** script(1) stops itself when its child has stopped, and waits for a shell to continue it. @param {number} pid */
+const isTerminal = (pid) => read(pid, "comm") === "script\n";
+
+/** Leaves out terminals, and so their descendants. @param {readonly number[]} parents */
 function childrenOf(parents) {
   const pids = readdirSync("/proc").map(Number).filter(Number.isInteger);
-  return pids.filter((pid) => pid !== process.pid && parents.includes(statOf(pid).parent));
+  return pids.filter(
+    (pid) => parents.includes(statOf(pid).parent) && pid !== process.pid && !isTerminal(pid),
+  );
 }
 
 /** @param {number} pid @param {NodeJS.Signals} name */
