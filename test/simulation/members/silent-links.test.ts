@@ -14,16 +14,23 @@ function disconnects({ cluster: { members } }: ThreeMembers): number {
   return links.reduce((sum, traffic) => sum + (traffic?.disconnects ?? 0), 0);
 }
 
+/** The goal after any outage of the network: every member has completed a write within this time. */
+async function expectWritesWithin3s(three: ThreeMembers, sinceMs: number): Promise<void> {
+  for (const member of three.cluster.members) expect(await three.put(member)).toBe("ok");
+  expect(three.nowMs - sinceMs).toBeLessThan(3_000);
+}
+
 test.each(SEEDS)(
   "links that a firewall forgets are replaced within 1.5 s (seed %i)",
   async (seed) => {
     const three = await ThreeMembers.start(seed);
     await three.pass(1_000 + 50 * seed);
     const before = disconnects(three);
+    const { nowMs } = three;
     forgetConnections(three);
     await three.until(() => disconnects(three) === before + 6, 1_500);
     await three.until(() => three.isWhole, 1_500);
-    for (const member of three.cluster.members) expect(await three.put(member)).toBe("ok");
+    await expectWritesWithin3s(three, nowMs);
   },
 );
 
@@ -33,7 +40,9 @@ test.each(SEEDS)("a cluster is whole within 3 s after a long partition (seed %i)
   forgetConnections(three); // TCP would not retransmit for many seconds.
   await three.pass(14_000 + 100 * seed);
   three.cluster.network.heal();
-  expect(await three.until(() => three.isWhole)).toBeLessThan(3_000);
+  const { nowMs } = three;
+  await three.until(() => three.isWhole);
+  await expectWritesWithin3s(three, nowMs);
 });
 
 test.each(SEEDS)(
@@ -141,8 +150,10 @@ test.each(SEEDS)(
     three.cluster.network.silence(follower.name);
     follower.kill();
     follower.start();
+    const { nowMs } = three;
     await three.until(() => follower.node?.peers.links.connected.length === 2);
     await three.until(() => follower.node?.consensus.raft.leader === leader.id, 80);
+    await expectWritesWithin3s(three, nowMs);
   },
 );
 
