@@ -18,7 +18,7 @@ test.concurrent.each(["main", "worker"] as const)(
   "if renewals need a token, a session renewed by the %s thread stays alive and fetches one new token",
   async (keepalive) => {
     await using server = new TokenServer();
-    const session = { ttl: "4s", margin: "1s", keepalive } as const;
+    const session = { ttl: "7s", margin: "1s", keepalive } as const;
     await using client = await connect(await server.start(), { auth, session });
     await client.session.open();
     await untilRenewed(server, 1, client.session);

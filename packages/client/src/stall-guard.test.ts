@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { OwnershipSignal } from "./ownership-signal.ts";
 import { beforeContinuations, enableGuard } from "./stall-guard.ts";
 
@@ -53,6 +53,9 @@ test("an await runs no check that is not due, however many there are", async () 
 });
 
 test("a check runs again when it is due, after those that are due earlier", async () => {
+  const startMs = performance.now();
+  const now = vi.spyOn(performance, "now").mockReturnValue(startMs);
+  onTestFinished(() => now.mockRestore());
   const looks: number[] = [];
   const stops = [20, 10].map((delayMs) => {
     let dueMs = performance.now() + delayMs;
@@ -65,8 +68,7 @@ test("a check runs again when it is due, after those that are due earlier", asyn
   });
   await null;
   expect(looks).toEqual([]);
-  const endMs = performance.now() + 30;
-  while (performance.now() < endMs); // no timer runs meanwhile
+  now.mockReturnValue(startMs + 30); // no timer runs meanwhile
   await null;
   expect(looks).toEqual([10, 20]);
   for (const stop of stops) stop();

@@ -184,9 +184,10 @@ test("a server that stops ends its watches with `server stopped`, at once", asyn
   );
   stream.send(WatchRequest.encode({ createRequest: { key: bytes("a") } }));
   await created.promise;
-  const startedMs = performance.now();
+  // No timer fires, so the server cannot end the stream by waiting for its drain timeout.
+  vi.useFakeTimers({ toFake: ["setTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
   await server.close();
-  expect(performance.now() - startedMs).toBeLessThan(1_000);
   expect(await ended.promise).toMatchObject({
     code: Status.UNAVAILABLE,
     message: "etcdserver: server stopped",
