@@ -41,6 +41,8 @@ export class OrderedWrites {
   #revision: number;
   /** The highest such revision of an abandoned request that may still be applied; 0 if there is none. */
   #abandoned = 0;
+  /** No request that has been cancelled was applied after this revision. */
+  #cancelledAt = 0;
 
   constructor(context: ClientContext, hold: Guarded) {
     this.#context = context;
@@ -80,21 +82,25 @@ export class OrderedWrites {
     });
     const isDelayed = this.#repeating.size > 0;
     if (isDelayed) await this.#waitFor(this.#repeatsOf(this.#keysOf(ops)), rest());
-    const sentAfter = Math.max(this.#revision, transport.revision);
+    let after = Math.max(this.#revision, transport.revision);
     const isMovable = canFindApplied(ops);
     try {
       return await this.#send(ops, { ...(isDelayed ? rest() : limits), isMovable }, rest);
     } catch (error) {
       if (!isMovable || !isUncertain(error) || !isOutage(error)) throw error;
-      const repeat = async (): Promise<readonly unknown[]> => {
+      const repeat = async (isSuperseded: boolean): Promise<readonly unknown[]> => {
         if (this.#mustCancelBefore(ops)) await this.cancelAbandoned(rest());
-        const results = await findApplied(this.#context, ops, sentAfter, rest);
-        if (results === null) return await this.#send(ops, rest(), rest);
+        const until = this.#isRewrite(ops) ? Number.POSITIVE_INFINITY : this.#cancelledAt;
+        const results = await findApplied(this.#context, { ops, after, until, isSuperseded }, rest);
+        if (results === null) {
+          if (!this.#isRewrite(ops)) after = Math.max(this.#revision, transport.revision);
+          return await this.#send(ops, rest(), rest);
+        }
         await this.#send([], rest(), rest); // Unless the hold is still valid, a successor may have written the same values.
         return results;
       };
-      const repeated = this.#inTurn(ops, rest(), () =>
-        retryAfter(error, runtime, { signal, deadlineMs }, repeat),
+      const repeated = this.#inTurn(ops, rest(), (isSuperseded) =>
+        retryAfter(error, runtime, { signal, deadlineMs }, () => repeat(isSuperseded())),
       );
       return await repeated.catch((last) => {
         // A successor may have overwritten the write, so a loss does not prove that it was not applied.
@@ -105,11 +111,16 @@ export class OrderedWrites {
   }
 
   /** Repeats a write after the earlier repetitions for its keys. Otherwise, writes that were not awaited could undo later ones. */
-  #inTurn<Result>(ops: Ops, limits: CallLimits, repeat: () => Promise<Result>): Promise<Result> {
+  #inTurn<Result>(
+    ops: Ops,
+    limits: CallLimits,
+    repeat: (isSuperseded: () => boolean) => Promise<Result>,
+  ): Promise<Result> {
     const keys = this.#keysOf(ops);
     const earlier = this.#repeatsOf(keys);
-    const repeated = this.#waitFor(earlier, limits).then(repeat);
-    const over = Promise.allSettled([...earlier, repeated]).then(() => {
+    const isSuperseded = (): boolean => keys.every((key) => this.#repeating.get(key) !== over);
+    const repeated = this.#waitFor(earlier, limits).then(() => repeat(isSuperseded));
+    const over: Promise<void> = Promise.allSettled([...earlier, repeated]).then(() => {
       for (const key of keys) if (this.#repeating.get(key) === over) this.#repeating.delete(key);
     });
     for (const key of keys) this.#repeating.set(key, over);
@@ -160,9 +171,13 @@ export class OrderedWrites {
     }
   }
 
-  /** A write of the hold's own key cancels the abandoned requests by itself. */
   #mustCancelBefore(ops: Ops): boolean {
-    return this.#abandoned > 0 && !(ops.length === 1 && ops[0]!.written === this.#hold.key);
+    return this.#abandoned > 0 && !this.#isRewrite(ops);
+  }
+
+  /** A write of the hold's own key cancels the abandoned requests by itself. Applying it twice is the same as cancelling after it. */
+  #isRewrite(ops: Ops): boolean {
+    return ops.length === 1 && ops[0]!.written === this.#hold.key;
   }
 
   /** Ensures: no request that was abandoned before this call can be applied. If the conditions fail, so do theirs. */
@@ -172,6 +187,7 @@ export class OrderedWrites {
     const txn = this.#ifUnchanged([], abandoned).then(touch(this.#hold.key));
     const { revision } = await txn.commitAs("idempotent", limits);
     this.#revision = Math.max(this.#revision, revision);
+    this.#cancelledAt = Math.max(this.#cancelledAt, revision);
     if (this.#abandoned === abandoned) this.#abandoned = 0;
   }
 

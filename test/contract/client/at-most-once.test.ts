@@ -1,0 +1,220 @@
+/** A request is sent again only with proof that it had no effect, whatever other clients write in the meantime. */
+import { type Client, op } from "@conclave/client";
+import { expect, test } from "vitest";
+import { Redlock } from "../../../packages/client/src/adapters/redlock.ts";
+import type {
+  FaultyCaller,
+  UnaryFault,
+} from "../../../packages/client/src/testing/faulty-caller.ts";
+import { clientsOf } from "../../support/client-support.ts";
+import { describeEachServer } from "../../support/each-server.ts";
+import { eventually } from "../../support/eventually.ts";
+
+const TXN = "/etcdserverpb.KV/Txn";
+const UNKNOWN = { outcome: "unknown" };
+const LONG = { timeout: "60s" } as const;
+
+/** Applies `fault` to the next `count` transactions, and refuses the later ones until `meanwhile` has ended. */
+async function interrupted<Result>(
+  faults: FaultyCaller,
+  fault: UnaryFault,
+  call: () => Promise<Result>,
+  meanwhile: () => Promise<unknown>,
+  count = 1,
+): Promise<Result> {
+  let seen = 0;
+  faults.faultOf = (path) => (path !== TXN ? undefined : ++seen <= count ? fault : "refuse");
+  const calling = call();
+  calling.catch(() => {});
+  await eventually(() => expect(seen).toBeGreaterThan(count));
+  await meanwhile();
+  faults.faultOf = () => undefined;
+  return await calling;
+}
+
+const textOf = async ({ kv }: Client, key: string) => (await kv.get(key))?.text ?? null;
+
+describeEachServer(
+  "a call whose response is lost",
+  (server) => {
+    const clients = clientsOf(server);
+
+    async function holder() {
+      const { client, faults } = await clients.connectFaulty();
+      const { kv } = await client.locks.acquire("job");
+      return { kv, faults, other: await clients.connect() };
+    }
+
+    const REACTIONS = [
+      { what: "replaced", react: ({ kv }: Client) => kv.put("order", "done"), left: "done" },
+      { what: "deleted", react: ({ kv }: Client) => kv.delete("order"), left: null },
+    ];
+
+    test.each(REACTIONS)("is not repeated if its put was $what", async ({ react, left }) => {
+      const { kv, faults, other } = await holder();
+      const put = () => kv.put("order", "pending", LONG);
+      const putting = interrupted(faults, "drop-answer", put, () => react(other));
+      await expect(putting).rejects.toMatchObject(UNKNOWN);
+      expect(await textOf(other, "order")).toBe(left);
+    });
+
+    test.each(REACTIONS)(
+      "is repeated if it was delayed and its key was $what",
+      async ({ react }) => {
+        const { kv, faults, other } = await holder();
+        const put = () => kv.put("order", "pending", LONG);
+        const { revision } = await interrupted(faults, "hold-request", put, async () => {
+          await other.kv.put("order", "draft");
+          await react(other);
+        });
+        await faults.sendHeld();
+        expect(await other.kv.get("order")).toMatchObject({
+          text: "pending",
+          modRevision: revision,
+        });
+      },
+    );
+
+    test("is not repeated if its request arrived late, among many other revisions", async () => {
+      const { kv, faults, other } = await holder();
+      const noise = () => Promise.all(Array.from({ length: 150 }, () => other.kv.put("noise", "")));
+      const put = () => kv.put("order", "pending", LONG);
+      const putting = interrupted(faults, "hold-request", put, async () => {
+        await noise();
+        await faults.sendHeld();
+        expect(await other.kv.delete("order")).toMatchObject({ deleted: 1 });
+        await noise();
+      });
+      await expect(putting).rejects.toMatchObject(UNKNOWN);
+      expect(await textOf(other, "order")).toBeNull();
+    });
+
+    test("does not succeed because another client wrote the same value before the call", async () => {
+      const { kv, faults, other } = await holder();
+      faults.cutOffStreams();
+      await other.kv.put("order", "pending");
+      await other.kv.put("order", "done");
+      faults.failNext(TXN, "drop-request");
+      const outcome = await kv.put("order", "pending").then(
+        () => "pending",
+        (error) => error.outcome,
+      );
+      expect([outcome, await textOf(other, "order")]).toEqual(["unknown", "done"]);
+      faults.restoreStreams();
+    });
+
+    test("is not repeated if the key that it deleted was created again", async () => {
+      const { kv, faults, other } = await holder();
+      await kv.put("inbox/1", "old");
+      const drain = () => kv.deleteAll("inbox/", LONG);
+      const refill = () => other.kv.put("inbox/1", "new");
+      await expect(interrupted(faults, "drop-answer", drain, refill)).rejects.toMatchObject(
+        UNKNOWN,
+      );
+      expect(await textOf(other, "inbox/1")).toBe("new");
+    });
+
+    test("is repeated if it deleted nothing", async () => {
+      const { kv, faults, other } = await holder();
+      const drain = () => kv.deleteAll("inbox/", LONG);
+      const fill = () => other.kv.put("inbox/1", "new");
+      expect(await interrupted(faults, "hold-request", drain, fill)).toMatchObject({ deleted: 1 });
+    });
+
+    test("is repeated if another write had only some of its values", async () => {
+      const { kv, faults, other } = await holder();
+      const commit = () => kv.commit([op.put("dirty", "1"), op.put("order", "pending")], LONG);
+      await interrupted(faults, "drop-request", commit, () => other.kv.put("dirty", "1"));
+      expect(await other.kv.get("order")).toMatchObject({ text: "pending", version: 1 });
+    });
+
+    test("succeeds without a repetition if the holder's next writes replaced it", async () => {
+      const { kv, faults, other } = await holder();
+      const save = () => Promise.all(["1", "2", "3"].map((at) => kv.put("offset", at, LONG)));
+      const isApplied = async () =>
+        expect(await other.kv.get("offset")).toMatchObject({ version: 3 });
+      await interrupted(faults, "drop-answer", save, () => eventually(isApplied), 3);
+      await isApplied();
+    });
+
+    test("is decided after a compaction only if its key is unchanged or shows it", async () => {
+      const { kv, faults, other } = await holder();
+      const compact = async () => {
+        await other.kv.put("noise", "");
+        await other.kv.compact((await other.kv.put("noise", "")).revision);
+      };
+      const put = (value: string) => () => kv.put("order", value, LONG);
+      await interrupted(faults, "drop-answer", put("1"), compact);
+      await interrupted(faults, "drop-request", put("2"), compact);
+      expect(await other.kv.get("order")).toMatchObject({ text: "2", version: 2 });
+      const hide = () => other.kv.delete("order").then(compact);
+      await expect(interrupted(faults, "drop-answer", put("3"), hide)).rejects.toMatchObject(
+        UNKNOWN,
+      );
+      expect(await textOf(other, "order")).toBeNull();
+    });
+
+    test("of `transact` is not applied late after its marker has become surplus", async () => {
+      const { client, faults } = await clients.connectFaulty();
+      await client.session.open();
+      const write = (key: string) => client.transact((tx) => tx.put(key, "1"));
+      const keys = Array.from({ length: 40 }, (_, at) => `order/${at}`);
+      const writeAll = () => Promise.all(keys.map(write));
+      await interrupted(faults, "hold-request", writeAll, async () => {}, keys.length);
+      await eventually(() => expect(faults.underWay).toBe(0));
+      expect(await faults.sendHeld()).toBe(keys.length);
+      const { items } = await client.kv.getAll("order/");
+      expect(items.map(({ version }) => version)).toEqual(keys.map(() => 1));
+    });
+
+    test.each([1, 2])(
+      "of a first `add` is not applied late to a removed queue: request %i",
+      async (nth) => {
+        const { client, faults } = await clients.connectFaulty();
+        const queue = client.queue("mails");
+        let seen = 0;
+        faults.faultOf = (path) => (path === TXN && ++seen === nth ? "hold-request" : undefined);
+        await queue.add("hello", { id: "1" });
+        await queue.remove("1");
+        await client.kv.deleteAll("conclave.queue/mails/");
+        expect(await faults.sendHeld()).toBe(1);
+        expect(await client.kv.count("conclave.queue/mails/job/")).toBe(0);
+      },
+    );
+
+    test("of a redlock extension does not move the lock back after a later one", async () => {
+      const { client, faults } = await clients.connectFaulty();
+      const lock = await new Redlock([client]).acquire(["job"], 60_000);
+      let seen = 0;
+      faults.faultOf = (path) => {
+        if (path.endsWith("LeaseRevoke")) return "refuse";
+        return path === TXN && ++seen === 2 ? "hold-request" : undefined;
+      };
+      await (await lock.extend(60_000)).extend(120_000);
+      const before = await client.kv.getAll("job/");
+      expect(await faults.sendHeld()).toBe(1);
+      expect((await client.kv.getAll("job/")).items).toEqual(before.items);
+      faults.faultOf = () => undefined;
+    });
+
+    test("of an administrative change is not repeated", async () => {
+      const { client, faults } = await clients.connectFaulty();
+      const { admin, users } = client;
+      faults.faultOf = () => "drop-request";
+      faults.calls.clear();
+      const changes = [
+        () => users.changePassword("ada", "secret"),
+        () => users.grantPermission("clerk", "read", "prices"),
+        () => users.setLimits("ada", { leases: 1 }),
+        () => users.enableAuth(),
+        () => users.disableAuth(),
+        () => admin.updateMember(1n, ["http://127.0.0.1:1"]),
+        () => admin.disarm({ memberId: 1n, kind: "NOSPACE" }),
+        () => admin.downgrade("cancel"),
+      ];
+      for (const change of changes) await expect(change()).rejects.toMatchObject(UNKNOWN);
+      expect([...faults.calls.values()]).toEqual(changes.map(() => 1));
+    });
+  },
+  { sizes: [1] },
+);
