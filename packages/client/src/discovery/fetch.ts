@@ -6,6 +6,7 @@ import { ConclaveError } from "../errors.ts";
 import { type Duration, timeoutMsOf } from "../limits.ts";
 import type { Balancer } from "./balancer.ts";
 import { type Endpoint, noEndpointError } from "./endpoint.ts";
+import { isStream, type Sent, sendOnce } from "./send-once.ts";
 
 /** The options of the global `fetch`, and a timeout. */
 export interface FetchOptions extends RequestInit {
@@ -22,21 +23,12 @@ const ATTEMPTS_MAX = 3;
 const SAFE_METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
 /** Statuses which say that the instance cannot be reached or does not accept requests. */
 const UNAVAILABLE_STATUSES: ReadonlySet<number> = new Set([502, 503, 504]);
-/** Connection errors of Node's sockets and of undici: nothing was sent. */
-const NEVER_SENT: ReadonlySet<unknown> = new Set([
-  "ECONNREFUSED",
-  "EHOSTUNREACH",
-  "ENETUNREACH",
-  "ENOTFOUND",
-  "EAI_AGAIN",
-  "UND_ERR_CONNECT_TIMEOUT",
-]);
 
 interface Attempt {
   readonly endpoint: Endpoint;
   readonly cancel: AbortController;
   /** Never rejects. */
-  readonly result: Promise<{ readonly response: Response } | { readonly error: unknown }>;
+  readonly result: Promise<Sent>;
 }
 
 /** Fetches `path` from an instance, and from others if that one fails or is slow and repeating the request is safe. */
@@ -101,8 +93,7 @@ class Attempts implements Disposable {
   /** Sends the request to another instance. @returns false if there is none, or the request cannot be sent again */
   maybeStart(): boolean {
     const { body, signal } = this.#init;
-    const isStream = Symbol.asyncIterator in Object(body);
-    if (this.#tried.size >= (isStream ? 1 : ATTEMPTS_MAX)) return false;
+    if (this.#tried.size >= (isStream(body) ? 1 : ATTEMPTS_MAX)) return false;
     const endpoint = this.#balancer.pick(this.#tried);
     if (endpoint === null) return false;
     this.#tried.add(endpoint.key);
@@ -110,12 +101,8 @@ class Attempts implements Disposable {
     // The caller's signal also ends the body of the response; the timeout does not.
     const signals = signal ? [cancel.signal, signal] : [cancel.signal];
     const init = { ...this.#init, signal: AbortSignal.any(signals) };
-    const result = fetch(urlOf(endpoint, this.#path), init)
-      .then(
-        (response) => ({ response }),
-        (error: unknown) => ({ error }),
-      )
-      .finally(this.#balancer.begin(endpoint));
+    const send = this.isSafe ? sendSafe : sendOnce;
+    const result = send(urlOf(endpoint, this.#path), init).finally(this.#balancer.begin(endpoint));
     this.#pending.push({ endpoint, cancel, result });
     this.#started.resolve(null);
     return true;
@@ -142,7 +129,7 @@ class Attempts implements Disposable {
         return ended.response;
       }
       this.#balancer.onFailure(endpoint);
-      const isHarmless = this.isSafe || ("error" in ended && !wasSent(ended.error));
+      const isHarmless = this.isSafe || ("error" in ended && !ended.mayHaveArrived);
       if (isHarmless && (this.maybeStart() || this.#pending.length > 0)) {
         ended.attempt.cancel.abort();
         continue;
@@ -168,6 +155,12 @@ class Attempts implements Disposable {
   }
 }
 
+const sendSafe = (url: string, init: RequestInit): Promise<Sent> =>
+  fetch(url, init).then(
+    (response) => ({ response }),
+    (error: unknown) => ({ error, mayHaveArrived: true }),
+  );
+
 function urlOf({ addr }: Endpoint, path: string): string {
   const base = addr.includes("://") ? addr.replace(/\/+$/, "") : `http://${addr}`;
   return base + path;
@@ -178,11 +171,6 @@ function urlOf({ addr }: Endpoint, path: string): string {
  * @throws TypeError for invalid options, such as a malformed header or the method TRACE
  */
 function checkRequest({ body = null, ...init }: RequestInit): void {
-  const isStream = Symbol.asyncIterator in Object(body); // It may have been consumed.
-  new Request("http://localhost/", { ...init, body: isStream ? null : body, signal: null });
-}
-
-function wasSent(error: unknown): boolean {
-  const { cause } = error as { readonly cause?: { readonly code?: unknown } };
-  return !NEVER_SENT.has(cause?.code);
+  // A stream may have been consumed.
+  new Request("http://localhost/", { ...init, body: isStream(body) ? null : body, signal: null });
 }
