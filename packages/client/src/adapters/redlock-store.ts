@@ -124,9 +124,14 @@ export class RedlockStore {
       .of(`conclave.redlock/${fence}`)
       .enter(this.#context.closed);
     const moved = await this.#onNewLease(names, durationMs, async (leaseId) => {
-      const pairs = await this.#find(names, fence);
-      const puts = pairs.map(({ keyText, text }) => op.put(keyText, text, { leaseId }));
-      return pairs.length === names.length && (await this.#whileHeld(pairs, puts)) ? fence : null;
+      for (;;) {
+        const pairs = await this.#find(names, fence);
+        if (pairs.length !== names.length) return null;
+        if (pairs[0]!.leaseId === leaseId) return fence; // The response was lost.
+        const puts = pairs.map(({ keyText, text }) => op.put(keyText, text, { leaseId }));
+        // A delayed request must not move the lock back to this lease after a later extension.
+        if (await this.#whileSame("modRevision", pairs, puts)) return fence;
+      }
     }).finally(() => turn.end());
     return moved !== null;
   }
@@ -136,7 +141,7 @@ export class RedlockStore {
     try {
       const pairs = await this.#find(names, fence);
       const deletes = pairs.map(({ keyText }) => op.delete(keyText));
-      if (pairs.length > 0) await this.#whileHeld(pairs, deletes);
+      if (pairs.length > 0) await this.#whileSame("createRevision", pairs, deletes);
       return pairs.length === names.length;
     } finally {
       this.#revoke(this.#untrack(fence, "released"));
@@ -159,10 +164,8 @@ export class RedlockStore {
     return (await this.#context.readAll({}, ...reads)).results.flatMap(({ items }) => items);
   }
 
-  async #whileHeld(pairs: KeyValue[], ops: Op<unknown>[]): Promise<boolean> {
-    const guards = pairs.map((pair) =>
-      compare({ key: pair.keyText }).createRevision.eq(pair.createRevision),
-    );
+  async #whileSame(field: `${"create" | "mod"}Revision`, pairs: KeyValue[], ops: Op<unknown>[]) {
+    const guards = pairs.map((pair) => compare({ key: pair.keyText })[field].eq(pair[field]));
     const txn = this.#context.txn().if(...guards);
     return (await txn.then(...ops).commitAs("idempotent", {})).succeeded;
   }

@@ -146,7 +146,7 @@ export class AddBatcher {
       writes.push(...putJob(this.#keys, this.#keyOf(item), job));
     }
     const purpose = batch.every(({ item }) => item.from !== undefined) ? "finishing" : undefined;
-    const txn = { conditions, writes, otherwise, change, purpose } as const;
+    const txn = { conditions, writes, otherwise, change, purpose, needsCounter: true } as const;
     const result = await this.#ledger.commit(txn, signal);
     if (!result.succeeded) {
       const [{ items }, ...reads] = result.results as [RangeResult, ...unknown[]];

@@ -16,6 +16,8 @@ export interface LedgerTxn {
   readonly change?: Partial<QueueCounts>;
   /** Default: `finishing` for a worker, which can only drain the queue; none for other writers. */
   readonly purpose?: WritePurpose | undefined;
+  /** Whether its conditions can still be true after it has been applied, so that only the counter prevents a repetition. */
+  readonly needsCounter?: boolean;
 }
 
 export type LedgerResult = { readonly revision: number } & (
@@ -61,6 +63,9 @@ export class Ledger {
   async commit(txn: LedgerTxn, signal: AbortSignal): Promise<LedgerResult> {
     const { purpose = this.#owner && "finishing" } = txn;
     for (;;) {
+      // An absent counter proves nothing: it may have been written, and then merged or removed with the queue.
+      if (txn.needsCounter && this.#modRevision === 0)
+        await this.commit({ conditions: [], writes: [], purpose }, signal);
       const counts = addCounts(this.#counts, txn.change ?? null);
       const nonce = drawNonce(this.#context.runtime.prng);
       try {

@@ -25,6 +25,8 @@ interface CommitMarker {
   readonly key: string;
   /** Revision of its last write; 0 while it does not exist. */
   modRevision: number;
+  /** Whether it has cancelled a commit. That commit may require it to be absent, so it is never deleted before its lease ends. */
+  isPinned: boolean;
 }
 
 /** The markers of one client: one for each commit in flight, and some for reuse. */
@@ -44,16 +46,14 @@ class CommitMarkers {
     const leaseId = await session.open({ signal });
     const nonce = drawNonce(this.#context.runtime.prng);
     const key = `${MARKER_PREFIX}${leaseId.toString(16)}-${nonce}`;
-    return { session, leaseId, key, modRevision: 0 };
+    return { session, leaseId, key, modRevision: 0, isPinned: false };
   }
 
-  /**
-   * Returns a marker after a commit whose outcome is known. After an unknown outcome, the marker is never reused, and stays until its
-   * lease ends: deleting it could make the condition of a commit that is still in flight true again.
-   */
+  /** Returns a marker after a commit whose outcome is known. Any other marker stays until its lease ends. */
   giveBack(marker: CommitMarker): void {
     if (this.#idle.length < IDLE_MARKERS_MAX) this.#idle.push(marker);
-    else this.#context.shared(PendingReleases).add(marker.session, marker.key, { again: false });
+    else if (!marker.isPinned)
+      this.#context.shared(PendingReleases).add(marker.session, marker.key, { again: false });
   }
 }
 
@@ -176,6 +176,7 @@ class MarkedCommit {
     const plan = { signal: this.#signal, retryIf: () => true };
     const settled = await retry(this.#context.runtime, plan, check).catch(() => null);
     if (settled === null || settled.kind === "unknown") throw uncertain;
+    this.#marker.isPinned ||= settled.kind === "not-committed";
     this.#giveBack();
     if (settled.kind === "committed") return settled;
     assertHadSpace(uncertain);

@@ -7,7 +7,7 @@ import { CompactedError, ConclaveError, type ErrorCode, type Outcome } from "../
 /**
  * The effect of retrying a request.
  * - `read`: it changes nothing, so its outcome is never unknown
- * - `idempotent`: applying it twice is the same as applying it once (it carries a lease ID or a nonce)
+ * - `idempotent`: a repetition has no effect, whatever other clients write in between (it carries a lease ID, a nonce or a condition)
  * - `once`: applying it twice may have a different result
  */
 export type Effect = "read" | "idempotent" | "once";
