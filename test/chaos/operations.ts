@@ -1,3 +1,5 @@
+import type { Calls } from "../simulation/checks/once.ts";
+
 /**
  * A client's request and its response. Unlike the simulation, a run cannot inspect the members' logs, so operations are compared with
  * the ledger: the events of a watch from revision 1. `completedMs` is `Infinity` if there was no response, in which case the operation
@@ -78,6 +80,7 @@ export class History {
   readonly leases: LeaseRecord[] = [];
   readonly holds: Hold[] = [];
   readonly watches: Watched[] = [];
+  readonly orders: Calls = new Map();
   /** Calls in progress. */
   pendingCalls = 0;
 

@@ -134,7 +134,7 @@ function reportOf(
 function saveHistory(directory: string, { operations, holds }: RunContext): void {
   const text = (_: string, value: unknown) => (typeof value === "bigint" ? `${value}` : value);
   const history = {
-    operations,
+    operations: { ...operations, orders: [...operations.orders] },
     holds: holds.holds,
     watches: holds.watches,
     changes: holds.changes,

@@ -4,6 +4,7 @@ import {
   mutualExclusion,
   watchComplete,
 } from "../../packages/testing/src/checks.ts";
+import { checkOnce } from "../simulation/checks/once.ts";
 import { check } from "../simulation/checks/violation.ts";
 import { eventually } from "../support/eventually.ts";
 import { checkLeases } from "./checks/leases.ts";
@@ -60,6 +61,7 @@ export function verify(
   // The SDK writes the keys of locks and elections, and their values may repeat.
   const own = ledger.filter(({ key }) => isOwn(key));
   checkWrites(writes, own, states);
+  checkOnce(operations.orders, ledger);
   checkRealTime(writes, reads);
   checkReads(reads, states);
   checkLeases(leases, ledger, seenMs);

@@ -1,4 +1,5 @@
 import { seededPrng } from "@conclave/base";
+import { placeOrders, reactToOrders } from "../../simulation/workload/orders.ts";
 import { eventually } from "../../support/eventually.ts";
 import type { Ledger } from "../checks/ledger.ts";
 import { itemAt } from "../faults/active-fault.ts";
@@ -6,6 +7,7 @@ import { countKeys } from "../ledger.ts";
 import { PREFIX } from "./key-names.ts";
 import { LeaseWorker } from "./lease-worker.ts";
 import { LockWorker } from "./lock-worker.ts";
+import { OrderWorker } from "./order-worker.ts";
 import { RawWorker } from "./raw-worker.ts";
 import { SdkWriter } from "./sdk-writer.ts";
 import { WatchWorker } from "./watch-worker.ts";
@@ -39,6 +41,8 @@ export class Workload implements AsyncDisposable {
       new LeaseWorker("l1", own(0)),
       ...["k1", "k2"].map((name, at) => new LockWorker(name, own(at), "lock")),
       ...["e1", "e2"].map((name, at) => new LockWorker(name, own(at), "election")),
+      new OrderWorker("o1", own(0), placeOrders),
+      new OrderWorker("o2", own(1), reactToOrders),
     ];
     this.#watchers = [
       this.#watcher("w1", PREFIX.shared, own(0)),

@@ -1,3 +1,4 @@
+import { CLIENT_MUTANTS } from "./client.ts";
 import { DURABILITY_MUTANTS } from "./durability.ts";
 import { ELECTION_MUTANTS } from "./elections.ts";
 import { KEY_MUTANTS } from "./keys.ts";
@@ -21,6 +22,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...KEY_MUTANTS,
   ...LEASE_MUTANTS,
   ...WATCH_MUTANTS,
+  ...CLIENT_MUTANTS,
 ];
 
 /** Those that the simulators find. */

@@ -1,0 +1,46 @@
+import { nextBelow, seededPrng } from "@conclave/base";
+import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
+import { simulate } from "@conclave/testing";
+import { expect, test } from "vitest";
+import { repair } from "../../support/schedule-support.ts";
+import { type Calls, checkOnce } from "../checks/once.ts";
+import { placeOrders, reactToOrders, WAYS } from "../workload/orders.ts";
+
+const ROUNDS = 10;
+
+test.each(testSeeds(1, 1))(
+  "seed %i: no call takes effect twice when requests are delayed and responses are lost",
+  async (seed) => {
+    printReplayOnFailure(seed);
+    const prng = seededPrng(seed);
+    await simulate({ members: 3, seed }, async (sim) => {
+      const [writer, reactor] = [sim.client(), sim.client()];
+      const stop = new AbortController();
+      const calls: Calls = new Map();
+      const plan = { calls, stop: stop.signal, pause: () => sim.sleep(nextBelow(prng, 300)) };
+      const working = Promise.all([placeOrders(writer, plan), reactToOrders(reactor, plan)]);
+      const faults: readonly (() => unknown)[] = [
+        () => sim.dropAcks(writer),
+        () => sim.cut(sim.leader ?? 0, writer),
+        () => sim.cut(writer, sim.leader ?? 0), // Its requests arrive after the repair.
+        () => sim.kill(sim.leader ?? 0),
+        () => sim.pause(writer, 1_000),
+      ];
+      for (let round = 0; round < ROUNDS; round += 1) {
+        await sim.sleep(1_000 + nextBelow(prng, 500));
+        await faults[round % faults.length]!();
+        await sim.sleep(300 + nextBelow(prng, 2_000));
+        await repair(sim);
+      }
+      const placed = calls.size;
+      await sim.sleep("5s");
+      stop.abort();
+      await working;
+
+      checkOnce(calls, sim.history.changes);
+      const applied = [...calls].slice(placed).filter(([, outcome]) => outcome === "applied");
+      expect(new Set(applied.map(([value]) => value.split(" ")[0]))).toEqual(new Set(WAYS));
+    });
+  },
+  120_000,
+);

@@ -1,0 +1,49 @@
+import type { Mutant } from "./mutant.ts";
+
+const heldBy = "test/simulation/client/at-most-once.test.ts";
+
+/** The SDK repeats a request without proof that it had no effect. */
+export const CLIENT_MUTANTS: readonly Mutant[] = [
+  {
+    id: "guarded-write-by-current-values",
+    bug: "Conclave 0.3.0",
+    title: "A guarded write is sent again whenever its keys no longer show it",
+    simulator: "cluster",
+    edits: [
+      {
+        file: "packages/client/src/ownership/find-applied.ts",
+        find: "of puts.length > 0 ? puts.slice(0, 1) : writes)",
+        replace: "of writes.slice(0, 0))",
+      },
+    ],
+    heldBy,
+  },
+  {
+    id: "transaction-marker-ignored",
+    bug: "a retry after an unknown outcome",
+    title: "A transaction runs again although its marker shows the commit",
+    simulator: "cluster",
+    edits: [
+      {
+        file: "packages/client/src/transact/commit.ts",
+        find: 'if (settled.kind === "committed") return settled;',
+        replace: "",
+      },
+    ],
+    heldBy,
+  },
+  {
+    id: "queue-counter-ignored",
+    bug: "a retry after an unknown outcome",
+    title: "Jobs are added again although the writer's counter shows them",
+    simulator: "cluster",
+    edits: [
+      {
+        file: "packages/client/src/queue/ledger.ts",
+        find: "return found === nonce;",
+        replace: "return found === nonce && this.#owner !== undefined;",
+      },
+    ],
+    heldBy,
+  },
+];
