@@ -18,8 +18,8 @@ import { warnOfKeysBelow } from "./warnings.ts";
  * Writes that commit only while the server still has the hold. Each is one transaction guarded by the fence, so a holder
  * that was paused for too long cannot write after its successor.
  *
- * Writes take effect in order: one that has failed or was cancelled is never applied after a later one. Puts and deletes continue on
- * another member if theirs is slow or fails. Concurrent writes may be applied in any order.
+ * Writes take effect at most once and in order: one that has failed or was cancelled is never applied after a later one. Puts and
+ * deletes continue on another member if theirs is slow or fails. Concurrent writes may be applied in any order.
  *
  * Do not write keys below the name of the hold, such as `order/42/state` under the lock `order/42`: other etcd clients treat
  * such a key as a waiter and wait for it for ever. A process warning reports the first such write.
