@@ -1,14 +1,16 @@
 /** A request is sent again only with proof that it had no effect, whatever other clients write in the meantime. */
-import { type Client, op } from "@conclave/client";
+import { type Client, connect, op } from "@conclave/client";
+import { createChannel } from "@conclave/rpc";
 import { expect, test } from "vitest";
 import { Redlock } from "../../../packages/client/src/adapters/redlock.ts";
-import type {
+import {
   FaultyCaller,
-  UnaryFault,
+  type UnaryFault,
 } from "../../../packages/client/src/testing/faulty-caller.ts";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 
 const TXN = "/etcdserverpb.KV/Txn";
 const UNKNOWN = { outcome: "unknown" };
@@ -128,13 +130,25 @@ describeEachServer(
       expect(await other.kv.get("order")).toMatchObject({ text: "pending", version: 1 });
     });
 
-    test("succeeds without a repetition if the holder's next writes replaced it", async () => {
+    test("succeeds without a repetition if the holder's concurrent writes replaced it", async () => {
       const { kv, faults, other } = await holder();
       const save = () => Promise.all(["1", "2", "3"].map((at) => kv.put("offset", at, LONG)));
       const isApplied = async () =>
         expect(await other.kv.get("offset")).toMatchObject({ version: 3 });
       await interrupted(faults, "drop-answer", save, () => eventually(isApplied), 3);
       await isApplied();
+    });
+
+    test("succeeds without a repetition if an earlier concurrent write was applied after it", async () => {
+      const { kv, faults, other } = await holder();
+      const planned: UnaryFault[] = ["hold-request", "drop-answer"];
+      faults.faultOf = (path) => (path === TXN ? (planned.shift() ?? "refuse") : undefined);
+      const saving = Promise.all(["1", "2"].map((at) => kv.put("offset", at, LONG)));
+      await eventually(async () => expect(await textOf(other, "offset")).toBe("2"));
+      await faults.sendHeld();
+      faults.faultOf = () => undefined;
+      await saving;
+      expect(await other.kv.get("offset")).toMatchObject({ text: "1", version: 2 });
     });
 
     test("is decided after a compaction only if its key is unchanged or shows it", async () => {
@@ -191,9 +205,10 @@ describeEachServer(
         return path === TXN && ++seen === 2 ? "hold-request" : undefined;
       };
       await (await lock.extend(60_000)).extend(120_000);
-      const before = await client.kv.getAll("job/");
+      const leaseOf = async () => (await client.kv.getAll({ prefix: "" })).items[0]!.leaseId;
+      const before = await leaseOf();
       expect(await faults.sendHeld()).toBe(1);
-      expect((await client.kv.getAll("job/")).items).toEqual(before.items);
+      expect(await leaseOf()).toBe(before);
       faults.faultOf = () => undefined;
     });
 
@@ -218,3 +233,30 @@ describeEachServer(
   },
   { sizes: [1] },
 );
+
+test("a guarded write is resolved with permission for only its lock and its key", async () => {
+  await using cluster = await ProcessCluster.start({ kind: "conclave" });
+  const { endpoints } = cluster;
+  await using anonymous = await connect(endpoints);
+  const { users } = anonymous;
+  for (const name of ["root", "clerk"]) {
+    await users.add(name, "secret");
+    await users.addRole(name);
+    await users.grantRole(name, name);
+  }
+  await users.grantPermission("clerk", "readwrite", { prefix: "job/" });
+  await users.grantPermission("clerk", "readwrite", { key: "order" });
+  await users.grantPermission("clerk", "write", { key: "audit" });
+  await users.enableAuth();
+  const faults = new FaultyCaller(createChannel({ endpoints }));
+  const auth = { username: "clerk", password: "secret" };
+  await using clerk = await connect(endpoints, { auth, transport: () => faults, ...LONG });
+  const { kv } = await clerk.locks.acquire("job");
+  for (const fault of ["drop-request", "drop-answer"] as const) {
+    faults.failNext(TXN, fault);
+    await kv.put("order", fault);
+  }
+  expect(await clerk.kv.get("order")).toMatchObject({ text: "drop-answer", version: 2 });
+  faults.failNext(TXN, "drop-answer");
+  await expect(kv.put("audit", "1")).rejects.toMatchObject(UNKNOWN);
+}, 60_000);

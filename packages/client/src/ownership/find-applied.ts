@@ -19,7 +19,7 @@ export interface LostWrite {
   /** It can only have been applied after this revision, and no later than `until`. */
   readonly after: number;
   readonly until: number;
-  /** Whether the holder's next writes replace all of its keys. */
+  /** Whether the holder's concurrent writes replace all of its keys. */
   readonly isSuperseded: boolean;
 }
 

@@ -118,7 +118,9 @@ export class OrderedWrites {
   ): Promise<Result> {
     const keys = this.#keysOf(ops);
     const earlier = this.#repeatsOf(keys);
-    const isSuperseded = (): boolean => keys.every((key) => this.#repeating.get(key) !== over);
+    // A server may apply concurrent writes in any order, so an earlier one can supersede it too.
+    const unshared = keys.filter((key) => !this.#repeating.has(key));
+    const isSuperseded = (): boolean => unshared.every((key) => this.#repeating.get(key) !== over);
     const repeated = this.#waitFor(earlier, limits).then(() => repeat(isSuperseded));
     const over: Promise<void> = Promise.allSettled([...earlier, repeated]).then(() => {
       for (const key of keys) if (this.#repeating.get(key) === over) this.#repeating.delete(key);
