@@ -123,6 +123,10 @@ async function replacedIn(
   if (place === undefined && !founders.some(isOwn)) {
     return `lists ${own.name} at ${urlsOf(own)}, but the cluster has never had such a member; add it first`;
   }
+  const moved = members.find(({ name }) => name === own.name);
+  if (place === undefined && moved !== undefined) {
+    return `lists ${own.name} at ${urlsOf(own)}, but its peer URL was changed to ${moved.peerUrls.join()}; use that here and in --initial-advertise-peer-urls`;
+  }
   if (place !== undefined && place.id !== services.refused && !hasRun(place, founders)) {
     return place;
   }

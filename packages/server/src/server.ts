@@ -12,6 +12,7 @@ import { MemberLog } from "./cli/member-log.ts";
 import { ClientListeners, redirectClients } from "./client-listeners.ts";
 import type { ServerConfig, ServerOptions } from "./config/options.ts";
 import { resolveServerConfig } from "./config/resolve.ts";
+import { type EndpointUrl, isEncrypted } from "./config/values.ts";
 import { registerDiskMetrics } from "./disk-metrics.ts";
 import { identityFor } from "./identity-for.ts";
 import { withPort } from "./listener.ts";
@@ -158,7 +159,7 @@ async function startListening(
       clusterId: identity.clusterId,
       name: identity.name,
       clientUrls,
-      peerUrls: config.initialAdvertisePeerUrls.map((url) => withPort(url, peerPort)),
+      peerUrls: configuredPeerUrls(config).map((url) => withPort(url, peerPort)),
       founders: identity.members,
       clusterToken: config.initialClusterToken,
       contacts: identity.contacts ?? [],
@@ -261,6 +262,12 @@ async function startListening(
     await storage.close();
     throw error;
   }
+}
+
+/** After a move to TLS, the setting may still name a plaintext URL, to which no peer must fall back. */
+function configuredPeerUrls(config: ServerConfig): readonly EndpointUrl[] {
+  const { initialAdvertisePeerUrls: urls, listenPeerUrls } = config;
+  return listenPeerUrls.every(isEncrypted) ? urls.filter(isEncrypted) : urls;
 }
 
 async function openAuditLog(

@@ -3,7 +3,7 @@ import { PeerLink, type PeerLinkOptions } from "./peer-link.ts";
 
 /** Interval between the dials of replacements. Count of keep-alive intervals. */
 const REDIAL_INTERVALS = 2;
-/** Replacements that are dialed concurrently. A further one closes the oldest. Count. */
+/** Replacements that are dialed concurrently at each address. A further one closes the oldest. Count. */
 const REPLACEMENTS_MAX = 4;
 /** How long after a replacement has opened the old channel may still respond. Milliseconds. */
 const REPLACE_DELAY_MS = 50;
@@ -15,13 +15,22 @@ export interface PeerCaller extends Caller {
   close(): void;
 }
 
-type PeerConnectionOptions = Omit<PeerLinkOptions, "caller" | "onResponse"> & {
-  /** Opens a new channel, which resolves the peer's name again. */
-  readonly dial: () => PeerCaller;
+/** The URLs at which a peer should be, and those to try as well if it does not respond there. */
+export type PeerAddresses = readonly [preferred: readonly string[], fallback?: readonly string[]];
+
+type PeerConnectionOptions = Omit<PeerLinkOptions, "caller" | "describe" | "onResponse"> & {
+  /** The peer's name; empty if unknown. */
+  readonly name: () => string;
+  readonly addresses: () => PeerAddresses;
+  /** Opens a new channel, which resolves the host names again. */
+  readonly dial: (urls: readonly string[], onRefused: () => void) => PeerCaller;
+  /** The address in use refused a connection. */
+  readonly onGone: () => void;
   readonly onReplaced: () => void;
 };
 
 interface LinkedChannel {
+  readonly urls: readonly string[];
   readonly caller: PeerCaller;
   readonly link: PeerLink;
 }
@@ -34,7 +43,7 @@ interface LinkedChannel {
 export class PeerConnection {
   readonly #o: PeerConnectionOptions;
   #current: LinkedChannel;
-  /** Oldest first. Invariant: at most {@link REPLACEMENTS_MAX}. */
+  /** Oldest first. Invariant: at most {@link REPLACEMENTS_MAX} for each of the two addresses. */
   #replacements: LinkedChannel[] = [];
   #intervalsSinceDial = 0;
   #hasDialedBack = false;
@@ -43,7 +52,12 @@ export class PeerConnection {
 
   constructor(options: PeerConnectionOptions) {
     this.#o = options;
-    this.#current = this.#dial();
+    this.#current = this.#dial(options.addresses()[0]);
+  }
+
+  /** The URLs of the channel in use. */
+  get urls(): readonly string[] {
+    return this.#current.urls;
   }
 
   get caller(): PeerCaller {
@@ -61,7 +75,7 @@ export class PeerConnection {
     this.#hasDialedBack = false;
     const { isSilent } = this.link;
     this.#closeReplacements((channel) => !isSilent || hasFailed(channel));
-    if (isSilent && this.#intervalsSinceDial >= REDIAL_INTERVALS) this.#dialReplacement();
+    if (isSilent && this.#intervalsSinceDial >= REDIAL_INTERVALS) this.#dialReplacements();
   }
 
   /**
@@ -71,9 +85,11 @@ export class PeerConnection {
   onPeerSeen(boot: bigint | null): void {
     if (this.#boot !== null && boot !== this.#boot) this.link.suspect();
     this.#boot = boot;
+    const mayBeElsewhere = this.#o.addresses().some((urls) => urls && !this.#isInUse(urls));
+    if (mayBeElsewhere && !this.link.isOpen) this.link.suspect();
     if (!this.link.isSilent || this.#hasDialedBack) return;
     this.#hasDialedBack = true;
-    this.#dialReplacement();
+    this.#dialReplacements();
   }
 
   close(): void {
@@ -81,24 +97,31 @@ export class PeerConnection {
     closeChannel(this.#current);
   }
 
-  #dial(): LinkedChannel {
-    const caller = this.#o.dial();
+  #isInUse(urls: readonly string[]): boolean {
+    return urls.join() === this.urls.join();
+  }
+
+  #dial(urls: readonly string[]): LinkedChannel {
+    const caller = this.#o.dial(urls, () => this.#isInUse(urls) && this.#o.onGone());
     const onResponse = (): void => {
       if (channel !== this.#current)
         this.#o.clock.setTimer(REPLACE_DELAY_MS, () => this.#replaceWith(channel));
     };
+    const describe = () => ({ name: this.#o.name(), urls });
     const channel: LinkedChannel = {
+      urls,
       caller,
-      link: new PeerLink({ ...this.#o, caller, onResponse }),
+      link: new PeerLink({ ...this.#o, caller, describe, onResponse }),
     };
     return channel;
   }
 
-  #dialReplacement(): void {
+  #dialReplacements(): void {
     this.#intervalsSinceDial = 0;
-    if (this.#replacements.length === REPLACEMENTS_MAX)
-      this.#closeReplacements((_, at) => at === 0);
-    this.#replacements.push(this.#dial());
+    const addresses = this.#o.addresses().filter((urls) => urls !== undefined);
+    const excess = this.#replacements.length - (REPLACEMENTS_MAX - 1) * addresses.length;
+    this.#closeReplacements((_, at) => at < excess);
+    for (const urls of addresses) this.#replacements.push(this.#dial(urls));
   }
 
   #replaceWith(channel: LinkedChannel): void {
@@ -107,6 +130,13 @@ export class PeerConnection {
     this.link.abandon();
     this.close();
     this.#current = channel;
+    const [stored] = this.#o.addresses();
+    if (!this.#isInUse(stored)) {
+      this.#o.logger.warn(
+        "a peer responds only at a URL that is not in the member list; if this persists, correct its --listen-peer-urls or run conclave member update",
+        { name: this.#o.name(), urls: channel.urls, stored },
+      );
+    }
     this.#o.onReplaced();
   }
 

@@ -46,13 +46,16 @@ export const PeerHeader = {
   from: "conclave-from",
   to: "conclave-to",
   version: "conclave-peer-version",
-  /** The caller's peer URLs, comma-separated. The receiver's log may not contain them yet. */
+  /** The caller's stored and configured peer URLs, comma-separated. Releases up to 0.3.0 dial them instead of the URLs in their own log. */
   peerUrls: "conclave-peer-urls",
   /** The nonce of the caller's BootRecord, if it has one. */
   boot: "conclave-boot",
   /** The highest version of a command batch that the caller reads. Absent: 1. */
   batchVersion: "conclave-batch-version",
 } as const;
+
+/** Maximum number of peer URLs accepted from one caller. */
+export const PEER_URLS_MAX = 16;
 
 /** Incremented when the meaning of a message changes. Members with different versions reject each other. */
 export const PEER_PROTOCOL_VERSION = "2";

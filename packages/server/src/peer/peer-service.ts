@@ -28,6 +28,7 @@ import {
   formatId,
   type IntroductionRequest,
   PEER_PROTOCOL_VERSION,
+  PEER_URLS_MAX,
   PeerHeader,
   PeerPath,
   parseId,
@@ -279,9 +280,6 @@ function ownText({ id, membership }: PeerServiceMember): string {
   const { name, peerUrls } = membership.describe().members.find((member) => member.id === id) ?? {};
   return name ? `${formatId(id)} (${name} at ${peerUrls?.join()})` : formatId(id);
 }
-
-/** Maximum number of peer URLs accepted from one caller. */
-const PEER_URLS_MAX = 16;
 
 /** Members of the first release do not send this header. */
 function statedBatchVersion(metadata: Metadata): number {

@@ -2,14 +2,16 @@ import { type Clock, Status } from "@conclave/base";
 import type { MemberId, Message, Term } from "@conclave/raft";
 import type { Caller, CallStatus } from "@conclave/rpc";
 import { COMMAND_BATCH_VERSION } from "@conclave/state-machine";
+import { isPeerUrl } from "../config/values.ts";
 import type { Logger } from "../observe/logger.ts";
-import { type PeerCaller, PeerConnection } from "./peer-connection.ts";
+import { type PeerAddresses, type PeerCaller, PeerConnection } from "./peer-connection.ts";
 import { type DamagedFrames, openFrame, sealFrame } from "./peer-frame.ts";
 import {
   encodeForward,
   formatId,
   LINK_KEEP_ALIVE_MS,
   PEER_PROTOCOL_VERSION,
+  PEER_URLS_MAX,
   PeerHeader,
   PeerPath,
   PING_INTERVALS,
@@ -26,7 +28,7 @@ interface PeerTransportOptions {
   readonly logger: Logger;
   /** A member's name; empty if unknown. */
   readonly nameOf: (id: MemberId) => string;
-  /** This member's peer URLs. */
+  /** This member's configured peer URLs. */
   readonly peerUrls: readonly string[];
   /** The nonce of this member's BootRecord, or null. */
   readonly boot: bigint | null;
@@ -52,11 +54,11 @@ interface PeerTransportOptions {
 interface Peer {
   readonly connection: PeerConnection;
   /** The identity headers of every call to this peer. */
-  readonly identity: Readonly<Record<string, string>>;
-  /** The URLs that are dialed. */
-  readonly peerUrls: readonly string[];
-  /** The URLs in the local log; null if the log does not contain this member yet. */
-  readonly loggedUrls: readonly string[] | null;
+  identity: Readonly<Record<string, string>>;
+  /** The URLs in the stored membership; null if it does not contain this member yet. */
+  storedUrls: readonly string[] | null;
+  /** The URLs that the peer sent when it last connected. */
+  advertisedUrls: readonly string[];
 }
 
 /** How long a restart or a brief network outage may take. Milliseconds. */
@@ -69,9 +71,12 @@ const UNKNOWN_PEERS_MAX = 16;
 export class PeerTransport {
   readonly #o: PeerTransportOptions;
   readonly #peers = new Map<MemberId, Peer>();
+  /** The URLs that this member advertises. */
+  #ownUrls: readonly string[];
 
   constructor(options: PeerTransportOptions) {
     this.#o = options;
+    this.#ownUrls = options.peerUrls;
   }
 
   /**
@@ -82,48 +87,60 @@ export class PeerTransport {
     peerUrlsById: ReadonlyMap<MemberId, readonly string[]>,
     removed: ReadonlySet<MemberId>,
   ): void {
+    // The configured URLs may predate a `member update`, and the stored ones may lag behind it, so both are advertised.
+    const stored = peerUrlsById.get(this.#o.self)?.filter(isPeerUrl) ?? [];
+    this.#ownUrls = [...new Set([...stored, ...this.#o.peerUrls])].slice(0, PEER_URLS_MAX);
     for (const [id, peerUrls] of peerUrlsById) {
       if (id !== this.#o.self) this.#setPeer(id, peerUrls);
     }
     for (const [id, peer] of this.#peers) {
+      peer.identity = this.#identity(id);
       const isKnown = peerUrlsById.has(id);
-      if (isKnown || (peer.loggedUrls === null && !removed.has(id))) continue;
+      if (isKnown || (peer.storedUrls === null && !removed.has(id))) continue;
       this.#peers.delete(id);
       peer.connection.close();
     }
   }
 
-  #setPeer(id: MemberId, loggedUrls: readonly string[]): void {
+  #setPeer(id: MemberId, storedUrls: readonly string[]): void {
     const peer = this.#peers.get(id);
-    const isMoved = !sameUrls(peer?.loggedUrls ?? loggedUrls, loggedUrls);
-    if (peer === undefined || (isMoved && !sameUrls(peer.peerUrls, loggedUrls)))
-      this.#connect(id, loggedUrls, loggedUrls);
-    else this.#peers.set(id, { ...peer, loggedUrls });
+    const isSame = (urls: readonly string[] | null) => urls?.join() === storedUrls.join();
+    if (peer !== undefined && (isSame(peer.storedUrls) || isSame(peer.connection.urls)))
+      peer.storedUrls = storedUrls;
+    else this.#connect(id, storedUrls, peer?.advertisedUrls ?? []);
   }
 
   /**
-   * A peer connected and advertised its URLs. They are used until the local log has them, because a lagging member must be able to vote for
-   * one that was added meanwhile.
+   * A peer connected and advertised its URLs. They never replace the stored ones, and are used only if those do not respond: a lagging
+   * member must be able to answer one that was added or moved meanwhile.
    */
-  onPeerSeen(id: MemberId, peerUrls: readonly string[], boot: bigint | null = null): void {
+  onPeerSeen(id: MemberId, advertisedUrls: readonly string[], boot: bigint | null = null): void {
     const peer = this.#peers.get(id);
-    peer?.connection.onPeerSeen(boot);
-    if (peer?.connection.link.isOpen === true || peerUrls.length === 0) return;
-    if (peer === undefined) {
-      const unknown = [...this.#peers.values()].filter(({ loggedUrls }) => loggedUrls === null);
-      if (unknown.length < UNKNOWN_PEERS_MAX) this.#connect(id, peerUrls, null);
-    } else if (!sameUrls(peer.peerUrls, peerUrls)) this.#connect(id, peerUrls, peer.loggedUrls);
+    if (peer !== undefined) {
+      if (advertisedUrls.length > 0) peer.advertisedUrls = advertisedUrls;
+      peer.connection.onPeerSeen(boot);
+      return;
+    }
+    const unknown = [...this.#peers.values()].filter(({ storedUrls }) => storedUrls === null);
+    if (advertisedUrls.length > 0 && unknown.length < UNKNOWN_PEERS_MAX)
+      this.#connect(id, null, advertisedUrls);
   }
 
   /** Replaces any earlier connection to the peer. */
-  #connect(to: MemberId, peerUrls: readonly string[], loggedUrls: readonly string[] | null): void {
+  #connect(to: MemberId, storedUrls: Peer["storedUrls"], advertisedUrls: readonly string[]): void {
     this.#peers.get(to)?.connection.close();
-    const dial = () => this.#o.dial(to, peerUrls, () => this.#o.onGone(to));
-    const identity = this.#identity(to);
-    const describe = () => ({ name: this.#o.nameOf(to), urls: peerUrls });
-    const traffic = this.#o.traffic.of(to);
-    const connection = new PeerConnection({ ...this.#o, to, describe, dial, identity, traffic });
-    this.#peers.set(to, { connection, identity, peerUrls, loggedUrls });
+    const known = { identity: this.#identity(to), storedUrls, advertisedUrls };
+    const connection = new PeerConnection({
+      ...this.#o,
+      to,
+      name: () => this.#o.nameOf(to),
+      addresses: () => addressesOf(known),
+      dial: (urls, onRefused) => this.#o.dial(to, urls, onRefused),
+      onGone: () => this.#o.onGone(to),
+      identity: () => known.identity,
+      traffic: this.#o.traffic.of(to),
+    });
+    this.#peers.set(to, Object.assign(known, { connection }));
   }
 
   /** Called at every keep-alive interval. */
@@ -179,7 +196,7 @@ export class PeerTransport {
       [PeerHeader.to]: formatId(to),
       [PeerHeader.version]: PEER_PROTOCOL_VERSION,
       [PeerHeader.batchVersion]: String(COMMAND_BATCH_VERSION),
-      [PeerHeader.peerUrls]: this.#o.peerUrls.join(","),
+      [PeerHeader.peerUrls]: this.#ownUrls.join(","),
     };
   }
 
@@ -269,6 +286,8 @@ export class PeerTransport {
   }
 }
 
-function sameUrls(a: readonly string[], b: readonly string[]): boolean {
-  return a.join() === b.join();
+function addressesOf({ storedUrls, advertisedUrls }: Omit<Peer, "connection">): PeerAddresses {
+  if (storedUrls === null) return [advertisedUrls];
+  const others = advertisedUrls.filter((url) => !storedUrls.includes(url));
+  return others.length === 0 ? [storedUrls] : [storedUrls, others];
 }
