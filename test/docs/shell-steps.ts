@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { delimiter, join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { dataPlace } from "../support/data-place.ts";
 import { runCommand } from "../support/run-command.ts";
 import { conclaveServer } from "../support/tools.ts";
@@ -15,7 +16,29 @@ export interface Step {
 
 /** Every `sh` block of an operations page, in order, each with the `text` block that follows it. */
 export function stepsOf(page: string): readonly Step[] {
+  return sectionsOf(page).flat();
+}
+
+/**
+ * The steps of a page, with a rolling restart and the loss of one member after each section that starts or changes members.
+ * @param completion steps that the page describes without showing them, which are run after its last section
+ */
+export function proceduresOf(page: string, ...completion: readonly Step[]): readonly Step[] {
+  const sections = sectionsOf(page).filter((steps) => steps.length > 0);
+  const script = fileURLToPath(new URL("rolling-restart.sh", import.meta.url));
+  return sections.flatMap((shown, at) => {
+    const steps = at === sections.length - 1 ? [...shown, ...completion] : shown;
+    if (!steps.some(({ typed }) => /\b(start|serve|member|certs)\b/.test(typed))) return steps;
+    return [...steps, { page: `${page}, procedure ${at + 1}`, typed: `. '${script}'`, shown: "0" }];
+  });
+}
+
+function sectionsOf(page: string): readonly (readonly Step[])[] {
   const text = readFileSync(new URL(`../../docs/operate/${page}`, import.meta.url), "utf8");
+  return text.split(/^## /m).map((section) => stepsIn(page, section));
+}
+
+function stepsIn(page: string, text: string): readonly Step[] {
   const blocks = [...text.matchAll(/^( *)```(\w+)\n([\s\S]*?)^ *```$/gm)].map(
     ([, indentation = "", kind = "", block = ""]) => ({
       kind,
@@ -77,7 +100,10 @@ export async function runSteps(
   const directory = await mkdtemp(join(await dataPlace(), "conclave-typed-"));
   try {
     await mkdir(join(directory, "bin"));
-    const program = `#!/bin/sh\nexec '${process.execPath}' '${conclaveServer.path}' "$@"\n`;
+    const started = join(directory, "started");
+    await mkdir(started);
+    const record = `[ "$1" != serve ] || printf '%s\\0' "$@" > '${started}'/$$`;
+    const program = `#!/bin/sh\n${record}\nexec '${process.execPath}' '${conclaveServer.path}' "$@"\n`;
     await writeFile(join(directory, "bin/conclave"), program, { mode: 0o755 });
     const endings: readonly string[] = place ? ENDINGS : await freeEndings();
     const typed = steps.map(({ typed: text }) => `printf '${MARK}'\n${text}`).join("\n");
@@ -88,7 +114,7 @@ export async function runSteps(
     const file = join(directory, "typed.sh");
     await mkdir(join(directory, "work"));
     await writeFile(file, `cd '${directory}/work'\n${end}\n${check}\nexec 2>&1\n${script}\n`);
-    const env = { ...process.env, ...place?.env };
+    const env: NodeJS.ProcessEnv = { ...process.env, ...place?.env, STARTED: started };
     env.PATH = `${directory}/bin${delimiter}${env.PATH}`;
     const shell = ["--signal=TERM", `${timeoutMs / 1_000}`, ...(place?.prefix ?? []), "bash", file];
     const { stdout } = await runCommand("timeout", shell, { env, timeoutMs: timeoutMs + 5_000 });

@@ -1,0 +1,31 @@
+# Sourced in the shell of a page, after a procedure: restarts the members one at a time, and then writes while one of them is down.
+# $STARTED has a file for each process of `conclave serve`, named after its ID, with its arguments. $M1 to $M4 follow the restarts.
+
+# Starts the member that had the process ID $1 again, and waits until it has caught up with a leader.
+start_again() {
+  local words m
+  mapfile -d '' words < "$STARTED/$1"
+  : > "$STARTED/$1.log"
+  conclave "${words[@]}" >> "$STARTED/$1.log" 2>&1 &
+  restarted=$!
+  for m in M1 M2 M3 M4; do if [ "${!m}" = "$1" ]; then eval $m=$restarted; fi; done
+  until grep -q 'ready to serve clients' "$STARTED/$1.log"; do
+    kill -0 $restarted 2> /dev/null || { cat "$STARTED/$1.log"; return; }
+    sleep 0.2
+  done
+}
+
+members=0
+for pid in $(jobs -pr); do
+  [ -e "$STARTED/$pid" ] || continue
+  members=$((members + 1))
+  kill $pid; wait $pid
+  start_again $pid
+done
+[ $members -ge 3 ] || echo "only $members members are running"
+
+# A stopped process is as silent as a lost machine, and needs no further start.
+kill -STOP $restarted
+# Deleting a missing key needs a majority, and keeps the revision that the pages show.
+until etcdctl del missing 2> /dev/null; do sleep 0.2; done
+kill -CONT $restarted
