@@ -59,7 +59,10 @@ test("a candidate whose disk is slower than the election timeout waits instead o
     for (let n = 0; n < 100; n += 1) raft.tick();
     expect(raft).toMatchObject({ role: "candidate", term: 1 });
     raft.onDurable(ready.sequence);
-    raft.tick();
+    // The voters' disks may be as slow.
+    for (let n = 0; n < 70; n += 1) raft.tick();
+    expect(raft).toMatchObject({ role: voters.length === 1 ? "leader" : "candidate", term: 1 });
+    for (let n = 0; n < 70; n += 1) raft.tick();
     expect(raft.term).toBe(voters.length === 1 ? 1 : 2);
   }
 });
@@ -226,19 +229,56 @@ test("no message of a new term is sent before the term is durable", () => {
   expect(raft.takeReady()?.messages).toMatchObject([{ type: "heartbeat-response", term: 2 }]);
 });
 
-test("a leader whose disk stalls for an election timeout steps down", () => {
+/**
+ * Runs a leader whose disk never completes a write. Each follower writes an entry in the number of ticks that `ticksOf` returns.
+ * @returns the ticks until it should transfer leadership, and until it steps down; null if that does not happen
+ */
+function stalledLeader(ticksOf: (follower: bigint, nthEntry: number) => number) {
   const raft = solo();
   elect(raft);
   acknowledge(raft, 2n);
   drain(raft);
+  const first = raft.lastIndex + 1;
   raft.propose(Uint8Array.of(1));
-  raft.takeReady();
-  for (let n = 0; n < 20; n += 1) {
-    raft.tick();
+  const appendedAt: number[] = [];
+  let outpacedAt: number | null = null;
+  for (let tick = 0; tick < 200; tick += 1) {
+    if (raft.role !== "leader") return { outpacedAt, steppedDownAt: tick };
+    raft.takeReady();
+    appendedAt[raft.lastIndex - first] ??= tick;
     for (const from of [2n, 3n]) {
-      if (raft.role !== "leader") break;
-      raft.step({ type: "heartbeat-response", from, to: 1n, term: 1, readSequence: 0 });
+      const envelope = { from, to: 1n, term: 1 };
+      const written = appendedAt.filter((at, nth) => at + ticksOf(from, nth) <= tick).length;
+      const accepted = { index: first - 1 + written, rejected: false, hintIndex: 0, hintTerm: 0 };
+      raft.step({ type: "append-response", ...envelope, ...accepted });
     }
+    if (raft.isOutpaced) outpacedAt ??= tick;
+    raft.tick();
   }
-  expect(raft.role).toBe("follower");
-});
+  return { outpacedAt, steppedDownAt: null };
+}
+
+const NEVER = Number.POSITIVE_INFINITY;
+
+test.each([
+  { others: "are fast", ticksOf: () => 0, outpacedAt: 10, steppedDownAt: 20 },
+  { others: "take 15 ticks", ticksOf: () => 15, outpacedAt: 70, steppedDownAt: 80 },
+  { others: "are stalled too", ticksOf: () => NEVER, outpacedAt: null, steppedDownAt: null },
+  {
+    others: "stall one write later",
+    ticksOf: (_: bigint, nth: number) => (nth === 0 ? 0 : NEVER),
+    outpacedAt: null,
+    steppedDownAt: null,
+  },
+  {
+    others: "include only one that works",
+    ticksOf: (follower: bigint) => (follower === 2n ? 0 : NEVER),
+    outpacedAt: null,
+    steppedDownAt: null,
+  },
+])(
+  "a leader with a stalled disk gives way only to a faster quorum: the other disks $others",
+  ({ ticksOf, outpacedAt, steppedDownAt }) => {
+    expect(stalledLeader(ticksOf)).toEqual({ outpacedAt, steppedDownAt });
+  },
+);

@@ -60,12 +60,32 @@ function requestVotes(state: RaftState, type: "pre-vote" | "vote", isTransfer: b
   }
 }
 
+/** A longer write is taken for a stall that has ended, and says nothing about the next one. Count of election timeouts. */
+const VOTE_WRITE_TIMEOUTS_MAX = 3;
+
 /**
- * Whether the election is waiting for this member's disk, in which case no request has been sent yet. A new term would wait for the same
- * disk, and would never succeed if writes take longer than the election timeout.
+ * Advances the election timer of a member that is not the leader. The timer stands still until the term and vote are durable: no message
+ * has been sent before then, and a new term would wait for the same disk.
+ * @returns whether it advanced
  */
-export function isVoteUnderWay(state: RaftState): boolean {
-  return state.role === "candidate" && !state.unstable.holds(state.term, state.vote);
+export function tickElection(state: RaftState): boolean {
+  if (!state.unstable.holds(state.term, state.vote)) {
+    const ticksMax = VOTE_WRITE_TIMEOUTS_MAX * state.config.electionTicks;
+    state.voteWriteTicks = Math.min(state.voteWriteTicks + 1, ticksMax);
+    return false;
+  }
+  if (state.leader !== 0n) state.voteWriteTicks = 0;
+  state.electionElapsed += 1;
+  return true;
+}
+
+/**
+ * Ticks until the election timer expires. The other voters' disks may be as slow as this one, and busy with an earlier write, so the timeout
+ * grows with the time that the vote took. Otherwise every election would be abandoned or split before its votes are durable (Raft 5.6).
+ */
+export function electionTicksLeft(state: RaftState): number {
+  const factor = 1 + (2 * state.voteWriteTicks) / state.config.electionTicks;
+  return Math.floor(state.electionTimeout * factor) - state.electionElapsed;
 }
 
 /** Called after a disk write. Like any other vote, a candidate's own counts only once it is durable. */

@@ -1,4 +1,5 @@
 import { assert } from "@conclave/base";
+import { isOutpaced, tickDiskStall } from "./disk-stall.ts";
 import { entryBytes } from "./log.ts";
 import { hasQuorum } from "./membership.ts";
 import type { MemberId, MessageOf } from "./message.ts";
@@ -9,6 +10,7 @@ import {
   broadcastHeartbeat,
   followMembership,
   maybeCommit,
+  NO_OP,
   probeForLoss,
   serveConfirmedReads,
   takeRead,
@@ -16,14 +18,11 @@ import {
 import {
   becomeFollower,
   drawElectionTimeout,
-  isSoleVoter,
   leadershipOf,
   type RaftState,
   send,
 } from "./state.ts";
 import { maybeSendTimeoutNow, tickTransfer } from "./transfer.ts";
-
-const NO_OP = new Uint8Array(0);
 
 /** Starts the term with a no-op, because older entries commit only with an entry of the current term (Raft 5.4.2, 8). */
 export function becomeLeader(state: RaftState): void {
@@ -32,6 +31,7 @@ export function becomeLeader(state: RaftState): void {
   state.leader = state.id;
   state.votes.clear();
   state.electionElapsed = 0;
+  state.voteWriteTicks = 0;
   drawElectionTimeout(state);
   state.leadership = {
     progress: new Map(),
@@ -40,7 +40,7 @@ export function becomeLeader(state: RaftState): void {
     transfer: null,
     uncommittedBytes: uncommittedBytes(state),
     heartbeatElapsed: 0,
-    isDiskActive: true,
+    stall: null,
   };
   followMembership(state);
   appendOwn(state, "command", NO_OP);
@@ -56,6 +56,7 @@ function uncommittedBytes(state: RaftState): number {
 
 export function tickLeader(state: RaftState): void {
   const leadership = leadershipOf(state);
+  tickDiskStall(state);
   state.electionElapsed += 1;
   if (state.electionElapsed >= state.config.electionTicks) {
     state.electionElapsed = 0;
@@ -75,9 +76,10 @@ export function tickLeader(state: RaftState): void {
 
 /** See `Raft.ticksUntilDue`. */
 export function leaderTicksUntilDue(state: RaftState): number {
-  const { progress, transfer, heartbeatElapsed } = leadershipOf(state);
+  const { progress, transfer, stall, heartbeatElapsed } = leadershipOf(state);
   const { heartbeatTicks, electionTicks } = state.config;
-  if (transfer !== null) return 1;
+  if (transfer !== null || (stall !== null && stall.ticks + heartbeatTicks >= electionTicks))
+    return 1;
   for (const member of progress.values()) {
     // The next tick releases batched entries.
     if (!member.isPaused && member.next <= state.log.lastIndex) return 1;
@@ -85,7 +87,7 @@ export function leaderTicksUntilDue(state: RaftState): number {
   return Math.min(heartbeatTicks - heartbeatElapsed, electionTicks - state.electionElapsed);
 }
 
-/** Checks once per election timeout that a quorum is still responding (thesis 6.2) and that the disk is making progress. */
+/** Checks once per election timeout that a quorum is still responding (thesis 6.2) and that the disk does not hold it back. */
 function mayGoOnLeading(state: RaftState): boolean {
   const { progress } = leadershipOf(state);
   const heard = hasQuorum(
@@ -93,17 +95,8 @@ function mayGoOnLeading(state: RaftState): boolean {
     (id) => id === state.id || progress.get(id)?.isActive === true,
   );
   for (const member of progress.values()) member.isActive = false;
-  const isDiskMoving = checkDisk(state);
-  return (heard || !state.config.checkQuorum) && isDiskMoving;
-}
-
-/** A leader with a stalled disk cannot commit, but would prevent others from being elected. */
-function checkDisk(state: RaftState): boolean {
-  const leadership = leadershipOf(state);
-  const isStalled = state.unstable.isWriting && !leadership.isDiskActive;
-  leadership.isDiskActive = !state.unstable.isWriting;
-  // No other member could take over from a sole voter.
-  return !isStalled || isSoleVoter(state);
+  // The caller has had one election timeout to transfer leadership, which is faster than an election.
+  return (heard || !state.config.checkQuorum) && !isOutpaced(state, 2);
 }
 
 /** Returns null for a non-member, whose responses are ignored. */
@@ -184,6 +177,6 @@ export function onLogLost(state: RaftState, message: MessageOf<"log-lost">): voi
 
 /** Called after a disk write, which advances the leader's own match index (thesis 10.2.1). */
 export function onLeaderDurable(state: RaftState): void {
-  leadershipOf(state).isDiskActive = true;
+  leadershipOf(state).stall = null;
   maybeCommit(state);
 }

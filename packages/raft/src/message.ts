@@ -8,7 +8,7 @@ export type LogIndex = number;
 export type MemberId = bigint;
 
 /**
- * A log entry. A `command` with empty data is the no-op that starts a term (thesis 6.4). The log owns `data` once it is proposed, and it
+ * A log entry. A `command` with empty data is a no-op, such as the one that starts a term (thesis 6.4). The log owns `data` once it is proposed, and it
  * must not be modified.
  */
 export interface Entry {

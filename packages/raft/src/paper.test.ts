@@ -102,6 +102,7 @@ test("5.2: a follower campaigns only when it stops hearing from a leader", () =>
   for (let n = 0; n < 100; n += 1) {
     tick(raft, 9);
     raft.step(heartbeat(1));
+    drain(raft);
   }
   expect(raft.role).toBe("follower");
   tick(raft, 20);

@@ -1,7 +1,8 @@
 import { assert, type Prng } from "@conclave/base";
 import { type RaftConfig, raftConfig } from "./config.ts";
+import { isOutpaced } from "./disk-stall.ts";
 import { dispatch } from "./dispatch.ts";
-import { campaign, countOwnVote, isVoteUnderWay } from "./election.ts";
+import { campaign, countOwnVote, electionTicksLeft, tickElection } from "./election.ts";
 import { forwardReads } from "./follower.ts";
 import { leaderTicksUntilDue, onLeaderDurable, tickLeader } from "./leader.ts";
 import { type MembershipChange, sameMembership } from "./membership.ts";
@@ -161,6 +162,11 @@ export class Raft {
     return this.#state.leadership?.transfer?.to ?? 0n;
   }
 
+  /** Whether this leader should transfer leadership, because its disk is stalled and the other voters are much faster. Otherwise it steps down later. */
+  get isOutpaced(): boolean {
+    return isOutpaced(this.#state, 1);
+  }
+
   /** The leader's view of the other members. Empty in any other role. */
   get progress(): readonly MemberProgress[] {
     const { leadership } = this.#state;
@@ -183,13 +189,12 @@ export class Raft {
       tickLeader(state);
       return;
     }
-    state.electionElapsed += 1;
     // A forwarded read takes two round trips, and a leader stays in office while each is shorter than an election timeout.
     state.outbox.refusedReads.push(...state.forwardedReads.tick(2 * state.config.electionTicks));
-    if (!mayCampaign(state) || isVoteUnderWay(state)) return;
+    if (!tickElection(state) || !mayCampaign(state)) return;
     // A sole voter has no leader to wait for.
     const isAlone = isSoleVoter(state) && state.role === "follower";
-    if (isAlone || state.electionElapsed >= state.electionTimeout) campaign(state);
+    if (isAlone || electionTicksLeft(state) <= 0) campaign(state);
   }
 
   /**
@@ -199,7 +204,7 @@ export class Raft {
   get ticksUntilDue(): number {
     const state = this.#state;
     if (state.role === "leader") return leaderTicksUntilDue(state);
-    const leftTicks = isSoleVoter(state) ? 1 : state.electionTimeout - state.electionElapsed;
+    const leftTicks = isSoleVoter(state) ? 1 : electionTicksLeft(state);
     return Math.max(1, Math.min(leftTicks, state.config.heartbeatTicks));
   }
 

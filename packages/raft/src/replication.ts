@@ -12,6 +12,9 @@ import {
   send,
 } from "./state.ts";
 
+/** The data of a command that has no effect. */
+export const NO_OP: Uint8Array = new Uint8Array(0);
+
 /** Appends an entry to the leader's log. It is sent to the followers with the next Ready. */
 export function appendOwn(state: RaftState, kind: Entry["kind"], data: Uint8Array): Entry {
   const leadership = leadershipOf(state);

@@ -29,6 +29,16 @@ export interface Transfer {
   isTimeoutNowSent: boolean;
 }
 
+/** A period in which the leader's disk has work and completes none. See disk-stall.ts. */
+export interface DiskStall {
+  ticks: number;
+  /** The entry by which the other voters are measured, and the ticks that they have taken to write it. */
+  readonly index: LogIndex;
+  othersTicks: number;
+  /** Whether that entry was appended to confirm an earlier measurement. */
+  readonly isProbe: boolean;
+}
+
 /** State that exists only while the member is the leader. */
 export interface Leadership {
   /** One for each other voter and learner. */
@@ -40,8 +50,8 @@ export interface Leadership {
   /** Bytes of the entries above the commit index. */
   uncommittedBytes: number;
   heartbeatElapsed: number;
-  /** Whether the disk has completed a write since the last quorum check, or was idle at that check. */
-  isDiskActive: boolean;
+  /** Null after each completed write, until a tick finds another one in progress. */
+  stall: DiskStall | null;
 }
 
 /** The state read from disk, or the initial state of a new cluster. */
@@ -86,6 +96,8 @@ export class RaftState {
   electionElapsed = 0;
   /** Drawn from (electionTicks, 2 * electionTicks] each time the timer restarts. */
   electionTimeout = 0;
+  /** Ticks spent waiting for the disk to store this term and vote. 0 once a leader is known. */
+  voteWriteTicks = 0;
   /** Valid as candidate or pre-candidate: the responses in this election. */
   readonly votes = new Map<MemberId, boolean>();
   /** Set while the log lacks entries that this member may have acknowledged. */
@@ -224,6 +236,7 @@ export function enterTerm(state: RaftState, term: Term): void {
   assert(term > state.term, "a new term must be higher than the current term");
   state.term = term;
   state.vote = 0n;
+  state.voteWriteTicks = 0;
 }
 
 export function restartElectionTimer(state: RaftState): void {

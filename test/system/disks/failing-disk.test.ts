@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { connect } from "@conclave/client";
 import { describe, expect, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { rawClientOf } from "../../support/member-clients.ts";
@@ -71,9 +72,6 @@ describe.skipIf(!canRun)("a leader with a faulty disk (a preloaded library; need
     const others = cluster.members.filter((member) => member !== leader);
     const { ID } = await rawClientOf(leader).call("Lease.LeaseGrant", { TTL: 10 });
     await rawClientOf(leader).call("KV.Put", { key: "leased", lease: ID });
-    // After a slow write, later writes use the thread pool, so the event loop and the heartbeats keep running.
-    diskOf(leader.name).delay(100);
-    await rawClientOf(leader).call("KV.Put", { key: "slow" });
     diskOf(leader.name).delay(8_000);
     const hungAt = performance.now();
     // These writes hang on the disk.
@@ -101,6 +99,27 @@ describe.skipIf(!canRun)("a leader with a faulty disk (a preloaded library; need
     });
   }, 120_000);
 });
+
+test.skipIf(!canRun)(
+  "locks and leadership survive while every disk takes 1.5 s per write",
+  async () => {
+    const { cluster, diskOf } = await faultyCluster();
+    await using _ = cluster;
+    const leader = await cluster.leader();
+    await using client = await connect(cluster.endpoints);
+    const { lost } = await client.locks.acquire("held");
+    const { raftTerm } = await client.admin.status();
+    const write = () => client.kv.put("data", "x", { timeout: "1m" });
+    for (const name of cluster.names) diskOf(name).delay(1_500);
+    // Together, these writes take longer than the session's TTL. One may time out, which costs no lock.
+    for (let count = 0; count < 8; count += 1) await write().catch(() => {});
+    for (const name of cluster.names) diskOf(name).heal();
+    await write();
+    expect(leader.log()).toContain("disk stalled");
+    expect([lost.aborted, (await client.admin.status()).raftTerm]).toEqual([false, raftTerm]);
+  },
+  120_000,
+);
 
 test.skipIf(!canRun)(
   "requests delayed by a slow disk are logged with method, key and duration, but without values",

@@ -331,6 +331,8 @@ export class Consensus {
     return {
       append: (batch, onDurable) => {
         logTruncator.onAppended(batch.entries ?? []);
+        // A member that is blocked in a slow write neither sends nor answers heartbeats, which causes an election.
+        wal.allowBlocking(this.raft.membership.voters.length === 1);
         wal.append(batch, onDurable);
       },
       get isFull() {

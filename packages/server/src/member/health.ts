@@ -63,7 +63,7 @@ export class Health implements ConsensusListener, StateListener {
     this.#disk = new DiskWatchdog({
       wal: storage.wal,
       patienceMs: electionTimeoutMs,
-      isLeader: () => raft.role === "leader",
+      isOutpaced: () => raft.isOutpaced,
       handOver: () => consensus.handOver(),
       logger,
     });

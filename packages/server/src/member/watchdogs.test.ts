@@ -6,13 +6,13 @@ import { DiskWatchdog, LeaderWatch, LoopWatchdog, TermWatch } from "./watchdogs.
 const PATIENCE_MS = 1_000;
 
 function watchedDisk() {
-  const state = { stalledMs: 0, isLeader: true, handOvers: [] as (() => void)[] };
+  const state = { stalledMs: 0, areOthersFast: true, handOvers: [] as (() => void)[] };
   const lines: string[] = [];
   const write = (message: string) => void lines.push(message);
   const watchdog = new DiskWatchdog({
     wal: state,
     patienceMs: PATIENCE_MS,
-    isLeader: () => state.isLeader,
+    isOutpaced: () => state.areOthersFast && state.stalledMs > PATIENCE_MS,
     handOver: () => {
       const { promise, resolve } = deferred<void>();
       state.handOvers.push(resolve);
@@ -56,9 +56,9 @@ test("a leader that found no successor retries while its disk is stalled", async
   expect(state.handOvers).toHaveLength(2);
 });
 
-test("a follower with a stalled disk attempts no transfer", () => {
+test("a stall is only logged unless another member would do better", () => {
   const { state, lines, tick } = watchedDisk();
-  state.isLeader = false;
+  state.areOthersFast = false;
   tick(1_001);
   expect(lines).toEqual([HANGS]);
   expect(state.handOvers).toEqual([]);

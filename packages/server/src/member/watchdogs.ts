@@ -7,7 +7,8 @@ export interface DiskWatchdogOptions {
   readonly wal: Pick<Wal, "stalledMs">;
   /** A write that takes longer counts as a stall. Milliseconds. */
   readonly patienceMs: number;
-  readonly isLeader: () => boolean;
+  /** Whether this member leads, and the other voters have much faster disks. */
+  readonly isOutpaced: () => boolean;
   /** Transfers leadership if possible. Resolves when the transfer has succeeded or failed. */
   readonly handOver: () => Promise<void>;
   readonly logger: Logger;
@@ -15,7 +16,7 @@ export interface DiskWatchdogOptions {
 
 /**
  * Detects a stalled disk. A leader with such a disk still sends heartbeats, so its followers do not replace it, but it cannot commit for
- * its clients. It therefore transfers leadership, which does not need the disk.
+ * its clients. If another member would do better, it transfers leadership, which does not need the disk.
  */
 export class DiskWatchdog {
   readonly #o: DiskWatchdogOptions;
@@ -43,7 +44,7 @@ export class DiskWatchdog {
     if (!isHanging && this.#isHanging)
       logger.info("disk recovered: the write to the write-ahead log has returned");
     this.#isHanging = isHanging;
-    if (isHanging && this.#o.isLeader()) this.#maybeHandOver();
+    if (this.#o.isOutpaced()) this.#maybeHandOver();
   }
 
   #maybeHandOver(): void {

@@ -35,6 +35,9 @@ export class DurableWriter {
   /** This turn of the event loop has had its synchronous write. */
   #isTurnUsed = false;
 
+  /** Whether a write may block the event loop. */
+  mayBlock = true;
+
   constructor(clock: Clock) {
     this.#clock = clock;
   }
@@ -47,6 +50,7 @@ export class DurableWriter {
     done: (failure: { readonly cause: unknown } | null) => void,
   ): void {
     if (
+      this.mayBlock &&
       file.writeDurablyNow !== undefined &&
       this.#poolWritesLeft === 0 &&
       !this.#isTurnUsed &&

@@ -293,6 +293,11 @@ export class Wal {
     return this.#inFlight === null ? 0 : this.#clock.nowMs() - this.#writeStartedMs;
   }
 
+  /** Sets whether small writes may block the event loop, which makes them faster. By default they may. */
+  allowBlocking(isAllowed: boolean): void {
+    this.#writer.mayBlock = isAllowed;
+  }
+
   /**
    * Queues a batch, and owns its arrays until it is durable. `onDurable` is called asynchronously, in append order. Batches are accepted
    * even when {@link isFull}, to preserve order. After a failed write the log calls `onFatal`, ignores further batches and reports none as

@@ -1,0 +1,106 @@
+import { testSeeds } from "@conclave/base/testing";
+import { type Simulation, simulate } from "@conclave/testing";
+import { describe, expect, test, vi } from "vitest";
+
+// The bounds are in virtual time. Simulating them can take long on a busy machine.
+vi.setConfig({ testTimeout: 120_000 });
+
+const HOLDERS = 6;
+
+const termOf = (sim: Simulation): number => sim.member(sim.leader!).node!.consensus.raft.term;
+
+/** A simulated write to the log waits for the disk twice. */
+function slowDown(sim: Simulation, members: readonly number[], writeMs: number): void {
+  for (const member of members) sim.member(member).disk.troubles.slowMs = writeMs / 2;
+}
+
+/** Runs `fault` while default sessions hold locks and a client writes. */
+async function outcomeOf(sim: Simulation, writeEveryMs: number, fault: () => Promise<unknown>) {
+  const losses: AbortSignal[] = [];
+  for (let at = 0; at < HOLDERS; at += 1) {
+    losses.push((await sim.client().locks.acquire(`held/${at}`)).lost);
+    await sim.sleep(3_300 / HOLDERS);
+  }
+  const writer = sim.client();
+  await writer.kv.put("data", "x");
+  const term = termOf(sim);
+  let isOver = false;
+  const writing = (async () => {
+    const writes: Promise<unknown>[] = [];
+    for (; !isOver; await sim.sleep(writeEveryMs))
+      writes.push(writer.kv.put("data", "x").catch(() => {}));
+    await Promise.all(writes);
+  })();
+  await fault();
+  for (const member of [0, 1, 2]) sim.member(member).disk.troubles.end();
+  isOver = true;
+  await writing;
+  await sim.sleep(5_000);
+  return { lost: losses.filter(({ aborted }) => aborted).length, elections: termOf(sim) - term };
+}
+
+async function msUntil(sim: Simulation, isDone: () => boolean, msMax: number): Promise<number> {
+  const startMs = sim.nowMs;
+  while (!isDone() && sim.nowMs - startMs < msMax) await sim.sleep(20);
+  return sim.nowMs - startMs;
+}
+
+describe.each(testSeeds(1))("slow disks (seed %i)", (seed) => {
+  test.each([
+    { writeMs: 1_500, writeEveryMs: 200, leaderFirstMs: 0 },
+    { writeMs: 1_500, writeEveryMs: 200, leaderFirstMs: 700 },
+    { writeMs: 1_500, writeEveryMs: 2_900, leaderFirstMs: 0 },
+    { writeMs: 2_500, writeEveryMs: 200, leaderFirstMs: 0 },
+  ])("cost no lock and no election if all are slow: %o", (row) =>
+    simulate({ seed, members: 3 }, async (sim) => {
+      const outcome = await outcomeOf(sim, row.writeEveryMs, async () => {
+        slowDown(sim, [sim.leader!], row.writeMs);
+        await sim.sleep(row.leaderFirstMs);
+        slowDown(sim, [0, 1, 2], row.writeMs);
+        await sim.sleep(20_000);
+      });
+      expect(outcome).toEqual({ lost: 0, elections: 0 });
+    }),
+  );
+
+  test("cost no lock and no election if every quorum includes one", () =>
+    simulate({ seed, members: 3 }, async (sim) => {
+      const outcome = await outcomeOf(sim, 200, () => {
+        slowDown(sim, [sim.leader!, (sim.leader! + 1) % 3], 1_500);
+        return sim.sleep(15_000);
+      });
+      expect(outcome).toEqual({ lost: 0, elections: 0 });
+    }));
+
+  test.each([1_200, 3_000, 60_000])(
+    "a leader that alone takes %i ms per write is replaced within 1.5 s, and no lock is lost",
+    (writeMs) =>
+      simulate({ seed, members: 3 }, async (sim) => {
+        const outcome = await outcomeOf(sim, 200, async () => {
+          const slow = sim.leader!;
+          slowDown(sim, [slow], writeMs);
+          const isReplaced = () => sim.leader !== null && sim.leader !== slow;
+          expect(await msUntil(sim, isReplaced, 5_000)).toBeLessThan(1_500);
+          await sim.sleep(10_000);
+        });
+        expect(outcome).toEqual({ lost: 0, elections: 1 });
+      }),
+  );
+
+  test.each([
+    { members: 3, writeMs: 1_500, msMax: 20_000 },
+    { members: 3, writeMs: 2_500, msMax: 30_000 },
+    { members: 5, writeMs: 1_500, msMax: 60_000 },
+  ])("do not prevent an election: %o", ({ members, writeMs, msMax }) =>
+    simulate({ seed, members }, async (sim) => {
+      await sim.client().kv.put("data", "x");
+      const killed = sim.leader!;
+      const all = Array.from({ length: members }, (_, at) => at);
+      slowDown(sim, all, writeMs);
+      sim.kill(killed);
+      const isLeading = () => all.some((at) => sim.member(at).node?.consensus.isLeading);
+      expect(await msUntil(sim, isLeading, msMax)).toBeLessThan(msMax);
+      slowDown(sim, all, 0);
+    }),
+  );
+});
