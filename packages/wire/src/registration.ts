@@ -20,6 +20,8 @@ export interface HealthProblem {
   readonly reason: string;
   /** When it became unhealthy, by its own clock. ISO 8601. */
   readonly since: string;
+  /** Set until it has been healthy for the first time. Release 0.3.0 never sets it. */
+  readonly starting?: true;
 }
 
 /** An instance as operators see it. */
@@ -89,14 +91,15 @@ export function encodeHealthRecord(registration: string, problem: HealthProblem)
 export function listingOf(key: string, value: string): Listing | null {
   try {
     const update = fieldsOf(JSON.parse(value.replace(/^\ufeff/, "")));
-    const { Op, reason, since, registration } = update;
+    const { Op, reason, since, starting, registration } = update;
     if (Op !== "unhealthy" || !key.includes(HEALTH_PREFIX)) {
       return { endpoint: endpointOf(key, update), isRegistered: true, problem: null };
     }
     if (typeof reason !== "string" || typeof since !== "string") return null;
     const registeredKey = key.slice(0, key.lastIndexOf("/")).replace(HEALTH_PREFIX, "");
     const endpoint = { ...endpointOf(registeredKey, registration), status: "unhealthy" } as const;
-    return { endpoint, isRegistered: false, problem: { reason, since } };
+    const problem = { reason, since, ...(starting === true && { starting }) };
+    return { endpoint, isRegistered: false, problem };
   } catch {
     return null;
   }

@@ -138,10 +138,24 @@ test("a health record is written in its documented form, and read as an unhealth
       isRegistered: false,
       problem: { reason: "the health check returned false", since: "2026-01-01T00:00:00.000Z" },
     });
-    await client.services.register("web", { addr: "a:1" }, { health: () => false });
-    await sim.sleep("1s");
+    let isHealthy = false;
+    await client.services.register(
+      "web",
+      { addr: "a:1" },
+      { health: () => isHealthy, healthInterval: "1s" },
+    );
     const fixed = (text: string): string =>
       text.replace(/[0-9a-f]{16}/, "0123456789abcdef").replace(/T[\d:.]{12}Z/, "T00:00:00.000Z");
-    const { items } = await client.kv.getAll({ prefix: "" });
-    expect(items.map(({ keyText, text }) => [fixed(keyText), fixed(text)])).toEqual([[key, value]]);
+    const stored = async () => {
+      await sim.sleep("5s");
+      const { items } = await client.kv.getAll({ prefix: "" });
+      return items.map(({ keyText, text }) => [fixed(keyText), fixed(text)]);
+    };
+    const starting = value.replace('"reason"', '"starting":true,"reason"');
+    expect(await stored()).toEqual([[key, starting]]);
+    expect(listingOf(key, starting)?.problem?.starting).toBe(true);
+    isHealthy = true;
+    await sim.sleep("5s");
+    isHealthy = false;
+    expect(await stored()).toEqual([[key, value]]);
   }));

@@ -462,7 +462,7 @@ describe.skipIf(missing !== "")(`the list commands${missing}`, { timeout: TEST_M
     await client.services.register("web", { addr: "sick:1" }, { health: () => false });
     await until(async () => expect(await client.kv.count("conclave.health/")).toBe(1));
     for (const args of [[], ["web"]]) {
-      expect((await run("services", ...args)).output.split("\n")).toEqual([
+      expect((await run("services", "--all", ...args)).output.split("\n")).toEqual([
         expect.stringMatching(/METADATA +SINCE +REASON$/),
         expect.stringMatching(/^web +127.0.0.1:8080 +up +1 +- +- +- +-$/),
         expect.stringMatching(/^web +sick:1 +unhealthy .* \S+Z +the health check returned false$/),

@@ -48,10 +48,10 @@ export async function watchHealth(
     const isNewReason = known !== null && failure !== null && reasonOf(failure) !== known.reason;
     if (health.kind === "unknown" || contrary >= threshold || isNewReason) {
       const since: string = known?.since ?? new Date(wallNowMs(runtime)).toISOString();
-      health =
-        failure === null
-          ? { kind: "healthy" }
-          : { kind: "unhealthy", ...failure, problem: { reason: reasonOf(failure), since } };
+      const kept: object | null = health.kind === "unknown" ? { starting: true } : known;
+      health = failure
+        ? { kind: "unhealthy", ...failure, problem: { ...kept, reason: reasonOf(failure), since } }
+        : { kind: "healthy" };
       contrary = 0;
       onChange(health);
     }

@@ -61,6 +61,7 @@ const OPTIONS = {
   cluster: { type: "boolean" },
   "write-out": { type: "string", short: "w" },
   json: { type: "boolean" },
+  all: { type: "boolean" },
   ...REGISTER_OPTIONS,
 } as const;
 
@@ -180,13 +181,14 @@ export const clientCommands = {
     words: [2, 2],
   },
   services: {
-    usage: "services [--json] [NAME] | drain NAME ADDRESS | undrain NAME ADDRESS",
+    usage: "services [--all] [--json] [NAME] | drain NAME ADDRESS | undrain NAME ADDRESS",
     summary: "List the instances of all services or of one, or drain an instance",
     rows: [
       ["drain, undrain", "stop or resume sending requests to an instance"],
+      ["--all", "include instances that have never passed their health check"],
       ["--json, --write-out json", "print JSON"],
     ],
-    options: ["json", "write-out"],
+    options: ["all", "json", "write-out"],
     words: [0, 3],
   },
   status: {
@@ -259,6 +261,8 @@ export const takesValue = (arg: string): boolean =>
 /** The parsed arguments of a client command. */
 export interface ClientArguments {
   readonly endpoints: readonly string[];
+  /** Those of all but the last `--endpoints`, which may belong to another cluster. See client-endpoints.ts. */
+  readonly earlierEndpoints: readonly string[];
   readonly connection: ConnectOptions;
   readonly words: readonly string[];
   readonly isPrefix: boolean;
@@ -286,6 +290,7 @@ export interface ClientArguments {
   readonly isLearner: boolean;
   readonly isWholeCluster: boolean;
   readonly isJson: boolean;
+  readonly isAll: boolean;
   readonly register: RegisterArguments;
 }
 
@@ -352,12 +357,19 @@ export function parseClientArguments(
     if (given.forget !== true && toRun.length === 0) refuse("a command is missing");
   }
   const variable = (name: string) => variableOf(environment, `ETCDCTL_${name}`);
-  // An empty option, as from an unset shell variable, may fall back to the environment, but not to this machine.
-  const fallback = variable("ENDPOINTS") ?? (given.endpoints ? "" : "127.0.0.1:2379");
-  const lists = given.endpoints?.some(Boolean) ? given.endpoints : [fallback];
-  const endpoints = [...new Set(lists.flatMap(parseList))];
-  if (endpoints.length === 0) refuse("--endpoints contains no address");
-  for (const problem of endpoints.map(addressProblemOf)) {
+  const lists = given.endpoints ?? [];
+  const fallback = variable("ENDPOINTS") ?? "127.0.0.1:2379";
+  // As from an unset shell variable.
+  if (lists.at(-1) === "") process.emitWarning(`--endpoints is empty; ${fallback} is used`);
+  const last = new Set(parseList(lists.at(-1) || fallback));
+  const earlier = new Set(
+    lists
+      .slice(0, -1)
+      .flatMap(parseList)
+      .filter((each) => !last.has(each)),
+  );
+  if (last.size === 0) refuse("--endpoints contains no address");
+  for (const problem of [...earlier, ...last].map(addressProblemOf)) {
     if (problem !== null) refuse(`--endpoints ${problem}`);
   }
   const tls = tlsOf({
@@ -368,13 +380,13 @@ export function parseClientArguments(
   const skipsVerification = given["insecure-skip-tls-verify"] === true;
   // As in etcdctl, certificates imply TLS for addresses without a scheme.
   const scheme = tls.tls === undefined ? "" : "https://";
+  const withScheme = (each: string): string => (each.includes("://") ? each : scheme + each);
   const isFastFailover = given["fast-failover"] === true;
   // With a command, the watchdog releases instead: see client-release.ts.
   const isBound = isFastFailover && toRun.length === 0;
   return {
-    endpoints: endpoints.map((endpoint) =>
-      endpoint.includes("://") ? endpoint : `${scheme}${endpoint}`,
-    ),
+    endpoints: [...last].map(withScheme),
+    earlierEndpoints: [...earlier].map(withScheme),
     connection: {
       ...(session !== null && session.ttl !== undefined && { session }),
       ...(isBound && { session: { ...session, fastFailover: true } }),
@@ -403,6 +415,7 @@ export function parseClientArguments(
     isLearner: given.learner === true,
     isWholeCluster: given.cluster === true,
     isJson: format === "json" || given.json === true,
+    isAll: given.all === true,
     register: registerArgumentsOf(given, timeOf, refuse),
   };
 }

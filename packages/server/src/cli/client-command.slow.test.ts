@@ -65,6 +65,32 @@ async function conclave(
 const printed = (output: string, code = 0): Outcome => ({ code, output, errors: "" });
 
 describe("client commands", () => {
+  test.each(["remove", "mark"] as const)(
+    "services lists an instance only once it has been healthy, or with --all (%s)",
+    async (whenUnhealthy) => {
+      await using client = await connect(server.clientUrls);
+      let isHealthy = false;
+      const options = { health: () => isHealthy, healthInterval: "50ms", whenUnhealthy } as const;
+      await client.services.register(whenUnhealthy, { addr: "a:1" }, options);
+      const listed = async (...more: string[]) =>
+        JSON.parse((await conclave(["services", whenUnhealthy, "--json", ...more])).output);
+      const eventually = (...more: string[]) =>
+        expect.poll(() => listed(...more), { timeout: 60_000 });
+      await eventually("--all").toMatchObject([{ status: "unhealthy", starting: true }]);
+      expect(await conclave(["services", whenUnhealthy])).toEqual({
+        code: 0,
+        output: expect.not.stringContaining("a:1"),
+        errors:
+          "conclave: instances that have never passed their health check: 1; --all lists them\n",
+      });
+      isHealthy = true;
+      await eventually().toMatchObject([{ status: "up" }]);
+      isHealthy = false;
+      await eventually().toMatchObject([{ status: "unhealthy", reason: expect.any(String) }]);
+    },
+    120_000,
+  );
+
   test("put, get and del keys", async () => {
     expect(await conclave(["put", "k/1", "one"])).toEqual(printed("OK\n"));
     expect(await conclave(["put", "k/2", "two words"])).toEqual(printed("OK\n"));
@@ -451,9 +477,13 @@ describe("typed values", () => {
   const parse = (args: string[], environment = {}) =>
     parseClientArguments("lock", ["a", ...args], environment);
 
-  test("lists accumulate, and an option may be repeated with the same value", () => {
+  test("the last --endpoints names the cluster, and an option may be repeated with the same value", () => {
     const args = ["--endpoints=a:1", "--endpoints=b:1, c:1", "--timeout=1m30s", "--timeout=1m30s"];
-    expect(parse(args)).toMatchObject({ endpoints: ["a:1", "b:1", "c:1"], waitMs: 90_000 });
+    expect(parse(args)).toMatchObject({
+      endpoints: ["b:1", "c:1"],
+      earlierEndpoints: ["a:1"],
+      waitMs: 90_000,
+    });
   });
 
   test("the last value of a setting replaces a wrapper's, with a warning", async () => {
@@ -462,17 +492,32 @@ describe("typed values", () => {
     expect((await warned).message).toContain("--timeout is given twice");
   });
 
-  test("a second health check of the same kind is refused", () => {
-    const args = ["web", "a:1", "--check-http=/a", "--check-http=/b"];
-    expect(() => parseClientArguments("register", args, {})).toThrow("--check-http is given twice");
-  });
-
-  test("an empty --endpoints falls back to its variable", () => {
-    expect(parse(["--endpoints="], { ETCDCTL_ENDPOINTS: "a:1" }).endpoints).toEqual(["a:1"]);
-  });
+  test.each(["check-http", "check-command", "coredns"])(
+    "a second --%s replaces the first, with a warning",
+    async (option) => {
+      const warned = new Promise<Error>((resolve) => process.once("warning", resolve));
+      const args = ["web", "a:1", `--${option}=/a`, `--${option}=/b`];
+      expect(parseClientArguments("register", args, {}).register.checks).toMatchObject({
+        [option]: "/b",
+      });
+      expect((await warned).message).toContain(`--${option} is given twice`);
+    },
+  );
 
   test.each([
-    [["--endpoints="], "contains no address"],
+    [{ ETCDCTL_ENDPOINTS: "a:1" }, "a:1"],
+    [{}, "127.0.0.1:2379"],
+  ])(
+    "an empty --endpoints with %j falls back to %s, with a warning",
+    async (environment, endpoint) => {
+      const warned = new Promise<Error>((resolve) => process.once("warning", resolve));
+      expect(parse(["--endpoints="], environment).endpoints).toEqual([endpoint]);
+      expect((await warned).message).toBe(`--endpoints is empty; ${endpoint} is used`);
+    },
+  );
+
+  test.each([
+    [["--endpoints=,"], "contains no address"],
     [["--endpoints=010.0.0.5:2379"], "leading zeros"],
   ])("%j is refused", (args, problem) => expect(() => parse(args)).toThrow(problem));
 

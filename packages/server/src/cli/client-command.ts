@@ -13,6 +13,7 @@ import {
 } from "./client-arguments.ts";
 import { clusterStatus, runMemberAction } from "./client-cluster.ts";
 import { connectInTime } from "./client-connect.ts";
+import { withEarlierEndpoints } from "./client-endpoints.ts";
 import {
   acquireInTime,
   campaignInTime,
@@ -76,8 +77,13 @@ export async function runClientCommand(
   };
   let isObserver = false;
   try {
-    const typed = parseClientArguments(name, args, host.environment);
-    isObserver = name === "watch" || typed.isListening;
+    const parsed = parseClientArguments(name, args, host.environment);
+    isObserver = name === "watch" || parsed.isListening;
+    const needsServer =
+      name !== "status" &&
+      !parsed.waitMs &&
+      !(name === "register" && parsed.register.isStartedFirst);
+    const typed = await withEarlierEndpoints(parsed, needsServer, host, stop.signal);
     if (name === "status") {
       const { lines, warnings, isHealthy } = await clusterStatus(typed, host, stop.signal);
       await print(...lines);
@@ -251,9 +257,9 @@ const COMMANDS: Readonly<
     return exitCodes.stopped;
   },
 
-  async services({ client, args, print }) {
+  async services({ client, args, host, print }) {
     const run = args.words.length > 1 ? drainInstance : listServices;
-    await print((await run(client, args)).join("\n"));
+    await print((await run(client, args, host)).join("\n"));
     return exitCodes.stopped;
   },
 

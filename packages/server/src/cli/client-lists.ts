@@ -20,6 +20,7 @@ import {
   serviceOf,
 } from "@conclave/wire";
 import type { ClientArguments } from "./client-arguments.ts";
+import type { ProcessHost } from "./process-host.ts";
 import { tableLines, UsageError } from "./usage.ts";
 
 /** Keys that are read at once. Count. */
@@ -28,9 +29,18 @@ const PAGE_KEYS = 1_000;
 /** Lists the instances of one service, or of all services in the namespace. */
 export async function listServices(
   client: Client,
-  { words: [name], isJson }: ClientArguments,
+  { words: [name], isJson, isAll }: ClientArguments,
+  host: ProcessHost,
 ): Promise<readonly string[]> {
-  const instances = (await instancesOf(client, name)).map(({ endpoint, problem, leaseId }) => {
+  const found = await instancesOf(client, name);
+  // Deploy scripts wait until a new instance is listed, and may search standard error for its address too.
+  const listed = found.filter(({ problem }) => isAll || !problem?.starting);
+  if (listed.length < found.length) {
+    host.printError(
+      `conclave: instances that have never passed their health check: ${found.length - listed.length}; --all lists them\n`,
+    );
+  }
+  const instances = listed.map(({ endpoint, problem, leaseId }) => {
     const { addr, status, weight, zone, meta, key } = endpoint;
     const service = name ?? serviceOf(endpoint);
     return {

@@ -21,9 +21,6 @@ export class UsageError extends Error {
 
 export type Options = NonNullable<ParseArgsConfig["options"]>;
 
-/** A second value of these options looks like an addition, not like a replacement. */
-const UNREPEATABLE = ["check-http", "check-command", "coredns"];
-
 /** Parses options and positional arguments. Unless an option is `multiple`, its last value is used: wrappers rely on that. @throws UsageError */
 export function parseOptions<const Known extends Options>(
   args: readonly string[],
@@ -36,7 +33,6 @@ export function parseOptions<const Known extends Options>(
     if (token.kind !== "option" || options[token.name]?.multiple === true) continue;
     if ((seen.get(token.name) ?? token.value) !== token.value) {
       const problem = `--${token.name} is given twice, with different values`;
-      if (UNREPEATABLE.includes(token.name)) throw new UsageError(problem, command);
       process.emitWarning(`${problem}; the last one is used`);
     }
     seen.set(token.name, token.value);
