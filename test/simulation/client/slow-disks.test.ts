@@ -45,7 +45,7 @@ async function msUntil(sim: Simulation, isDone: () => boolean, msMax: number): P
   return sim.nowMs - startMs;
 }
 
-describe.each(testSeeds(1))("slow disks (seed %i)", (seed) => {
+describe.each(testSeeds(1, 1))("slow disks (seed %i)", (seed) => {
   test.each([
     { writeMs: 1_500, writeEveryMs: 200, leaderFirstMs: 0 },
     { writeMs: 1_500, writeEveryMs: 200, leaderFirstMs: 700 },

@@ -46,12 +46,11 @@ describe.skipIf(missing !== "")(`TLS between members${missing}`, () => {
           await admin.idOf(name, by),
           `--peer-urls=${url}`,
         );
-        await restart(name, [
-          ...flagsOf.get(name)!,
-          `--listen-peer-urls=${url}`,
-          `--initial-advertise-peer-urls=${url}`,
-        ]);
+        // As in etcd, the other members may keep their old --initial-advertise-peer-urls.
+        const advertised = name === "m1" ? [`--initial-advertise-peer-urls=${url}`] : [];
+        await restart(name, [...flagsOf.get(name)!, `--listen-peer-urls=${url}`, ...advertised]);
       }
+      for (const name of NAMES) await restart(name, cluster.member(name).settings.flags);
       const members = await admin.members("m1");
       expect(members.every(({ peerUrl }) => peerUrl.startsWith("https://"))).toBe(true);
       await using strangers = await CertificateAuthority.create();
