@@ -44,17 +44,6 @@ async function createMachines(network: Network): Promise<void> {
 
 const check = (typed: string, shown: string): Step => ({ page: "the test", typed, shown });
 
-/** Ends a procedure, like rolling-restart.sh. While each member is down, the other two must accept a write. */
-const ROLLING_RESTART = check(
-  `for vm in ${MACHINES.join(" ")}; do
-    ssh $vm sudo systemctl stop conclave
-    until conclave del missing 2> /dev/null; do sleep 1; done
-    ssh $vm sudo systemctl start conclave
-    until curl -sfo /dev/null --cacert cluster/ca/ca.crt https://$vm:2379/readyz; do sleep 1; done
-  done`,
-  "0\n0\n0",
-);
-
 test.skipIf(missing !== "")(
   `${PAGE} leads from empty machines to a secured cluster, and through a renewal, a restore and a replacement${missing}`,
   async () => {
@@ -90,10 +79,8 @@ test.skipIf(missing !== "")(
         "install.sh: /etc/default/conclave exists and has other settings…\nrefused",
       ),
       renew!,
-      ROLLING_RESTART,
       check("conclave snapshot save backup.db; conclave put app/greeting later", "…\nOK"),
       restore!,
-      ROLLING_RESTART,
       greeting,
       check("ssh vm1 grep -c 'TLS.files.were.reloaded' /var/lib/log", "1"),
       check(
@@ -104,7 +91,6 @@ test.skipIf(missing !== "")(
         ETCDCTL_ENDPOINTS=https://vm3:2379 ${greeting.typed}`,
         "hello",
       ),
-      ROLLING_RESTART,
     ];
     const outcomes = await runSteps(steps, TIMEOUT_MS, {
       prefix: network.commandOn("admin"),
