@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { OUTCOME_VERSION } from "@conclave/wire";
 import { describe, expect, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { rawClientOf } from "../../support/member-clients.ts";
@@ -94,6 +95,37 @@ describe.skipIf(!canRun)("an almost full disk (a loop mount; needs root)", () =>
     const left = (await client.call("KV.Range", all)).kvs.map(({ key }) => key.toString());
     expect(left).toEqual(keys.filter((key) => key >= "3/7"));
     expect(left).toContain("3/9");
+  }, 180_000);
+
+  test("limits the reserve for results, so that they do not end the member", async () => {
+    using disk = SmallFileSystem.mount(256)!;
+    await using cluster = await ProcessCluster.start({ each: () => ({ dataDir: disk.path }) });
+    const [member] = cluster.members as [MemberProcess];
+    const client = rawClientOf(member);
+    const compare = [
+      { key: "k", target: "VERSION", result: "NOT_EQUAL", version: OUTCOME_VERSION },
+    ] as const;
+    let count = 0;
+    const writeUntilRefused = async (isResult: boolean): Promise<void> => {
+      const write = async (): Promise<void> => {
+        for (;;) {
+          const success = [{ request_put: { key: `${++count}`, value: randomBytes(128 * 1024) } }];
+          await client.call(
+            "KV.Txn",
+            { compare: isResult ? compare : [], success },
+            { timeoutMs: 60_000 },
+          );
+        }
+      };
+      const ends = await Promise.allSettled([write(), write()]);
+      for (const end of ends) expect(end).toMatchObject({ reason: { text: NO_SPACE } });
+    };
+    await writeUntilRefused(false);
+    const before = count;
+    await writeUntilRefused(true);
+    expect(count - before).toBeGreaterThan(10);
+    await client.call("KV.DeleteRange", { key: "1" }, { timeoutMs: 60_000 });
+    expect(member.running).toBe(true);
   }, 180_000);
 
   test("clears the alarm on the next start if space was freed while the member was stopped", async () => {

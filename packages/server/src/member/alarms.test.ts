@@ -10,8 +10,9 @@ import {
 } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { OUTCOME_RESERVE_BYTES, Quota } from "./alarms.ts";
+import type { DiskSpace } from "./disk-space.ts";
 
-function quotaOf(bytesMax: number, hasReserve = true) {
+function quotaOf(bytesMax: number, hasReserve = true, space: DiskSpace | null = null) {
   const machine = new StateMachine({ store: new MemoryStateStore() });
   machine.finishLoad();
   let alarms = 0;
@@ -20,6 +21,7 @@ function quotaOf(bytesMax: number, hasReserve = true) {
     bytesMax,
     raiseAlarm: () => (alarms += 1),
     hasReserve: () => hasReserve,
+    diskSpace: () => space,
   });
   let index = 0;
   const apply = (kind: CommandKind, body: Uint8Array): void => {
@@ -97,6 +99,25 @@ test("the reserve is bounded during the alarm of a full disk, and is renewed aft
     expect(quota.check(1)).toBeNull();
   }
 });
+
+test.each([
+  { cause: "the quota, on a small disk", quotaMiB: 0, disk: [200, 256], reserveMiB: 16 },
+  { cause: "a large disk", quotaMiB: 2_048, disk: [127, 20_000], reserveMiB: 16 },
+  { cause: "a small disk", quotaMiB: 2_048, disk: [25, 256], reserveMiB: 3.2 },
+  { cause: "another member's small disk", quotaMiB: 2_048, disk: [200, 256], reserveMiB: 3.2 },
+  { cause: "a disk that is almost used up", quotaMiB: 2_048, disk: [4, 20_000], reserveMiB: 1 },
+])(
+  "the reserve is $reserveMiB MiB if the alarm is for $cause",
+  ({ quotaMiB, disk, reserveMiB }) => {
+    const MIB = 1024 ** 2;
+    const space = { availableBytes: disk[0]! * MIB, totalBytes: disk[1]! * MIB };
+    const { quota, apply } = quotaOf(quotaMiB * MIB, true, space);
+    const alarm = { action: AlarmAction.ACTIVATE, memberID: 9n, alarm: AlarmType.NOSPACE };
+    apply(CommandKind.ALARM, AlarmRequest.encode(alarm));
+    const fits = (extraBytes: number) => quota.usesReserve(OUTCOME, reserveMiB * MIB + extraBytes);
+    expect([fits(-1_000), fits(0)]).toEqual([true, false]);
+  },
+);
 
 test("what other members admitted beyond the quota counts against the reserve", () => {
   const { quota, apply } = quotaOf(1_000);

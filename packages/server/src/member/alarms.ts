@@ -10,6 +10,7 @@ import {
   type TxnRequest,
 } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
+import { type DiskSpace, reserveOf } from "./disk-space.ts";
 import type { ProposalWaiter } from "./proposer.ts";
 
 export interface ClusterAlarmsOptions {
@@ -60,6 +61,8 @@ const PUT_OVERHEAD_BYTES = 256;
 const LEASE_COST_BYTES = 64;
 /** What one member admits for outcomes until the store has space again, and how far they may take it beyond the quota. */
 export const OUTCOME_RESERVE_BYTES = 16 * 1024 * 1024;
+/** A write is stored in the log, in LevelDB's log and in a table, which a compaction then copies. */
+const DISK_BYTES_PER_BYTE = 4;
 
 interface QuotaOptions {
   readonly machine: StateMachine;
@@ -68,6 +71,8 @@ interface QuotaOptions {
   readonly raiseAlarm: () => void;
   /** Whether all members support RESERVE_TXN. */
   readonly hasReserve: () => boolean;
+  /** The last reading of this member's disk; null if unknown. */
+  readonly diskSpace: () => DiskSpace | null;
 }
 
 /**
@@ -111,7 +116,20 @@ export class Quota {
     if (costBytes === 0 || this.#fits(costBytes)) return false;
     const fullBytes = Math.min(this.#smallestFullBytes, this.#o.bytesMax);
     const usedBytes = Math.max(this.#reserveUsedBytes, this.#o.machine.sizeBytes - fullBytes);
-    return usedBytes + costBytes <= OUTCOME_RESERVE_BYTES && this.#o.hasReserve();
+    return usedBytes + costBytes <= this.#reserveBytes(costBytes) && this.#o.hasReserve();
+  }
+
+  /** A failed write ends the member, so the reserve is limited to what the disks can still take. */
+  #reserveBytes(costBytes: number): number {
+    const space = this.#o.diskSpace();
+    if (space === null) return OUTCOME_RESERVE_BYTES;
+    // Below the quota, the alarm is for a disk. It may be another member's, which is assumed to be as large as this one.
+    const isBelowQuota = this.#o.machine.sizeBytes + costBytes < this.#o.bytesMax;
+    const othersBytes = isBelowQuota ? reserveOf(space.totalBytes) / 2 : Number.POSITIVE_INFINITY;
+    return Math.min(
+      OUTCOME_RESERVE_BYTES,
+      Math.min(space.availableBytes, othersBytes) / DISK_BYTES_PER_BYTE,
+    );
   }
 
   #checkCost(costBytes: number): EtcdError | null {

@@ -83,9 +83,15 @@ export class DiskSpaceWatch {
   #reserveBytes = RESERVE_BYTES;
   #stateBytes = 0;
   #quietChecks = 0;
+  #space: DiskSpace | null = null;
 
   constructor(options: DiskSpaceWatchOptions) {
     this.#o = options;
+  }
+
+  /** The last reading. */
+  get space(): DiskSpace | null {
+    return this.#space;
   }
 
   /** Called at every heartbeat interval. */
@@ -111,6 +117,7 @@ export class DiskSpaceWatch {
 
   #onSpace({ availableBytes, totalBytes }: DiskSpace, nowMs: number): void {
     const { logger, mark, ballast } = this.#o;
+    this.#space = { availableBytes, totalBytes };
     const clearAboveBytes = 2 * reserveOf(totalBytes) + (ballast?.missingBytes ?? 0);
     this.#reserveBytes = reserveOf(totalBytes);
     const availableMiB = Math.floor(availableBytes / MIB);

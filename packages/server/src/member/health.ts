@@ -56,6 +56,7 @@ export class Health implements ConsensusListener, StateListener {
       bytesMax: quotaBytes,
       raiseAlarm: () => this.#raiseNoSpace(),
       hasReserve: () => peers.sharedCommands.refusalOf(CommandKind.RESERVE_TXN) === null,
+      diskSpace: () => this.#diskSpace?.space ?? null,
     });
     this.stateCheck = new StateCheck(options, state, consensus, peers, this.#alarms, (error) => {
       for (const callback of this.#onRefusing) callback(error);
