@@ -3,7 +3,7 @@ import { type ServerConfig, serverDefaults } from "./config/options.ts";
 import { initialIds } from "./config/resolve.ts";
 import { discoverMembers } from "./discover-members.ts";
 import { type JoinServices, joinCluster } from "./join-cluster.ts";
-import { checkNoBackups } from "./refuse-empty-cluster.ts";
+import { mustJoin } from "./refuse-empty-cluster.ts";
 import { identityOf } from "./storage/data-directory.ts";
 import { DataDirectoryError } from "./storage/disk/errors.ts";
 import { nodeDisk } from "./storage/disk/node-disk.ts";
@@ -25,8 +25,8 @@ export async function identityFor(
   const known = storage.kind === "directory" ? await identityIn(storage.path, isConfigured) : null;
   if (known === null) {
     const configured = await withMembers(config, services);
-    if (isJoining) return joinCluster(configured, services);
-    await checkNoBackups(configured, services);
+    if (isJoining || (await mustJoin(configured, services)))
+      return joinCluster(configured, services);
     return configuredIdentity(configured);
   }
   if (!isConfigured) return known;

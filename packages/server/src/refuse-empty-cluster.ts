@@ -6,29 +6,36 @@ import { ConfigError } from "./config/values.ts";
 import { describedBy, type JoinServices } from "./join-cluster.ts";
 import { errorCode, textOf } from "./storage/disk/errors.ts";
 
-/** rclone itself retries an unreachable server for minutes. */
+/** rclone itself waits five minutes for a server that has accepted the connection. */
 const LIST_TIMEOUT_MS = 30_000;
+
+interface Finding {
+  /** For the operator. */
+  readonly text: string;
+  /** Whether this member itself wrote a backup. */
+  readonly hasRun: boolean;
+}
 
 /**
  * Implements `--refuse-empty-cluster`. Requires: this member has no data, and is configured to form a cluster.
+ * @returns whether it must join the running members instead. As a founder, it would leave a directory with which it could later form an empty cluster.
  * @throws ConfigError if the cluster may have existed before, and no member is running with its data
  */
-export async function checkNoBackups(config: ServerConfig, services: JoinServices): Promise<void> {
-  if (!config.refuseEmptyCluster) return;
-  const finding = await findBackups(config);
-  if (finding === null) return;
-  // The running members decide whether this one may join them. One that has no data itself lists no names.
+export async function mustJoin(config: ServerConfig, services: JoinServices): Promise<boolean> {
+  const finding = config.refuseEmptyCluster ? await findBackups(config) : null;
+  if (finding === null) return false;
   for (const { name, peerUrls } of config.initialMembers) {
     if (name === config.name) continue;
     const cluster = await describedBy(
       peerUrls.map(({ text }) => text),
       services,
     );
-    if (cluster?.members.some((member) => member.name !== "")) return;
+    // A member that has no data itself lists no names. A founder that starts late finds only the others' backups.
+    if (cluster?.members.some((member) => member.name !== "")) return finding.hasRun;
   }
   throw new ConfigError(
     "refuseEmptyCluster",
-    `is set, this member has no data, no other member answers with data, and ${finding}. If the data still exists, mount it or start the other members; otherwise restore a backup with conclave snapshot restore. To start an empty cluster, whose fences repeat earlier ones, use other places for backups or disable this setting`,
+    `is set, this member has no data, no other member answers with data, and ${finding.text}. If the data still exists, mount it or start the other members; otherwise restore a backup with conclave snapshot restore. To start an empty cluster, whose fences repeat earlier ones, use other places for backups or disable this setting`,
   );
 }
 
@@ -36,15 +43,19 @@ export async function checkNoBackups(config: ServerConfig, services: JoinService
 async function findBackups({
   backupSchedule,
   initialMembers,
-}: ServerConfig): Promise<string | null> {
+  name,
+}: ServerConfig): Promise<Finding | null> {
   if (backupSchedule === null) return null;
   const { directory, copyTo } = backupSchedule;
-  const members = initialMembers.map(({ name }) => memberInName(name));
-  const findingIn = (place: string, names: readonly string[]): string | null => {
-    const newest = backupsAmong(names).findLast(({ member }) => members.includes(member));
-    return newest === undefined
-      ? null
-      : `${place} has backups of this cluster, such as ${newest.name}`;
+  const members = initialMembers.map((member) => memberInName(member.name));
+  const findingIn = (place: string, names: readonly string[]): Finding | null => {
+    const backups = backupsAmong(names).filter(({ member }) => members.includes(member));
+    if (backups.length === 0) return null;
+    const hasRun = backups.some(({ member }) => member === memberInName(name));
+    return {
+      text: `${place} has backups of this cluster, such as ${backups.at(-1)!.name}`,
+      hasRun,
+    };
   };
   const names = await readdir(directory).catch((error: unknown) => {
     if (errorCode(error) === "ENOENT") return [];
@@ -53,9 +64,13 @@ async function findBackups({
   const local = findingIn(directory, names);
   if (local !== null || copyTo === null) return local;
   const signal = AbortSignal.timeout(LIST_TIMEOUT_MS);
-  return new Remote(copyTo, process.env).list(signal).then(
-    (copies) => findingIn("--snapshot-copy-to", copies),
-    (error: unknown) =>
-      `--snapshot-copy-to cannot be checked for backups (${signal.aborted ? "it does not answer" : textOf(error)}); correct that first`,
-  );
+  try {
+    return findingIn("--snapshot-copy-to", await new Remote(copyTo, process.env).list(signal));
+  } catch (error) {
+    const reason = signal.aborted ? "it does not answer" : textOf(error);
+    return {
+      text: `--snapshot-copy-to cannot be checked for backups (${reason}); correct that first`,
+      hasRun: false,
+    };
+  }
 }
