@@ -28,7 +28,9 @@ export class Remote {
 
   /** @throws RcloneError */
   async list(signal?: AbortSignal): Promise<readonly string[]> {
-    const names = await this.#run(["lsf", "--files-only", "--", this.#place], "", signal);
+    // By default, rclone retries an unreachable server for minutes before it names the cause.
+    const flags = ["--files-only", "--low-level-retries=2", "--contimeout=10s"];
+    const names = await this.#run(["lsf", ...flags, "--", this.#place], "", signal);
     return names.split("\n").filter((name) => name !== "");
   }
 

@@ -16,7 +16,7 @@ import {
   UNFINISHED_RESTORE,
 } from "../storage/data-directory.ts";
 import { DataDirectoryError, errorCode, textOf } from "../storage/disk/errors.ts";
-import { giveTo, ownerOf } from "../storage/disk/file-owner.ts";
+import { firstMissingOf, giveTo, ownerOf } from "../storage/disk/file-owner.ts";
 import { diskSpaceOf, nodeDisk } from "../storage/disk/node-disk.ts";
 import type { Identity } from "../storage/identity.ts";
 import { placeLog } from "../storage/log-place.ts";
@@ -88,16 +88,17 @@ export async function restoreSnapshot(
   const existed = await checkFree(path);
   const logPlaceExisted = walPath === null || (await checkEmpty(walPath));
   await checkSpace(path, survey);
-  const owner = await ownerOf(path);
   const unfinished = join(path, UNFINISHED_RESTORE);
+  const owner = await ownerOf(path);
+  const places = [unfinished, ...(walPath === null ? [] : [walPath])];
+  const created = await Promise.all(places.map(firstMissingOf));
   try {
     await makeDirectories(nodeDisk, resolve(unfinished));
     await writeMember(unfinished, { identity, revision }, file, survey, options);
     if (identity.members.length === 1) {
       await markRestored(join(unfinished, MEMBER), options.hasExplicitPeerUrls ?? true);
     }
-    if (owner !== null)
-      await giveTo(owner, ...(walPath === null ? [] : [walPath]), existed ? unfinished : path);
+    if (owner !== null) await giveTo(owner, ...created);
     await nodeDisk.rename(join(unfinished, MEMBER), join(path, MEMBER));
     await rmdir(unfinished);
     await nodeDisk.syncDirectory(path);

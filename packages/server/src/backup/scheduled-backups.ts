@@ -86,6 +86,8 @@ export class ScheduledBackups {
   readonly #startedMs: number;
   #lastFullMs: number;
   #last: MadeBackup | null;
+  /** A full backup is due but does not fit, and is tried again when the next increment is due. */
+  #isFullPostponed = false;
   #isDirectoryChanged = true;
   #watchTimer: Timer | null = null;
   #timer: Timer | null = null;
@@ -170,7 +172,8 @@ export class ScheduledBackups {
   #waitForNext(): void {
     const { everyMs, incrementsEveryMs } = this.#o.schedule;
     const lastMs = this.#last?.madeMs ?? Number.NEGATIVE_INFINITY;
-    const dueMs = Math.min(this.#lastFullMs + everyMs, lastMs + incrementsEveryMs);
+    const fullMs = this.#isFullPostponed ? Number.POSITIVE_INFINITY : this.#lastFullMs + everyMs;
+    const dueMs = Math.min(fullMs, lastMs + incrementsEveryMs);
     this.#wait(Math.max(0, dueMs - this.#o.clock.nowMs()));
   }
 
@@ -213,13 +216,14 @@ export class ScheduledBackups {
     // Either kind fits into the room for a full backup. Less room is of use only to increments.
     const fitsFull = await this.room.make(fullBytes, hasIncrements ? "any" : "all");
     const isFullDue = clock.nowMs() >= this.#lastFullMs + schedule.everyMs;
-    if (isFullDue && hasIncrements && !fitsFull && this.#last !== null) {
+    this.#isFullPostponed = isFullDue && hasIncrements && !fitsFull && this.#last !== null;
+    if (this.#isFullPostponed) {
       logger.warn(
         "a full backup is due, but does not fit; making increments while they fit: enlarge the volume",
         { path: this.#backups.path, sizeMiB: mibOf(fullBytes) },
       );
     }
-    const isFull = this.#last === null || (isFullDue && (fitsFull || !hasIncrements));
+    const isFull = this.#last === null || (isFullDue && !this.#isFullPostponed);
     await this.#write(isFull, async () => {
       // A chain can be deleted only after a later full backup, so it must not take the room for that.
       return !fitsFull || (await this.room.make(fullBytes * GROWTH_FACTOR, "any"));

@@ -15,6 +15,12 @@ export async function ownerOf(path: string): Promise<Owner | null> {
   return found.uid === 0 ? null : { uid: found.uid, gid: found.gid };
 }
 
+/** The first directory that is created on the way to `path`; the path itself if it exists. */
+export async function firstMissingOf(path: string): Promise<string> {
+  const parent = dirname(resolve(path));
+  return (await stat(parent).catch(() => null)) === null ? firstMissingOf(parent) : path;
+}
+
 /** Changes the owner of root's files in and below the paths, without following links. */
 export async function giveTo(owner: Owner, ...paths: readonly string[]): Promise<void> {
   for (const path of paths) {
