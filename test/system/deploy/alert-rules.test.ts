@@ -81,6 +81,7 @@ const CLUSTER = { job: "conclave" };
 const MEMBER = { ...CLUSTER, instance: "m1" };
 /** The labels of the alerts that do not have exactly those of a member. */
 const LABELS: Readonly<Record<string, object>> = {
+  DiskSpaceLow: { ...MEMBER, volume: "backups" },
   MemberMissing: CLUSTER,
   ClusterMissing: CLUSTER,
   NoMajority: CLUSTER,
@@ -192,6 +193,13 @@ const CASES: readonly Case[] = [
     { etcd_server_quota_backend_bytes: steady(100) },
   ),
   when(
+    "DiskSpaceLow",
+    'conclave_disk_available_bytes{volume="backups"}',
+    [steady(2e9), steady(4e9)],
+    "The backups volume of m1 has 10% free.",
+    { 'conclave_disk_size_bytes{volume="backups"}': steady(20e9) },
+  ),
+  when(
     "AlarmRaised",
     'etcd_debugging_server_alarms{alarm_type="NOSPACE"}',
     [steady(1), steady(0)],
@@ -233,6 +241,13 @@ const CASES: readonly Case[] = [
     "conclave_backup_age_seconds",
     [steady(2_160), steady(2_100)],
     "The last backup of m1 is 36m 0s old.",
+    { conclave_backup_interval_seconds: steady(900) },
+  ),
+  when(
+    "BackupCopyStale",
+    "conclave_backup_copy_age_seconds",
+    [steady(2_760), steady(2_700)],
+    "The newest backup that m1 has copied is 46m 0s old.",
     { conclave_backup_interval_seconds: steady(900) },
   ),
   when(

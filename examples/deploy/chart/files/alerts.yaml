@@ -113,6 +113,14 @@ groups:
           severity: critical
         annotations:
           summary: Keys and their history fill {{ $value | humanizePercentage }} of the quota of {{ $labels.instance }}.
+      # The second condition matters on small volumes, where backups are skipped below 384 MiB or 30%.
+      - alert: ConclaveDiskSpaceLow
+        expr: conclave_disk_available_bytes{job=~".*(conclave|etcd).*"} / conclave_disk_size_bytes{job=~".*(conclave|etcd).*"} < 0.15 or conclave_disk_available_bytes{job=~".*(conclave|etcd).*"} / conclave_disk_size_bytes{job=~".*(conclave|etcd).*"} < 0.35 and conclave_disk_available_bytes{job=~".*(conclave|etcd).*"} < 512 * 1024 * 1024
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The {{ $labels.volume }} volume of {{ $labels.instance }} has {{ $value | humanizePercentage }} free.
       - alert: ConclaveAlarmRaised
         expr: max by (job, alarm_type) (etcd_debugging_server_alarms{job=~".*(conclave|etcd).*"}) == 1
         labels:
@@ -175,6 +183,12 @@ groups:
           severity: critical
         annotations:
           summary: The last backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old.
+      - alert: ConclaveBackupCopyStale
+        expr: conclave_backup_copy_age_seconds{job=~".*(conclave|etcd).*"} > 2 * conclave_backup_interval_seconds{job=~".*(conclave|etcd).*"} + 900
+        labels:
+          severity: critical
+        annotations:
+          summary: The newest backup that {{ $labels.instance }} has copied is {{ $value | humanizeDuration }} old.
       - alert: ConclaveCertificateEnds
         expr: conclave_certificate_end_timestamp_seconds{job=~".*(conclave|etcd).*"} - time() < 7 * 24 * 3600
         labels:
