@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
-import { readdir, readFile, stat } from "node:fs/promises";
+import { readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parseCommandLine } from "../../config/command-line.ts";
@@ -68,12 +68,39 @@ test.each([
     .map((host) => [`m1=${host}`, "must be a machine's host name or IP address"]),
   ["a=h1 A=h2 c=h3", "a is given twice"],
   ["a=fd00::1 b=FD00:0::1 c=h3", "fd00::1 is given twice"],
+  ["a=h --copy-backups-to bucket", "must be an rclone remote"],
+  ["a=h --copy-backups-to s3://bucket", "must be an rclone remote"],
+  ["a=h --copy-backups-to store:bucket", "requires --rclone-config"],
+  ["a=h --copy-backups-to :s3:a;b", "may contain only"],
+  ["a=h --copy-backups-to :s3,secret_access_key=x:b", "must not contain credentials"],
+  ["a=h --copy-backups-to store:b --rclone-config /missing", "cannot be read"],
+  ["a=h --rclone-config rclone.conf", "requires --copy-backups-to"],
   ["a=h1 b=h2", "2 members tolerate no more failures than 1"],
   ["a=h1 b=h2 c=127.0.0.1", "cannot reach 127.0.0.1"],
 ])("%j is refused before anything is written", async (members, problem) => {
   const { directory, code, errors } = await init(...members.split(" ").filter(Boolean));
   expect([code, errors]).toEqual([2, expect.stringContaining(problem)]);
   expect(existsSync(directory)).toBe(false);
+});
+
+test("the remote and rclone's configuration reach each member, whose settings refuse an empty cluster", async () => {
+  const config = join(await temporaryDirectory(), "rclone.conf");
+  await writeFile(config, "\uFEFF[store]\r\ntype = s3\r\n");
+  const { read } = await init("a=h1", "--copy-backups-to", "store:b/c", "--rclone-config", config);
+  expect(await read("a/rclone.conf")).toBe("[store]\ntype = s3\n");
+  const lines = (await read("a/conclave.env")).trim().split("\n");
+  const { options } = parseCommandLine(
+    [],
+    Object.fromEntries(lines.map((line) => line.split(/=(.*)/))),
+  );
+  expect(options).toMatchObject({ snapshotCopyTo: "store:b/c", refuseEmptyCluster: true });
+  const misspelled = await init("a=h1", "--copy-backups-to", "stor:b", "--rclone-config", config);
+  expect(misspelled).toMatchObject({
+    code: 2,
+    errors: expect.stringContaining("no section [stor]"),
+  });
+  const mounted = await init("a=h1", "--copy-backups-to", "/mnt/backups");
+  expect(await mounted.read("a/conclave.service")).toContain("\nReadWritePaths=/mnt/backups\n");
 });
 
 test("the example unit is the one that init writes", async () => {

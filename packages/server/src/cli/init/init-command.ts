@@ -8,31 +8,41 @@ import { issueFor, newAuthority } from "../certs-command.ts";
 import { exitCodes } from "../exit.ts";
 import type { ProcessHost } from "../process-host.ts";
 import { parseOptions, tableLines, type Usage, UsageError } from "../usage.ts";
-import { CLIENT_PORT, INSTALL_SCRIPT, settingsOf, UNIT } from "./member-files.ts";
+import { CLIENT_PORT, type CopyPlan, INSTALL_SCRIPT, settingsOf, unitFor } from "./member-files.ts";
 import { type PlannedMember, parseMembers, urlOf } from "./members.ts";
+import { planCopies } from "./plan-copies.ts";
 
 export const initCommand: Usage = {
-  usage: "init DIR NAME=HOST[,HOST...] ...",
+  usage: "init [OPTIONS] DIR NAME=HOST[,HOST...] ...",
   summary: "Create the files for a new cluster with TLS, users and backups",
   rows: [
     ["DIR", "a new directory for the members' folders, the credentials and the CA"],
     ["NAME", "a member; give 1, 3 or 5"],
     ["HOST", "its host name or IP address; further ones are only added to its certificate"],
+    ["--copy-backups-to REMOTE", "the members copy their backups there with rclone"],
+    ["--rclone-config FILE", "rclone's configuration for REMOTE; each member gets a copy"],
   ],
 };
 
 /** Paths within the directory, and their contents. */
 type Files = Record<string, string>;
 
+const OPTIONS = {
+  "copy-backups-to": { type: "string" },
+  "rclone-config": { type: "string" },
+} as const;
+
 /** @returns the exit code */
 export async function runInitCommand(host: ProcessHost, args: readonly string[]): Promise<number> {
   try {
-    const [directory = "", ...rest] = parseOptions(args, {}, initCommand).positionals;
+    const { values, positionals } = parseOptions(args, OPTIONS, initCommand);
+    const [directory = "", ...rest] = positionals;
     if (/^[^/]*=|^$/.test(directory) || rest.length === 0) {
       throw new UsageError("a directory and at least one member are required", initCommand);
     }
     const members = parseMembers(rest);
-    await writeAll(directory, await filesOf(members, resolve(directory)));
+    const copies = await planCopies(values["copy-backups-to"], values["rclone-config"]);
+    await writeAll(directory, await filesOf(members, resolve(directory), copies));
     const rows = [
       ...members.map(({ name, hosts }) => [
         join(directory, name),
@@ -52,7 +62,11 @@ export async function runInitCommand(host: ProcessHost, args: readonly string[])
 }
 
 /** A member's folder has only its own key, and only hashes of the passwords. */
-async function filesOf(members: readonly PlannedMember[], directory: string): Promise<Files> {
+async function filesOf(
+  members: readonly PlannedMember[],
+  directory: string,
+  copies: CopyPlan | null,
+): Promise<Files> {
   const { hashSync } = await import("bcryptjs");
   const hashOf = (password: string): string => hashSync(password, serverDefaults.bcryptCost);
   const [root, app] = [newPassword(), newPassword()];
@@ -78,8 +92,9 @@ export ETCDCTL_USER=root:${root}
     files[`${name}/${name}.key`] = key;
     files[`${name}/ca.crt`] = authority.cert;
     files[`${name}/users`] = users;
-    files[`${name}/conclave.env`] = settingsOf(member, members, token);
-    files[`${name}/conclave.service`] = UNIT;
+    files[`${name}/conclave.env`] = settingsOf(member, members, token, copies);
+    if (copies?.config) files[`${name}/rclone.conf`] = copies.config;
+    files[`${name}/conclave.service`] = unitFor(copies?.remote);
     files[`${name}/install.sh`] = INSTALL_SCRIPT;
   }
   return files;
