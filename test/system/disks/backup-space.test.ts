@@ -10,6 +10,7 @@ import { conclaveServer } from "../../support/tools.ts";
 import { SmallFileSystem } from "./small-file-system.ts";
 
 const MIB = 1024 ** 2;
+const large = (): string => randomBytes(MIB / 2).toString("hex");
 const PATIENCE = { timeout: 120_000 };
 const PATIENT_CALL = { timeoutMs: 60_000 };
 
@@ -20,8 +21,8 @@ const countOf = (member: MemberProcess, text: string): number =>
   member.log().split(text).length - 1;
 const fullsIn = async (path: string) =>
   (await readdir(path)).filter((name) => /Z\.db$/.test(name)).sort();
-const put = (member: MemberProcess, key: string, bytes: number) =>
-  rawClientOf(member).call("KV.Put", { key, value: randomBytes(bytes) }, PATIENT_CALL);
+const put = (member: MemberProcess, key: string, value: string) =>
+  rawClientOf(member).call("KV.Put", { key, value }, PATIENT_CALL);
 
 describe.skipIf(probe === null || !conclaveServer.present)(
   "backups on a small volume (a loop mount; needs root)",
@@ -40,11 +41,11 @@ describe.skipIf(probe === null || !conclaveServer.present)(
       const [member] = cluster.members as [MemberProcess];
       const unknown = `${member.name}-2020-01-01T00-00-00.000Z.inc`;
       await writeFile(join(directory, unknown), "not a backup");
-      for (let nth = 0; nth < 12; nth += 1) await put(member, `${nth}`, MIB);
+      for (let nth = 0; nth < 12; nth += 1) await put(member, `${nth}`, large());
       await expect
         .poll(() => countOf(member, "deleted the oldest backups early"), PATIENCE)
         .toBeGreaterThan(2);
-      await put(member, "still writable", 1);
+      await put(member, "still writable", "1");
       const { bavail, blocks } = await statfs(disk.path);
       expect(bavail / blocks).toBeGreaterThan(0.25);
 
@@ -57,7 +58,7 @@ describe.skipIf(probe === null || !conclaveServer.present)(
         });
       }
       await expect.poll(() => fullsIn(directory), PATIENCE).toHaveLength(1);
-      await put(member, "still writable", 1);
+      await put(member, "still writable", "1");
       expect(member.log()).not.toContain("NOSPACE");
       expect(await readdir(directory)).toContain(unknown);
       const status = await runCommand(
@@ -83,7 +84,7 @@ describe.skipIf(probe === null || !conclaveServer.present)(
       const [member] = cluster.members as [MemberProcess];
       // More than the volume holds. History is compacted only after it has been backed up.
       for (let nth = 0; nth < 16; nth += 1) {
-        const { header } = await put(member, "key", MIB);
+        const { header } = await put(member, "key", large());
         await expect
           .poll(() => member.log(), PATIENCE)
           .toMatch(new RegExp(`backup written.*"revision":${header.revision}\\b`));

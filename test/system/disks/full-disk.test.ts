@@ -109,7 +109,9 @@ describe.skipIf(!canRun)("an almost full disk (a loop mount; needs root)", () =>
     const writeUntilRefused = async (isResult: boolean): Promise<void> => {
       const write = async (): Promise<void> => {
         for (;;) {
-          const success = [{ request_put: { key: `${++count}`, value: randomBytes(128 * 1024) } }];
+          const success = [
+            { request_put: { key: `${++count}`, value: randomBytes(64 * 1024).toString("hex") } },
+          ];
           await client.call(
             "KV.Txn",
             { compare: isResult ? compare : [], success },
