@@ -1,11 +1,15 @@
-import { createPrivateKey } from "node:crypto";
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import type { AddressInfo } from "node:net";
+import { type ConnectionOptions, connect, createServer } from "node:tls";
 import type { TlsOptions } from "@conclave/client";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { checkedTls } from "../../../packages/client/src/transport/check-tls.ts";
 import {
   createAuthority,
   issueCertificate,
 } from "../../../packages/server/src/tls/issue-certificate.ts";
+import { PemFile } from "../../../packages/server/src/tls/pem.ts";
 
 const authority = await createAuthority({ commonName: "authority", days: 1 });
 const { cert: ca } = authority;
@@ -30,6 +34,31 @@ test.each<[how: string, tls: TlsOptions]>([
   ["with an invalid CA if the server is not verified", { ca: "/x", rejectUnauthorized: false }],
 ])("certificates and keys are accepted %s", (_, tls) => {
   expect(() => checkedTls(tls)).not.toThrow();
+});
+
+const { cert: other } = await createAuthority({ commonName: "other", days: 1 });
+
+test.each<[how: string, bundle: Buffer]>([
+  ["without a newline between certificates", Buffer.from(other.trim() + ca.trim())],
+  ["with a byte order mark before each certificate", Buffer.from(`\uFEFF${other}\uFEFF${ca}`)],
+  ["with a byte order mark in place of a newline", Buffer.from(`${other.trim()}\uFEFF${ca}`)],
+  ["with CR line ends", Buffer.from((other + ca).replaceAll("\n", "\r"))],
+  ["with escaped CRLF line ends", Buffer.from((other + ca).replaceAll("\n", "\\r\\n"))],
+  ["with trailing spaces", Buffer.from((other + ca).replaceAll("\n", " \t\n"))],
+  ["in UTF-16", Buffer.from(`\uFEFF${windows(other + ca)}`, "utf16le")],
+  ["in DER", new X509Certificate(ca).raw],
+])("a CA file that a member accepts verifies a server %s", async (_, bundle) => {
+  expect(new PemFile("ca.crt", bundle).certificates().map(String)).toContain(ca);
+  const own = await issueCertificate(authority, { commonName: "m", hosts: ["127.0.0.1"], days: 1 });
+  const server = createServer(own, (socket) => socket.end()).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const tls = checkedTls({ ca: bundle });
+  expect(checkedTls(tls)).toEqual(tls);
+  const { port } = server.address() as AddressInfo;
+  const socket = connect({ ...(tls as ConnectionOptions), host: "127.0.0.1", port });
+  await once(socket.resume(), "secureConnect");
+  expect(socket.authorized).toBe(true);
 });
 
 const notPem = "must be the content of a PEM file";

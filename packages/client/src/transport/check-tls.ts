@@ -13,12 +13,8 @@ const ENCRYPTED = /-----BEGIN ENCRYPTED|^Proc-Type: .*ENCRYPTED/m;
  */
 export function checkedTls(given: TlsOptions): TlsOptions {
   // JavaScript callers may pass `true` for Node's defaults.
-  must(
-    typeof given === "object" || given === true,
-    "tls",
-    "an object such as { ca, cert, key }",
-    given,
-  );
+  const isOptions = typeof given === "object" || given === true;
+  must(isOptions, "tls", "an object such as { ca, cert, key }", given);
   const tls = { ...given };
   for (const name of ["ca", "cert", "key"] as const) {
     if (tls[name] != null) Object.assign(tls, { [name]: asText(tls[name], `tls.${name}`) });
@@ -43,7 +39,7 @@ export function checkedTls(given: TlsOptions): TlsOptions {
   }
 }
 
-/** Undoes PowerShell's UTF-16, YAML indentation, and the escaped newlines of environment variables. */
+/** Accepts what a member does: DER, UTF-16, any line ends or none between blocks, YAML indentation, and escaped newlines. */
 function asText(given: unknown, name: string): unknown {
   if (Array.isArray(given)) return given.map((each) => asText(each, name));
   const { pem } = Object(given);
@@ -54,10 +50,13 @@ function asText(given: unknown, name: string): unknown {
     typeof given === "string"
       ? given
       : Buffer.from(given.buffer, given.byteOffset, given.byteLength).toString("latin1");
+  if (name !== "tls.key" && /^0\x82..0/s.test(text))
+    return String(new X509Certificate(Buffer.from(text, "latin1")));
   return text
     .replaceAll("\0", "")
-    .replaceAll("\\n", "\n")
-    .replaceAll(/^[ \t]+/gm, "");
+    .replaceAll(/(\\r|\r){0,2}(\\n|\n)|\\r|\r/g, "\n")
+    .replaceAll(/^[ \t]+|[ \t]+$/gm, "")
+    .replaceAll(/(?<=.)(?=-----BEGIN )|(?<=-----END [^-]+-----)(?=.)/g, "\n");
 }
 
 const holds = (given: unknown, what: RegExp): boolean =>
