@@ -140,6 +140,47 @@ max-lerners: 3
   ]);
 });
 
+const HTTPS =
+  "listen-client-urls: https://127.0.0.1:2379\nlisten-peer-urls: https://127.0.0.1:2380\n";
+
+test("certificate checks that are written with underscores are enforced, and other such keys are not", async () => {
+  const path = await fileWith(`${HTTPS}data_dir: elsewhere
+client_crl_file: clients.crl
+client-transport-security: { trusted_ca_file: clients.crt, client_cert_auth: yes, allowed_cn: [app] }
+peer-transport-security: { trusted_ca_file: members.crt, client_cert_auth: true }
+`);
+  const { options, warnings, problems } = await readConfigFile(path);
+  expect(problems).toEqual([]);
+  expect(options).toMatchObject({
+    trustedCaFile: "clients.crt",
+    clientCertAuth: true,
+    clientCrlFile: "clients.crl",
+    clientCertAllowedCns: ["app"],
+    peerTrustedCaFile: "members.crt",
+    peerClientCertAuth: true,
+  });
+  expect(options.dataDirectory).toBeUndefined();
+  expect(warnings.filter((each) => each.endsWith("written with hyphens"))).toHaveLength(6);
+});
+
+test.each([
+  ["without TLS", "trusted_ca_file: a\nclient_cert_auth: true", "certificates are not checked"],
+  ["without a CA", `${HTTPS}client_cert_auth: true`, "certificates are not checked"],
+  [
+    "beside its correct spelling",
+    `${HTTPS}client-cert-auth: false\nclient_cert_auth: true`,
+    "also given",
+  ],
+])(
+  "a certificate check with underscores does not prevent the start %s",
+  async (_, content, why) => {
+    const { options, warnings, problems } = await readConfigFile(await fileWith(content));
+    expect(problems).toEqual([]);
+    expect([options.trustedCaFile, options.clientCertAuth ?? false]).toEqual([undefined, false]);
+    expect(warnings.at(-1)).toContain(why);
+  },
+);
+
 test("all invalid lines are reported, with their names in the file", async () => {
   const path = await fileWith("heartbeat-interval: fast\npre-vote: maybe\nproxy: readonly\n");
   const { problems } = await readConfigFile(path);

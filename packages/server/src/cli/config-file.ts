@@ -14,10 +14,14 @@ import { isAmbiguousNumber } from "../config/typed-values.ts";
 import { ConfigError } from "../config/values.ts";
 import { decodeText } from "../tls/decode-text.ts";
 
-/** Sections of etcd's file, and the flags for their keys. A key that is not listed gets the section's prefix. */
-const SECTIONS: Readonly<
-  Record<string, { readonly prefix: string; readonly flags: Readonly<Record<string, string>> }>
-> = {
+/** The flags for the keys of a section. A key that is not listed gets the prefix. */
+interface Section {
+  readonly prefix: string;
+  readonly flags: Readonly<Record<string, string>>;
+}
+
+/** The sections of etcd's file. */
+const SECTIONS: Readonly<Record<string, Section>> = {
   "client-transport-security": {
     prefix: "",
     flags: {
@@ -36,10 +40,14 @@ const SECTIONS: Readonly<
   "socket-options": { prefix: "socket-", flags: {} },
   "discovery-config": { prefix: "discovery-", flags: {} },
 };
-/** Keys whose flag has a different name. */
-const RENAMED: Readonly<Record<string, string>> = {
-  "experimental-snapshot-catch-up-entries": "experimental-snapshot-catchup-entries",
+const TOP_LEVEL: Section = {
+  prefix: "",
+  flags: { "experimental-snapshot-catch-up-entries": "experimental-snapshot-catchup-entries" },
 };
+
+/** The flags that restrict which certificates may connect. */
+const CERTIFICATE_CHECK =
+  /^((peer-)?(trusted-ca-file|client-cert-auth)|(client|peer)-(crl-file|cert-allowed-(cn|hostname)))$/;
 
 /** Backups at a very short interval would rotate the real ones away. */
 const BACKUP_INTERVALS = ["snapshot-schedule", "snapshot-increments"];
@@ -54,7 +62,9 @@ export async function readConfigFile(path: string): Promise<ReadSettings> {
   const assignments: Assignment[] = [];
   const warnings: string[] = [];
   const problems: ConfigError[] = [];
-  const add = (name: string, value: unknown, place: string): void => {
+  const misspelled: Assignment[] = [];
+  const add = (key: string, value: unknown, place: string, section = TOP_LEVEL): void => {
+    const name = flagOf(section, key);
     const label = `${place} in ${path}`;
     const problem = shapeProblemOf(name, value);
     if (problem !== null) {
@@ -72,18 +82,57 @@ export async function readConfigFile(path: string): Promise<ReadSettings> {
       // Only a warning, because etcd accepts such a value.
       if (value < MILLISECOND_NS) warnings.push(`${label} ${hint}`);
     }
-    // etcd ignores unknown keys, so existing files have them. The warning reveals typos.
+    const meant = flagOf(section, hyphenated(key));
     if (isSetting(name)) assignments.push({ name, value: text, label });
+    else if (CERTIFICATE_CHECK.test(meant))
+      misspelled.push({ name: meant, value: textOf(meant, value) ?? text, label });
+    // etcd ignores unknown keys, so existing files have them. The warning reveals typos.
     else warnings.push(`${label} is ignored: no setting has that name`);
   };
   for (const [key, value] of Object.entries(await settingsIn(path, warnings))) {
     const section = SECTIONS[key];
-    if (section === undefined) add(RENAMED[key] ?? key, value, key);
+    if (section === undefined) add(key, value, key);
     else if (typeof value === "string" && value !== "") {
       problems.push(new ConfigError(`${key} in ${path}`, `must contain ${LINES}`));
-    } else addSection(section, value, (name, part, own) => add(name, own, `${key}.${part}`));
+    } else addSection(value, (part, own) => add(part, own, `${key}.${part}`, section));
   }
+  assignments.push(...enforceable(misspelled, assignments, warnings));
   return readAssignments(assignments, { warnings, problems });
+}
+
+const flagOf = ({ prefix, flags }: Section, key: string): string => flags[key] ?? prefix + key;
+const hyphenated = (key: string): string => key.replaceAll("_", "-");
+
+/**
+ * Selects the certificate checks that were written with underscores and can be enforced. Ignoring them would admit everyone. Other keys
+ * with underscores stay ignored, because a member that runs with `data_dir` has its data elsewhere.
+ */
+function enforceable(
+  misspelled: readonly Assignment[],
+  assignments: readonly Assignment[],
+  warnings: string[],
+): Assignment[] {
+  const has = (list: readonly Assignment[], wanted: string) =>
+    list.some(({ name }) => name === wanted);
+  return misspelled.filter(({ name, label }) => {
+    const side = name.startsWith("peer-") ? "peer-" : "";
+    const urls = `listen-${side || "client-"}urls`;
+    const hasTls = assignments.some(
+      (each) => each.name === urls && /(https|unixs):/.test(each.value),
+    );
+    const hasCa = has([...assignments, ...misspelled], `${side}trusted-ca-file`);
+    const problem = has(assignments, name)
+      ? "it is also given with hyphens"
+      : hasTls && hasCa
+        ? null
+        : `certificates are not checked without an https URL in ${urls} and a trusted-ca-file`;
+    warnings.push(
+      problem === null
+        ? `${label} is applied, but should be written with hyphens`
+        : `${label} is ignored: ${problem}`,
+    );
+    return problem === null;
+  });
 }
 
 const LINES = "lines of the form name: value, with a space after the colon";
@@ -101,16 +150,11 @@ function shapeProblemOf(name: string, value: unknown): string | null {
 }
 
 /** Nested sections are flattened. Only `discovery-config` has them. */
-function addSection(
-  section: (typeof SECTIONS)[string],
-  value: unknown,
-  add: (name: string, part: string, value: unknown) => void,
-): void {
+function addSection(value: unknown, add: (part: string, value: unknown) => void): void {
   if (value === null || typeof value !== "object") return;
   for (const [part, own] of Object.entries(value)) {
-    if (own !== null && typeof own === "object" && !Array.isArray(own))
-      addSection(section, own, add);
-    else add(section.flags[part] ?? `${section.prefix}${part}`, part, own);
+    if (own !== null && typeof own === "object" && !Array.isArray(own)) addSection(own, add);
+    else add(part, own);
   }
 }
 
