@@ -154,6 +154,8 @@ function readAt(descriptor: number, bytes: Uint8Array, at: number, offset: numbe
 
 /** Group write permission is allowed, because Kubernetes sets it on volumes for `fsGroup`. */
 const WRITABLE_BY_ALL = 0o002;
+/** Setgid and group write permission, with which `fsGroup` hands a volume to a pod whose user ID has changed. */
+const SHARED_WITH_GROUP = 0o2020;
 
 /** The owner and mode of a directory, as reported by `stat`. */
 interface DirectoryAccess {
@@ -171,7 +173,8 @@ export function exposureOf(
   ownUid: number | undefined,
 ): string | null {
   if (ownUid === undefined) return null;
-  if (uid !== ownUid && uid !== 0 && ownUid !== 0) {
+  const isShared = (mode & SHARED_WITH_GROUP) === SHARED_WITH_GROUP;
+  if (uid !== ownUid && uid !== 0 && ownUid !== 0 && !isShared) {
     return `${directory} belongs to user ${uid}, but this process runs as user ${ownUid}: run chown -R ${ownUid} on it`;
   }
   if ((mode & WRITABLE_BY_ALL) === 0) return null;
