@@ -5,10 +5,12 @@ COPY . .
 RUN npm run build && npm pack --pack-destination /tmp
 
 FROM node:22-slim
+# rclone copies backups off the machine.
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates rclone && rm -rf /var/lib/apt/lists
 WORKDIR /opt/conclave
 COPY --from=build /tmp/conclave-*.tgz /tmp/
 RUN npm install --omit=dev /tmp/conclave-*.tgz && npm cache clean --force && rm /tmp/conclave-*.tgz
-RUN mkdir -m 0700 /data && chown node /data
+RUN mkdir -m 0700 /data /backups && chown node /data /backups
 # The user `node`. Kubernetes can verify runAsNonRoot only for a number.
 USER 1000
 VOLUME /data

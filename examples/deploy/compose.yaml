@@ -1,5 +1,6 @@
 # One member for development, at http://127.0.0.1:2379: docker compose -f examples/deploy/compose.yaml up --wait
 # Other services of the project connect to http://conclave:2379. There is no TLS and no authentication.
+# COPY_BACKUPS_TO turns on backups, and copies them off the machine: see README.md.
 name: conclave
 services:
   conclave:
@@ -8,8 +9,15 @@ services:
       - serve
       - --listen-client-urls=http://0.0.0.0:2379
       - --advertise-client-urls=http://conclave:2379
+    environment:
+      ETCD_SNAPSHOT_COPY_TO: ${COPY_BACKUPS_TO:-}
+      ETCD_SNAPSHOT_DIR: ${COPY_BACKUPS_TO:+/backups}
+      ETCD_SNAPSHOT_SCHEDULE: ${COPY_BACKUPS_TO:+24h}
+      ETCD_SNAPSHOT_INCREMENTS: ${COPY_BACKUPS_TO:+15m}
+      ETCD_REFUSE_EMPTY_CLUSTER: ${COPY_BACKUPS_TO:+true}
+    env_file: [{ path: bucket.env, required: false }]
     ports: ["127.0.0.1:2379:2379"]
-    volumes: ["data:/data"]
+    volumes: ["data:/data", "backups:/backups"]
     healthcheck:
       test:
         [
@@ -22,3 +30,4 @@ services:
       start_period: 30s
 volumes:
   data:
+  backups:

@@ -81,6 +81,7 @@ async function buildImage(machine: string): Promise<Image> {
   const env: Record<string, string> = {};
   for (const [, instruction, text = ""] of dockerfile.matchAll(/^(WORKDIR|RUN|ENV) (.*)$/gm)) {
     if (instruction === "RUN") {
+      if (text.startsWith("apt-get ")) continue; // the system's programs are those of this machine
       await succeed(inMachine(directory), text.replace("chown node", "chown $(id -u)"));
     } else if (instruction === "ENV") {
       const [name = "", value = ""] = text.split("=");

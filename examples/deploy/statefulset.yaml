@@ -8,8 +8,8 @@ kind: PodDisruptionBudget
 metadata:
   name: conclave
   labels:
+    app.kubernetes.io/instance: conclave
     app.kubernetes.io/name: conclave
-    app.kubernetes.io/instance: "conclave"
 spec:
   maxUnavailable: 1
   selector:
@@ -20,14 +20,265 @@ kind: ConfigMap
 metadata:
   name: conclave-scripts
   labels:
+    app.kubernetes.io/instance: conclave
     app.kubernetes.io/name: conclave
-    app.kubernetes.io/instance: "conclave"
 data:
+  check-others.mjs: |
+    // check-others.mjs SECONDS: decides whether this pod may become a cluster of one. Exits with 0 if all other pods are empty, with 3 if some
+    // have not answered within SECONDS, and otherwise with 1.
+    // Requires: this pod no longer reports itself as empty. Of two pods that check concurrently, at least one then sees the other.
+    import { setTimeout as sleep } from "node:timers/promises";
+    import { get, METRICS_PORT, podAddresses, STATE_PORT, stateOf } from "./pods.mjs";
+    const { NAME, ETCD_INITIAL_CLUSTER } = process.env;
+    const CONFLICTS = {
+      restoring: "is restoring a backup. Restore in only one pod; the others join it.",
+      "has data":
+        "has data, so there would be two clusters. If you have restored there, wait: this pod joins it. Otherwise, first delete its data volume.",
+    };
+    async function find({ name, host }) {
+      const published = await stateOf(host);
+      if (published !== null) return published;
+      const { code } = await get(host, METRICS_PORT, "/livez");
+      return { name, state: code ? "unreachable" : "has data" };
+    }
+    async function findOthers() {
+      const listed = ETCD_INITIAL_CLUSTER.split(",").map((member) => member.split("="));
+      const pods = [
+        ...listed.map(([name, url]) => ({ name, host: new URL(url).hostname })),
+        // `kubectl scale` adds pods without changing the list.
+        ...((await podAddresses()) ?? []).map((host) => ({ name: `The pod at ${host}`, host })),
+      ];
+      return (await Promise.all(pods.map(find))).filter(({ name }) => name !== NAME);
+    }
+    function exit(code, message) {
+      console.error(message);
+      process.exit(code);
+    }
+    for (; ; await sleep(1_000)) {
+      const others = await findOthers();
+      const conflict = others.find(({ state }) => state in CONFLICTS);
+      if (conflict !== undefined) exit(1, `${conflict.name} ${CONFLICTS[conflict.state]}`);
+      const silent = others.find(({ state }) => state !== "empty");
+      if (silent === undefined) break;
+      if (performance.now() >= 1_000 * process.argv[2])
+        exit(3, `${silent.name} does not answer on port ${STATE_PORT}, and may have data.`);
+    }
+  delay-stop.mjs: |
+    // delay-stop.mjs SECONDS LOG: the preStop hook. Keeps this member running until all others are up, and have been for SECONDS if one was down.
+    // A StatefulSet with parallel pod management deletes a pod for an update even if one with a lower number is down, and ignores disruption budgets.
+    import { appendFileSync, existsSync } from "node:fs";
+    import { setTimeout as sleep } from "node:timers/promises";
+    import { get, METRICS_PORT, podAddresses, publishState, stateOf } from "./pods.mjs";
+    const [settleSeconds, logFile] = process.argv.slice(2);
+    const { NAME } = process.env;
+    /** An update deletes one pod at a time. Pods that are deleted within this time of each other are meant to stop together. */
+    const TOGETHER_MS = 10_000;
+    /** Longer than an election. A member that is not ready for this long does not help the others. */
+    const UNREADY_MS_MAX = 15_000;
+    const POLL_MS = 1_000;
+    /** An operator creates this file to end the wait. */
+    const STOP_NOW = "/data/.stop-now";
+    /** Null if the member is not running. */
+    async function countMembers() {
+      const { code, text = "" } = await get("127.0.0.1", METRICS_PORT, "/metrics");
+      if (code === "ECONNREFUSED") return null;
+      const all = Number(/^conclave_cluster_members (\d+)$/m.exec(text)?.[1]);
+      const connected = 1 + (text.match(/^etcd_network_active_peers\{.*\} 1$/gm) ?? []).length;
+      return { all, connected };
+    }
+    async function observe(host) {
+      const [stopping, { status }] = await Promise.all([
+        stateOf(host),
+        get(host, METRICS_PORT, "/readyz"),
+      ]);
+      if (stopping?.name === NAME) return "up";
+      const earlierMs = stopping?.stoppingMs - performance.now();
+      if (Math.abs(earlierMs) < TOGETHER_MS) return "stops together";
+      // A member that does not answer is found by its peer connection, because a network policy may block these ports.
+      return earlierMs > 0 || status === 503 ? "down" : "up";
+    }
+    function log(message) {
+      console.error(message);
+      try {
+        appendFileSync(logFile, `${message}\n`);
+      } catch {} // The container's log is not accessible if the pod shares its process namespace.
+    }
+    async function waitForOthers() {
+      let [readyAtMs, downAtMs] = [0, null];
+      for (; !existsSync(STOP_NOW); await sleep(POLL_MS)) {
+        const [members, addresses] = await Promise.all([countMembers(), podAddresses()]);
+        if (members === null || addresses === null || members.connected <= members.all / 2) return;
+        const [own, ...others] = await Promise.all([
+          get("127.0.0.1", METRICS_PORT, "/readyz"),
+          ...addresses.map(observe),
+        ]);
+        const nowMs = performance.now();
+        if (own.status === 200) readyAtMs = nowMs;
+        if (nowMs - readyAtMs > UNREADY_MS_MAX || others.includes("stops together")) return;
+        if (members.connected >= members.all && !others.includes("down")) {
+          if (downAtMs === null || nowMs - downAtMs >= 1_000 * settleSeconds) return;
+          continue;
+        }
+        if (downAtMs === null)
+          log(
+            `${NAME} keeps running until the other members are ready. Repair or replace the pod that is down, or create ${STOP_NOW}.`,
+          );
+        downAtMs = nowMs;
+      }
+    }
+    // The port is in use while the pod waits for data, and then there is no member to keep running.
+    publishState(() => ({ state: "has data", stoppingMs: performance.now() })).on("error", () => {});
+    await waitForOthers();
+    process.exit(0);
+  pods.mjs: |
+    // How the scripts of one pod learn about the other pods. They need no password, and no access to the Kubernetes API.
+    import { lookup } from "node:dns/promises";
+    import { createServer } from "node:http";
+    /** A running member answers here. */
+    export const METRICS_PORT = 2381;
+    /** A pod answers here while its member waits to start or to stop. */
+    export const STATE_PORT = 2382;
+    const TIMEOUT_MS = 5_000;
+    /** Resolves with `{ status, text }`, or with `{ code }` if there is no response. */
+    export async function get(host, port, path) {
+      try {
+        const url = `http://${host.includes(":") ? `[${host}]` : host}:${port}${path}`;
+        const headers = { connection: "close" };
+        const response = await fetch(url, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
+        return { status: response.status, text: await response.text() };
+      } catch (error) {
+        return { code: error.cause?.code ?? error.name };
+      }
+    }
+    export function publishState(read) {
+      const answer = (_, response) =>
+        response.end(JSON.stringify({ name: process.env.NAME, ...read() }));
+      return createServer(answer).listen(STATE_PORT);
+    }
+    /** Null if the pod publishes no state. */
+    export async function stateOf(host) {
+      const { status, text } = await get(host, STATE_PORT, "/");
+      return status === 200 ? JSON.parse(text) : null;
+    }
+    /** The addresses of all pods that have one, including this pod. Null if their Service has been deleted. */
+    export async function podAddresses() {
+      const service = new URL(process.env.PEER_URL).hostname.replace(/^[^.]+\./, "");
+      try {
+        return (await lookup(service, { all: true })).map(({ address }) => address);
+      } catch (error) {
+        return error.code === "ENOTFOUND" ? null : [];
+      }
+    }
+  publish-data-state.mjs: |
+    // Tells the other pods whether this one has data, until its member is running. check-others.mjs reads that.
+    import { spawnSync } from "node:child_process";
+    import { existsSync } from "node:fs";
+    import { setTimeout as sleep } from "node:timers/promises";
+    import { get, METRICS_PORT, publishState } from "./pods.mjs";
+    publishState(() => {
+      // In this order, because a restore creates the data before it releases the lock.
+      if (spawnSync("flock", ["--nonblock", "/data/.restore-lock", "true"]).status !== 0) {
+        return { state: "restoring" };
+      }
+      return { state: existsSync("/data/member/identity") ? "has data" : "empty" };
+    });
+    const parent = process.ppid;
+    while (process.ppid === parent && (await get("127.0.0.1", METRICS_PORT, "/livez")).code)
+      await sleep(500);
+    process.exit(0);
+  restore-backup: |
+    #!/bin/sh
+    # restore-backup [--check] [--ignore-unreachable] [SOURCE] [FLAG...]: restores a backup as a cluster of one, which the waiting members then join.
+    # SOURCE is a file, a directory or an rclone remote. Default: this pod's newest backup, unless backups.copyTo has a later revision.
+    set -eu
+    refuse() {
+      echo "Nothing was restored. $1" >&2
+      exit 2
+    }
+    only_checks=false ignores_unreachable=false source=
+    while [ $# != 0 ]; do
+      case $1 in
+        --check) only_checks=true ;;
+        --ignore-unreachable) ignores_unreachable=true ;;
+        -*) break ;;
+        *) [ -z "$source" ] || break; source=$1 ;;
+      esac
+      shift
+    done
+    for argument do
+      case $argument in
+        --check | --ignore-unreachable) refuse "$argument must come before the restore flags." ;;
+        # The file may also follow the flags.
+        *) if [ -z "$source" ] && [ -f "$argument" ]; then source=$argument; shift; continue; fi ;;
+      esac
+      shift
+      set -- "$@" "$argument"
+    done
+    if ! $only_checks; then
+      # While this is held, the other pods see that a restore is in progress.
+      exec 9>/data/.restore-lock
+      flock --wait 5 9 || refuse "Another restore is running in $NAME."
+      [ ! -e /data/member/identity ] || refuse "$NAME has data. To replace it, run restore-backup --check, then delete the data volumes of all members."
+      $ignores_unreachable && patience=0 || patience=60
+      node /opt/scripts/check-others.mjs $patience || case $? in
+        3) $ignores_unreachable || refuse "If that pod cannot start and its data volume is deleted, add --ignore-unreachable." ;;
+        *) refuse "$NAME is unchanged." ;;
+      esac
+    fi
+    # A pod's own backups can be those of an empty cluster that was installed after the loss.
+    copy_is_later() {
+      copied=$(rclone lsf --quiet -- "$ETCD_SNAPSHOT_COPY_TO" | sed -n 's/.*-r\([0-9]*\)\.[a-z]*$/\1/p' | sort -n | tail -n 1)
+      own=$(conclave snapshot status -w json "$source" | sed -n 's/.*"revision":\([0-9]*\).*/\1/p')
+      [ "${copied:-0}" -gt "${own:-0}" ]
+    }
+    if [ -z "$source" ]; then
+      source=$(ls -t /backups/*.db /backups/*.inc 2>/dev/null | head -n 1)
+      if [ -n "${ETCD_SNAPSHOT_COPY_TO:-}" ] && { [ -z "$source" ] || copy_is_later; }; then source=$ETCD_SNAPSHOT_COPY_TO; fi
+    fi
+    [ -n "$source" ] || refuse "/backups has no backup. Use another pod, or copy a file there."
+    [ -d /backups ] && scratch=/backups/.restore || scratch=/data/.restore
+    trap 'rm -rf "$scratch"' EXIT
+    case $source in
+      *:* | "${ETCD_SNAPSHOT_COPY_TO:-}") [ -f "$source" ] || source=$(conclave snapshot fetch "$source" "$scratch") ;;
+    esac
+    if $only_checks; then
+      if [ $# = 0 ]; then
+        conclave snapshot status -w table "$source"
+      else
+        # Only a restore checks its flags, for example that the backup contains the revision.
+        rm -rf "$scratch/trial"
+        conclave snapshot restore "$source" "$@" --data-dir="$scratch/trial" >/dev/null
+      fi
+      echo "$source can be restored."
+      exit
+    fi
+    # The backup may come from an installation with other Secrets. An earlier image cannot set passwords.
+    if [ -e /opt/scripts/users ] && conclave snapshot restore --help | grep -q -e --initial-users; then
+      set -- "$@" --initial-users=/opt/scripts/users
+    fi
+    echo "Restoring $source"
+    conclave snapshot restore "$source" "$@" --data-dir=/data --name="$NAME" --initial-advertise-peer-urls="$PEER_URL" \
+      --initial-cluster="$NAME=$PEER_URL" --initial-cluster-token="restored-$(date +%s)"
   start-member: |
     #!/bin/sh
-    # Runs `conclave` with the arguments. If the cluster exists, a member without data first waits until it can join, or a backup is restored.
+    # Runs `conclave` with the arguments. If the cluster has existed, a member without data first waits until it can join, or a backup is restored.
     set -eu
     trap 'exit 0' TERM
+    rm -f /data/.stop-now
+    has_data() { [ -e /data/member/identity ]; }
+    # A new installation has no record of a cluster, but its backups show that there was one.
+    can_form() {
+      reason="If their majority is lost, recover one of them, or run restore-backup in one pod."
+      [ "${ETCD_INITIAL_CLUSTER_STATE:-new}" != existing ] || return 1
+      copies=
+      if [ -n "${ETCD_SNAPSHOT_COPY_TO:-}" ]; then
+        reason="It forms no cluster until it can list backups.copyTo: check that value and the credentials."
+        # 3: the directory does not exist yet.
+        copies=$(rclone lsf --quiet --retries=1 --low-level-retries=2 --contimeout=10s -- "$ETCD_SNAPSHOT_COPY_TO") || [ $? = 3 ] || return 1
+      fi
+      reason="There are backups of an earlier cluster: run restore-backup in one pod. To start empty, move them away."
+      ! { ls /backups 2>/dev/null; echo "$copies"; } | grep -q "^${NAME%-*}-[0-9].*\.db$"
+    }
     can_join() {
       # Unlike the list, a read needs a majority.
       conclave get health >/dev/null || return 1
@@ -37,9 +288,12 @@ data:
         *) conclave member add "$NAME" --peer-urls="$PEER_URL" >/dev/null ;;
       esac
     }
-    # An operator requests this after the majority is lost. It is refused while another member is running.
+    # Pods that do not answer after DNS caches have expired may be lost with their nodes.
+    others_have_no_data() { node /opt/scripts/check-others.mjs 60 || [ $? = 3 ]; }
+    # An operator requests this after the majority is lost.
     if [ -e /data/member/recover ]; then
-      conclave recover --data-dir=/data || echo "$NAME was not recovered, and starts as before." >&2
+      node /opt/scripts/publish-data-state.mjs &
+      others_have_no_data && conclave recover --data-dir=/data || echo "$NAME was not recovered, and starts as before." >&2
       rm /data/member/recover
     fi
     # `kubectl scale` adds pods without changing the list.
@@ -47,11 +301,16 @@ data:
       *",$NAME="*) ;;
       *) export ETCD_INITIAL_CLUSTER="$ETCD_INITIAL_CLUSTER,$NAME=$PEER_URL" ETCD_INITIAL_CLUSTER_STATE=existing ;;
     esac
-    if [ "${ETCD_INITIAL_CLUSTER_STATE:-new}" = existing ]; then
-      until [ -e /data/member/identity ] || can_join; do
-        echo "$NAME has no data and cannot join the other members yet. If their majority is lost, recover one of them, or restore a backup." >&2
+    if ! has_data && ! can_form; then
+      node /opt/scripts/publish-data-state.mjs &
+      until has_data || can_join; do
+        if can_form && flock --nonblock /data/.restore-lock true; then exec conclave "$@"; fi
+        echo "$NAME has no data and cannot join the other members yet. $reason" >&2
         sleep 2
       done
+      # The remains of an interrupted restore.
+      has_data || rm -rf /data/restoring
+      export ETCD_INITIAL_CLUSTER_STATE=existing
     fi
     exec conclave "$@"
 ---
@@ -61,8 +320,8 @@ kind: Service
 metadata:
   name: conclave
   labels:
+    app.kubernetes.io/instance: conclave
     app.kubernetes.io/name: conclave
-    app.kubernetes.io/instance: "conclave"
 spec:
   selector: { app: conclave }
   ports:
@@ -74,10 +333,10 @@ kind: Service
 metadata:
   name: conclave-members
   labels:
-    app.kubernetes.io/name: conclave
-    app.kubernetes.io/instance: "conclave"
     app: conclave
     app.kubernetes.io/component: members
+    app.kubernetes.io/instance: conclave
+    app.kubernetes.io/name: conclave
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -92,8 +351,8 @@ kind: StatefulSet
 metadata:
   name: conclave
   labels:
+    app.kubernetes.io/instance: conclave
     app.kubernetes.io/name: conclave
-    app.kubernetes.io/instance: "conclave"
 spec:
   serviceName: conclave-members
   replicas: 3
@@ -104,22 +363,22 @@ spec:
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: conclave
-        app.kubernetes.io/instance: "conclave"
         app: conclave
+        app.kubernetes.io/instance: conclave
+        app.kubernetes.io/name: conclave
     spec:
       enableServiceLinks: false
       securityContext:
         fsGroup: 1000
-        fsGroupChangePolicy: OnRootMismatch
+        fsGroupChangePolicy: Always
         runAsGroup: 1000
         runAsNonRoot: true
         runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       automountServiceAccountToken: false
-      # On SIGTERM a member transfers the leadership first, and stops in about a second.
-      terminationGracePeriodSeconds: 30
+      # The limit of the preStop hook. On SIGTERM a member transfers the leadership first, and stops in about a second.
+      terminationGracePeriodSeconds: 86400
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -139,9 +398,11 @@ spec:
           image: "conclave:local"
           imagePullPolicy: IfNotPresent
           securityContext:
-            readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
-            capabilities: { drop: [ALL] }
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
           resources:
             requests:
               cpu: 100m
@@ -160,6 +421,11 @@ spec:
             # For `conclave` commands in the container.
             - name: ETCDCTL_ENDPOINTS
               value: http://conclave-members:2379
+          lifecycle:
+            # Keeps the member running while another one is down.
+            preStop:
+              exec:
+                command: [node, /opt/scripts/delay-stop.mjs, "0", /proc/1/fd/2]
           command: [/opt/scripts/start-member]
           args:
             - serve
@@ -185,10 +451,12 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 1800
+            terminationGracePeriodSeconds: 30
           livenessProbe:
             httpGet: { path: /livez, port: metrics }
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 30
           readinessProbe:
             httpGet: { path: /readyz, port: metrics }
             periodSeconds: 5

@@ -1,6 +1,6 @@
 # Settings marked "fixed" cannot be changed after the installation. docs/operate/kubernetes.md has the procedures.
 
-# No image is published. Build examples/deploy/Dockerfile, push it, and set the repository and a tag or digest.
+# No image is published. Build examples/deploy/Dockerfile, push it, and set the repository and a tag or digest. A digest takes precedence.
 image:
   repository: ""
   tag: ""
@@ -17,6 +17,9 @@ replicas: 3
 # A restarted pod has a new address. Upgrades and node drains wait this long before the next pod, so that DNS caches have expired.
 readinessDelaySeconds: 30
 
+# A pod that is deleted while another member is down keeps running until that member is ready, but at most this long.
+terminationGracePeriodSeconds: 86400
+
 # Listen on IPv6. Set this if IPv6 is the cluster's only or first address family.
 ipv6: false
 
@@ -32,6 +35,8 @@ resources:
 storage:
   size: 10Gi
   className: ""
+  # Only for one member. More members use the claims data-NAME-0, data-NAME-1 and so on if they exist.
+  existingClaim: ""
 
 # Whether the members must run on different nodes and in different zones: required or preferred.
 spread:
@@ -44,6 +49,8 @@ tls:
   # existing: peerSecret and serverSecret.
   # none: no TLS. A cluster cannot be changed to or from none.
   source: generated
+  # generated: the numbers of the trusted CAs. The first issues the certificates. Change them only as the manual describes.
+  authorities: [1]
   # cert-manager: the issuer of the certificate that clients see, as { name, kind }. Default: a new CA. Members always have their own CA.
   issuerRef: {}
   # existing: Secrets with tls.crt, tls.key and ca.crt, from two different CAs, for server and client authentication. The peer certificate
@@ -76,6 +83,10 @@ backups:
   storage:
     size: 20Gi
     className: ""
+    # One claim that all members share. With several nodes, it must be ReadWriteMany.
+    existingClaim: ""
+  # An rclone destination outside the cluster, such as ":s3:BUCKET/PATH". Put rclone's variables into extraEnvVarsSecret.
+  copyTo: ""
 
 # A ServiceMonitor and a PrometheusRule for the Prometheus Operator, with the labels that your Prometheus selects.
 monitoring:
@@ -91,9 +102,53 @@ podSecurityContext:
   runAsUser: 1000
   runAsGroup: 1000
   fsGroup: 1000
-  fsGroupChangePolicy: OnRootMismatch
+  # Gives the group access to all files at each start, so that the user ID can change.
+  fsGroupChangePolicy: Always
   seccompProfile: { type: RuntimeDefault }
+# Merged into a context with a read-only root and no privileges.
+containerSecurityContext: {}
+
+# For all objects, except the volume claims and the Secrets that the Job creates.
+commonLabels: {}
+commonAnnotations: {}
+# For the members' pods.
+podLabels: {}
 podAnnotations: {}
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
+
+# The members' service account. Default: that of the namespace, or NAME if it is created. Only --auth-jwks needs its token.
+serviceAccount:
+  create: false
+  name: ""
+  annotations: {}
+automountServiceAccountToken: false
+
+# The Service NAME, which has one address. An empty type is ClusterIP.
+service:
+  type: ""
+  annotations: {}
+
+# Only members reach the peer port, and all pods reach the metrics port.
+networkPolicy:
+  enabled: false
+  # If false, only pods of this namespace with the label NAME-client: "true" reach the client port.
+  allowExternal: true
+  extraIngress: []
+
+# These values have Kubernetes' formats, and may contain templates.
+# A podAntiAffinity replaces spread.nodes, and constraints replace spread.zones.
+affinity: {}
+topologySpreadConstraints: []
+extraEnvVars: []
+# The names of a ConfigMap and a Secret whose keys become variables.
+extraEnvVarsCM: ""
+extraEnvVarsSecret: ""
+extraVolumes: []
+extraVolumeMounts: []
+initContainers: []
+# Sidecars share the process namespace of the member, and must exit on SIGTERM.
+sidecars: []
+# Further objects.
+extraDeploy: []

@@ -7,6 +7,7 @@ import { parse, parseAllDocuments } from "yaml";
 import { generatedFiles } from "../../../examples/deploy/generate.mjs";
 import { runCommand } from "../../support/run-command.ts";
 import { helm, missingOf, promtool } from "../../support/tools.ts";
+import { EXTENSIONS } from "./extension-values.ts";
 import { DEPLOY } from "./image.ts";
 
 const TIMEOUT_MS = 120_000;
@@ -71,11 +72,73 @@ describe.skipIf(!helm.present)(`the chart${missingOf([helm])}`, { timeout: TIMEO
     ["tls.source=none,tls.requireClientCertificates=true", "requires TLS"],
     ["setupJob=false", "would create these Secrets: conclave-root"],
     ["setupJob=false,tls.source=none,auth.enabled=false,replicas=1", "requires replicas=3"],
+    ["storage.existingClaim=own", "create the claims data-conclave-0"],
+    ["backups.enabled=false,backups.copyTo=:s3:b", "requires backups.enabled"],
+    ["tls.source=none,tls.authorities={2}", "requires tls.source=generated"],
+    ["commonLabels.app=shop", "cannot set the label app"],
   ])("refuses %s", async (values, message) => {
     expect(await template(values)).toMatchObject({
       code: 1,
       stderr: expect.stringContaining(message),
     });
+  });
+
+  test("applies the extension points, and keeps its own settings beside them", async () => {
+    const flags = Object.entries(EXTENSIONS).map(
+      ([key, value]) => `--set-json=${key}=${JSON.stringify(value)}`,
+    );
+    const { all, of } = await rendered("monitoring.enabled=true", "conclave", ...flags);
+    const unlabelled = all.filter(
+      ({ metadata }) => metadata.labels?.team !== "shop" || metadata.annotations?.owner !== "shop",
+    );
+    expect(unlabelled).toEqual(EXTENSIONS.extraDeploy);
+    const { template, selector, volumeClaimTemplates } = of("StatefulSet")[0].spec;
+    expect(selector).toEqual({ matchLabels: { app: "conclave" } });
+    expect(volumeClaimTemplates.map(({ metadata }: typeof template) => metadata)).toEqual([
+      { name: "data" },
+    ]);
+    const including = (...items: readonly unknown[]) => expect.arrayContaining([...items]);
+    expect(template).toMatchObject({
+      metadata: { labels: { app: "conclave", team: "shop", tier: "storage" } },
+      spec: {
+        serviceAccountName: "conclave",
+        automountServiceAccountToken: true,
+        affinity: { nodeAffinity: {}, podAntiAffinity: {} },
+        topologySpreadConstraints: EXTENSIONS.topologySpreadConstraints,
+        initContainers: [{ name: "first" }],
+        containers: [
+          {
+            securityContext: { readOnlyRootFilesystem: false, allowPrivilegeEscalation: false },
+            env: including({ name: "RELEASE", value: "conclave" }),
+            envFrom: [{ configMapRef: { name: "settings" } }, { secretRef: { name: "bucket" } }],
+            volumeMounts: including(...EXTENSIONS.extraVolumeMounts),
+          },
+          { name: "beside", image: "conclave:tools" },
+        ],
+        volumes: including(...EXTENSIONS.extraVolumes, {
+          name: "backups",
+          persistentVolumeClaim: { claimName: "shared" },
+        }),
+      },
+    });
+    expect(of("ServiceAccount")).toContainEqual(
+      expect.objectContaining({
+        metadata: expect.objectContaining({
+          name: "conclave",
+          annotations: { owner: "shop", role: "backups" },
+        }),
+      }),
+    );
+    expect(of("Service").map(({ spec }) => spec.type)).toEqual(["LoadBalancer", undefined]);
+    expect(of("NetworkPolicy")[0].spec.ingress).toEqual([
+      { from: [{ podSelector: selector }] },
+      { ports: [{ port: 2381 }] },
+      {
+        ports: [{ port: 2379 }],
+        from: [{ podSelector: { matchLabels: { "conclave-client": "true" } } }],
+      },
+      ...EXTENSIONS.networkPolicy.extraIngress,
+    ]);
   });
 
   test("the plain manifest has no immutable Job, and needs no permission to create Roles", () => {

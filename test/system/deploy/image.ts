@@ -1,6 +1,7 @@
-import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { dirname, isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { rclone } from "../../support/tools.ts";
 import type { Image } from "../dns-bootstrap/pods.ts";
 
 export const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
@@ -20,7 +21,9 @@ export function linkedImage(root: string): Image {
   mkdirSync(join(root, dirname(entryPoint[0])), { recursive: true });
   symlinkSync("/src/packages/server/dist/cli.js", join(root, entryPoint[0]));
   symlinkSync("/src", join(root, workingDirectory, "node_modules/conclave"));
+  if (isAbsolute(rclone.path) && rclone.present)
+    copyFileSync(rclone.path, join(root, dirname(entryPoint[0]), "rclone"));
   const env = Object.fromEntries([lastOf("ENV").split("=")]);
-  const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+  const PATH = `/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:${dirname(entryPoint[0])}`;
   return { root, entryPoint, workingDirectory, env: { PATH, ...env } };
 }

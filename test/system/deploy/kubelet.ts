@@ -16,6 +16,8 @@ import { isNotFound, PodInputs, type PodObject, type Probe } from "./pod-inputs.
 const POLL_MS = 500;
 /** How often a ready pod is probed. */
 const PROBE_MS = 5_000;
+/** The pause before a container that has ended is started again. */
+const BACKOFF_MS = 3_000;
 /** Generous, for a shared machine. */
 export const PATIENCE_MS = 180_000;
 
@@ -41,14 +43,17 @@ interface Running {
   } | null;
 }
 
+const isAlive = ({ exitCode, signalCode }: ChildProcess): boolean =>
+  exitCode === null && signalCode === null;
+
 /**
  * Does the work of the scheduler, the kubelets and the cluster's DNS without a container engine. Each pod gets a host with a new address,
- * and runs with its command, variables, user, volumes and probes on a read-only root. Resource limits are not applied.
+ * and runs with its command, variables, user, volumes, probes and preStop hook on a read-only root. Resource limits are not applied.
  */
 export class Kubelet implements AsyncDisposable {
   /** Every line that a container printed, after its pod's name. */
   readonly lines: string[] = [];
-  /** Containers that failed or did not stop in time, and failures of this class. */
+  /** Containers and hooks that failed, and failures of this class. */
   readonly failures: string[] = [];
   /** Pods with these names do not start, as if their nodes were down. */
   readonly held = new Set<string>();
@@ -57,6 +62,7 @@ export class Kubelet implements AsyncDisposable {
   readonly #directory = mkdtempSync(join(tmpdir(), "kubelet-"));
   readonly #image: Image;
   readonly #pods = new Map<string, Running>();
+  readonly #hooks = new Set<ChildProcess>();
   readonly #resolvers = new Set<string>();
   readonly #tasks: Promise<void>[] = [];
   #isClosed = false;
@@ -88,6 +94,7 @@ export class Kubelet implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true;
     for (const running of this.#pods.values()) running.isDeleted = true;
+    for (const hook of this.#hooks) hook.kill("SIGKILL");
     await Promise.all(this.#tasks);
     rmSync(this.#directory, { recursive: true });
   }
@@ -142,7 +149,7 @@ export class Kubelet implements AsyncDisposable {
         await this.#call(pod, "PATCH", "/status", { status: { phase: "Succeeded" } });
         return;
       }
-      if (!running.isDeleted) await sleep(POLL_MS);
+      if (!running.isDeleted) await sleep(code === undefined ? POLL_MS : BACKOFF_MS);
     }
     if (host !== null) await this.#network.unplug(host);
     if (this.#isClosed) return;
@@ -173,19 +180,42 @@ export class Kubelet implements AsyncDisposable {
     try {
       await this.#updateNames(namespace);
       await this.#probe(running, process);
+      if (isAlive(process)) await this.#runPreStop(running);
+      else if (host !== null) await this.#report(pod, "False");
     } finally {
       running.container = null;
       process.kill(this.#isClosed ? "SIGKILL" : "SIGTERM");
-      const graceMs = 1_000 * pod.spec.terminationGracePeriodSeconds;
-      const timer = setTimeout(() => process.kill("SIGKILL"), graceMs);
       await closed;
-      clearTimeout(timer);
     }
     const { exitCode, signalCode } = process;
     if (exitCode !== 0 && signalCode !== "SIGTERM" && !this.#isClosed) {
       this.failures.push(`${name} ended with ${exitCode ?? signalCode}`);
     }
     return exitCode;
+  }
+
+  /** The grace period is not enforced. */
+  async #runPreStop(running: Running): Promise<void> {
+    const { name } = running.pod.metadata;
+    const command = running.pod.spec.containers[0].lifecycle?.preStop.exec.command;
+    if (command === undefined || this.#isClosed) return;
+    // There is no process namespace, so process 1 is not the container's. The hook's own output is recorded instead.
+    const words = command.map((word) => (word.startsWith("/proc/1/") ? "/dev/null" : word));
+    const [file = "", ...args] = this.#entering(running, running.container!.mounts, words);
+    const hook = spawn(file, args, {
+      env: running.container!.env,
+      stdio: ["ignore", "ignore", "pipe"],
+    });
+    createInterface(hook.stderr).on("line", (line) => this.lines.push(`${name}: ${line}`));
+    this.#hooks.add(hook);
+    const [code] = await once(hook, "close");
+    this.#hooks.delete(hook);
+    if (code !== 0 && !this.#isClosed) this.failures.push(`the hook of ${name} ended with ${code}`);
+  }
+
+  #report(pod: PodObject, status: "True" | "False"): Promise<void> {
+    const conditions = [{ type: "Ready", status, lastTransitionTime: new Date() }];
+    return this.#call(pod, "PATCH", "/status", { status: { phase: "Running", conditions } });
   }
 
   /** Reports the pod as ready while all its probes succeed. */
@@ -207,17 +237,12 @@ export class Kubelet implements AsyncDisposable {
         .catch(() => false);
     let reported = "";
     let probedMs = 0;
-    for (
-      ;
-      !running.isDeleted && process.exitCode === null && process.signalCode === null;
-      await sleep(POLL_MS)
-    ) {
+    for (; !running.isDeleted && isAlive(process); await sleep(POLL_MS)) {
       if (reported === "True" && performance.now() < probedMs + PROBE_MS) continue;
       probedMs = performance.now();
       const status = (await Promise.all(urls.map(passes))).every(Boolean) ? "True" : "False";
       if (status !== reported && !running.isDeleted) {
-        const conditions = [{ type: "Ready", status, lastTransitionTime: new Date() }];
-        await this.#call(pod, "PATCH", "/status", { status: { phase: "Running", conditions } });
+        await this.#report(pod, status);
         reported = status;
       }
     }

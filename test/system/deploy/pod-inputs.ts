@@ -5,7 +5,9 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   renameSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -57,6 +59,10 @@ export interface Container {
       readonly configMapKeyRef?: Reference;
     };
   }[];
+  readonly envFrom?: readonly { readonly secretRef: { readonly name: string } }[];
+  readonly lifecycle?: {
+    readonly preStop: { readonly exec: { readonly command: readonly string[] } };
+  };
   readonly ports?: readonly { readonly name: string; readonly containerPort: number }[];
   readonly startupProbe?: Probe;
   readonly livenessProbe?: Probe;
@@ -78,8 +84,11 @@ export interface PodObject {
     readonly subdomain?: string;
     readonly serviceAccountName: string;
     readonly restartPolicy: "Always" | "OnFailure";
-    readonly terminationGracePeriodSeconds: number;
-    readonly securityContext: { readonly runAsUser: number; readonly fsGroup: number };
+    readonly securityContext: {
+      readonly runAsUser: number;
+      readonly fsGroup: number;
+      readonly fsGroupChangePolicy?: string;
+    };
   };
 }
 
@@ -98,6 +107,7 @@ export class PodInputs {
   readonly #pod: PodObject;
   readonly #places: VolumePlaces;
   readonly #api: string;
+  readonly #handedOver = new Set<string>();
 
   constructor(plane: ControlPlane, pod: PodObject, places: VolumePlaces) {
     this.#plane = plane;
@@ -126,6 +136,9 @@ export class PodInputs {
       "metadata.namespace": namespace,
     };
     const env: Record<string, string> = {};
+    for (const { secretRef } of this.#pod.spec.containers[0].envFrom ?? []) {
+      Object.assign(env, await this.#data("secrets", secretRef.name));
+    }
     for (const { name, value, valueFrom = {} } of this.#pod.spec.containers[0].env ?? []) {
       const { fieldRef, secretKeyRef, configMapKeyRef } = valueFrom;
       if (value !== undefined) env[name] = expanded(value, env);
@@ -165,12 +178,26 @@ export class PodInputs {
       if (claim) mkdirSync(join(path, "lost+found"));
       this.#share(path, claim || emptyDir ? 0o2770 : 0o2750);
     }
+    if (claim && !this.#handedOver.has(path)) this.#handOver(path);
     if (claim || emptyDir) return path;
     const parts = await Promise.all(
       (projected?.sources ?? [volume]).map((each) => this.#files(each)),
     );
     this.#publish(path, parts.flat(), (projected ?? secret ?? configMap)!.defaultMode!);
     return path;
+  }
+
+  /** Gives the pod's group access to an existing volume, once for each pod. The owners stay. */
+  #handOver(volume: string): void {
+    this.#handedOver.add(volume);
+    const { fsGroup, fsGroupChangePolicy } = this.#pod.spec.securityContext;
+    if (fsGroupChangePolicy === "OnRootMismatch" && statSync(volume).gid === fsGroup) return;
+    for (const name of ["", ...readdirSync(volume, { recursive: true, encoding: "utf8" })]) {
+      const path = join(volume, name);
+      const stats = statSync(path);
+      chownSync(path, stats.uid, fsGroup);
+      chmodSync(path, stats.mode | (stats.isDirectory() ? 0o2770 : 0o660));
+    }
   }
 
   /** Replaces all files at once, by changing the link `..data`. */

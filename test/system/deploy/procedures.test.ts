@@ -1,11 +1,13 @@
 /** Runs the documented commands with the real Helm, kubectl, API server and controllers, in namespaces with the `restricted` policy. */
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { connect } from "node:tls";
-import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFailed, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
+import { isInHistory } from "../../support/built-release.ts";
 import { eventually } from "../../support/eventually.ts";
 import { Network, separateHosts } from "../../support/hosts/network.ts";
 import { ControlPlane } from "../../support/kubernetes.ts";
@@ -18,7 +20,11 @@ import {
   kubectl,
   missingOf,
   openssl,
+  rclone,
+  seaweedfs,
 } from "../../support/tools.ts";
+import { startBucket } from "./bucket.ts";
+import { EXTENSIONS } from "./extension-values.ts";
 import { DEPLOY, IMAGE_USER, ROOT } from "./image.ts";
 import { Kubelet, PATIENCE_MS } from "./kubelet.ts";
 
@@ -30,8 +36,12 @@ const CONTROLLERS = [
   "pvc-protection",
   "root-ca-cert-publisher",
 ];
-const TIMEOUT_MS = 4 * PATIENCE_MS;
-const INSTALL = "helm install conclave examples/deploy/chart --set image.repository=conclave --set";
+const TIMEOUT_MS = 10 * PATIENCE_MS;
+/** The kubelet of this test has no DNS cache, and ignores the delay of a probe. */
+const INSTALL =
+  "helm install conclave examples/deploy/chart --set image.repository=conclave,image.tag=v1,readinessDelaySeconds=0";
+const UPGRADE = "helm upgrade conclave examples/deploy/chart --reset-then-reuse-values --set";
+const RELEASE = "6dfbb143";
 const missing = missingOf([separateHosts, kubeApiserver, helm, kubectl, openssl, builtClient]);
 
 const patiently = <T>(attempt: () => T | Promise<T>): Promise<T> =>
@@ -43,19 +53,14 @@ let network: Network;
 let kubelet: Kubelet;
 let namespace: string;
 
-/** On a busy machine, `conclave` may give up connecting before it has sent its request. */
-function exec(pod: string, command: readonly string[]): Promise<CommandResult> {
-  return patiently(async () => {
-    const result = await kubelet.exec(pod, command);
-    expect(result.stderr).not.toContain("no server answers: no response from");
-    return result;
-  });
-}
-
 async function attempt(line: string): Promise<CommandResult> {
-  const [program, ...args] = line.split(/ +/);
-  if (args[0] === "exec") return exec(args[1]!, args.slice(3));
-  const paths = args.map((arg) => (arg.startsWith("examples/") ? join(ROOT, arg) : arg));
+  const [program, ...args] = line.replaceAll('"', "").split(/ +/);
+  if (args[0] === "exec") return kubelet.exec(args[1]!, args.slice(3));
+  const paths = args.map((arg) =>
+    arg.startsWith("examples/")
+      ? join(ROOT, arg)
+      : arg.replace("=bucket.env", `=${network.directory}/bucket.env`),
+  );
   const env = { KUBECONFIG: plane.kubeconfig, HOME: network.directory };
   const { path } = { helm, kubectl }[program as "helm" | "kubectl"];
   return runCommand(path, ["--namespace", namespace, ...paths], {
@@ -71,18 +76,37 @@ async function run(line: string): Promise<string> {
   return stdout;
 }
 
-/** Runs the commands of a section of the manual, except those of Docker. @returns their output */
-async function follow(page: string, heading: string, tag = "v1"): Promise<string> {
+/** The commands of a section of the manual, except those of Docker. */
+function commandsOf(
+  heading: string,
+  variables: Readonly<Record<string, string>> = {},
+  page = "kubernetes.md",
+): string[] {
   const sections = readFileSync(join(ROOT, "docs/operate", page), "utf8").split(/^#+ /m);
   const section = sections.find((each) => each.startsWith(`${heading}\n`)) ?? "";
   const blocks = [...section.matchAll(/```bash\n([^`]*)```/g)].map(([, block = ""]) => block);
-  const script = blocks.join("").replaceAll("$REPOSITORY", "conclave").replaceAll("$TAG", tag);
-  const lines = script.split("\n").map((line) => line.replace(/#.*/, "").trim());
+  const values: Record<string, string> = { REPOSITORY: "conclave", TAG: "v1", ...variables };
+  const script = blocks.join("").replaceAll(/\$([A-Z]+)/g, (all, name) => values[name] ?? all);
+  const lines = script.split("\n").map((line) => line.replace(/#.*|&&$/, "").trim());
   const commands = lines.filter((line) => line !== "" && !line.startsWith("docker "));
   expect(commands, `${page}: ${heading}`).not.toEqual([]);
+  return commands;
+}
+
+/** Stops at the first command that fails. @returns their output */
+async function runAll(commands: readonly string[]): Promise<string> {
   let output = "";
   for (const command of commands) output += await run(command);
   return output;
+}
+
+const follow = (...section: Parameters<typeof commandsOf>): Promise<string> =>
+  runAll(commandsOf(...section));
+
+async function refused(line: string, message: string): Promise<void> {
+  const { code, stderr } = await attempt(line);
+  expect(stderr, line).toContain(message);
+  expect(code, line).not.toBe(0);
 }
 
 const conclave = (args: string, pod = "conclave-0"): Promise<string> =>
@@ -131,6 +155,11 @@ async function enter(name: string): Promise<void> {
   await plane.call("POST", "/api/v1/namespaces", { metadata: { name, labels } });
   await patiently(() => get("serviceaccounts/default"));
   kubelet.failures.length = 0;
+  kubelet.held.clear();
+  // The pods of a failed test would keep their names, and their share of the CPU.
+  onTestFinished(async () => {
+    await attempt("kubectl delete statefulset,service,job,pod --all --wait=false");
+  });
   const start = kubelet.lines.length;
   onTestFailed(() =>
     console.error(
@@ -149,9 +178,11 @@ async function enter(name: string): Promise<void> {
 async function startApplication(notes: string): Promise<void> {
   const code = `${/^ {2}import [\s\S]*^ {2}\}\);/m.exec(notes)![0]}
     await client.kv.put("greeting", "hello");
+    await client.locks.request("payout", ({ fence }) => console.log("fence " + fence));
     for (;; await new Promise((resolve) => setTimeout(resolve, 1000))) {
       console.log(await client.kv.put("beat", "1").then(() => "wrote", String));
     }`;
+  await run("kubectl delete pod app --ignore-not-found");
   const [, secretName, mountPath] = /Mount the Secret (\S+) at (\S+)\./.exec(notes) ?? [];
   await plane.call("POST", `/api/v1/namespaces/${namespace}/pods`, {
     metadata: { name: "app" },
@@ -207,7 +238,43 @@ async function removeAll(command = "helm uninstall conclave"): Promise<void> {
   expect(kubelet.failures).toEqual([]);
 }
 
-describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, () => {
+async function install(name: string, values = "replicas=3"): Promise<string> {
+  await enter(name);
+  const notes = await run(`${INSTALL},${values}`);
+  await settled(values.includes("replicas=1") ? 1 : 3);
+  await startApplication(notes);
+  return notes;
+}
+
+async function waitingForData(start: number, members = [0, 1, 2]): Promise<void> {
+  for (const member of members)
+    await printed(new RegExp(`^conclave-${member}: .* has no data`), start);
+}
+
+/** The pod stays down until `kubelet.held` is cleared. */
+async function takeDown(pod: string): Promise<void> {
+  kubelet.held.add(pod);
+  await run(`kubectl delete pod ${pod}`);
+}
+
+/** Every procedure must leave a cluster that survives a rolling restart, and then the loss of a member. */
+async function survivesRestartAndLoss(members = 3): Promise<void> {
+  await settled(members);
+  const ids = await memberIds();
+  expect(ids).toHaveLength(members);
+  await run("kubectl rollout restart statefulset conclave");
+  await settled(members);
+  await takeDown("conclave-0");
+  await conclave("put survived yes", "conclave-1");
+  kubelet.held.clear();
+  await settled(members);
+  expect(await memberIds()).toEqual(ids);
+}
+
+const lastFence = (): number =>
+  Number(kubelet.lines.findLast((line) => line.startsWith("app: fence "))!.split(" ")[2]);
+
+describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: TIMEOUT_MS }, () => {
   beforeAll(async () => {
     const storage = await ProcessCluster.start({});
     cleanup.push(storage);
@@ -226,161 +293,311 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, () => {
     for (const each of cleanup.reverse()) await each[Symbol.asyncDispose]();
   }, TIMEOUT_MS);
 
-  test(
-    "the default chart serves an application through an upgrade, a renewal, lost volumes and a restore",
-    async () => {
-      await enter("shop");
-      const notes = await follow("production.md", "Kubernetes");
-      await settled(3);
-      await startApplication(notes);
-      const anonymous = await attempt(
-        "kubectl exec conclave-0 -- env -u ETCDCTL_USER -u ETCDCTL_PASSWORD conclave get app/greeting",
+  test("the default chart serves an application through an upgrade and a renewal", async () => {
+    await enter("shop");
+    const notes = await follow("Kubernetes", {}, "production.md");
+    await settled(3);
+    await startApplication(notes);
+    await refused(
+      "kubectl exec conclave-0 -- env -u ETCDCTL_USER -u ETCDCTL_PASSWORD conclave get app/greeting",
+      "user",
+    );
+
+    const permanent = () =>
+      Promise.all(
+        ["root", "app", "peer-ca", "server-ca"].map((name) => secret(`conclave-${name}`)),
       );
-      expect(anonymous).toMatchObject({ code: 1, stderr: expect.stringContaining("user") });
-      await patiently(async () =>
-        expect(await run("kubectl exec conclave-2 -- ls /backups")).toMatch(/^conclave-2-.*\.db$/m),
-      );
+    const [secrets, founders] = [await permanent(), await memberIds()];
+    await follow("Upgrade", { TAG: "v2" });
+    await settled(3);
+    await applicationWrites();
+    expect(await memberIds()).toEqual(founders);
 
-      const permanent = () =>
-        Promise.all(
-          ["root", "app", "peer-ca", "server-ca"].map((name) => secret(`conclave-${name}`)),
-        );
-      const [secrets, founders] = [await permanent(), await memberIds()];
-      await follow("kubernetes.md", "Upgrade", "v2");
-      await settled(3);
-      await applicationWrites();
-      expect(await permanent()).toEqual(secrets);
-      expect(await memberIds()).toEqual(founders);
+    const certificate = await presented("conclave-0");
+    await run("kubectl create job renew --from=cronjob/conclave-renew");
+    await settled(3);
+    await kubelet.updateVolumes("conclave-0");
+    await patiently(async () => expect(await presented("conclave-0")).not.toBe(certificate));
+    await run("kubectl delete job renew");
+    await survivesRestartAndLoss();
 
-      const certificate = await presented("conclave-0");
-      await run("kubectl create job renew --from=cronjob/conclave-renew");
-      await settled(3);
-      await kubelet.updateVolumes("conclave-0");
-      await patiently(async () => expect(await presented("conclave-0")).not.toBe(certificate));
-      await run("kubectl delete job renew");
+    await removeAll();
+    expect(await permanent()).toEqual(secrets);
+    await run("kubectl delete pvc -l app=conclave");
+    await patiently(() => expect(get("configmaps/conclave-state")).rejects.toThrow("NotFound"));
+  });
 
-      await follow("kubernetes.md", "Replace a lost volume");
-      await settled(3);
-      const ids = await memberIds();
-      expect([ids.length, ids.filter((id) => founders.includes(id)).length]).toEqual([3, 2]);
-      await conclave("put app/latest unsaved");
-
-      // In a new installation, two members without data are a majority, and the only member that could reject them is down.
-      await run("helm uninstall conclave");
-      await withoutMembers();
-      await run("kubectl delete pvc data-conclave-0 data-conclave-1");
-      kubelet.held.add("conclave-2");
-      const start = kubelet.lines.length;
-      await run(`${INSTALL} image.tag=v2`);
-      for (const member of [0, 1]) {
-        await printed(new RegExp(`^conclave-${member}: .* has no data`), start);
-      }
-      kubelet.held.clear();
-      await follow("kubernetes.md", "Recover from a lost majority");
-      await settled(3);
-      expect(await conclave("get app/latest")).toContain("unsaved");
-      await applicationWrites();
-
-      await conclave("snapshot save /backups/chosen.db");
-      await follow("kubernetes.md", "Restore a backup");
-      await settled(3);
-      expect(await memberIds()).toHaveLength(3);
-      expect(await conclave("get app/greeting", "conclave-2")).toContain("hello");
-      await applicationWrites();
-
-      await removeAll();
-      expect(await permanent()).toEqual(secrets);
-      await run("kubectl delete pvc -l app=conclave");
-      await patiently(() => expect(get("configmaps/conclave-state")).rejects.toThrow("NotFound"));
-    },
-    TIMEOUT_MS,
-  );
-
-  test(
-    "one member that requires client certificates grows to three, under an arbitrary user ID",
-    async () => {
-      await enter("growing");
-      const user = ["runAsUser", "fsGroup"].map((key) => `podSecurityContext.${key}=1000660000`);
-      const notes = await run(
-        `${INSTALL} image.tag=v1,replicas=1,tls.requireClientCertificates=true,${user.join()}`,
-      );
-      await settled(1);
-      await startApplication(notes);
-      const uncertified = await attempt(
-        "kubectl exec conclave-0 -- env -u ETCDCTL_CERT -u ETCDCTL_KEY conclave get app/greeting",
-      );
-      expect(uncertified).toMatchObject({
-        code: 1,
-        stderr: expect.stringContaining("certificate"),
-      });
-
-      await follow("kubernetes.md", "Grow from one member to three");
-      await settled(3);
-      expect(await memberIds()).toHaveLength(3);
-      await applicationWrites();
-
-      const upgrade = "helm upgrade conclave examples/deploy/chart --reset-then-reuse-values --set";
-      expect((await attempt(`${upgrade} replicas=1`)).stderr).toContain(
-        "would stop some of the 3 members",
-      );
-      expect(
-        (await attempt(`${upgrade} tls.source=none,tls.requireClientCertificates=false`)).stderr,
-      ).toContain("cannot be changed to or from none");
-      await removeAll();
-    },
-    TIMEOUT_MS,
-  );
-
-  test(
-    "the released StatefulSet keeps its members and keys under the current one, which can be scaled",
-    async () => {
-      await enter("plain");
-      await run(`kubectl apply -f ${join(import.meta.dirname, "released-statefulset.yaml")}`);
-      await settled(3);
-      await conclave("put greeting hello");
-      const founders = await memberIds();
-      await follow("kubernetes.md", "Without Helm");
-      await settled(3);
-      expect(await memberIds()).toEqual(founders);
-      await run("kubectl scale statefulset conclave --replicas=4");
-      await settled(4);
-      expect(await memberIds()).toHaveLength(4);
-      expect(await conclave("get greeting")).toContain("hello");
-      await removeAll("kubectl delete -f examples/deploy/statefulset.yaml");
-    },
-    TIMEOUT_MS,
-  );
-
-  test(
-    "the API server accepts the longest release name, with optional settings",
-    async () => {
-      await enter("long");
-      const values = join(network.directory, "values.json");
-      writeFileSync(
-        values,
-        JSON.stringify({
-          image: { repository: "conclave", digest: `sha256:${"0".repeat(64)}` },
-          imagePullSecrets: [{ name: "registry" }],
-          replicas: 7,
-          storage: { className: "fast" },
-          spread: { zones: "required" },
-          auth: { rootSecret: "own" },
-          extraArgs: ["--log-level=warn"],
-          podAnnotations: { team: "shop" },
-          nodeSelector: { pool: "system" },
-          tolerations: [{ key: "system", operator: "Exists" }],
-          priorityClassName: "high",
-        }),
-      );
-      const manifest = join(network.directory, "manifest.yaml");
+  test("rendered manifests that are applied while a member is down stop no second member", async () => {
+    await enter("gitops");
+    const apply = async (tag: string): Promise<void> => {
+      const manifest = join(network.directory, "rendered.yaml");
       writeFileSync(
         manifest,
-        await run(`helm template 1.${"x".repeat(51)} ${join(DEPLOY, "chart")} -f ${values}`),
+        await run(`${INSTALL.replace("install", "template")},image.tag=${tag}`),
       );
-      expect(await run(`kubectl apply --dry-run=server -f ${manifest}`)).toMatch(
-        /^cronjob.batch\/conclave-1-x+-\w{8}-renew created/m,
+      await run(`kubectl apply -f ${manifest}`);
+    };
+    await apply("v1");
+    await settled(3);
+    await takeDown("conclave-0");
+    const start = kubelet.lines.length;
+    await apply("v2");
+    await printed(/^conclave-2: conclave-2 keeps running/, start);
+    await conclave("put during upgrade", "conclave-1");
+    const stops = () =>
+      kubelet.lines.slice(start).filter((line) => /^conclave-\d: .*\bstopping\b/.test(line));
+    expect(stops()).toEqual([]);
+    kubelet.held.clear();
+    await settled(3);
+    expect(stops()[0]).toMatch(/^conclave-2/);
+    await survivesRestartAndLoss();
+
+    // The wait ends on request, and pods that are deleted together do not wait.
+    await takeDown("conclave-0");
+    await run("kubectl exec conclave-1 -- touch /data/.stop-now");
+    await run("kubectl delete pod conclave-1");
+    await printed(/^conclave-1: .*ready to serve clients/);
+    await removeAll("kubectl scale statefulset conclave --replicas=0");
+  });
+
+  test.skipIf(!isInHistory(RELEASE))(
+    "an installation of the released chart is upgraded, to another user ID",
+    async () => {
+      await enter("released");
+      const archive = execFileSync("git", ["archive", `${RELEASE}:examples/deploy`, "chart"], {
+        cwd: ROOT,
+      });
+      execFileSync("tar", ["-x", "-C", network.directory], { input: archive });
+      const digest = `image.digest=sha256:${"0".repeat(64)}`;
+      const notes = await run(`${INSTALL.replace("examples/deploy", network.directory)},${digest}`);
+      await settled(3);
+      await startApplication(notes);
+      const founders = await memberIds();
+      await refused(`${UPGRADE} image.tag=v2`, "image.digest has not");
+
+      await takeDown("conclave-0");
+      await run(
+        "kubectl wait --for=jsonpath={.status.readyReplicas}=2 --timeout=3m statefulset/conclave",
       );
+      await refused(`${UPGRADE} image.tag=v2,image.digest=`, "a member is down");
+      kubelet.held.clear();
+      await settled(3);
+      await run("kubectl rollout status statefulset conclave");
+
+      const user = ["runAsUser", "fsGroup"].map((key) => `podSecurityContext.${key}=1000660000`);
+      // This flag omits the defaults of the values that the released chart did not have.
+      await run(`${UPGRADE.replace("reset-then-", "")} image.tag=v2,image.digest=,${user.join()}`);
+      await survivesRestartAndLoss();
+      expect(await memberIds()).toEqual(founders);
+      await applicationWrites();
+      await removeAll();
     },
-    TIMEOUT_MS,
   );
+
+  test("a lost volume is replaced", async () => {
+    await install("replacing");
+    const founders = await memberIds();
+    await follow("Replace a lost volume");
+    await settled(3);
+    expect((await memberIds()).filter((id) => founders.includes(id))).toHaveLength(2);
+    await survivesRestartAndLoss();
+    await removeAll();
+  });
+
+  test("a lost majority is recovered from the survivor, beside which no backup is restored", async () => {
+    await install("recovering");
+    await conclave("put app/latest unsaved");
+    // In a new installation, two members without data are a majority, and the only member that could reject them is down.
+    await run("helm uninstall conclave");
+    await withoutMembers();
+    await run("kubectl delete pvc data-conclave-0 data-conclave-1");
+    kubelet.held.add("conclave-2");
+    const start = kubelet.lines.length;
+    await run(INSTALL);
+    await waitingForData(start, [0, 1]);
+    kubelet.held.clear();
+    await refused("kubectl exec conclave-0 -- restore-backup", "conclave-2 has data");
+    await follow("Recover from a lost majority");
+    await settled(3);
+    expect(await conclave("get app/latest")).toContain("unsaved");
+    await survivesRestartAndLoss();
+    await applicationWrites();
+    await removeAll();
+  });
+
+  test("a backup is checked first, and restoring it in every pod gives one cluster", async () => {
+    await install("restoring");
+    const commands = commandsOf("Restore a backup");
+    const [check, restore] = [commands[0]!, commands.at(-1)!];
+    await refused(restore, "conclave-0 has data");
+    await run("kubectl exec conclave-0 -- cp /opt/scripts/users /backups/damaged.db");
+    await refused(`${check} /backups/damaged.db`, "damaged.db");
+    await conclave("snapshot save /backups/chosen.db");
+    await refused(`${check} --revision 1000000`, "does not contain revision");
+
+    const start = kubelet.lines.length;
+    await runAll(commands.slice(0, -1));
+    await waitingForData(start);
+    const restoreIn = (member: number) => attempt(restore.replace("-0", `-${member}`));
+    await refused(`${restore} /backups/damaged.db`, "damaged.db");
+    // Concurrent restores may all be refused. The one that is repeated then succeeds, and otherwise fails.
+    const results = [
+      ...(await Promise.all([0, 1, 2].map(restoreIn))),
+      await restoreIn(0),
+      await restoreIn(1),
+    ];
+    expect(results.map(({ code }) => code).sort(), JSON.stringify(results)).toEqual([
+      0, 2, 2, 2, 2,
+    ]);
+    await survivesRestartAndLoss();
+    await applicationWrites();
+    await removeAll();
+  });
+
+  test.skipIf(missingOf([rclone, seaweedfs]) !== "")(
+    `the bucket alone restores the cluster in five commands${missingOf([rclone, seaweedfs])}`,
+    async () => {
+      await using bucket = await startBucket(network);
+      writeFileSync(join(network.directory, "bucket.env"), bucket.settings);
+      const REMOTE = `${bucket.server.remote}/shop`;
+      const notes = await install("lost", "backups.incrementalInterval=20s");
+      await conclave("put app/order paid");
+      await startApplication(notes);
+      const afterOrder = lastFence();
+      await follow("Copy backups to a bucket", { REMOTE });
+      await settled(3);
+      await patiently(async () => {
+        const copies = [...(await bucket.server.rclone("lsf", REMOTE)).matchAll(/-r(\d+)\./g)];
+        expect(Math.max(...copies.map(([, revision]) => Number(revision)))).toBeGreaterThan(
+          afterOrder,
+        );
+      });
+      await startApplication(notes);
+      const fence = lastFence();
+      await removeAll();
+
+      await enter("rebuilt");
+      const commands = commandsOf("Restore from the bucket", { REMOTE });
+      expect(commands).toHaveLength(5);
+      const start = kubelet.lines.length;
+      const newNotes = await runAll(commands.slice(0, 2));
+      await waitingForData(start);
+      await runAll(commands.slice(2, 4));
+      expect(commands[4]).toBe("kubectl rollout restart deployment $APPLICATION");
+      await startApplication(newNotes);
+      expect(lastFence()).toBeGreaterThan(fence);
+      expect(await conclave("get app/order")).toContain("paid");
+      await survivesRestartAndLoss();
+      expect(await run("kubectl exec conclave-0 -- restore-backup --check")).toContain(
+        "can be restored",
+      );
+      await removeAll();
+    },
+  );
+
+  test("one member that requires client certificates grows to three, shrinks, and grows again", async () => {
+    await install("growing", "replicas=1,tls.requireClientCertificates=true");
+    await refused(
+      "kubectl exec conclave-0 -- env -u ETCDCTL_CERT -u ETCDCTL_KEY conclave get app/greeting",
+      "certificate",
+    );
+    await follow("Grow from one member to three");
+    await settled(3);
+    await refused(`${UPGRADE} replicas=1`, "conclave member remove conclave-1");
+    await refused(
+      `${UPGRADE} tls.source=none,tls.requireClientCertificates=false`,
+      "cannot be changed to or from none",
+    );
+
+    await follow("Shrink from three members to one");
+    await settled(1);
+    expect(await memberIds()).toHaveLength(1);
+    // Removed members fail until their pods are deleted.
+    expect(kubelet.failures.splice(0).filter((each) => !/^conclave-[12] ended/.test(each))).toEqual(
+      [],
+    );
+    await follow("Grow from one member to three");
+    await survivesRestartAndLoss();
+    await applicationWrites();
+    await removeAll();
+  });
+
+  test("the CAs are changed in three steps, none of which can be skipped", async () => {
+    const notes = await install("rotating");
+    const trusted = () =>
+      Promise.all(
+        ["peer", "server"].map(async (side) =>
+          atob((await secret(`conclave-${side}-tls`))["ca.crt"]!),
+        ),
+      );
+    const old = await trusted();
+    for (const [LIST, skipping, refusal] of [
+      ["{1,2}", "{2,1}", /^conclave-setup.*conclave-peer-ca-2 is missing/],
+      ["{2,1}", "{2}", /^conclave-setup.*omits the CA that issued/],
+    ] as const) {
+      const [before, start] = [await trusted(), kubelet.lines.length];
+      await run(`${UPGRADE} tls.authorities=${skipping}`);
+      await printed(refusal, start);
+      expect(await trusted()).toEqual(before);
+      await follow("Change the CAs", { LIST });
+      await applicationWrites();
+      await startApplication(notes);
+    }
+    expect(kubelet.failures.splice(0).filter((each) => !each.startsWith("conclave-setup"))).toEqual(
+      [],
+    );
+    await follow("Change the CAs", { LIST: "{2}" });
+    await run("kubectl delete secret conclave-peer-ca conclave-server-ca");
+    await run("kubectl create job renew --from=cronjob/conclave-renew");
+    for (const [side, bundle] of (await trusted()).entries())
+      expect(bundle).not.toContain(old[side]);
+    await survivesRestartAndLoss();
+    await applicationWrites();
+    await removeAll();
+  });
+
+  test("the released StatefulSet keeps its members and keys under the current one, which can be scaled", async () => {
+    await enter("plain");
+    await run(`kubectl apply -f ${join(import.meta.dirname, "released-statefulset.yaml")}`);
+    await settled(3);
+    await conclave("put greeting hello");
+    const founders = await memberIds();
+    await follow("Without Helm");
+    await settled(3);
+    expect(await memberIds()).toEqual(founders);
+    await run("kubectl scale statefulset conclave --replicas=4");
+    await survivesRestartAndLoss(4);
+    expect(await conclave("get greeting")).toContain("hello");
+    await removeAll("kubectl delete -f examples/deploy/statefulset.yaml");
+  });
+
+  test("the API server accepts the longest release name, with optional settings", async () => {
+    await enter("long");
+    const values = join(network.directory, "values.json");
+    writeFileSync(
+      values,
+      JSON.stringify({
+        image: { repository: "conclave", digest: `sha256:${"0".repeat(64)}` },
+        imagePullSecrets: [{ name: "registry" }],
+        replicas: 7,
+        storage: { className: "fast" },
+        spread: { zones: "required" },
+        auth: { rootSecret: "own" },
+        extraArgs: ["--log-level=warn"],
+        podAnnotations: { team: "shop" },
+        nodeSelector: { pool: "system" },
+        tolerations: [{ key: "system", operator: "Exists" }],
+        priorityClassName: "high",
+        ...EXTENSIONS,
+      }),
+    );
+    const manifest = join(network.directory, "manifest.yaml");
+    writeFileSync(
+      manifest,
+      await run(`helm template 1.${"x".repeat(51)} ${join(DEPLOY, "chart")} -f ${values}`),
+    );
+    expect(await run(`kubectl apply --dry-run=server -f ${manifest}`)).toMatch(
+      /^cronjob.batch\/conclave-1-x+-\w{8}-renew created/m,
+    );
+  });
 });

@@ -1,10 +1,10 @@
 // Creates the passwords and CAs that do not exist yet, issues new certificates, and records that the cluster has formed.
 import { execFileSync } from "node:child_process";
-import { randomBytes } from "node:crypto";
+import { randomBytes, X509Certificate } from "node:crypto";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const { name, passwords, authorities } = JSON.parse(process.argv[2]);
+const { name, passwords, authorities, suffixes = [""] } = JSON.parse(process.argv[2]);
 const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env;
 const server = `https://${host.includes(":") ? `[${host}]` : host}:${port}`;
 const account = (file) =>
@@ -34,31 +34,64 @@ async function create(collection, objectName, fields) {
   console.log(`created ${objectName}`);
 }
 
-async function issue(authority, certificates) {
+const certificateIn = (secret, key) => new X509Certificate(atob(secret.data[key]));
+
+/** Members and clients load new files at different times, so the old and the new certificates must accept each other. */
+function checkChange(secretNames, stored, issued) {
+  const refuse = (problem) => {
+    throw new Error(`${problem}; see "Change the CAs" in the manual`);
+  };
+  const [signer, ...others] = stored.map((secret) => secret && certificateIn(secret, "tls.crt"));
+  if (signer === null)
+    refuse(
+      `the Secret ${secretNames[0]} is missing: restore it, or list a trusted CA first in tls.authorities`,
+    );
+  for (const secret of issued) {
+    const trusted = atob(secret.data["ca.crt"]).match(
+      /-----BEGIN [^-]+-----[^-]+-----END [^-]+-----/g,
+    );
+    if (!trusted.some((each) => new X509Certificate(each).publicKey.equals(signer.publicKey))) {
+      refuse(`${secret.metadata.name} does not trust ${secretNames[0]} yet`);
+    }
+    const current = certificateIn(secret, "tls.crt");
+    if (![signer, ...others].some((each) => each !== null && current.verify(each.publicKey))) {
+      refuse(`tls.authorities omits the CA that issued ${secret.metadata.name}`);
+    }
+  }
+}
+
+/** Runs `conclave certs` with a stored CA, or with a new one. Returns a function that reads the resulting files. */
+function runCerts(stored, names) {
   const directory = mkdtempSync("/tmp/certificates-");
-  const read = (file) => readFileSync(`${directory}/${file}`, "base64");
-  const pair = (file) => ({ "tls.crt": read(`${file}.crt`), "tls.key": read(`${file}.key`) });
-  const [stored, ...issued] = await Promise.all(
-    [authority, ...certificates.map(({ secret }) => secret)].map((secret) =>
-      request("GET", `${secrets}/${secret}`),
-    ),
-  );
   if (stored !== null) {
     writeFileSync(`${directory}/ca.crt`, stored.data["tls.crt"], "base64");
     writeFileSync(`${directory}/ca.key`, stored.data["tls.key"], "base64");
-  } else if (issued.some((secret) => secret !== null)) {
-    throw new Error(
-      `the Secret ${authority} is missing; restore it, because clients trust that CA`,
-    );
   }
+  execFileSync("conclave", ["certs", directory, ...names]);
+  return (file) => readFileSync(`${directory}/${file}`, "base64");
+}
+
+/** The first generation of the CA signs the certificates, and all generations are trusted. */
+async function issue(authority, certificates) {
+  const getAll = (names) => Promise.all(names.map((each) => request("GET", `${secrets}/${each}`)));
+  const secretNames = suffixes.map((suffix) => authority + suffix);
+  const stored = await getAll(secretNames);
+  const issued = await getAll(certificates.map(({ secret }) => secret));
+  const existing = issued.filter((secret) => secret !== null);
+  if (existing.length > 0) checkChange(secretNames, stored, existing);
   const names = certificates.map(({ commonName, hosts }) =>
     hosts.length === 0 ? commonName : `${commonName}=${hosts.join()}`,
   );
-  execFileSync("conclave", ["certs", directory, ...names]);
+  const readers = stored.map((secret) => runCerts(secret, names));
+  const pair = (read, file) => ({ "tls.crt": read(`${file}.crt`), "tls.key": read(`${file}.key`) });
   const type = "kubernetes.io/tls";
-  if (stored === null) await create(secrets, authority, { type, data: pair("ca") });
+  for (const [index, read] of readers.entries()) {
+    if (stored[index] === null)
+      await create(secrets, secretNames[index], { type, data: pair(read, "ca") });
+  }
+  const bundle = btoa(readers.map((read) => `${atob(read("ca.crt")).trim()}\n`).join(""));
   for (const [index, { secret, commonName }] of certificates.entries()) {
-    const data = { ...pair(commonName), "ca.crt": read("ca.crt") };
+    const data = { ...pair(readers[0], commonName), "ca.crt": bundle };
     if (issued[index] === null) await create(secrets, secret, { type, data });
     else await request("PUT", `${secrets}/${secret}`, { ...issued[index], data });
   }

@@ -13,6 +13,26 @@ app.kubernetes.io/name: conclave
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
+{{/* Takes the root, and optionally an object's own labels and annotations. The chart's labels take precedence, because selectors use them. */}}
+{{- define "conclave.metadata" -}}
+{{- $root := first . }}
+{{- $own := concat (rest .) (list dict dict) -}}
+labels: {{- merge (include "conclave.labels" $root | fromYaml) (index $own 0 | default dict) ($root.Values.commonLabels | default dict) | toYaml | nindent 2 }}
+{{- with merge dict (index $own 1 | default dict) ($root.Values.commonAnnotations | default dict) }}
+annotations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* Takes the root and a value, which may contain templates. */}}
+{{- define "conclave.render" -}}
+{{- $value := last . -}}
+{{ tpl (kindIs "string" $value | ternary $value (toYaml $value)) (first .) }}
+{{- end }}
+
+{{- define "conclave.serviceAccount" -}}
+{{- with .Values.serviceAccount }}{{ .name | default (ternary (include "conclave.name" $) "" (not (not .create))) }}{{ end }}
+{{- end }}
+
 {{- define "conclave.scheme" -}}
 {{ ternary "http" "https" (eq .Values.tls.source "none") }}
 {{- end }}
@@ -88,10 +108,9 @@ securityContext: {{- toYaml $context | nindent 2 }}
 {{- define "conclave.containerSettings" -}}
 image: {{ include "conclave.image" . | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
-securityContext:
-  readOnlyRootFilesystem: true
-  allowPrivilegeEscalation: false
-  capabilities: { drop: [ALL] }
+{{- $context := dict "readOnlyRootFilesystem" true "allowPrivilegeEscalation" false "capabilities" (dict "drop" (list "ALL")) }}
+{{- range $key, $value := .Values.containerSecurityContext }}{{ $_ := set $context $key $value }}{{ end }}
+securityContext: {{- toYaml $context | nindent 2 }}
 {{- end }}
 
 {{- define "conclave.path" -}}

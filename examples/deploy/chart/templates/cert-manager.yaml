@@ -4,7 +4,7 @@ apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
   name: {{ $name }}-self-signed
-  labels: {{- include "conclave.labels" . | nindent 4 }}
+  {{- include "conclave.metadata" (list .) | nindent 2 }}
 spec:
   selfSigned: {}
 {{- range $authority, $certificates := include "conclave.certificates" . | fromYaml }}
@@ -17,7 +17,7 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: {{ $authority }}
-  labels: {{- include "conclave.labels" $ | nindent 4 }}
+  {{- include "conclave.metadata" (list $) | nindent 2 }}
 spec:
   secretName: {{ $authority }}
   commonName: {{ $authority }}
@@ -31,7 +31,7 @@ apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
   name: {{ $authority }}
-  labels: {{- include "conclave.labels" $ | nindent 4 }}
+  {{- include "conclave.metadata" (list $) | nindent 2 }}
 spec:
   ca: { secretName: {{ $authority }} }
 {{- end }}
@@ -41,7 +41,7 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: {{ .secret }}
-  labels: {{- include "conclave.labels" $ | nindent 4 }}
+  {{- include "conclave.metadata" (list $) | nindent 2 }}
 spec:
   secretName: {{ .secret }}
   commonName: {{ .commonName }}

@@ -24,9 +24,41 @@
 {{- if eq .Values.auth.username "root" }}
 {{- fail "auth.username names the application's user, and cannot be root" }}
 {{- end }}
+{{- if and (ne $tls.source "generated") (ne (toJson ($tls.authorities | default (list 1))) "[1]") }}
+{{- fail "tls.authorities requires tls.source=generated" }}
+{{- end }}
+{{- if and .Values.backups.copyTo (not .Values.backups.enabled) }}
+{{- fail "backups.copyTo requires backups.enabled" }}
+{{- end }}
+{{- if and .Values.storage.existingClaim (ne (int .Values.replicas) 1) }}
+{{- fail (printf "storage.existingClaim requires replicas=1, because members cannot share their data. For more, create the claims data-%s-0, data-%s-1 and so on" $name $name) }}
+{{- end }}
+{{- if or (.Values.commonLabels).app (.Values.podLabels).app }}
+{{- fail "commonLabels and podLabels cannot set the label app, which selects the members" }}
+{{- end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- if lt (int64 $.Values.replicas) (int64 .spec.replicas) }}
-{{- fail (printf "replicas=%v would stop some of the %v members, and could lose their majority. First remove the last member with `conclave member remove` and `kubectl scale`, and repeat that as needed" $.Values.replicas .spec.replicas) }}
+{{- $replicas := int $.Values.replicas }}
+{{- if lt $replicas (int .spec.replicas) }}
+{{- /* A removed member is never ready. */}}
+{{- range $index := until (int .spec.replicas) }}
+{{- $isReady := false }}
+{{- range ((lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name $index)).status).conditions }}
+{{- if eq .type "Ready" }}{{ $isReady = eq .status "True" }}{{ end }}
+{{- end }}
+{{- if and $isReady (ge $index $replicas) }}
+{{- fail (printf "replicas=%d would stop %s-%d, and could lose the majority. First run `conclave member remove %s-%d`, and wait until that pod is not ready" $replicas $name $index $name $index) }}
+{{- else if and (not $isReady) (lt $index $replicas) }}
+{{- fail (printf "replicas=%d could lose the majority, because %s-%d is not ready" $replicas $name $index) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $container := first .spec.template.spec.containers }}
+{{- $ready := int (.status).readyReplicas }}
+{{- if and (not $container.lifecycle) (eq (toString .status.currentRevision) (toString .status.updateRevision)) (lt $ready (min $replicas .spec.replicas)) (gt (mul 2 $ready) (int .spec.replicas)) }}
+{{- fail "a member is down, and the pods of the installed chart do not wait for it before they stop. Repair or replace that member first" }}
+{{- end }}
+{{- if and $image.digest (hasSuffix $image.digest $container.image) $image.tag (not (contains (printf ":%s@" $image.tag) $container.image)) }}
+{{- fail "image.tag has changed, but image.digest has not, so the members would keep their image. Set image.digest to the new digest, or to an empty string" }}
 {{- end }}
 {{- if not (contains (print "--listen-peer-urls=" (include "conclave.scheme" $) ":") (toJson .spec.template)) }}
 {{- fail "tls.source cannot be changed to or from none, because the members have stored their URLs. Install a new release, and restore a backup into it" }}

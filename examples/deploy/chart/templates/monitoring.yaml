@@ -1,12 +1,12 @@
 {{- if .Values.monitoring.enabled }}
 {{- $name := include "conclave.name" . }}
 {{- $job := printf "conclave/%s/%s" .Release.Namespace $name }}
-{{- $labels := merge (include "conclave.labels" . | fromYaml) .Values.monitoring.labels -}}
+{{- $metadata := include "conclave.metadata" (list . .Values.monitoring.labels) -}}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ $name }}
-  labels: {{- toYaml $labels | nindent 4 }}
+  {{- $metadata | nindent 2 }}
 spec:
   selector:
     # Not app.kubernetes.io/instance, which Argo CD may overwrite.
@@ -23,6 +23,6 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ $name }}
-  labels: {{- toYaml $labels | nindent 4 }}
+  {{- $metadata | nindent 2 }}
 spec: {{- .Files.Get "files/alerts.yaml" | replace `job=~".*(conclave|etcd).*"` (printf "job=%q" $job) | fromYaml | toYaml | nindent 2 }}
 {{- end }}

@@ -2,9 +2,9 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ include "conclave.name" . }}-scripts
-  labels: {{- include "conclave.labels" . | nindent 4 }}
+  {{- include "conclave.metadata" (list .) | nindent 2 }}
 data:
-  {{- (.Files.Glob (ternary "scripts/*" "scripts/start-member" .Values.setupJob)).AsConfig | nindent 2 }}
+  {{- (.Files.Glob (ternary "scripts/*" "scripts/{start-member,restore-backup,check-others.mjs,delay-stop.mjs,p*.mjs}" .Values.setupJob)).AsConfig | nindent 2 }}
   {{- with .Values.auth }}
   {{- if .enabled }}
   users: |

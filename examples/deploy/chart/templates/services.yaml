@@ -4,8 +4,11 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
-  labels: {{- include "conclave.labels" . | nindent 4 }}
+  {{- include "conclave.metadata" (list . dict (.Values.service).annotations) | nindent 2 }}
 spec:
+  {{- with (.Values.service).type }}
+  type: {{ . }}
+  {{- end }}
   selector: { app: {{ $name }} }
   ports:
     - { name: client, port: 2379 }
@@ -15,9 +18,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-members
-  labels: {{- include "conclave.labels" . | nindent 4 }}
-    app: {{ $name }}
-    app.kubernetes.io/component: members
+  {{- include "conclave.metadata" (list . (dict "app" $name "app.kubernetes.io/component" "members")) | nindent 2 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

@@ -7,18 +7,20 @@
 {{- end }}
 {{- $authorities := ternary (include "conclave.certificates" . | fromYaml) dict (eq .Values.tls.source "generated") }}
 {{- $secrets := $passwords }}
+{{- $suffixes := list }}
+{{- range .Values.tls.authorities | default (list 1) }}{{ $suffixes = append $suffixes (ternary "" (print "-" (int .)) (eq (int .) 1)) }}{{ end }}
 {{- range $authority, $certificates := $authorities }}
-{{- $secrets = append $secrets $authority }}
+{{- range $suffixes }}{{ $secrets = append $secrets (print $authority .) }}{{ end }}
 {{- range $certificates }}{{ $secrets = append $secrets .secret }}{{ end }}
 {{- end }}
-{{- $plan := dict "name" $name "passwords" $passwords "authorities" $authorities }}
+{{- $plan := dict "name" $name "passwords" $passwords "authorities" $authorities "suffixes" $suffixes }}
 {{- $job := include "conclave.setupJob" (dict "root" . "plan" $plan) -}}
 
 {{- define "conclave.setupJob" -}}
 backoffLimit: 20
 template:
   metadata:
-    labels: {{- include "conclave.labels" .root | nindent 6 }}
+    {{- include "conclave.metadata" (list .root) | nindent 4 }}
   spec:
     {{- include "conclave.podSettings" .root | nindent 4 }}
     serviceAccountName: {{ .plan.name }}-setup
@@ -52,13 +54,13 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ $name }}-setup
-  labels: {{- include "conclave.labels" . | nindent 4 }}
+  {{- include "conclave.metadata" (list .) | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $name }}-setup
-  labels: {{- include "conclave.labels" . | nindent 4 }}
+  {{- include "conclave.metadata" (list .) | nindent 2 }}
 rules:
   - { apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get] }
   - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-scripts], verbs: [get] }
@@ -75,7 +77,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: {{ $name }}-setup
-  labels: {{- include "conclave.labels" . | nindent 4 }}
+  {{- include "conclave.metadata" (list .) | nindent 2 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-setup }
 subjects:
   - { kind: ServiceAccount, name: {{ $name }}-setup }
@@ -85,7 +87,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   name: {{ $name }}-setup-{{ sha256sum $job | trunc 8 }}
-  labels: {{- include "conclave.labels" . | nindent 4 }}
+  {{- include "conclave.metadata" (list .) | nindent 2 }}
 spec: {{- $job | nindent 2 }}
 {{- if $authorities }}
 ---
@@ -94,7 +96,7 @@ apiVersion: batch/v1
 kind: CronJob
 metadata:
   name: {{ $name }}-renew
-  labels: {{- include "conclave.labels" . | nindent 4 }}
+  {{- include "conclave.metadata" (list .) | nindent 2 }}
 spec:
   schedule: "0 3 1 * *"
   concurrencyPolicy: Replace

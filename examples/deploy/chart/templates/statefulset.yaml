@@ -14,7 +14,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
-  labels: {{- include "conclave.labels" . | nindent 4 }}
+  {{- include "conclave.metadata" (list .) | nindent 2 }}
 spec:
   serviceName: {{ $name }}-members
   replicas: {{ .Values.replicas }}
@@ -24,17 +24,24 @@ spec:
     matchLabels: { app: {{ $name }} }
   template:
     metadata:
-      labels: {{- include "conclave.labels" . | nindent 8 }}
-        app: {{ $name }}
-      {{- with .Values.podAnnotations }}
-      annotations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "conclave.metadata" (list . (merge (dict "app" $name) (.Values.podLabels | default dict)) .Values.podAnnotations) | nindent 6 }}
     spec:
       {{- include "conclave.podSettings" . | nindent 6 }}
-      automountServiceAccountToken: false
-      # On SIGTERM a member transfers the leadership first, and stops in about a second.
-      terminationGracePeriodSeconds: 30
+      {{- with include "conclave.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
+      automountServiceAccountToken: {{ .Values.automountServiceAccountToken | default false }}
+      # The limit of the preStop hook. On SIGTERM a member transfers the leadership first, and stops in about a second.
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | default 86400 | int }}
+      {{- if .Values.sidecars }}
+      # As process 1, a program without a handler would ignore SIGTERM, and delay the pod for that whole time.
+      shareProcessNamespace: true
+      {{- end }}
       affinity:
+        {{- with .Values.affinity }}
+        {{- include "conclave.render" (list $ .) | nindent 8 }}
+        {{- end }}
+        {{- if not (hasKey (.Values.affinity | default dict) "podAntiAffinity") }}
         podAntiAffinity:
           {{- if eq .Values.spread.nodes "required" }}
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -49,12 +56,20 @@ spec:
                 labelSelector:
                   matchLabels: { app: {{ $name }} }
           {{- end }}
+        {{- end }}
       topologySpreadConstraints:
+        {{- with .Values.topologySpreadConstraints }}
+        {{- include "conclave.render" (list $ .) | nindent 8 }}
+        {{- else }}
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (eq .Values.spread.zones "required") }}
           labelSelector:
             matchLabels: { app: {{ $name }} }
+        {{- end }}
+      {{- with .Values.initContainers }}
+      initContainers: {{- include "conclave.render" (list $ .) | nindent 8 }}
+      {{- end }}
       containers:
         - name: conclave
           {{- include "conclave.containerSettings" . | nindent 10 }}
@@ -92,6 +107,26 @@ spec:
               valueFrom:
                 secretKeyRef: { name: {{ include "conclave.rootSecret" . | quote }}, key: password }
             {{- end }}
+            {{- with .Values.backups.copyTo }}
+            - { name: ETCD_SNAPSHOT_COPY_TO, value: {{ quote . }} }
+            {{- end }}
+            {{- with .Values.extraEnvVars }}
+            {{- include "conclave.render" (list $ .) | nindent 12 }}
+            {{- end }}
+          {{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret }}
+          envFrom:
+            {{- with .Values.extraEnvVarsCM }}
+            - configMapRef: { name: {{ tpl . $ | quote }} }
+            {{- end }}
+            {{- with .Values.extraEnvVarsSecret }}
+            - secretRef: { name: {{ tpl . $ | quote }} }
+            {{- end }}
+          {{- end }}
+          lifecycle:
+            # Keeps the member running while another one is down.
+            preStop:
+              exec:
+                command: [node, /opt/scripts/delay-stop.mjs, "{{ int .Values.readinessDelaySeconds }}", /proc/1/fd/2]
           command: [/opt/scripts/start-member]
           args:
             - serve
@@ -145,10 +180,12 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 1800
+            terminationGracePeriodSeconds: 30
           livenessProbe:
             httpGet: { path: /livez, port: metrics }
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 30
           readinessProbe:
             httpGet: { path: /readyz, port: metrics }
             {{- with .Values.readinessDelaySeconds }}
@@ -169,6 +206,12 @@ spec:
             {{- if .Values.auth.enabled }}
             - { name: passwords, mountPath: /etc/conclave/passwords }
             {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- include "conclave.render" (list $ .) | nindent 12 }}
+            {{- end }}
+        {{- with .Values.sidecars }}
+        {{- include "conclave.render" (list $ .) | nindent 8 }}
+        {{- end }}
       volumes:
         # The modes are decimal: 365 is 0555, and 288 is 0440.
         - name: scripts
@@ -187,17 +230,27 @@ spec:
               - secret: { name: {{ include "conclave.rootSecret" . | quote }}, items: [{ key: password, path: root }] }
               - secret: { name: {{ include "conclave.appSecret" . | quote }}, items: [{ key: password, path: app }] }
         {{- end }}
+        {{- $claims := dict "data" .Values.storage "backups" .Values.backups.storage }}
+        {{- $templates := list }}
+        {{- range ternary (list "data" "backups") (list "data") .Values.backups.enabled }}
+        {{- if (get $claims .).existingClaim }}
+        - name: {{ . }}
+          persistentVolumeClaim: { claimName: {{ (get $claims .).existingClaim | quote }} }
+        {{- else }}
+        {{- $templates = append $templates . }}
+        {{- end }}
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- include "conclave.render" (list $ .) | nindent 8 }}
+        {{- end }}
+  {{- with $templates }}
   # The API server adds apiVersion and kind, which Argo CD would report as a difference.
   volumeClaimTemplates:
+    {{- range . }}
     - apiVersion: v1
       kind: PersistentVolumeClaim
       metadata:
-        name: data
-      spec: {{- include "conclave.claim" .Values.storage | nindent 8 }}
-    {{- if .Values.backups.enabled }}
-    - apiVersion: v1
-      kind: PersistentVolumeClaim
-      metadata:
-        name: backups
-      spec: {{- include "conclave.claim" .Values.backups.storage | nindent 8 }}
+        name: {{ . }}
+      spec: {{- include "conclave.claim" (get $claims .) | nindent 8 }}
     {{- end }}
+  {{- end }}

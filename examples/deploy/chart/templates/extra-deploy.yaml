@@ -1,0 +1,4 @@
+{{- range .Values.extraDeploy }}
+---
+{{ include "conclave.render" (list $ .) }}
+{{- end }}
