@@ -139,7 +139,7 @@ test.skipIf(missingForCopies !== "")(
     {
       await using client = await project.connectWhenHealthy();
       await client.kv.put("order", "paid");
-      fence = await client.locks.request("payout", (lock) => lock.fence);
+      fence = await client.locks.request("payout", (lock) => Number(lock.fence));
     }
     // Without earlier backups, a member writes one when it starts.
     await stop(members);
@@ -174,7 +174,9 @@ test.skipIf(missingForCopies !== "")(
     project.up();
     await using client = await project.connectWhenHealthy();
     expect(await client.kv.get("order")).toMatchObject({ text: "paid" });
-    expect(await client.locks.request("payout", (lock) => lock.fence)).toBeGreaterThan(fence);
+    expect(await client.locks.request("payout", (lock) => Number(lock.fence))).toBeGreaterThan(
+      fence,
+    );
   },
   6 * PATIENCE_MS,
 );

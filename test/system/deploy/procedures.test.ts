@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { connect } from "node:tls";
+import { type Client, connect as connectClient } from "@conclave/client";
 import { afterAll, beforeAll, describe, expect, onTestFailed, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { isInHistory } from "../../support/built-release.ts";
@@ -109,11 +110,33 @@ async function refused(line: string, message: string): Promise<void> {
   expect(code, line).not.toBe(0);
 }
 
-const conclave = (args: string, pod = "conclave-0"): Promise<string> =>
-  run(`kubectl exec ${pod} -- /opt/conclave/node_modules/.bin/conclave ${args}`);
+/** Connects to one pod as `conclave` in that pod would, but without that command's time limit. */
+async function through<T>(pod: string, use: (client: Client) => Promise<T>): Promise<T> {
+  const address = `127.0.0.1:${await kubelet.forward(pod, 2379)}`;
+  if (namespace === "plain") {
+    await using client = await connectClient(address, { timeout: PATIENCE_MS });
+    return await use(client);
+  }
+  const [files, { password = "" }] = [
+    await secret("conclave-server-tls"),
+    await secret("conclave-root"),
+  ];
+  const [ca = "", cert = "", key = ""] = ["ca.crt", "tls.crt", "tls.key"].map((name) =>
+    atob(files[name]!),
+  );
+  await using client = await connectClient(`https://${address}`, {
+    tls: { ca, cert, key },
+    auth: { username: "root", password: atob(password) },
+    timeout: PATIENCE_MS,
+  });
+  return await use(client);
+}
 
-const memberIds = async (): Promise<string[]> =>
-  JSON.parse(await conclave("member list -w json")).map(({ id }: { id: string }) => id);
+const put = (key: string, value: string, pod = "conclave-0") =>
+  through(pod, ({ kv }) => kv.put(key, value));
+const read = async (key: string) => (await through("conclave-0", ({ kv }) => kv.get(key)))?.text;
+const memberIds = async () =>
+  (await through("conclave-0", ({ admin }) => admin.members())).map(({ id }) => id);
 
 const get = <T>(path: string): Promise<T> =>
   plane.call("GET", `/api/v1/namespaces/${namespace}/${path}`);
@@ -265,7 +288,7 @@ async function survivesRestartAndLoss(members = 3): Promise<void> {
   await run("kubectl rollout restart statefulset conclave");
   await settled(members);
   await takeDown("conclave-0");
-  await conclave("put survived yes", "conclave-1");
+  await put("survived", "yes", "conclave-1");
   kubelet.held.clear();
   await settled(members);
   expect(await memberIds()).toEqual(ids);
@@ -343,7 +366,7 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
     const start = kubelet.lines.length;
     await apply("v2");
     await printed(/^conclave-2: conclave-2 keeps running/, start);
-    await conclave("put during upgrade", "conclave-1");
+    await put("during", "upgrade", "conclave-1");
     const stops = () =>
       kubelet.lines.slice(start).filter((line) => /^conclave-\d: .*\bstopping\b/.test(line));
     expect(stops()).toEqual([]);
@@ -406,7 +429,7 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
 
   test("a lost majority is recovered from the survivor, beside which no backup is restored", async () => {
     await install("recovering");
-    await conclave("put app/latest unsaved");
+    await put("app/latest", "unsaved");
     // In a new installation, two members without data are a majority, and the only member that could reject them is down.
     await run("helm uninstall conclave");
     await withoutMembers();
@@ -419,7 +442,7 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
     await refused("kubectl exec conclave-0 -- restore-backup", "conclave-2 has data");
     await follow("Recover from a lost majority");
     await settled(3);
-    expect(await conclave("get app/latest")).toContain("unsaved");
+    expect(await read("app/latest")).toBe("unsaved");
     await survivesRestartAndLoss();
     await applicationWrites();
     await removeAll();
@@ -432,7 +455,7 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
     await refused(restore, "conclave-0 has data");
     await run("kubectl exec conclave-0 -- cp /opt/scripts/users /backups/damaged.db");
     await refused(`${check} /backups/damaged.db`, "damaged.db");
-    await conclave("snapshot save /backups/chosen.db");
+    await run("kubectl exec conclave-0 -- conclave snapshot save /backups/chosen.db");
     await refused(`${check} --revision 1000000`, "does not contain revision");
 
     const start = kubelet.lines.length;
@@ -461,7 +484,7 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
       writeFileSync(join(network.directory, "bucket.env"), bucket.settings);
       const REMOTE = `${bucket.server.remote}/shop`;
       const notes = await install("lost", "backups.incrementalInterval=20s");
-      await conclave("put app/order paid");
+      await put("app/order", "paid");
       await startApplication(notes);
       const afterOrder = lastFence();
       await follow("Copy backups to a bucket", { REMOTE });
@@ -486,7 +509,7 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
       expect(commands[4]).toBe("kubectl rollout restart deployment $APPLICATION");
       await startApplication(newNotes);
       expect(lastFence()).toBeGreaterThan(fence);
-      expect(await conclave("get app/order")).toContain("paid");
+      expect(await read("app/order")).toBe("paid");
       await survivesRestartAndLoss();
       expect(await run("kubectl exec conclave-0 -- restore-backup --check")).toContain(
         "can be restored",
@@ -560,14 +583,14 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
     await enter("plain");
     await run(`kubectl apply -f ${join(import.meta.dirname, "released-statefulset.yaml")}`);
     await settled(3);
-    await conclave("put greeting hello");
+    await put("greeting", "hello");
     const founders = await memberIds();
     await follow("Without Helm");
     await settled(3);
     expect(await memberIds()).toEqual(founders);
     await run("kubectl scale statefulset conclave --replicas=4");
     await survivesRestartAndLoss(4);
-    expect(await conclave("get greeting")).toContain("hello");
+    expect(await read("greeting")).toBe("hello");
     await removeAll("kubectl delete -f examples/deploy/statefulset.yaml");
   });
 
