@@ -1,6 +1,11 @@
+import { join } from "node:path";
 import { testSeeds } from "@conclave/base/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { eventually } from "../support/eventually.ts";
+import { ProcessCluster } from "../support/process-cluster.ts";
+import { RawClient } from "../support/raw-client.ts";
 import { conclaveServer } from "../support/tools.ts";
+import { ClockShift, findFaketime } from "./clock-shift.ts";
 import { FAULT_KINDS, turnEveryOf } from "./faults/plan.ts";
 import { Launcher } from "./launch.ts";
 import { ABSENCES } from "./measurements/disruption.ts";
@@ -31,13 +36,6 @@ const REPLACEMENTS_SEED = 23;
 
 /** For one trial and the restart that follows it, on a busy machine. */
 const TRIAL_TIMEOUT_MS = 30_000;
-/** Far above the goals, because the machine may be busy. `npm run chaos` checks the goals. */
-const FAILOVER_MS_MAX = 10_000;
-const HAND_OVER_MS_MAX = 1_000;
-/** The default call timeout, which a client reaches if it stays with the bad member. The simulator checks the goal of 1.5 s. */
-const STALL_MS_MAX = 5_000;
-/** Far above the session margin plus the longest reconnection backoff, and far below the TTL of the revived leases. */
-const RESTORE_STALL_MS_MAX = 45_000;
 
 const seeds = testSeeds(FIRST_SEED, DEFAULT_RUNS);
 const { faults, holdMsMax, trials, isBrief, isPrinting, isReporting } = settings;
@@ -55,6 +53,8 @@ const printed = (line: string) => {
   if (isPrinting) console.log(line);
 };
 
+// These tests assert no times. `npm run chaos` reports them, and the simulation asserts the limits: members/failover.test.ts and
+// client/bad-member.test.ts.
 describe.skipIf(missing !== null)(`member processes on an unreliable network${because}`, () => {
   let launcher: Launcher;
   beforeAll(async () => {
@@ -128,14 +128,13 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
   );
 
   test(
-    `writes resume soon after the leader is killed (${trials} trials)`,
+    `writes resume after the leader is killed (${trials} trials)`,
     async () => {
       const report = await launcher.launch("failover", { trials }, trials * TRIAL_TIMEOUT_MS);
       const { timesMs } = report;
       results.failover = report;
       printed(`failover ${summaryOf(timesMs)}`);
       expect(timesMs).toHaveLength(trials);
-      expect(Math.max(...timesMs)).toBeLessThan(FAILOVER_MS_MAX);
     },
     trials * TRIAL_TIMEOUT_MS,
   );
@@ -147,7 +146,6 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
       results.handOver = report;
       printed(`hand-over ${summaryOf(report.gapsMs)}`);
       expect(report.failures).toEqual([]);
-      expect(Math.max(...report.gapsMs)).toBeLessThan(HAND_OVER_MS_MAX);
     },
     trials * TRIAL_TIMEOUT_MS,
   );
@@ -175,8 +173,6 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
       for (const { role, fault, longestMs } of stalls) {
         printed(`${role} ${fault}: longest stall ${longestMs} ms`);
       }
-      const limitsMs = { follower: STALL_MS_MAX, leader: FAILOVER_MS_MAX };
-      expect(stalls.filter(({ role, longestMs }) => longestMs >= limitsMs[role])).toEqual([]);
       expect(stalls.filter(({ lostSessions }) => lostSessions > 0)).toEqual([]);
     },
     stallTrials * RUN_TIMEOUT_MS,
@@ -190,12 +186,26 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
       const stallsMs = await launcher.launch("restore", { trials: restores }, timeoutMs);
       printed(`stall after a restore: ${summaryOf(stallsMs)}`);
       expect(stallsMs).toHaveLength(restores);
-      expect(Math.max(...stallsMs)).toBeLessThan(RESTORE_STALL_MS_MAX);
     },
     restores * 2 * RUN_TIMEOUT_MS,
   );
 
-  test.skipIf(!hasFaketime())("wall clocks jump in some of the runs (libfaketime)", () => {
-    expect(hasFaketime()).toBe(true);
-  });
+  test.skipIf(!hasFaketime())(
+    "a clock step moves the wall clock of a running member, and expires no lease (libfaketime)",
+    async () => {
+      await using cluster = await ProcessCluster.create();
+      const clock = new ClockShift(findFaketime()!, join(cluster.directory, "time"));
+      const member = cluster.reconfigure("m1", { env: clock.env });
+      await member.restart();
+      using client = new RawClient(member.endpoint);
+      const { ID } = await client.call("Lease.LeaseGrant", { TTL: 600 });
+      clock.set(3_600);
+      await eventually(async () => {
+        const { headers } = await fetch(`http://${member.endpoint}/version`, { method: "HEAD" });
+        expect(Date.parse(headers.get("date") ?? "") - Date.now()).toBeGreaterThan(3_000_000);
+      }, TRIAL_TIMEOUT_MS);
+      expect((await client.call("Lease.LeaseTimeToLive", { ID })).TTL).toBeGreaterThan(0);
+    },
+    RUN_TIMEOUT_MS,
+  );
 });

@@ -117,9 +117,9 @@ export class MemberProcess {
   async signal(signal: NodeJS.Signals): Promise<number | null> {
     const child = this.#child;
     if (child === undefined || !this.running) return child?.exitCode ?? null;
-    const exit = once(child, "exit");
     child.kill(signal);
     if (signal === "SIGSTOP" || signal === "SIGCONT") return null;
+    const exit = once(child, "exit");
     const timer = setTimeout(() => child.kill("SIGKILL"), EXIT_TIMEOUT_MS);
     await exit;
     clearTimeout(timer);

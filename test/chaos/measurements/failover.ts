@@ -16,7 +16,7 @@ export interface FailoverReport {
 }
 
 const WRITERS = 4;
-const NEXT_WRITE_MS_MAX = 30_000;
+export const NEXT_WRITE_MS_MAX = 30_000;
 
 /** Three members with default settings. */
 export const DEFAULT_CLUSTER = {
@@ -46,9 +46,10 @@ export async function failover(options: MeasurementOptions): Promise<FailoverRep
   return { timesMs };
 }
 
-function firstSince({ acknowledged }: Writers, sinceMs: number): number {
+/** When a write that was sent at `sinceMs` or later was first acknowledged. */
+export function firstSince({ acknowledged }: Writers, sinceMs: number): number {
   const times = acknowledged.filter(({ invokedMs }) => invokedMs >= sinceMs);
   if (times.length === 0)
-    throw new Error("inconclusive: no write was acknowledged after the leader was killed");
+    throw new Error("inconclusive: no write was acknowledged after the leader ended");
   return Math.min(...times.map(({ ackedMs }) => ackedMs));
 }

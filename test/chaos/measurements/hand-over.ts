@@ -1,6 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { eventually } from "../../support/eventually.ts";
 import { ChaosCluster } from "../cluster.ts";
-import { DEFAULT_CLUSTER, type MeasurementOptions } from "./failover.ts";
+import {
+  DEFAULT_CLUSTER,
+  firstSince,
+  type MeasurementOptions,
+  NEXT_WRITE_MS_MAX,
+} from "./failover.ts";
 import { Writers } from "./writers.ts";
 
 export interface HandOverReport {
@@ -13,10 +19,13 @@ export interface HandOverReport {
 const WRITERS = 8;
 /** Lets a restarted member settle. */
 const REST_MS = 500;
+/** A hand-over is abandoned after an election timeout, which a stalled machine must not reach. */
+const BRIEF_TIMING = { electionTimeoutMs: 4_000 };
 
 /** Measures write gaps and failures while the leader shuts down gracefully. */
 export async function handOver(options: MeasurementOptions): Promise<HandOverReport> {
-  await using cluster = await ChaosCluster.start({ ...options, ...DEFAULT_CLUSTER });
+  const timing = options.isBrief ? BRIEF_TIMING : {};
+  await using cluster = await ChaosCluster.start({ ...options, ...DEFAULT_CLUSTER, ...timing });
   await using writers = await Writers.start(cluster.endpoints, WRITERS, options.isBrief);
   const gapsMs: number[] = [];
   for (let trial = 0; trial < options.trials; trial += 1) {
@@ -27,7 +36,7 @@ export async function handOver(options: MeasurementOptions): Promise<HandOverRep
     const code = await leader.process.terminate();
     const toMs = performance.now();
     if (code !== 0) throw new Error(`${leader.name} exited with code ${code} after SIGTERM`);
-    await sleep(REST_MS);
+    await eventually(() => firstSince(writers, toMs), NEXT_WRITE_MS_MAX);
     writers.isSlow = options.isBrief;
     gapsMs.push(longestGap(writers, fromMs, toMs));
     await leader.process.restart();
@@ -44,7 +53,5 @@ function longestGap({ acknowledged }: Writers, fromMs: number, toMs: number): nu
     const [before = 0, after = 0] = [times[at - 1], times[at]];
     if (after >= fromMs && before <= toMs) longest = Math.max(longest, after - before);
   }
-  if ((times.at(-1) ?? 0) < toMs)
-    throw new Error("inconclusive: no write was acknowledged afterwards");
   return Math.round(longest);
 }

@@ -15,13 +15,15 @@ import { DEFAULT_CLUSTER, type MeasurementOptions } from "./failover.ts";
 const CLIENTS = 6;
 /** Rounds of each client during a fault. Together they take longer than one renewal period. */
 const ROUNDS = { count: 12, pauseMs: 300 };
-const BRIEF_ROUNDS = { count: 5, pauseMs: 800 };
+const BRIEF_ROUNDS = { count: 5, pauseMs: 900 };
+/** Leaves room for a stalled machine. A client that stays with the bad member still times out, or loses its session. */
+const BRIEF_CLIENT = { timeout: "15s", session: { ttl: "12s", margin: "1s" } } as const;
 /** At the throttled rate, a snapshot of this many values takes ten minutes. */
 const LARGE_VALUES = 6;
 const LARGE_VALUE_BYTES = 1_000_000;
 const THROTTLED_BYTES_PER_SECOND = 10_000;
 /** Only detects hangs. */
-const WAIT_MS = 60_000;
+const WAIT_MS = 120_000;
 
 /** Starts a fault, and resolves with the function that ends it. */
 type Impair = (cluster: ChaosCluster, member: ChaosMember) => Promise<() => Promise<void>>;
@@ -115,7 +117,9 @@ export async function stalls(options: MeasurementOptions): Promise<readonly Stal
   for (let trial = 0; trial < options.trials; trial += 1) {
     const { role, fault } = STALL_TRIALS[trial % STALL_TRIALS.length]!;
     const clients = await Promise.all(
-      Array.from({ length: CLIENTS }, () => connect(cluster.endpoints)),
+      Array.from({ length: CLIENTS }, () =>
+        connect(cluster.endpoints, options.isBrief ? BRIEF_CLIENT : {}),
+      ),
     );
     const rounds = await Promise.all(
       clients.map((client, at) => prepare(client, `${trial}-${at}`, cluster.endpoints[at], pace)),

@@ -10,7 +10,7 @@ export interface Acknowledged {
 /** Between the writes of a slow writer. */
 const PAUSE_MS = 100;
 
-/** Writers that put values in a loop, using an SDK client with default options, and record the results. */
+/** Writers that put values in a loop, using an SDK client, and record the results. Slow ones have a long timeout, for a busy machine. */
 export class Writers implements AsyncDisposable {
   readonly acknowledged: Acknowledged[] = [];
   /** The errors of failed writes. */
@@ -32,7 +32,7 @@ export class Writers implements AsyncDisposable {
     count: number,
     isSlow: boolean,
   ): Promise<Writers> {
-    return new Writers(await connect(endpoints), count, isSlow);
+    return new Writers(await connect(endpoints, isSlow ? { timeout: "15s" } : {}), count, isSlow);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
