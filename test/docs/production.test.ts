@@ -57,8 +57,6 @@ test.skipIf(missing !== "")(
     const steps = [
       init!,
       install!,
-      // On a busy machine, the first sign-in can take longer than the default timeout.
-      check(`sed -i 's/"namespace"/"timeout": "60s", &/' cluster/app.json`, ""),
       check(
         `mkdir node_modules; ln -s '${root}' node_modules/conclave
         '${process.execPath}' --input-type=module <<'END'\n${program}\nEND`,

@@ -1,15 +1,20 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFailed, test } from "vitest";
+import { eventually } from "../../support/eventually.ts";
 import { separateHosts } from "../../support/hosts/network.ts";
+import type { MemberProcess } from "../../support/member-process.ts";
 import { PEER_PORT, ProcessCluster } from "../../support/process-cluster.ts";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
 import { msUntilWritable } from "../../support/writable.ts";
 
-/** Far above the goal of 3 s, because the machine may be busy, and far below the 40 s of a keepalive with default settings. */
-const RECOVERY_MS_MAX = 15_000;
-/** TCP retransmits about 13 s and 26 s after a loss, so a link that waits for it needs 12 s more after this outage. */
-const OUTAGE_MS = 14_000;
-const AFTER_OUTAGE_MS_MAX = 8_000;
+/** Only detects hangs. simulation/members/silent-links.test.ts checks the goal of 3 s in each of these situations. */
+const WAIT_MS = 60_000;
+
+/** How often a member has given up a link by its own keep-alive, without waiting for TCP. */
+const silences = (member: MemberProcess) => member.log().split("no response for").length - 1;
+
+async function expectWritable({ members }: ProcessCluster): Promise<void> {
+  expect(await msUntilWritable(members, WAIT_MS)).not.toBe(Number.POSITIVE_INFINITY);
+}
 
 async function started(): Promise<ProcessCluster> {
   const cluster = await ProcessCluster.start({ members: 3, hasHosts: true });
@@ -21,29 +26,28 @@ const missing = missingOf([conclaveServer, separateHosts]);
 const options = { skip: missing !== "", timeout: 120_000 };
 
 describe(`silent links between members${missing}`, options, () => {
-  test("a member serves writes soon after it returns under a new address", async () => {
+  test("a member serves writes after it returns under a new address", async () => {
     await using cluster = await started();
     const follower = cluster.othersThan(await cluster.leader())[0]!;
     await cluster.vanish(follower);
     await cluster.network.move(follower.name);
     follower.start();
-    const ms = await msUntilWritable(cluster.members, RECOVERY_MS_MAX);
-    expect(ms).toBeLessThan(RECOVERY_MS_MAX);
+    await expectWritable(cluster);
   });
 
-  test("all members serve writes soon after a long partition has healed", async () => {
+  test("all members serve writes after a partition that outlasted their connections", async () => {
     await using cluster = await started();
     await cluster.network.impose({ kind: "cut", port: PEER_PORT });
-    await sleep(OUTAGE_MS);
+    await cluster.network.forgetConnections(); // TCP cannot resume them.
+    await eventually(() => expect(cluster.members.map(silences)).not.toContain(0), WAIT_MS);
     await cluster.network.heal();
-    const ms = await msUntilWritable(cluster.members, AFTER_OUTAGE_MS_MAX);
-    expect(ms).toBeLessThan(AFTER_OUTAGE_MS_MAX);
+    await expectWritable(cluster);
   });
 
-  test("all members serve writes soon after a firewall has forgotten their connections", async () => {
+  test("all members serve writes after a firewall has forgotten their connections", async () => {
     await using cluster = await started();
     await cluster.network.forgetConnections();
-    const ms = await msUntilWritable(cluster.members, RECOVERY_MS_MAX);
-    expect(ms).toBeLessThan(RECOVERY_MS_MAX);
+    await expectWritable(cluster);
+    expect(cluster.logTail(Number.POSITIVE_INFINITY)).not.toContain("ETIMEDOUT"); // They did not wait for TCP.
   });
 });
