@@ -28,10 +28,10 @@ describeEachServer(
         });
         onTestFinished(async () => void (await task.destroy()));
       }
-      await new Promise((resolve) => setTimeout(resolve, 3_500));
-      expect(moments.length).toBeGreaterThanOrEqual(2);
+      await expect
+        .poll(() => Math.min(moments.length, skipped), { timeout: 30_000 })
+        .toBeGreaterThan(2);
       expect(new Set(moments).size).toBe(moments.length);
-      expect(skipped).toBeGreaterThanOrEqual(2);
     });
 
     test("keeps the claim on a scheduled time after its run, for a process whose clock is behind", async () => {
@@ -55,7 +55,7 @@ describeEachServer(
     });
 
     test("skips a run while the server is unavailable", async () => {
-      const { client, faults } = await clients.connectFaulty({ timeout: "200ms" });
+      const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
       faults.faultOf = () => "drop-request";
       const task = cron.schedule("* * * * * *", () => expect.unreachable(), {
         name: "report",

@@ -210,7 +210,6 @@ describeEachServer(
 
     test("an attempt fails with an ExecutionError while the server is unavailable", async () => {
       const { client, faults } = await clients.connectFaulty({
-        timeout: "200ms",
         retry: { retries: 0 },
       });
       const redlock = new Redlock([client], { retryCount: 0 });

@@ -64,11 +64,11 @@ await client.close();
 export const COMPUTING_HOLDER = `
 import { connect } from "conclave/client";
 
-await new Promise((resolve) => setTimeout(resolve, 4_000));
-const session = { keepalive: "worker", ttl: "4s", margin: "500ms", stallLimit: "60s" };
+await new Promise((resolve) => setTimeout(resolve, 5_000));
+const session = { keepalive: "worker", ttl: "5s", margin: "200ms", stallLimit: "60s" };
 const client = await connect(process.env.ENDPOINT, { namespace: crypto.randomUUID(), session });
 await client.locks.request("job", async (lock) => {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5_000);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5_500);
   await lock.kv.put("result", "done");
   console.log("still held");
 });

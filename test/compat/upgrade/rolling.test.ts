@@ -104,7 +104,8 @@ for (const { commit, title } of RELEASES.filter(
       await using cluster = await ProcessCluster.start({ members: 3, command, flags });
       onTestFailed(() => console.error(cluster.logTail()));
       const { names, endpoints } = cluster;
-      await using client = await connect(endpoints, { timeout: "20s" });
+      const session = { ttl: "15s", margin: "2s" } as const; // Outlasts an election on a stalled machine.
+      await using client = await connect(endpoints, { timeout: "20s", session });
       await using lock = await client.locks.acquire("kept");
       await using writer = new Writer(client);
       const goOn = () => {

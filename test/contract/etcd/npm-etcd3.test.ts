@@ -134,7 +134,7 @@ describeEachServer("npm etcd3", (server) => {
     });
 
     test("reports its loss after it is revoked elsewhere", async () => {
-      const lease = client.lease(2);
+      const lease = client.lease(6);
       const ID = await lease.grant();
       const lost = once(lease, "lost");
       await client.leaseClient.leaseRevoke({ ID });

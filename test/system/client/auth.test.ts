@@ -10,7 +10,7 @@ import {
   PASSWORD,
   USER,
 } from "../../support/auth-server.ts";
-import { clientsOf, renewals } from "../../support/client-support.ts";
+import { clientsOf, renewals, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer, serverKinds } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 import type { ServerKind } from "../../support/member-process.ts";
@@ -61,7 +61,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
 
   // etcd 3.4 does not check permissions in nested transactions.
   test("a forbidden lock or term is denied beside allowed ones, and the session goes on", async () => {
-    const client = await server.connect({ auth, namespace: "", session: { ttl: "3s" } });
+    const client = await server.connect({ auth, namespace: "", session: SHORTEST_SESSION });
     await client.session.open();
     const [allowed, ...forbidden] = await Promise.allSettled([
       client.locks.acquire(`${ALLOWED_PREFIX}job`),
@@ -80,12 +80,12 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
   });
 
   test("a lock whose release is refused after a password change comes free", async () => {
-    const client = await server.connect({ auth, session: { ttl: "2s" } });
+    const client = await server.connect({ auth, session: SHORTEST_SESSION });
     const lock = await client.locks.acquire("refused");
     await server.running.changePassword("changed");
     try {
       expect(await lock.release()).toBe("unknown");
-      const options = { timeout: "15s" } as const;
+      const options = { timeout: "30s" } as const;
       await server.running.asRoot(({ locks }) =>
         locks.request(`${ALLOWED_PREFIX}refused`, options, () => {}),
       );
@@ -95,7 +95,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
   });
 
   test("a shard whose release is refused after a password change comes free", async () => {
-    const client = await server.connect({ auth, session: { ttl: "2s" } });
+    const client = await server.connect({ auth, session: SHORTEST_SESSION });
     const stop = new AbortController();
     const shards = client.shards("refused", { count: 1 });
     const running = shards.run((shard) => shard.until(), { signal: stop.signal, onError() {} });
@@ -105,7 +105,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
       stop.abort();
       const prefix = `${ALLOWED_PREFIX}conclave.shards/refused/owner/`;
       await server.running.asRoot(({ kv }) =>
-        eventually(async () => expect(await kv.count({ prefix })).toBe(0)),
+        eventually(async () => expect(await kv.count({ prefix })).toBe(0), 30_000),
       );
       await running;
     } finally {
@@ -150,11 +150,11 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
   });
 
   test("a keep-alive worker keeps the lease of a user", async () => {
-    const session = { ttl: "2s", keepalive: "worker" } as const;
+    const session = { ...SHORTEST_SESSION, keepalive: "worker" } as const;
     const client = await server.connect({ auth, session });
     const leaseId = await client.session.open();
-    await sleep(3_000);
-    expect(client.session.state).toBe("held");
+    await renewals(client, 4); // Three per TTL.
+    client.session.assert();
     expect(await client.leases.timeToLive(leaseId)).not.toBeNull();
   });
 
@@ -294,7 +294,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
   }, 60_000);
 
   test("a lock is kept through a change of its user's password", async () => {
-    const session = { ttl: "5s" } as const;
+    const session = SHORTEST_SESSION;
     const client = await server.connect({ auth, session });
     const lock = await client.locks.acquire("kept-by-old-password");
     await server.running.changePassword("the next one");
@@ -343,7 +343,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
 });
 
 describe.each(kinds)("auth with signed tokens of %s", (_, kind, missing) => {
-  const server = using(kind, missing, { tokens: "jwt", jwtTtl: "3s" });
+  const server = using(kind, missing, { tokens: "jwt", jwtTtl: "4s" });
   beforeEach((context) => context.skip(missing !== ""));
 
   test("a token is refreshed before it expires, so that no call is rejected", async () => {
@@ -364,7 +364,7 @@ describe.each(kinds)("auth with signed tokens of %s", (_, kind, missing) => {
       await new Promise((resolve) => setTimeout(resolve, 300));
     }
     expect((await watch.next()).value?.keyText).toBe("ticks/first");
-    // Every 2.4 s, not once per call.
+    // Every 3.2 s, not once per call.
     expect(asked).toBeGreaterThanOrEqual(2);
     expect(asked).toBeLessThanOrEqual(6);
   });

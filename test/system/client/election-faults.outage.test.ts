@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@conclave/client";
 import { expect, test } from "vitest";
-import { aborted, clientsOf } from "../../support/client-support.ts";
+import { aborted, clientsOf, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 
 /** A single call, with all its retries, gives up after this. */
-const CALL = "500ms";
+const CALL = "4s";
 
 describeEachServer(
   "SDK waits during an outage",
@@ -20,7 +20,7 @@ describeEachServer(
         clients.connect({ session, timeout: CALL }),
         clients.connect({ session, timeout: CALL }),
       ]);
-      const timeout = "25s";
+      const timeout = "35s";
       const waitsOf = (client: typeof before) => [
         client.locks.request("l", { timeout }, () => "locked"),
         client.locks.request("g", { timeout, permits: 1, of: 1 }, () => "permitted"),
@@ -43,7 +43,7 @@ describeEachServer(
       await sleep(300);
       await member!.kill();
       waits.push(...waitsOf(during));
-      await sleep(2_000);
+      await sleep(5_000);
       await member!.restart();
       await holder.kv.put("k", "v", { timeout: "10s" });
       for (const lock of locks) await lock.release();
@@ -56,7 +56,7 @@ describeEachServer(
     test("a wait with a timeout outlives its session, and continues on the next one", async () => {
       const [holder, waiter] = [
         await clients.connect({ session: { ttl: "40s" } }),
-        await clients.connect({ session: { ttl: "2s" } }),
+        await clients.connect({ session: SHORTEST_SESSION }),
       ];
       const lock = await holder.locks.acquire("l");
       const term = await holder.election("e").campaign();

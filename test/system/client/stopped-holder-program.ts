@@ -26,8 +26,8 @@ async function think(): Promise<void> {
 
 async function holdConclave(): Promise<void> {
   const session = {
-    ttl: "2s",
-    margin: "600ms",
+    ttl: "5s",
+    margin: "200ms",
     keepalive: keepalive as "main" | "worker",
   } as const;
   const client = await connect(address, { namespace, session });
@@ -74,7 +74,7 @@ async function holdConclave(): Promise<void> {
 async function holdRedlock(): Promise<void> {
   const redis = new Redis(Number(address));
   const redlock = new Redlock([redis], { retryCount: 0 });
-  const section = redlock.using(["account"], 2_000, async (signal) => {
+  const section = redlock.using(["account"], 5_000, async (signal) => {
     const balance = await readBalance(account);
     signal.throwIfAborted();
     print("held");

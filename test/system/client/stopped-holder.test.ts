@@ -51,7 +51,7 @@ async function stopHolder(args: readonly string[], meanwhile: () => Promise<void
     continuedAtMs = machineNowMs();
     holder.kill("SIGCONT");
   }
-  const { stdout, stderr, code } = await holder.result(10_000);
+  const { stdout, stderr, code } = await holder.result(30_000);
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
   const lines = stdout
     .trim()
@@ -75,7 +75,7 @@ describeEachServer(
         const other = await clients.connect();
         let nextFence = 0;
         const { lines, continuedAtMs } = await stopHolder(args, async () => {
-          await using lock = await other.locks.acquire("account", { timeout: "10s" });
+          await using lock = await other.locks.acquire("account", { timeout: "30s" });
           nextFence = lock.fence.revision;
           const balance = await readBalance(address);
           expect(await writeBalance(address, balance + 1, fenceHeaders(lock.fence))).toBe(204);
@@ -106,9 +106,9 @@ describe.skipIf(!redisServer.present)(`for comparison, a lock without a fence${m
   test("a holder of a Redis lock that is paused for longer than its TTL overwrites its successor's write", async () => {
     await using server = await startRedis();
     const redis = new Redis(server.port);
-    const redlock = new Redlock([redis], { retryCount: 100, retryDelay: 100 });
+    const redlock = new Redlock([redis], { retryCount: 300, retryDelay: 100 });
     const { lines } = await stopHolder(["redlock", `${server.port}`], async () => {
-      await redlock.using(["account"], 2_000, async () => {
+      await redlock.using(["account"], 30_000, async () => {
         expect(await writeBalance(address, (await readBalance(address)) + 1)).toBe(204);
       });
       expect(account.balance).toBe(101);

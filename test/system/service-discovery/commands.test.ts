@@ -83,7 +83,7 @@ describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_M
       ETCDCTL_KEY: at("old/m1.key"),
     };
     await using instance = new Started(
-      [conclaveServer.path, "register", "--ttl", "5", "web", ADDR],
+      [conclaveServer.path, "register", "--ttl", "10", "web", ADDR],
       { env },
     );
     await instance.printed(/web/);
@@ -317,7 +317,7 @@ describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_M
 
   test("keeps the command running through a lost lease, and ends it when it is killed itself", async () => {
     const { client, conclave, untilStatus } = await setUp();
-    await using instance = conclave("register", "web", ADDR, "--ttl", "3", ...PROGRAM);
+    await using instance = conclave("register", "web", ADDR, "--ttl", "10", ...PROGRAM);
     const [, pid] = await instance.printed(/pid (\d+)/);
     await until(async () => client.leases.revoke((await client.kv.get(KEY))!.leaseId));
     await untilStatus("up");

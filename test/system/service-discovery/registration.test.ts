@@ -90,7 +90,7 @@ describe("published keys", { timeout: 120_000 }, () => {
 
   test("return after they were deleted, and after a lost lease", async () => {
     const { client, newClient } = await startRegistry();
-    await (await newClient()).services.register("web", { addr }, { ...options, ttl: "5s" });
+    await (await newClient()).services.register("web", { addr }, { ...options, ttl: "10s" });
     await client.kv.deleteAll("traefik/");
     await untilCount(client, 3);
     await client.leases.revoke((await client.kv.get(KEY))!.leaseId);
@@ -276,7 +276,7 @@ describe("a drain from the console", { timeout: 120_000 }, () => {
       await using deployment = await ProcessCluster.start({ kind: "conclave" });
       const [member] = deployment.members;
       await using client = await connect(deployment.endpoints, {
-        session: { ttl: "3s" },
+        session: { ttl: "5s", margin: "200ms" },
         timeout: "1m",
       });
       const me = await client.services.register("web", { addr }, options);

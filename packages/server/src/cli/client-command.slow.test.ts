@@ -304,7 +304,7 @@ describe("client commands", () => {
       "--endpoints",
       host,
       "--ttl",
-      "2",
+      "5",
       "job",
       "--",
       process.execPath,
@@ -315,7 +315,7 @@ describe("client commands", () => {
     await expect.poll(() => client.kv.count("job/"), { timeout: 10_000 }).toBe(3);
     await client.close();
     await first.close();
-    await new Promise((resolve) => setTimeout(resolve, 3_000));
+    await new Promise((resolve) => setTimeout(resolve, 5_500));
     await using _ = await startAt(Number(port));
     expect(await Promise.all(waiting)).toMatchObject([{ code: 7 }, { code: 7 }]);
     const empty = await conclave(["lock", "--endpoints", host, "job", "--"]);
@@ -326,7 +326,7 @@ describe("client commands", () => {
   }, 60_000);
 
   test("lock and elect without a command hold until they are stopped", async () => {
-    const held = await conclave(["lock", "--ttl", "5", "alone"], (stop) => stop());
+    const held = await conclave(["lock", "--ttl", "30", "alone"], (stop) => stop());
     expect(held).toMatchObject({ code: 0, output: expect.stringMatching(/^alone\/\S+\n$/) });
     const led = await conclave(["elect", "leader", "me"], (stop) => stop());
     expect(led).toMatchObject({ code: 0, output: expect.stringMatching(/^leader\/\S+\n/) });
