@@ -101,7 +101,7 @@ export default defineConfig(({ mode }) => {
         ...(mode === "quick" && { CONCLAVE_QUICK: "1" }),
         ...(mode === "full" && { CONCLAVE_FULL: "1" }),
       },
-      globalSetup: [PAUSES],
+      globalSetup: mode === "simulation" ? [] : [PAUSES],
       setupFiles: ["./test/support/setup.ts"],
       cache: false, // with it, the order of files depends on the previous run
       sequence: { sequencer: LongFirstSequencer },

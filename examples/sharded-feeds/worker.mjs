@@ -7,7 +7,7 @@ import pg from "pg";
 
 const [name, ...endpoints] = process.argv.slice(2);
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
-const client = await connect(endpoints, { namespace: "sharded-feeds/", session: { ttl: "3s" } });
+const client = await connect(endpoints, { namespace: "sharded-feeds/", session: { ttl: "5s" } });
 process.once("SIGTERM", () => client.close({ grace: "10s" }));
 
 async function follow(shard) {
