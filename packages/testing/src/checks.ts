@@ -129,10 +129,11 @@ function activeTimes(hold: HoldRecord, { stops, nowMs }: Recorded): readonly Int
   let times: Interval[] = [{ fromMs: hold.fromMs, toMs: Math.min(hold.toMs, nowMs) }];
   for (const stop of stops) {
     if (stop.client !== hold.client) continue;
-    times = times.flatMap(({ fromMs, toMs }) => [
+    const pieces = times.flatMap(({ fromMs, toMs }) => [
       { fromMs, toMs: Math.min(toMs, stop.fromMs) },
       { fromMs: Math.max(fromMs, stop.toMs), toMs },
     ]);
+    times = pieces.filter(({ fromMs, toMs }) => fromMs < toMs);
   }
   return times.filter(({ fromMs, toMs }) => fromMs < toMs);
 }
