@@ -153,6 +153,23 @@ describe("a schedule", () => {
       expect(second.moments).toEqual(["2026-01-01T12:05:00"]);
     });
   });
+
+  test("makes up a run of a new pattern, although an old process wrote the definition last", async () => {
+    await simulate({ members: 1, seed: 6 }, async (sim) => {
+      const { client: old } = new JobBook(sim, EVERY_TEN_SECONDS).start();
+      await sim.sleep("5s");
+      const book = new JobBook(sim, "1 * * * *");
+      const { client } = book.start();
+      await sim.sleep("5500ms");
+      await old.close();
+      await sim.sleep("5s");
+      await client.close();
+      await sim.sleep("50s");
+      book.start();
+      await sim.sleep("5s");
+      expect(book.moments).toEqual(at(60));
+    });
+  });
 });
 
 describe("a scheduled time that arrives during a run", () => {

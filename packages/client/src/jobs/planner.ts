@@ -12,6 +12,8 @@ const OPEN_MAX = 100;
 const LATE_MS = 60_000;
 /** The longest time between two checks of the wall clock, which may have been set, ms. */
 const CLOCK_CHECK_MS = 10_000;
+/** The stored definition is checked after a quarter of the time since the registration, because deploys surround a start, ms. */
+const DEFINITION_CHECK_MS = { min: 1_000, max: 60_000 };
 /** A floor this far in the future indicates a wrong clock, ms. */
 const AHEAD_MS = 60_000;
 /** Records deleted in one transaction. Count. */
@@ -31,6 +33,9 @@ export class Planner<Result> {
   #cursor: Date | null = null;
   #since = "";
   #hasWarned = false;
+  /** Both by the monotonic clock. */
+  #registeredMs = 0;
+  #checkMs = 0;
 
   constructor(context: ClientContext, schedule: ResolvedSchedule<Result>) {
     this.#context = context;
@@ -40,7 +45,7 @@ export class Planner<Result> {
   /** Stores the definition, and finds the moment up to which runs are recorded. */
   async register(signal: AbortSignal): Promise<Date> {
     const { kv } = this.#context;
-    const { keys, times } = this.#schedule;
+    const { keys } = this.#schedule;
     for (;;) {
       const now = await this.#checkedNow(signal);
       const [definition, floor, last] = await Promise.all([
@@ -48,9 +53,7 @@ export class Planner<Result> {
         kv.get(keys.floor, { signal }),
         this.#lastScheduled(now, signal),
       ]);
-      const stored = definitionOf(definition?.text ?? "");
-      const isSame = stored.cron === times.pattern && stored.timezone === times.timezone;
-      const since = (isSame && stored.since) || now.toISOString();
+      const since = this.#sinceIn(definition?.text ?? "") ?? now.toISOString();
       const { memberTimeMs } = this.#context.transport;
       const firstFloor = Number(now) > memberTimeMs + AHEAD_MS ? new Date(memberTimeMs) : now;
       const { succeeded } = await this.#context
@@ -66,6 +69,8 @@ export class Planner<Result> {
         .commit({ signal });
       if (!succeeded) continue;
       this.#since = since;
+      this.#registeredMs = this.#context.runtime.clock.nowMs();
+      this.#checkMs = this.#registeredMs + DEFINITION_CHECK_MS.min;
       this.#cursor = new Date([since, floor?.text ?? "", last].sort().at(-1)!);
       return this.#cursor;
     }
@@ -83,7 +88,10 @@ export class Planner<Result> {
     if (now < cursor) cursor = this.#cursor = now;
     const due = missed === "all" ? times.after(cursor) : times.latest(now);
     if (due === null || due > now || due <= cursor) {
-      return Math.min(CLOCK_CHECK_MS, Number(times.after(now) ?? Infinity) - now.getTime());
+      const checkInMs = this.#checkMs - this.#context.runtime.clock.nowMs();
+      if (checkInMs <= 0) await this.#restoreDefinition(now, signal);
+      const dueInMs = Number(times.after(now) ?? Infinity) - now.getTime();
+      return Math.max(0, Math.min(CLOCK_CHECK_MS, checkInMs, dueInMs));
     }
     if (openCount >= OPEN_MAX) return 1_000;
     if (due > (await this.#checkedNow(signal))) return 0;
@@ -127,6 +135,25 @@ export class Planner<Result> {
   async maybeSkipLate(moment: string, signal: AbortSignal): Promise<boolean> {
     const isLate = this.#isTooLate(new Date(moment));
     return isLate && (await this.#maybeSkip(moment, "no process was available in time", signal));
+  }
+
+  /** Since when a stored definition applies, if it has this process's pattern. */
+  #sinceIn(text: string): string | null {
+    const { cron, timezone, since } = definitionOf(text);
+    const { times } = this.#schedule;
+    return (cron === times.pattern && timezone === times.timezone && since) || null;
+  }
+
+  /** Processes of another version store their own pattern. Those that outlast them restore theirs, which decides what a restart makes up. */
+  async #restoreDefinition(now: Date, signal: AbortSignal): Promise<void> {
+    const { min, max } = DEFINITION_CHECK_MS;
+    const nowMs = this.#context.runtime.clock.nowMs();
+    this.#checkMs = nowMs + Math.min(max, Math.max(min, (nowMs - this.#registeredMs) / 4));
+    const key = this.#schedule.keys.definition;
+    const stored = await this.#context.kv.get(key, { signal });
+    if (stored === null || this.#sinceIn(stored.text) !== null) return;
+    const txn = this.#context.txn().if(compare({ key }).modRevision.eq(stored.modRevision));
+    await txn.then(this.#putDefinition(this.#since, now)).commit({ signal });
   }
 
   /** The last recorded moment up to `now`, or `""`. A manual run does not show that the moments before it were recorded. */
