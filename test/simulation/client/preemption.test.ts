@@ -96,12 +96,28 @@ test("the settling time grows after each short stay, whichever candidate leads i
       const seconds = await all.secondsUntil(preferred);
       expect(seconds).toBeGreaterThanOrEqual(settleSeconds);
       expect(seconds).toBeLessThan(settleSeconds + 6);
-      await preferred.close();
+      all.crash(preferred);
+      await sim.advance("11s");
     }
     const takeover = await sim.client().kv.get("conclave.transfer/e/takeover");
     expect(takeover?.text).toBe('{"priority":10,"settleFactor":32}');
     await sim.advance("21m");
     expect(await all.secondsUntil(all.start(10))).toBeLessThan(16);
+  }));
+
+test("graceful deploys do not lengthen the wait of a preferred candidate", () =>
+  simulate({ members: 1 }, async (sim) => {
+    const all = new Candidates(sim);
+    await all.secondsUntil(all.start(0));
+    for (let deploy = 0; deploy < 4; deploy += 1) {
+      const stop = new AbortController();
+      const preferred = all.start(10, { signal: stop.signal });
+      expect(await all.secondsUntil(preferred)).toBeLessThan(16);
+      await sim.advance("30s");
+      if (deploy % 2 === 0) await preferred.close({ grace: "10s" });
+      else stop.abort();
+      await sim.advance("1s");
+    }
   }));
 
 test("a candidate that died long before its lease expires does not take over", () =>

@@ -11,6 +11,8 @@ import { mayTransfer, type Term, transferMark } from "./term.ts";
 
 /** A candidate that has to take over again within this time of a takeover has had a short stay. */
 const TAKEOVER_MEMORY_MS = 1_200_000;
+/** The longest that a stopping leader waits to delete the record of its takeover. */
+const FORGET_MS = 1_000;
 /** The interval at which settling candidates are examined. A lease's remaining time is known in whole seconds. */
 const POLL_MS = 1_000;
 
@@ -143,13 +145,27 @@ export class Preemption {
     });
   }
 
+  /** A leader that is stopped gracefully has not failed, so the next candidate of its priority need not wait longer. */
+  async #forgetTakeover(): Promise<void> {
+    using limit = this.#context.limit("stopping", { timeoutMs: FORGET_MS });
+    const { signal } = limit;
+    const { priority, leaseId } = await this.#readTakeover(signal);
+    if (leaseId !== 0n && priority <= this.#priority) {
+      await this.#context.leases.revoke(leaseId, { signal });
+    }
+  }
+
   /**
    * Transfers a preempted term. Requires: its body has ended or exceeded its grace period. Never rejects: if this fails, the
    * leader resigns, and the next one decides again.
    */
   async handOver(): Promise<void> {
     const [context, term, successor] = [this.#context, this.#term, this.#successor];
-    if (successor === null || term.isOver) return;
+    if (term.isOver) return;
+    if (successor === null) {
+      if (this.#priority > 0 && term.ending.aborted) await this.#forgetTakeover().catch(() => {});
+      return;
+    }
     using limit = context.limit("transferring", {
       signal: context.lifecycle.signal,
       timeoutMs: context.transport.timeoutMs,
