@@ -124,6 +124,7 @@ export type { RemoveIdsOptions, ShardRunOptions, ShardsOptions } from "./shards/
 export { ShardOwners } from "./shards/owners.ts";
 export { Shard } from "./shards/shard.ts";
 export { Shards } from "./shards/shards.ts";
+export type { ShardShortfall } from "./shards/standing.ts";
 export type { Counter, NumberBlock } from "./transact/counter.ts";
 export type { Isolation, TransactOptions, TransactRetryOptions } from "./transact/options.ts";
 export type { TransactBody, Transacted } from "./transact/transact.ts";

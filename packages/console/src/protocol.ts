@@ -277,6 +277,28 @@ export interface ShardWorkerRow {
   readonly shards: number;
   readonly weight: number | null;
   readonly capacity: number | null;
+  /** Why it has fewer shards than its share; see {@link shortfallText}. */
+  readonly shortfall: string | null;
+}
+
+const SHORTFALL_REASONS = {
+  settling: "it is settling",
+  deploy: "it is new, and workers are being replaced",
+  crash: "it is new, and workers have crashed recently",
+  trial: "no callback has run on it for long enough",
+  failing: "most of its callbacks fail",
+  stalled: "its process was paused or blocked",
+} as const;
+
+/** Describes the `shortfall` of a worker in `Shards.status()`. */
+export function shortfallText(shortfall: {
+  readonly reason: keyof typeof SHORTFALL_REASONS;
+  readonly share: number;
+  readonly until: Date | null;
+}): string {
+  const { reason, share, until } = shortfall;
+  const end = until === null ? "a callback works" : `${until.toISOString().slice(11, 19)} UTC`;
+  return `below its share of ${share} until ${end}: ${SHORTFALL_REASONS[reason]}`;
 }
 
 /** Failing shards are listed first, then unowned ones. */

@@ -25,7 +25,7 @@ function ownershipsOf(keys: ShardKeys, history: Recorded): Map<string, HoldRecor
  *   for (const client of [a, b]) void client.shards("feeds", { count: 8 }).run((shard) => shard.until());
  *   await sim.advance("1s");
  *   await sim.pause(a, "30s");
- *   await sim.advance("1m");
+ *   await sim.advance("5s");
  *   sim.history.check(exclusiveShards("feeds"), balancedShards("feeds", { shards: 8, workers: 2 }));
  * });
  * ```

@@ -47,17 +47,26 @@ test("a worker stores the documented keys", () =>
     };
     void client.shards("eu/feeds", { count: 1 }).run((shard) => shard.until(), options);
     await sim.advance("1s");
-    const own = { count: 1, host: hostname(), pid: process.pid, failing: [], stage: "new" };
+    const own = { count: 1, host: hostname(), pid: process.pid, failing: [] };
+    const report = { age: 0, since: "TIME", settleMs: 10_000, trialSize: 0, stage: "new" };
     const stored = (await client.kv.getAll(FEEDS)).items.map(({ keyText, text, leaseId }) => [
       keyText.slice(FEEDS.length).replace(/\/[0-9a-f]+-[0-9a-f]{16}.*$/, "/ENTRY"),
-      text,
+      text.replace(/2026-[^"]*Z/, "TIME"),
       leaseId !== 0n,
     ]);
     expect(stored).toEqual([
-      ["group/assignment/w%2F0", '{"count":1,"rejoinDelayMs":30000,"shards":["0"]}', false],
+      [
+        "group/assignment/w%2F0",
+        '{"count":1,"rejoinDelayMs":30000,"shards":["0"],"registration":3,"age":0}',
+        false,
+      ],
       ["group/config", '{"count":1}', false],
       ["group/plan", '{"settleFactor":1}', false],
-      ["group/worker/w%2F0/ENTRY", JSON.stringify({ ...JSON.parse(REGISTRATION), ...own }), true],
+      [
+        "group/worker/w%2F0/ENTRY",
+        JSON.stringify({ ...JSON.parse(REGISTRATION), ...own, ...report }),
+        true,
+      ],
       ["owner/0", "w/0", true],
       ["planner/ENTRY", "w/0", true],
     ]);
@@ -87,19 +96,51 @@ test("a stored change of the ids is applied by the next one", () =>
     expect((await client.kv.get(`${FEEDS}group/ids`))?.text).toBe('{"ids":["b","c","d"]}');
   }));
 
-test("a stored settle factor delays a new worker, and a stored ping is answered", () =>
+test("the keys of 0.3.0 are read, and a stored ping is answered", () =>
   simulate({ members: 1, seed: 1 }, async (sim) => {
     const client = sim.client();
-    const registration = async () => (await client.kv.getAll(`${FEEDS}group/worker/`)).items[0]!;
-    await client.kv.put(`${FEEDS}group/plan`, '{"settleFactor":4}');
-    void client.shards("eu/feeds", { ids: [] }).run(() => {}, { name: "w" });
-    await sim.advance("39s");
+    const { kv } = client;
+    const { leaseId } = await client.leases.grant("1h");
+    await kv.put(`${FEEDS}group/config`, '{"count":null}');
+    await kv.put(`${FEEDS}group/ids`, '{"ids":["1","2","3","4","5","6"]}');
+    await kv.put(`${FEEDS}group/plan`, '{"settleFactor":4}');
+    for (const stage of ["new", "trial", "proven", "failing", "retrial", "stalled"]) {
+      const value = JSON.stringify({ ...JSON.parse(REGISTRATION), stage, trialSize: 1 });
+      await kv.put(`${FEEDS}group/worker/${stage}/1a-0123456789abcdef`, value, { leaseId });
+    }
+    const { workers } = await client.shards("eu/feeds").status();
+    expect(Object.fromEntries(workers.map((w) => [w.name, w.shortfall?.reason]))).toEqual({
+      new: "settling",
+      trial: "trial",
+      failing: "failing",
+      retrial: "failing",
+      stalled: "stalled",
+    });
+
+    await client.leases.revoke(leaseId);
+    void client.shards("eu/feeds").run((shard) => shard.until(), { name: "w", settle: 0 });
+    await sim.advance("5s");
+    const registration = async () => (await kv.getAll(`${FEEDS}group/worker/`)).items[0]!;
     const { modRevision } = await registration();
     const assignment = `{"count":null,"rejoinDelayMs":0,"shards":[],"ping":${modRevision}}`;
-    await client.kv.put(`${FEEDS}group/assignment/w`, assignment);
+    await kv.put(`${FEEDS}group/assignment/w`, assignment);
     await sim.advance(100);
     expect((await registration()).modRevision).toBeGreaterThan(modRevision);
-    expect((await registration()).json()).toMatchObject({ stage: "new" });
-    await sim.advance("2s");
-    expect((await registration()).json()).toMatchObject({ stage: "trial", trialSize: 1 });
   }));
+
+test.each([
+  { stop: "stop/2", plan: { settleFactor: 1, cause: "deploy" } },
+  { stop: "stop/9", plan: { settleFactor: 4, cause: "crash" } },
+])("with the key $stop, a new planner takes a departure for a $plan.cause", ({ stop, plan }) =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const client = sim.client();
+    const assignment = '{"count":1,"rejoinDelayMs":0,"shards":["0"],"registration":2,"age":1}';
+    await client.kv.put(`${FEEDS}group/assignment/gone`, assignment);
+    await client.kv.put(FEEDS + stop, "");
+    void client.shards("eu/feeds", { count: 1 }).run((shard) => shard.until());
+    await sim.advance("1s");
+    const stored = (await client.kv.get(`${FEEDS}group/plan`))?.json();
+    expect(stored).toEqual({ ...plan, until: expect.stringMatching(/^2026-01-01T/) });
+    expect(await client.kv.count(`${FEEDS}stop/`)).toBe(0);
+  }),
+);

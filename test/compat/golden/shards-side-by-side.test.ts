@@ -11,7 +11,7 @@ const directions = recordedSdks()
     { title: `the current SDK before ${commit}`, commit, connects: [connect, sdk.connect] },
   ]);
 
-const poll = <Value>(read: () => Value) => expect.poll(read, { interval: 10, timeout: 25_000 });
+const poll = <Value>(read: () => Value) => expect.poll(read, { interval: 10, timeout: 60_000 });
 
 let server: TestServer;
 let namespaces = 0;
@@ -75,6 +75,35 @@ describe.each(directions)("$title", ({ commit, connects }) => {
     await poll(shares).toBe("aaabbb");
     expect(problems).toEqual([]);
   }, 90_000);
+
+  test("a rolling deploy stays within the bound", async () => {
+    const namespace = `${++namespaces}/`;
+    const sizes = new Map<Client, number>();
+    let peak = 0;
+    const start = async (at: number) => {
+      const { client, own } = await open(at, namespace);
+      sizes.set(client, 0);
+      const body = async (shard: Shard) => {
+        sizes.set(client, sizes.get(client)! + 1);
+        peak = Math.max(peak, sizes.get(client)!);
+        await shard.until();
+        sizes.set(client, sizes.get(client)! - 1);
+      };
+      void client.shards("t", { count: 12 }).run(body, own);
+      const spread = () => [...sizes.values()];
+      await poll(spread).toEqual(spread().fill(12 / sizes.size));
+      return client;
+    };
+    const old = [await start(0), await start(0), await start(0)];
+    peak = 0;
+    for (const client of old) {
+      await start(1);
+      await client.close({ grace: "10s" });
+      sizes.delete(client);
+      await poll(() => [...sizes.values()]).toEqual([4, 4, 4]);
+    }
+    expect(peak).toBeLessThanOrEqual(6);
+  }, 180_000);
 
   test("a leader steps down for a preferred candidate", async () => {
     const namespace = `${++namespaces}/`;

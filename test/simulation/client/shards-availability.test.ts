@@ -69,7 +69,7 @@ class Fleet {
   }
 }
 
-/** Runs `body` on an even fleet. Any worker may be the planner, and the fleet may be young or old. */
+/** Runs `body` on an even fleet. Any worker may be the planner, and the fleet may be young or old, but is past its start. */
 function withFleet(
   seed: number,
   members: number,
@@ -85,7 +85,7 @@ function withFleet(
       fleet.start(at, at === 0 ? options : {});
       await sim.advance(10);
     }
-    await sim.advance(1_000 + nextBelow(prng, 25_000));
+    await sim.advance(10_500 + nextBelow(prng, 25_000));
     checkSettled(sim, COUNT, 4);
     await body(sim, fleet, prng);
     sim.history.check(exclusiveShards("feeds"));
@@ -96,6 +96,8 @@ interface Sickness {
   readonly title: string;
   /** The options of worker 0, which is the sick one. */
   readonly options?: TestWorkerOptions;
+  /** An incident that does not show a loop yet. */
+  first?(fleet: Fleet): Promise<void>;
   /** One round of the loop. `lifeMs` is from 0.3 to 40 s. */
   round(sim: Simulation, fleet: Fleet, lifeMs: number, prng: Prng): Promise<void>;
 }
@@ -123,6 +125,7 @@ const SICKNESSES: readonly Sickness[] = [
   },
   {
     title: "is paused",
+    first: (fleet) => fleet.pause(0, 15_000),
     async round(sim, fleet, lifeMs, prng) {
       await fleet.pause(0, 5_000 + nextBelow(prng, 15_000));
       await sim.sleep(lifeMs);
@@ -138,10 +141,12 @@ const SICKNESSES: readonly Sickness[] = [
   },
 ];
 
-describe.each(SICKNESSES)("while one worker of four $title", ({ options = {}, round }) => {
+describe.each(SICKNESSES)("while one worker of four $title", ({ options = {}, first, round }) => {
   test.each(testSeeds(1, 2))("90 percent of the shards run after the first TTL, seed %i", (seed) =>
     withFleet(seed, 1, options, async (sim, fleet, prng) => {
       const lifeMs = 300 + nextBelow(prng, [1_500, 8_000, 20_000, 39_700][seed % 4]!);
+      await first?.(fleet);
+      await sim.advance(first ? "5s" : 0);
       const startMs = sim.nowMs;
       const loop = async () => {
         while (sim.nowMs - startMs < LOOP_MS) await round(sim, fleet, lifeMs, prng);

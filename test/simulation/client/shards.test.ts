@@ -1,5 +1,6 @@
 import { type Shard, shardOf } from "@conclave/client";
 import { exclusiveShards, type Simulation, simulate } from "@conclave/testing";
+import { WatchResponse } from "@conclave/wire";
 import { describe, expect, test, vi } from "vitest";
 import {
   checkSettled,
@@ -98,16 +99,17 @@ test("a stage that reaches the cluster late does not replace a newer one", () =>
   simulate({ seed: 1, members: 3 }, async (sim) => {
     await fleet(sim, 10, {});
     const [joiner] = await fleet(sim, 10, { settle: "4s", name: "joiner" });
-    // It reports its trial when it has settled, and repeats that request on another member.
+    // It reports its age when it has settled, and repeats that request on another member.
     await sim.advance("1950ms");
     sim.cut(joiner.client, sim.leader!);
     await sim.advance("10s");
     sim.heal();
     await sim.advance("5s");
-    const stages = sim.history.changes
+    const reports = sim.history.changes
       .filter(({ key }) => key.startsWith(`${PREFIX}group/worker/joiner/`))
-      .map(({ value }) => JSON.parse(value!).stage);
-    expect(stages).toEqual(["new", "trial", "proven"]);
+      .map(({ value }) => JSON.parse(value!))
+      .map(({ stage, age }) => `${stage} ${age}`);
+    expect(reports).toEqual(["new 0", "new 0.25", "new 1", "proven 1", "proven 4"]);
     checkSettled(sim, 10, 2);
   }));
 
@@ -488,7 +490,70 @@ describe("settling", () => {
       sim.crash(worker.client);
       await sim.advance("11s");
     }
-    expect(firsts).toEqual([10, 40, 80, 10]);
+    expect(firsts).toEqual([10, 40, 160, 10]);
+  });
+
+  simulated("the status says why a worker has less than its share, and until when", async (sim) => {
+    const [old] = await fleet(sim, 12, {}, {});
+    const feeds = sim.client().shards("feeds");
+    const shortfallOf = async (name: string, options: TestWorkerOptions = {}, afterMs = 1_000) => {
+      const worker = startWorker(sim.client(), {}, { name, ...options });
+      const startMs = Date.UTC(2026, 0, 1) + sim.nowMs;
+      await sim.advance(afterMs);
+      const { workers } = await feeds.status();
+      const { reason, share, until } = workers.find((each) => each.name === name)!.shortfall!;
+      return { worker, why: [reason, share, until && Math.round((+until - startMs) / 1_000)] };
+    };
+    expect((await shortfallOf("a")).why).toEqual(["settling", 4, 10]);
+    await old.stop();
+    const { worker, why } = await shortfallOf("b");
+    expect(why).toEqual(["deploy", 4, 30]);
+    sim.crash(worker.client);
+    await sim.advance("45s");
+    expect((await shortfallOf("c")).why).toEqual(["crash", 4, 40]);
+    const body = () => Promise.reject(new Error("no"));
+    expect((await shortfallOf("d", { body }, 50_000)).why).toEqual(["failing", 3, null]);
+    const waiting = (await feeds.status()).workers.filter(({ shortfall }) => shortfall !== null);
+    expect(waiting.map(({ name }) => name)).toEqual(["d"]);
+  });
+
+  simulated("a crash is forgotten after ten minutes, whoever plans", async (sim) => {
+    const [planner, , victim] = await fleet(sim, 8, {}, {}, { settle: "10s" });
+    sim.crash(victim.client);
+    await sim.advance("8m");
+    await planner.stop();
+    await sim.advance("3m");
+    expect((await join(sim, 8, 4)).seconds).toEqual([10, 13]);
+  });
+
+  // Until its second pause, a worker that is paused in a loop has the same history as one that is paused once.
+  simulated("a worker has its share again soon after one pause, but not after two", async (sim) => {
+    const workers = [0, 1].map(() => startWorker(sim.client(), { count: 8 }));
+    await sim.advance("1s");
+    for (const sizes of [
+      [4, 4],
+      [0, 8],
+    ]) {
+      await sim.pause(workers[0]!.client, "30s");
+      await sim.advance("5s");
+      expect(sizesOf(workers)).toEqual(sizes);
+    }
+    await sim.advance("40s");
+    checkSettled(sim, 8, 2);
+  });
+
+  test("the watch events of a start grow linearly with the number of workers", async () => {
+    const eventsOf = (workers: number) =>
+      simulate({ members: 1, seed: 1 }, async (sim) => {
+        using decode = vi.spyOn(WatchResponse, "decode");
+        for (let at = 0; at < workers; at += 1) startWorker(sim.client(), { count: 100 });
+        await sim.advance("15s");
+        checkSettled(sim, 100, workers);
+        return decode.mock.results.reduce((sum, { value }) => sum + value.events.length, 0);
+      });
+    const [few, many] = [await eventsOf(10), await eventsOf(50)];
+    expect(few).toBeGreaterThan(100);
+    expect(many).toBeLessThan(5 * few);
   });
 
   simulated("shards without an owner go to a new worker at once", async (sim) => {
@@ -534,13 +599,15 @@ describe("settling", () => {
 describe("restarts", () => {
   const named = { name: "w", rejoinDelay: "30s" } as const;
 
-  simulated("the rejoin delay passes while no worker runs", async (sim) => {
-    const workers = await fleet(sim, 6, named, { ...named, name: "other" });
-    await Promise.all(workers.map((worker) => worker.stop()));
-    await sim.advance("32s");
-    await fleet(sim, 6, named);
-    checkSettled(sim, 6, 1);
-  });
+  test.each([1, 2, 3, 4])("the rejoin delay passes while no worker runs, seed %i", (seed) =>
+    simulate({ members: 1, seed }, async (sim) => {
+      const workers = await fleet(sim, 6, named, { ...named, name: "b" }, { ...named, name: "c" });
+      await Promise.all(workers.map((worker) => worker.stop()));
+      await sim.advance("32s");
+      await fleet(sim, 6, named);
+      checkSettled(sim, 6, 1);
+    }),
+  );
 
   simulated("a reservation that has ended leaves no lease", async (sim) => {
     let [other, worker] = await fleet(sim, 4, {}, named);
@@ -728,6 +795,23 @@ describe("definition", () => {
     await sim.advance("1s");
     expect(warn).toHaveBeenCalledTimes(2);
     sim.history.check(exclusiveShards("feeds"));
+  });
+
+  simulated("a worker warns when another client replaces the list that it has set", async (sim) => {
+    using warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    const client = sim.client();
+    const feeds = client.shards("feeds");
+    await feeds.setIds(["a"]);
+    startWorker(client, {});
+    await sim.advance("1s");
+    await feeds.addIds(["b"]);
+    await feeds.setIds(["a", "c"]);
+    await sim.client().shards("feeds").setIds(["c", "a"]);
+    await sim.advance("1s");
+    expect(warn).not.toHaveBeenCalled();
+    for (const ids of [["a"], ["b"]]) await sim.client().shards("feeds").setIds(ids);
+    await sim.advance("1s");
+    expect(warn.mock.calls).toMatchObject([[expect.stringContaining("another process"), {}]]);
   });
 
   simulated("any client looks up the owner of a key, and follows moves", async (sim) => {

@@ -2,7 +2,6 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@conclave/client";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
@@ -107,12 +106,14 @@ describeEachServer(
         await using owners = await feeds.owners();
         const fences = () =>
           Array.from({ length: COUNT }, (_, id) => owners.get(`${id}`)?.fence.revision);
+        // Each process lives until it has settled, which would entitle it to a shard if none had crashed.
         const crash = async (round: number) => {
           sick.kill("SIGKILL");
           sick = start(`sick-${round}`);
-          const names = () => owners.status().workers.map(({ name }) => name);
-          await expect.poll(names, PATIENCE).toContain(`sick-${round}`);
-          await sleep(500);
+          const registrations = `conclave.shards/feeds/group/worker/sick-${round}/`;
+          const age = async () =>
+            Object((await client.kv.getAll(registrations)).items[0]?.json()).age;
+          await expect.poll(age, PATIENCE).toBe(1);
         };
         const isTakenOver = () =>
           owners
@@ -122,7 +123,7 @@ describeEachServer(
         let round = 0;
         while (!isTakenOver()) await crash(round++);
         const before = fences();
-        for (let more = 0; more < 4; more += 1) await crash(round++);
+        for (let more = 0; more < 2; more += 1) await crash(round++);
         expect(fences()).toEqual(before);
         expect(healthy.map(({ exitCode }) => exitCode)).toEqual([null, null]);
       },

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@conclave/client";
 
 const [endpoints = "", namespace = "", name = "", settle] = process.argv.slice(2);
-const client = await connect(endpoints.split(","), { namespace, session: { ttl: "3s" } });
+const client = await connect(endpoints.split(","), { namespace });
 process.once("SIGTERM", () => void client.close({ grace: "20s" }));
 
 await client.shards("feeds", { count: 6 }).run(

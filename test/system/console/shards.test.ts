@@ -61,6 +61,15 @@ describe.skipIf(!chromium.present)(`shards${missingOf([chromium])}`, () => {
       await worker("node-1", "drained", "0").getByRole("button", { name: "Undrain" }).click();
       await confirm("Undrain");
       await worker("node-1", "active", "2").waitFor();
+
+      const late = await connect(url, { namespace: "shop/" });
+      onTestFinished(() => late.close());
+      void late.shards("feeds").run((shard) => shard.until(), { name: "node-3", settle: "1h" });
+      await worker("node-3", "active", "0")
+        .getByText(/below its share of 1 .* settling/)
+        .waitFor();
+      await takeScreenshots(page, "settling-worker");
+      expect(await accessibilityProblems(page)).toEqual([]);
     },
     TIMEOUT_MS,
   );

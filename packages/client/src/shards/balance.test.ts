@@ -8,7 +8,7 @@ const idsOf = (count: number) => Array.from({ length: count }, (_, at) => String
 const sum = (numbers: number[]) => numbers.reduce((a, b) => a + b, 0);
 
 function worker(name: string, more: Partial<BalancedWorker> = {}): BalancedWorker {
-  const proven = { limit: Infinity, standing: "good", isShedding: false, elsewhere: 0 } as const;
+  const proven = { limit: Infinity, standing: "trusted", elsewhere: 0 } as const;
   return {
     name,
     weight: 1,
@@ -53,8 +53,16 @@ const troubled = fleets({
   capacity: capacities,
   failing: someIds(15).map((ids) => new Set(ids)),
   limit: fc.constantFrom(0, 1, 4, Infinity, Infinity),
-  standing: fc.constantFrom("good", "good", "doubtful", "failing", "silent"),
-  isShedding: fc.nat(5).map((drawn) => drawn === 0),
+  standing: fc.constantFrom(
+    "trusted",
+    "trusted",
+    "settled",
+    "young",
+    "unknown",
+    "stalled",
+    "failing",
+    "silent",
+  ),
   elsewhere: fc.nat(2),
 });
 
@@ -138,6 +146,17 @@ test("an idle shard is not assigned where it fails if it has not failed on anoth
       }
     },
   );
+});
+
+test("trust gives no worker more than 1.5 times its share while others respond", () => {
+  const standings = fc.constantFrom("trusted", "settled", "young", "unknown", "silent");
+  const newcomers = fleets({ shards: fc.constant([]), standing: standings, limit: fc.constant(0) });
+  holds(newcomers, (shards, _, after) => {
+    const responding = after.filter(({ standing }) => !["unknown", "silent"].includes(standing));
+    if (responding.length < 3) return;
+    assert.equal(sum(sizes(responding)), shards.length);
+    assert(Math.max(...sizes(after)) <= Math.ceil((1.5 * shards.length) / responding.length));
+  });
 });
 
 test("weights and capacities set the shares", () => {

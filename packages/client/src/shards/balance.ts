@@ -1,4 +1,5 @@
 /** Decides which worker gets which shard. A pure function of its arguments. */
+import { SHARE_ERROR, sharesOf } from "./standing.ts";
 
 export interface BalancedWorker {
   readonly name: string;
@@ -12,23 +13,34 @@ export interface BalancedWorker {
   readonly failing: ReadonlySet<string>;
   /** Shards leave other workers for this one only while it has fewer than this. Infinity once it has proved itself. */
   readonly limit: number;
-  /** How likely it is to start a shard that has no owner. */
+  /** How likely it is to run a shard that has no owner. A stalled worker also gives up its running shards. */
   readonly standing: Standing;
-  /** Whether it gives all its shards to workers that have proved themselves. */
-  readonly isShedding: boolean;
   /** Its shards in other groups. Count. It decides between workers that are otherwise tied; after that, their order does. */
   readonly elsewhere: number;
 }
 
-/** From best to worst. */
-const STANDINGS = ["good", "doubtful", "failing", "silent"] as const;
+/** From best to worst. The workers up to `young` are known to respond, and the shares are theirs. */
+const STANDINGS = [
+  "trusted",
+  "settled",
+  "young",
+  "unknown",
+  "stalled",
+  "failing",
+  "silent",
+] as const;
 export type Standing = (typeof STANDINGS)[number];
+const YOUNG = STANDINGS.indexOf("young");
 const FAILING = STANDINGS.indexOf("failing");
+/** With this multiple of its share, a worker is no longer preferred to the others that respond. */
+const LOAD_FACTOR_MAX = 1.5;
 
 interface Load {
   readonly worker: BalancedWorker;
   /** The index of its standing. */
   readonly rank: number;
+  /** The most shards that it is given because of its standing. Count. */
+  readonly bound: number;
   /** Oldest first. */
   readonly healthy: string[];
   /** Shards without an owner that have failed somewhere. They displace no healthy shard. */
@@ -54,9 +66,13 @@ export function balance(
   const failed = new Set(workers.flatMap(({ failing }) => [...failing]));
   const kindOf = (id: string): Kind => (failed.has(id) && !isRunning(id) ? "troubled" : "healthy");
   const free = new Set(shards);
+  const responding = workers.filter(({ standing }) => STANDINGS.indexOf(standing) <= YOUNG);
+  // Each of two workers has to be able to run all shards anyway.
+  const shares = sharesOf(free.size, responding.length > 2 ? responding : []);
   const loads = workers.map((worker): Load => {
     const rank = STANDINGS.indexOf(worker.standing);
-    const load: Load = { worker, rank, healthy: [], troubled: [] };
+    const bound = Math.ceil(LOAD_FACTOR_MAX * (shares.get(worker) ?? shards.length) - SHARE_ERROR);
+    const load: Load = { worker, rank, bound, healthy: [], troubled: [] };
     for (const id of worker.shards) {
       if (hasRoom(load) && free.delete(id)) load[kindOf(id)].push(id);
     }
@@ -79,6 +95,13 @@ function rankFor(id: string, { rank, worker }: Load): number {
   return rank < FAILING && worker.failing.has(id) ? FAILING : rank;
 }
 
+/** The rank for a shard that it does not have yet. */
+function offerFor(id: string, load: Load): number {
+  return Math.max(rankFor(id, load), sizeOf(load) < load.bound ? 0 : YOUNG);
+}
+
+const isShedding = ({ worker }: Load): boolean => worker.standing === "stalled";
+
 /** Negative if the next shard is due to `a` rather than to `b`. */
 function compareNext(a: Load, b: Load): number {
   const difference = (sizeOf(a) + 0.5) / a.worker.weight - (sizeOf(b) + 0.5) / b.worker.weight;
@@ -88,7 +111,7 @@ function compareNext(a: Load, b: Load): number {
 /** Negative if `a` has to give up a shard before `b`. */
 function compareLast(a: Load, b: Load): number {
   const difference = (sizeOf(b) - 0.5) / b.worker.weight - (sizeOf(a) - 0.5) / a.worker.weight;
-  const shedding = Number(b.worker.isShedding) - Number(a.worker.isShedding);
+  const shedding = Number(isShedding(b)) - Number(isShedding(a));
   return shedding || difference || b.worker.elsewhere - a.worker.elsewhere;
 }
 
@@ -100,7 +123,7 @@ function first(loads: Iterable<Load>, compare: (a: Load, b: Load) => number): Lo
 
 /** The worker for a shard that has no owner. */
 function bestFor(id: string, loads: readonly Load[]): Load | undefined {
-  const compare = (a: Load, b: Load) => rankFor(id, a) - rankFor(id, b) || compareNext(a, b);
+  const compare = (a: Load, b: Load) => offerFor(id, a) - offerFor(id, b) || compareNext(a, b);
   return first(loads.filter(hasRoom), compare);
 }
 
@@ -112,7 +135,7 @@ function rescue(from: Load, loads: readonly Load[], isRunning: (id: string) => b
       const rank = rankFor(id, from);
       const isTrial = sizeOf(from) < from.worker.limit && !from.worker.failing.has(id);
       const to = rank === 0 || isTrial || isRunning(id) ? undefined : bestFor(id, loads);
-      (to !== undefined && rankFor(id, to) < rank ? to : from)[kind].push(id);
+      (to !== undefined && offerFor(id, to) < rank ? to : from)[kind].push(id);
     }
   }
   return sizeOf(from) < before;
@@ -143,8 +166,8 @@ function level(kind: Kind, loads: readonly Load[]): boolean {
 
 /** Whether moving a shard of this kind would bring two workers closer to their weights. */
 function isGain(kind: Kind, from: Load, to: Load): boolean {
-  if (from[kind].length === 0 || to.worker.isShedding) return false;
-  if (from.worker.isShedding) return true;
+  if (from[kind].length === 0 || isShedding(to)) return false;
+  if (isShedding(from) && sizeOf(to) < to.bound) return true;
   const isCloser = (fromSize: number, toSize: number) => {
     const ratio = ((fromSize - 0.5) * to.worker.weight) / ((toSize + 0.5) * from.worker.weight);
     const isTie = Math.abs(ratio - 1) < 1e-9;

@@ -29,19 +29,25 @@ const REASSIGN_WAIT_MS = 250;
 /** How long the keys of a lost session are being deleted. After that they are left to expire with its lease. */
 const DISCARD_MS = 60_000;
 
-/** A registered worker. */
-export interface Membership {
+/** The parts of a worker that outlast its registrations. */
+export interface Worker {
   readonly keys: ShardKeys;
   readonly name: string;
+  readonly runner: ShardRunner;
+  readonly readiness: Readiness;
+  readonly reporter: Supervision["reporter"];
+}
+
+/** A registered worker. */
+export interface Membership extends Worker {
   /** The registration. */
   readonly term: Term;
   /** The value with which the registration was created. */
   readonly record: WorkerRecord;
   readonly session: Session;
   readonly leaseId: bigint;
-  readonly runner: ShardRunner;
-  readonly readiness: Readiness;
-  readonly reporter: Supervision["reporter"];
+  /** Takes the revision of each change that the planner has to respond to. */
+  readonly watchdog: { expect(revision: number): void };
   /** Conditions that hold while the definition of the group is as this worker knows it; null if it may claim nothing. */
   conditions(): readonly Comparison[] | null;
 }
@@ -89,7 +95,6 @@ export class Claims {
     this.#revision = this.#registeredAt;
     this.#published = JSON.stringify(member.record);
     member.runner.onReady = (id) => this.#unblock(id);
-    member.runner.onFailingChanged = () => this.#publishSoon();
     member.readiness.onChanged = () => this.#publishSoon();
   }
 
@@ -185,10 +190,10 @@ export class Claims {
     return 0;
   }
 
-  /** One watch reports the deletions of all owner keys. It starts at the current revision: etcd serves older ones up to 100 ms late. */
+  /** One watch reports the deletions of all owner keys and registrations. It starts at the current revision: etcd serves older ones up to 100 ms late. */
   async #watch(signal: AbortSignal): Promise<NextStep> {
     const { hub, namespace } = this.#context;
-    const range = namespace.rangeOf({ prefix: this.#member.keys.owners });
+    const range = namespace.rangeOf(this.#member.keys.leased);
     const spec = { ...range, startRevision: null, filters: [FilterType.NOPUT] };
     const onCreated = () => {
       this.#isWatching = true;
@@ -218,8 +223,10 @@ export class Claims {
   }
 
   #onDeleted(key: string, revision: number): void {
-    const { subject: id } = this.#member.keys.parse(key);
+    const { kind, subject: id } = this.#member.keys.parse(key);
     const shard = this.#owned.get(id);
+    if (kind === "worker") this.#member.watchdog.expect(revision);
+    if (kind !== "owner") return;
     if (shard !== undefined && revision > shard.fence.revision) shard.end("deleted");
     else if (this.#table.stateOf(id) === "claiming") this.#deletedAt.set(id, revision);
     else this.#unblock(id);
@@ -335,14 +342,8 @@ export class Claims {
       table.move(id, session.signal.aborted ? "lost" : "releasing");
       this.#changed.raise();
     };
-    const shard = new Shard(this.#context, {
-      keys,
-      id,
-      count: record.count,
-      session,
-      revision,
-      onOver,
-    });
+    const claim = { keys, id, count: record.count, session, revision, onOver };
+    const shard = new Shard(this.#context, claim);
     table.move(id, "owned");
     this.#owned.set(id, shard);
     void runner.run(shard).then(() => {
@@ -400,7 +401,7 @@ export class Claims {
       if (rejoinDelayMs > 0)
         await startReservation(this.#context, key, rejoinDelayMs, this.#over.signal);
     } catch {
-      // The planner takes the departure for a crash, and starts the reservation.
+      // The planner may take the departure for a crash. It starts the reservation.
     }
     await term.resign();
     if (this.#table.count("in-doubt") > 0) await this.#publish();
@@ -409,20 +410,21 @@ export class Claims {
 
   /** Rewrites the registration, or makes sure that it is gone. No earlier claim can take effect afterwards. */
   async #publish(): Promise<void> {
-    const { term, record, runner, readiness, leaseId } = this.#member;
-    const { trialSize: _, ...fixed } = record;
+    const { keys, term, record, runner, readiness, watchdog, leaseId } = this.#member;
     const current = { isLeaving: this.#phase !== "working", failing: runner.failing };
-    const value = JSON.stringify({ ...fixed, ...current, ...readiness.report });
+    const value = JSON.stringify({ ...record, ...current, ...readiness.report });
     this.#mustPublish = false;
     if (value === this.#published) return;
     this.#published = value;
     const write = term.lost.aborted ? op.delete(term.key) : op.put(term.key, value, { leaseId });
+    // The registration may be gone before the planner has seen that it was leaving.
+    const stop = current.isLeaving ? [op.put(keys.stop(term.fence.revision), "")] : [];
     try {
       const stored = compare({ key: term.key });
       const { succeeded, revision, results } = await this.#context
         .txn()
         .if(stored.leaseId.eq(leaseId), stored.modRevision.eq(this.#registeredAt))
-        .then(write)
+        .then(write, ...stop)
         .else(op.get(term.key))
         .commitAs("once", { signal: this.#over.signal, isMovable: true });
       if (!succeeded && results[0]?.leaseId === leaseId) {
@@ -433,7 +435,8 @@ export class Claims {
       }
       this.#registeredAt = revision;
       this.#revision = revision;
-      if (!succeeded && !term.lost.aborted) await term.verify();
+      if (succeeded) watchdog.expect(revision);
+      else if (!term.lost.aborted) await term.verify();
     } catch (error) {
       this.#rewriteSoon();
       throw error;

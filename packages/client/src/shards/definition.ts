@@ -4,7 +4,7 @@ import { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
-import { configText, decodeConfig, type ShardCount, type ShardKeys } from "./format.ts";
+import { decodeConfig, type ShardCount, type ShardKeys } from "./format.ts";
 import { GroupState } from "./group.ts";
 import { checkedName, type ShardsOptions } from "./options.ts";
 
@@ -37,7 +37,7 @@ export async function openGroup(
     await store
       .txn()
       .if(compare({ key: keys.config }).absent())
-      .then(op.put(keys.config, configText(count ?? null)), list)
+      .then(op.put(keys.config, JSON.stringify({ count: count ?? null })), list)
       .commitAs("idempotent", limitsOf(options));
   }
 }
@@ -71,7 +71,7 @@ export async function resizeGroup(
     await store
       .txn()
       .if(compare({ key: keys.config }).modRevision.eq(stored.revision))
-      .then(op.put(keys.config, configText(count)))
+      .then(op.put(keys.config, JSON.stringify({ count })))
       .commit(options);
   }
 }

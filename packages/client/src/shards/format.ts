@@ -8,12 +8,15 @@ import type { Json } from "../discovery/endpoint.ts";
 import { ConclaveError } from "../errors.ts";
 import { jsonIn, type KeyValue } from "../kv/key-value.ts";
 import { type Bytes, checkBytes } from "../kv/keys.ts";
-import { settleFactorOf } from "../settling.ts";
 
 /** The prefix of the keys of all groups. */
 export const SHARDS_PREFIX = "conclave.shards/";
 /** Shards in a group. Count. An assignment of all of them fits into one request. */
 export const SHARDS_MAX = 100_000;
+
+export const WARNING_CODE = "CONCLAVE_SHARDS";
+/** A worker rewrites its registration at these multiples of its `settle`, because only a write proves that a process is alive. */
+export const AGE = { started: 0.25, settled: 1, steady: 4, old: 16 } as const;
 
 /** The keys of one group. Names and ids are percent-encoded, so they contain no slash. */
 export class ShardKeys {
@@ -22,8 +25,10 @@ export class ShardKeys {
   readonly prefix: string;
   /** The prefix of the keys that describe the group. */
   readonly group: string;
-  /** The keys of {@link group} that every worker follows: all but the assignments, which sort first. */
-  readonly shared: { readonly from: string; readonly to: string };
+  /** The keys that every worker follows: the config, the drain keys and the ids. */
+  readonly definition: { readonly from: string; readonly to: string };
+  /** The registrations and the owner keys, whose deletions every worker follows. */
+  readonly leased: { readonly from: string; readonly to: string };
   readonly config: string;
   readonly ids: string;
   /** The planner's response to the latest change. */
@@ -42,7 +47,8 @@ export class ShardKeys {
     this.config = `${this.group}config`;
     this.ids = `${this.group}ids`;
     this.plan = `${this.group}plan`;
-    this.shared = { from: this.config, to: `${this.prefix}group0` };
+    this.definition = { from: this.config, to: this.plan };
+    this.leased = { from: this.worker(""), to: `${this.prefix}owner0` };
     this.changes = `${this.prefix}change/`;
     this.planner = `${this.prefix}planner`;
     this.owners = `${this.prefix}owner/`;
@@ -65,9 +71,9 @@ export class ShardKeys {
     return `${this.owners}${encodeURIComponent(id)}`;
   }
 
-  /** Whether the planner has to rewrite {@link plan} when this key changes. */
-  needsResponse(key: string): boolean {
-    return key >= this.shared.from && key < this.shared.to && key !== this.plan;
+  /** The record that the registration with this create revision has stopped gracefully. */
+  stop(registration: number): string {
+    return `${this.prefix}stop/${registration}`;
   }
 
   /** The kind of one of its keys, such as `owner`, and the worker name or shard id in it. */
@@ -85,19 +91,25 @@ export class ShardKeys {
 /** The number of shards, or null for a group with a list of ids. */
 export type ShardCount = number | null;
 
-/**
- * How far a worker has proved itself.
- * - `new`: it has not been alive for the settling time, or is still busy with shards that it has lost
- * - `trial`: it has settled, and has yet to show that a body works
- * - `proven`: it gets its full share
- * - `failing`: most of its bodies fail
- * - `retrial`: it was failing, and asks for one more shard to find out whether it still is
- * - `stalled`: its process was recently blocked for long enough to endanger its session
- */
-export type Stage = "new" | "trial" | "proven" | "failing" | "retrial" | "stalled";
+/** The part of a registration that changes with the age and the health of its worker. */
+export interface Report {
+  /**
+   * - `new`: it has not settled, or has yet to show that a body works
+   * - `failing`: most of its bodies fail
+   * - `stalled`: its process was recently blocked for long enough to endanger its session
+   */
+  readonly stage: "new" | "proven" | "failing" | "stalled";
+  /** The number of shards that it asks for in all, to show that a body works. */
+  readonly trialSize: number;
+  /** The last age that it has reached, as a multiple of `settleMs`. */
+  readonly age: number;
+  /** The time from which the age counts, by its wall clock. Only for display, and absent in earlier releases. */
+  readonly since?: string;
+  readonly settleMs?: number;
+}
 
 /** The value of a registration. */
-export interface WorkerRecord {
+export interface WorkerRecord extends Report {
   readonly count: ShardCount;
   readonly weight: number;
   /** Null: no limit. */
@@ -111,10 +123,24 @@ export interface WorkerRecord {
   readonly meta: Json;
   /** The shards that keep failing on this worker, each with its last error. */
   readonly failing: readonly (readonly [id: string, error: string])[];
-  /** Absent in workers of earlier releases, which also ignore {@link Assignment.ping} and do not write the plan key. */
-  readonly stage?: Stage;
-  /** In a `trial` or `retrial`, the number of shards that it asks for in all. */
-  readonly trialSize?: number;
+}
+
+/** One process's entry under a worker name. */
+export interface Registration extends WorkerRecord {
+  /** False in a release without stages. */
+  readonly answersPings: boolean;
+  readonly leaseId: bigint;
+  readonly createRevision: number;
+  readonly modRevision: number;
+}
+
+/** The value of the plan key: what the group remembers of recent departures. */
+export interface Turnover {
+  /** After a crash, the age that new workers must reach. */
+  readonly settleFactor: number;
+  readonly cause?: "crash" | "deploy";
+  /** When it is forgotten, by the planner's wall clock. */
+  readonly until?: string;
 }
 
 /** The shards that the planner wants a worker to own, oldest first. */
@@ -126,6 +152,9 @@ export interface Assignment {
   readonly shards: readonly string[];
   /** Asks the worker for a sign of life: it rewrites its registration unless that has a higher mod revision. Absent: 0. */
   readonly ping?: number;
+  /** The create revision and the age of the registration that it is for. Absent in a reservation, and in earlier releases. */
+  readonly registration?: number;
+  readonly age?: number;
 }
 
 /** A call of `addIds` or `removeIds`. */
@@ -134,9 +163,7 @@ export interface IdsChange {
   readonly remove: readonly string[];
 }
 
-export const configText = (count: ShardCount): string => JSON.stringify({ count });
-
-export function isShardCount(value: unknown): value is number {
+function isShardCount(value: unknown): value is number {
   return isWhole(value) && value >= 1 && value <= SHARDS_MAX;
 }
 
@@ -158,8 +185,11 @@ export function decodeIds(pair: KeyValue): readonly string[] {
   throw invalid(pair, '{"ids":[…]}');
 }
 
-/** @throws ConclaveError INVALID_VALUE */
-export function decodeWorker(pair: KeyValue): WorkerRecord {
+/** A worker of a release without stages counts as failing if this many shards fail on it. Count. */
+const SUSPECT_FAILURES = 3;
+
+/** Translates the registrations of earlier releases, which have no age. @throws ConclaveError INVALID_VALUE */
+export function decodeWorker(pair: KeyValue): Registration {
   const record = fieldsOf(pair);
   const { weight, capacity, rejoinDelayMs, failing, trialSize = 0 } = record;
   const isValid =
@@ -171,25 +201,36 @@ export function decodeWorker(pair: KeyValue): WorkerRecord {
     isWhole(trialSize) &&
     Array.isArray(failing) &&
     failing.every(isTextList);
-  if (isValid) return record as unknown as WorkerRecord;
-  throw invalid(pair, "the registration of a worker, on a lease");
+  if (!isValid) throw invalid(pair, "the registration of a worker, on a lease");
+  const given = record.stage ?? (failing.length >= SUSPECT_FAILURES ? "failing" : "proven");
+  const stage = given === "trial" ? "new" : given === "retrial" ? "failing" : given;
+  const assumed = given === "new" || given === "stalled" ? 0 : AGE.old;
+  const age = typeof record.age === "number" ? Math.min(record.age, AGE.old) : assumed;
+  const { leaseId, createRevision, modRevision } = pair;
+  const stored = { answersPings: "stage" in record, leaseId, createRevision, modRevision };
+  return { ...record, ...stored, stage, age, trialSize } as Registration;
 }
 
 /** An invalid value counts as an empty assignment, which the planner replaces. */
-export function decodeAssignment(pair: KeyValue): Assignment {
-  const { count, rejoinDelayMs, shards, ping } = fieldsOf(pair);
+export function decodeAssignment(pair: KeyValue): Assignment & { readonly leaseId: bigint } {
+  const { count, rejoinDelayMs, shards, ping, registration, age } = fieldsOf(pair);
   return {
     count: isShardCount(count) ? count : null,
     rejoinDelayMs: isWhole(rejoinDelayMs) ? rejoinDelayMs : 0,
     shards: isTextList(shards) ? shards : [],
+    leaseId: pair.leaseId,
     ...(isWhole(ping) && { ping }),
+    ...(isWhole(registration) && typeof age === "number" && { registration, age }),
   };
 }
 
-/** The multiple of the settling time that applies to new workers. */
-export function decodePlan(pair: KeyValue): number {
-  const { settleFactor } = fieldsOf(pair);
-  return settleFactorOf(settleFactor);
+/** An invalid value, or one without an expiry, counts as no memory. */
+export function decodePlan(pair: KeyValue | null): Turnover {
+  const { settleFactor, cause, until } = pair === null ? Object() : fieldsOf(pair);
+  const isValid = isWhole(settleFactor) && (cause === "crash" || cause === "deploy");
+  return isValid && typeof until === "string"
+    ? { settleFactor, cause, until }
+    : { settleFactor: 1 };
 }
 
 /** An invalid value changes nothing. */

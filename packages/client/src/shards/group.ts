@@ -12,10 +12,18 @@ import {
   decodeIds,
   decodePlan,
   decodeWorker,
+  type Registration,
   type ShardCount,
   type ShardKeys,
-  type WorkerRecord,
+  type Turnover,
 } from "./format.ts";
+import {
+  requiredAge,
+  SHARE_ERROR,
+  type ShardShortfall,
+  sharesOf,
+  shortfallOf,
+} from "./standing.ts";
 
 /** The current owner of a shard. */
 export interface ShardOwner {
@@ -45,6 +53,8 @@ export interface ShardWorkerStatus {
   readonly capacity: number | null;
   /** Its `meta` option. */
   readonly meta: Json;
+  /** Why an active worker has fewer shards than its share, and until when; null if nothing holds it back. */
+  readonly shortfall: ShardShortfall | null;
 }
 
 /** A shard group at one revision. */
@@ -55,7 +65,7 @@ export interface ShardsStatus {
   readonly workers: readonly ShardWorkerStatus[];
   /** The ids of the shards without an owner. */
   readonly unowned: readonly string[];
-  /** The shards that have used up their `retries` on a worker, with the message of the last error. */
+  /** The shards that have used up their `retries` on a worker, with the message of the error that did so. */
   readonly failing: readonly {
     readonly id: string;
     readonly worker: string;
@@ -63,30 +73,24 @@ export interface ShardsStatus {
   }[];
 }
 
-/** One process's entry under a worker name. */
-export interface Registration extends WorkerRecord {
-  readonly leaseId: bigint;
-  readonly createRevision: number;
-  readonly modRevision: number;
-}
-
 /** The decoded keys of a group, updated one key at a time. */
 export class GroupState {
   /** Undefined while the group does not exist. */
   count: ShardCount | undefined;
-  /** The multiple of the settling time that applies to new workers. */
-  settleFactor = 1;
+  turnover: Turnover = decodePlan(null);
+  /** The create revisions of the registrations that have stopped gracefully. */
+  readonly stops: Set<number> = new Set();
   /** By worker name. The lease is 0 unless the worker is away. */
   readonly assignments: Map<string, Assignment & { readonly leaseId: bigint }> = new Map();
   readonly drained: Set<string> = new Set();
   /** By worker name, then by key. A name has several while a new process waits for its predecessor. */
   readonly registrations: Map<string, Map<string, Registration>> = new Map();
-  readonly #keys: ShardKeys;
+  readonly keys: ShardKeys;
   readonly #owners = new Map<string, KeyValue>();
   #ids: readonly string[] = [];
 
   constructor(keys: ShardKeys) {
-    this.#keys = keys;
+    this.keys = keys;
   }
 
   /**
@@ -94,18 +98,18 @@ export class GroupState {
    * @throws ConclaveError INVALID_VALUE, and the state is unchanged
    */
   apply(key: string, pair: KeyValue | null): void {
-    const { kind, subject } = this.#keys.parse(key);
+    const { kind, subject } = this.keys.parse(key);
     if (kind === "owner") update(this.#owners, subject, pair);
     else if (kind === "config") this.count = pair === null ? undefined : decodeConfig(pair);
     else if (kind === "ids") this.#ids = pair === null ? [] : decodeIds(pair);
-    else if (kind === "plan") this.settleFactor = pair === null ? 1 : decodePlan(pair);
+    else if (kind === "plan") this.turnover = decodePlan(pair);
+    else if (kind === "stop") this.stops[pair === null ? "delete" : "add"](Number(subject));
     else if (kind === "drain") this.drained[pair === null ? "delete" : "add"](subject);
-    else if (kind === "assignment") {
-      const assignment = pair && { ...decodeAssignment(pair), leaseId: pair.leaseId };
-      update(this.assignments, subject, assignment);
-    } else if (kind === "worker") {
+    else if (kind === "assignment")
+      update(this.assignments, subject, pair && decodeAssignment(pair));
+    else if (kind === "worker") {
       const entries = this.registrations.get(subject) ?? new Map<string, Registration>();
-      update(entries, key, pair && registrationOf(pair));
+      update(entries, key, pair && decodeWorker(pair));
       update(this.registrations, subject, entries.size > 0 ? entries : null);
     }
   }
@@ -122,6 +126,12 @@ export class GroupState {
     return [...(this.registrations.get(name)?.values() ?? [])].sort(
       (a, b) => a.createRevision - b.createRevision,
     )[0];
+  }
+
+  /** The workers that are neither leaving nor drained, by name. */
+  active(): Map<string, Registration> {
+    const all = [...this.registrations.keys()].map((name) => [name, this.worker(name)!] as const);
+    return new Map(all.filter(([name, { isLeaving }]) => !isLeaving && !this.drained.has(name)));
   }
 
   /** Whether the shards of this name are kept for a process that is restarting. */
@@ -145,22 +155,34 @@ export class GroupState {
     return { worker: pair.text, meta, fence: new Fence(pair.createRevision) };
   }
 
-  status(): ShardsStatus {
+  /** The shards of each worker name, and those without an owner. */
+  ownership(): { readonly owned: Map<string, string[]>; readonly unowned: string[] } {
     const reserved = [...this.assignments.keys()].filter((name) => this.isReserved(name));
     const names = [...this.registrations.keys(), ...reserved, ...this.drained].sort();
     const owned = new Map(names.map((name): [string, string[]] => [name, []]));
-    const ids = this.ids();
     const unowned: string[] = [];
-    for (const id of ids) {
+    for (const id of this.ids()) {
       const owner = this.#owners.get(id);
       (owner === undefined ? unowned : owned.get(owner.text))?.push(id);
     }
+    return { owned, unowned };
+  }
+
+  status(): ShardsStatus {
+    const ids = this.ids();
+    const { owned, unowned } = this.ownership();
+    const active = [...this.active().values()];
+    const shares = sharesOf(ids.length, active);
+    const required = requiredAge(this.turnover, active);
     const workers = [...owned].map(([name, shards]): ShardWorkerStatus => {
       const worker = this.worker(name);
       const { host = null, pid = null, weight = null, capacity = null, meta = null } = worker ?? {};
       const running = worker?.isLeaving ? "leaving" : "active";
       const state = this.drained.has(name) ? "drained" : worker === undefined ? "away" : running;
-      return { name, state, shards, host, pid, weight, capacity, meta };
+      const share = Math.floor((shares.get(worker!) ?? 0) + SHARE_ERROR);
+      const shortfall =
+        shards.length < share ? shortfallOf(worker!, share, this.turnover, required) : null;
+      return { name, state, shards, host, pid, weight, capacity, meta, shortfall };
     });
     const known = new Set(ids);
     const failing = workers.flatMap(({ name }) =>
@@ -170,11 +192,6 @@ export class GroupState {
     );
     return { total: ids.length, workers, unowned, failing };
   }
-}
-
-function registrationOf(pair: KeyValue): Registration {
-  const { leaseId, createRevision, modRevision } = pair;
-  return { ...decodeWorker(pair), leaseId, createRevision, modRevision };
 }
 
 function update<Value>(map: Map<string, Value>, key: string, value: Value | null): void {

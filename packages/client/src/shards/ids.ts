@@ -5,12 +5,14 @@
 import { inDoubt } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
+import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import type { CallOptions } from "../limits.ts";
 import { Mirror } from "../mirror/mirror.ts";
 import { drawNonce } from "../runtime.ts";
-import { disagreement, openGroup } from "./definition.ts";
-import { decodeChange, decodeIds, type IdsChange, type ShardKeys } from "./format.ts";
+import { disagreement, openGroup, refusal } from "./definition.ts";
+import { decodeChange, decodeIds, type IdsChange, type ShardKeys, WARNING_CODE } from "./format.ts";
+import { LocalGroups } from "./local-groups.ts";
 import { checkedIds } from "./options.ts";
 
 /** Changes that one transaction applies, besides the caller's. A server accepts 128 operations. Count. */
@@ -39,6 +41,7 @@ export async function changeIds(
   signal: AbortSignal,
 ): Promise<void> {
   await openList(context, keys, initial, { signal });
+  context.shared(LocalGroups).lists.delete(keys.name);
   const key = keys.changes + drawNonce(context.runtime.prng);
   const apply = (ids: Ids) => applied(ids, [change]);
   try {
@@ -111,6 +114,22 @@ function fits(ids: Ids): boolean {
   } catch {
     return false;
   }
+}
+
+/** Warns if the stored list has other ids. @returns whether it did */
+export function warnIfDifferent(
+  keys: ShardKeys,
+  ids: Ids,
+  pair: KeyValue | null,
+  advice: string,
+): boolean {
+  const stored = new Set(pair === null ? [] : decodeIds(pair));
+  const missing = ids.find((id) => !stored.delete(id));
+  const [differing] = missing === undefined ? stored : [missing];
+  if (differing === undefined) return false;
+  const problem = `exists ${missing === undefined ? "with" : "without"} the id ${JSON.stringify(differing)}; ${advice}`;
+  process.emitWarning(refusal(keys, problem).message, { code: WARNING_CODE });
+  return true;
 }
 
 /** Waits until each of these shards has been without an owner. Requires: they were removed, so no claim can succeed. */

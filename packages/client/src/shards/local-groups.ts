@@ -4,25 +4,25 @@ import type { ShardRunner } from "./runner.ts";
 
 /** What one client knows about all the groups in which it works. */
 export class LocalGroups {
+  /** For each group, the list that this client has stored with `setIds`, unless it has changed the ids since. */
+  readonly lists: Map<string, readonly string[]> = new Map();
   /** The workers that are registered, with the names of their groups. */
   readonly #joined = new Map<ShardRunner, string>();
-  #nextJoin = deferred<void>();
+  #next = deferred<void>();
   /** For each small group that this client plans, the session of the worker of each shard. */
   readonly #planned = new Map<string, readonly bigint[]>();
 
   /** Records a registered worker until the result is disposed of. */
   join(group: string, runner: ShardRunner): Disposable {
     this.#joined.set(runner, group);
-    this.#nextJoin.resolve();
-    this.#nextJoin = deferred();
+    this.#next.resolve();
+    this.#next = deferred();
     return { [Symbol.dispose]: () => void this.#joined.delete(runner) };
   }
 
   /** @throws the signal's reason */
   async untilJoined(group: string, signal: AbortSignal): Promise<void> {
-    while (![...this.#joined.values()].includes(group)) {
-      await orAborted(this.#nextJoin.promise, signal);
-    }
+    while (![...this.#joined.values()].includes(group)) await orAborted(this.#next.promise, signal);
   }
 
   owns(group: string, id: string): boolean {

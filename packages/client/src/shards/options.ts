@@ -2,7 +2,7 @@ import { checkOptions, jsonText, must, mustCount, nameOf, type Rules } from "../
 import type { Json } from "../discovery/endpoint.ts";
 import { type CallOptions, type Duration, durationMs } from "../limits.ts";
 import { settleMsOf } from "../settling.ts";
-import { checkShardCount, SHARDS_MAX } from "./format.ts";
+import { checkShardCount, SHARDS_MAX, type WorkerRecord } from "./format.ts";
 
 /** Options of {@link Client.shards}. Without `count` or `ids`, the client uses the group as it is stored. */
 export interface ShardsOptions {
@@ -50,8 +50,8 @@ export interface ShardRunOptions {
   /** How often a failing body is restarted here before the shard is tried on another worker. Default: 3, or 1 if most bodies fail slowly. */
   readonly retries?: number;
   /**
-   * How long this worker must have been alive before other workers give up running shards to it. It is longer after crashes.
-   * With 0, the worker gets its share at once. Default: the session's TTL, or 10 seconds if that is less.
+   * How long this worker must have been alive before other workers give up running shards to it. It is shorter while the group
+   * starts, and longer during deploys and after crashes. With 0, the worker gets its share at once. Default: the session's TTL, or 10 seconds if that is less.
    */
   readonly settle?: Duration;
   /** Receives the errors of bodies with the shard's id, and those of the worker with null. Default: process warnings. */
@@ -64,13 +64,10 @@ export interface RemoveIdsOptions extends CallOptions {
   readonly wait?: boolean;
 }
 
-export interface ResolvedRunOptions {
+export interface ResolvedRunOptions extends Pick<WorkerRecord, "weight" | "capacity" | "meta"> {
   readonly signal: AbortSignal | undefined;
   readonly name: string | null;
   readonly rejoinDelayMs: number;
-  readonly weight: number;
-  readonly capacity: number | null;
-  readonly meta: Json;
   readonly graceMs: number;
   /** Null: the default. */
   readonly retries: number | null;
@@ -158,7 +155,5 @@ export function resolveRun(options: ShardRunOptions, ttlMs: number): ResolvedRun
 
 function checkSize(text: string, what: string, bytesMax: number): void {
   const sizeBytes = Buffer.byteLength(text);
-  if (sizeBytes > bytesMax) {
-    throw new RangeError(`${what} must be at most ${bytesMax} bytes; received ${sizeBytes}`);
-  }
+  mustCount(sizeBytes <= bytesMax, what, `at most ${bytesMax} bytes`, sizeBytes);
 }

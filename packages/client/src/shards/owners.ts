@@ -9,6 +9,14 @@ import { refusal } from "./definition.ts";
 import { type ShardKeys, shardOf } from "./format.ts";
 import type { GroupState, ShardOwner, ShardsStatus } from "./group.ts";
 
+interface Parts {
+  readonly clock: Clock;
+  readonly keys: ShardKeys;
+  readonly group: GroupState;
+  readonly mirror: Mirror<KeyValue>;
+  readonly declaredCount: number | undefined;
+}
+
 /**
  * A local copy of the owners of a group, kept up to date by a watch. Created by {@link Shards.owners}. Lookups send no request.
  * The copy lags by a network delay, so a worker must reject requests for a shard that it no longer owns.
@@ -24,30 +32,16 @@ import type { GroupState, ShardOwner, ShardsStatus } from "./group.ts";
  * ```
  */
 export class ShardOwners implements AsyncDisposable {
-  readonly #clock: Clock;
-  readonly #keys: ShardKeys;
-  readonly #group: GroupState;
-  readonly #mirror: Mirror<KeyValue>;
-  readonly #declaredCount: number | undefined;
+  readonly #parts: Parts;
 
   /** @internal */
-  constructor(
-    clock: Clock,
-    keys: ShardKeys,
-    group: GroupState,
-    mirror: Mirror<KeyValue>,
-    declaredCount: number | undefined,
-  ) {
-    this.#clock = clock;
-    this.#keys = keys;
-    this.#group = group;
-    this.#mirror = mirror;
-    this.#declaredCount = declaredCount;
+  constructor(parts: Parts) {
+    this.#parts = parts;
   }
 
   /** Whether the copy is known to be receiving changes. While this is `false`, it may be stale. It catches up automatically. */
   get synced(): boolean {
-    return this.#mirror.synced;
+    return this.#parts.mirror.synced;
   }
 
   /**
@@ -55,15 +49,15 @@ export class ShardOwners implements AsyncDisposable {
    * @throws ConclaveError FAILED_PRECONDITION if the group has no count
    */
   shardOf(key: Bytes): string {
-    const { count = this.#declaredCount } = this.#group;
+    const { count = this.#parts.declaredCount } = this.#parts.group;
     if (typeof count === "number") return shardOf(key, count);
     const problem = count === null ? "has ids; pass an id to get()" : "does not exist yet";
-    throw refusal(this.#keys, `has no count to hash keys with: it ${problem}`);
+    throw refusal(this.#parts.keys, `has no count to hash keys with: it ${problem}`);
   }
 
   /** The owner of a shard; null while it has none. */
   get(id: string): ShardOwner | null {
-    return this.#group.owner(nameOf(id, "id"));
+    return this.#parts.group.owner(nameOf(id, "id"));
   }
 
   /**
@@ -79,19 +73,19 @@ export class ShardOwners implements AsyncDisposable {
    * ```
    */
   async waitFor(id: string, options: CallOptions = {}): Promise<ShardOwner> {
-    const what = `waiting for an owner of shard ${JSON.stringify(`${this.#keys.name}/${nameOf(id, "id")}`)}`;
-    using limit = new OperationLimit(this.#clock, what, limitsOf(options));
-    return await this.#mirror.until(() => this.get(id), limit.signal);
+    const what = `waiting for an owner of shard ${JSON.stringify(`${this.#parts.keys.name}/${nameOf(id, "id")}`)}`;
+    using limit = new OperationLimit(this.#parts.clock, what, limitsOf(options));
+    return await this.#parts.mirror.until(() => this.get(id), limit.signal);
   }
 
   /** The workers and their shards, from the copy. */
   status(): ShardsStatus {
-    return this.#group.status();
+    return this.#parts.group.status();
   }
 
   /** Ends the watch. Never rejects. */
   close(): Promise<void> {
-    return this.#mirror.close();
+    return this.#parts.mirror.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

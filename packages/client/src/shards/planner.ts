@@ -7,15 +7,19 @@ import type { ClientContext } from "../context.ts";
 import type { Term } from "../elections/term.ts";
 import { type Op, op } from "../kv/op.ts";
 import { FOREGROUND_DELAY } from "../retry.ts";
+import { wallNowMs } from "../runtime.ts";
 import { type Supervision, supervise } from "../supervisor.ts";
 import { ChangeFlag } from "./change-flag.ts";
 import type { ShardKeys } from "./format.ts";
 import { GroupState, mirrorGroup } from "./group.ts";
 import { LocalGroups } from "./local-groups.ts";
-import { Responsiveness, Turnover } from "./observations.ts";
-import { planFor, type Write } from "./plan.ts";
-import { grantReservation } from "./reservation.ts";
+import { type Plan, planFor } from "./plan.ts";
+import { RollCall } from "./roll-call.ts";
 
+/** New workers get shards once none has joined for this long, so that a fleet that starts together is planned once. */
+const JOIN_QUIET_MS = 100;
+/** The longest that further joins can delay a new worker. */
+const JOIN_DELAY_MAX_MS = 1_000;
 /** Changes of owners are collected for this long before the next plan. */
 const OWNERS_DELAY_MS = 200;
 /** Owners and timers also wait for this multiple of the time that the last plan took, so a large group leaves time for its claims. */
@@ -25,8 +29,6 @@ const REST_MAX_MS = 20_000;
 const WRITES_MAX = 100;
 /** Assignments in one transaction, unless a single one is larger. A server accepts 1.5 MiB. */
 const WRITE_BYTES_MAX = 512 * 1024;
-
-type Change = Op<{ readonly revision: number }>;
 
 /**
  * Plans after every change of the group, until the term is lost or `done` aborts. It continues while the client shuts down,
@@ -46,47 +48,46 @@ export async function plan(
   const { signal } = stop;
   const local = context.shared(LocalGroups);
   const group = new GroupState(keys);
-  const turnover = new Turnover();
-  const responsiveness = new Responsiveness();
+  const rollCall = new RollCall();
   using changed = new ChangeFlag(clock);
   /** Changes that the other workers expect a response to, and how many of them have had it. Counts. */
   let [requests, responses] = [1, 0];
-  let restMs = 0;
+  let [restMs, firstJoinMs, admissionMs] = [0, 0, Number.NEGATIVE_INFINITY];
   const options = { signal, onError: (error: unknown) => reporter.report(error) };
   await using mirror = mirrorGroup(context, { prefix: keys.prefix }, group, options, (batch) => {
-    const touched = [...batch.puts.keys(), ...batch.deletes];
-    if (batch.resync || touched.some((key) => keys.needsResponse(key))) {
-      requests += 1;
-      turnover.observe(group, clock.nowMs());
+    const all = [...batch.puts.keys(), ...batch.deletes];
+    const touched = all.filter((key) => key.startsWith(keys.group));
+    // The assignments sort before the config.
+    const isRequest = (key: string) => key >= keys.config && key !== keys.plan;
+    if (batch.resync || touched.some(isRequest)) requests += 1;
+    const created = [...batch.puts.values()].filter(({ version }) => version === 1);
+    if (created.some(({ keyText }) => keyText.startsWith(keys.worker("")))) {
+      if (clock.nowMs() >= admissionMs) firstJoinMs = clock.nowMs();
+      admissionMs = Math.min(clock.nowMs() + JOIN_QUIET_MS, firstJoinMs + JOIN_DELAY_MAX_MS);
     }
-    if (batch.resync || touched.some((key) => key.startsWith(keys.group))) changed.raise();
+    if (batch.resync || touched.length > 0) changed.raise();
     else changed.raiseAt(clock.nowMs() + OWNERS_DELAY_MS + restMs);
   });
   await mirror.ready();
   await supervise(context, { signal, reporter, delay: FOREGROUND_DELAY }, async () => {
     await changed.take(signal);
-    const nowMs = clock.nowMs();
-    const settleFactor = turnover.settleFactor(nowMs);
-    const { dueMs, ...observed } = responsiveness.observe(group, mirror.revision, nowMs);
-    const { writes, sessions } = planFor(group, {
-      ...observed,
-      name,
-      admitsNew: nowMs >= turnover.admissionMs,
-      hasCrashes: settleFactor > 1,
-      elsewhere: local.plannedBesides(name),
-    });
-    local.setPlanned(name, sessions);
+    const [nowMs, wallMs, revision] = [clock.nowMs(), wallNowMs(context.runtime), mirror.revision];
+    const { contacts, dueMs } = rollCall.observe(group, nowMs);
+    const [admitsNew, elsewhere] = [nowMs >= admissionMs, local.plannedBesides(name)];
+    const next = planFor(group, { contacts, admitsNew, elsewhere, revision, wallMs });
+    local.setPlanned(name, next.sessions);
     restMs = Math.min(REST_MAX_MS, REST_FACTOR * (clock.nowMs() - nowMs));
-    for (const atMs of [dueMs + restMs, turnover.admissionMs, turnover.calmMs]) {
+    const forgottenMs = nowMs + Date.parse(next.turnover.until ?? "") - wallMs;
+    for (const atMs of [dueMs + restMs, admissionMs, forgottenMs]) {
       if (atMs > nowMs) changed.raiseAt(atMs);
     }
     const seen = requests;
-    if (writes.length === 0 && seen === responses && settleFactor === group.settleFactor) return 0;
+    const isSame = next.writes.length === 0 && next.turnover.until === group.turnover.until;
+    if (isSame && seen === responses) return 0;
     try {
-      const response = op.put(keys.plan, JSON.stringify({ settleFactor }));
-      const revision = await commit(context, keys, group, { term, response, writes }, signal);
+      const written = await commit(context, group, term, next, signal);
       responses = seen;
-      await mirror.atLeast(revision, { signal });
+      await mirror.atLeast(written, { signal });
     } finally {
       changed.raise();
     }
@@ -98,35 +99,36 @@ export async function plan(
 /** Writes in as few transactions as the server's limits allow. The next round repairs a partial write. @returns the last revision */
 async function commit(
   context: ClientContext,
-  keys: ShardKeys,
   group: GroupState,
-  { term, response, writes }: { term: Term; response: Change; writes: readonly Write[] },
+  term: Term,
+  { turnover, writes, stops }: Plan,
   signal: AbortSignal,
 ): Promise<number> {
+  const { keys } = group;
+  const response: Op<{ readonly revision: number }> = op.put(keys.plan, JSON.stringify(turnover));
   const batches = [{ ops: [response], sizeBytes: 0 }];
-  const endedReservations: bigint[] = [];
+  const add = (change: typeof response, sizeBytes: number) => {
+    const last = batches.at(-1)!;
+    const isFull = last.ops.length === WRITES_MAX || last.sizeBytes + sizeBytes > WRITE_BYTES_MAX;
+    if (isFull && last.ops.at(-1) !== response) batches.push({ ops: [], sizeBytes: 0 });
+    batches.at(-1)!.ops.push(change);
+    batches.at(-1)!.sizeBytes += sizeBytes;
+  };
+  const ended: bigint[] = [];
   for (const { worker, assignment, lease } of writes) {
     const key = keys.assignment(worker);
     const value = JSON.stringify(assignment);
     const { leaseId: previous = 0n, rejoinDelayMs = 0 } = group.assignments.get(worker) ?? {};
-    const leaseId =
-      lease === "new" ? await grantReservation(context, rejoinDelayMs, signal) : lease;
-    if (rejoinDelayMs > 0 && previous !== 0n && previous !== leaseId) {
-      endedReservations.push(previous);
-    }
-    const sizeBytes = key.length + Buffer.byteLength(value);
-    const last = batches.at(-1)!;
-    const isFull = last.ops.length === WRITES_MAX || last.sizeBytes + sizeBytes > WRITE_BYTES_MAX;
-    if (isFull && last.sizeBytes > 0) batches.push({ ops: [], sizeBytes: 0 });
-    batches.at(-1)!.ops.push(assignment ? op.put(key, value, { leaseId }) : op.delete(key));
-    batches.at(-1)!.sizeBytes += sizeBytes;
+    const grant = () => context.leases.grant(Math.max(1_000, rejoinDelayMs), { signal });
+    const leaseId = lease === "new" ? (await grant()).leaseId : lease;
+    if (rejoinDelayMs > 0 && previous !== 0n && previous !== leaseId) ended.push(previous);
+    const change = assignment ? op.put(key, value, { leaseId }) : op.delete(key);
+    add(change, key.length + Buffer.byteLength(value));
   }
+  for (const registration of stops) add(op.delete(keys.stop(registration)), 0);
   let revision = 0;
-  for (const { ops } of batches) {
-    const [first] = await term.kv.commit(ops, { signal });
-    revision = first!.revision;
-  }
-  // If this fails, the lease expires.
-  for (const leaseId of endedReservations) context.leases.revoke(leaseId).catch(() => {});
+  for (const { ops } of batches) revision = (await term.kv.commit(ops, { signal }))[0]!.revision;
+  // These reservations have ended. If this fails, their leases expire.
+  for (const leaseId of ended) context.leases.revoke(leaseId).catch(() => {});
   return revision;
 }

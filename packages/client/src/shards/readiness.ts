@@ -1,109 +1,76 @@
 import type { Timer } from "@conclave/base";
 import type { ClientContext } from "../context.ts";
-import { SETTLE_GROWTH } from "../settling.ts";
-import type { Stage } from "./format.ts";
+import { wallNowMs } from "../runtime.ts";
+import { AGE, type Report } from "./format.ts";
 import type { ShardRunner } from "./runner.ts";
 
 const TICK_MS = 250;
-/** A trial lasts this part of the settling time. */
-const TRIAL_PART = 0.25;
 /** The longest trial of a worker whose bodies fail slowly. With {@link RETRIAL_AFTER_MS}, it leaves time to recover within a minute. */
 const TRIAL_MAX_MS = 25_000;
 /** How long a failing worker waits before it asks for a shard again. */
 const RETRIAL_AFTER_MS = 20_000;
-/** A registration that lasts this long was not a short stay. */
-const LONG_STAY_MS = 120_000;
+/** A pause or a lost session is forgiven unless there was another within this time. */
+const INCIDENT_MEMORY_MS = 120_000;
 
-/** Whether the process is known to stay alive. */
-type Liveness =
-  | { readonly kind: "settled" }
-  | {
-      readonly kind: "new" | "stalled";
-      readonly sinceMs: number;
-      /** The multiple of the settling time; null for that of the group. */
-      readonly factor: number | null;
-    };
+/** What the age counts from: the first registration, the return from a first or a repeated loss of the session, or a stall. */
+type Origin = "new" | "forgiven" | "returned" | "stalled";
 
-/** Whether its bodies are known to work. The evidence is a body that started after `sinceMs` and has run for `trialMs`. */
-type Health =
-  | { readonly kind: "working" }
-  | {
-      readonly kind: "trial" | "failing" | "retrial";
-      readonly sinceMs: number;
-      readonly trialMs: number;
-      readonly enteredMs: number;
-      /** The number of shards that it asks for. */
-      readonly size: number;
-    };
-
-interface Report {
-  readonly stage: Stage;
-  readonly trialSize?: number;
+/** Its bodies are not known to work. The evidence is a body that started after `sinceMs` and has run for `trialMs`. */
+interface Doubt {
+  readonly sinceMs: number;
+  readonly trialMs: number;
+  /** When it asks for one more shard; null unless it is failing. */
+  readonly retrialMs: number | null;
+  /** The number of shards that it asks for in all. */
+  readonly size: number;
 }
 
-/**
- * Decides the {@link Stage} of one worker, across its sessions. The worker reports its own stage, because a registration
- * outlives a crashed process by up to one TTL: only a write proves that the process is alive.
- */
+const isFailing = (doubt: Doubt | null): boolean => doubt !== null && doubt.retrialMs !== null;
+
+/** Measures the age and the health of one worker, across its sessions. What they entitle it to is the planner's decision. */
 export class Readiness implements Disposable {
-  /** Called when {@link report} has changed. */
+  /** Called on every tick, and whenever a shard has used up its retries. */
   onChanged: () => void = () => {};
-  /** The multiple of the settling time that the planner asks of new workers. */
-  groupFactor = 1;
   readonly #context: ClientContext;
   readonly #runner: ShardRunner;
   readonly #settleMs: number;
-  #liveness: Liveness;
-  #health: Health = { kind: "working" };
-  /** When it last lost its session, and the factor that applied then. */
-  #lastLoss = { atMs: Number.NEGATIVE_INFINITY, factor: 0 };
-  #reported = "";
+  #origin!: { kind: Origin; atMs: number; since: string };
+  #doubt: Doubt | null;
+  #lastLossMs = Number.NEGATIVE_INFINITY;
+  #lastPauseMs = Number.NEGATIVE_INFINITY;
   #timer: Timer;
 
   constructor(context: ClientContext, runner: ShardRunner, settleMs: number) {
     this.#context = context;
     this.#runner = runner;
     this.#settleMs = settleMs;
-    const sinceMs = this.#nowMs;
-    this.#liveness = { kind: "new", sinceMs, factor: null };
-    const trialMs = settleMs * TRIAL_PART;
-    if (trialMs > 0)
-      this.#health = { kind: "trial", sinceMs, trialMs, enteredMs: sinceMs, size: 1 };
+    this.#countFromNow("new");
+    const trialMs = settleMs * AGE.started;
+    this.#doubt = trialMs > 0 ? { sinceMs: this.#nowMs, trialMs, retrialMs: null, size: 1 } : null;
     runner.onExhausted = (ranMs) => this.#onExhausted(ranMs);
     this.#timer = this.#nextTick();
   }
 
-  /** For a registration. A stage that began since the last tick may end before the next, which must then report the change. */
   get report(): Report {
-    const current = this.#current;
-    if (JSON.stringify(current) !== this.#reported) this.#reported = "";
-    return current;
+    const [doubt, { kind, since }] = [this.#doubt, this.#origin];
+    const age = this.#runner.isOccupied ? 0 : this.#age;
+    const trialSize = age >= AGE.settled ? (doubt?.size ?? 0) : 0;
+    const facts = { age, since, settleMs: this.#settleMs, trialSize };
+    if (isFailing(doubt)) return { ...facts, stage: "failing" };
+    if (kind === "stalled" && this.#age < AGE.old) return { ...facts, trialSize: 0, stage: kind };
+    return { ...facts, stage: doubt === null && age >= AGE.settled ? "proven" : "new" };
   }
 
-  get #current(): Report {
-    const [liveness, health] = [this.#liveness, this.#health];
-    if (health.kind === "failing") return { stage: "failing" };
-    if (!this.#isSettled) return { stage: liveness.kind === "stalled" ? "stalled" : "new" };
-    if (this.#runner.isOccupied) return { stage: "new" };
-    if (health.kind === "working") return { stage: "proven" };
-    return { stage: health.kind, trialSize: health.size };
-  }
-
-  /** The settling time counts from the registration, so that it ends after the crash of a predecessor is known. */
+  /** The age counts from the registration, so that the crash of a predecessor is known before this worker has settled. */
   onRegistering(): void {
-    const liveness = this.#liveness;
-    if (liveness.kind !== "settled") this.#liveness = { ...liveness, sinceMs: this.#nowMs };
+    if (this.#age < AGE.settled) this.#countFromNow(this.#origin.kind);
   }
 
-  /** One loss is taken for an outage, after which the whole fleet has to return quickly. Each further one doubles the wait. */
+  /** One loss is taken for an outage, after which the whole fleet has to return quickly. */
   onSessionLost(): void {
-    const atMs = this.#nowMs;
-    const isRepeated = atMs - this.#lastLoss.atMs < LONG_STAY_MS;
-    const factor = isRepeated ? Math.min(SETTLE_GROWTH, 2 * this.#lastLoss.factor || 1) : 0;
-    this.#lastLoss = { atMs, factor };
-    const { kind } = this.#liveness;
-    if (kind === "stalled" || (kind === "settled" && !isRepeated)) return;
-    this.#liveness = { kind: "new", sinceMs: atMs, factor: Math.max(1, factor) };
+    const isRepeated = this.#nowMs - this.#lastLossMs < INCIDENT_MEMORY_MS;
+    this.#lastLossMs = this.#nowMs;
+    if (this.report.stage !== "stalled") this.#countFromNow(isRepeated ? "returned" : "forgiven");
   }
 
   [Symbol.dispose](): void {
@@ -114,10 +81,17 @@ export class Readiness implements Disposable {
     return this.#context.runtime.clock.nowMs();
   }
 
-  get #isSettled(): boolean {
-    const liveness = this.#liveness;
-    if (liveness.kind === "settled") return true;
-    return this.#nowMs - liveness.sinceMs >= this.#settleMs * (liveness.factor ?? this.groupFactor);
+  /** A process that has returned is not in a crash loop, so it never waits as long as one. */
+  get #age(): number {
+    const { kind, atMs } = this.#origin;
+    const isReached = (age: number) => this.#nowMs - atMs >= age * this.#settleMs;
+    if (kind === "forgiven" || (kind !== "new" && isReached(AGE.steady))) return AGE.old;
+    return Object.values(AGE).findLast(isReached) ?? 0;
+  }
+
+  #countFromNow(kind: Origin): void {
+    const since = new Date(wallNowMs(this.#context.runtime)).toISOString();
+    this.#origin = { kind, atMs: this.#nowMs, since };
   }
 
   #nextTick(): Timer {
@@ -127,40 +101,36 @@ export class Readiness implements Disposable {
       // A session that another thread renews is meant to outlast long computations.
       const thirdMs = session.ttlMs / 3;
       if (this.#nowMs - dueMs > thirdMs && session.remaining() < thirdMs) {
-        this.#liveness = { kind: "stalled", sinceMs: this.#nowMs, factor: SETTLE_GROWTH };
+        const isRepeated = dueMs - this.#lastPauseMs < INCIDENT_MEMORY_MS;
+        if (isRepeated || session.remaining() > 0) this.#countFromNow("stalled");
+        this.#lastPauseMs = this.#nowMs;
       }
       this.#timer = this.#nextTick();
+      this.#runner.forgetExpired();
       this.#advance();
     });
   }
 
   /** A failure counts against the worker, and not against the shard, when more shards fail than work. */
   #onExhausted(ranMs: number): void {
-    if (!this.#runner.isMostlyFailing) return;
-    const [health, nowMs] = [this.#health, this.#nowMs];
-    this.#health = {
-      kind: "failing",
-      sinceMs: health.kind === "failing" || health.kind === "retrial" ? health.sinceMs : nowMs,
-      trialMs: Math.min(TRIAL_MAX_MS, Math.max(2 * ranMs, this.#settleMs * TRIAL_PART, TICK_MS)),
-      enteredMs: health.kind === "failing" ? health.enteredMs : nowMs,
+    if (!this.#runner.isMostlyFailing) return void this.onChanged();
+    const failing = isFailing(this.#doubt) ? this.#doubt : null;
+    this.#doubt = {
+      sinceMs: failing?.sinceMs ?? this.#nowMs,
+      trialMs: Math.min(TRIAL_MAX_MS, Math.max(2 * ranMs, this.#settleMs * AGE.started, TICK_MS)),
+      retrialMs: failing?.size === 0 ? failing.retrialMs : this.#nowMs + RETRIAL_AFTER_MS,
       size: 0,
     };
     this.#advance();
   }
 
   #advance(): void {
-    const [runner, health, nowMs] = [this.#runner, this.#health, this.#nowMs];
-    if (health.kind !== "working" && runner.hasWorked(health.sinceMs, health.trialMs)) {
-      this.#health = { kind: "working" };
-      if (health.kind !== "trial") runner.forgiveAbsent();
-    } else if (health.kind === "failing" && nowMs - health.enteredMs >= RETRIAL_AFTER_MS) {
-      this.#health = { ...health, kind: "retrial", size: runner.size + 1 };
-      runner.forgiveAbsent();
-    }
-    // Until then, a crash that the planner discovers can still extend the wait.
-    if (this.#current.stage === "proven") this.#liveness = { kind: "settled" };
-    const reported = JSON.stringify(this.#current);
-    if (reported !== this.#reported) this.onChanged();
-    this.#reported = reported;
+    const [runner, doubt] = [this.#runner, this.#doubt];
+    if (doubt !== null && runner.hasWorked(doubt.sinceMs, doubt.trialMs)) this.#doubt = null;
+    else if (doubt?.size === 0 && this.#nowMs >= doubt.retrialMs!) {
+      this.#doubt = { ...doubt, size: runner.size + 1 };
+    } else if (isFailing(doubt)) runner.probe(doubt!.sinceMs);
+    if (isFailing(doubt) && doubt !== this.#doubt) runner.forgiveAbsent();
+    this.onChanged();
   }
 }

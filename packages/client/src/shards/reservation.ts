@@ -3,14 +3,6 @@ import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
 
-export async function grantReservation(
-  { leases }: ClientContext,
-  rejoinDelayMs: number,
-  signal: AbortSignal,
-): Promise<bigint> {
-  return (await leases.grant(Math.max(1_000, rejoinDelayMs), { signal })).leaseId;
-}
-
 /** Starts the delay of a worker that has stopped. The planner would do it, but there may be none left. @throws ConclaveError */
 export async function startReservation(
   context: ClientContext,
@@ -20,11 +12,13 @@ export async function startReservation(
 ): Promise<void> {
   const assignment = await context.kv.get(key, { signal });
   if (assignment === null || assignment.leaseId !== 0n) return;
-  const leaseId = await grantReservation(context, rejoinDelayMs, signal);
+  const { leaseId } = await context.leases.grant(Math.max(1_000, rejoinDelayMs), { signal });
   const { succeeded } = await context
     .txn()
     .if(compare({ key }).modRevision.eq(assignment.modRevision))
     .then(op.put(key, assignment.value, { leaseId }))
     .commit({ signal });
-  if (!succeeded) await context.leases.revoke(leaseId, { signal });
+  if (succeeded) return;
+  await context.leases.revoke(leaseId, { signal });
+  await startReservation(context, key, rejoinDelayMs, signal);
 }

@@ -24,33 +24,36 @@ const RETRIES_DEFAULT = 3;
 const WIDESPREAD_AFTER_MS = 4_000;
 /** The fewest failing shards that suggest a problem of the worker. Count. */
 const WIDESPREAD_MIN = 3;
+/** The interval at which a failing worker restarts a shard, whatever its backoff. */
+const PROBE_MS = 1_000;
 /** Outage errors of a shard that are ignored until it recovers. Count. */
 const OUTAGES_IGNORED = 3;
 /** Failing shards in a registration. Count. With more, the worker as a whole is failing. */
 const FAILING_MAX = 256;
 const ERROR_LENGTH_MAX = 200;
 
+interface RunnerOptions extends Pick<ResolvedRunOptions, "graceMs" | "retries"> {
+  readonly body: ShardBody;
+  report(error: unknown, id: string): void;
+}
+
 interface Failures {
   readonly sinceMs: number;
   count: number;
   outages: number;
   readonly backoff: Backoff;
-  /** Forgets them. */
-  timer: Timer | null;
+  /** When they are forgotten. */
+  expiryMs: number;
 }
 
 /** Runs the bodies of one worker, across its sessions: their grace period, their backoff and their failures. */
 export class ShardRunner implements AsyncDisposable {
   /** Called when a shard may be started again. */
   onReady: (id: string) => void = () => {};
-  /** Called when {@link failing} has changed. */
-  onFailingChanged: () => void = () => {};
   /** Called whenever a shard fails with no retries left, with the time for which its body ran. */
   onExhausted: (ranMs: number) => void = () => {};
   readonly #runtime: Runtime;
-  readonly #body: ShardBody;
-  readonly #options: ResolvedRunOptions;
-  readonly #report: (error: unknown, id: string) => void;
+  readonly #options: RunnerOptions;
   /** The bodies that are running, unless they have exceeded their grace period. */
   readonly #running = new Map<string, { readonly shard: Shard; readonly sinceMs: number }>();
   /** Each resolves when a body leaves `#running`. */
@@ -61,22 +64,18 @@ export class ShardRunner implements AsyncDisposable {
   /** The shards that wait for their restart. */
   readonly #waiting = new Map<string, Timer>();
   readonly #failures = new Map<string, Failures>();
-  /** The shards without retries left, with their last errors. */
+  /** The shards without retries left, each with the error that used them up. */
   readonly #failing = new Map<string, string>();
   /** When the last body that returned by itself had started. */
   #returnedSinceMs = Number.NEGATIVE_INFINITY;
+  /** How long the last body that failed had run. */
+  #failedAfterMs = 0;
+  #probedMs = Number.NEGATIVE_INFINITY;
   #isDisposed = false;
 
-  constructor(
-    runtime: Runtime,
-    body: ShardBody,
-    options: ResolvedRunOptions,
-    report: (error: unknown, id: string) => void,
-  ) {
+  constructor(runtime: Runtime, options: RunnerOptions) {
     this.#runtime = runtime;
-    this.#body = body;
     this.#options = options;
-    this.#report = report;
   }
 
   get failing(): WorkerRecord["failing"] {
@@ -127,11 +126,24 @@ export class ShardRunner implements AsyncDisposable {
     this.#waiting.delete(id);
   }
 
+  /** Restarts one of many waiting shards, or all if one has outlasted the failures, so that they need not each discover a recovery. */
+  probe(failingSinceMs: number): void {
+    const nowMs = this.#runtime.clock.nowMs();
+    if (this.size < WIDESPREAD_MIN || nowMs - this.#probedMs < PROBE_MS) return;
+    this.#probedMs = nowMs;
+    const hasRecovered = this.hasWorked(failingSinceMs, 2 * this.#failedAfterMs + PROBE_MS / 2);
+    const waiting = [...this.#waiting.keys()];
+    for (const id of hasRecovered ? waiting : waiting.slice(0, 1)) this.#restart(id);
+  }
+
+  forgetExpired(): void {
+    const nowMs = this.#runtime.clock.nowMs();
+    for (const [id, { expiryMs }] of this.#failures) if (expiryMs <= nowMs) this.#forget(id);
+  }
+
   /** Lets the shards that failed here and have moved away return. They have no retries left. */
   forgiveAbsent(): void {
-    const absent = [...this.#failing.keys()].filter((id) => this.isReady(id));
-    for (const id of absent) this.#failing.delete(id);
-    if (absent.length > 0) this.onFailingChanged();
+    for (const id of this.#failing.keys()) if (this.isReady(id)) this.#failing.delete(id);
   }
 
   /** Runs the body, and then ends the ownership. Requires: the shard is ready. Never rejects. */
@@ -149,7 +161,6 @@ export class ShardRunner implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isDisposed = true;
     for (const timer of this.#waiting.values()) timer.cancel();
-    for (const { timer } of this.#failures.values()) timer?.cancel();
     await Promise.all(this.#runs);
   }
 
@@ -159,14 +170,15 @@ export class ShardRunner implements AsyncDisposable {
     const sinceMs = clock.nowMs();
     this.#running.set(id, { shard, sinceMs });
     this.#forgetAfter(id, RECOVERED_AFTER_MS);
-    const end = await runCallback(clock, () => this.#body(shard), signal, this.#options.graceMs);
+    const { body, graceMs } = this.#options;
+    const end = await runCallback(clock, () => body(shard), signal, graceMs);
     const wasStopped = signal.aborted;
     this.#running.delete(id);
     this.#lost.delete(id);
     if (end.kind === "overran") return void this.#onOverrun(shard, end.ended);
     if (wasStopped) {
-      if (end.kind === "threw") this.#report(end.error, id);
-      if (this.#failures.has(id)) this.#forgetAfter(id, FORGET_AFTER_MS);
+      if (end.kind === "threw") this.#options.report(end.error, id);
+      this.#forgetAfter(id, FORGET_AFTER_MS);
     } else if (end.kind === "returned") {
       this.#returnedSinceMs = sinceMs;
       this.#forget(id);
@@ -177,16 +189,12 @@ export class ShardRunner implements AsyncDisposable {
   }
 
   #onFailed(id: string, error: unknown, ranMs: number): void {
-    const backoff = new Backoff(this.#runtime.prng, BACKOFF_MIN_MS, BACKOFF_MAX_MS);
-    const first = {
-      sinceMs: this.#runtime.clock.nowMs(),
-      count: 0,
-      outages: 0,
-      backoff,
-      timer: null,
-    };
+    const { clock, prng } = this.#runtime;
+    const backoff = new Backoff(prng, BACKOFF_MIN_MS, BACKOFF_MAX_MS);
+    const first = { sinceMs: clock.nowMs(), count: 0, outages: 0, backoff, expiryMs: 0 };
     const failures = this.#failures.get(id) ?? first;
     this.#failures.set(id, failures);
+    this.#failedAfterMs = ranMs;
     this.#forgetAfter(id, FORGET_AFTER_MS);
     this.#restartAfter(id, failures.backoff.nextDelayMs());
     // An outage says nothing about the shard or the worker. But every start follows a successful claim, so errors that keep
@@ -195,7 +203,7 @@ export class ShardRunner implements AsyncDisposable {
     else {
       failures.count += 1;
       if (this.#isExhausted(failures)) this.#markFailing(id, error, ranMs);
-      this.#report(error, id);
+      this.#options.report(error, id);
     }
   }
 
@@ -214,43 +222,43 @@ export class ShardRunner implements AsyncDisposable {
     const error = new ConclaveError("TIMEOUT", "unknown", message);
     this.#overrun.add(id);
     shard.end("deleted", error);
-    this.#failures.get(id)?.timer?.cancel();
+    this.#forgetAfter(id, Number.POSITIVE_INFINITY);
     this.#markFailing(id, error, 0);
-    this.#report(error, id);
+    this.#options.report(error, id);
     const end = await ended;
-    if (end.kind === "threw") this.#report(end.error, id);
+    if (end.kind === "threw") this.#options.report(end.error, id);
     this.#overrun.delete(id);
     this.#forget(id);
     this.onReady(id);
   }
 
   #markFailing(id: string, error: unknown, ranMs: number): void {
-    const isNew = !this.#failing.has(id);
     const message = error instanceof Error ? String(error.message) : inspect(error);
-    this.#failing.set(id, message.slice(0, ERROR_LENGTH_MAX));
-    if (isNew && this.#failing.size <= FAILING_MAX) this.onFailingChanged();
+    // Messages often differ in details, and each change would rewrite the registration.
+    if (!this.#failing.has(id)) this.#failing.set(id, message.slice(0, ERROR_LENGTH_MAX));
     this.onExhausted(ranMs);
   }
 
   #restartAfter(id: string, delayMs: number): void {
     if (this.#isDisposed) return;
-    const restart = () => {
-      this.#waiting.delete(id);
-      this.onReady(id);
-    };
-    this.#waiting.set(id, this.#runtime.clock.setTimer(delayMs, restart));
+    this.#waiting.set(
+      id,
+      this.#runtime.clock.setTimer(delayMs, () => this.#restart(id)),
+    );
+  }
+
+  #restart(id: string): void {
+    this.cancelRestart(id);
+    this.onReady(id);
   }
 
   #forgetAfter(id: string, delayMs: number): void {
     const failures = this.#failures.get(id);
-    if (failures === undefined || this.#isDisposed) return;
-    failures.timer?.cancel();
-    failures.timer = this.#runtime.clock.setTimer(delayMs, () => this.#forget(id));
+    if (failures !== undefined) failures.expiryMs = this.#runtime.clock.nowMs() + delayMs;
   }
 
   #forget(id: string): void {
-    this.#failures.get(id)?.timer?.cancel();
     this.#failures.delete(id);
-    if (this.#failing.delete(id)) this.onFailingChanged();
+    this.#failing.delete(id);
   }
 }

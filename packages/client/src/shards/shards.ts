@@ -1,4 +1,3 @@
-import type { OperationLimit } from "../abort.ts";
 import { checkOptions, must, nameOf, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../limits.ts";
@@ -6,7 +5,7 @@ import { type MirrorOptions, opened } from "../mirror/mirror.ts";
 import { ErrorReporter } from "../supervisor.ts";
 import type { CallLimits } from "../transport/transport.ts";
 import { disagreement, resizeGroup, setDrained } from "./definition.ts";
-import { checkShardCount, ShardKeys } from "./format.ts";
+import { checkShardCount, type IdsChange, ShardKeys, WARNING_CODE } from "./format.ts";
 import { GroupState, mirrorGroup, type ShardsStatus } from "./group.ts";
 import { changeIds, replaceIds, untilUnowned } from "./ids.ts";
 import { LocalGroups } from "./local-groups.ts";
@@ -20,7 +19,7 @@ import {
 } from "./options.ts";
 import { ShardOwners } from "./owners.ts";
 import type { Shard } from "./shard.ts";
-import { ShardWorker } from "./worker.ts";
+import { runWorker } from "./worker.ts";
 
 type OwnersOptions = Pick<MirrorOptions, "signal" | "onError">;
 
@@ -69,7 +68,7 @@ export class Shards {
     this.#context.sessions.assertOpen();
     must(typeof body === "function", "body", "a function", body);
     const resolved = resolveRun(options, this.#context.sessions.shared.ttlMs);
-    await new ShardWorker(this.#context, this.#keys, this.#declared, body, resolved).run();
+    await runWorker(this.#context, this.#keys, this.#declared, body, resolved);
   }
 
   /**
@@ -109,13 +108,8 @@ export class Shards {
         group.count !== undefined && disagreement(this.#keys, this.#declared, group.count);
       if (error) throw error;
     });
-    return new ShardOwners(
-      this.#context.runtime.clock,
-      this.#keys,
-      group,
-      mirror,
-      this.#declared.count,
-    );
+    const [{ clock }, declaredCount] = [this.#context.runtime, this.#declared.count];
+    return new ShardOwners({ clock, keys: this.#keys, group, mirror, declaredCount });
   }
 
   /**
@@ -126,6 +120,9 @@ export class Shards {
    * const { total, workers, unowned, failing } = await client.shards("feeds").status();
    * for (const { name, state, shards, host, pid, weight, capacity, meta } of workers) {
    *   console.log(`${name} (${host}, ${pid}) is ${state}`, shards, { weight, capacity, meta });
+   * }
+   * for (const { name, shortfall } of workers) {
+   *   if (shortfall) console.log(`${name} waits for ${shortfall.share} shards:`, shortfall.reason, shortfall.until);
    * }
    * for (const { id, worker, error } of failing) console.log(`${id} fails on ${worker}: ${error}`);
    * console.log(`${unowned.length} of ${total} shards have no owner`);
@@ -177,6 +174,7 @@ export class Shards {
 
   /**
    * Replaces the ids of the group, or creates the group. Shards that remain are not stopped, unless balance requires it.
+   * If another client changes a list that this one has set, a worker of this client emits a process warning.
    * @param ids the new list, or a function of the current list. It is called again if another client changes the list first
    * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION for a group with a count; UNAVAILABLE, TIMEOUT, CANCELLED
    * @example
@@ -193,7 +191,10 @@ export class Shards {
   ): Promise<void> {
     const isChange = typeof ids === "function";
     const initial = isChange ? (this.#declared.ids ?? []) : checkedIds(ids);
+    const { lists } = this.#context.shared(LocalGroups);
+    lists.delete(this.name);
     await replaceIds(this.#context, this.#keys, initial, isChange ? ids : () => initial, options);
+    if (!isChange) lists.set(this.name, initial);
   }
 
   /**
@@ -201,9 +202,7 @@ export class Shards {
    * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION for a group with a count; UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async addIds(ids: readonly string[], options: CallOptions = {}): Promise<void> {
-    const change = { add: checkedIds(ids), remove: [] };
-    using limit = this.#limitOfChange(limitsOf(options));
-    await changeIds(this.#context, this.#keys, this.#declared.ids ?? [], change, limit.signal);
+    await this.#change({ add: checkedIds(ids), remove: [] }, limitsOf(options), false);
   }
 
   /**
@@ -219,21 +218,19 @@ export class Shards {
    */
   async removeIds(ids: readonly string[], options: RemoveIdsOptions = {}): Promise<void> {
     const change = { add: [], remove: checkedIds(ids) };
-    using limit = this.#limitOfChange(limitsOf(options, REMOVE_RULES));
-    await changeIds(this.#context, this.#keys, this.#declared.ids ?? [], change, limit.signal);
-    if (options.wait) await untilUnowned(this.#context, this.#keys, change.remove, limit.signal);
+    await this.#change(change, limitsOf(options, REMOVE_RULES), options.wait);
   }
 
-  #limitOfChange(limits: CallLimits): OperationLimit {
-    return this.#context.limit(
-      `changing the ids of the shards ${JSON.stringify(this.name)}`,
-      limits,
-    );
+  async #change(change: IdsChange, limits: CallLimits, wait: boolean | undefined): Promise<void> {
+    const what = `changing the ids of the shards ${JSON.stringify(this.name)}`;
+    using limit = this.#context.limit(what, limits);
+    await changeIds(this.#context, this.#keys, this.#declared.ids ?? [], change, limit.signal);
+    if (wait) await untilUnowned(this.#context, this.#keys, change.remove, limit.signal);
   }
 
   #follow(group: GroupState, { signal, onError }: OwnersOptions) {
     const subject = `following the shards ${JSON.stringify(this.name)}`;
-    const reporter = new ErrorReporter(subject, "CONCLAVE_SHARDS", onError ?? undefined);
+    const reporter = new ErrorReporter(subject, WARNING_CODE, onError ?? undefined);
     const options = { ...(signal && { signal }), onError: reporter.report.bind(reporter) };
     return mirrorGroup(this.#context, { prefix: this.#keys.prefix }, group, options);
   }

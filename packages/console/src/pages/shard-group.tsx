@@ -84,7 +84,7 @@ function Workers({ name }: Named) {
         <LongTable
           list={view}
           onFrom={setFrom}
-          columns={7}
+          columns={8}
           isTall
           keyOf={(row) => row.name}
           head={
@@ -95,6 +95,7 @@ function Workers({ name }: Named) {
               <th class="number">Shards</th>
               <th class="number">Weight</th>
               <th class="number">Capacity</th>
+              <th class="wide">Note</th>
               <ActionsHead />
             </tr>
           }
@@ -113,7 +114,7 @@ function Workers({ name }: Named) {
 const TONES = { active: "good", drained: "warning", leaving: "plain", away: "warning" } as const;
 
 function Worker({ name, row }: Named & { readonly row: ShardWorkerRow }) {
-  const { name: worker, state, process, shards, weight, capacity } = row;
+  const { name: worker, state, process, shards, weight, capacity, shortfall } = row;
   const { namespace, addressWith } = useNamespace();
   const isDrained = state === "drained";
   const label = isDrained ? "Undrain" : "Drain";
@@ -134,6 +135,9 @@ function Worker({ name, row }: Named & { readonly row: ShardWorkerRow }) {
       </td>
       <td class="number" data-name="capacity">
         {capacity === null ? process && <span class="muted">unlimited</span> : count(capacity)}
+      </td>
+      <td class="some line" title={shortfall ?? undefined}>
+        {shortfall}
       </td>
       <td class="actions">
         <Act

@@ -191,6 +191,13 @@ export const clientCommands = {
     options: ["all", "json", "write-out"],
     words: [0, 3],
   },
+  shards: {
+    usage: "shards [--json] NAME",
+    summary: "List the workers of a shard group, and why any has less than its share",
+    rows: [["--json, --write-out json", "print JSON, which includes the ids of the shards"]],
+    options: ["json", "write-out"],
+    words: [1, 1],
+  },
   status: {
     usage: "status [--cluster] [-w json]",
     summary: "Print the state of each endpoint; exit with 1 if any is unhealthy",

@@ -332,6 +332,28 @@ describe("client commands", () => {
     expect(led).toMatchObject({ code: 0, output: expect.stringMatching(/^leader\/\S+\n/) });
   });
 
+  test("shards lists the workers, and says why one has less than its share", async () => {
+    expect((await conclave(["shards", "feeds"])).code).toBe(1);
+    await using client = await connect(server.clientUrls);
+    const feeds = client.shards("feeds", { count: 4 });
+    const workers = async () => (await feeds.status()).workers.map(({ shards }) => shards.length);
+    void feeds.run((shard) => shard.until(), { name: "a", settle: 0 });
+    await expect.poll(workers, { timeout: 50_000 }).toEqual([4]);
+    void feeds.run((shard) => shard.until(), { name: "b", settle: "1h" });
+    await expect.poll(workers, { timeout: 50_000 }).toEqual([4, 0]);
+    expect((await conclave(["shards", "feeds"])).output.split("\n")).toEqual([
+      expect.stringMatching(/^WORKER +STATE +PROCESS +SHARDS +NOTE$/),
+      expect.stringMatching(/^a +active .* 4 +-$/),
+      expect.stringMatching(
+        /^b +active .* 0 +below its share of 2 until [\d:]{8} UTC: it is settling$/,
+      ),
+      "total 4, unowned 0, failing 0",
+      "",
+    ]);
+    const status = JSON.parse((await conclave(["shards", "--json", "feeds"])).output);
+    expect(status.workers[1].shortfall).toMatchObject({ reason: "settling", share: 2 });
+  });
+
   test("why prints the holder or leader, and the waiters", async () => {
     const { output: free } = await conclave(["why", "order/42"]);
     expect(free).toBe('nobody holds "order/42"\n');

@@ -25,7 +25,7 @@ import {
   runOnce,
 } from "./client-hold.ts";
 import { limitUser } from "./client-limits.ts";
-import { drainInstance, listLocks, listServices } from "./client-lists.ts";
+import { drainInstance, listLocks, listServices, listShardWorkers } from "./client-lists.ts";
 import { runRegistered } from "./client-register.ts";
 import { runExitCodes } from "./client-run.ts";
 import { addUser, deleteUser, renewPassword } from "./client-user.ts";
@@ -265,6 +265,11 @@ const COMMANDS: Readonly<
 
   async locks({ client, args, print }) {
     await print((await listLocks(client, args)).join("\n"));
+    return exitCodes.stopped;
+  },
+
+  async shards({ client, args, print }) {
+    await print((await listShardWorkers(client, args)).join("\n"));
     return exitCodes.stopped;
   },
 

@@ -1,4 +1,4 @@
-/** `conclave services` and `conclave locks`. */
+/** `conclave services`, `conclave locks` and `conclave shards`. */
 import {
   type Client,
   ConclaveError,
@@ -7,8 +7,8 @@ import {
   op,
   type QueuedLock,
 } from "@conclave/client";
-import { lockQueryOf, Namespace, servicePrefix } from "@conclave/client/internal";
-import { INTERNAL_PREFIX } from "@conclave/console";
+import { lockQueryOf, Namespace, ShardKeys, servicePrefix } from "@conclave/client/internal";
+import { INTERNAL_PREFIX, shortfallText } from "@conclave/console";
 import {
   combinedListings,
   drainedValue,
@@ -135,6 +135,31 @@ async function instancesOf(
     },
   );
   return combinedListings([...registered.filter(({ isRegistered }) => isRegistered), ...records]);
+}
+
+/** Lists the workers of a shard group. @throws ConclaveError KEY_NOT_FOUND */
+export async function listShardWorkers(
+  client: Client,
+  { words: [name = ""], isJson }: ClientArguments,
+): Promise<readonly string[]> {
+  if ((await client.kv.get(new ShardKeys(name).config)) === null) {
+    const message = `there is no shard group ${JSON.stringify(name)}; if its workers use a namespace, give --namespace`;
+    throw new ConclaveError("KEY_NOT_FOUND", "not-applied", message);
+  }
+  const status = await client.shards(name).status();
+  if (isJson) return [JSON.stringify(status)];
+  const rows = status.workers.map(({ name, state, host, pid, shards, shortfall }) => [
+    name,
+    state,
+    host && `${host} (pid ${pid})`,
+    String(shards.length),
+    shortfall && shortfallText(shortfall),
+  ]);
+  const failing = new Set(status.failing.map(({ id }) => id)).size;
+  return [
+    ...table(["WORKER", "STATE", "PROCESS", "SHARDS", "NOTE"], rows),
+    `total ${status.total}, unowned ${status.unowned.length}, failing ${failing}`,
+  ];
 }
 
 /** Lists the holders and waiters of the locks and elections whose names start with a prefix. */

@@ -32,11 +32,20 @@ const snapshotCommand: Usage = {
 };
 
 const { put, get, del, watch, lock, elect, why, status, member, user, auth } = clientCommands;
-const { "run-once": runOnce, locks, register, services } = clientCommands;
+const { "run-once": runOnce, locks, register, services, shards } = clientCommands;
 
 const GROUPS: Readonly<Record<string, Readonly<Record<string, Usage>>>> = {
   Keys: { put, get, del, watch },
-  "Locks and services": { lock, elect, "run-once": runOnce, locks, why, register, services },
+  "Locks and services": {
+    lock,
+    elect,
+    "run-once": runOnce,
+    locks,
+    why,
+    register,
+    services,
+    shards,
+  },
   Cluster: { serve: serveCommand, status, member, snapshot: snapshotCommand, user, auth },
   Tools: {
     init: initCommand,

@@ -1,11 +1,12 @@
 import { GroupState, SHARDS_PREFIX, ShardKeys, type ShardsStatus } from "@conclave/client/internal";
-import type {
-  Owner,
-  Rows,
-  ShardGroupRow,
-  ShardGroupRows,
-  ShardRow,
-  ShardWorkerRow,
+import {
+  type Owner,
+  type Rows,
+  type ShardGroupRow,
+  type ShardGroupRows,
+  type ShardRow,
+  type ShardWorkerRow,
+  shortfallText,
 } from "@conclave/console";
 import { nameOfPart } from "../feed/name-feed.ts";
 import { applyKey } from "../feed/shard-feed.ts";
@@ -23,7 +24,7 @@ export const SHARD_GROUPS: ProtectedListing<Omit<ShardGroupRow, "owned">> = {
   names: SHARDS_PREFIX,
   keys: { prefix: SHARDS_PREFIX },
   nameAt: 1,
-  ignored: /^[^/]+\/[^/]+\/(owner|planner|group\/assignment)\//,
+  ignored: /^[^/]+\/[^/]+\/(owner|planner|stop|group\/assignment)\//,
   keysOf: (part) => [{ prefix: new ShardKeys(nameOfPart(part)).prefix }],
   read(store, part) {
     const keys = new ShardKeys(nameOfPart(part));
@@ -56,9 +57,10 @@ export function readShardWorkers(
 ): ShardGroupRows<ShardWorkerRow> {
   const searched = searchedIn(query);
   return readGroup(context, query, (group, { workers }) => {
-    const rows = workers.map(({ name, state, shards, weight, capacity }) => {
+    const rows = workers.map(({ name, state, shards, weight, capacity, shortfall }) => {
       const process = processOfWorker(group, name);
-      return { name, state, process, shards: shards.length, weight, capacity };
+      const why = shortfall && shortfallText(shortfall);
+      return { name, state, process, shards: shards.length, weight, capacity, shortfall: why };
     });
     const found = rows.filter(({ name, process }) =>
       `${name}\n${process?.host ?? ""}`.toLowerCase().includes(searched),
