@@ -160,7 +160,7 @@ export class Admin {
     checkPeerUrls(peerUrls);
     const request = { ID: id, peerURLs: peerUrls };
     const limits = limitsOf(options);
-    const updating = this.#transport.call(Cluster.MemberUpdate, request, "once", limits);
+    const updating = this.#transport.call(Cluster.MemberUpdate, request, "idempotent", limits);
     await withRemedy(updating, { member: id });
   }
 
@@ -247,7 +247,7 @@ export class Admin {
       memberID: memberId,
       alarm: AlarmType[kind],
     };
-    await this.#transport.call(Maintenance.Alarm, request, "once", limitsOf(options));
+    await this.#transport.call(Maintenance.Alarm, request, "idempotent", limitsOf(options));
   }
 
   /**
@@ -353,7 +353,7 @@ export class Admin {
     must(action in DOWNGRADE, "action", '"validate", "enable" or "cancel"', action);
     must(typeof version === "string", "version", 'a string such as "3.5.0"', version);
     const request = { action: DOWNGRADE[action], version };
-    const effect = action === "validate" ? "read" : "once";
+    const effect = action === "validate" ? "read" : "idempotent";
     const limits = limitsOf(options);
     const asking = this.#transport.call(Maintenance.Downgrade, request, effect, limits);
     return (await withRemedy(asking)).version;

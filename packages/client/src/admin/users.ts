@@ -100,7 +100,7 @@ export class Users {
    * ```
    */
   async enableAuth(options: CallOptions = {}): Promise<void> {
-    await withRemedy(this.#transport.call(Auth.AuthEnable, {}, "once", limitsOf(options)));
+    await withRemedy(this.#transport.call(Auth.AuthEnable, {}, "idempotent", limitsOf(options)));
   }
 
   /**
@@ -119,7 +119,7 @@ export class Users {
    * ```
    */
   async disableAuth(options: CallOptions = {}): Promise<void> {
-    await this.#transport.call(Auth.AuthDisable, {}, "once", limitsOf(options));
+    await this.#transport.call(Auth.AuthDisable, {}, "idempotent", limitsOf(options));
   }
 
   /**
@@ -209,7 +209,7 @@ export class Users {
     checkPassword(password);
     const request = { name: user, password };
     const limits = limitsOf(options);
-    const changing = this.#transport.call(Auth.UserChangePassword, request, "once", limits);
+    const changing = this.#transport.call(Auth.UserChangePassword, request, "idempotent", limits);
     await withRemedy(changing, { user });
   }
 
@@ -244,7 +244,7 @@ export class Users {
     const setting = this.#transport.call(
       Limits.SetLimits,
       { user, limits },
-      "once",
+      "idempotent",
       limitsOf(options),
     );
     await withRemedy(setting, { user });
@@ -357,7 +357,7 @@ export class Users {
     const perm = { permType, ...this.#namespace.rangeOf(target) };
     const request = { name: nameOf(role, "role"), perm };
     const limits = limitsOf(options);
-    const granting = this.#transport.call(Auth.RoleGrantPermission, request, "once", limits);
+    const granting = this.#transport.call(Auth.RoleGrantPermission, request, "idempotent", limits);
     await withRemedy(granting, { role });
   }
 

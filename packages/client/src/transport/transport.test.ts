@@ -1,6 +1,6 @@
 import { Status, type StatusCode, seededPrng, VirtualClock } from "@conclave/base";
 import { NOT_RESPONDING, SENT_GOAWAY } from "@conclave/rpc";
-import { KV, Lease } from "@conclave/wire";
+import { Auth, KV, Lease } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { ScriptedCaller } from "../testing/scripted-caller.ts";
 import { Transport } from "./transport.ts";
@@ -147,6 +147,13 @@ test.each([
     effect: "idempotent",
     limits: {},
     isMovable: true,
+  },
+  {
+    what: "a password change",
+    method: Auth.UserChangePassword,
+    effect: "idempotent",
+    limits: {},
+    isMovable: false,
   },
 ] as const)(
   "$what may leave a slow member: $isMovable",

@@ -348,7 +348,7 @@ export class Transport {
       if (needsLeader) options.metadata = REQUIRE_LEADER;
       if (limits.metadata) options.metadata = { ...options.metadata, ...limits.metadata };
       if (method.path === Lease.LeaseGrant.path) this.#nameProcess(options);
-      const moves = canMove && isMovable(attempt);
+      const moves = canMove && isMovable(method.path, attempt);
       if (!endpoint) options.failover = moves ? this.#probe.movable : this.#probe.patient;
       this.#caller.unary(method.path, bytes, options, (status, response) => {
         // A proxy can recycle many connections before a call gets its turn, so this is not counted as a retry.
@@ -445,9 +445,11 @@ export class Transport {
   }
 }
 
-/** Whether an attempt may leave a slow member. */
-function isMovable({ effect, limits, sent }: Attempt): boolean {
-  return !sent.hasMoved && (effect !== "once" || limits.isMovable === true);
+/** Whether an attempt may leave a slow member. An administrative change may not: applied late, it would undo a later one. */
+function isMovable(path: string, { effect, limits, sent }: Attempt): boolean {
+  if (sent.hasMoved) return false;
+  if (effect === "once") return limits.isMovable === true;
+  return effect === "read" || NEEDS_LEADER.test(path);
 }
 
 /** Whether GOAWAY ended the call before the server accepted it (RFC 9113 8.7). */
