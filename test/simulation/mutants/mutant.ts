@@ -14,6 +14,6 @@ export interface Mutant {
   readonly edits: readonly SourceEdit[];
   /** Takes hundreds of seeds of whole members: hunted with all of them, or by name, but never has a turn. */
   readonly isRare?: true;
-  /** Not found by the simulators so far, but by this test: `CONCLAVE_MUTANT=<id> npx vitest run <file>` fails. */
+  /** Not found by the simulators, but by this test, which `npm run mutants` runs: `CONCLAVE_MUTANT=<id> npx vitest run <file>` fails. */
   readonly heldBy?: string;
 }
