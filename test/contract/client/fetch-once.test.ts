@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { buildSync } from "esbuild";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { sendOnce } from "../../../packages/client/src/discovery/send-once.ts";
 import { freePorts } from "../../support/free-ports.ts";
 import { bun, deno, missingOf, type Tool } from "../../support/tools.ts";
 
@@ -20,13 +21,21 @@ async function serve(posts: string[]): Promise<string> {
     const [path = "", location] = url.slice(1).split("?");
     if (method === "POST") posts.push(path);
     if (path === "reset") request.socket.destroy();
-    else if (location !== undefined) response.writeHead(Number(path), { location }).end();
+    else if (location !== undefined)
+      response.writeHead(Number(path), { location: unescape(location) }).end();
     else response.end([method, body, headers["content-length"], headers.authorization].join());
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   onTestFinished(() => void server.close());
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
+
+test("a replacement of the global `fetch` may return a partial response", async () => {
+  const response = { ok: true, status: 200 };
+  vi.stubGlobal("fetch", async () => response);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  expect(await sendOnce("http://127.0.0.1/", { method: "POST" })).toEqual({ response });
+});
 
 for (const tool of [node, bun, deno]) {
   test.skipIf(!tool.present)(
@@ -44,6 +53,7 @@ for (const tool of [node, bun, deno]) {
         [`${own}/307?${closed}`, { mayHaveArrived: true }],
         [`${own}/302?/order`, { text: "GET,,,secret", redirected: true }],
         [`${own}/308?${other}/moved`, { text: "POST,order,5,", redirected: true }],
+        [`${own}/307?/caf%C3%A9`, { text: "POST,order,5,secret", redirected: true }], // Unescaped UTF-8.
       ]);
       const entryPoints = [join(import.meta.dirname, "fetch-program.ts")];
       const [program] = buildSync({
@@ -58,7 +68,17 @@ for (const tool of [node, bun, deno]) {
       running.child.stdin!.end(program!.text);
       const lines = (await running).stdout.trim().split("\n");
       expect(lines.map((line) => JSON.parse(line))).toEqual([...expected.values()]);
-      expect(posts).toEqual(["order", "reset", "303", "307", "302", "308", "moved"]);
+      expect(posts).toEqual([
+        "order",
+        "reset",
+        "303",
+        "307",
+        "302",
+        "308",
+        "moved",
+        "307",
+        "caf%C3%A9",
+      ]);
     },
   );
 }

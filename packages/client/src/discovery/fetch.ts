@@ -101,8 +101,8 @@ class Attempts implements Disposable {
     // The caller's signal also ends the body of the response; the timeout does not.
     const signals = signal ? [cancel.signal, signal] : [cancel.signal];
     const init = { ...this.#init, signal: AbortSignal.any(signals) };
-    const send = this.isSafe ? sendSafe : sendOnce;
-    const result = send(urlOf(endpoint, this.#path), init).finally(this.#balancer.begin(endpoint));
+    const url = urlOf(endpoint, this.#path);
+    const result = sendOnce(url, init, this.isSafe).finally(this.#balancer.begin(endpoint));
     this.#pending.push({ endpoint, cancel, result });
     this.#started.resolve(null);
     return true;
@@ -154,12 +154,6 @@ class Attempts implements Disposable {
     for (const { cancel } of this.#pending) cancel.abort();
   }
 }
-
-const sendSafe = (url: string, init: RequestInit): Promise<Sent> =>
-  fetch(url, init).then(
-    (response) => ({ response }),
-    (error: unknown) => ({ error, mayHaveArrived: true }),
-  );
 
 function urlOf({ addr }: Endpoint, path: string): string {
   const base = addr.includes("://") ? addr.replace(/\/+$/, "") : `http://${addr}`;

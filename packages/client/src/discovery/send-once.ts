@@ -1,4 +1,4 @@
-/** Sends an HTTP request with side effects to one instance, and tells whether a failed one can have arrived. */
+/** Sends an HTTP request to one instance, and tells whether a failed one can have arrived. */
 
 export type Sent =
   | { readonly response: Response }
@@ -22,11 +22,16 @@ const ORIGIN_HEADERS = /^(authorization|proxy-authorization|cookie|host)$/;
 
 export const isStream = (body: unknown): boolean => Symbol.asyncIterator in Object(body);
 
-/** Never rejects. */
-export async function sendOnce(url: string, init: RequestInit): Promise<Sent> {
+/** A header has one character for each byte. */
+const percentEncoded = (byte: string): string =>
+  `%${byte.charCodeAt(0).toString(16).toUpperCase()}`;
+
+/** Never rejects. @param isSafe whether the request has no side effects, so that the runtime may repeat it */
+export async function sendOnce(url: string, init: RequestInit, isSafe = false): Promise<Sent> {
   const { redirect = "follow" } = init;
   let isInDoubt = false;
   try {
+    if (isSafe) return { response: await fetch(url, init) };
     // If a connection closes before the response, Bun sends the request again unless the connection was new. So does Deno, unless
     // the body is a stream or a Blob. It sends an empty Blob in chunks, which some servers reject.
     if ("Bun" in globalThis) init = { ...init, keepalive: false };
@@ -49,10 +54,10 @@ export async function sendOnce(url: string, init: RequestInit): Promise<Sent> {
 /** Follows a redirect as `fetch` does. */
 async function follow(response: Response, from: string, init: RequestInit): Promise<Response> {
   const { status } = response;
-  const location = response.headers.get("location");
-  if (!REDIRECTS.has(status) || location === null) return response;
+  const location = REDIRECTS.has(status) ? response.headers.get("location") : null;
+  if (location === null) return response;
   void response.body?.cancel().catch(() => {});
-  const to = new URL(location, from);
+  const to = new URL(location.replace(/[\x80-\xff]/g, percentEncoded), from);
   if (!/^https?:$/.test(to.protocol) || (status !== 303 && isStream(init.body)))
     throw new TypeError(`the redirect to ${to} cannot be followed`);
   const isGet = status === 303 || (status < 303 && init.method?.toUpperCase() === "POST");
@@ -60,7 +65,11 @@ async function follow(response: Response, from: string, init: RequestInit): Prom
   const headers = [...new Headers(init.headers)].filter(
     ([name]) => !(isGet && BODY_HEADERS.test(name)) && !(isForeign && ORIGIN_HEADERS.test(name)),
   );
-  const last = await fetch(to, { ...init, headers, ...(isGet && { method: "GET", body: null }) });
+  const last = await fetch(to.href, {
+    ...init,
+    headers,
+    ...(isGet && { method: "GET", body: null }),
+  });
   return Object.defineProperty(last, "redirected", { value: true });
 }
 
