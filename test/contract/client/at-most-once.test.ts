@@ -151,6 +151,53 @@ describeEachServer(
       expect(await other.kv.get("offset")).toMatchObject({ text: "1", version: 2 });
     });
 
+    test.each([
+      { lost: ["drop-answer", "drop-answer", "drop-request"], values: ["on", "off", "on"] },
+      { lost: ["drop-answer", "drop-answer", "drop-request"], values: ["on", null, "on"] },
+      { lost: ["drop-answer", "drop-answer", "drop-request"], values: [null, "on", null] },
+      { lost: [undefined, "drop-answer", "drop-request"], values: ["on", "off", "on"] },
+      { lost: [undefined, undefined, "drop-request"], values: [null, "on", null] },
+    ] as const)(
+      "is repeated if an identical concurrent write was applied: %j",
+      async ({ lost, values }) => {
+        const { kv, faults, other } = await holder();
+        await kv.put("state", "initial");
+        // Each request is released by the response to the previous one, which fixes their order.
+        const send = faults.unary.bind(faults);
+        const planned = [...lost];
+        let turn = Promise.resolve();
+        faults.unary = (path, request, options, callback) => {
+          const bytes = Uint8Array.from(request);
+          turn = turn.then(
+            () =>
+              new Promise((next) => {
+                const fault = path === TXN ? planned.shift() : undefined;
+                faults.faultOf = () => fault;
+                send(path, bytes, options, (...response) => next(callback(...response)));
+              }),
+          );
+        };
+        await Promise.all(
+          values.map((it) => (it ? kv.put("state", it, LONG) : kv.delete("state", LONG))),
+        );
+        expect(await textOf(other, "state")).toBe(values[2]);
+      },
+    );
+
+    test("is repeated after a compaction if the remaining history shows every change of its key", async () => {
+      const { kv, faults, other } = await holder();
+      await kv.put("order", "draft");
+      const put = () => kv.put("order", "pending", LONG);
+      await interrupted(faults, "drop-request", put, async () => {
+        const noise = () => other.kv.put("noise", "");
+        await Promise.all([noise(), noise()]);
+        await other.kv.compact((await noise()).revision);
+        await noise();
+        await other.kv.put("order", "changed");
+      });
+      expect(await other.kv.get("order")).toMatchObject({ text: "pending", version: 3 });
+    });
+
     test("is decided after a compaction only if its key is unchanged or shows it", async () => {
       const { kv, faults, other } = await holder();
       const compact = async () => {
@@ -211,28 +258,56 @@ describeEachServer(
       expect(await leaseOf()).toBe(before);
       faults.faultOf = () => undefined;
     });
-
-    test("of an administrative change is not repeated", async () => {
-      const { client, faults } = await clients.connectFaulty();
-      const { admin, users } = client;
-      faults.faultOf = () => "drop-request";
-      faults.calls.clear();
-      const changes = [
-        () => users.changePassword("ada", "secret"),
-        () => users.grantPermission("clerk", "read", "prices"),
-        () => users.setLimits("ada", { leases: 1 }),
-        () => users.enableAuth(),
-        () => users.disableAuth(),
-        () => admin.updateMember(1n, ["http://127.0.0.1:1"]),
-        () => admin.disarm({ memberId: 1n, kind: "NOSPACE" }),
-        () => admin.downgrade("cancel"),
-      ];
-      for (const change of changes) await expect(change()).rejects.toMatchObject(UNKNOWN);
-      expect([...faults.calls.values()]).toEqual(changes.map(() => 1));
-    });
   },
   { sizes: [1] },
 );
+
+test("a guarded write is repeated if the server allows few operations in a transaction", async () => {
+  await using cluster = await ProcessCluster.start({
+    kind: "conclave",
+    flags: ["--max-txn-ops=8"],
+  });
+  const { endpoints } = cluster;
+  const faults = new FaultyCaller(createChannel({ endpoints }));
+  await using client = await connect(endpoints, { transport: () => faults, ...LONG });
+  const { kv } = await client.locks.acquire("job");
+  const noise = () => Promise.all(Array.from({ length: 40 }, () => client.kv.put("noise", "")));
+  await interrupted(faults, "drop-request", () => kv.put("order", "pending"), noise);
+  expect(await client.kv.get("order")).toMatchObject({ text: "pending", version: 1 });
+}, 60_000);
+
+test("administrative calls that set a value succeed although a response is lost", async () => {
+  await using cluster = await ProcessCluster.start({ kind: "conclave" });
+  const { endpoints } = cluster;
+  const faults = new FaultyCaller(createChannel({ endpoints }));
+  await using client = await connect(endpoints, { transport: () => faults, ...LONG });
+  const { users, admin } = client;
+  await users.add("root", "old");
+  await users.addRole("root");
+  await users.grantRole("root", "root");
+  const { id, peerUrls } = (await admin.members())[0]!;
+  const calls = {
+    UserChangePassword: () => users.changePassword("root", "secret"),
+    RoleGrantPermission: () => users.grantPermission("root", "read", { key: "order" }),
+    SetLimits: () => users.setLimits("root", {}),
+    MemberUpdate: () => admin.updateMember(id, peerUrls),
+    Alarm: () => admin.disarm({ memberId: id, kind: "NOSPACE" }),
+    Downgrade: () =>
+      admin
+        .downgrade("cancel", "3.5.0")
+        .catch((error) => expect(error.outcome).toBe("not-applied")),
+    AuthDisable: () => users.disableAuth(),
+    AuthEnable: () => users.enableAuth(),
+  };
+  for (const [method, call] of Object.entries(calls)) {
+    // Once authentication is enabled, this client could not repeat a call.
+    const fault = method === "AuthEnable" ? "drop-request" : "drop-answer";
+    let sent = 0;
+    faults.faultOf = (path) => (path.endsWith(method) && ++sent === 1 ? fault : undefined);
+    await call();
+    expect(sent, method).toBe(2);
+  }
+}, 60_000);
 
 test("a guarded write is resolved with permission for only its lock and its key", async () => {
   await using cluster = await ProcessCluster.start({ kind: "conclave" });

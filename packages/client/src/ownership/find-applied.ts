@@ -9,10 +9,20 @@ import {
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import type { Op } from "../kv/op.ts";
+import { isKind } from "../retry.ts";
 import type { CallLimits } from "../transport/transport.ts";
 
-/** Revisions that one request reads: the default limit of operations in a transaction. */
-const REVISIONS_PER_READ = 128;
+/** The default limit of operations in a transaction. */
+const RANGES_PER_READ = 128;
+/** Revisions that are examined concurrently. The one before them is read too. */
+const SPAN_MAX = 8 * RANGES_PER_READ - 1;
+
+/** A write that changed keys while others were in progress, and the next such write of the holder. */
+export interface Completed {
+  readonly ops: readonly Op<unknown>[];
+  readonly revision: number;
+  next?: Completed;
+}
 
 export interface LostWrite {
   readonly ops: readonly Op<unknown>[];
@@ -20,7 +30,9 @@ export interface LostWrite {
   readonly after: number;
   readonly until: number;
   /** Whether the holder's concurrent writes replace all of its keys. */
-  readonly isSuperseded: boolean;
+  readonly isSuperseded: () => boolean;
+  /** The last completed write before this one was sent. */
+  readonly last: Completed;
 }
 
 type Read = (ranges: readonly RangeRequestInit[]) => Promise<readonly RangeResponse[]>;
@@ -37,7 +49,7 @@ export function canFindApplied(ops: readonly Op<unknown>[]): boolean {
  */
 export async function findApplied(
   { namespace, transport }: ClientContext,
-  { ops, after, until, isSuperseded }: LostWrite,
+  { ops, after, until, isSuperseded, last }: LostWrite,
   limits: () => CallLimits,
 ): Promise<readonly unknown[] | null> {
   const writes = ops.map((each) => each.request(namespace));
@@ -62,21 +74,32 @@ export async function findApplied(
   const readAt = (revision: number) => read(writes.map((write) => traceOf(write, revision)));
   const showAll = (ranges: readonly RangeResponse[], revision: number): boolean =>
     writes.every((write, at) => shows(write, ranges[at]!, revision));
+  const encoded = (all: LostWrite["ops"]) =>
+    KV.Txn.request.encode({ success: all.map((each) => each.request(namespace)) });
+  // Each of several identical writes needs a revision of its own.
+  const isTaken = (revision: number): boolean => {
+    let other = last.next;
+    while (other && other.revision !== revision) other = other.next;
+    return other !== undefined && Buffer.compare(encoded(other.ops), encoded(ops)) === 0;
+  };
 
   const now = await readAt(0);
-  if (writes.some((write, at) => isUntouched(write, now[at]!, after))) return null;
+  const since = writes.map((write, at) => unchangedSince(write, now[at]!));
+  if (since.some((revision) => revision <= after)) return null;
   const puts = writes.filter(isPut);
   if (puts.length === 0 && showAll(now, 0)) return await resultsAt(latest, after);
   const stored = writes.map((write, at) => putAt(write, now[at]!)).filter((at) => at > after);
   for (const revision of new Set(stored)) {
+    if (isTaken(revision)) continue;
     if (showAll(now, revision) || showAll(await readAt(revision), revision))
       return await resultsAt(revision);
   }
   // Every put leaves a trace, so one is enough. A delete leaves one only if there was a key.
   for (const write of puts.length > 0 ? puts.slice(0, 1) : writes) {
-    for await (const revision of tracesOf(write, after, Math.min(until, latest), read)) {
-      if (!showAll(await readAt(revision), revision)) continue;
-      if (isSuperseded) return await resultsAt(revision);
+    const top = Math.min(until, latest, since[writes.indexOf(write)]! - 1);
+    for await (const revision of tracesOf(write, after, top, read)) {
+      if (isTaken(revision) || !showAll(await readAt(revision), revision)) continue;
+      if (isSuperseded()) return await resultsAt(revision);
       // Another client may have made the same change, and undone it, just before the call. Success would then lose the write.
       throw new ConclaveError("CONFLICT", "unknown", `revision ${revision} may be the write`);
     }
@@ -84,17 +107,31 @@ export async function findApplied(
   return null;
 }
 
-/** The revisions in `(after, until]` that changed the keys as `write` does. A watch cannot tell that there is none, so each is read. */
-async function* tracesOf(write: RequestOpInit, after: number, until: number, read: Read) {
-  let hadKeys = false;
-  for (let first = isPut(write) ? after + 1 : after; first <= until; first += REVISIONS_PER_READ) {
-    const length = Math.min(REVISIONS_PER_READ, until - first + 1);
-    const ranges = await read(Array.from({ length }, (_, at) => traceOf(write, first + at)));
-    for (const [at, range] of ranges.entries()) {
-      if ((isPut(write) || hadKeys) && shows(write, range, first + at)) yield first + at;
-      hadKeys = range.count > 0;
+/** The revisions in `(after, top]` that changed the keys as `write` does, newest first. A watch cannot tell that there is none. */
+async function* tracesOf(write: RequestOpInit, after: number, top: number, read: Read) {
+  for (let span = 1; top > after; span = Math.min(32 * span, SPAN_MAX)) {
+    const length = Math.min(span, top - after);
+    const traces = Array.from({ length }, (_, at) => traceOf(write, top - at));
+    const base = { ...rangeOf(write, top - length), keysOnly: true, limit: 1 };
+    const ranges = await readInParts([...traces, base], read);
+    for (let at = 0; at < length; at += 1) {
+      const isChange = isPut(write) || ranges[at + 1]!.count > 0;
+      if (isChange && shows(write, ranges[at]!, top - at)) yield top - at;
     }
+    top = Math.min(top - length, unchangedSince(write, ranges[length]!));
   }
+}
+
+/** Also splits a read that exceeds a limit of the server. */
+async function readInParts(ranges: RangeRequestInit[], read: Read): ReturnType<Read> {
+  try {
+    if (ranges.length <= RANGES_PER_READ) return await read(ranges);
+  } catch (error) {
+    if (ranges.length === 1 || !isKind(error, "invalid")) throw error;
+  }
+  const first = Math.min(RANGES_PER_READ, ranges.length >> 1);
+  const parts = [ranges.slice(0, first), ranges.slice(first)];
+  return (await Promise.all(parts.map((part) => readInParts(part, read)))).flat();
 }
 
 const isPut = (write: RequestOpInit): boolean => write.requestPut != null;
@@ -116,9 +153,9 @@ const traceOf = (write: RequestOpInit, revision: number): RangeRequestInit => ({
 const shows = (write: RequestOpInit, range: RangeResponse, revision: number): boolean =>
   isPut(write) ? putAt(write, range) === revision : range.count === 0;
 
-/** Whether a key that the write would have replaced or deleted dates from `revision` or earlier. */
-const isUntouched = (write: RequestOpInit, { kvs: [pair] }: RangeResponse, revision: number) =>
-  pair !== undefined && (isPut(write) ? pair.modRevision : pair.createRevision) <= revision;
+/** The revision of a key that the write would have replaced or deleted; Infinity if there is none. */
+const unchangedSince = (write: RequestOpInit, { kvs: [pair] }: RangeResponse): number =>
+  (isPut(write) ? pair?.modRevision : pair?.createRevision) ?? Number.POSITIVE_INFINITY;
 
 /** The mod revision of the key if it has the put's value and lease; otherwise 0. */
 function putAt({ requestPut: put }: RequestOpInit, { kvs: [pair] }: RangeResponse): number {

@@ -7,11 +7,11 @@ import { inDoubt, OperationLimit, onAbort, orAborted } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { LockLostError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
-import { type Op, op } from "../kv/op.ts";
+import { type DeleteResult, type Op, op } from "../kv/op.ts";
 import { isOutage, isUncertain, retryAfter } from "../retry.ts";
 import { isFull } from "../session/full-store.ts";
 import type { CallLimits } from "../transport/transport.ts";
-import { canFindApplied, findApplied } from "./find-applied.ts";
+import { type Completed, canFindApplied, findApplied } from "./find-applied.ts";
 
 type Ops = readonly Op<unknown>[];
 
@@ -43,6 +43,8 @@ export class OrderedWrites {
   #abandoned = 0;
   /** No request that has been cancelled was applied after this revision. */
   #cancelledAt = 0;
+  /** The end of a list whose earlier items only the writes in progress refer to. */
+  #last: Completed = { ops: [], revision: 0 };
 
   constructor(context: ClientContext, hold: Guarded) {
     this.#context = context;
@@ -84,14 +86,23 @@ export class OrderedWrites {
     if (isDelayed) await this.#waitFor(this.#repeatsOf(this.#keysOf(ops)), rest());
     let after = Math.max(this.#revision, transport.revision);
     const isMovable = canFindApplied(ops);
+    const last = this.#last;
+    const complete = (results: readonly unknown[]): readonly unknown[] => {
+      const isNeeded = isMovable && this.#inProgress.size > 1;
+      const changed = isNeeded && (results as DeleteResult[]).find((it) => it.deleted !== 0);
+      if (changed) this.#last = this.#last.next = { ops, revision: changed.revision };
+      return results;
+    };
     try {
-      return await this.#send(ops, { ...(isDelayed ? rest() : limits), isMovable }, rest);
+      const first = { ...(isDelayed ? rest() : limits), isMovable };
+      return complete(await this.#send(ops, first, rest));
     } catch (error) {
       if (!isMovable || !isUncertain(error) || !isOutage(error)) throw error;
-      const repeat = async (isSuperseded: boolean): Promise<readonly unknown[]> => {
+      const repeat = async (isSuperseded: () => boolean): Promise<readonly unknown[]> => {
         if (this.#mustCancelBefore(ops)) await this.cancelAbandoned(rest());
         const until = this.#isRewrite(ops) ? Number.POSITIVE_INFINITY : this.#cancelledAt;
-        const results = await findApplied(this.#context, { ops, after, until, isSuperseded }, rest);
+        const lost = { ops, after, until, isSuperseded, last };
+        const results = await findApplied(this.#context, lost, rest);
         if (results === null) {
           if (!this.#isRewrite(ops)) after = Math.max(this.#revision, transport.revision);
           return await this.#send(ops, rest(), rest);
@@ -100,12 +111,12 @@ export class OrderedWrites {
         return results;
       };
       const repeated = this.#inTurn(ops, rest(), (isSuperseded) =>
-        retryAfter(error, runtime, { signal, deadlineMs }, () => repeat(isSuperseded())),
+        retryAfter(error, runtime, { signal, deadlineMs }, () => repeat(isSuperseded)),
       );
-      return await repeated.catch((last) => {
+      return await repeated.then(complete, (cause) => {
         // A successor may have overwritten the write, so a loss does not prove that it was not applied.
-        if (last instanceof LockLostError) throw Object.assign(last, { outcome: "unknown" });
-        throw signal?.aborted ? inDoubt(last) : error;
+        if (cause instanceof LockLostError) throw Object.assign(cause, { outcome: "unknown" });
+        throw signal?.aborted ? inDoubt(cause) : error;
       });
     }
   }

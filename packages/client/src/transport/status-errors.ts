@@ -7,7 +7,7 @@ import { CompactedError, ConclaveError, type ErrorCode, type Outcome } from "../
 /**
  * The effect of retrying a request.
  * - `read`: it changes nothing, so its outcome is never unknown
- * - `idempotent`: a repetition has no effect, whatever other clients write in between (it carries a lease ID, a nonce or a condition)
+ * - `idempotent`: a repetition has no effect (it carries a lease ID, a nonce or a condition), or it sets an administrative value again
  * - `once`: applying it twice may have a different result
  */
 export type Effect = "read" | "idempotent" | "once";
