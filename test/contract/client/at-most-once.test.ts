@@ -1,7 +1,7 @@
 /** A request is sent again only with proof that it had no effect, whatever other clients write in the meantime. */
 import { type Client, connect, op } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { Redlock } from "../../../packages/client/src/adapters/redlock.ts";
 import {
   FaultyCaller,
@@ -42,7 +42,7 @@ describeEachServer(
     const clients = clientsOf(server);
 
     async function holder() {
-      const { client, faults } = await clients.connectFaulty();
+      const { client, faults } = await clients.connectFaulty({ session: { ttl: "10m" } });
       const { kv } = await client.locks.acquire("job");
       return { kv, faults, other: await clients.connect() };
     }
@@ -77,18 +77,46 @@ describeEachServer(
       },
     );
 
-    test("is not repeated if its request arrived late, among many other revisions", async () => {
-      const { kv, faults, other } = await holder();
-      const noise = () => Promise.all(Array.from({ length: 150 }, () => other.kv.put("noise", "")));
-      const put = () => kv.put("order", "pending", LONG);
-      const putting = interrupted(faults, "hold-request", put, async () => {
-        await noise();
-        await faults.sendHeld();
-        expect(await other.kv.delete("order")).toMatchObject({ deleted: 1 });
-        await noise();
+    describe.each(["work", "fail"])("among many other revisions, if watches %s", (watches) => {
+      async function busyHolder() {
+        const { kv, faults, other } = await holder();
+        const noise = () =>
+          Promise.all(Array.from({ length: 150 }, () => other.kv.put("noise", "")));
+        const among = <Result>(call: () => Promise<Result>, step: () => Promise<unknown>) =>
+          interrupted(faults, "hold-request", call, async () => {
+            await noise().then(step).then(noise);
+            faults.calls.clear();
+          });
+        if (watches === "fail") faults.cutOffStreams();
+        return { kv, faults, other, among };
+      }
+
+      test("is not repeated if its put arrived late", async () => {
+        const { kv, faults, other, among } = await busyHolder();
+        const undo = () => faults.sendHeld().then(() => other.kv.delete("order"));
+        const putting = among(() => kv.put("order", "pending", LONG), undo);
+        await expect(putting).rejects.toMatchObject(UNKNOWN);
+        expect(await textOf(other, "order")).toBeNull();
       });
-      await expect(putting).rejects.toMatchObject(UNKNOWN);
-      expect(await textOf(other, "order")).toBeNull();
+
+      test("is not repeated if its deletion arrived late", async () => {
+        const { kv, faults, other, among } = await busyHolder();
+        await kv.put("inbox/1", "old");
+        const undo = () => faults.sendHeld().then(() => other.kv.put("inbox/2", "new"));
+        await expect(among(() => kv.deleteAll("inbox/", LONG), undo)).rejects.toMatchObject(
+          UNKNOWN,
+        );
+        expect(await textOf(other, "inbox/2")).toBe("new");
+      });
+
+      test("is repeated if its key had only another value", async () => {
+        const { kv, faults, other, among } = await busyHolder();
+        const draft = () => other.kv.put("order", "draft").then(() => other.kv.delete("order"));
+        await among(() => kv.put("order", "pending", LONG), draft);
+        // The cancellation, the current state and the repetition.
+        if (watches === "work" && server.kind === "conclave") expect(faults.calls.get(TXN)).toBe(3);
+        expect(await other.kv.get("order")).toMatchObject({ text: "pending", version: 1 });
+      });
     });
 
     test("does not succeed because another client wrote the same value before the call", async () => {

@@ -1,11 +1,16 @@
 /** Decides from the history of its keys what became of a transaction of puts and deletes whose response was lost. */
+import { deferred } from "@conclave/base";
 import {
+  FilterType,
   KV,
   type RangeRequestInit,
   type RangeResponse,
   type RequestOpInit,
   type ResponseOp,
+  Watch,
+  type WatchResponse,
 } from "@conclave/wire";
+import { OperationLimit, orAborted } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import type { Op } from "../kv/op.ts";
@@ -48,10 +53,11 @@ export function canFindApplied(ops: readonly Op<unknown>[]): boolean {
  * @throws ConclaveError if the history cannot be read, or proves neither
  */
 export async function findApplied(
-  { namespace, transport }: ClientContext,
+  context: ClientContext,
   { ops, after, until, isSuperseded, last }: LostWrite,
   limits: () => CallLimits,
 ): Promise<readonly unknown[] | null> {
+  const { namespace, transport } = context;
   const writes = ops.map((each) => each.request(namespace));
   let latest = 0;
   const read: Read = async (ranges) => {
@@ -88,7 +94,9 @@ export async function findApplied(
   if (since.some((revision) => revision <= after)) return null;
   const puts = writes.filter(isPut);
   if (puts.length === 0 && showAll(now, 0)) return await resultsAt(latest, after);
-  const stored = writes.map((write, at) => putAt(write, now[at]!)).filter((at) => at > after);
+  const stored = writes
+    .map((write, at) => putAt(write, now[at]!.kvs[0]))
+    .filter((at) => at > after);
   for (const revision of new Set(stored)) {
     if (isTaken(revision)) continue;
     if (showAll(now, revision) || showAll(await readAt(revision), revision))
@@ -97,7 +105,9 @@ export async function findApplied(
   // Every put leaves a trace, so one is enough. A delete leaves one only if there was a key.
   for (const write of puts.length > 0 ? puts.slice(0, 1) : writes) {
     const top = Math.min(until, latest, since[writes.indexOf(write)]! - 1);
-    for await (const revision of tracesOf(write, after, top, read)) {
+    const isLong = transport.isConclave && top - after > RANGES_PER_READ;
+    const watched = isLong ? await watchTraces(context, write, after, top, limits()) : null;
+    for await (const revision of watched ?? readTraces(write, after, top, read)) {
       if (isTaken(revision) || !showAll(await readAt(revision), revision)) continue;
       if (isSuperseded()) return await resultsAt(revision);
       // Another client may have made the same change, and undone it, just before the call. Success would then lose the write.
@@ -107,8 +117,44 @@ export async function findApplied(
   return null;
 }
 
-/** The revisions in `(after, top]` that changed the keys as `write` does, newest first. A watch cannot tell that there is none. */
-async function* tracesOf(write: RequestOpInit, after: number, top: number, read: Read) {
+/**
+ * The revisions in `(after, top]` that changed the keys as `write` does, newest first; null if the watch fails or is slow.
+ * Requires: the server is Conclave. etcd may report progress before the events that it covers.
+ */
+async function watchTraces(
+  { runtime, transport }: ClientContext,
+  write: RequestOpInit,
+  after: number,
+  top: number,
+  { signal, timeoutMs = transport.timeoutMs }: CallLimits,
+): Promise<number[] | null> {
+  using limit = new OperationLimit(runtime.clock, "the watch", {
+    signal,
+    timeoutMs: timeoutMs / 2,
+  });
+  const found = new Set<number>();
+  const isComplete = deferred<boolean>();
+  const onMessage = ({ header, created, canceled, events }: WatchResponse): void => {
+    for (const { kv } of events)
+      if (kv!.modRevision <= top && (!isPut(write) || putAt(write, kv!) > 0))
+        found.add(kv!.modRevision);
+    if (canceled) isComplete.resolve(false);
+    else if (created) stream.send({ progressRequest: {} });
+    else if (events.length === 0) isComplete.resolve(header!.revision >= top);
+  };
+  const handler = { onMessage, onEnd: () => isComplete.resolve(false) };
+  const stream = transport.stream(Watch.Watch, handler, {
+    preferredEndpoint: transport.routes.leader,
+  });
+  const filters = [isPut(write) ? FilterType.NODELETE : FilterType.NOPUT];
+  stream.send({ createRequest: { ...rangeOf(write, 0), startRevision: after + 1, filters } });
+  const isProof = await orAborted(isComplete.promise, limit.signal).catch(() => false);
+  stream.cancel();
+  return isProof ? [...found].reverse() : null;
+}
+
+/** Finds the same revisions by reading each one, except those in which a key is known to be unchanged. */
+async function* readTraces(write: RequestOpInit, after: number, top: number, read: Read) {
   for (let span = 1; top > after; span = Math.min(32 * span, SPAN_MAX)) {
     const length = Math.min(span, top - after);
     const traces = Array.from({ length }, (_, at) => traceOf(write, top - at));
@@ -151,14 +197,17 @@ const traceOf = (write: RequestOpInit, revision: number): RangeRequestInit => ({
 });
 
 const shows = (write: RequestOpInit, range: RangeResponse, revision: number): boolean =>
-  isPut(write) ? putAt(write, range) === revision : range.count === 0;
+  isPut(write) ? putAt(write, range.kvs[0]) === revision : range.count === 0;
 
 /** The revision of a key that the write would have replaced or deleted; Infinity if there is none. */
 const unchangedSince = (write: RequestOpInit, { kvs: [pair] }: RangeResponse): number =>
   (isPut(write) ? pair?.modRevision : pair?.createRevision) ?? Number.POSITIVE_INFINITY;
 
 /** The mod revision of the key if it has the put's value and lease; otherwise 0. */
-function putAt({ requestPut: put }: RequestOpInit, { kvs: [pair] }: RangeResponse): number {
+function putAt(
+  { requestPut: put }: RequestOpInit,
+  pair: RangeResponse["kvs"][number] | undefined,
+): number {
   if (put == null || pair === undefined || Buffer.compare(pair.value, put.value!) !== 0) return 0;
   return put.ignoreLease || pair.lease === (put.lease ?? 0n) ? pair.modRevision : 0;
 }
