@@ -8,30 +8,28 @@ import { type DiskStall, leadershipOf, type RaftState } from "./state.ts";
  * commit without it, and much faster. If all disks are slow, as with shared storage, an election adds several slow writes during which no
  * lease can be renewed.
  *
- * The leader therefore compares its stall with the time that the others take to write an entry: first its last entry, and then a new no-op,
- * because their disks may have become slow just after its own.
+ * The leader therefore compares its stall with the time that the others take to write an entry. Whenever they have been ahead of it for an
+ * election timeout, it measures them with a new no-op, because their disks may have become slow just after its own, or may have recovered.
  */
 
 /** Among equal disks, an entry may still wait on one member for a write in progress, or for a new log segment. */
 const SLOWER_FACTOR = 3;
+const UNMEASURED = { othersTicks: 0, aheadTicks: 0 } as const;
 
 /** Called at every tick of a leader. */
 export function tickDiskStall(state: RaftState): void {
   const leadership = leadershipOf(state);
   if (!state.unstable.isWriting) return;
-  leadership.stall ??= { ticks: 0, index: state.log.lastIndex, othersTicks: 0, isProbe: false };
+  leadership.stall ??= { ticks: 0, index: state.log.lastIndex, ...UNMEASURED, isProbe: false };
   const { stall } = leadership;
   stall.ticks += 1;
   if (indexOfOthers(state) < stall.index) stall.othersTicks += 1;
+  else stall.aheadTicks += 1;
+  if (stall.aheadTicks < state.config.electionTicks || isOutpaced(state, 1)) return;
   // A new entry would outdate the log of a transfer's target.
-  else if (
-    !stall.isProbe &&
-    leadership.transfer === null &&
-    lagTicks(state, stall) >= state.config.electionTicks
-  ) {
-    const { index } = appendOwn(state, "command", NO_OP);
-    leadership.stall = { ticks: stall.ticks, index, othersTicks: 0, isProbe: true };
-  }
+  if (leadership.transfer !== null) return;
+  const { index } = appendOwn(state, "command", NO_OP);
+  leadership.stall = { ticks: stall.ticks, index, ...UNMEASURED, isProbe: true };
 }
 
 /** Whether another member would do better, because this leader's disk has held it back for that many election timeouts. */

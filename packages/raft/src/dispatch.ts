@@ -1,6 +1,7 @@
 import { InvariantViolation } from "@conclave/base";
 import {
   isIgnored,
+  onLateVote,
   onPreVote,
   onPreVoteResponse,
   onTimeoutNow,
@@ -60,7 +61,11 @@ const HANDLERS: { readonly [R in Role]: Row } = {
   follower,
   // A learner responds like a follower. The other members exclude it when they count votes (thesis 4.2.1).
   learner: { ...follower, "timeout-now": ignored },
-  "pre-candidate": { ...follower, "pre-vote-response": onPreVoteResponse },
+  "pre-candidate": {
+    ...follower,
+    "pre-vote-response": onPreVoteResponse,
+    "vote-response": onLateVote,
+  },
   // A candidate is already campaigning, so it ignores timeout-now.
   candidate: { ...follower, "vote-response": onVoteResponse, "timeout-now": ignored },
   leader: {

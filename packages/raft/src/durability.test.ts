@@ -262,13 +262,19 @@ const NEVER = Number.POSITIVE_INFINITY;
 
 test.each([
   { others: "are fast", ticksOf: () => 0, outpacedAt: 10, steppedDownAt: 20 },
-  { others: "take 15 ticks", ticksOf: () => 15, outpacedAt: 70, steppedDownAt: 80 },
+  { others: "take 15 ticks", ticksOf: () => 15, outpacedAt: 65, steppedDownAt: 70 },
   { others: "are stalled too", ticksOf: () => NEVER, outpacedAt: null, steppedDownAt: null },
   {
     others: "stall one write later",
     ticksOf: (_: bigint, nth: number) => (nth === 0 ? 0 : NEVER),
     outpacedAt: null,
     steppedDownAt: null,
+  },
+  {
+    others: "include one that was down for 50 ticks",
+    ticksOf: (follower: bigint, nth: number) => (follower === 2n && nth === 0 ? 50 : 0),
+    outpacedAt: 60,
+    steppedDownAt: 70,
   },
   {
     others: "include only one that works",

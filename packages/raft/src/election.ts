@@ -6,6 +6,7 @@ import {
   advanceTurn,
   becomeFollower,
   enterTerm,
+  forgetSlowVotes,
   isHearingLeader,
   mayCampaign,
   type RaftState,
@@ -74,7 +75,7 @@ export function tickElection(state: RaftState): boolean {
     state.voteWriteTicks = Math.min(state.voteWriteTicks + 1, ticksMax);
     return false;
   }
-  if (state.leader !== 0n) state.voteWriteTicks = 0;
+  if (state.leader !== 0n) forgetSlowVotes(state);
   state.electionElapsed += 1;
   return true;
 }
@@ -84,8 +85,14 @@ export function tickElection(state: RaftState): boolean {
  * grows with the time that the vote took. Otherwise every election would be abandoned or split before its votes are durable (Raft 5.6).
  */
 export function electionTicksLeft(state: RaftState): number {
-  const factor = 1 + (2 * state.voteWriteTicks) / state.config.electionTicks;
-  return Math.floor(state.electionTimeout * factor) - state.electionElapsed;
+  const ownTimeouts = state.voteWriteTicks / state.config.electionTicks;
+  const timeouts = Math.max(ownTimeouts, state.role === "candidate" ? state.lateVotes : 0);
+  return Math.floor(state.electionTimeout * (1 + 2 * timeouts)) - state.electionElapsed;
+}
+
+/** The voter's disk is slower than this member's, so the next election waits longer. */
+export function onLateVote(state: RaftState, message: MessageOf<"vote-response">): void {
+  if (message.granted) state.lateVotes = Math.min(state.lateVotes + 1, VOTE_WRITE_TIMEOUTS_MAX);
 }
 
 /** Called after a disk write. Like any other vote, a candidate's own counts only once it is durable. */

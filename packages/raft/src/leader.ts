@@ -18,6 +18,7 @@ import {
 import {
   becomeFollower,
   drawElectionTimeout,
+  forgetSlowVotes,
   leadershipOf,
   type RaftState,
   send,
@@ -31,7 +32,7 @@ export function becomeLeader(state: RaftState): void {
   state.leader = state.id;
   state.votes.clear();
   state.electionElapsed = 0;
-  state.voteWriteTicks = 0;
+  forgetSlowVotes(state);
   drawElectionTimeout(state);
   state.leadership = {
     progress: new Map(),

@@ -35,6 +35,8 @@ export interface DiskStall {
   /** The entry by which the other voters are measured, and the ticks that they have taken to write it. */
   readonly index: LogIndex;
   othersTicks: number;
+  /** The ticks since they wrote it. */
+  aheadTicks: number;
   /** Whether that entry was appended to confirm an earlier measurement. */
   readonly isProbe: boolean;
 }
@@ -98,6 +100,8 @@ export class RaftState {
   electionTimeout = 0;
   /** Ticks spent waiting for the disk to store this term and vote. 0 once a leader is known. */
   voteWriteTicks = 0;
+  /** Votes that arrived after this member had abandoned their election. 0 once a leader is known. Count. */
+  lateVotes = 0;
   /** Valid as candidate or pre-candidate: the responses in this election. */
   readonly votes = new Map<MemberId, boolean>();
   /** Set while the log lacks entries that this member may have acknowledged. */
@@ -237,6 +241,12 @@ export function enterTerm(state: RaftState, term: Term): void {
   state.term = term;
   state.vote = 0n;
   state.voteWriteTicks = 0;
+}
+
+/** A leader is known, so the election timeout returns to its usual length. */
+export function forgetSlowVotes(state: RaftState): void {
+  state.voteWriteTicks = 0;
+  state.lateVotes = 0;
 }
 
 export function restartElectionTimer(state: RaftState): void {

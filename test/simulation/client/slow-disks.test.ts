@@ -87,6 +87,33 @@ describe.each(testSeeds(1, 1))("slow disks (seed %i)", (seed) => {
       }),
   );
 
+  test("a stalled leader is replaced soon after the return of a member that its successor needs", () =>
+    simulate({ seed, members: 3 }, async (sim) => {
+      const client = sim.client();
+      await client.kv.put("data", "x");
+      const slow = sim.leader!;
+      sim.kill((slow + 1) % 3);
+      slowDown(sim, [slow], 200_000);
+      await client.kv.put("data", "y").catch(() => {});
+      await sim.sleep(10_000);
+      await sim.restart((slow + 1) % 3);
+      const isReplaced = () => sim.leader !== null && sim.leader !== slow;
+      expect(await msUntil(sim, isReplaced, 60_000)).toBeLessThan(4_000);
+      slowDown(sim, [slow], 0);
+    }));
+
+  test("a member with a fast disk waits for the vote of one with a slow disk", () =>
+    simulate({ seed, members: 3 }, async (sim) => {
+      await sim.client().kv.put("data", "x");
+      const killed = sim.leader!;
+      const [fast, slow] = [(killed + 1) % 3, (killed + 2) % 3];
+      slowDown(sim, [slow], 2_500);
+      sim.kill(killed);
+      const isLeading = () => [fast, slow].some((at) => sim.member(at).node?.consensus.isLeading);
+      expect(await msUntil(sim, isLeading, 60_000)).toBeLessThan(20_000);
+      slowDown(sim, [slow], 0);
+    }));
+
   test.each([
     { members: 3, writeMs: 1_500, msMax: 20_000 },
     { members: 3, writeMs: 2_500, msMax: 30_000 },
