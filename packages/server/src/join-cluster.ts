@@ -4,7 +4,13 @@ import type { MemberId } from "@conclave/raft";
 import { createChannel, type Dial, eventLoopTurn } from "@conclave/rpc";
 import { clusterIdOf, type InitialMember, idText } from "./config/initial-cluster.ts";
 import type { ServerConfig } from "./config/options.ts";
-import { ConfigError } from "./config/values.ts";
+import {
+  ConfigError,
+  type EndpointUrl,
+  isPeerUrl,
+  isWildcard,
+  parseEndpointUrl,
+} from "./config/values.ts";
 import { decodeMembershipOutcome, encodePeerJson } from "./member/membership-rules.ts";
 import type { Logger } from "./observe/logger.ts";
 import { openFrame, sealFrame } from "./peer/peer-frame.ts";
@@ -123,15 +129,16 @@ async function replacedIn(
   if (place === undefined && !founders.some(isOwn)) {
     return `lists ${own.name} at ${urlsOf(own)}, but the cluster has never had such a member; add it first`;
   }
-  const moved = members.find(({ name }) => name === own.name);
-  if (place === undefined && moved !== undefined) {
+  // After `member update`, the lost member has another URL. It is replaced at the listed one, unless that cannot be reached.
+  const moved = place === undefined ? members.find(({ name }) => name === own.name) : undefined;
+  if (moved !== undefined && listensOnlyAt(moved, own, config)) {
     return `lists ${own.name} at ${urlsOf(own)}, but its peer URL was changed to ${moved.peerUrls.join()}; use that here and in --initial-advertise-peer-urls`;
   }
   if (place !== undefined && place.id !== services.refused && !hasRun(place, founders)) {
     return place;
   }
   const peerUrls = own.peerUrls.map(({ text }) => text);
-  const request = encodePeerJson({ clusterId, id: place?.id ?? null, peerUrls });
+  const request = encodePeerJson({ clusterId, id: (place ?? moved)?.id ?? null, peerUrls });
   const answer = await callPeer(
     endpoints,
     PeerPath.replaceMember,
@@ -143,6 +150,16 @@ async function replacedIn(
   if (outcome?.kind === "changed") return { id: outcome.id, name: "", peerUrls };
   const reason = outcome?.kind === "refused" ? outcome.error.message : "no leader answers";
   return `lists ${own.name}, which lost its data, and the other members cannot replace it: ${reason}`;
+}
+
+/** Whether this member listens at the stored URL of a moved member, and not at the URL that its settings list. */
+function listensOnlyAt(moved: KnownMember, own: InitialMember, config: ServerConfig): boolean {
+  const isListenedAt = (url: EndpointUrl): boolean =>
+    config.listenPeerUrls.some(
+      (each) => each.port === url.port && (each.host === url.host || isWildcard(each)),
+    );
+  const stored = moved.peerUrls.filter(isPeerUrl).map((url) => parseEndpointUrl(url, "peerUrls"));
+  return stored.some(isListenedAt) && !own.peerUrls.some(isListenedAt);
 }
 
 /** This member's entry among the members of the cluster, or the reason why it cannot join. */

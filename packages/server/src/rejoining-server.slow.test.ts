@@ -8,6 +8,7 @@ import {
   KV,
   MemberListRequest,
   MemberListResponse,
+  MemberUpdateRequest,
   PutRequest,
   RangeRequest,
   RangeResponse,
@@ -68,6 +69,19 @@ async function threeMembers(
   };
   return { start };
 }
+
+test("a member whose peer URL was changed comes back at its initial URL, in place of the moved one", async () => {
+  const { start } = await threeMembers(() => ({ inMemory: true }));
+  const servers = await Promise.all([0, 1, 2].map(start));
+  await Promise.all(servers.map((server) => server.ready));
+  const [url = ""] = servers[0]!.clientUrls;
+  const ID = BigInt(`0x${(await listed(url))[2]!.id}`);
+  const peerURLs = [`http://127.0.0.1:${(await freePorts(1))[0]}`];
+  await call(url, Cluster.MemberUpdate.path, MemberUpdateRequest.encode({ ID, peerURLs }));
+  await servers[2]!.close();
+  await (await start(2)).ready;
+  expect((await listed(url)).map(({ name }) => name)).toEqual(["m0", "m1", "m2"]);
+}, 120_000);
 
 test.each(["in memory", "on a disk"])(
   "a member %s that lost its data comes back as a new member, and the cluster keeps its keys",

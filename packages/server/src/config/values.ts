@@ -124,11 +124,13 @@ export function parseListenUrls(texts: readonly string[], setting: string): Endp
   return urls;
 }
 
+export const isWildcard = ({ host }: EndpointUrl): boolean =>
+  host === "0.0.0.0" || /^[0:]*$/.test(host);
+
 /** The default advertised URL for a listen URL: the same URL, with loopback in place of a wildcard address. */
 export function defaultAdvertisedUrl(listening: EndpointUrl): EndpointUrl {
   if (isUnixSocket(listening)) return listening;
-  const isWildcard = listening.host === "0.0.0.0" || /^[0:]*$/.test(listening.host);
-  if (!isWildcard) return listening;
+  if (!isWildcard(listening)) return listening;
   const host = isIP(listening.host) === 6 ? "::1" : "127.0.0.1";
   const authority = isIP(host) === 6 ? `[${host}]` : host;
   return { ...listening, host, text: `${listening.scheme}://${authority}:${listening.port}` };
