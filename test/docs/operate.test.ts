@@ -3,7 +3,7 @@ import { conclaveServer, curl, etcdctl, missingOf } from "../support/tools.ts";
 import { matchesPage, proceduresOf, runSteps, type Step, stepsOf } from "./shell-steps.ts";
 
 /** Generous, for a shared machine. */
-const TIMEOUT_MS = 300_000;
+const TIMEOUT_MS = 600_000;
 const tools = [conclaveServer, etcdctl, curl];
 const missing = missingOf(tools);
 
@@ -11,7 +11,13 @@ const missing = missingOf(tools);
 const ADD_THIRD_MEMBER = `conclave member add m3 --peer-urls=http://127.0.0.1:32380
 sed '/^initial-cluster:/!{s/m2$/m3/; s/:2/:3/}; s|^initial-cluster:.*|&,m3=http://127.0.0.1:32380|' m2.yml > m3.yml
 start 3`;
+/** members.md says that only the listen URL must change, but its commands also change the advertised one. */
+const ADVERTISE_OLD_URL = `sed -i '/^initial-cluster:/s/:42380/:32380/' m3.yml
+echo 'initial-advertise-peer-urls: http://127.0.0.1:32380' >> m3.yml
+kill $M3; wait $M3
+start 3`;
 const COMPLETIONS: Readonly<Record<string, readonly Step[]>> = {
+  "members.md": [{ page: "the test", typed: ADVERTISE_OLD_URL, shown: null }],
   "lost-majority.md": [{ page: "the test", typed: ADD_THIRD_MEMBER, shown: null }],
 };
 

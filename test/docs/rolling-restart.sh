@@ -1,4 +1,4 @@
-# Sourced in the shell of a page, after a procedure: restarts the members one at a time, and then writes while one of them is down.
+# Sourced in the shell of a page, after a procedure: restarts the members one at a time, writes while each is down, and then while one is lost.
 # $STARTED has a file for each process of `conclave serve`, named after its ID, with its arguments. $M1 to $M4 follow the restarts.
 
 # Starts the member that had the process ID $1 again, and waits until it has caught up with a leader.
@@ -15,17 +15,22 @@ start_again() {
   done
 }
 
-members=0
+# Deleting a missing key needs a majority, and keeps the revision that the pages show.
+write() { until ETCDCTL_ENDPOINTS=$all etcdctl del missing > /dev/null 2>&1; do sleep 0.2; done; }
+
+until all=$(etcdctl member list 2> /dev/null); do sleep 0.2; done
+all=$(awk -F ', ' '{ print $5 }' <<< "$all" | paste -sd ,)
+members=()
 for pid in $(jobs -pr); do
   [ -e "$STARTED/$pid" ] || continue
-  members=$((members + 1))
   kill $pid; wait $pid
+  write
   start_again $pid
+  members+=($restarted)
 done
-[ $members -ge 3 ] || echo "only $members members are running"
+[ ${#members[@]} -ge 3 ] || echo "only ${#members[@]} members are running"
 
-# A stopped process is as silent as a lost machine, and needs no further start.
-kill -STOP $restarted
-# Deleting a missing key needs a majority, and keeps the revision that the pages show.
-until etcdctl del missing 2> /dev/null; do sleep 0.2; done
-kill -CONT $restarted
+# A stopped process is as silent as a lost machine. The majority needs the member that was restarted last.
+kill -STOP ${members[0]}
+write
+kill -CONT ${members[0]}

@@ -29,7 +29,7 @@ export function proceduresOf(page: string, ...completion: readonly Step[]): read
   return sections.flatMap((shown, at) => {
     const steps = at === sections.length - 1 ? [...shown, ...completion] : shown;
     if (!steps.some(({ typed }) => /\b(start|serve|member|certs)\b/.test(typed))) return steps;
-    return [...steps, { page: `${page}, procedure ${at + 1}`, typed: `. '${script}'`, shown: "0" }];
+    return [...steps, { page: `${page}, procedure ${at + 1}`, typed: `. '${script}'`, shown: "" }];
   });
 }
 
