@@ -4,17 +4,17 @@ import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { Network, ROUTER, separateHosts } from "../support/hosts/network.ts";
-import { builtClient, conclaveServer, curl, missingOf } from "../support/tools.ts";
+import { builtClient, conclaveServer, curl, etcdctl, missingOf } from "../support/tools.ts";
 import { matchesPage, runSteps, type Step, stepsOf } from "./shell-steps.ts";
 
-const TIMEOUT_MS = 300_000;
+const TIMEOUT_MS = 900_000;
 const PAGE = "production.md";
 const MACHINES = ["vm1", "vm2", "vm3"];
 /** What useradd and runuser need. */
 const SYSTEM_FILES = ["passwd", "group", "login.defs", "nsswitch.conf", "pam.d", "security"];
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-const missing = missingOf([conclaveServer, builtClient, curl, separateHosts]);
+const missing = missingOf([conclaveServer, builtClient, curl, etcdctl, separateHosts]);
 
 /** Prepares the directory that machine.sh describes. */
 async function createMachines(network: Network): Promise<void> {
@@ -43,6 +43,20 @@ async function createMachines(network: Network): Promise<void> {
 }
 
 const check = (typed: string, shown: string): Step => ({ page: "the test", typed, shown });
+
+const waitFor = (vm: string): string =>
+  `until curl -sfo /dev/null --cacert cluster/ca/ca.crt https://${vm}:2379/readyz; do sleep 0.5; done`;
+
+/** Ends a procedure, like rolling-restart.sh. While each member is down, the other two must accept a write. */
+const ROLLING_RESTART = check(
+  `for vm in ${MACHINES.join(" ")}; do
+    ssh $vm sudo systemctl stop conclave
+    until etcdctl del missing 2> /dev/null; do sleep 0.5; done
+    ssh $vm sudo systemctl start conclave
+    ${waitFor("$vm")}
+  done`,
+  "0\n0\n0",
+);
 
 test.skipIf(missing !== "")(
   `${PAGE} leads from empty machines to a secured cluster, and through a renewal, a restore and a replacement${missing}`,
@@ -77,10 +91,12 @@ test.skipIf(missing !== "")(
         "install.sh: /etc/default/conclave exists and has other settings…\nrefused",
       ),
       renew!,
+      check(`${waitFor("vm1")}; ssh vm1 grep -c 'TLS.files.were.reloaded' /var/lib/log`, "1"),
+      ROLLING_RESTART,
       check("conclave snapshot save backup.db; conclave put app/greeting later", "…\nOK"),
       restore!,
+      ROLLING_RESTART,
       greeting,
-      check("ssh vm1 grep -c 'TLS.files.were.reloaded' /var/lib/log", "1"),
       check(
         `ssh vm3 'sudo systemctl stop conclave; rm -r /var/lib/conclave* /etc/conclave /etc/default/conclave'
         echo ETCD_REJOIN_WITHOUT_DATA=true >> cluster/m3/conclave.env
@@ -89,6 +105,7 @@ test.skipIf(missing !== "")(
         ETCDCTL_ENDPOINTS=https://vm3:2379 ${greeting.typed}`,
         "hello",
       ),
+      ROLLING_RESTART,
     ];
     const outcomes = await runSteps(steps, TIMEOUT_MS, {
       prefix: network.commandOn("admin"),
