@@ -48,8 +48,8 @@ async function findBackups({
   if (backupSchedule === null) return null;
   const { directory, copyTo } = backupSchedule;
   const members = initialMembers.map((member) => memberInName(member.name));
-  const findingIn = (place: string, names: readonly string[]): Finding | null => {
-    const backups = backupsAmong(names).filter(({ member }) => members.includes(member));
+  const findingIn = (place: string, names: Iterable<string>): Finding | null => {
+    const backups = backupsAmong([...names]).filter(({ member }) => members.includes(member));
     if (backups.length === 0) return null;
     const hasRun = backups.some(({ member }) => member === memberInName(name));
     return {
@@ -65,7 +65,8 @@ async function findBackups({
   if (local !== null || copyTo === null) return local;
   const signal = AbortSignal.timeout(LIST_TIMEOUT_MS);
   try {
-    return findingIn("--snapshot-copy-to", await new Remote(copyTo, process.env).list(signal));
+    const copies = await new Remote(copyTo, process.env).list(signal);
+    return findingIn("--snapshot-copy-to", copies.keys());
   } catch (error) {
     const reason = signal.aborted ? "it does not answer" : textOf(error);
     return {

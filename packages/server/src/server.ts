@@ -24,6 +24,7 @@ import { embeddedResources, type HostResources } from "./observe/host-resources.
 import { type Logger, silentLogger } from "./observe/logger.ts";
 import { MetricsRegistry } from "./observe/metrics.ts";
 import { forceNewCluster, markForced } from "./offline/force-new-cluster.ts";
+import { checkNoSecondCluster } from "./offline/second-cluster.ts";
 import { checkRecoveryFinished } from "./offline/single-member-recovery.ts";
 import { PEER_SERVER_LIMITS, type PeerTls, peerChannels, peerDial } from "./peer/peer-channels.ts";
 import { prepareDisk } from "./prepare-disk.ts";
@@ -109,12 +110,10 @@ async function startMember(
     const isClusterNamed = options.initialCluster !== undefined;
     const certificate = listeners.dialCertificate;
     const peerTls: PeerTls = certificate && (() => certificate.latest());
-    const identity = await identityFor(config, isClusterNamed, {
-      dial: peerDial(peerTls),
-      clock,
-      logger,
-      ...joining,
-    });
+    const services = { dial: peerDial(peerTls), clock, logger, ...joining };
+    const identity = await identityFor(config, isClusterNamed, services);
+    if (config.storage.kind === "directory")
+      await checkNoSecondCluster(config.storage.path, identity, "before-answering", services);
     return await startListening(config, identity, logger, clock, listeners, peerTls);
   } catch (error) {
     listeners.close();
@@ -215,6 +214,16 @@ async function startListening(
         onHttp1: (socket) => socket.destroy(),
       });
     }
+    if (location.kind === "directory") {
+      const services = { dial: peerDial(peerTls), clock, logger };
+      await checkNoSecondCluster(location.path, identity, "answering", services).catch(
+        (error: unknown) => {
+          member.stop();
+          peerServer.close();
+          throw error;
+        },
+      );
+    }
     const metrics = new MetricsRegistry();
     registerCertificateMetrics(metrics, listeners.certificates);
     member.onTick(() => {
@@ -223,7 +232,7 @@ async function startListening(
     const auditLog = await openAuditLog(config, clock, logger, metrics);
     const catchUp = new CatchUp(member.consensus, member.state.machine.appliedIndex > 0, users);
     member.onTick(() => catchUp.check());
-    const backups = await startBackups(config, member, catchUp, logger, metrics);
+    const backups = await startBackups(config, identity.name, member, catchUp, logger, metrics);
     registerDiskMetrics(metrics, config, backups?.room);
     const clientListeners = new ClientListeners({
       config,

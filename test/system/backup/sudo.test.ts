@@ -18,7 +18,7 @@ async function ownersIn(directory: string): Promise<number[]> {
 }
 
 test.skipIf(process.getuid?.() !== 0 || !conclaveServer.present)(
-  "offline commands that root runs leave all files to the member's user, even if they are refused (needs root)",
+  "commands that root runs leave all files to the member's user, even if they are refused (needs root)",
   async () => {
     await using cluster = await ProcessCluster.start({ members: 3 });
     const [member, ...others] = cluster.members as [MemberProcess, ...MemberProcess[]];
@@ -36,6 +36,13 @@ test.skipIf(process.getuid?.() !== 0 || !conclaveServer.present)(
       expect(await conclave(command, "--data-dir", data)).toBe(0);
       expect(await ownersIn(data)).toEqual([USER]);
     }
+
+    member.start();
+    await expect
+      .poll(() => conclave("get", "key", "--endpoints", member.endpoint), { timeout: 60_000 })
+      .toBe(0);
+    await member.terminate();
+    expect(await ownersIn(data)).toEqual([USER]);
 
     const places = [at("empty"), at("parent")];
     for (const place of places) await mkdir(place).then(() => chown(place, USER, USER));

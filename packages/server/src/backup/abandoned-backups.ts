@@ -35,7 +35,7 @@ export class AbandonedBackups {
       );
     } else if (files.length > 0 && !this.#hasReported) {
       this.#logger.warn(
-        "the directory contains backups from before a restore, or of a replaced member or another cluster; this member never deletes them, so delete them when they are no longer needed",
+        "the directory contains backups from before a restore, under another name, or of a replaced member or another cluster; this member never deletes them, so delete them when they are no longer needed",
         { files: files.length, sizeMiB: mibOf(await sizeOf(files)), newest: files.at(-1)!.path },
       );
     }

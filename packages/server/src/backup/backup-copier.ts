@@ -1,11 +1,14 @@
 import type { Clock, Timer } from "@conclave/base";
+import { REVISIONS_SKIPPED } from "../member/restart-revision.ts";
 import type { Logger } from "../observe/logger.ts";
 import { textOf } from "../storage/disk/errors.ts";
-import type { BackupDirectory } from "./backup-directory.ts";
-import { backupsAmong, copyNameOf, FULL } from "./backup-names.ts";
+import { type BackupDirectory, sizeOf } from "./backup-directory.ts";
+import { type BackupName, backupsAmong, copyNameOf, FULL } from "./backup-names.ts";
 import type { Remote } from "./rclone.ts";
 
 const RETRY_MS = 60_000;
+/** No member is this far behind its peers, so a copy that is this far ahead follows a restore or recovery. Revisions. */
+const AHEAD_MIN = REVISIONS_SKIPPED / 2;
 
 export interface BackupCopierOptions {
   readonly directory: BackupDirectory;
@@ -67,25 +70,36 @@ export class BackupCopier {
     const { signal } = this.#stop;
     const chain = (await directory.chains(new Date())).at(-1);
     if (chain?.[0]?.ending !== FULL) return;
-    const listed = backupsAmong(await remote.list(signal));
-    const copies = new Set(listed.map(({ member, timeMs }) => `${member} ${timeMs}`));
+    const sizes = await remote.list(signal);
+    const listed = backupsAmong([...sizes.keys()]).filter(({ revision }) => revision !== null);
+    const copies = new Map(listed.map((copy) => [`${copy.member} ${copy.timeMs}`, copy]));
     let newestMs: number | null = null;
+    let ahead: BackupName | undefined;
     try {
       for (const file of chain) {
-        if (!copies.has(`${file.member} ${file.timeMs}`)) {
-          await remote.upload(
-            file.path,
-            copyNameOf(file, await directory.revisionOf(file, signal)),
-            signal,
-          );
+        const copy = copies.get(`${file.member} ${file.timeMs}`);
+        const revision = copy?.revision ?? (await directory.revisionOf(file, signal));
+        // Some versions of rclone write to a file system in place, so an interrupted upload leaves a shorter file.
+        if (copy === undefined || sizes.get(copy.name)! < (await sizeOf([file]))) {
+          await remote.upload(file.path, copyNameOf(file, revision), signal);
           logger.info("backup copied", { path: file.path });
         }
-        newestMs = file.timeMs;
+        ahead = listed.find(
+          (other) => other.timeMs < file.timeMs && other.revision! > revision + AHEAD_MIN,
+        );
+        // A copy that would not be restored must not keep the alert silent.
+        if (ahead === undefined) newestMs = file.timeMs;
       }
     } finally {
       // The age of a backup that is dated in the future is unknown.
       const ageMs = newestMs === null ? -1 : Date.now() - newestMs;
       if (ageMs >= 0) this.#copiedMs = clock.nowMs() - ageMs;
+    }
+    if (ahead !== undefined) {
+      logger.warn(
+        "the remote contains an earlier backup with a much later revision, which conclave snapshot fetch would choose instead of this cluster's: give each cluster its own path, or move such backups away",
+        { name: ahead.name },
+      );
     }
   }
 }

@@ -25,14 +25,22 @@ export interface StoredBackup extends BackupName {
 /** A full backup and its increments, the oldest first. */
 export type StoredChain = readonly StoredBackup[];
 
+interface DirectoryUser {
+  readonly name: string;
+  readonly storedName: string;
+  readonly writer: BackupWriter;
+}
+
 /**
  * The directory of a member's scheduled backups. It can contain backups with the same member name from other clusters, or from before this
- * member lost its data, and this member's backups under an earlier name. So ownership is determined from each file's label.
+ * member lost its data, and files that an operator has renamed to keep them. So ownership is determined from each file's name and label.
  */
 export class BackupDirectory {
   /** Absolute. */
   readonly path: string;
   readonly #name: string;
+  /** As they appear in file names. */
+  readonly #ownNames: readonly string[];
   readonly #writer: BackupWriter;
   /** Cached by path. */
   #labels: ReadonlyMap<string, BackupLabel | null> = new Map();
@@ -41,9 +49,10 @@ export class BackupDirectory {
   /** Full backups that failed their verification, which is too slow to repeat. */
   readonly #damaged = new Set<string>();
 
-  constructor(path: string, name: string, writer: BackupWriter) {
+  constructor(path: string, { name, storedName, writer }: DirectoryUser) {
     this.path = path;
     this.#name = name;
+    this.#ownNames = [name, storedName].map(memberInName);
     this.#writer = writer;
   }
 
@@ -116,11 +125,11 @@ export class BackupDirectory {
     return [];
   }
 
-  /** Increments only add to a full backup, which is newer than all earlier chains. */
+  /** Increments only add to a full backup, which is newer than all earlier chains. It is read again, because its last check may be days old. */
   async #isComplete([first]: StoredChain, signal: AbortSignal): Promise<boolean> {
     if (first?.ending !== FULL || this.#damaged.has(first.path)) return false;
     try {
-      await this.revisionOf(first, signal);
+      await checkOnThread(first.path, { signal, onProgress() {} });
       return true;
     } catch {
       signal.throwIfAborted();
@@ -130,16 +139,14 @@ export class BackupDirectory {
   }
 
   #hasOwnName({ member }: BackupName): boolean {
-    return member === memberInName(this.#name);
+    return this.#ownNames.includes(member);
   }
 
   #isOwn(file: StoredBackup): boolean {
     const { label, timeMs } = file;
     const { clusterId, id, sinceMs } = this.#writer;
-    if (label?.clusterId !== clusterId) return false;
-    return label.writer === null
-      ? this.#hasOwnName(file) && timeMs >= sinceMs
-      : label.writer === id;
+    if (label?.clusterId !== clusterId || !this.#hasOwnName(file)) return false;
+    return label.writer === null ? timeMs >= sinceMs : label.writer === id;
   }
 
   /** Omits copies, which an operator has put here. */

@@ -40,7 +40,7 @@ export function leavingFree(file: EtcdFile, path: string, floorBytes: number): E
           const kept =
             floorBytes > 0 ? `, of which ${mibOf(floorBytes)} MiB are kept for the data` : "";
           throw new Error(
-            `skipped for lack of space: the backup needs at least ${mibOf(writtenBytes + neededBytes)} MiB, and its volume has ${Math.floor((availableBytes + writtenBytes) / MIB)} MiB free${kept}; enlarge the volume, or delete other files`,
+            `skipped for lack of space: the backup needs at least ${mibOf(writtenBytes + neededBytes)} MiB, and its volume has ${Math.floor((availableBytes + writtenBytes) / MIB)} MiB free${kept}; enlarge the volume, or delete other files, such as backups from before a restore`,
           );
         }
         checkedBytes = writtenBytes + Math.min(CHECK_BYTES, availableBytes - floorBytes);

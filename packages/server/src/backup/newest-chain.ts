@@ -2,7 +2,14 @@ import { mkdir, readdir } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { textOf } from "../storage/disk/errors.ts";
 import { labelOf } from "./backup-label.ts";
-import { backupsAmong, chainsOf, FULL, INCREMENT, parseName } from "./backup-names.ts";
+import {
+  type BackupName,
+  backupsAmong,
+  chainsOf,
+  FULL,
+  INCREMENT,
+  parseName,
+} from "./backup-names.ts";
 import type { Remote } from "./rclone.ts";
 import { SnapshotDamage } from "./snapshot-damage.ts";
 import { checkFile } from "./write-file.ts";
@@ -14,18 +21,24 @@ export interface CompleteChain {
   readonly revision: number;
 }
 
+type Candidate = Pick<BackupName, "name" | "timeMs" | "revision">;
 type Warn = (warning: string) => void;
+
+/** Members that back up at about the same time can differ this much in their clocks and states. Milliseconds. */
+const CLOCK_DIFFERENCE_MS = 60_000;
 
 /** Blocks. @throws SnapshotDamage if the directory has no complete chain */
 export async function newestIn(directory: string, warn: Warn): Promise<CompleteChain> {
   const names = (await readdir(directory)).filter(
     (name) => name.endsWith(FULL) || name.endsWith(INCREMENT),
   );
-  const chain = new ChainFinder(warn).newest(names.map((name) => join(directory, name)));
+  const finder = new ChainFinder(warn);
+  const chain = finder.newest(names.map((name) => join(directory, name)));
   if (chain === null)
     throw new SnapshotDamage(
       `it contains no complete backup in files named *${FULL} and *${INCREMENT}`,
     );
+  warnOfLater(chain, finder.ends, warn);
   return chain;
 }
 
@@ -35,7 +48,9 @@ export async function fetchNewest(
   directory: string,
   warn: Warn,
 ): Promise<CompleteChain> {
-  const copies = backupsAmong(await remote.list()).filter(({ revision }) => revision !== null);
+  const copies = backupsAmong([...(await remote.list()).keys()]).filter(
+    ({ revision }) => revision !== null,
+  );
   const chains = [...new Set(copies.map(({ member }) => member))]
     .flatMap((member) => chainsOf(copies.filter((copy) => copy.member === member)))
     .map((files) => ({
@@ -54,9 +69,27 @@ export async function fetchNewest(
     paths.push(...names.map((name) => join(directory, name)));
     newest = finder.newest(paths);
   }
-  if (newest !== null) return newest;
-  throw new SnapshotDamage(
-    "the remote contains no complete backup; give the same bucket and path as in --snapshot-copy-to",
+  if (newest === null) {
+    throw new SnapshotDamage(
+      "the remote contains no complete backup; give the same bucket and path as in --snapshot-copy-to",
+    );
+  }
+  warnOfLater(newest, copies, warn);
+  return newest;
+}
+
+/** The operator may expect the latest file, which another cluster or a restore to an earlier revision has written. */
+function warnOfLater(
+  { paths, revision }: CompleteChain,
+  others: readonly Candidate[],
+  warn: Warn,
+): void {
+  const chosen = parseName(basename(paths.at(-1)!));
+  const latest = others.toSorted((a, b) => a.timeMs - b.timeMs).at(-1);
+  if (chosen === null || latest === undefined || latest.revision! >= revision) return;
+  if (latest.timeMs <= chosen.timeMs + CLOCK_DIFFERENCE_MS) return;
+  warn(
+    `skipping ${latest.name}: it is later than ${chosen.name}, but has a lower revision; if its cluster is the right one, move the backups with higher revisions away`,
   );
 }
 
@@ -68,6 +101,9 @@ class ChainFinder {
   readonly #warn: Warn;
   /** The last revision of each file that was read; null if the file is unusable. */
   readonly #revisions = new Map<string, number | null>();
+
+  /** The last file of each chain in the previous call of {@link newest}. */
+  ends: readonly Candidate[] = [];
 
   constructor(warn: Warn) {
     this.#warn = warn;
@@ -85,10 +121,11 @@ class ChainFinder {
         usable.map((file) => [file.digest, file]),
       );
       const followed = new Set(usable.map(({ previous }) => previous));
-      const [last] = usable
+      const ends = usable
         .filter(({ digest }) => !followed.has(digest))
         .map((file) => ({
           ...file,
+          name: basename(file.path),
           revision:
             file.previous === null
               ? file.revision
@@ -96,6 +133,8 @@ class ChainFinder {
           timeMs: parseName(basename(file.path))?.timeMs ?? 0,
         }))
         .sort((a, b) => b.revision - a.revision || b.timeMs - a.timeMs);
+      this.ends = ends;
+      const [last] = ends;
       if (last === undefined) return null;
       if (this.#revisions.get(last.path) === null) continue;
       const chain = [usable.find(({ path }) => path === last.path)!];

@@ -5,12 +5,13 @@ import { text } from "node:stream/consumers";
 /** rclone's exit code for a directory or bucket that does not exist. */
 const NOT_FOUND = 3;
 const ERROR_CHARACTERS_MAX = 1_000;
+const SECRET_SETTING = /(?:key|pass|secret|token|sas_url)\w*=["']?([^,:"']+)/g;
 
 export class RcloneError extends Error {
   override readonly name = "RcloneError";
 }
 
-/** A directory that rclone can reach, such as a bucket. Nothing in it is ever deleted or overwritten. */
+/** A directory that rclone can reach, such as a bucket. Nothing in it is ever deleted, and only an incomplete copy is overwritten. */
 export class Remote {
   readonly #place: string;
   readonly #environment: NodeJS.ProcessEnv;
@@ -26,19 +27,21 @@ export class Remote {
     };
   }
 
-  /** @throws RcloneError */
-  async list(signal?: AbortSignal): Promise<readonly string[]> {
+  /** @returns the size of each file, by name. @throws RcloneError */
+  async list(signal?: AbortSignal): Promise<ReadonlyMap<string, number>> {
     // By default, rclone retries an unreachable server for minutes before it names the cause.
-    const flags = ["--files-only", "--low-level-retries=2", "--contimeout=10s"];
-    const names = await this.#run(["lsf", ...flags, "--", this.#place], "", signal);
-    return names.split("\n").filter((name) => name !== "");
+    const flags = ["--files-only", "--format=sp", "--low-level-retries=2", "--contimeout=10s"];
+    const lines = await this.#run(["lsf", ...flags, "--", this.#place], "", signal);
+    return new Map(
+      [...lines.matchAll(/^(-?\d+);(.+)$/gm)].map(([, size, name]) => [name!, Number(size)]),
+    );
   }
 
   /** @param path absolute. @throws RcloneError */
   async upload(path: string, name: string, signal: AbortSignal): Promise<void> {
     const target = /[:/]$/.test(this.#place) ? this.#place + name : `${this.#place}/${name}`;
     // One part at a time, because rclone shares the member's memory limit.
-    const flags = ["--ignore-existing", "--multi-thread-streams=0", "--s3-upload-concurrency=1"];
+    const flags = ["--size-only", "--multi-thread-streams=0", "--s3-upload-concurrency=1"];
     await this.#run(["copyto", ...flags, "--", path, target], "", signal);
   }
 
@@ -71,10 +74,12 @@ export class Remote {
 
   /** A remote can include its settings, as in `:s3,secret_access_key=KEY:bucket`, and rclone quotes it in errors. */
   #withoutSecrets(message: string): string {
-    const [, settings] = /^:?[^:,/]+,(.*):/.exec(this.#place) ?? [];
-    if (!settings) return message;
-    return message
-      .replaceAll(settings, "***")
-      .replaceAll(JSON.stringify(settings).slice(1, -1), "***");
+    const [, settings] = /^:?[^:,/]+,(.+)/s.exec(this.#place) ?? [];
+    if (settings === undefined) return message;
+    // After an unquoted URL, rclone takes the remaining settings for the path, and quotes only parts of them.
+    const values = [...settings.matchAll(SECRET_SETTING)].map(([, value]) => value!);
+    return [settings, ...values]
+      .flatMap((text) => [text, JSON.stringify(text).slice(1, -1), encodeURIComponent(text)])
+      .reduce((masked, text) => masked.replaceAll(text, "***"), message);
   }
 }

@@ -1,4 +1,5 @@
 import type { ServerConfig, ServerOptions } from "../config/options.ts";
+import { planSecondClusterCheck } from "../offline/second-cluster.ts";
 import { MEMBER } from "../storage/data-directory.ts";
 import { nodeDisk } from "../storage/disk/node-disk.ts";
 import { readSmallFile, writeSmallFile } from "../storage/disk/small-file.ts";
@@ -42,6 +43,12 @@ export async function nameRestored(
     const ownName = given.name === undefined ? identity.name : name;
     const members = [{ id: identity.memberId, name: ownName, peerUrls }];
     await writeIdentity(nodeDisk, memberPath, { ...identity, name: ownName, members });
+  }
+  if (others.length > 0) {
+    const peers = initialMembers
+      .filter((member) => member.name !== name)
+      .map((member) => ({ ...member, peerUrls: member.peerUrls.map(({ text }) => text) }));
+    await planSecondClusterCheck(path, peers);
   }
   await nodeDisk.remove(`${memberPath}/${MARK}`);
 }

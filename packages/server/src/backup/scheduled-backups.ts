@@ -39,6 +39,8 @@ export interface ScheduledBackupsOptions {
   readonly schedule: BackupSchedule;
   /** The member's name. Other members may write to the same directory. */
   readonly name: string;
+  /** The name in its data directory, which differs after a rename. */
+  readonly storedName: string;
   readonly writer: BackupWriter;
   /** The directories of the state and the log, whose space the backups must not take. */
   readonly dataPaths: readonly string[];
@@ -147,7 +149,7 @@ export class ScheduledBackups {
         await makeDirectories(nodeDisk, directory);
         logger.warn("created the missing directory for backups", { path: directory });
       }
-      const backups = new BackupDirectory(directory, options.name, options.writer);
+      const backups = new BackupDirectory(directory, options);
       await backups.clear();
       return new ScheduledBackups(options, backups, await backups.own());
     } catch (error) {

@@ -13,6 +13,7 @@ import { ScheduledBackups } from "./scheduled-backups.ts";
 /** Starts a member's scheduled backups, and registers their metrics. @returns null if there is no schedule. @throws ConfigError */
 export async function startBackups(
   { name, backupSchedule: schedule, storage }: ServerConfig,
+  storedName: string,
   member: Member,
   catchUp: CatchUp,
   logger: Logger,
@@ -24,6 +25,7 @@ export async function startBackups(
   const backups = await ScheduledBackups.start({
     schedule,
     name,
+    storedName,
     writer,
     dataPaths: memberPath === null ? [] : [memberPath, join(memberPath, "wal")],
     state: () => {

@@ -1,14 +1,13 @@
 import { connect } from "node:net";
-import { join } from "node:path";
 import { idText } from "../config/initial-cluster.ts";
 import { variableOf } from "../config/typed-values.ts";
 import { ConfigError } from "../config/values.ts";
 import { silentLogger } from "../observe/logger.ts";
 import { type DirectoryReport, inspectDirectory, reportOf } from "../offline/inspect.ts";
 import { OfflineMember } from "../offline/offline-member.ts";
+import { planSecondClusterCheck } from "../offline/second-cluster.ts";
 import { recoverAsSingleMember } from "../offline/single-member-recovery.ts";
 import { prepareDisk } from "../prepare-disk.ts";
-import { MEMBER } from "../storage/data-directory.ts";
 import { DataDirectoryError } from "../storage/disk/errors.ts";
 import { keepingOwners } from "../storage/disk/file-owner.ts";
 import { exitCodes, refusalOf } from "./exit.ts";
@@ -51,9 +50,7 @@ export async function runOfflineCommand(
     const { directory, isJson } = argumentsOf(name, args, host.environment);
     using line = new ProgressLine(isJson ? null : host, `reading ${directory}`);
     const text = await (name === "recover"
-      ? keepingOwners([join(directory, MEMBER), join(directory, MEMBER, "wal")], () =>
-          recover(directory, line),
-        )
+      ? keepingOwners(directory, () => recover(directory, line))
       : inspect(directory, isJson, line));
     line.clear();
     host.printLine(`${text}\n`);
@@ -126,6 +123,7 @@ async function recover(directory: string, line: ProgressLine): Promise<string> {
     const { others } = member;
     const { name, revision, keys, isIncomplete } = reportOf(member);
     await recoverAsSingleMember(member, directory);
+    await planSecondClusterCheck(directory, [...others.values()]);
     const removed = [...others.values()].map(
       (other) => `${other.name || "an unstarted member"} at ${other.peerUrls.join()}`,
     );

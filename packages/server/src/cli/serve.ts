@@ -6,6 +6,8 @@ import type { ServerConfig, ServerOptions } from "../config/options.ts";
 import { type Resolution, resolveAsFarAsPossible } from "../config/resolve.ts";
 import { ConfigError } from "../config/values.ts";
 import type { Logger } from "../observe/logger.ts";
+import { DataDirectoryError } from "../storage/disk/errors.ts";
+import { findRootFile, restoreOwners } from "../storage/disk/file-owner.ts";
 import { type ExitCode, exitCodes, refusalOf, refusalsOf } from "./exit.ts";
 import { MemberLog } from "./member-log.ts";
 import type { ProcessHost } from "./process-host.ts";
@@ -60,6 +62,8 @@ export async function serve(
     const others = await findStartProblems(resolution.config, resolution.options, false);
     return refuse([...wrong, ...others]);
   }
+  const { storage } = resolution.config;
+  const dataPath = storage.kind === "directory" ? storage.path : null;
   try {
     return await run(host, start, settings, resolution.config, log, stopSignal);
   } catch (error) {
@@ -67,7 +71,12 @@ export async function serve(
     const others = isRefused
       ? await findStartProblems(resolution.config, settings.options, true)
       : [];
-    return refuse([error, ...others]);
+    const advice = dataPath === null ? null : await findRootFile(dataPath);
+    const causes = advice === null ? [] : [new DataDirectoryError("UNWRITABLE", advice)];
+    return refuse([error, ...others, ...causes]);
+  } finally {
+    // In a container, root may lack the capability, and the member must still stop normally.
+    if (dataPath !== null) await restoreOwners(dataPath).catch(() => {});
   }
 }
 

@@ -29,7 +29,7 @@ function defaultOf(read: () => unknown): unknown {
 /** Masks passwords, and the credentials and queries of URLs. */
 function withoutSecrets(name: string, text: string): string {
   if (/password|-user$/.test(name)) return "***";
-  if (name === "snapshot-copy-to") return text.replace(/^(:?[^:,/]+),.*:/, "$1,***:");
+  if (name === "snapshot-copy-to") return text.replace(/^(:?[^:,/]+),.*/s, "$1,***");
   return text
     .replace(/(?<=:\/\/)[^/@\s,]*(?=@)/g, "***")
     .replace(/(?<=:\/\/[^\s,?]*\?)[^\s,]*/g, "***");

@@ -1,6 +1,7 @@
-/** Operators run offline commands under `sudo`, and a member cannot open files that belong to root. */
-import { lchown, lstat, readdir, realpath, stat } from "node:fs/promises";
+/** Operators run commands under `sudo`, and a member cannot open files that belong to root. */
+import { access, constants, lchown, lstat, readdir, realpath, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import { errorCode } from "./errors.ts";
 
 export interface Owner {
   readonly uid: number;
@@ -33,18 +34,35 @@ export async function giveTo(owner: Owner, ...paths: readonly string[]): Promise
   }
 }
 
-/** Runs `task`, and then gives root's files in the directories to their owners. Also if it fails, because even opening a database writes. */
-export async function keepingOwners<T>(
-  directories: readonly string[],
-  task: () => Promise<T>,
-): Promise<T> {
-  try {
-    return await task();
-  } finally {
-    for (const directory of directories) {
-      const path = await realpath(directory).catch(() => null);
-      const owner = path === null ? null : await ownerOf(path);
-      if (path !== null && owner !== null) await giveTo(owner, path);
+/** The directories with a member's files. The log may be linked to another place. */
+async function placesIn(dataPath: string): Promise<string[]> {
+  const places = ["member", "member/wal"].map((name) =>
+    realpath(join(dataPath, name)).catch(() => null),
+  );
+  return (await Promise.all(places)).filter((place) => place !== null);
+}
+
+/** Gives root's files in a data directory back to the member's user. */
+export async function restoreOwners(dataPath: string): Promise<void> {
+  for (const place of await placesIn(dataPath)) {
+    const owner = await ownerOf(place);
+    if (owner !== null) await giveTo(owner, place);
+  }
+}
+
+/** Runs `task`, and then {@link restoreOwners}. Also if it fails, because even opening a database writes. */
+export const keepingOwners = <T>(dataPath: string, task: () => Promise<T>): Promise<T> =>
+  task().finally(() => restoreOwners(dataPath));
+
+/** A command that was killed could not restore the owners. @returns a file of root that this process cannot write, and the remedy; or null */
+export async function findRootFile(dataPath: string): Promise<string | null> {
+  for (const place of await placesIn(dataPath)) {
+    for (const name of ["", ...(await readdir(place, { recursive: true }).catch(() => []))]) {
+      const path = join(place, name);
+      if ((await lstat(path).catch(() => null))?.uid !== 0) continue;
+      if ((await access(path, constants.W_OK).catch(errorCode)) !== "EACCES") continue;
+      return `${path} belongs to root, probably after a command under sudo; run chown -R ${process.getuid?.()} ${place}`;
     }
   }
+  return null;
 }

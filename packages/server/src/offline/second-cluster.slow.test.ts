@@ -1,0 +1,68 @@
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test, vi } from "vitest";
+import { withChecksum } from "../storage/disk/small-file.ts";
+import { clusterOf } from "../testing/restorable-cluster.ts";
+
+vi.setConfig({ testTimeout: 120_000 });
+
+const REFUSAL = /m0 at http.* was found running as a separate cluster/;
+
+test("of two recovered members, the second does not start, even while the first is down, until it is chosen", async () => {
+  const { conclave, pathOf, peerUrl, start, stop, launch, fence } = await clusterOf(3);
+  const recover = (at: number) => conclave("recover", "--data-dir", pathOf(at));
+  await fence();
+  await stop();
+  for (const at of [0, 1, 1]) await recover(at);
+  await launch(2); // unchanged, and without a majority
+  await start([0]);
+  await expect(launch(1)).rejects.toThrow(REFUSAL);
+  await fence();
+
+  await stop();
+  await expect(launch(1)).rejects.toThrow(REFUSAL);
+  const stored = JSON.parse(
+    (await readFile(join(pathOf(1), "member/peers-to-check"), "utf8")).split("\n")[0]!,
+  );
+  const [m0, m2] = [0, 2].map((at) => ({ name: `m${at}`, peerUrls: [peerUrl(at)] }));
+  expect(stored).toEqual({ peers: expect.arrayContaining([m0, m2]), found: m0 });
+  expect(await readFile(join(pathOf(1), "member/peers-to-check"), "utf8")).toBe(
+    withChecksum(`${JSON.stringify(stored)}\n`),
+  );
+  await recover(1);
+  await start([1]);
+});
+
+test("a recovered member does not start, and does not stop the others, if their majority has returned", async () => {
+  const { conclave, pathOf, start, stop, launch, fence } = await clusterOf(3);
+  await stop();
+  await conclave("recover", "--data-dir", pathOf(2));
+  await start([0, 1]);
+  const before = await fence();
+  await expect(launch(2)).rejects.toThrow("was found running as a separate cluster");
+  expect(await fence()).toBe(before + 1);
+});
+
+test("two recovered members that start together do not both serve", async () => {
+  const { conclave, pathOf, stop, launch, fence } = await clusterOf(2);
+  await fence();
+  await stop();
+  for (const at of [0, 1]) await conclave("recover", "--data-dir", pathOf(at));
+  const starts = await Promise.allSettled([launch(0), launch(1)]);
+  const reasons = starts.map((each) => (each.status === "rejected" ? String(each.reason) : ""));
+  expect(reasons.join()).toContain("a separate cluster");
+});
+
+test("members that were each restored without --initial-cluster do not form separate clusters", async () => {
+  const { conclave, backup, pathOf, peerUrl, save, erase, start, stop, launch } =
+    await clusterOf(2);
+  await save();
+  await stop();
+  for (const at of [0, 1]) {
+    await erase(at);
+    const place = [`--name=m${at}`, `--initial-advertise-peer-urls=${peerUrl(at)}`];
+    await conclave("snapshot", "restore", backup, "--data-dir", pathOf(at), ...place);
+  }
+  await start([0]);
+  await expect(launch(1)).rejects.toThrow(REFUSAL);
+});
