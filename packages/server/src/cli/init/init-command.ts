@@ -18,7 +18,7 @@ export const initCommand: Usage = {
   rows: [
     ["DIR", "a new directory for the members' folders, the credentials and the CA"],
     ["NAME", "a member; give 1, 3 or 5"],
-    ["HOST", "its host name or IP address; further ones are only added to its certificate"],
+    ["HOST", "its host name or IP address; others are only added to its certificate"],
     ["--copy-backups-to REMOTE", "the members copy their backups there with rclone"],
     ["--rclone-config FILE", "rclone's configuration for REMOTE; each member gets a copy"],
   ],
