@@ -154,6 +154,21 @@ describe("a schedule", () => {
     });
   });
 
+  test("keeps the newer of two patterns stored, until that misses a run", async () => {
+    await simulate({ members: 1, seed: 6 }, async (sim) => {
+      const patterns = () =>
+        sim.history.changes.flatMap(({ value }) => /"cron":"(.*?)"/.exec(value ?? "")?.[1] ?? []);
+      new JobBook(sim, "30 * * * *").start();
+      await sim.sleep("5s");
+      const { client } = new JobBook(sim, "5 * * * *").start();
+      await sim.sleep("4m");
+      await client.close();
+      expect(patterns()).toEqual(["30 * * * *", "5 * * * *"]);
+      await sim.sleep("4m");
+      expect(patterns().slice(2)).toEqual(["30 * * * *"]);
+    });
+  });
+
   test("makes up a run of a new pattern, although an old process wrote the definition last", async () => {
     await simulate({ members: 1, seed: 6 }, async (sim) => {
       const { client: old } = new JobBook(sim, EVERY_TEN_SECONDS).start();

@@ -144,7 +144,7 @@ export class Planner<Result> {
     return (cron === times.pattern && timezone === times.timezone && since) || null;
   }
 
-  /** Processes of another version store their own pattern. Those that outlast them restore theirs, which decides what a restart makes up. */
+  /** Each run stores its own pattern, which decides what a restart makes up. Only a newer one replaces it, unless it is out of use. */
   async #restoreDefinition(now: Date, signal: AbortSignal): Promise<void> {
     const { min, max } = DEFINITION_CHECK_MS;
     const nowMs = this.#context.runtime.clock.nowMs();
@@ -152,6 +152,9 @@ export class Planner<Result> {
     const key = this.#schedule.keys.definition;
     const stored = await this.#context.kv.get(key, { signal });
     if (stored === null || this.#sinceIn(stored.text) !== null) return;
+    const { since, next } = definitionOf(stored.text);
+    const isInUse = Number(now) - Date.parse(next ?? "") <= LATE_MS;
+    if (isInUse && since >= this.#since) return;
     const txn = this.#context.txn().if(compare({ key }).modRevision.eq(stored.modRevision));
     await txn.then(this.#putDefinition(this.#since, now)).commit({ signal });
   }
