@@ -13,7 +13,7 @@ export interface StoredKey {
 }
 
 /** JSON fields of which only the type is kept. 2 and 4 are the two durations in a limiter's tuple. */
-const VARYING_FIELDS = /^(host|pid|fence|upTo|at|due|2|4)$/;
+const VARYING_FIELDS = /^(host|pid|fence|upTo|at|due|age|registration|2|4)$/;
 
 /** Opens a client with a session of its own, in the namespace of one recipe. */
 type Open = () => Promise<Client>;
@@ -143,6 +143,20 @@ export const RECIPES: Readonly<Record<string, (client: Client, open: Open) => Pr
       await until(async () => (await shards.status()).workers[0]?.shards.length === 2);
     }
   },
+  async leavingWorker(client) {
+    const stop = new AbortController();
+    const shards = client.shards("leaving", { count: 1 });
+    const body = () => {
+      stop.abort();
+      return aborted(client.session.signal);
+    };
+    leaveWaiting(shards.run(body, { name: "w", signal: stop.signal, grace: "1h" }));
+    await until(
+      async () =>
+        (await client.kv.count("conclave.shards/leaving/group/assignment/")) === 0 &&
+        stop.signal.aborted,
+    );
+  },
 };
 
 /** What an SDK stores for a recipe on an empty server. */
@@ -177,6 +191,7 @@ function storedKey({ keyText, text, leaseId }: KeyValue): StoredKey {
     (leaseId === 0n ? part : part.replaceAll(leaseId.toString(16), "<lease>"))
       .replace(/\d{4}-\d\d-\d\dT[\d:.]{12}Z/g, "<time>")
       .replace(/(?<=\/(?:later|dead)\/|^dead\/)\d{15}(?=\/)/, "<15 digits>")
+      .replace(/(?<=\/group\/stop\/)\d+$/, "<revision>")
       .replace(/(?<=\/run\/)[0-9a-f]{1,16}(?=-)/, "<lease>")
       .replace(/(?<![0-9a-f])[0-9a-f]{16}/g, "<16 digits>")
       .replace(`${hostname()} (pid ${process.pid})`, "<host> (pid <pid>)")

@@ -129,8 +129,8 @@ test("the keys of 0.3.0 are read, and a stored ping is answered", () =>
   }));
 
 test.each([
-  { stop: "stop/2", plan: { settleFactor: 1, cause: "deploy" } },
-  { stop: "stop/9", plan: { settleFactor: 4, cause: "crash" } },
+  { stop: "group/stop/2", plan: { settleFactor: 1, cause: "deploy" } },
+  { stop: "group/stop/9", plan: { settleFactor: 4, cause: "crash" } },
 ])("with the key $stop, a new planner takes a departure for a $plan.cause", ({ stop, plan }) =>
   simulate({ members: 1, seed: 1 }, async (sim) => {
     const client = sim.client();
@@ -141,6 +141,24 @@ test.each([
     await sim.advance("1s");
     const stored = (await client.kv.get(`${FEEDS}group/plan`))?.json();
     expect(stored).toEqual({ ...plan, until: expect.stringMatching(/^2026-01-01T/) });
-    expect(await client.kv.count(`${FEEDS}stop/`)).toBe(0);
+    expect(await client.kv.count(`${FEEDS}group/stop/`)).toBe(0);
   }),
 );
+
+test("a graceful stop stores the documented keys", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const [old, young] = [sim.client(), sim.client()];
+    for (const client of [old, young]) {
+      void client.shards("eu/feeds", { count: 1 }).run((shard) => shard.until());
+      await sim.advance("5s");
+      await sim.advance(client === old ? "1m" : 0);
+    }
+    await sim.run(() => old.close({ grace: "10s" }));
+    await sim.advance("1s");
+    const stops = sim.history.changes.filter(({ key }) => key.includes("stop/"));
+    expect(stops[0]).toMatchObject({ key: `${FEEDS}group/stop/3`, value: "" });
+    expect(await young.kv.count(`${FEEDS}group/stop/`)).toBe(0);
+    expect((await young.kv.get(`${FEEDS}group/plan`))?.text).toMatch(
+      /^{"settleFactor":1,"cause":"deploy","until":"2026-01-01T\d\d:01:40\.\d{3}Z"}$/,
+    );
+  }));

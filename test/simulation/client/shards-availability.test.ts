@@ -96,8 +96,8 @@ interface Sickness {
   readonly title: string;
   /** The options of worker 0, which is the sick one. */
   readonly options?: TestWorkerOptions;
-  /** An incident that does not show a loop yet. */
-  first?(fleet: Fleet): Promise<void>;
+  /** How much older the fleet is at the first incident. */
+  readonly afterMs?: number;
   /** One round of the loop. `lifeMs` is from 0.3 to 40 s. */
   round(sim: Simulation, fleet: Fleet, lifeMs: number, prng: Prng): Promise<void>;
 }
@@ -114,6 +114,7 @@ const crashing = (title: string, options: TestWorkerOptions): Sickness => ({
 
 const SICKNESSES: readonly Sickness[] = [
   crashing("crashes", {}),
+  { ...crashing("crashes after a long life", {}), afterMs: 160_000 },
   crashing("crashes under a stable name", { name: "sick" }),
   {
     title: "throws",
@@ -125,7 +126,6 @@ const SICKNESSES: readonly Sickness[] = [
   },
   {
     title: "is paused",
-    first: (fleet) => fleet.pause(0, 15_000),
     async round(sim, fleet, lifeMs, prng) {
       await fleet.pause(0, 5_000 + nextBelow(prng, 15_000));
       await sim.sleep(lifeMs);
@@ -141,12 +141,11 @@ const SICKNESSES: readonly Sickness[] = [
   },
 ];
 
-describe.each(SICKNESSES)("while one worker of four $title", ({ options = {}, first, round }) => {
+describe.each(SICKNESSES)("while one worker of four $title", ({ options = {}, afterMs, round }) => {
   test.each(testSeeds(1, 2))("90 percent of the shards run after the first TTL, seed %i", (seed) =>
     withFleet(seed, 1, options, async (sim, fleet, prng) => {
       const lifeMs = 300 + nextBelow(prng, [1_500, 8_000, 20_000, 39_700][seed % 4]!);
-      await first?.(fleet);
-      await sim.advance(first ? "5s" : 0);
+      await sim.advance(afterMs ?? 0);
       const startMs = sim.nowMs;
       const loop = async () => {
         while (sim.nowMs - startMs < LOOP_MS) await round(sim, fleet, lifeMs, prng);

@@ -147,7 +147,7 @@ describe.each([
         await operator.kv.delete(planner!.key);
         await sim.sleep("3s");
       });
-      expect([moves, await operator.kv.count(`${PREFIX}stop/`)], story).toEqual([0, 0]);
+      expect([moves, await operator.kv.count(`${PREFIX}group/stop/`)], story).toEqual([0, 0]);
     });
   });
 });

@@ -526,20 +526,39 @@ describe("settling", () => {
     expect((await join(sim, 8, 4)).seconds).toEqual([10, 13]);
   });
 
-  // Until its second pause, a worker that is paused in a loop has the same history as one that is paused once.
-  simulated("a worker has its share again soon after one pause, but not after two", async (sim) => {
+  simulated("a restarted worker waits longer than a new machine", async (sim) => {
+    const [, ...victims] = await fleet(sim, 12, {}, { settle: "10s" }, { settle: "10s" });
+    await sim.advance("3m");
+    sim.crash(victims[0]!.client);
+    await sim.advance("11s");
+    expect((await join(sim, 12, 4)).seconds).toEqual([10, 13]);
+    await sim.advance("30s");
+    sim.crash(victims[1]!.client);
+    expect((await join(sim, 12, 4)).seconds).toEqual([40, 43]);
+  });
+
+  simulated("a worker has its share again 40 s after a pause", async (sim) => {
     const workers = [0, 1].map(() => startWorker(sim.client(), { count: 8 }));
-    await sim.advance("1s");
-    for (const sizes of [
-      [4, 4],
-      [0, 8],
-    ]) {
-      await sim.pause(workers[0]!.client, "30s");
-      await sim.advance("5s");
-      expect(sizesOf(workers)).toEqual(sizes);
-    }
-    await sim.advance("40s");
+    await sim.advance("11s");
+    await sim.pause(workers[0]!.client, "30s");
+    await sim.advance("35s");
+    expect(sizesOf(workers)).toEqual([0, 8]);
+    await sim.advance("10s");
     checkSettled(sim, 8, 2);
+  });
+
+  simulated("a registration has the last error, which causes no write itself", async (sim) => {
+    let message = "first";
+    const body = (shard: Shard) =>
+      shard.id === "0" ? Promise.reject(new Error(message)) : shard.until();
+    startWorker(sim.client(), { count: 3 }, { body, retries: 0, settle: "10s" });
+    const feeds = sim.client().shards("feeds");
+    await sim.advance("45s");
+    message = "second";
+    await sim.advance("60s");
+    expect((await feeds.status()).failing).toMatchObject([{ id: "0", error: "first" }]);
+    await sim.advance("60s"); // It reports its age.
+    expect((await feeds.status()).failing).toMatchObject([{ id: "0", error: "second" }]);
   });
 
   test("the watch events of a start grow linearly with the number of workers", async () => {

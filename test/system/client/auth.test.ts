@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
 import { type Client, type ConnectOptions, connect, op } from "@conclave/client";
@@ -132,6 +133,29 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     const options = { signal: stop.signal, onError: record };
     await client.shards("forbidden", { count: 1 }).run(({ id }) => record(id), options);
     expect(seen[0]).toMatchObject({ code: "PERMISSION_DENIED" });
+  });
+
+  test("a worker that may write only group/, owner/ and planner/ stops cleanly", async () => {
+    const group = "conclave.shards/narrow/";
+    await server.running.asRoot(async ({ users }) => {
+      await users.addRole("narrow");
+      await users.grantPermission("narrow", "read", { prefix: group });
+      for (const part of ["group/", "owner/", "planner/"]) {
+        await users.grantPermission("narrow", "readwrite", { prefix: group + part });
+      }
+      await users.grantRole(USER, "narrow");
+    });
+    const client = await server.connect({ auth, namespace: "" });
+    const stop = new AbortController();
+    const errors: unknown[] = [];
+    const options = { signal: stop.signal, onError: (error: unknown) => errors.push(error) };
+    const work = async ({ signal }: { signal: AbortSignal }) => {
+      const stopped = once(signal, "abort");
+      stop.abort();
+      await stopped;
+    };
+    await client.shards("narrow", { count: 1 }).run(work, options);
+    expect(errors).toEqual([]);
   });
 
   test("barriers, transactions, mirrors and discovery stay within a user's prefix", async () => {

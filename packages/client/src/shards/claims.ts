@@ -29,6 +29,10 @@ const REASSIGN_WAIT_MS = 250;
 /** How long the keys of a lost session are being deleted. After that they are left to expire with its lease. */
 const DISCARD_MS = 60_000;
 
+/** What calls for a rewrite of the registration. Error messages do not, because they often differ in details. */
+const summaryOf = (record: WorkerRecord): string =>
+  JSON.stringify({ ...record, failing: record.failing.map(([id]) => id) });
+
 /** The parts of a worker that outlast its registrations. */
 export interface Worker {
   readonly keys: ShardKeys;
@@ -77,7 +81,7 @@ export class Claims {
   #phase: "working" | "leaving" | "lost" = "working";
   #isWatching = false;
   #mustSweep = false;
-  /** The value of the registration; null if it has to be rewritten in any case. */
+  /** The summary of the registration; null if it has to be rewritten in any case. */
   #published: string | null;
   #mustPublish = true;
   /** The mod revision of the registration. */
@@ -93,7 +97,7 @@ export class Claims {
     this.#changed = new ChangeFlag(context.runtime.clock);
     this.#registeredAt = member.term.fence.revision;
     this.#revision = this.#registeredAt;
-    this.#published = JSON.stringify(member.record);
+    this.#published = summaryOf(member.record);
     member.runner.onReady = (id) => this.#unblock(id);
     member.readiness.onChanged = () => this.#publishSoon();
   }
@@ -412,19 +416,21 @@ export class Claims {
   async #publish(): Promise<void> {
     const { keys, term, record, runner, readiness, watchdog, leaseId } = this.#member;
     const current = { isLeaving: this.#phase !== "working", failing: runner.failing };
-    const value = JSON.stringify({ ...record, ...current, ...readiness.report });
+    const next = { ...record, ...current, ...readiness.report };
     this.#mustPublish = false;
-    if (value === this.#published) return;
-    this.#published = value;
-    const write = term.lost.aborted ? op.delete(term.key) : op.put(term.key, value, { leaseId });
+    if (summaryOf(next) === this.#published) return;
+    this.#published = summaryOf(next);
+    const put = op.put(term.key, JSON.stringify(next), { leaseId });
     // The registration may be gone before the planner has seen that it was leaving.
     const stop = current.isLeaving ? [op.put(keys.stop(term.fence.revision), "")] : [];
+    // A full store refuses a transaction that contains a put.
+    const writes = term.lost.aborted ? [op.delete(term.key)] : [put, ...stop];
     try {
       const stored = compare({ key: term.key });
       const { succeeded, revision, results } = await this.#context
         .txn()
         .if(stored.leaseId.eq(leaseId), stored.modRevision.eq(this.#registeredAt))
-        .then(write, ...stop)
+        .then(...writes)
         .else(op.get(term.key))
         .commitAs("once", { signal: this.#over.signal, isMovable: true });
       if (!succeeded && results[0]?.leaseId === leaseId) {

@@ -73,7 +73,7 @@ export class ShardKeys {
 
   /** The record that the registration with this create revision has stopped gracefully. */
   stop(registration: number): string {
-    return `${this.prefix}stop/${registration}`;
+    return `${this.group}stop/${registration}`;
   }
 
   /** The kind of one of its keys, such as `owner`, and the worker name or shard id in it. */

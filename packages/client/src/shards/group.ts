@@ -65,7 +65,7 @@ export interface ShardsStatus {
   readonly workers: readonly ShardWorkerStatus[];
   /** The ids of the shards without an owner. */
   readonly unowned: readonly string[];
-  /** The shards that have used up their `retries` on a worker, with the message of the error that did so. */
+  /** The shards that have used up their `retries` on a worker, with the message of the last error. */
   readonly failing: readonly {
     readonly id: string;
     readonly worker: string;

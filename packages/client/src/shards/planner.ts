@@ -56,7 +56,10 @@ export async function plan(
   const options = { signal, onError: (error: unknown) => reporter.report(error) };
   await using mirror = mirrorGroup(context, { prefix: keys.prefix }, group, options, (batch) => {
     const all = [...batch.puts.keys(), ...batch.deletes];
-    const touched = all.filter((key) => key.startsWith(keys.group));
+    // The record of a stop is written with a registration, and deleted by the planner.
+    const touched = all.filter(
+      (key) => key.startsWith(keys.group) && keys.parse(key).kind !== "stop",
+    );
     // The assignments sort before the config.
     const isRequest = (key: string) => key >= keys.config && key !== keys.plan;
     if (batch.resync || touched.some(isRequest)) requests += 1;

@@ -9,8 +9,8 @@ const TICK_MS = 250;
 const TRIAL_MAX_MS = 25_000;
 /** How long a failing worker waits before it asks for a shard again. */
 const RETRIAL_AFTER_MS = 20_000;
-/** A pause or a lost session is forgiven unless there was another within this time. */
-const INCIDENT_MEMORY_MS = 120_000;
+/** A lost session is forgiven unless there was another within this time. */
+const LOSS_MEMORY_MS = 120_000;
 
 /** What the age counts from: the first registration, the return from a first or a repeated loss of the session, or a stall. */
 type Origin = "new" | "forgiven" | "returned" | "stalled";
@@ -37,7 +37,6 @@ export class Readiness implements Disposable {
   #origin!: { kind: Origin; atMs: number; since: string };
   #doubt: Doubt | null;
   #lastLossMs = Number.NEGATIVE_INFINITY;
-  #lastPauseMs = Number.NEGATIVE_INFINITY;
   #timer: Timer;
 
   constructor(context: ClientContext, runner: ShardRunner, settleMs: number) {
@@ -68,7 +67,7 @@ export class Readiness implements Disposable {
 
   /** One loss is taken for an outage, after which the whole fleet has to return quickly. */
   onSessionLost(): void {
-    const isRepeated = this.#nowMs - this.#lastLossMs < INCIDENT_MEMORY_MS;
+    const isRepeated = this.#nowMs - this.#lastLossMs < LOSS_MEMORY_MS;
     this.#lastLossMs = this.#nowMs;
     if (this.report.stage !== "stalled") this.#countFromNow(isRepeated ? "returned" : "forgiven");
   }
@@ -101,9 +100,7 @@ export class Readiness implements Disposable {
       // A session that another thread renews is meant to outlast long computations.
       const thirdMs = session.ttlMs / 3;
       if (this.#nowMs - dueMs > thirdMs && session.remaining() < thirdMs) {
-        const isRepeated = dueMs - this.#lastPauseMs < INCIDENT_MEMORY_MS;
-        if (isRepeated || session.remaining() > 0) this.#countFromNow("stalled");
-        this.#lastPauseMs = this.#nowMs;
+        this.#countFromNow("stalled");
       }
       this.#timer = this.#nextTick();
       this.#runner.forgetExpired();

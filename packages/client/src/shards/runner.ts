@@ -64,7 +64,7 @@ export class ShardRunner implements AsyncDisposable {
   /** The shards that wait for their restart. */
   readonly #waiting = new Map<string, Timer>();
   readonly #failures = new Map<string, Failures>();
-  /** The shards without retries left, each with the error that used them up. */
+  /** The shards without retries left, with their last errors. */
   readonly #failing = new Map<string, string>();
   /** When the last body that returned by itself had started. */
   #returnedSinceMs = Number.NEGATIVE_INFINITY;
@@ -234,8 +234,7 @@ export class ShardRunner implements AsyncDisposable {
 
   #markFailing(id: string, error: unknown, ranMs: number): void {
     const message = error instanceof Error ? String(error.message) : inspect(error);
-    // Messages often differ in details, and each change would rewrite the registration.
-    if (!this.#failing.has(id)) this.#failing.set(id, message.slice(0, ERROR_LENGTH_MAX));
+    this.#failing.set(id, message.slice(0, ERROR_LENGTH_MAX));
     this.onExhausted(ranMs);
   }
 

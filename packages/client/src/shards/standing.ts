@@ -26,7 +26,10 @@ export function turnoverAfter(
 ): Turnover {
   const leftMs = Date.parse(stored.until ?? "") - nowMs;
   let turnover = leftMs > 0 && leftMs < 2 * CRASH_MEMORY_MS ? stored : CALM;
-  const mayBeLoop = turnover.cause === "crash" && oldestOf(workers) === AGE.old;
+  const canSurvive = oldestOf(workers) === AGE.old;
+  const isRepeated = canSurvive && turnover.cause === "crash";
+  // A replacement that has registered before the crash is known is a restart of the same program, not a new machine.
+  const isRestarted = canSurvive && workers.some(({ age }) => age <= AGE.settled);
   const after = (ms: number) => new Date(nowMs + ms).toISOString();
   const isReplaced = ({ age, isCrash }: Departure) =>
     !isCrash && workers.some((worker) => worker.age < Math.min(age, AGE.steady));
@@ -34,7 +37,8 @@ export function turnoverAfter(
     turnover = { ...CALM, cause: "deploy", until: after(DEPLOY_MEMORY_MS) };
   }
   for (const { age } of departures.filter(({ isCrash }) => isCrash)) {
-    const settleFactor = age < AGE.steady ? AGE.steady : age < AGE.old && mayBeLoop ? AGE.old : 1;
+    const isSlowLoop = isRepeated && age >= AGE.steady && age < AGE.old;
+    const settleFactor = isSlowLoop ? AGE.old : age < AGE.steady || isRestarted ? AGE.steady : 1;
     if (settleFactor < turnover.settleFactor) continue;
     turnover = { settleFactor, cause: "crash", until: after(CRASH_MEMORY_MS) };
   }

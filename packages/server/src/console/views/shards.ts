@@ -24,7 +24,7 @@ export const SHARD_GROUPS: ProtectedListing<Omit<ShardGroupRow, "owned">> = {
   names: SHARDS_PREFIX,
   keys: { prefix: SHARDS_PREFIX },
   nameAt: 1,
-  ignored: /^[^/]+\/[^/]+\/(owner|planner|stop|group\/assignment)\//,
+  ignored: /^[^/]+\/[^/]+\/(owner|planner|group\/(assignment|stop))\//,
   keysOf: (part) => [{ prefix: new ShardKeys(nameOfPart(part)).prefix }],
   read(store, part) {
     const keys = new ShardKeys(nameOfPart(part));
