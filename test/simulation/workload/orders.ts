@@ -16,6 +16,8 @@ export interface OrderPlan {
   readonly stop: AbortSignal;
   /** Waits between two calls. */
   pause(): Promise<unknown>;
+  /** Called just before each call. */
+  onCall?(way: (typeof WAYS)[number]): void;
 }
 
 /** Resolves after `stop`, when the calls in progress have ended. */
@@ -24,6 +26,7 @@ export async function placeOrders(client: Client, plan: OrderPlan): Promise<void
   const order = async (way: (typeof WAYS)[number], write: (value: string) => Promise<unknown>) => {
     const value = `${way} ${calls.size}`;
     calls.set(value, "unknown");
+    plan.onCall?.(way);
     const outcome = await write(value).then(() => "applied" as const, outcomeOf);
     // A job is written by its handler, which a later attempt may run.
     if (way !== "queue" || outcome === "not-applied") calls.set(value, outcome);
@@ -34,10 +37,7 @@ export async function placeOrders(client: Client, plan: OrderPlan): Promise<void
   };
   const checkpoint = (kv: GuardedKv) => (value: string) => kv.put(`${PREFIX}offset`, value);
   const queue = client.queue<string>("orders");
-  await using _jobs = queue.work(async ({ kv, value, done }) => {
-    await kv.commit([op.put(keyOf(value), value), done]);
-    calls.set(value, "applied");
-  });
+  await using _jobs = runJobs(client, calls);
   const steps = [
     () =>
       client
@@ -67,15 +67,23 @@ export async function placeOrders(client: Client, plan: OrderPlan): Promise<void
   await Promise.all(steps.map((step) => repeat(plan, step)));
 }
 
-/** Replaces or deletes every order, until `stop`. */
-export function reactToOrders(client: Client, plan: OrderPlan): Promise<void> {
-  return repeat(plan, async () => {
+/** Replaces or deletes every order, and competes for the jobs, until `stop`. */
+export async function reactToOrders(client: Client, plan: OrderPlan): Promise<void> {
+  await using _jobs = runJobs(client, plan.calls);
+  await repeat(plan, async () => {
     for await (const { type, kv } of client.watch({ prefix: PREFIX }, { signal: plan.stop })) {
       if (type !== "put" || kv.text === DONE) continue;
       const reaction = kv.modRevision % 2 === 0 ? op.put(kv.key, DONE) : op.delete(kv.key);
       const ifUnchanged = client.txn().if(compare({ key: kv.key }).modRevision.eq(kv.modRevision));
       void ifUnchanged.then(reaction).commit().catch(outcomeOf);
     }
+  });
+}
+
+function runJobs(client: Client, calls: Calls): AsyncDisposable {
+  return client.queue<string>("orders").work(async ({ kv, value, done }) => {
+    await kv.commit([op.put(keyOf(value), value), done]);
+    calls.set(value, "applied");
   });
 }
 
