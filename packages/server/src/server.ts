@@ -24,7 +24,6 @@ import { embeddedResources, type HostResources } from "./observe/host-resources.
 import { type Logger, silentLogger } from "./observe/logger.ts";
 import { MetricsRegistry } from "./observe/metrics.ts";
 import { forceNewCluster, markForced } from "./offline/force-new-cluster.ts";
-import { checkNoSecondCluster } from "./offline/second-cluster.ts";
 import { checkRecoveryFinished } from "./offline/single-member-recovery.ts";
 import { PEER_SERVER_LIMITS, type PeerTls, peerChannels, peerDial } from "./peer/peer-channels.ts";
 import { prepareDisk } from "./prepare-disk.ts";
@@ -36,6 +35,7 @@ import {
   RejoiningServer,
 } from "./rejoining-server.ts";
 import type { RunningServer } from "./running-server.ts";
+import { checkNoSecondCluster } from "./second-cluster.ts";
 import { MEMBER } from "./storage/data-directory.ts";
 import { diskSpaceOf, nodeDisk } from "./storage/disk/node-disk.ts";
 import { DiskAlarmMark } from "./storage/disk-alarm-mark.ts";

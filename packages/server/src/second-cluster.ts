@@ -2,12 +2,12 @@
  * A member that was recovered, or restored alone, is a majority by itself. If the same was done to one of its peers, or their majority has
  * returned, there are two clusters, and one lock can have a holder in each. So at its first start, it asks these peers for their members.
  */
-import { describedBy, type JoinServices } from "../join-cluster.ts";
-import { MEMBER } from "../storage/data-directory.ts";
-import { DataDirectoryError } from "../storage/disk/errors.ts";
-import { nodeDisk } from "../storage/disk/node-disk.ts";
-import { readSmallFile, writeSmallFile } from "../storage/disk/small-file.ts";
-import type { Identity } from "../storage/identity.ts";
+import { describedBy, type JoinServices } from "./join-cluster.ts";
+import { MEMBER } from "./storage/data-directory.ts";
+import { DataDirectoryError } from "./storage/disk/errors.ts";
+import { nodeDisk } from "./storage/disk/node-disk.ts";
+import { readSmallFile, writeSmallFile } from "./storage/disk/small-file.ts";
+import type { Identity } from "./storage/identity.ts";
 
 const NAME = "peers-to-check";
 
