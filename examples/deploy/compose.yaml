@@ -15,7 +15,11 @@ services:
       ETCD_SNAPSHOT_SCHEDULE: ${COPY_BACKUPS_TO:+24h}
       ETCD_SNAPSHOT_INCREMENTS: ${COPY_BACKUPS_TO:+15m}
       ETCD_REFUSE_EMPTY_CLUSTER: ${COPY_BACKUPS_TO:+true}
-    env_file: [{ path: bucket.env, required: false }]
+      RCLONE_S3_PROVIDER: ${RCLONE_S3_PROVIDER:-}
+      RCLONE_S3_REGION: ${RCLONE_S3_REGION:-}
+      RCLONE_S3_ENDPOINT: ${RCLONE_S3_ENDPOINT:-}
+      RCLONE_S3_ACCESS_KEY_ID: ${RCLONE_S3_ACCESS_KEY_ID:-}
+      RCLONE_S3_SECRET_ACCESS_KEY: ${RCLONE_S3_SECRET_ACCESS_KEY:-}
     ports: ["127.0.0.1:2379:2379"]
     volumes: ["data:/data", "backups:/backups"]
     healthcheck:

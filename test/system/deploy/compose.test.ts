@@ -1,6 +1,7 @@
-import { chownSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chownSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseEnv } from "node:util";
 import { type Client, connect } from "@conclave/client";
 import { expect, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
@@ -124,10 +125,8 @@ test.skipIf(missingForCopies !== "")(
   async () => {
     await using network = await Network.createIn(tmpdir(), "m1", "m2", "m3");
     await using bucket = await startBucket(network);
-    const file = join(network.directory, "compose.yaml");
-    copyFileSync(join(DEPLOY, "compose.three.yaml"), file);
-    writeFileSync(join(network.directory, "bucket.env"), bucket.settings);
-    const env = { COPY_BACKUPS_TO: bucket.server.remote };
+    const file = join(DEPLOY, "compose.three.yaml");
+    const env = { ...parseEnv(bucket.settings), COPY_BACKUPS_TO: bucket.server.remote };
     const project = new Project(network, await servicesOf(file, env));
     const stop = async (members: readonly RunningCommand[]): Promise<void> => {
       for (const member of members) await member[Symbol.asyncDispose]();
