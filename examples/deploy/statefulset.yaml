@@ -27,19 +27,32 @@ data:
     // check-others.mjs SECONDS: decides whether this pod may become a cluster of one. Exits with 0 if all other pods are empty, with 3 if some
     // have not answered within SECONDS, and otherwise with 1.
     // Requires: this pod no longer reports itself as empty. Of two pods that check concurrently, at least one then sees the other.
+    import { once } from "node:events";
+    import { connect } from "node:net";
     import { setTimeout as sleep } from "node:timers/promises";
-    import { get, METRICS_PORT, podAddresses, STATE_PORT, stateOf } from "./pods.mjs";
+    import { podAddresses, STATE_PORT, stateOf, TIMEOUT_MS } from "./pods.mjs";
     const { NAME, ETCD_INITIAL_CLUSTER } = process.env;
     const CONFLICTS = {
       restoring: "is restoring a backup. Restore in only one pod; the others join it.",
       "has data":
         "has data, so there would be two clusters. If you have restored there, wait: this pod joins it. Otherwise, first delete its data volume.",
     };
+    /** Uses the peer port, which every network policy must allow. */
+    async function runsMember(host) {
+      const socket = connect({ host, port: 2380, signal: AbortSignal.timeout(TIMEOUT_MS) });
+      try {
+        await once(socket, "connect");
+        return true;
+      } catch {
+        return false;
+      } finally {
+        socket.destroy();
+      }
+    }
     async function find({ name, host }) {
       const published = await stateOf(host);
       if (published !== null) return published;
-      const { code } = await get(host, METRICS_PORT, "/livez");
-      return { name, state: code ? "unreachable" : "has data" };
+      return { name, state: (await runsMember(host)) ? "has data" : "unreachable" };
     }
     async function findOthers() {
       const listed = ETCD_INITIAL_CLUSTER.split(",").map((member) => member.split("="));
@@ -71,20 +84,21 @@ data:
     import { get, METRICS_PORT, podAddresses, publishState, stateOf } from "./pods.mjs";
     const [settleSeconds, logFile] = process.argv.slice(2);
     const { NAME } = process.env;
-    /** An update deletes one pod at a time. Pods that are deleted within this time of each other are meant to stop together. */
-    const TOGETHER_MS = 10_000;
     /** Longer than an election. A member that is not ready for this long does not help the others. */
     const UNREADY_MS_MAX = 15_000;
     const POLL_MS = 1_000;
     /** An operator creates this file to end the wait. */
     const STOP_NOW = "/data/.stop-now";
-    /** Null if the member is not running. */
+    /** Satisfies no comparison, so the wait continues. */
+    const UNKNOWN = { all: Number.NaN, connected: Number.NaN };
+    /** Null if the member is not running, or if its release does not count the members. */
     async function countMembers() {
-      const { code, text = "" } = await get("127.0.0.1", METRICS_PORT, "/metrics");
+      const { code, text } = await get("127.0.0.1", METRICS_PORT, "/metrics");
       if (code === "ECONNREFUSED") return null;
-      const all = Number(/^conclave_cluster_members (\d+)$/m.exec(text)?.[1]);
+      if (text === undefined) return UNKNOWN;
+      const all = /^conclave_cluster_members (\d+)$/m.exec(text)?.[1];
       const connected = 1 + (text.match(/^etcd_network_active_peers\{.*\} 1$/gm) ?? []).length;
-      return { all, connected };
+      return all === undefined ? null : { all: Number(all), connected };
     }
     async function observe(host) {
       const [stopping, { status }] = await Promise.all([
@@ -92,10 +106,10 @@ data:
         get(host, METRICS_PORT, "/readyz"),
       ]);
       if (stopping?.name === NAME) return "up";
-      const earlierMs = stopping?.stoppingMs - performance.now();
-      if (Math.abs(earlierMs) < TOGETHER_MS) return "stops together";
       // A member that does not answer is found by its peer connection, because a network policy may block these ports.
-      return earlierMs > 0 || status === 503 ? "down" : "up";
+      if (stopping?.stoppingMs === undefined) return status === 503 ? "down" : "up";
+      if (status !== 200) return "down";
+      return stopping.stoppingMs > performance.now() ? "stops earlier" : "stops later";
     }
     function log(message) {
       console.error(message);
@@ -114,14 +128,18 @@ data:
         ]);
         const nowMs = performance.now();
         if (own.status === 200) readyAtMs = nowMs;
-        if (nowMs - readyAtMs > UNREADY_MS_MAX || others.includes("stops together")) return;
-        if (members.connected >= members.all && !others.includes("down")) {
+        if (nowMs - readyAtMs > UNREADY_MS_MAX) return;
+        // An update deletes one pod at a time. If all running members are deleted, the cluster is meant to stop.
+        const stopping = 1 + others.filter((state) => state.startsWith("stops")).length;
+        if (stopping >= members.connected) return;
+        const isNext = !others.includes("down") && !others.includes("stops earlier");
+        if (members.connected >= members.all && isNext) {
           if (downAtMs === null || nowMs - downAtMs >= 1_000 * settleSeconds) return;
           continue;
         }
         if (downAtMs === null)
           log(
-            `${NAME} keeps running until the other members are ready. Repair or replace the pod that is down, or create ${STOP_NOW}.`,
+            `${NAME} keeps running until the other members are ready. Repair, replace or remove the member that is down, or create ${STOP_NOW}.`,
           );
         downAtMs = nowMs;
       }
@@ -130,6 +148,24 @@ data:
     publishState(() => ({ state: "has data", stoppingMs: performance.now() })).on("error", () => {});
     await waitForOthers();
     process.exit(0);
+  limit-stop: |
+    #!/bin/sh
+    # limit-stop SECONDS COMMAND...: runs the command, passes SIGTERM on, and kills it SECONDS later.
+    # Kubernetes would wait for the rest of the grace period, which is long for the preStop hook. It runs no liveness probe during that time.
+    seconds=$1
+    shift
+    stop() {
+      kill $! 2>/dev/null
+      for _ in $(seq $((seconds * 5))); do
+        kill -0 $! 2>/dev/null || return
+        sleep 0.2
+      done
+      echo "The member has not stopped within $seconds seconds, and is killed." >&2
+      kill -KILL $!
+    }
+    trap 'stop; wait $!; exit $?' TERM
+    "$@" &
+    wait $!
   pods.mjs: |
     // How the scripts of one pod learn about the other pods. They need no password, and no access to the Kubernetes API.
     import { lookup } from "node:dns/promises";
@@ -138,7 +174,7 @@ data:
     export const METRICS_PORT = 2381;
     /** A pod answers here while its member waits to start or to stop. */
     export const STATE_PORT = 2382;
-    const TIMEOUT_MS = 5_000;
+    export const TIMEOUT_MS = 5_000;
     /** Resolves with `{ status, text }`, or with `{ code }` if there is no response. */
     export async function get(host, port, path) {
       try {
@@ -221,7 +257,7 @@ data:
       [ ! -e /data/member/identity ] || refuse "$NAME has data. To replace it, run restore-backup --check, then delete the data volumes of all members."
       $ignores_unreachable && patience=0 || patience=60
       node /opt/scripts/check-others.mjs $patience || case $? in
-        3) $ignores_unreachable || refuse "If that pod cannot start and its data volume is deleted, add --ignore-unreachable." ;;
+        3) $ignores_unreachable || refuse "If that pod cannot start or a network policy blocks the port, delete its data volume, and add --ignore-unreachable." ;;
         *) refuse "$NAME is unchanged." ;;
       esac
     fi
@@ -426,7 +462,7 @@ spec:
             preStop:
               exec:
                 command: [node, /opt/scripts/delay-stop.mjs, "0", /proc/1/fd/2]
-          command: [/opt/scripts/start-member]
+          command: [/opt/scripts/limit-stop, "30", /opt/scripts/start-member]
           args:
             - serve
             - --name=$(NAME)

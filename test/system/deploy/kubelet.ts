@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -184,11 +184,13 @@ export class Kubelet implements AsyncDisposable {
       else if (host !== null) await this.#report(pod, "False");
     } finally {
       running.container = null;
-      process.kill(this.#isClosed ? "SIGKILL" : "SIGTERM");
+      // SIGKILL would leave its children running, because there is no process namespace.
+      process.kill("SIGTERM");
       await closed;
     }
     const { exitCode, signalCode } = process;
-    if (exitCode !== 0 && signalCode !== "SIGTERM" && !this.#isClosed) {
+    const isTerminated = signalCode === "SIGTERM" || exitCode === 128 + constants.signals.SIGTERM;
+    if (exitCode !== 0 && !isTerminated && !this.#isClosed) {
       this.failures.push(`${name} ended with ${exitCode ?? signalCode}`);
     }
     return exitCode;

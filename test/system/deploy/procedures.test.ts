@@ -331,7 +331,7 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
         ["root", "app", "peer-ca", "server-ca"].map((name) => secret(`conclave-${name}`)),
       );
     const [secrets, founders] = [await permanent(), await memberIds()];
-    await follow("Upgrade", { TAG: "v2" });
+    await follow("Upgrade", { TAG: "v2", DIGEST: "" });
     await settled(3);
     await applicationWrites();
     expect(await memberIds()).toEqual(founders);
@@ -375,11 +375,15 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
     expect(stops()[0]).toMatch(/^conclave-2/);
     await survivesRestartAndLoss();
 
-    // The wait ends on request, and pods that are deleted together do not wait.
+    // The wait ends on request, or when the last running member is deleted too.
     await takeDown("conclave-0");
     await run("kubectl exec conclave-1 -- touch /data/.stop-now");
     await run("kubectl delete pod conclave-1");
     await printed(/^conclave-1: .*ready to serve clients/);
+    await run("kubectl wait --for=condition=Ready --timeout=3m pod/conclave-1 pod/conclave-2");
+    const deleted = kubelet.lines.length;
+    await run("kubectl delete pod conclave-2 --wait=false");
+    await printed(/^conclave-2: conclave-2 keeps running/, deleted);
     await removeAll("kubectl scale statefulset conclave --replicas=0");
   });
 
@@ -396,7 +400,9 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
       await settled(3);
       await startApplication(notes);
       const founders = await memberIds();
-      await refused(`${UPGRADE} image.tag=v2`, "image.digest has not");
+      expect(await run(`${UPGRADE} image.tag=v2 --dry-run=server`)).toContain(
+        "WARNING: image.tag has changed",
+      );
 
       await takeDown("conclave-0");
       await run(
@@ -474,6 +480,30 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
     ]);
     await survivesRestartAndLoss();
     await applicationWrites();
+    await removeAll();
+  });
+
+  test("an interrupted restore is repeated while a pod cannot start", async () => {
+    await install("interrupted");
+    await run("kubectl exec conclave-0 -- conclave snapshot save /backups/chosen.db");
+    const commands = commandsOf("Restore a backup");
+    const restore = `${commands.at(-1)} --ignore-unreachable`;
+    const start = kubelet.lines.length;
+    kubelet.held.add("conclave-2");
+    await runAll(commands.slice(0, -1));
+    await waitingForData(start, [0, 1]);
+    // The restore is killed as soon as it has begun to write.
+    const interrupt = `setsid restore-backup --ignore-unreachable &
+      until [ -e /data/restoring ]; do :; done; kill -KILL -$!; ls /data`;
+    const { stdout } = await kubelet.exec("conclave-0", ["sh", "-c", interrupt]);
+    expect(stdout.split("\n")).toContain("restoring");
+    await run(restore);
+    await refused(restore, "conclave-0 has data");
+    await refused(restore.replace("-0", "-1"), "has data");
+    kubelet.held.clear();
+    await settled(3);
+    expect(await memberIds()).toHaveLength(3);
+    expect(await read("app/greeting")).toBe("hello");
     await removeAll();
   });
 

@@ -1,8 +1,10 @@
 // check-others.mjs SECONDS: decides whether this pod may become a cluster of one. Exits with 0 if all other pods are empty, with 3 if some
 // have not answered within SECONDS, and otherwise with 1.
 // Requires: this pod no longer reports itself as empty. Of two pods that check concurrently, at least one then sees the other.
+import { once } from "node:events";
+import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { get, METRICS_PORT, podAddresses, STATE_PORT, stateOf } from "./pods.mjs";
+import { podAddresses, STATE_PORT, stateOf, TIMEOUT_MS } from "./pods.mjs";
 
 const { NAME, ETCD_INITIAL_CLUSTER } = process.env;
 const CONFLICTS = {
@@ -11,11 +13,23 @@ const CONFLICTS = {
     "has data, so there would be two clusters. If you have restored there, wait: this pod joins it. Otherwise, first delete its data volume.",
 };
 
+/** Uses the peer port, which every network policy must allow. */
+async function runsMember(host) {
+  const socket = connect({ host, port: 2380, signal: AbortSignal.timeout(TIMEOUT_MS) });
+  try {
+    await once(socket, "connect");
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+  }
+}
+
 async function find({ name, host }) {
   const published = await stateOf(host);
   if (published !== null) return published;
-  const { code } = await get(host, METRICS_PORT, "/livez");
-  return { name, state: code ? "unreachable" : "has data" };
+  return { name, state: (await runsMember(host)) ? "has data" : "unreachable" };
 }
 
 async function findOthers() {

@@ -6,21 +6,22 @@ import { get, METRICS_PORT, podAddresses, publishState, stateOf } from "./pods.m
 
 const [settleSeconds, logFile] = process.argv.slice(2);
 const { NAME } = process.env;
-/** An update deletes one pod at a time. Pods that are deleted within this time of each other are meant to stop together. */
-const TOGETHER_MS = 10_000;
 /** Longer than an election. A member that is not ready for this long does not help the others. */
 const UNREADY_MS_MAX = 15_000;
 const POLL_MS = 1_000;
 /** An operator creates this file to end the wait. */
 const STOP_NOW = "/data/.stop-now";
+/** Satisfies no comparison, so the wait continues. */
+const UNKNOWN = { all: Number.NaN, connected: Number.NaN };
 
-/** Null if the member is not running. */
+/** Null if the member is not running, or if its release does not count the members. */
 async function countMembers() {
-  const { code, text = "" } = await get("127.0.0.1", METRICS_PORT, "/metrics");
+  const { code, text } = await get("127.0.0.1", METRICS_PORT, "/metrics");
   if (code === "ECONNREFUSED") return null;
-  const all = Number(/^conclave_cluster_members (\d+)$/m.exec(text)?.[1]);
+  if (text === undefined) return UNKNOWN;
+  const all = /^conclave_cluster_members (\d+)$/m.exec(text)?.[1];
   const connected = 1 + (text.match(/^etcd_network_active_peers\{.*\} 1$/gm) ?? []).length;
-  return { all, connected };
+  return all === undefined ? null : { all: Number(all), connected };
 }
 
 async function observe(host) {
@@ -29,10 +30,10 @@ async function observe(host) {
     get(host, METRICS_PORT, "/readyz"),
   ]);
   if (stopping?.name === NAME) return "up";
-  const earlierMs = stopping?.stoppingMs - performance.now();
-  if (Math.abs(earlierMs) < TOGETHER_MS) return "stops together";
   // A member that does not answer is found by its peer connection, because a network policy may block these ports.
-  return earlierMs > 0 || status === 503 ? "down" : "up";
+  if (stopping?.stoppingMs === undefined) return status === 503 ? "down" : "up";
+  if (status !== 200) return "down";
+  return stopping.stoppingMs > performance.now() ? "stops earlier" : "stops later";
 }
 
 function log(message) {
@@ -53,14 +54,18 @@ async function waitForOthers() {
     ]);
     const nowMs = performance.now();
     if (own.status === 200) readyAtMs = nowMs;
-    if (nowMs - readyAtMs > UNREADY_MS_MAX || others.includes("stops together")) return;
-    if (members.connected >= members.all && !others.includes("down")) {
+    if (nowMs - readyAtMs > UNREADY_MS_MAX) return;
+    // An update deletes one pod at a time. If all running members are deleted, the cluster is meant to stop.
+    const stopping = 1 + others.filter((state) => state.startsWith("stops")).length;
+    if (stopping >= members.connected) return;
+    const isNext = !others.includes("down") && !others.includes("stops earlier");
+    if (members.connected >= members.all && isNext) {
       if (downAtMs === null || nowMs - downAtMs >= 1_000 * settleSeconds) return;
       continue;
     }
     if (downAtMs === null)
       log(
-        `${NAME} keeps running until the other members are ready. Repair or replace the pod that is down, or create ${STOP_NOW}.`,
+        `${NAME} keeps running until the other members are ready. Repair, replace or remove the member that is down, or create ${STOP_NOW}.`,
       );
     downAtMs = nowMs;
   }

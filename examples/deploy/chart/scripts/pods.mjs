@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 export const METRICS_PORT = 2381;
 /** A pod answers here while its member waits to start or to stop. */
 export const STATE_PORT = 2382;
-const TIMEOUT_MS = 5_000;
+export const TIMEOUT_MS = 5_000;
 
 /** Resolves with `{ status, text }`, or with `{ code }` if there is no response. */
 export async function get(host, port, path) {

@@ -127,7 +127,7 @@ spec:
             preStop:
               exec:
                 command: [node, /opt/scripts/delay-stop.mjs, "{{ int .Values.readinessDelaySeconds }}", /proc/1/fd/2]
-          command: [/opt/scripts/start-member]
+          command: [/opt/scripts/limit-stop, "30", /opt/scripts/start-member]
           args:
             - serve
             - --name=$(NAME)
