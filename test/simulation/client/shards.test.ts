@@ -537,6 +537,14 @@ describe("settling", () => {
     expect((await join(sim, 12, 4)).seconds).toEqual([40, 43]);
   });
 
+  simulated("a worker that is paused during its start has its share again at once", async (sim) => {
+    const workers = [0, 1].map(() => startWorker(sim.client(), { count: 8 }));
+    await sim.advance("1s");
+    await sim.pause(workers[0]!.client, "30s");
+    await sim.advance("5s");
+    checkSettled(sim, 8, 2);
+  });
+
   simulated("a worker has its share again 40 s after a pause", async (sim) => {
     const workers = [0, 1].map(() => startWorker(sim.client(), { count: 8 }));
     await sim.advance("11s");

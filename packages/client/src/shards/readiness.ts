@@ -34,6 +34,7 @@ export class Readiness implements Disposable {
   readonly #context: ClientContext;
   readonly #runner: ShardRunner;
   readonly #settleMs: number;
+  readonly #startMs: number;
   #origin!: { kind: Origin; atMs: number; since: string };
   #doubt: Doubt | null;
   #lastLossMs = Number.NEGATIVE_INFINITY;
@@ -43,6 +44,7 @@ export class Readiness implements Disposable {
     this.#context = context;
     this.#runner = runner;
     this.#settleMs = settleMs;
+    this.#startMs = this.#nowMs;
     this.#countFromNow("new");
     const trialMs = settleMs * AGE.started;
     this.#doubt = trialMs > 0 ? { sinceMs: this.#nowMs, trialMs, retrialMs: null, size: 1 } : null;
@@ -100,7 +102,8 @@ export class Readiness implements Disposable {
       // A session that another thread renews is meant to outlast long computations.
       const thirdMs = session.ttlMs / 3;
       if (this.#nowMs - dueMs > thirdMs && session.remaining() < thirdMs) {
-        this.#countFromNow("stalled");
+        const wasStarting = dueMs - this.#startMs < this.#settleMs;
+        if (!wasStarting || session.remaining() > 0) this.#countFromNow("stalled");
       }
       this.#timer = this.#nextTick();
       this.#runner.forgetExpired();
