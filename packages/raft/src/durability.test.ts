@@ -288,3 +288,27 @@ test.each([
     expect(stalledLeader(ticksOf)).toEqual({ outpacedAt, steppedDownAt });
   },
 );
+
+/** A leader that has waited `ticks` for the write of an entry when both followers acknowledge it. */
+function overtakenLeader(ticks: number) {
+  const raft = soloLeader();
+  raft.propose(Uint8Array.of(1));
+  const { sequence } = raft.takeReady()!;
+  for (let tick = 0; tick < ticks; tick += 1) raft.tick();
+  const accepted = { index: raft.lastIndex, rejected: false, hintIndex: 0, hintTerm: 0 };
+  for (const from of [2n, 3n])
+    raft.step({ type: "append-response", from, to: 1n, term: raft.term, ...accepted });
+  return { raft, sequence };
+}
+
+test("fast followers commit an entry that the leader is still writing", () => {
+  const { raft } = overtakenLeader(2);
+  expect(raft.commitIndex).toBe(raft.lastIndex);
+});
+
+test("slow followers do not, so that a stalled leader can still serve reads", () => {
+  const { raft, sequence } = overtakenLeader(3);
+  expect(raft.commitIndex).toBe(raft.lastIndex - 1);
+  raft.onDurable(sequence);
+  expect(raft.commitIndex).toBe(raft.lastIndex);
+});

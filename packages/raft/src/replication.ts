@@ -170,7 +170,8 @@ export function matchOf(state: RaftState, id: MemberId): LogIndex {
 export function maybeCommit(state: RaftState): void {
   const leadership = leadershipOf(state);
   const before = state.commitIndex;
-  const index = quorumValue(state.log.memberships.current, (id) => matchOf(state, id));
+  const quorumIndex = quorumValue(state.log.memberships.current, (id) => matchOf(state, id));
+  const index = Math.min(quorumIndex, commitLimit(state));
   if (index <= before || state.log.termAt(index) !== state.term) return;
   for (let at = before + 1; at <= index; at += 1) {
     leadership.uncommittedBytes -= entryBytes(state.log.at(at));
@@ -179,6 +180,21 @@ export function maybeCommit(state: RaftState): void {
   advanceCommit(state, index);
   if (hasOwnTermCommit(state)) leadership.reads.releaseHeld(index);
   maybeRetire(state);
+}
+
+/** If the others commit sooner than this without the leader, it is replaced before a session is at risk. Fraction of an election timeout. */
+const HOLD_COMMIT_AFTER_PART = 1 / 4;
+
+/**
+ * A leader applies only what its own disk holds, so a commit beyond that blocks its reads and lease renewals. If the other disks are slow
+ * too, replacing it takes longer than a session can wait (see disk-stall.ts). A stalled leader that can still serve them therefore delays
+ * such a commit until its write completes or it is replaced. This is as safe as a late acknowledgement.
+ */
+function commitLimit(state: RaftState): LogIndex {
+  const { stall } = leadershipOf(state);
+  const { durableIndex } = state.unstable;
+  const isStalled = (stall?.ticks ?? 0) >= HOLD_COMMIT_AFTER_PART * state.config.electionTicks;
+  return isStalled && state.commitIndex <= durableIndex ? durableIndex : state.log.lastIndex;
 }
 
 /** Until this is true, the commit index may lag behind what earlier leaders committed (Raft 8). */

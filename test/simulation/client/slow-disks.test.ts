@@ -87,6 +87,18 @@ describe.each(testSeeds(1, 1))("slow disks (seed %i)", (seed) => {
       }),
   );
 
+  test("a stalled leader renews leases until it is replaced, if its successor needs a slow disk", () =>
+    simulate({ seed, members: 3 }, async (sim) => {
+      const outcome = await outcomeOf(sim, 200, async () => {
+        const stalled = sim.leader!;
+        slowDown(sim, [stalled], 60_000);
+        slowDown(sim, [(stalled + 1) % 3], 700);
+        await sim.sleep(12_000);
+        expect([null, stalled]).not.toContain(sim.leader);
+      });
+      expect(outcome.lost).toBe(0);
+    }));
+
   test("a stalled leader is replaced soon after the return of a member that its successor needs", () =>
     simulate({ seed, members: 3 }, async (sim) => {
       const client = sim.client();
