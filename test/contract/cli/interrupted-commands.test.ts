@@ -76,6 +76,7 @@ const COMMANDS: readonly Command[] = [
     isEndless: true,
   },
   { name: "services", args: () => [unique()], prints: /^SERVICE/ },
+  { name: "shards", args: () => ["feeds"], prints: /^WORKER/ },
   { name: "why", args: () => [unique()], prints: /^nobody holds/ },
   { name: "status", args: () => [], prints: /leader .* ok/ },
   { name: "member list", args: () => [], prints: /started, default/ },
@@ -123,6 +124,7 @@ describe.skipIf(missing !== "")(`an interrupted command${missing}`, { timeout: T
     client = await connect(server.clientUrls, { session: { ttl: "10m" }, timeout: "1m" });
     await client.kv.put("large", "x".repeat(500_000));
     await client.election("led", { value: "me" }).campaign();
+    await client.shards("feeds").setIds(["a"]);
     await client.admin.saveSnapshot(backup());
     const data = join(directory, "data");
     expect(await conclave(["snapshot", "restore", backup(), "--data-dir", data]).status).toBe(0);

@@ -7,9 +7,10 @@ import { serverDefaults } from "./options.ts";
 const pageAt = (path: string) =>
   readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
 
-/** Flags of Deno, kube-apiserver, `conclave user`, `conclave snapshot restore` and clients. */
+/** Flags of Deno, Helm, kube-apiserver, `conclave user`, `conclave snapshot restore`, `restore-backup` and clients. */
 const FLAGS_OF_OTHERS = [
   "allow-sys",
+  "force-conflicts",
   "etcd-servers",
   "etcd-cafile",
   "etcd-certfile",
@@ -25,6 +26,7 @@ const FLAGS_OF_OTHERS = [
   "bump-revision",
   "drop-leases",
   "expire-leases",
+  "ignore-unreachable",
   "insecure-skip-tls-verify",
   "skip-hash-check",
 ];
