@@ -198,6 +198,7 @@ export class ScheduledBackups {
     const { schedule, logger } = this.#o;
     const { everyMs, incrementsEveryMs } = schedule;
     try {
+      await this.#checkAbandoned().catch(() => {});
       await this.#backUp();
       this.#waitForNext();
     } catch (error) {
@@ -276,13 +277,13 @@ export class ScheduledBackups {
     const { signal } = this.#stop;
     await this.room.make(0, "any").catch(() => {});
     if (signal.aborted) return;
-    if (this.#isDirectoryChanged && !this.#isCatchingUp)
-      await this.#checkAbandoned().catch(() => {});
+    await this.#checkAbandoned().catch(() => {});
     if (signal.aborted) return;
     this.#watchTimer = this.#o.clock.setTimer(WATCH_INTERVAL_MS, () => void this.#watchDirectory());
   }
 
   async #checkAbandoned(): Promise<void> {
+    if (!this.#isDirectoryChanged || this.#isCatchingUp) return;
     const { members, revision } = this.#o.state();
     this.#isDirectoryChanged = false;
     await this.abandoned.check(members, revision, this.#stop.signal);
