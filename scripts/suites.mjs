@@ -37,7 +37,10 @@ const FULL_PROCESSES = [
   "test/compat/published/package.test.ts",
 ];
 
-const PROCESSES = [...FULL_PROCESSES, ...testsIn(["test/chaos", "test/docs"])];
+/** `vi.mock` has no effect on a module that another file has loaded in the same process. */
+const MOCKING = "packages/server/src/backup/backup-room.slow.test.ts";
+
+const PROCESSES = [MOCKING, ...FULL_PROCESSES, ...testsIn(["test/chaos", "test/docs"])];
 /** The expensive tests of those folders. */
 const RELEASE_PROCESSES = ["test/docs/site.test.ts", "test/chaos/five-members.test.ts"];
 
@@ -71,7 +74,7 @@ export const SUITES = [
     name: "simulation",
     group: "ci",
     include: [...testsIn(["test/simulation"]), SLOW_UNITS],
-    exclude: testsIn(["test/simulation/smoke"]),
+    exclude: [...testsIn(["test/simulation/smoke"]), MOCKING],
     workers: 2,
     isIsolated: false,
     minutesMax: 15,
