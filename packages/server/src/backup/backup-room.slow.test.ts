@@ -51,7 +51,8 @@ test("a full backup that does not fit is tried again at each increment, and made
   const attempts = count("does not fit");
   const increments = (await readdir(directory)).filter((name) => name.endsWith(".inc")).sort();
   expect(increments.length).toBeGreaterThanOrEqual(attempts - 1);
-  const times = increments.map((name) => parseName(name)!.timeMs);
+  // The first attempt is made when the full backup is due, which can be soon after an increment.
+  const times = increments.slice(1 - attempts).map((name) => parseName(name)!.timeMs);
   // Timers can fire slightly early.
   for (const [at, timeMs] of times.slice(1).entries())
     expect(timeMs - times[at]!).toBeGreaterThan(0.9 * snapshotIncrementsMs);
