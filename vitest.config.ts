@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { defaultServerConditions } from "vite";
-import { defineConfig, type TestUserConfig } from "vitest/config";
+import { defineConfig, type Plugin, type TestUserConfig } from "vitest/config";
 import { boundImports } from "./scripts/bound-imports.ts";
 import { readJson } from "./scripts/commands.mjs";
 import { keepExtraCertificatesForPackageManagers } from "./scripts/install.mjs";
@@ -77,6 +77,20 @@ function edits(): readonly SourceEdit[] {
   return [editOf(removal)];
 }
 
+/** Keeps the modules whose output does not follow from their own text out of the cache of transformed modules. */
+function uncached(edited: readonly SourceEdit[]): Plugin {
+  return {
+    name: "uncached",
+    configureVitest({ experimental_defineCacheKeyGenerator: defineKey }) {
+      defineKey(({ id, sourceCode }) => {
+        const isBundleOrImporter = id.includes("?") || /\?(script|page)"/.test(sourceCode);
+        const isEdited = edited.some(({ file }) => id.endsWith(file));
+        return isBundleOrImporter || isEdited ? false : undefined;
+      });
+    },
+  };
+}
+
 // Tests start thousands of processes, which connect only to local servers.
 keepExtraCertificatesForPackageManagers();
 
@@ -89,6 +103,7 @@ export default defineConfig(({ mode }) => {
       scriptModulesOfSources(),
       editedSources(import.meta.dirname, edits()),
       boundImports(),
+      uncached(edits()),
     ],
     resolve: { conditions },
     ssr: { resolve: { conditions } },
@@ -104,6 +119,7 @@ export default defineConfig(({ mode }) => {
       globalSetup: mode === "simulation" ? [] : [PAUSES],
       setupFiles: ["./test/support/setup.ts"],
       cache: false, // with it, the order of files depends on the previous run
+      experimental: { fsModuleCache: true },
       sequence: { sequencer: LongFirstSequencer },
       pool: "forks",
       maxWorkers: 2,
