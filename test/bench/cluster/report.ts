@@ -28,9 +28,18 @@ export function summaryOf(columns: readonly string[], lines: readonly Line[]): s
       return at === 0 ? `**${figureText(median(rounds))}**` : figureText(median(rounds));
     });
   return table([
-    ["three members", ...columns, "target", "result"],
-    ["---", ...columns.map(() => "--:"), "---", "---"],
-    ...lines.map((line) => [line.title, ...cellsOf(line), ...verdictOf(line, columns[0]!)]),
+    ["three members", ...columns],
+    ["---", ...columns.map(() => "--:")],
+    ...lines.map((line) => [line.title, ...cellsOf(line)]),
+  ]);
+}
+
+/** Whether the column `ours` meets each target. For the terminal; the page omits targets. */
+export function targetsOf(ours: string, lines: readonly Line[]): string {
+  return table([
+    ["", "target", "result"],
+    ["---", "---", "---"],
+    ...lines.map((line) => [line.title, ...verdictOf(line, ours)]),
   ]);
 }
 

@@ -15,7 +15,7 @@ import {
 import { floor, member, redis } from "../sdk/servers.ts";
 import type { Effort, Section } from "../section.ts";
 import { goPuts, ROUND_TRIP_MS, roundTrips } from "./measurements.ts";
-import { type Figures, type Line, rangesOf, summaryOf } from "./report.ts";
+import { type Figures, type Line, rangesOf, summaryOf, targetsOf } from "./report.ts";
 import { type ClusterRow, clusterRows, RELEASE } from "./rows.ts";
 
 const KINDS = [
@@ -45,16 +45,16 @@ const plan: Plan = {
     [
       "Every system has three servers, and syncs a grant to disk on a majority before it responds. Conclave and etcd are used through this SDK, with",
       "all members as endpoints. redlock uses three Redis servers with `appendfsync always`, and retries after 10 ms; it has no queue and no fence, so",
-      "a holder often takes the lock again instead of handing it over. The floor is three bare Node processes that only queue the requests, replicate",
-      "them and sync them. A cycle acquires a lock, yields once and releases it. The Go caller uses each member for a third of the time.",
+      "a holder often takes the lock again instead of handing it over. A cycle acquires a lock, yields once and releases it.",
+      "The Go caller uses each member for a third of the time.",
     ].join("\n"),
   ],
   rows: clusterRows,
   contestants: [
     ...KINDS.map(([title, server]) => ({ title, library: "conclave", server })),
     { title: "redlock", library: "redlock", server: "redis" },
-    { title: "floor", library: "floor", server: "floor" },
-    { title: RELEASE, library: "release", server: "release" },
+    { title: "floor", library: "floor", server: "floor", isReference: true },
+    { title: RELEASE, library: "release", server: "release", isReference: true },
   ],
   servers: {
     conclave: member("conclave", conclaveServer, 3),
@@ -148,16 +148,22 @@ export const clusterSection: Section = {
     // The two rows of the time to acquire belong together.
     const isPaced = (row: ClusterRow) => Number(row.intervalMs !== undefined);
     const ordered = chosen.toSorted((a, b) => isPaced(b) - isPaced(a));
+    const lines = [...ordered.map((row) => lineOf(row, results)), ...others];
+    const columns = plan.contestants
+      .filter(({ isReference }) => !isReference)
+      .map(({ title }) => title);
     const page = [
       `## ${plan.title}\n`,
       ...plan.notes.map((note) => `${note}\n`),
       `${conditions(plan, effort, remark)}\n`,
-      summaryOf(
-        plan.contestants.map(({ title }) => title),
-        [...ordered.map((row) => lineOf(row, results)), ...others],
-      ),
+      summaryOf(columns, lines),
     ].join("\n");
-    const details = [page, ...rowTables(ordered, results), ...others.map(rangesOf)].join("\n");
+    const details = [
+      page,
+      targetsOf(columns[0]!, lines),
+      ...rowTables(ordered, results),
+      ...others.map(rangesOf),
+    ].join("\n");
     return { page, details, drawings: new Map() };
   },
 };

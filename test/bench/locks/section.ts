@@ -20,8 +20,8 @@ const plan: Plan = {
     [
       "Each operation acquires a lock, runs a body that yields once, and releases the lock, with default options. Conclave syncs every grant and",
       "release to the disk, and gives every holder a fence. Redis syncs only with `appendfsync always`, and PostgreSQL's advisory locks are in",
-      "memory; neither has a fence. redlock runs `using` with a retry delay of 10 ms, and PostgreSQL has one connection for each task. The baseline is",
-      "a minimal Node server and client that only queue the requests and sync them. Client CPU time per operation is in parentheses.",
+      "memory; neither has a fence. redlock runs `using` with a retry delay of 10 ms, and PostgreSQL has one connection for each task.",
+      "Client CPU time per operation is in parentheses.",
     ].join("\n"),
   ],
   rows: lockRows,
@@ -30,7 +30,7 @@ const plan: Plan = {
     { title: "redlock, `always`", library: "redlock", server: "always" },
     { title: "redlock, `everysec`", library: "redlock", server: "everysec" },
     { title: "PostgreSQL", library: "postgres", server: "postgres" },
-    { title: "baseline", library: "floor", server: "floor" },
+    { title: "baseline", library: "floor", server: "floor", isReference: true },
   ],
   servers: {
     one: member("conclave", conclaveServer),

@@ -19,11 +19,12 @@ export async function loadRun(
   return async () => {
     const measured = await measureLoad(servers, workload, settings);
     const { operations, seconds, serverCpuMicros, cpuMicros } = measured;
+    // The page shows ratios, so the titles have no units. Latency is in ms, and CPU time in µs.
     return {
       "per second": operations / seconds,
-      "p99, ms": quantileMs(measured, 0.99),
-      "server CPU, µs/op": serverCpuMicros / operations,
-      "client CPU, µs/op": cpuMicros / operations,
+      "p99 latency": quantileMs(measured, 0.99),
+      "server CPU per operation": serverCpuMicros / operations,
+      "client CPU per operation": cpuMicros / operations,
     };
   };
 }

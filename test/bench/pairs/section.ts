@@ -27,20 +27,29 @@ interface PairSectionOptions {
   readonly needs?: Tool;
   /** Whether each row runs once, for a length of its own. */
   readonly isFixed?: boolean;
+  /**
+   * The figures for which the page shows only the ratio, because another section has the absolute figures of the same workloads.
+   * Default: the page shows all figures, and no ratios.
+   */
+  readonly ratios?: readonly string[];
   /** All rows must report the same figures. */
   readonly rows: readonly PairRow[];
 }
 
 type Round = readonly [Figures, Figures];
 
-/** A section that alternates between two contestants, neither of which is etcd. */
+interface RowRounds {
+  readonly title: string;
+  readonly rounds: readonly Round[];
+}
+
+/** A section that alternates between two contestants. */
 export function pairSection(options: PairSectionOptions): Section {
-  const { name, title, notes, contestants, needs, isFixed = false, rows } = options;
+  const { name, title, notes, contestants, needs, isFixed = false, ratios, rows } = options;
   const heading = [`## ${title}\n`, `${notes.join("\n")}\n`];
   const measured = async (order: Order) => {
     const details: string[] = [];
-    const lines: string[][] = [];
-    let titles: string[] = [];
+    const results: RowRounds[] = [];
     for (const row of rows.filter((each) => order.rows.includes(each.name))) {
       details.push(`### ${row.title}\n`);
       if (needs?.present === false) {
@@ -48,13 +57,14 @@ export function pairSection(options: PairSectionOptions): Section {
         continue;
       }
       const rounds = await roundsOf(row, isFixed ? 1 : order.effort.rounds, order);
-      titles = Object.keys(rounds[0]![0]);
-      lines.push([row.title, ...titles.map((figure) => cellOf(rounds, figure))]);
+      results.push({ title: row.title, rounds });
+      const titles = Object.keys(rounds[0]![0]);
       const ranges = titles.map((figure) => [figure, ...seriesOf(rounds, figure).map(rangeText)]);
       details.push(tableOf([...contestants, "ratio"], ranges));
     }
     const begin = [...heading, conditions(options, order)];
-    const page = lines.length === 0 ? details : [tableOf(titles, lines)];
+    const summary = () => (ratios ? ratiosTable(ratios, results) : figuresTable(results));
+    const page = results.length === 0 ? details : [summary()];
     return {
       page: [...begin, ...page].join("\n"),
       details: [...begin, ...details].join("\n"),
@@ -106,8 +116,29 @@ const ratioOf = (first: number, second: number): number =>
 const textOf = (value: number): string => (Number.isFinite(value) ? figureText(value) : "–");
 
 function cellOf(rounds: readonly Round[], figure: string): string {
-  const [first, second, ratio] = seriesOf(rounds, figure).map((values) => textOf(median(values)));
-  return `${first} : ${second}${ratio === "–" ? "" : ` (**${ratio} ×**)`}`;
+  const [first, second] = seriesOf(rounds, figure).map((values) => textOf(median(values)));
+  return `${first} : ${second}`;
+}
+
+/** One line per figure, and one column per row. */
+function figuresTable(results: readonly RowRounds[]): string {
+  const lines = Object.keys(results[0]!.rounds[0]![0]).map((figure) => [
+    figure,
+    ...results.map(({ rounds }) => cellOf(rounds, figure)),
+  ]);
+  return tableOf(
+    results.map(({ title }) => title),
+    lines,
+  );
+}
+
+/** One line per row, with the median of the rounds' ratios for each figure. */
+function ratiosTable(figures: readonly string[], results: readonly RowRounds[]): string {
+  const lines = results.map(({ title, rounds }) => [
+    title,
+    ...figures.map((figure) => `${textOf(median(seriesOf(rounds, figure)[2]!))} ×`),
+  ]);
+  return tableOf(figures, lines);
 }
 
 function rangeText(values: readonly number[]): string {
@@ -119,12 +150,14 @@ function tableOf(columns: readonly string[], lines: readonly string[][]): string
 }
 
 function conditions(
-  { contestants, isFixed }: PairSectionOptions,
+  { contestants, isFixed, ratios }: PairSectionOptions,
   { effort, remark }: Order,
 ): string {
   const rounds = ` ${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s.`;
   return [
     `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; Node ${process.versions.node}.${isFixed ? "" : rounds}`,
-    `Pairs of figures are ${contestants.join(" : ")}.\n`,
+    ratios
+      ? `Each figure is ${contestants.join(" ÷ ")}, as the median of the rounds.\n`
+      : `Pairs of figures are ${contestants.join(" : ")}.\n`,
   ].join("\n");
 }

@@ -57,6 +57,7 @@ export const zookeeperSection = pairSection({
   ],
   contestants: ["Conclave", "ZooKeeper"],
   needs: zookeeper,
+  ratios: ["per second", "p99 latency", "server CPU per operation", "client CPU per operation"],
   rows: [
     row("put", "Writes of 256 bytes, 256 callers", "put", { connections: 16, callers: 256 }),
     row("put-lone", "Writes of 256 bytes, one caller", "put", { connections: 1, callers: 1 }),

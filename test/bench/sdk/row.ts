@@ -27,6 +27,8 @@ export interface Contestant {
   readonly title: string;
   readonly library: string;
   readonly server: string;
+  /** Whether it only serves developers as a reference. Its figures are printed, but not written to the page. Default false. */
+  readonly isReference?: boolean;
 }
 
 /** A running server or cluster. */

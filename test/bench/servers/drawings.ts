@@ -1,9 +1,7 @@
 import type { ServerKind } from "../../support/member-process.ts";
-import { figureText, median } from "../statistics.ts";
+import { median } from "../statistics.ts";
 import { lineChart } from "../svg/line-chart.ts";
-import { type Ratio, ratioChart } from "../svg/ratio-chart.ts";
 import type { Quantiles } from "./load-process.ts";
-import { medianRatio, valuesOf } from "./report.ts";
 import type { RowResult } from "./runner.ts";
 
 /** Legend labels. */
@@ -11,19 +9,6 @@ export const SERVER_TITLES: Readonly<Record<ServerKind, string>> = {
   conclave: "Conclave",
   etcd: "etcd",
 };
-
-/** Charts the ratio of each row's first figure, if higher is better. Returns null for fewer than two ratios. */
-export function ratiosDrawing(title: string, results: readonly RowResult[]): string | null {
-  const ratios = results.flatMap(({ row, samples }): Ratio[] => {
-    const [figure] = row.figures;
-    const ratio = figure === undefined ? null : medianRatio(samples, figure);
-    if (figure?.isBetter !== "more" || ratio === null || ratio <= 0) return [];
-    const ours = median(valuesOf(samples, "conclave", figure));
-    const text = `${figureText(ratio)} × (${figureText(ours)} ${figure.title})`;
-    return [{ title: row.title.replaceAll("`", ""), ratio, text }];
-  });
-  return ratios.length < 2 ? null : ratioChart(title, ratios);
-}
 
 /** Charts the latency distribution. Returns null if the row has no quantiles. */
 export function latencyDrawing({ row, samples }: RowResult): string | null {

@@ -11,4 +11,5 @@ export const millionSection = serverSection({
     ].join("\n"),
   ],
   rows: [million],
+  omitted: ["fillP99", "p999"],
 });

@@ -13,11 +13,11 @@ const row = {
   ],
 } as const satisfies Omit<ServerRow, "measure">;
 
-test("the page has one line per workload, with the medians of both servers", () => {
+test("the page has one line per workload, with the medians of both servers and their ratio", () => {
   const round = (rate: number, p99: number) => ({ figures: { rate, p99, serverCpu: 20 } });
   const samples = new Map([
     ["conclave", [round(300, 9), round(100, 3), round(200, 5)]],
-    ["etcd", [round(100, 10), round(100, 10), round(100, 10)]],
+    ["etcd", [round(100, 10), round(20, 10), round(125, 10)]],
   ] as const);
   const measure = () => Promise.reject(new Error("not measured here"));
   const line = compared({ row: { ...row, measure }, samples }, "requests-put.svg");

@@ -56,18 +56,16 @@ export function compared({ row, samples }: RowResult, drawing: string): Compared
 export function workloadsTable(rows: readonly ComparedRow[]): string {
   const costs = ["p99, ms", "server CPU, µs/op", "RSS, MiB"];
   const heading = ["workload", "Conclave, per second", "etcd", "ratio", ...costs];
-  const both = (figure: Compared | undefined, name = "") => {
-    if (figure === undefined) return "–";
-    return `${name}${figure.conclave} : ${figure.etcd}`;
-  };
+  const both = (figure: Compared | undefined) =>
+    figure === undefined ? "–" : `${figure.conclave} : ${figure.etcd}`;
   const lines = rows.map(({ title, drawing, figures }) => {
-    const { rate, p99, mean, serverCpu, resident } = figures;
+    const { rate, p99, serverCpu, resident } = figures;
     return [
       drawing === "" ? title : `[${title}](benchmarks/${drawing})`,
       `**${rate?.conclave}**`,
       rate?.etcd ?? "–",
       rate?.ratio ?? "–",
-      mean === undefined ? both(p99) : both(mean, "mean "),
+      both(p99),
       both(serverCpu),
       both(resident),
     ];
@@ -77,12 +75,12 @@ export function workloadsTable(rows: readonly ComparedRow[]): string {
 
 /** One line per figure, for a section with one row. */
 export function figuresTable(titles: readonly Figure[], { figures }: ComparedRow): string {
-  const heading = ["", "Conclave", "etcd", "ratio"];
+  const heading = ["", "Conclave", "etcd"];
   const lines = titles.map(({ name, title }) => {
-    const { conclave, etcd, ratio } = figures[name]!;
-    return [title, `**${conclave}**`, etcd, ratio];
+    const { conclave, etcd } = figures[name]!;
+    return [title, `**${conclave}**`, etcd];
   });
-  return table([heading, ["---", "--:", "--:", "--:"], ...lines]);
+  return table([heading, ["---", "--:", "--:"], ...lines]);
 }
 
 /** Describes the date, machine, versions and duration of the measurement. */
@@ -99,11 +97,7 @@ function etcdVersion(): string {
   return /etcd Version: (\S+)/.exec(stdout ?? "")?.[1] ?? "(not installed)";
 }
 
-export function valuesOf(
-  samples: RowResult["samples"],
-  kind: ServerKind,
-  { name }: Figure,
-): number[] {
+function valuesOf(samples: RowResult["samples"], kind: ServerKind, { name }: Figure): number[] {
   return (samples.get(kind) ?? []).map(({ figures }) => {
     const value = figures[name];
     if (value === undefined || !Number.isFinite(value)) throw new Error(`missing figure ${name}`);
@@ -111,13 +105,10 @@ export function valuesOf(
   });
 }
 
-/** The median of the per-round ratios, which cancels out changes in machine speed. Null if only one server ran. */
-export function medianRatio(samples: RowResult["samples"], figure: Figure): number | null {
-  const [ours, theirs] = (["conclave", "etcd"] as const).map((kind) =>
-    valuesOf(samples, kind, figure),
-  );
-  const ratios = ours!.map((value, round) => value / (theirs![round] ?? Number.NaN));
-  const ratio = median(ratios);
+/** The ratio of the medians, so that it agrees with the figures beside it. Null if only one server ran. */
+function ratioOf(samples: RowResult["samples"], figure: Figure): number | null {
+  const medianOf = (kind: ServerKind) => median(valuesOf(samples, kind, figure));
+  const ratio = medianOf("conclave") / medianOf("etcd");
   return Number.isFinite(ratio) ? ratio : null;
 }
 
@@ -134,7 +125,7 @@ function medianText(samples: RowResult["samples"], kind: ServerKind, figure: Fig
 }
 
 function ratioText(samples: RowResult["samples"], figure: Figure): string {
-  const ratio = medianRatio(samples, figure);
+  const ratio = ratioOf(samples, figure);
   return ratio === null ? "–" : `${figureText(ratio)} ×`;
 }
 
@@ -149,7 +140,7 @@ function isReached(samples: RowResult["samples"], figure: Figure): boolean | nul
   if (valueGoal !== undefined) {
     return Math.max(...valuesOf(samples, "conclave", figure)) <= valueGoal;
   }
-  const ratio = medianRatio(samples, figure);
+  const ratio = ratioOf(samples, figure);
   if (ratio === null) return null;
   return isBetter === "more" ? ratio >= ratioGoal! : ratio <= ratioGoal!;
 }

@@ -10,12 +10,17 @@ export const requestsSection = serverSection({
     [
       "etcd's own Go client puts the same load on both servers: 16-byte keys, 256-byte values, and connections spread evenly over the members.",
       "Both servers sync every write to disk before they respond. Pairs of figures are Conclave : etcd. A linked workload has a chart",
-      "of its latencies.",
+      "of its latencies. The JSON rows use `h2load` as the client.",
     ].join("\n"),
-    [
-      "The Go client shares the machine's cores, which limits the ratios: see [the baseline](inside/decisions.md#where-the-time-goes).",
-      "`h2load` repeats one request and uses almost no CPU, so its rows show the servers alone.",
-    ].join("\n"),
+    "The client shares the machine's cores with the servers, which limits the ratios.",
   ],
   rows: [...requestRows, ...h2loadRows, ...httpRows],
+  omitted: [
+    "put-1000",
+    "get-serializable",
+    "get-serializable-3",
+    "keep-alive-once",
+    "put-h2load",
+    "get-h2load",
+  ],
 });

@@ -2,7 +2,7 @@ import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { goWithEtcd } from "../../support/go-program.ts";
 import type { Order, Section, SectionReport } from "../section.ts";
-import { latencyDrawing, ratiosDrawing } from "./drawings.ts";
+import { latencyDrawing } from "./drawings.ts";
 import { compared, conditions, figuresTable, rowTable, workloadsTable } from "./report.ts";
 import type { ServerRow } from "./row.ts";
 import { Deployments, type RowResult, runRow } from "./runner.ts";
@@ -16,10 +16,14 @@ export interface ServerSectionOptions {
   /** Markdown that explains the figures. */
   readonly notes: readonly string[];
   readonly rows: readonly ServerRow[];
+  /** The names of rows and figures that only developers need. They are printed, but not written to the page. */
+  readonly omitted?: readonly string[];
 }
 
 /** A section whose rows run an independent client against both servers. */
-export function serverSection({ name, title, notes, rows }: ServerSectionOptions): Section {
+export function serverSection(options: ServerSectionOptions): Section {
+  const { name, title, notes, rows, omitted = [] } = options;
+  const isOnPage = (each: { readonly name: string }) => !omitted.includes(each.name);
   return {
     name,
     title,
@@ -39,11 +43,12 @@ export function serverSection({ name, title, notes, rows }: ServerSectionOptions
       else results.push(await runRow(row, deployments, order.effort, order.progress));
     }
     const absences = chosen.filter(({ needs }) => needs?.present === false).map(absenceOf);
-    const drawings = drawingsOf(name, title, results);
+    const shown = results.filter(({ row }) => isOnPage(row));
+    const drawings = drawingsOf(name, shown);
     const begin = [...heading, `${conditions(order)}\n`];
     const parts = results.map((result) => `### ${result.row.title}\n\n${rowTable(result)}`);
     return {
-      page: [...begin, pageTable(results, drawings), ...absences].join("\n"),
+      page: [...begin, pageTable(shown, drawings), ...absences].join("\n"),
       details: [...begin, ...parts, ...absences].join("\n"),
       drawings,
     };
@@ -55,10 +60,10 @@ export function serverSection({ name, title, notes, rows }: ServerSectionOptions
       return compared(result, drawings.has(file) ? file : "");
     });
     const [line] = lines;
-    if (rows.length > 1) return `${workloadsTable(lines)}${pictureOf(drawings, `${name}.svg`)}`;
-    return line === undefined
-      ? ""
-      : `${figuresTable(rows[0]!.figures, line)}${pictureOf(drawings, line.drawing)}`;
+    if (rows.length > 1) return workloadsTable(lines);
+    if (line === undefined) return "";
+    const chart = line.drawing && `\n![Latency percentiles](benchmarks/${line.drawing})\n`;
+    return `${figuresTable(rows[0]!.figures.filter(isOnPage), line)}${chart}`;
   }
 }
 
@@ -68,20 +73,13 @@ function absenceOf({ title, needs }: ServerRow): string {
 
 const latencyFile = (section: string, { row }: RowResult) => `${section}-${row.name}.svg`;
 
-function drawingsOf(name: string, title: string, results: readonly RowResult[]) {
+function drawingsOf(name: string, results: readonly RowResult[]) {
   const drawings = new Map<string, string>();
-  const ratios = ratiosDrawing(title, results);
-  if (ratios !== null) drawings.set(`${name}.svg`, ratios);
   for (const result of results) {
     const latency = latencyDrawing(result);
     if (latency !== null) drawings.set(latencyFile(name, result), latency);
   }
   return drawings;
-}
-
-/** The Markdown that embeds a chart, if it exists. */
-function pictureOf(drawings: ReadonlyMap<string, string>, file: string): string {
-  return drawings.has(file) ? `\n![${file}](benchmarks/${file})\n` : "";
 }
 
 /** Runs the measurement. If the load generator cannot be built, reports that instead, also on the page. */

@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { element, textAt } from "./element.ts";
 import { lineChart } from "./line-chart.ts";
-import { ratioChart } from "./ratio-chart.ts";
 import { linearScale, logScale } from "./scale.ts";
 
 describe("charts", () => {
@@ -40,17 +39,5 @@ describe("charts", () => {
     expect(svg).toContain(`<polyline points="72.0,56.0 592.0,304.0"`);
     expect(svg).toContain(">Conclave</text>");
     expect(svg).not.toMatch(/NaN|undefined|Infinity/);
-  });
-
-  test("a bar extends to the left of 1 for a ratio below 1, and to the right otherwise", () => {
-    const svg = ratioChart("Speed", [
-      { title: "slower", ratio: 0.5, text: "0.5 ×" },
-      { title: "faster", ratio: 2, text: "2 ×" },
-    ]);
-    const bars = [...svg.matchAll(/<rect x="([\d.]+)" y="\d+" width="([\d.]+)"/g)];
-    expect(bars.map(([, x, width]) => [Number(x), Number(width)])).toEqual([
-      [500, 150],
-      [650, 150],
-    ]);
   });
 });

@@ -18,7 +18,7 @@ export interface LineChart {
 
 const [WIDTH, HEIGHT] = [640, 360];
 const PLOT = { left: 72, right: 592, top: 56, bottom: 304 } as const;
-export const COLOURS: readonly string[] = ["#0969da", "#bc4c00", "#1a7f37", "#8250df"];
+const COLOURS: readonly string[] = ["#0969da", "#bc4c00", "#1a7f37", "#8250df"];
 
 /** A chart of several lines that share their axes. */
 export function lineChart(chart: LineChart): string {

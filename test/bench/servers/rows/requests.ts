@@ -95,7 +95,7 @@ export const requestRows: readonly ServerRow[] = [
   }),
   loadRow({
     name: "fan-out",
-    title: "Watch fan-out, 1,000 watchers of one prefix, 1,000 puts; three times the rounds",
+    title: "Watch fan-out, 1,000 watchers of one prefix, 1,000 puts",
     roundsFactor: 3,
     isAlone: true, // the watchers expect consecutive revisions
     load: { connections: 16, callers: 64, watchers: 1_000, count: 1_000 },
