@@ -77,10 +77,12 @@ function edits(): readonly SourceEdit[] {
   return [editOf(removal)];
 }
 
-/** Keeps the modules whose output does not follow from their own text out of the cache of transformed modules. */
-function uncached(edited: readonly SourceEdit[]): Plugin {
+/** Adjusts the cache of transformed modules. All suites share it, and it omits the modules whose output does not follow from their own text. */
+function moduleCache(edited: readonly SourceEdit[]): Plugin {
   return {
-    name: "uncached",
+    name: "module-cache",
+    // The mode, which has already selected the suite, is part of every cache key.
+    configResolved: (config) => void Object.assign(config, { mode: "test" }),
     configureVitest({ experimental_defineCacheKeyGenerator: defineKey }) {
       defineKey(({ id, sourceCode }) => {
         const isBundleOrImporter = id.includes("?") || /\?(script|page)"/.test(sourceCode);
@@ -103,7 +105,7 @@ export default defineConfig(({ mode }) => {
       scriptModulesOfSources(),
       editedSources(import.meta.dirname, edits()),
       boundImports(),
-      uncached(edits()),
+      moduleCache(edits()),
     ],
     resolve: { conditions },
     ssr: { resolve: { conditions } },

@@ -26,9 +26,12 @@ export const QUICK_FOLDERS = [
 ];
 
 /** Tests in the quick folders that take more than a few seconds. */
-const SLOW_UNITS = "{packages,test/compat/golden}/**/*.slow.test.ts";
-const SLOW_EXAMPLES = "examples/**/*.slow.test.ts";
-const SLOW = [SLOW_UNITS, SLOW_EXAMPLES];
+const SLOW = ["**/*.slow.test.ts"];
+/** Those of stored data, which compute. The others start servers, and mostly wait. */
+const SLOW_STORAGE = [
+  "packages/{state-machine,server/src/storage}/**/*.slow.test.ts",
+  "test/compat/golden/*.slow.test.ts",
+];
 
 /** Tests that the full suite repeats at their full size. See test/support/full.ts. */
 const FULL_SIMULATION = ["test/simulation/seeds.test.ts", "test/simulation/smoke/seeds.test.ts"];
@@ -40,9 +43,12 @@ const FULL_PROCESSES = [
 /** `vi.mock` has no effect on a module that another file has loaded in the same process. */
 const MOCKING = "packages/server/src/backup/backup-room.slow.test.ts";
 
-const PROCESSES = [MOCKING, ...FULL_PROCESSES, ...testsIn(["test/chaos", "test/docs"])];
+const PROCESSES = [...FULL_PROCESSES, ...testsIn(["test/chaos", "test/docs"])];
 /** The expensive tests of those folders. */
-const RELEASE_PROCESSES = ["test/docs/site.test.ts", "test/chaos/five-members.test.ts"];
+const RELEASE_PROCESSES = [
+  "test/docs/{site,operate,production}.test.ts",
+  "test/chaos/five-members.test.ts",
+];
 
 /** Tests that keep one core or more busy. With more workers, they would starve the members of other tests. */
 const HEAVY = testsIn([
@@ -73,8 +79,8 @@ export const SUITES = [
   {
     name: "simulation",
     group: "ci",
-    include: [...testsIn(["test/simulation"]), SLOW_UNITS],
-    exclude: [...testsIn(["test/simulation/smoke"]), MOCKING],
+    include: [...testsIn(["test/simulation"]), ...SLOW_STORAGE],
+    exclude: testsIn(["test/simulation/smoke"]),
     workers: 2,
     isIsolated: false,
     minutesMax: 15,
@@ -92,9 +98,11 @@ export const SUITES = [
     // These tests mostly wait. The suite takes every other folder, so that a new one is never left out.
     name: "system",
     group: "release",
-    include: testsIn(["test"]),
+    include: [...testsIn(["test"]), "packages/**/*.slow.test.ts"],
     exclude: [
-      ...testsIn([...QUICK_FOLDERS, "test/contract", "test/simulation"]),
+      ...testsIn(["test/compat/golden", "test/contract", "test/simulation"]),
+      ...SLOW_STORAGE,
+      MOCKING,
       ...PROCESSES,
       ...HEAVY,
     ],
@@ -105,7 +113,7 @@ export const SUITES = [
   {
     name: "heavy",
     group: "release",
-    include: [...HEAVY, ...RELEASE_PROCESSES, SLOW_EXAMPLES],
+    include: [...HEAVY, ...RELEASE_PROCESSES, MOCKING, "examples/**/*.slow.test.ts"],
     exclude: FULL_PROCESSES,
     workers: 2,
     isIsolated: true,

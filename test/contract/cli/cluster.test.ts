@@ -3,8 +3,8 @@ import { ClusterAdmin } from "../../support/cluster-admin.ts";
 import { freePorts } from "../../support/free-ports.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { runCommand } from "../../support/run-command.ts";
+import { STEP_MS, TEST_MS, until } from "../../support/started-process.ts";
 import { conclaveServer, etcdctl, etcdServer, missingOf } from "../../support/tools.ts";
-import { STEP_MS, TEST_MS, until } from "./processes.ts";
 
 function commandsOf({ endpoints }: Pick<ProcessCluster, "endpoints">) {
   const env = { ...process.env, ETCDCTL_ENDPOINTS: endpoints.join() };

@@ -8,8 +8,15 @@ import { dirname, join } from "node:path";
 import { connect, op } from "@conclave/client";
 import { startServer } from "@conclave/server";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { isAlive, missing, quoted, Started, TEST_MS, until } from "../../contract/cli/processes.ts";
 import { freePorts } from "../../support/free-ports.ts";
+import {
+  isAlive,
+  missing,
+  quoted,
+  Started,
+  TEST_MS,
+  until,
+} from "../../support/started-process.ts";
 import { conclaveServer } from "../../support/tools.ts";
 import { serve, startRegistry, statusOf } from "./support.ts";
 

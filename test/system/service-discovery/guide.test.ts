@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { quoted, Started, until } from "../../contract/cli/processes.ts";
 import { freePorts } from "../../support/free-ports.ts";
+import { quoted, Started, until } from "../../support/started-process.ts";
 import {
   conclaveServer,
   coredns,

@@ -1,8 +1,8 @@
 import { type Client, connect, type Instance, type PublishOptions } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
-import { until } from "../../contract/cli/processes.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
+import { until } from "../../support/started-process.ts";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
 import { setStatus, startRegistry, statusOf } from "./support.ts";
 

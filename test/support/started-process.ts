@@ -2,8 +2,8 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, constants, openSync, readFileSync, readSync, writeSync } from "node:fs";
 import { constants as osConstants } from "node:os";
-import { eventually } from "../../support/eventually.ts";
-import { conclaveServer, missingOf, script } from "../../support/tools.ts";
+import { eventually } from "./eventually.ts";
+import { conclaveServer, missingOf, script } from "./tools.ts";
 
 /** These tests use /proc, /dev/full and util-linux's `script`, which provides a terminal. */
 export const missing = missingOf([conclaveServer, script]);

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { type Client, connect } from "@conclave/client";
 import { type RunningServer, startServer } from "@conclave/server";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { conclaveServer } from "../../support/tools.ts";
 import {
   CTRL_C,
   isAlive,
@@ -15,7 +14,8 @@ import {
   type StartOptions,
   TEST_MS,
   until,
-} from "./processes.ts";
+} from "../../support/started-process.ts";
+import { conclaveServer } from "../../support/tools.ts";
 
 /** Ignores every signal that can be ignored, so only SIGKILL ends it. */
 const WORKER = `trap "" TERM INT HUP QUIT USR1 USR2; echo "worker $$."; exec sleep 600`;

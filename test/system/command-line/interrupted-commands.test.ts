@@ -10,7 +10,6 @@ import { commandNames } from "../../../packages/server/src/cli/help.ts";
 import { dataPlace } from "../../support/data-place.ts";
 import { freePorts } from "../../support/free-ports.ts";
 import { scaled } from "../../support/scale.ts";
-import { conclaveServer } from "../../support/tools.ts";
 import {
   CTRL_C,
   closedPipe,
@@ -21,7 +20,8 @@ import {
   type StartOptions,
   TEST_MS,
   until,
-} from "./processes.ts";
+} from "../../support/started-process.ts";
+import { conclaveServer } from "../../support/tools.ts";
 
 let server: RunningServer;
 let client: Client;
