@@ -140,8 +140,12 @@ export function socketDial(
   };
 }
 
-/** All sockets read into it, because each read is copied at once. Null in Bun and Deno, which only emulate Node's streams. */
-const READ_BUFFER = process.versions.bun || process.versions.deno ? null : Buffer.alloc(64 * 1024);
+/** Bun, Deno and workerd only emulate Node's sockets. Each has a user agent of its own, whereas Node 20 has none. */
+const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?: string } };
+const IS_NODE = navigator?.userAgent?.startsWith("Node.js") ?? true;
+
+/** All sockets read into it, because each read is copied at once. */
+const READ_BUFFER = IS_NODE ? Buffer.alloc(64 * 1024) : null;
 
 type Reads = { readonly onread?: OnReadOpts };
 
