@@ -28,7 +28,8 @@ export const TOPICS = [
   },
   {
     title: "Client and sessions",
-    about: "`connect()` returns a `Client`, whose session keeps its locks and registrations alive.",
+    about:
+      "`connect()` and `createClient()` return a `Client`, whose session keeps its locks and registrations alive.",
     sources: inSdk(""),
   },
   {

@@ -1,5 +1,5 @@
 import { KV } from "@conclave/wire";
-import { OperationLimit, onAbort, pause } from "./abort.ts";
+import { OperationLimit, onAbort, orAborted, pause } from "./abort.ts";
 import { Admin } from "./admin/admin.ts";
 import { Users } from "./admin/users.ts";
 import { checkOptions, must, type Rules } from "./arguments.ts";
@@ -11,7 +11,7 @@ import { withChaos } from "./chaos.ts";
 import { ClientContext } from "./context.ts";
 import { Services } from "./discovery/services.ts";
 import { Election, type ElectionOptions } from "./elections/election.ts";
-import { ConclaveError } from "./errors.ts";
+import { hasCode } from "./errors.ts";
 import type { JobRun, ScheduledRun } from "./jobs/job-run.ts";
 import type { OnceOptions } from "./jobs/once.ts";
 import { forgetOnce, once } from "./jobs/once.ts";
@@ -46,10 +46,11 @@ import { CounterKey } from "./transact/counter.ts";
 import type { TransactOptions } from "./transact/options.ts";
 import type { TransactBody, Transacted } from "./transact/transact.ts";
 import { transact } from "./transact/transact.ts";
-import { signIn } from "./transport/auth-caller.ts";
+import { withAuth } from "./transport/auth-caller.ts";
 import { openChannel } from "./transport/h2.ts";
 import { loadedTls } from "./transport/tls-files.ts";
-import { type ClosableCaller, closedError } from "./transport/transport.ts";
+import type { Tokens } from "./transport/tokens.ts";
+import { type CallLimits, type ClosableCaller, closedError } from "./transport/transport.ts";
 import { Watch, type WatchOptions } from "./watch/watch.ts";
 
 /** A key that is not expected to exist. It is read only to get a response. */
@@ -64,7 +65,7 @@ export interface CloseOptions {
 }
 
 /**
- * A connection to a cluster, and the entry point to all SDK features. Created by {@link connect}.
+ * A connection to a cluster, and the entry point to all SDK features. Created by {@link connect} or {@link createClient}.
  *
  * @example
  * ```ts
@@ -412,22 +413,10 @@ export class Client implements AsyncDisposable {
   get context(): ClientContext {
     return this.#context;
   }
-
-  /** @internal Makes one round trip to check that a member is reachable. */
-  async probe(signal: AbortSignal | undefined): Promise<void> {
-    const request = { key: NO_KEY, serializable: true, countOnly: true };
-    try {
-      await this.#context.transport.call(KV.Range, request, "read", { signal });
-    } catch (error) {
-      // A rejection also proves that the member is reachable.
-      const isBadKey = error instanceof ConclaveError && error.code === "INVALID_ARGUMENT";
-      if (!isBadKey && !isKind(error, "denied")) throw error;
-    }
-  }
 }
 
 /**
- * Connects to a cluster, and waits until one of its members responds.
+ * Connects to a cluster, and waits until one of its members responds: for about five seconds, or for `options.timeout`.
  *
  * @param endpoints the client URLs of the members, such as `"http://10.0.0.1:2379"` or `"https://…"`. The default scheme is `http:`.
  * @throws TypeError or RangeError for an invalid argument; ConclaveError UNAVAILABLE or TIMEOUT if no member responds
@@ -443,6 +432,38 @@ export async function connect(
   endpoints: string | readonly string[],
   options: ConnectOptions = {},
 ): Promise<Client> {
+  return connected(prepareFor(endpoints, options), options.signal);
+}
+
+/**
+ * Creates a client without waiting for the cluster, for example at the top of a module. It opens no connection and does not keep the
+ * process running until its first use. While no member responds, calls fail after their timeout, and leaders, shard and queue workers
+ * and schedules wait. The arguments are those of {@link connect}.
+ *
+ * @throws TypeError or RangeError for an invalid argument, such as a TLS file that cannot be read
+ * @example
+ * ```ts
+ * import { createClient } from "conclave/client";
+ *
+ * await using client = createClient("http://127.0.0.1:2379");
+ * await client.kv.put("greeting", "hello"); // connects
+ * ```
+ */
+export function createClient(
+  endpoints: string | readonly string[],
+  options: ConnectOptions = {},
+): Client {
+  return prepareFor(endpoints, options).client;
+}
+
+/** A client that has not been used, and what {@link connected} needs to try it. */
+interface Prepared {
+  readonly client: Client;
+  readonly tokens: Tokens | null;
+  readonly limits: CallLimits;
+}
+
+function prepareFor(endpoints: string | readonly string[], options: ConnectOptions): Prepared {
   const list = typeof endpoints === "string" ? [endpoints] : endpoints;
   const isList =
     Array.isArray(list) && list.length > 0 && list.every((each) => typeof each === "string");
@@ -460,7 +481,7 @@ export async function connect(
   const { CONCLAVE_CHAOS: chaos } = process.env;
   const system = systemRuntime();
   const runtime = chaos ? withChaos(system, chaos) : system;
-  return connectOver(() => open(list, tls), checked, runtime, worker, [...new Set(list)]);
+  return prepare(() => open(list, tls), checked, runtime, worker, [...new Set(list)]);
 }
 
 /** {@link connect} over another channel. @internal */
@@ -468,20 +489,43 @@ export async function connectOver(
   openCaller: () => ClosableCaller,
   options: ConnectOptions,
   runtime: Runtime = systemRuntime(),
-  worker: WorkerConnection | null = null,
-  endpoints: readonly string[] = [],
 ): Promise<Client> {
-  let terms = clientTerms(options, worker, endpoints);
-  const { auth, signal } = options;
-  let caller = openCaller();
-  if (auth !== undefined) {
-    const signedIn = await signIn(caller, auth, runtime, terms.transport, signal);
-    caller = signedIn.caller;
-    if (worker !== null) terms = { ...terms, worker: { ...worker, tokens: signedIn.tokens } };
+  return connected(prepare(openCaller, options, runtime, null, []), options.signal);
+}
+
+function prepare(
+  openCaller: () => ClosableCaller,
+  options: ConnectOptions,
+  runtime: Runtime,
+  worker: WorkerConnection | null,
+  endpoints: readonly string[],
+): Prepared {
+  const terms = clientTerms(options, worker, endpoints);
+  const { auth, signal, timeout } = options;
+  // A call with a timeout of its own is retried until that timeout.
+  const limits = timeout === undefined ? {} : { timeoutMs: terms.transport.timeoutMs };
+  if (auth === undefined) {
+    return { client: new Client(openCaller(), terms, runtime, signal), tokens: null, limits };
   }
-  const client = new Client(caller, terms, runtime, signal);
+  const { caller, tokens } = withAuth(openCaller(), auth, runtime, terms.transport, limits);
+  const withTokens = { ...terms, worker: worker && { ...worker, tokens } };
+  return { client: new Client(caller, withTokens, runtime, signal), tokens, limits };
+}
+
+/** Authenticates, and makes one round trip to check that a member is reachable. Closes the client if either fails. */
+async function connected(
+  { client, tokens, limits }: Prepared,
+  signal: AbortSignal | undefined,
+): Promise<Client> {
   try {
-    await client.probe(signal);
+    const signingIn = tokens?.replace("");
+    if (signingIn) await (signal ? orAborted(signingIn, signal) : signingIn);
+    const request = { key: NO_KEY, serializable: true, countOnly: true };
+    const probe = client.context.transport.call(KV.Range, request, "read", { ...limits, signal });
+    await probe.catch((error: unknown) => {
+      // A rejection also proves that the member is reachable.
+      if (!hasCode(error, "INVALID_ARGUMENT") && !isKind(error, "denied")) throw error;
+    });
     return client;
   } catch (error) {
     await client.close();

@@ -20,7 +20,7 @@ export type {
   Tripped,
 } from "./barriers/cyclic-barrier.ts";
 export type { CountDownOptions, Latch, LatchOptions } from "./barriers/latch.ts";
-export { Client, type CloseOptions, connect } from "./client.ts";
+export { Client, type CloseOptions, connect, createClient } from "./client.ts";
 export type { Endpoint, EndpointStatus, Instance, Json } from "./discovery/endpoint.ts";
 export type { FetchOptions } from "./discovery/fetch.ts";
 export type { HealthCheck } from "./discovery/health.ts";

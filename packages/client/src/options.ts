@@ -36,7 +36,7 @@ export interface RetryOptions {
   readonly maxDelay?: Duration;
 }
 
-/** Options of {@link connect}. */
+/** Options of {@link connect} and {@link createClient}. */
 export interface ConnectOptions {
   /** A prefix that is added to every key sent and removed from every key received. Default: none. */
   readonly namespace?: Bytes;
@@ -54,7 +54,7 @@ export interface ConnectOptions {
   readonly retry?: RetryOptions;
   /**
    * The default time limit for a call, including retries. With several endpoints, each attempt of a read is limited to half of the remaining
-   * time. Default `"5s"`.
+   * time. {@link connect} also waits this long for a member. Default `"5s"`.
    */
   readonly timeout?: Duration;
 }

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
-import { type Client, type ConnectOptions, connect, op } from "@conclave/client";
+import { type Client, type ConnectOptions, connect, createClient, op } from "@conclave/client";
 import { grpcTransport } from "@conclave/client/grpc-js";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import {
@@ -58,6 +58,21 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     await client.locks.request("job", (lock) => lock.kv.put("state", "done"));
     const term = await client.election("boss").campaign();
     await term.resign();
+  });
+
+  test("a client from createClient signs in at its first use, whichever that is", async () => {
+    const create = (options: ConnectOptions = {}) =>
+      createClient(server.running.endpoints, { namespace: ALLOWED_PREFIX, auth, ...options });
+    await using writer = create();
+    const { revision } = await writer.kv.put("first", "v");
+    await using watcher = create();
+    expect((await watcher.watch("first", { from: revision }).next()).value?.key).toBeDefined();
+    await using holder = create({ session: { ...SHORTEST_SESSION, keepalive: "worker" } });
+    await holder.locks.request("first/lock", () => renewals(holder, 1));
+    await using stranger = create({ auth: { ...auth, password: "wrong" } });
+    const refusal = { code: "UNAUTHENTICATED", outcome: "not-applied" };
+    await expect(stranger.kv.put("first", "w")).rejects.toMatchObject(refusal);
+    await expect(stranger.election("first/boss").lead(() => {})).rejects.toMatchObject(refusal);
   });
 
   // etcd 3.4 does not check permissions in nested transactions.

@@ -16,7 +16,12 @@ import {
   TokenRefresher,
   type Tokens,
 } from "./tokens.ts";
-import { type ClosableCaller, Transport, type TransportDefaults } from "./transport.ts";
+import {
+  type CallLimits,
+  type ClosableCaller,
+  Transport,
+  type TransportDefaults,
+} from "./transport.ts";
 
 /** Bytes that may be queued while waiting for a token before `send` returns false. */
 const WAITING_HIGH_WATER_BYTES = 128 * 1024;
@@ -152,28 +157,31 @@ export class AuthCaller implements ClosableCaller {
       if (options.timeoutMs === undefined) return options;
       return { ...options, timeoutMs: options.timeoutMs - (this.#clock.nowMs() - startedMs) };
     };
-    this.#inner.unary(path, request, withToken(options, token), (status, response) => {
-      if (!isTokenRefusal(status)) {
-        callback(status, response);
-        return;
-      }
-      this.#replace(token, rest()).then(
+    const sendWithNewToken = (refused: CallStatus): void =>
+      void this.#replace(token, rest()).then(
         () => this.#inner.unary(path, request, withToken(rest(), this.#tokens.token), callback),
-        (error: unknown) => callback(statusOfFailedSignIn(error, status), null),
+        (error: unknown) => callback(statusOfFailedSignIn(error, refused), null),
       );
-    });
+    if (this.#tokens.isPending) sendWithNewToken(CANCELLED);
+    else {
+      this.#inner.unary(path, request, withToken(options, token), (status, response) =>
+        isTokenRefusal(status) ? sendWithNewToken(status) : callback(status, response),
+      );
+    }
   }
 
   /** Waits for a new token, within the call's timeout. */
   async #replace(token: string, { signal, timeoutMs }: CallOptions): Promise<void> {
-    using limit = new OperationLimit(this.#clock, "re-authenticating", { signal, timeoutMs });
+    const what = this.#tokens.isPending ? "authenticating" : "re-authenticating";
+    using limit = new OperationLimit(this.#clock, what, { signal, timeoutMs });
     await orAborted(this.#tokens.replace(token), limit.signal);
   }
 
   stream(path: string, options: CallOptions, handler: TokenStreamHandler): ClientStream {
     const stream = new AuthStream(handler);
     this.#streams.add(stream);
-    if (mayWait(path) && this.#isTokenSuspect && this.#tokens.token !== "") {
+    const { isPending, token } = this.#tokens;
+    if (isPending || (mayWait(path) && this.#isTokenSuspect && token !== "")) {
       void this.#openLater(stream, path, options, handler);
     } else {
       this.#open(stream, path, options, handler);
@@ -263,39 +271,37 @@ const CANCELLED: CallStatus = {
 };
 
 /**
- * Wraps `caller` so that its calls carry a token. Authenticates first, so that wrong credentials are reported immediately.
- * @throws ConclaveError UNAUTHENTICATED, or a connection error; `caller` is closed in that case
+ * Wraps `caller` so that its calls carry a token. The first call authenticates.
+ * @param limits of each authentication
  */
-export async function signIn(
+export function withAuth(
   caller: ClosableCaller,
   auth: AuthOptions,
   runtime: Runtime,
   defaults: TransportDefaults,
-  signal: AbortSignal | undefined,
-): Promise<{ readonly caller: ClosableCaller; readonly tokens: TokenRefresher }> {
+  limits: CallLimits,
+): { readonly caller: ClosableCaller; readonly tokens: TokenRefresher } {
   const transport = new Transport(caller, runtime, defaults);
-  const fetch = () => ("token" in auth ? ask("token", auth.token) : authenticate(transport, auth));
+  const fetch = () =>
+    "token" in auth ? ask("token", auth.token) : authenticate(transport, auth, limits);
   const { refresh } = auth;
   const refreshMs = refresh === undefined ? undefined : durationMs(refresh, "auth.refresh");
   const tokens = new TokenRefresher(fetch, runtime, refreshMs, () => signedIn.reopenStreams());
   const signedIn = new AuthCaller(caller, tokens, runtime.clock);
-  try {
-    const first = tokens.replace("");
-    await (signal === undefined ? first : orAborted(first, signal));
-  } catch (error) {
-    signedIn.close();
-    throw error;
-  }
   return { caller: signedIn, tokens };
 }
 
 /** Exchanges a username and password for a token. Returns "" if authentication is disabled. */
-async function authenticate(transport: Transport, auth: PasswordAuth): Promise<string> {
+async function authenticate(
+  transport: Transport,
+  auth: PasswordAuth,
+  limits: CallLimits,
+): Promise<string> {
   const { username: name } = auth;
   const password =
     typeof auth.password === "string" ? auth.password : await ask("password", auth.password);
   try {
-    return (await transport.call(Auth.Authenticate, { name, password }, "read")).token;
+    return (await transport.call(Auth.Authenticate, { name, password }, "read", limits)).token;
   } catch (error) {
     if (error instanceof ConclaveError && error.message.endsWith(EtcdErrors.authNotEnabled.message))
       return "";

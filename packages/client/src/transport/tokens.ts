@@ -16,6 +16,8 @@ const REFRESH_RETRY_MAX_MS = 30_000;
 export interface Tokens {
   /** Empty if the server does not require authentication. */
   readonly token: string;
+  /** Whether the first authentication has yet to succeed. Calls wait for it: without a token, they might run as another user. */
+  readonly isPending?: boolean;
   /** Replaces the rejected token, unless it has been replaced already. Resolves when a new token is available. */
   replace(refused: string): Promise<void>;
   close(): void;
@@ -26,6 +28,7 @@ export interface Tokens {
  * it. Concurrent rejections share one refresh.
  */
 export class TokenRefresher implements Tokens {
+  isPending = true;
   readonly #fetch: () => Promise<string>;
   readonly #runtime: Runtime;
   readonly #refreshMs: number | undefined;
@@ -83,6 +86,7 @@ export class TokenRefresher implements Tokens {
     if (this.#isClosed) return;
     const isOther = token !== this.#token;
     this.#token = token;
+    this.isPending = false;
     this.#backoff.reset();
     if (token !== "") this.#refreshIn(this.#refreshMs ?? refreshAfterMs(token, Date.now()));
     if (isOther) for (const notify of this.#listeners) notify();

@@ -1,0 +1,115 @@
+import { Status } from "@conclave/base";
+import { connect, createClient, FOREVER, type OpenTransport } from "@conclave/client";
+import { createChannel } from "@conclave/rpc";
+import { expect, test } from "vitest";
+import { describeEachServer } from "../../support/each-server.ts";
+
+/** A transport that refuses every call until `isUp` is set, as while no member runs. */
+function absentCluster() {
+  const cluster = { isUp: false, refused: 0 };
+  const refusal = {
+    code: Status.UNAVAILABLE,
+    message: "connect ECONNREFUSED",
+    trailers: new Map<string, string>(),
+    mayHaveReachedServer: false,
+    endpoint: null,
+  };
+  const transport: OpenTransport = (endpoints) => {
+    const channel = createChannel({ endpoints });
+    return {
+      unary(path, request, options, callback) {
+        if (cluster.isUp) return channel.unary(path, request, options, callback);
+        cluster.refused += 1;
+        setImmediate(() => callback(refusal, null));
+      },
+      stream: (path, options, handler) =>
+        channel.stream(path, cluster.isUp ? options : { endpoint: "absent:1" }, handler),
+      close: () => channel.close(),
+    };
+  };
+  return { cluster, options: { transport, retry: { delay: 1, maxDelay: 1 } } };
+}
+
+test("createClient throws at once for an invalid argument", () => {
+  expect(() => createClient(undefined as never)).toThrow(/endpoints must be/);
+  expect(() => createClient("not an endpoint")).toThrow(TypeError);
+  expect(() => createClient("127.0.0.1:1", { timeout: FOREVER })).toThrow(RangeError);
+});
+
+describeEachServer(
+  "a client without a running cluster",
+  (server) => {
+    const auth = { username: "alice", password: "secret" };
+
+    test("makes no call, and asks for no password, until its first use", async () => {
+      const { cluster, options } = absentCluster();
+      let asked = 0;
+      const password = () => `secret ${++asked}`;
+      const { endpoints } = server.deployment;
+      await createClient(endpoints, { ...options, auth: { ...auth, password } }).close();
+      expect([cluster.refused, asked]).toEqual([0, 0]);
+    });
+
+    test.each([
+      ["without", {}],
+      ["with", { auth }],
+    ])(
+      "starts its background work when the cluster appears, %s credentials",
+      async (_, given) => {
+        const { cluster, options } = absentCluster();
+        const namespace = server.prefix("late");
+        const { endpoints } = server.deployment;
+        await using other = await connect(endpoints, { namespace });
+        await other.queue<string>("mails").add("hello");
+        const { revision } = await other.kv.put("greeting", "hello");
+
+        await using client = createClient(endpoints, { ...options, ...given, namespace });
+        const started = new Set<string>();
+        const runUntilEnd = (what: string, hold: { until(): Promise<void> }) => {
+          started.add(what);
+          return hold.until();
+        };
+        void client.election("relay").lead((term) => runUntilEnd("leader", term));
+        void client.shards("feeds", { count: 1 }).run((shard) => runUntilEnd("shard", shard));
+        client.queue<string>("mails").work(() => void started.add("worker"));
+        client.schedule("tick", "* * * * * *", () => void started.add("schedule"));
+        void client
+          .watch("greeting", { from: revision })
+          .next()
+          .then(() => started.add("watch"));
+        void client.services
+          .register("web", { addr: "127.0.0.1:80" }, { timeout: FOREVER, drain: 0 })
+          .then(() => started.add("registration"));
+        await expect(client.kv.get("greeting")).rejects.toMatchObject({ code: "UNAVAILABLE" });
+        expect(started.size).toBe(0);
+
+        cluster.isUp = true;
+        await expect
+          .poll(() => [...started].sort(), { timeout: 50_000 })
+          .toEqual(["leader", "registration", "schedule", "shard", "watch", "worker"]);
+      },
+      60_000,
+    );
+
+    test.each([
+      ["without", {}],
+      ["with", { auth }],
+    ])(
+      "connect retries for as long as an explicit timeout allows, %s credentials",
+      async (_, given) => {
+        const { cluster, options } = absentCluster();
+        const { endpoints } = server.deployment;
+        await expect(connect(endpoints, { ...options, ...given })).rejects.toMatchObject({
+          code: "UNAVAILABLE",
+        });
+        expect(cluster.refused).toBe(11);
+
+        const connecting = connect(endpoints, { ...options, ...given, timeout: "1m" });
+        await expect.poll(() => cluster.refused, { timeout: 10_000 }).toBeGreaterThan(40);
+        cluster.isUp = true;
+        await (await connecting).close();
+      },
+    );
+  },
+  { sizes: [1] },
+);
