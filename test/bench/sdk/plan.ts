@@ -5,6 +5,7 @@ import type { Plan } from "./row.ts";
 import { election } from "./rows/election.ts";
 import { get } from "./rows/get.ts";
 import { job } from "./rows/job.ts";
+import { lockAlone } from "./rows/lock-alone.ts";
 import { lockContended } from "./rows/lock-contended.ts";
 import { put } from "./rows/put.ts";
 import { txn } from "./rows/txn.ts";
@@ -20,7 +21,7 @@ export const plan: Plan = {
     ].join("\n"),
     "An npm etcd3 lock is a leased key without a queue or a fence, so waiters poll, here every 10 ms.",
   ],
-  rows: [put, get, txn, lockContended, election, watch, job],
+  rows: [put, get, txn, lockAlone, lockContended, election, watch, job],
   contestants: [
     { title: "Conclave SDK on Conclave", library: "conclave", server: "conclave" },
     { title: "Conclave SDK on etcd", library: "conclave", server: "etcd" },
