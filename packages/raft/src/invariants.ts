@@ -15,7 +15,7 @@ import type { Raft } from "./raft.ts";
 
 /**
  * Invariants of every reachable cluster state, checked after each step of the tests and simulations. Labels such as R1 (election safety)
- * and R3 (log matching) refer to the table in docs/inside/reliability.md.
+ * and R3 (log matching) refer to the table in test/simulation/checks/README.md.
  */
 
 /** The state that the disk would return after a crash at this point. */

@@ -22,6 +22,7 @@ export const plan: Plan = {
     "An npm etcd3 lock is a leased key without a queue or a fence, so waiters poll, here every 10 ms.",
   ],
   rows: [put, get, txn, lockAlone, lockContended, election, watch, job],
+  omitted: ["txn", "lock-alone", "election"],
   contestants: [
     { title: "Conclave SDK on Conclave", library: "conclave", server: "conclave" },
     { title: "Conclave SDK on etcd", library: "conclave", server: "etcd" },

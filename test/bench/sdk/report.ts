@@ -33,7 +33,8 @@ export function rowTables(rows: readonly Row[], results: readonly Result[]): str
 /** One line per workload, with each contestant's throughput and client CPU time per operation. */
 export function pageTable(plan: Plan, results: readonly Result[]): string {
   const contestants = plan.contestants.filter(({ isReference }) => !isReference);
-  const lines = plan.rows.map((row) => [
+  const rows = plan.rows.filter(({ name }) => !plan.omitted?.includes(name));
+  const lines = rows.map((row) => [
     row.title,
     ...contestants.map((contestant) => {
       const result = results.find((each) => each.row === row && each.contestant === contestant);

@@ -44,6 +44,8 @@ export interface Plan {
   /** Markdown that explains the figures. */
   readonly notes: readonly string[];
   readonly rows: readonly Row[];
+  /** The names of rows that are printed, but not written to the page. */
+  readonly omitted?: readonly string[];
   readonly contestants: readonly Contestant[];
   /** Starts each server that the contestants use. Resolves to null if it is not installed. */
   readonly servers: Readonly<Record<string, () => Promise<BenchServer | null>>>;

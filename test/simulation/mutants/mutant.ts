@@ -6,7 +6,7 @@ export type Simulator = "consensus" | "cluster";
 /** A bug that the shipped code does not have, as the change of the sources that would bring it. */
 export interface Mutant {
   readonly id: string;
-  /** Where it is known from: the issue or version of who had it, or the rule of Raft, or the promise of docs/inside/reliability.md, that it breaks. */
+  /** Where it is known from: the issue or version of who had it, or the rule of Raft, or the promise of test/simulation/checks/README.md, that it breaks. */
   readonly bug: string;
   /** What is wrong, as a sentence. */
   readonly title: string;

@@ -153,7 +153,7 @@ interface WriteSummary {
  *
  * Every write deletes the existing marker, so there is at most one unless a write was lost. A small write adds a new marker under a
  * reserved key. A large write adds a milestone directly after its last revision. The tables of a busy server then cover only consecutive
- * revisions, and LevelDB moves them down instead of merging them (docs/inside/decisions.md). Each trace names the current marker and the
+ * revisions, and LevelDB moves them down instead of merging them (test/bench/tuning.md). Each trace names the current marker and the
  * previous milestone.
  *
  * Losing a small write that had no marker to delete would go unnoticed. Such a write therefore adds a milestone, and a marker on behalf of
