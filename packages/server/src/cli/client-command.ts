@@ -6,11 +6,7 @@ import type { BackupEnd } from "../backup/snapshot-survey.ts";
 import { checkFile, isIncrement } from "../backup/write-file.ts";
 import { unquoted } from "../config/typed-values.ts";
 import { errorCode } from "../storage/disk/errors.ts";
-import {
-  type ClientArguments,
-  type ClientCommandName,
-  parseClientArguments,
-} from "./client-arguments.ts";
+import { type ClientArguments, parseClientArguments } from "./client-arguments.ts";
 import { clusterStatus, runMemberAction } from "./client-cluster.ts";
 import { connectInTime } from "./client-connect.ts";
 import { withEarlierEndpoints } from "./client-endpoints.ts";
@@ -28,6 +24,7 @@ import { limitUser } from "./client-limits.ts";
 import { drainInstance, listLocks, listServices, listShardWorkers } from "./client-lists.ts";
 import { runRegistered } from "./client-register.ts";
 import { runExitCodes } from "./client-run.ts";
+import type { ClientCommandName } from "./client-usage.ts";
 import { addUser, deleteUser, renewPassword } from "./client-user.ts";
 import { explainName } from "./client-why.ts";
 import { codeOfSignal, exitCodes } from "./exit.ts";

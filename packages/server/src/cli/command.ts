@@ -1,6 +1,6 @@
 import { isSetting } from "../config/command-line.ts";
 import { runCertsCommand } from "./certs-command.ts";
-import { isClientCommand, takesValue } from "./client-arguments.ts";
+import { isClientCommand, takesValue } from "./client-usage.ts";
 import { type ExitCode, exitCodes } from "./exit.ts";
 import { commandHelpText, commandNames, flagsText, overviewText } from "./help.ts";
 import { runInitCommand } from "./init/init-command.ts";
