@@ -2,12 +2,11 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
-import { get as getHttp, type IncomingMessage } from "node:http";
-import { get as getHttps } from "node:https";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ConnectionOptions } from "node:tls";
 import { parseAddress } from "@conclave/client/internal";
+import { headersOf, httpCheck } from "./client-http-check.ts";
 import type { RegisterArguments } from "./client-register-options.ts";
 import { childlessInSession, send } from "./command-processes.ts";
 import { UsageError } from "./usage.ts";
@@ -19,7 +18,10 @@ const COLLECT_ROUNDS_MAX = 50;
 const COLLECT_MS = 10;
 
 /** @throws UsageError */
-export function checksOf(given: RegisterArguments["checks"], addr: string): readonly Check[] {
+export function checksOf(
+  { checks: given, options }: RegisterArguments,
+  addr: string,
+): readonly Check[] {
   const { "check-http": http, "check-tcp": tcp, "check-command": command } = given;
   const address = parseAddress(addr);
   if (address === null) {
@@ -38,7 +40,8 @@ export function checksOf(given: RegisterArguments["checks"], addr: string): read
         `--check-http must be a path such as /health, or an HTTP URL; received ${JSON.stringify(http)}`,
       );
     }
-    checks.push(httpCheck(new URL(url), tls));
+    const headers = headersOf(given["check-header"]);
+    checks.push(httpCheck(new URL(url), { ...tls, headers }, options.healthTimeout));
   }
   if (command !== undefined) checks.push(commandCheck(command));
   return checks;
@@ -59,25 +62,6 @@ function tlsOf(given: RegisterArguments["checks"]): ConnectionOptions | null {
     );
   }
   return { rejectUnauthorized: !isInsecure, ...(ca && { ca }), ...(servername && { servername }) };
-}
-
-/** Passes on a status from 200 to 399, like a Kubernetes probe. Redirects are not followed. */
-function httpCheck(url: URL, tls: ConnectionOptions | null): Check {
-  const get = url.protocol === "https:" ? getHttps : getHttp;
-  const what = `GET ${url.origin}${url.pathname}`; // without credentials
-  return async (signal) => {
-    // A connection that is kept alive would pass while the server accepts no new ones.
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      get(url, { ...tls, signal, agent: false }, resolve).on(
-        "error",
-        (error: NodeJS.ErrnoException) =>
-          reject(new Error(`${what} failed: ${error.message || error.code}`)),
-      );
-    });
-    response.destroy();
-    const { statusCode = 0 } = response;
-    if (statusCode < 200 || statusCode >= 400) throw new Error(`${what} returned ${statusCode}`);
-  };
 }
 
 /** Passes if a connection is accepted. */

@@ -4,6 +4,7 @@ import type { Usage } from "./usage.ts";
 
 export const REGISTER_OPTIONS = {
   "check-http": { type: "string" },
+  "check-header": { type: "string", multiple: true },
   "check-tcp": { type: "boolean" },
   "check-command": { type: "string" },
   "check-interval": { type: "string" },
@@ -29,7 +30,7 @@ export const REGISTER_OPTIONS = {
 
 export const REGISTER_ROWS: NonNullable<Usage["rows"]> = [
   ["ADDRESS", "HOST:PORT, or a URL"],
-  ["--check-http PATH|URL", "healthy if GET returns a status from 200 to 399"],
+  ["--check-http PATH|URL", "healthy if GET returns 200 to 399; also --check-header 'NAME: VALUE'"],
   ["--check-tcp", "healthy if ADDRESS accepts a connection"],
   ["--check-command TEXT", "healthy if this shell command exits with 0"],
   ["--check-interval TIME", "time between checks (default 2s)"],
@@ -53,7 +54,7 @@ export const REGISTER_ROWS: NonNullable<Usage["rows"]> = [
 ];
 
 export type GivenRegisterOptions = {
-  readonly [Name in keyof typeof REGISTER_OPTIONS]?: Name extends "meta"
+  readonly [Name in keyof typeof REGISTER_OPTIONS]?: Name extends "meta" | "check-header"
     ? readonly string[]
     : (typeof REGISTER_OPTIONS)[Name]["type"] extends "string"
       ? string
@@ -65,7 +66,7 @@ export type RegisterTime = "check-interval" | "check-timeout" | "drain" | "cored
 /** What the options of `conclave register` ask for. */
 export interface RegisterArguments {
   readonly instance: Omit<Instance, "addr">;
-  readonly options: RegisterOptions;
+  readonly options: RegisterOptions & { readonly healthTimeout: number };
   readonly checks: Pick<GivenRegisterOptions, keyof GivenRegisterOptions & `check-${string}`>;
   /** Whether the command starts before the instance is registered. */
   readonly isStartedFirst: boolean;
@@ -75,6 +76,7 @@ export interface RegisterArguments {
 
 /** Shorter than the SDK's default, because a command that has just started waits for its first successful check. */
 const CHECK_INTERVAL_DEFAULT_MS = 2_000;
+const CHECK_TIMEOUT_DEFAULT_MS = 2_000;
 
 /** Options that have no effect without one of some others. */
 const REQUIRES: Readonly<Record<string, readonly string[]>> = {
@@ -82,6 +84,7 @@ const REQUIRES: Readonly<Record<string, readonly string[]>> = {
   "check-timeout": ["check-http", "check-tcp", "check-command"],
   "check-failures": ["check-http", "check-tcp", "check-command"],
   "check-successes": ["check-http", "check-tcp", "check-command"],
+  "check-header": ["check-http"],
   "check-cacert": ["check-http"],
   "check-server-name": ["check-http"],
   "check-insecure": ["check-http"],
@@ -144,7 +147,7 @@ export function registerArgumentsOf(
       whenUnhealthy,
       replace: given.replace === true,
       healthInterval: positiveTimeOf("check-interval") ?? CHECK_INTERVAL_DEFAULT_MS,
-      ...(healthTimeout !== null && { healthTimeout }),
+      healthTimeout: healthTimeout ?? CHECK_TIMEOUT_DEFAULT_MS,
       healthFailures: countOf("check-failures"),
       healthSuccesses: countOf("check-successes"),
       ...(drain !== null && { drain }),

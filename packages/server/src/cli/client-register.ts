@@ -68,7 +68,7 @@ class RegisteredInstance implements AsyncDisposable {
     } = args;
     this.#args = args;
     this.#host = host;
-    this.#checks = checksOf(register.checks, addr);
+    this.#checks = checksOf(register, addr);
     checkRegistration(service, { ...register.instance, addr }, register.options);
     this.hasStarted = command.length === 0 || register.isStartedFirst;
   }
