@@ -86,6 +86,16 @@ describeEachServer(
       await eventually(async () => expect(await namesOf(who)).toBe("go"));
     });
 
+    test("a scheme with where calls only the instances with that metadata", async () => {
+      const client = await clients.connect();
+      registerGrpcResolver(client, { scheme: "canary", where: { track: "canary" } });
+      for (const track of ["stable", "canary"]) {
+        const instance = { addr: await serve(track), meta: { track } };
+        await client.services.register("catalog", instance, { drain: 0 });
+      }
+      expect(await namesOf(dial("canary:///catalog"))).toBe("canary");
+    });
+
     test("without an instance a call fails as unavailable, and the first instance to register is found", async () => {
       const client = await clients.connect();
       registerGrpcResolver(client, { scheme: "registry", balance: "pick_first" });

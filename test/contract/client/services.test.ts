@@ -46,6 +46,41 @@ describeEachServer(
       expect([me.state, await other.kv.count("catalog/")]).toEqual(["ended", 0]);
     });
 
+    test("a view with where follows only the instances whose metadata has these fields", async () => {
+      const { services } = await clients.connect();
+      const register = async (name: string, meta: Endpoint["meta"]) => {
+        const addr = await serve(name);
+        return await services.register("catalog", { addr, meta }, { drain: 0 });
+      };
+      const where = { version: "2", tenant: { id: 7, tags: ["a"] } };
+      const matching = { ...structuredClone(where), more: true };
+      for (const meta of [null, "2", ["2"], { version: "2" }, { ...where, version: 2 }])
+        await register("other", meta);
+      const first = await register("first", matching);
+      await using catalog = await services.use("catalog", { where });
+      where.tenant.id = 8; // The view has a copy.
+      const called = async () => (await catalog.fetch("/")).text();
+      expect([catalog.endpoints.length, await called()]).toEqual([1, "first"]);
+
+      await first.update({ meta: { version: "3" } });
+      await eventually(() => expect(catalog.endpoints).toEqual([]));
+      const none = { code: "NO_ENDPOINT", message: expect.stringContaining('{"version":"2",') };
+      await expect(called()).rejects.toMatchObject(none);
+      await expect(catalog.call(() => {})).rejects.toMatchObject(none);
+      await expect(catalog.ready({ timeout: 1 })).rejects.toMatchObject(none);
+      await first.update({ meta: matching });
+      await catalog.ready({ timeout: FOREVER });
+      expect(await called()).toBe("first");
+    });
+
+    test("a where that would not restrict the view as intended is refused", async () => {
+      const { services } = await clients.connect();
+      for (const where of [{ tenant: undefined }, null, "v2", ["v2"], new Map(), () => true]) {
+        const using = services.use("catalog", { where: where as never });
+        await expect(using).rejects.toThrow(/^where(\.tenant)? must be/);
+      }
+    });
+
     test("closing the client removes its instances immediately, without draining", async () => {
       const [client, other] = await Promise.all([clients.connect(), clients.connect()]);
       const me = await client.services.register("catalog", { addr: ADDR }, { drain: "1h" });

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { endpointOf, fieldsOf } from "@conclave/wire";
 import { jsonText, must, mustCount } from "../arguments.ts";
 import { ConclaveError } from "../errors.ts";
@@ -84,8 +85,29 @@ export function servicePrefix(service: string): string {
   return `${service}/`;
 }
 
-export function noEndpointError(service: string, cause?: unknown): ConclaveError {
-  const message = `no instance of ${JSON.stringify(service)} is registered`;
+/** The fields that the metadata of an instance must have. */
+export type Where = { readonly [name: string]: Json };
+
+/** @returns a copy. @throws TypeError, also for an undefined field: ignoring it could choose the instances of another tenant */
+export function checkedWhere(where: Where | undefined): Where | undefined {
+  if (where === undefined) return undefined;
+  const isPlain = Object.prototype.toString.call(where) === "[object Object]";
+  must(isPlain, "where", 'an object such as { version: "2" }', where);
+  const copy = ([name, value]: [string, Json]) => [
+    name,
+    JSON.parse(jsonText(value, `where.${name}`)),
+  ];
+  return Object.fromEntries(Object.entries(where).map(copy));
+}
+
+export function isMatch({ meta }: Endpoint, where: Where = {}): boolean {
+  const fields = fieldsOf(meta);
+  return Object.entries(where).every(([name, value]) => isDeepStrictEqual(fields[name], value));
+}
+
+export function noEndpointError(service: string, where?: Where, cause?: unknown): ConclaveError {
+  const which = where === undefined ? "" : ` with the metadata ${JSON.stringify(where)}`;
+  const message = `no instance of ${JSON.stringify(service)}${which} is registered`;
   return new ConclaveError("NO_ENDPOINT", "not-applied", message, { cause });
 }
 

@@ -1,6 +1,8 @@
-import { once } from "node:events";
+import { getEventListeners, once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { seededPrng, VirtualClock } from "@conclave/base";
 import { expect, onTestFinished, test } from "vitest";
 import { Balancer } from "./balancer.ts";
@@ -19,7 +21,7 @@ async function instance(weight: number) {
 }
 
 /** Sends a request, and waits until the first of two instances has it. */
-async function pendingFetch(options: FetchOptions) {
+async function pendingFetch(options: FetchOptions, onResponse = () => {}) {
   const clock = new VirtualClock();
   const [first, second] = await Promise.all([instance(1), instance(0)]);
   const balancer = new Balancer(
@@ -29,7 +31,10 @@ async function pendingFetch(options: FetchOptions) {
   const endpoints = [first.endpoint, second.endpoint];
   balancer.apply({ puts: new Map(endpoints.map((each) => [each.key, each])), deletes: new Set() });
   const result = fetchFrom("web", balancer, clock, "/", options).then(
-    (response) => response.text(),
+    (response) => {
+      onResponse();
+      return response.text();
+    },
     (error: unknown) => error,
   );
   const ejected = () => endpoints.map((endpoint) => balancer.isEjected(endpoint));
@@ -81,3 +86,35 @@ test.each([
     expect(ejected()).toEqual([isEjected, false]);
   },
 );
+
+function collectGarbage(): void {
+  setFlagsFromString("--expose-gc");
+  runInNewContext("gc")();
+}
+
+test("the caller's signal ends a body that is being read, also after a garbage collection", async () => {
+  const controller = new AbortController();
+  const reason = new Error("enough");
+  const abort = () => {
+    collectGarbage();
+    controller.abort(reason);
+  };
+  const { result, first } = await pendingFetch(
+    { signal: controller.signal },
+    () => void setImmediate(abort),
+  );
+  first.write("a part");
+  await Promise.all([once(first, "close"), expect(result).rejects.toBe(reason)]);
+});
+
+test("a finished request leaves no listener on the caller's signal", async () => {
+  const { signal } = new AbortController();
+  const { result, first } = await pendingFetch({ signal });
+  first.end("all");
+  expect(await result).toBe("all");
+  const listeners = () => {
+    collectGarbage();
+    return getEventListeners(signal, "abort");
+  };
+  await expect.poll(listeners, { timeout: 30_000, interval: 100 }).toEqual([]);
+});

@@ -5,7 +5,8 @@ import { must } from "../arguments.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Duration, timeoutMsOf } from "../limits.ts";
 import type { Balancer } from "./balancer.ts";
-import { type Endpoint, noEndpointError } from "./endpoint.ts";
+import { endBodyWith } from "./body-signal.ts";
+import { type Endpoint, noEndpointError, type Where } from "./endpoint.ts";
 import { isStream, type Sent, sendOnce } from "./send-once.ts";
 
 /** The options of the global `fetch`, and a timeout. */
@@ -38,6 +39,7 @@ export async function fetchFrom(
   clock: Clock,
   path: string,
   options: FetchOptions,
+  where?: Where,
 ): Promise<Response> {
   const { timeout, ...init } = options;
   const isWithin = typeof path === "string" && /^\/(?!\/)/.test(path);
@@ -55,7 +57,7 @@ export async function fetchFrom(
       if (attempts.isSafe && attempts.maybeStart()) timer = hedge(delayMs / 2);
     });
   limit.signal.throwIfAborted();
-  if (!attempts.maybeStart()) throw noEndpointError(service);
+  if (!attempts.maybeStart()) throw noEndpointError(service, where);
   let timer = Number.isFinite(timeoutMs) ? hedge(timeoutMs! / 2) : null;
   try {
     return await attempts.firstResponse(limit.signal);
@@ -92,15 +94,12 @@ class Attempts implements Disposable {
 
   /** Sends the request to another instance. @returns false if there is none, or the request cannot be sent again */
   maybeStart(): boolean {
-    const { body, signal } = this.#init;
-    if (this.#tried.size >= (isStream(body) ? 1 : ATTEMPTS_MAX)) return false;
+    if (this.#tried.size >= (isStream(this.#init.body) ? 1 : ATTEMPTS_MAX)) return false;
     const endpoint = this.#balancer.pick(this.#tried);
     if (endpoint === null) return false;
     this.#tried.add(endpoint.key);
     const cancel = new AbortController();
-    // The caller's signal also ends the body of the response; the timeout does not.
-    const signals = signal ? [cancel.signal, signal] : [cancel.signal];
-    const init = { ...this.#init, signal: AbortSignal.any(signals) };
+    const init = { ...this.#init, signal: cancel.signal };
     const url = urlOf(endpoint, this.#path);
     const result = sendOnce(url, init, this.isSafe).finally(this.#balancer.begin(endpoint));
     this.#pending.push({ endpoint, cancel, result });
@@ -126,7 +125,7 @@ class Attempts implements Disposable {
         this.#balancer.onSuccess(endpoint);
         for (const overtaken of this.#pending.slice(0, at))
           this.#balancer.onFailure(overtaken.endpoint);
-        return ended.response;
+        return this.#handOver(ended.attempt, ended.response);
       }
       this.#balancer.onFailure(endpoint);
       const isHarmless = this.isSafe || ("error" in ended && !ended.mayHaveArrived);
@@ -134,12 +133,18 @@ class Attempts implements Disposable {
         ended.attempt.cancel.abort();
         continue;
       }
-      if ("response" in ended) return ended.response;
+      if ("response" in ended) return this.#handOver(ended.attempt, ended.response);
       const { cause = ended.error } = ended.error as Error;
       const message = `${this.#service}: ${endpoint.addr} did not respond (${(cause as Error).message})`;
       const outcome = isHarmless ? "not-applied" : "unknown";
       throw new ConclaveError("UNAVAILABLE", outcome, message, { cause: ended.error });
     }
+  }
+
+  /** The caller's signal also ends the body of the response; the timeout does not. */
+  #handOver({ cancel }: Attempt, response: Response): Response {
+    if (this.#init.signal) endBodyWith(this.#init.signal, response, cancel);
+    return response;
   }
 
   #giveUp(limit: AbortSignal): ConclaveError {

@@ -1,6 +1,7 @@
 import { checkOptions, must, mustCount, type Rules } from "../arguments.ts";
 import { type Duration, durationMs, leaseTtlMs, timeoutMsOf } from "../limits.ts";
 import type { Session } from "../session/session.ts";
+import type { Json } from "./endpoint.ts";
 import type { HealthCheck, HealthCheckOptions } from "./health.ts";
 import { type PublishOptions, publishedDrainMs } from "./publish.ts";
 
@@ -164,6 +165,7 @@ export type Balance = "round-robin" | "random" | "p2c";
  * const stop = new AbortController();
  * await using catalog = await client.services.use("catalog", {
  *   balance: "round-robin",
+ *   where: { version: "2" },
  *   prefer: { zone: "a", min: 2 }, // use only this zone while at least two of its instances are up
  *   signal: stop.signal,
  *   onError: (error) => console.error("the list may be stale", error),
@@ -174,6 +176,11 @@ export type Balance = "round-robin" | "random" | "p2c";
 export interface UseOptions {
   /** The load-balancing policy. Default `"p2c"`. */
   readonly balance?: Balance;
+  /**
+   * Includes only instances whose `meta` has all these fields with equal values; `2` does not equal `"2"`. The view never falls back to
+   * other instances. Default: all instances.
+   */
+  readonly where?: { readonly [name: string]: Json };
   /** Uses only endpoints in this zone while at least `min` of them (default 1) are up and not reported as failing. Otherwise uses all zones. */
   readonly prefer?: { readonly zone: string; readonly min?: number };
   /** How long to wait for the first endpoint. Default: no wait, so the view may be empty. */
@@ -193,6 +200,7 @@ export interface BalancerOptions {
 
 const USE_RULES: Rules<UseOptions> = {
   balance: ["round-robin", "random", "p2c"],
+  where: 0,
   prefer: { zone: 0, min: 0 },
   wait: 0,
   onError: "function",

@@ -9,7 +9,15 @@ import { Mirror } from "../mirror/mirror.ts";
 import type { MirrorBatch } from "../mirror/mirror-state.ts";
 import { printed } from "../printed.ts";
 import { Balancer } from "./balancer.ts";
-import { decodeEndpoint, type Endpoint, noEndpointError, servicePrefix } from "./endpoint.ts";
+import {
+  checkedWhere,
+  decodeEndpoint,
+  type Endpoint,
+  isMatch,
+  noEndpointError,
+  servicePrefix,
+  type Where,
+} from "./endpoint.ts";
 import { EndpointList } from "./endpoint-list.ts";
 import { type FetchOptions, fetchFrom, isTimeout } from "./fetch.ts";
 import { type BalancerOptions, resolveBalancerOptions, type UseOptions } from "./options.ts";
@@ -33,6 +41,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   readonly #context: ClientContext;
   readonly #mirror: Mirror<Endpoint>;
   readonly #terms: BalancerOptions;
+  readonly #where: Where | undefined;
   /** Created on first use: many views are only read. */
   #createdBalancer: Balancer | null = null;
   readonly #list = new EndpointList();
@@ -43,6 +52,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     this.name = name;
     this.#context = context;
     this.#terms = resolveBalancerOptions(options);
+    this.#where = checkedWhere(options.where);
     const { signal, onError } = options;
     const prefix = servicePrefix(name);
     this.#mirror = new Mirror<Endpoint>(
@@ -99,7 +109,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    */
   pick(): Endpoint {
     const endpoint = this.#balancer.pick();
-    if (endpoint === null) throw noEndpointError(this.name);
+    if (endpoint === null) throw noEndpointError(this.name, this.#where);
     return endpoint;
   }
 
@@ -151,7 +161,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    */
   fetch(path: string, options: FetchOptions = {}): Promise<Response> {
     const { clock } = this.#context.runtime;
-    return fetchFrom(this.name, this.#balancer, clock, path, options);
+    return fetchFrom(this.name, this.#balancer, clock, path, options, this.#where);
   }
 
   /**
@@ -177,11 +187,11 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     try {
       for (;;) {
         const { done, value } = await orAborted(reader.next(), limit.signal);
-        if (done) throw this.failure ?? noEndpointError(this.name);
+        if (done) throw this.failure ?? noEndpointError(this.name, this.#where);
         if (value.length > 0) return;
       }
     } catch (error) {
-      throw hasCode(error, "TIMEOUT") ? noEndpointError(this.name, error) : error;
+      throw hasCode(error, "TIMEOUT") ? noEndpointError(this.name, this.#where, error) : error;
     } finally {
       void reader.return?.();
     }
@@ -222,7 +232,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   #refresh(all: MirrorBatch<Endpoint>): void {
     const batch = { puts: new Map(all.puts), deletes: new Set(all.deletes) };
     for (const [key, endpoint] of all.puts) {
-      if (isInstanceOf(this.name, endpoint)) continue;
+      if (isInstanceOf(this.name, endpoint) && isMatch(endpoint, this.#where)) continue;
       batch.puts.delete(key);
       batch.deletes.add(key);
     }

@@ -25,5 +25,15 @@ export function warnOfMistakes(service: string, addr: string): void {
     warn(
       `the address ${quoted} of ${name} means ${host}; write four decimal numbers without leading zeros`,
     );
+  } else if (isMalformed(addr)) {
+    const remedy = 'write HOST:PORT, with brackets around an IPv6 address, as in "[::1]:8080"';
+    warn(`${name} cannot be called at the address ${quoted}; ${remedy}`);
   }
+}
+
+/** Other schemes have forms of their own. */
+function isMalformed(addr: string): boolean {
+  if (/^(?!https?:)[a-z][\w+.-]*:\/|^unix/i.test(addr)) return false;
+  const url = addr.includes("://") ? addr : `http://${addr}`;
+  return !URL.canParse(url) || /^(undefined|null)(:|$)|:0$/.test(new URL(url).host);
 }

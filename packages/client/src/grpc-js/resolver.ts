@@ -1,12 +1,11 @@
 import { type ChannelOptions, experimental, type ServiceConfig, status } from "@grpc/grpc-js";
 import type { Client } from "../client.ts";
-import { type Endpoint, noEndpointError } from "../discovery/endpoint.ts";
+import { checkedWhere, type Endpoint, noEndpointError, type Where } from "../discovery/endpoint.ts";
 import {
   type BalancerOptions,
   resolveBalancerOptions,
   type UseOptions,
 } from "../discovery/options.ts";
-import type { Service } from "../discovery/service.ts";
 import { messageOf } from "../errors.ts";
 import { copiesOfGrpc } from "./grpc-copies.ts";
 import { POLICY_NAME, Policy, PolicyConfig, type ResolvedInstance } from "./policy.ts";
@@ -21,6 +20,7 @@ import { POLICY_NAME, Policy, PolicyConfig, type ResolvedInstance } from "./poli
  *
  * registerGrpcResolver(client, { scheme: "shop", balance: "pick_first" });
  * registerGrpcResolver(client, { scheme: "near", prefer: { zone: "a" } });
+ * registerGrpcResolver(client, { scheme: "canary", where: { track: "canary" } });
  * const channel = new GrpcClient("shop:///catalog", credentials.createInsecure());
  * channel.close();
  * ```
@@ -37,6 +37,8 @@ export interface GrpcResolverOptions {
   readonly balance?: "round_robin" | "pick_first" | null;
   /** The zone to prefer with `"round_robin"`; see {@link UseOptions.prefer}. */
   readonly prefer?: NonNullable<UseOptions["prefer"]>;
+  /** The metadata that instances must have; see {@link UseOptions.where}. Register one scheme for each choice. */
+  readonly where?: NonNullable<UseOptions["where"]>;
 }
 
 type Listener = experimental.ResolverListener;
@@ -80,12 +82,14 @@ interface ResolverSettings {
   readonly client: Client;
   readonly balance: GrpcResolverOptions["balance"];
   readonly rules: BalancerOptions;
+  readonly where: Where | undefined;
 }
 
 /** One channel's view of a service. grpc-js creates, starts and destroys it. */
 class ServiceResolver implements experimental.Resolver {
   readonly #client: Client;
   readonly #service: string;
+  readonly #where: Where | undefined;
   readonly #listener: Listener;
   readonly #config: ServiceConfig;
   /** Used while there are no instances: the policies of grpc-js would keep calling the last one. */
@@ -93,7 +97,7 @@ class ServiceResolver implements experimental.Resolver {
   #following: AbortController | null = null;
 
   constructor(
-    { client, balance, rules }: ResolverSettings,
+    { client, balance, rules, where }: ResolverSettings,
     service: string,
     listener: Listener,
     options: ChannelOptions,
@@ -103,6 +107,7 @@ class ServiceResolver implements experimental.Resolver {
       throw new TypeError("@grpc/grpc-js 1.14 or later is required");
     this.#client = client;
     this.#service = service;
+    this.#where = where;
     this.#listener = listener;
     const own = channelConfigOf(options);
     this.#emptyConfig = { ...own, loadBalancingConfig: [{ [POLICY_NAME]: rules }] };
@@ -139,7 +144,8 @@ class ServiceResolver implements experimental.Resolver {
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
-    const service: Service = await this.#client.services.use(this.#service, { signal });
+    const options = { signal, ...(this.#where && { where: this.#where }) };
+    const service = await this.#client.services.use(this.#service, options);
     for await (const endpoints of service) {
       if (signal.aborted) return;
       this.#update(endpoints);
@@ -150,7 +156,7 @@ class ServiceResolver implements experimental.Resolver {
     const { statusOrFromValue } = experimental;
     const found = callable(endpoints.flatMap((endpoint) => resolved(endpoint) ?? []));
     const config = found.length > 0 ? this.#config : this.#emptyConfig;
-    const note = found.length > 0 ? "" : noEndpointError(this.#service).message;
+    const note = found.length > 0 ? "" : noEndpointError(this.#service, this.#where).message;
     this.#listener(statusOrFromValue(found), {}, statusOrFromValue(config), note);
   }
 }
@@ -173,9 +179,10 @@ class ServiceResolver implements experimental.Resolver {
 export function registerGrpcResolver(client: Client, options: GrpcResolverOptions = {}): void {
   const { scheme = "etcd", balance, prefer } = options;
   const rules = resolveBalancerOptions({ balance: "round-robin", ...(prefer && { prefer }) });
+  const where = checkedWhere(options.where);
   class ClientResolver extends ServiceResolver {
     constructor(target: experimental.GrpcUri, listener: Listener, channelOptions: ChannelOptions) {
-      super({ client, balance, rules }, target.path, listener, channelOptions);
+      super({ client, balance, rules, where }, target.path, listener, channelOptions);
     }
 
     /** HTTP/2 needs a host name here, which a service name such as `orders/v2` is not. */
