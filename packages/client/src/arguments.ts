@@ -1,8 +1,8 @@
 import { nearestOf } from "@conclave/base";
 // Defined there because the fencing entry must not import the rest of the SDK.
-import { isPromise, mismatchMessage, must, shown } from "./fencing/must.ts";
+import { isPromise, mismatchMessage, must, mustHave, shown } from "./fencing/must.ts";
 
-export { isPromise, must, shown };
+export { isPromise, must, mustHave, shown };
 
 /** Like {@link must}, for a numeric argument. @throws RangeError if it is a number, but an invalid one */
 export function mustCount(isValid: boolean, name: string, expected: string, given: unknown): void {

@@ -104,7 +104,7 @@ export function closingError(): ConclaveError {
 export async function waitAtMost(
   clock: Clock,
   limitMs: number,
-  work: Promise<void>,
+  work: Promise<unknown>,
 ): Promise<void> {
   const expired = deferred<void>();
   const timer = clock.setTimer(limitMs, () => expired.resolve());

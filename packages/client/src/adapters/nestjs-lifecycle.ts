@@ -1,5 +1,5 @@
-import { pause } from "../abort.ts";
 import { type Client, connect } from "../client.ts";
+import { waitAtMost } from "../lifecycle.ts";
 import { type Duration, durationMs } from "../limits.ts";
 import type { ConnectOptions } from "../options.ts";
 import {
@@ -110,10 +110,8 @@ export class ClientLifecycle implements Application {
   async onModuleDestroy(): Promise<void> {
     const { clock } = this.client.context.runtime;
     const deadlineMs = clock.nowMs() + this.#graceMs;
-    const stopped = new AbortController();
     const stops = this.#started.splice(0).map((started) => started.stop());
-    void Promise.allSettled(stops).then(() => stopped.abort());
-    await pause(clock, this.#graceMs, stopped.signal).catch(() => {});
+    await waitAtMost(clock, this.#graceMs, Promise.allSettled(stops));
     this.#graceMs = Math.max(0, deadlineMs - clock.nowMs());
   }
 

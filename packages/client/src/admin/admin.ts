@@ -11,7 +11,7 @@ import { must, mustCount } from "../arguments.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../limits.ts";
 import { printed } from "../printed.ts";
 import type { Transport } from "../transport/transport.ts";
-import { checkMemberId, checkPeerUrls, withRemedy } from "./refusal.ts";
+import { type Call, callOn, checkMemberId, checkPeerUrls, withRemedy } from "./refusal.ts";
 import { readSnapshotBytes, saveSnapshotBytes } from "./snapshot-bytes.ts";
 
 /** A member of the cluster. */
@@ -79,10 +79,12 @@ export interface Alarm {
  */
 export class Admin {
   readonly #transport: Transport;
+  readonly #call: Call;
 
   /** @internal */
   constructor(transport: Transport) {
     this.#transport = transport;
+    this.#call = callOn(transport);
   }
 
   /**
@@ -96,11 +98,11 @@ export class Admin {
    * ```
    */
   async members(options: CallOptions = {}): Promise<readonly ClusterMember[]> {
-    const { members } = await this.#transport.call(
+    const { members } = await this.#call(
       Cluster.MemberList,
       { linearizable: true },
       "read",
-      limitsOf(options),
+      options,
     );
     return members.map(memberFrom);
   }
@@ -133,9 +135,7 @@ export class Admin {
   /** Removes a member from the cluster. @throws ConclaveError FAILED_PRECONDITION if too few members would remain */
   async removeMember(id: bigint, options: CallOptions = {}): Promise<void> {
     checkMemberId(id);
-    const limits = limitsOf(options);
-    const removing = this.#transport.call(Cluster.MemberRemove, { ID: id }, "once", limits);
-    await withRemedy(removing, { member: id });
+    await this.#call(Cluster.MemberRemove, { ID: id }, "once", options, { member: id });
   }
 
   /**
@@ -159,17 +159,13 @@ export class Admin {
     checkMemberId(id);
     checkPeerUrls(peerUrls);
     const request = { ID: id, peerURLs: peerUrls };
-    const limits = limitsOf(options);
-    const updating = this.#transport.call(Cluster.MemberUpdate, request, "idempotent", limits);
-    await withRemedy(updating, { member: id });
+    await this.#call(Cluster.MemberUpdate, request, "idempotent", options, { member: id });
   }
 
   /** Promotes a learner to a voting member. @throws ConclaveError FAILED_PRECONDITION if the learner has not caught up yet */
   async promoteMember(id: bigint, options: CallOptions = {}): Promise<void> {
     checkMemberId(id);
-    const limits = limitsOf(options);
-    const promoting = this.#transport.call(Cluster.MemberPromote, { ID: id }, "once", limits);
-    await withRemedy(promoting, { member: id });
+    await this.#call(Cluster.MemberPromote, { ID: id }, "once", options, { member: id });
   }
 
   /**
@@ -186,7 +182,7 @@ export class Admin {
    * ```
    */
   async status(options: CallOptions = {}): Promise<MemberStatus> {
-    const status = await this.#transport.call(Maintenance.Status, {}, "read", limitsOf(options));
+    const status = await this.#call(Maintenance.Status, {}, "read", options);
     return printed({
       id: status.header?.memberId ?? 0n,
       clusterId: status.header?.clusterId ?? 0n,
@@ -215,12 +211,7 @@ export class Admin {
    */
   async alarms(options: CallOptions = {}): Promise<readonly Alarm[]> {
     const request = { action: AlarmAction.GET };
-    const { alarms } = await this.#transport.call(
-      Maintenance.Alarm,
-      request,
-      "read",
-      limitsOf(options),
-    );
+    const { alarms } = await this.#call(Maintenance.Alarm, request, "read", options);
     return alarms.map(({ memberID, alarm }) =>
       printed({ memberId: memberID, kind: alarm === AlarmType.CORRUPT ? "CORRUPT" : "NOSPACE" }),
     );
@@ -247,7 +238,7 @@ export class Admin {
       memberID: memberId,
       alarm: AlarmType[kind],
     };
-    await this.#transport.call(Maintenance.Alarm, request, "idempotent", limitsOf(options));
+    await this.#call(Maintenance.Alarm, request, "idempotent", options);
   }
 
   /**
@@ -257,7 +248,7 @@ export class Admin {
    * enough free disk space; UNAVAILABLE, CANCELLED
    */
   async defragment(options: CallOptions = {}): Promise<void> {
-    await this.#transport.call(Maintenance.Defragment, {}, "once", limitsOf(options));
+    await this.#call(Maintenance.Defragment, {}, "once", options);
   }
 
   /**
@@ -283,12 +274,7 @@ export class Admin {
     options: CallOptions = {},
   ): Promise<{ readonly hash: number; readonly compactRevision: number }> {
     mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
-    const answer = await this.#transport.call(
-      Maintenance.HashKV,
-      { revision },
-      "read",
-      limitsOf(options),
-    );
+    const answer = await this.#call(Maintenance.HashKV, { revision }, "read", options);
     return { hash: answer.hash, compactRevision: answer.compactRevision };
   }
 
@@ -312,9 +298,7 @@ export class Admin {
   async moveLeader(targetId: bigint, options: CallOptions = {}): Promise<void> {
     checkMemberId(targetId, "targetId");
     const request = { targetID: targetId };
-    const limits = limitsOf(options);
-    const moving = this.#transport.call(Maintenance.MoveLeader, request, "once", limits);
-    await withRemedy(moving, { member: targetId });
+    await this.#call(Maintenance.MoveLeader, request, "once", options, { member: targetId });
   }
 
   /**
@@ -326,7 +310,7 @@ export class Admin {
    * ```
    */
   async hash(options: CallOptions = {}): Promise<number> {
-    return (await this.#transport.call(Maintenance.Hash, {}, "read", limitsOf(options))).hash;
+    return (await this.#call(Maintenance.Hash, {}, "read", options)).hash;
   }
 
   /**
@@ -354,9 +338,7 @@ export class Admin {
     must(typeof version === "string", "version", 'a string such as "3.5.0"', version);
     const request = { action: DOWNGRADE[action], version };
     const effect = action === "validate" ? "read" : "idempotent";
-    const limits = limitsOf(options);
-    const asking = this.#transport.call(Maintenance.Downgrade, request, effect, limits);
-    return (await withRemedy(asking)).version;
+    return (await this.#call(Maintenance.Downgrade, request, effect, options)).version;
   }
 
   /**

@@ -1,6 +1,10 @@
+import type { MethodDescriptor } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { must } from "../arguments.ts";
 import { ConclaveError } from "../errors.ts";
+import { type CallOptions, limitsOf } from "../limits.ts";
+import type { Effect } from "../transport/status-errors.ts";
+import type { Transport } from "../transport/transport.ts";
 
 /** The user, role or member that a request refers to. */
 interface Named {
@@ -57,6 +61,20 @@ const REMEDIES = new Map<string, string | ((named: Named) => string)>([
     "another member uses one of these URLs; find it with members(), and remove it with removeMember()",
   ],
 ]);
+
+/** Validates the options of an administrative request, and sends it {@link withRemedy}. */
+export type Call = <Request, Response, RequestInit, ResponseInit>(
+  method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
+  request: RequestInit,
+  effect: Effect,
+  options: CallOptions,
+  named?: Named,
+) => Promise<Response>;
+
+export function callOn(transport: Transport): Call {
+  return (method, request, effect, options, named) =>
+    withRemedy(transport.call(method, request, effect, limitsOf(options)), named);
+}
 
 /** Settles as `calling` does, but adds the subject and a remedy to known errors. */
 export async function withRemedy<Result>(

@@ -1,12 +1,11 @@
 import { createHash } from "node:crypto";
 import { open, rename, rm } from "node:fs/promises";
-import { type Deferred, deferred } from "@conclave/base";
 import { type BackupEndInit, Maintenance, type SnapshotResponse } from "@conclave/wire";
 import { endedBy, onAbort } from "../abort.ts";
+import { AsyncReader } from "../async-reader.ts";
 import { ConclaveError } from "../errors.ts";
 import type { MessageHandler } from "../transport/message-stream.ts";
-import type { Transport } from "../transport/transport.ts";
-import { mayRetry } from "../transport/transport.ts";
+import { mayRetry, type Transport } from "../transport/transport.ts";
 
 /** Chunks that are buffered before the stream is paused. Count; etcd's chunks are 32 KiB. */
 const CHUNKS_HELD_MAX = 16;
@@ -39,42 +38,34 @@ async function* readStream(
   since?: BackupEndInit,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const chunks: Uint8Array[] = [];
-  let over: { readonly error: ConclaveError | null } | null = null;
-  let changed: Deferred<void> = deferred();
-  const end = (error: ConclaveError | null) => {
-    over ??= { error };
-    changed.resolve();
+  const take = () => {
+    const value = chunks.shift();
+    if (value === undefined) return null;
+    if (chunks.length === 0) stream.resume();
+    return { value };
   };
+  const reader = new AsyncReader(take, () => {});
   const handler: MessageHandler<SnapshotResponse> = {
     onMessage: ({ blob }) => {
       chunks.push(blob);
       if (chunks.length >= CHUNKS_HELD_MAX) stream.pause();
-      changed.resolve();
+      reader.wake();
     },
-    onEnd: end,
-    onDone: () => end(null),
+    onEnd: (error) => reader.end(error),
+    onDone: () => reader.end(null),
     onNewToken: () => {}, // A new stream would start from the beginning.
   };
   // A backup matters most when the cluster has lost its quorum.
   const stream = transport.stream(Maintenance.Snapshot, handler, { needsLeader: false });
-  const stopListening = onAbort(signal, () => end(endedBy(signal!, "not-applied")));
+  const stopListening = onAbort(signal, () => reader.end(null));
   stream.send(since === undefined ? {} : { since });
   stream.halfClose();
   try {
-    for (;;) {
+    for await (const chunk of reader) {
       signal?.throwIfAborted();
-      const chunk = chunks.shift();
-      if (chunk !== undefined) {
-        if (chunks.length === 0) stream.resume();
-        yield chunk;
-        continue;
-      }
-      const { error } = over ?? { error: undefined };
-      if (error === null) return;
-      if (error !== undefined) throw error;
-      changed = deferred();
-      await changed.promise;
+      yield chunk;
     }
+    signal?.throwIfAborted();
   } catch (error) {
     throw signal?.aborted ? endedBy(signal, "not-applied") : error;
   } finally {

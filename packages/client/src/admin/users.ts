@@ -1,10 +1,10 @@
 import { Auth, Limits, PermissionType, type Permission as WirePermission } from "@conclave/wire";
 import { checkOptions, must, mustCount, nameOf, type Rules } from "../arguments.ts";
 import type { Namespace, Target } from "../kv/keys.ts";
-import { type CallOptions, limitsOf } from "../limits.ts";
+import type { CallOptions } from "../limits.ts";
 import { printed } from "../printed.ts";
 import type { Transport } from "../transport/transport.ts";
-import { withRemedy } from "./refusal.ts";
+import { type Call, callOn } from "./refusal.ts";
 
 /** The authentication status of the cluster. */
 export interface AuthState {
@@ -76,12 +76,12 @@ const TYPE_OF_KIND = {
  * ```
  */
 export class Users {
-  readonly #transport: Transport;
+  readonly #call: Call;
   readonly #namespace: Namespace;
 
   /** @internal */
   constructor(transport: Transport, namespace: Namespace) {
-    this.#transport = transport;
+    this.#call = callOn(transport);
     this.#namespace = namespace;
   }
 
@@ -100,7 +100,7 @@ export class Users {
    * ```
    */
   async enableAuth(options: CallOptions = {}): Promise<void> {
-    await withRemedy(this.#transport.call(Auth.AuthEnable, {}, "idempotent", limitsOf(options)));
+    await this.#call(Auth.AuthEnable, {}, "idempotent", options);
   }
 
   /**
@@ -119,7 +119,7 @@ export class Users {
    * ```
    */
   async disableAuth(options: CallOptions = {}): Promise<void> {
-    await this.#transport.call(Auth.AuthDisable, {}, "idempotent", limitsOf(options));
+    await this.#call(Auth.AuthDisable, {}, "idempotent", options);
   }
 
   /**
@@ -138,7 +138,7 @@ export class Users {
    * ```
    */
   async authState(options: CallOptions = {}): Promise<AuthState> {
-    const answer = await this.#transport.call(Auth.AuthStatus, {}, "read", limitsOf(options));
+    const answer = await this.#call(Auth.AuthStatus, {}, "read", options);
     return { isEnabled: answer.enabled, revision: answer.authRevision };
   }
 
@@ -159,8 +159,7 @@ export class Users {
       password: password ?? "",
       options: { noPassword: password === null },
     };
-    const adding = this.#transport.call(Auth.UserAdd, request, "once", limitsOf(options));
-    await withRemedy(adding, { user });
+    await this.#call(Auth.UserAdd, request, "once", options, { user });
   }
 
   /**
@@ -175,16 +174,13 @@ export class Users {
    */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
     const user = nameOf(name);
-    const limits = limitsOf(options);
-    const removing = this.#transport.call(Auth.UserDelete, { name: user }, "once", limits);
-    await withRemedy(removing, { user });
+    await this.#call(Auth.UserDelete, { name: user }, "once", options, { user });
   }
 
   /** Lists the roles of a user. @throws ConclaveError FAILED_PRECONDITION if the user does not exist */
   async rolesOf(name: string, options: CallOptions = {}): Promise<readonly string[]> {
     const user = nameOf(name);
-    const asking = this.#transport.call(Auth.UserGet, { name: user }, "read", limitsOf(options));
-    return (await withRemedy(asking, { user })).roles;
+    return (await this.#call(Auth.UserGet, { name: user }, "read", options, { user })).roles;
   }
 
   /**
@@ -192,7 +188,7 @@ export class Users {
    * @throws ConclaveError PERMISSION_DENIED if authentication is enabled and the user lacks permission
    */
   async list(options: CallOptions = {}): Promise<readonly string[]> {
-    return (await this.#transport.call(Auth.UserList, {}, "read", limitsOf(options))).users;
+    return (await this.#call(Auth.UserList, {}, "read", options)).users;
   }
 
   /**
@@ -208,9 +204,7 @@ export class Users {
     const user = nameOf(name);
     checkPassword(password);
     const request = { name: user, password };
-    const limits = limitsOf(options);
-    const changing = this.#transport.call(Auth.UserChangePassword, request, "idempotent", limits);
-    await withRemedy(changing, { user });
+    await this.#call(Auth.UserChangePassword, request, "idempotent", options, { user });
   }
 
   /**
@@ -241,13 +235,7 @@ export class Users {
       mustCount(isValid, limit, "a positive integer or null", value);
       limits[limit] = value ?? -1;
     }
-    const setting = this.#transport.call(
-      Limits.SetLimits,
-      { user, limits },
-      "idempotent",
-      limitsOf(options),
-    );
-    await withRemedy(setting, { user });
+    await this.#call(Limits.SetLimits, { user, limits }, "idempotent", options, { user });
   }
 
   /**
@@ -256,8 +244,13 @@ export class Users {
    */
   async usageOf(name: string, options: CallOptions = {}): Promise<UserUsage | null> {
     const user = nameOf(name);
-    const asking = this.#transport.call(Limits.GetLimits, { user }, "read", limitsOf(options));
-    const { limits, usage, historyBytes } = await withRemedy(asking, { user });
+    const { limits, usage, historyBytes } = await this.#call(
+      Limits.GetLimits,
+      { user },
+      "read",
+      options,
+      { user },
+    );
     if (limits === null || usage === null) return null;
     const entries = Object.entries(limits).map(([limit, value]) => [limit, value || null]);
     return { ...usage, historyBytes, limits: Object.fromEntries(entries) };
@@ -269,8 +262,7 @@ export class Users {
    */
   async grantRole(user: string, role: string, options: CallOptions = {}): Promise<void> {
     const named = { user: nameOf(user, "user"), role: nameOf(role, "role") };
-    const granting = this.#transport.call(Auth.UserGrantRole, named, "once", limitsOf(options));
-    await withRemedy(granting, named);
+    await this.#call(Auth.UserGrantRole, named, "once", options, named);
   }
 
   /**
@@ -288,15 +280,13 @@ export class Users {
   async revokeRole(user: string, role: string, options: CallOptions = {}): Promise<void> {
     const named = { user: nameOf(user, "user"), role: nameOf(role, "role") };
     const request = { name: named.user, role: named.role };
-    const revoking = this.#transport.call(Auth.UserRevokeRole, request, "once", limitsOf(options));
-    await withRemedy(revoking, named);
+    await this.#call(Auth.UserRevokeRole, request, "once", options, named);
   }
 
   /** Adds a role without any permissions. @throws ConclaveError FAILED_PRECONDITION if the role already exists */
   async addRole(name: string, options: CallOptions = {}): Promise<void> {
     const role = nameOf(name);
-    const adding = this.#transport.call(Auth.RoleAdd, { name: role }, "once", limitsOf(options));
-    await withRemedy(adding, { role });
+    await this.#call(Auth.RoleAdd, { name: role }, "once", options, { role });
   }
 
   /**
@@ -311,8 +301,7 @@ export class Users {
    */
   async removeRole(role: string, options: CallOptions = {}): Promise<void> {
     const named = { role: nameOf(role, "role") };
-    const removing = this.#transport.call(Auth.RoleDelete, named, "once", limitsOf(options));
-    await withRemedy(removing, named);
+    await this.#call(Auth.RoleDelete, named, "once", options, named);
   }
 
   /**
@@ -330,8 +319,7 @@ export class Users {
    */
   async permissionsOf(role: string, options: CallOptions = {}): Promise<readonly Permission[]> {
     const named = { role: nameOf(role, "role") };
-    const asking = this.#transport.call(Auth.RoleGet, named, "read", limitsOf(options));
-    return (await withRemedy(asking, named)).perm.map(permissionFrom);
+    return (await this.#call(Auth.RoleGet, named, "read", options, named)).perm.map(permissionFrom);
   }
 
   /**
@@ -339,7 +327,7 @@ export class Users {
    * @throws ConclaveError PERMISSION_DENIED if authentication is enabled and the user lacks permission
    */
   async listRoles(options: CallOptions = {}): Promise<readonly string[]> {
-    return (await this.#transport.call(Auth.RoleList, {}, "read", limitsOf(options))).roles;
+    return (await this.#call(Auth.RoleList, {}, "read", options)).roles;
   }
 
   /**
@@ -356,9 +344,7 @@ export class Users {
     must(permType !== undefined, "kind", '"read", "write" or "readwrite"', kind);
     const perm = { permType, ...this.#namespace.rangeOf(target) };
     const request = { name: nameOf(role, "role"), perm };
-    const limits = limitsOf(options);
-    const granting = this.#transport.call(Auth.RoleGrantPermission, request, "idempotent", limits);
-    await withRemedy(granting, { role });
+    await this.#call(Auth.RoleGrantPermission, request, "idempotent", options, { role });
   }
 
   /**
@@ -374,9 +360,7 @@ export class Users {
    */
   async revokePermission(role: string, target: Target, options: CallOptions = {}): Promise<void> {
     const request = { role: nameOf(role, "role"), ...this.#namespace.rangeOf(target) };
-    const limits = limitsOf(options);
-    const revoking = this.#transport.call(Auth.RoleRevokePermission, request, "once", limits);
-    await withRemedy(revoking, { role });
+    await this.#call(Auth.RoleRevokePermission, request, "once", options, { role });
   }
 }
 

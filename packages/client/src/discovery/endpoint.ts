@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { endpointOf, fieldsOf } from "@conclave/wire";
-import { jsonText, must, mustCount } from "../arguments.ts";
+import { jsonText, must, mustCount, mustHave } from "../arguments.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 
@@ -64,12 +64,7 @@ export interface Endpoint {
 
 /** @throws TypeError, RangeError */
 export function checkedInstance(instance: Instance): Instance {
-  must(
-    typeof instance === "object" && instance !== null,
-    "instance",
-    "an object with addr",
-    instance,
-  );
+  mustHave(instance, "instance", "addr");
   const { addr, weight = 1, zone } = instance;
   must(typeof addr === "string" && addr !== "", "addr", 'a string such as "10.0.0.5:8080"', addr);
   mustCount(Number.isFinite(weight) && weight >= 0, "weight", "at least 0", weight);

@@ -29,3 +29,8 @@ export function must(
 ): asserts isValid {
   if (!isValid) throw new TypeError(mismatchMessage(name, expected, given));
 }
+
+/** Like {@link must}, for an argument that has to be an object with these fields. */
+export function mustHave(given: unknown, name: string, fields: string): void {
+  must(typeof given === "object" && given !== null, name, `an object with ${fields}`, given);
+}

@@ -1,5 +1,5 @@
 import { type FenceToken, fenceRevision, StaleFenceError } from "./fence-token.ts";
-import { must } from "./must.ts";
+import { must, mustHave } from "./must.ts";
 
 /** The SQL dialect. It determines the quoting of identifiers, and the placeholders: `$1` for postgres, `?` for mysql and sqlite. */
 export type SqlDialect = "postgres" | "mysql" | "sqlite";
@@ -92,12 +92,7 @@ export interface SqlFence {
  * ```
  */
 export function sqlFence(target: SqlFenceColumn, token: FenceToken): SqlFence {
-  must(
-    typeof target === "object" && target !== null,
-    "target",
-    "an object with dialect, table and column",
-    target,
-  );
+  mustHave(target, "target", "dialect, table and column");
   const { dialect, table, column = "fence" } = target;
   must(DIALECTS.includes(dialect), "target.dialect", DIALECTS.join(", "), dialect);
   must(typeof column === "string", "target.column", "a string", column);

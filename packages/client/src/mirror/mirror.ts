@@ -1,12 +1,13 @@
 import { type Deferred, deferred } from "@conclave/base";
 import { KV, type RangeResponse } from "@conclave/wire";
-import { endedBy, onAbort, orAborted, pause } from "../abort.ts";
+import { endedBy, onAbort, orAborted } from "../abort.ts";
 import { checkOptions, mustCount, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type KeyRange, keptRange, type Target, textOf } from "../kv/keys.ts";
 import { decoderOf, type ValueCodec } from "../kv/value-codec.ts";
+import { waitAtMost } from "../lifecycle.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { printed } from "../printed.ts";
 import { Backoff, isKind } from "../retry.ts";
@@ -251,7 +252,9 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
       if (this.revision >= revision) return;
       if (this.#over !== null) throw this.#over.error ?? disposedError();
       limit.signal.throwIfAborted();
-      await this.#advance(patience.nextDelayMs(), limit.signal);
+      // A revision that changes no key in the range produces no event.
+      const event = waitAtMost(runtime.clock, patience.nextDelayMs(), this.#advanced.promise);
+      await orAborted(event, limit.signal);
       if (this.revision >= revision || this.#over !== null) continue;
       this.#confirming ??= this.#confirm().finally(() => {
         this.#confirming = null;
@@ -329,19 +332,6 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   #wake(): void {
     this.#advanced.resolve();
     this.#advanced = deferred();
-  }
-
-  /** Waits a limited time for the next event, because a revision that changes no key in the range produces none. */
-  async #advance(delayMs: number, signal: AbortSignal): Promise<void> {
-    const patience = new AbortController();
-    const stop = onAbort(signal, () => patience.abort(signal.reason));
-    try {
-      const waiting = pause(this.#context.runtime.clock, delayMs, patience.signal);
-      await Promise.race([this.#advanced.promise, waiting]);
-    } finally {
-      stop();
-      patience.abort();
-    }
   }
 
   /**

@@ -1,4 +1,4 @@
-import { checkOptions, must, mustCount, nameOf, type Rules } from "../arguments.ts";
+import { checkOptions, must, mustCount, mustHave, nameOf, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { type Duration, durationMs, timeoutMsOf } from "../limits.ts";
 import { isOutage } from "../retry.ts";
@@ -114,12 +114,7 @@ export function limiterOf(
   options: LimiterOptions,
 ): Limiter {
   const name = nameOf(givenName);
-  must(
-    typeof options === "object" && options !== null,
-    "options",
-    "an object with rate and per",
-    options,
-  );
+  mustHave(options, "options", "rate and per");
   checkOptions(options, RULES);
   const { rate, unavailable = "throw", exact = false } = options;
   mustCount(Number.isSafeInteger(rate) && rate >= 1, "rate", "a positive integer", rate);

@@ -3,7 +3,7 @@ import type { ClientContext } from "../context.ts";
 import { ConclaveError, hasCode } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { type Op, op } from "../kv/op.ts";
+import { type Op, op, type RangeResult } from "../kv/op.ts";
 import { PendingReleases } from "../ownership/cleanup.ts";
 import { retry } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
@@ -122,7 +122,7 @@ export async function confirm(
     .else(...refresh)
     .commitAs("read", { signal });
   if (succeeded) return { kind: "committed", revision };
-  return { kind: "conflict", now: snapshotOf(reads, refresh, revision, results) };
+  return { kind: "conflict", now: reads.refreshed(revision, results) };
 }
 
 /** One commit that writes a nonce to its marker. */
@@ -153,7 +153,7 @@ class MarkedCommit {
     const [own, ...fresh] = results;
     // If another client has written or deleted the marker, the next attempt takes a new one.
     if ((own?.modRevision ?? 0) === marker.modRevision) this.#giveBack();
-    return { kind: "conflict", now: snapshotOf(reads, refresh, revision, fresh) };
+    return { kind: "conflict", now: reads.refreshed(revision, fresh) };
   }
 
   /** Handles a commit that was not applied. If the session's lease is gone, the next attempt uses a new session. */
@@ -237,18 +237,9 @@ class MarkedCommit {
 }
 
 /** The reads that refresh the read set if a condition fails; none if they would not fit into the request. */
-function refreshOps(reads: ReadSet, opsMax: number): readonly Op<readonly KeyValue[]>[] {
+function refreshOps(reads: ReadSet, opsMax: number): readonly Op<RangeResult>[] {
   const ops = reads.refresh();
   return ops.length <= opsMax ? ops : [];
-}
-
-function snapshotOf(
-  reads: ReadSet,
-  refresh: readonly Op<readonly KeyValue[]>[],
-  revision: number,
-  results: readonly (readonly KeyValue[])[],
-): Snapshot | null {
-  return refresh.length === 0 ? null : reads.refreshed(revision, results);
 }
 
 function assertFits({ conditions, writes, opsMax }: CommitRequest): void {

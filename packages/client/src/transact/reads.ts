@@ -2,7 +2,7 @@ import { type ByteString, bytesOf } from "@conclave/base";
 import type { ClientContext } from "../context.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { type Op, op } from "../kv/op.ts";
+import { type Op, op, type RangeResult } from "../kv/op.ts";
 import type { Encoded } from "../kv/value-codec.ts";
 
 /** A pair that a transaction has read. */
@@ -115,18 +115,21 @@ export class ReadSet {
   }
 
   /** Operations that read all keys and ranges again. */
-  refresh(): Op<readonly KeyValue[]>[] {
+  refresh(): Op<RangeResult>[] {
     const keys = [...this.pairs.keys()].map((key) => op.getAll({ key: bytesOf(key) }));
     const ranges = [...this.ranges.keys()].map((prefix) => op.getAll({ prefix }));
-    return [...keys, ...ranges].map(itemsOf);
+    return [...keys, ...ranges];
   }
 
-  /** Builds a snapshot from the results of {@link refresh}. */
-  refreshed(revision: number, results: readonly (readonly KeyValue[])[]): Snapshot {
+  /** Builds a snapshot from the results of {@link refresh}; null if there are none. */
+  refreshed(revision: number, results: readonly RangeResult[]): Snapshot | null {
+    if (results.length === 0) return null;
     const keys = [...this.pairs.keys()];
-    const pairs = new Map(keys.map((key, at) => [key, results[at]?.[0] ?? null]));
+    const pairs = new Map(keys.map((key, at) => [key, results[at]?.items[0] ?? null]));
     const prefixes = [...this.ranges.keys()];
-    const ranges = new Map(prefixes.map((prefix, at) => [prefix, results[keys.length + at] ?? []]));
+    const ranges = new Map(
+      prefixes.map((prefix, at) => [prefix, results[keys.length + at]?.items ?? []]),
+    );
     return { revision, pairs, ranges };
   }
 
@@ -138,12 +141,4 @@ export class ReadSet {
     }
     return null;
   }
-}
-
-function itemsOf(ranged: ReturnType<typeof op.getAll>): Op<readonly KeyValue[]> {
-  return {
-    isRead: true,
-    request: ranged.request,
-    result: (namespace, response, revision) => ranged.result(namespace, response, revision).items,
-  };
 }
