@@ -97,6 +97,15 @@ module.exports = {
       from: { path: "^packages/rpc/src", pathNot: "(\\.test|http2/route|client/names)\\.ts$" },
       to: { dependencyTypes: ["core"], pathNot: "^(node:)?(net|tls)$" },
     },
+    {
+      name: "lock-protocol-knows-no-layer",
+      severity: "error",
+      from: { path: "^packages/client/src/ownership/mutex\\.ts$" },
+      to: {
+        path: "/ownership/",
+        pathNot: "/(cleanup|entry|entry-nonces|entry-requests|order)\\.ts$",
+      },
+    },
     { name: "not-resolvable", severity: "error", from: {}, to: { couldNotResolve: true } },
     ...onlyDown,
     ...pure,

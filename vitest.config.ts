@@ -42,7 +42,7 @@ function notPassedInQuickSuite(): RegExp {
   return new RegExp(`^(?!(?:${literals.join("|")})$)`);
 }
 
-function optionsOf({ name, workers, isIsolated }: Suite): TestUserConfig {
+function optionsOf({ name, workers, isIsolated, env }: Suite): TestUserConfig {
   return {
     maxWorkers: workers,
     isolate: isIsolated,
@@ -55,7 +55,9 @@ function optionsOf({ name, workers, isIsolated }: Suite): TestUserConfig {
       "default",
       ["./scripts/test-summary.mjs", isPlanted ? {} : { record: recordOf(name) }],
     ],
-    ...(name === "quick" && { globalSetup: [PAUSES, "./test/support/quick-servers.ts"] }),
+    ...((name === "quick" || env?.CONCLAVE_QUICK) && {
+      globalSetup: [PAUSES, "./test/support/quick-servers.ts"],
+    }),
     ...(name === "contract" && { testNamePattern: notPassedInQuickSuite() }),
   };
 }
@@ -117,6 +119,7 @@ export default defineConfig(({ mode }) => {
         CONCLAVE_DEFAULT_SEED: "1",
         ...(mode === "quick" && { CONCLAVE_QUICK: "1" }),
         ...(mode === "full" && { CONCLAVE_FULL: "1" }),
+        ...suite?.env,
       },
       globalSetup: mode === "simulation" ? [] : [PAUSES],
       setupFiles: ["./test/support/setup.ts"],

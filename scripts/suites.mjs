@@ -11,6 +11,7 @@ import { root } from "./commands.mjs";
  * @property {readonly string[]} exclude
  * @property {number} workers files that run concurrently, chosen for two cores
  * @property {boolean} isIsolated whether each file gets a new process, which costs a second or two of CPU time
+ * @property {Readonly<Record<string, string>>} [env] variables for its tests
  * @property {number} minutesMax after which the suite is considered hung
  */
 
@@ -56,6 +57,9 @@ const HEAVY = testsIn([
   ...["test/compat/differential", "test/compat/published"],
 ]);
 
+/** Locks then confirm every grant after a wait with a read. See packages/client/src/ownership/shortcuts.ts. */
+const NO_SHORTCUTS = { CONCLAVE_LOCK_SHORTCUTS: "off" };
+
 /** @type {readonly Suite[]} */
 export const SUITES = [
   {
@@ -84,6 +88,20 @@ export const SUITES = [
     workers: 2,
     isIsolated: false,
     minutesMax: 15,
+  },
+  {
+    name: "no-shortcuts",
+    group: "ci",
+    include: [
+      "test/contract/client/{locks,lock-requests,lock-compaction,election}.test.ts",
+      "test/contract/client/failure-modes/{04,10,16}-*.test.ts",
+      "test/simulation/client/background-release.test.ts",
+    ],
+    exclude: [],
+    env: { ...NO_SHORTCUTS, CONCLAVE_QUICK: "1" },
+    workers: 1,
+    isIsolated: false,
+    minutesMax: 5,
   },
   {
     name: "processes",
@@ -117,6 +135,16 @@ export const SUITES = [
     exclude: FULL_PROCESSES,
     workers: 2,
     isIsolated: true,
+    minutesMax: 30,
+  },
+  {
+    name: "no-shortcuts-full",
+    group: "release",
+    include: [...testsIn(["test/contract/client", "test/simulation/client"]), ...FULL_SIMULATION],
+    exclude: [],
+    env: NO_SHORTCUTS,
+    workers: 2,
+    isIsolated: false,
     minutesMax: 30,
   },
   {

@@ -14,6 +14,9 @@ import type { ServerUnderTest } from "./each-server.ts";
  */
 export const SHORTEST_SESSION = { ttl: "5s", margin: "200ms" } as const;
 
+/** False in the suites that run without the shortcuts of locks, where a wait costs more requests. */
+export const HAS_SHORTCUTS: boolean = process.env.CONCLAVE_LOCK_SHORTCUTS !== "off";
+
 const TICK_MS = 5;
 
 /** The clients of one suite. Each uses the namespace of the running test, and is closed after it. */

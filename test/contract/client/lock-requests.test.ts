@@ -1,5 +1,6 @@
+import { promiseHooks } from "node:v8";
 import { expect, test } from "vitest";
-import { clientsOf } from "../../support/client-support.ts";
+import { clientsOf, HAS_SHORTCUTS } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -16,6 +17,23 @@ describeEachServer(
       await Promise.all(names.map((name) => client.locks.request(name, () => {})));
       expect(faults.calls.get(TXN)).toBe(server.kind === "etcd" ? 20 : 2);
       expect(await client.kv.count({ prefix: "name-" })).toBe(0);
+    });
+
+    test("a free lock creates at most 31 promises", async () => {
+      const { client } = await clients.connectTimeless();
+      const body = async () => {};
+      const counts: number[] = [];
+      for (let round = 0; round < 10; round += 1) {
+        let count = 0;
+        const stop = promiseHooks.onInit(() => {
+          count += 1;
+        });
+        await client.locks.request("job", body);
+        stop();
+        counts.push(count);
+      }
+      // The first opens the session, and the test runner creates promises too.
+      expect(Math.min(...counts)).toBeLessThanOrEqual(31);
     });
 
     test("a name and one below it get different fences, and the upper one waits if it is the later", async () => {
@@ -50,7 +68,9 @@ describeEachServer(
         await eventually(async () => expect(await holder.kv.count("job/")).toBe(2));
         await held.release();
         await (await waiting).release();
-        expect(faults.calls.get(TXN)).toBe((server.kind === "etcd" ? 3 : 2) * round);
+        expect(faults.calls.get(TXN)).toBe(
+          (server.kind === "etcd" || !HAS_SHORTCUTS ? 3 : 2) * round,
+        );
       }
     });
   },

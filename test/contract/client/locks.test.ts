@@ -11,7 +11,7 @@ import {
 } from "@conclave/client";
 import { describe, expect, test } from "vitest";
 import type { UnaryFault } from "../../../packages/client/src/testing/faulty-caller.ts";
-import { aborted, clientsOf } from "../../support/client-support.ts";
+import { aborted, clientsOf, HAS_SHORTCUTS } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -192,25 +192,28 @@ describeEachServer(
         return waiting;
       }
 
-      test("hand the lock over on release, before any response, with increasing fences", async () => {
-        const { client } = await clients.connectTimeless();
-        const warmUp = await asking(client, 2); // The first waiter loads the waiting code.
-        for (const each of warmUp) await (await each).release();
-        const first = await client.locks.acquire("l");
-        const [waiting] = await asking(client, 1);
-        const releasing = first.release();
-        let second: Lock | null = null;
-        void waiting!.then((lock) => {
-          second = lock;
-        });
-        for (let turn = 0; turn < 50; turn += 1) await Promise.resolve(); // No response arrives in the meantime.
-        expect(second).not.toBeNull();
-        expect(second!.fence > first.fence).toBe(true);
-        await second!.verify();
-        expect(await releasing).toBe("released");
-        expect(await second!.release()).toBe("released");
-        expect(await client.kv.count("l/")).toBe(0);
-      });
+      test.runIf(HAS_SHORTCUTS)(
+        "hand the lock over on release, before any response, with increasing fences",
+        async () => {
+          const { client } = await clients.connectTimeless();
+          const warmUp = await asking(client, 2); // The first waiter loads the waiting code.
+          for (const each of warmUp) await (await each).release();
+          const first = await client.locks.acquire("l");
+          const [waiting] = await asking(client, 1);
+          const releasing = first.release();
+          let second: Lock | null = null;
+          void waiting!.then((lock) => {
+            second = lock;
+          });
+          for (let turn = 0; turn < 50; turn += 1) await Promise.resolve(); // No response arrives in the meantime.
+          expect(second).not.toBeNull();
+          expect(second!.fence > first.fence).toBe(true);
+          await second!.verify();
+          expect(await releasing).toBe("released");
+          expect(await second!.release()).toBe("released");
+          expect(await client.kv.count("l/")).toBe(0);
+        },
+      );
 
       test("hold the lock one at a time, in request order, even if requests and responses are lost", async () => {
         const { client, faults } = await clients.connectFaulty();
@@ -241,15 +244,18 @@ describeEachServer(
         expect(fences).toEqual([...fences].sort((a, b) => a - b));
       });
 
-      test("that request concurrently cost one round trip each to acquire and to release, if requests stay in order", async () => {
-        const { client, faults } = await clients.connectTimeless();
-        await client.session.open();
-        const tasks = Array.from({ length: 8 }, () => client.locks.request("l", () => {}));
-        await Promise.all(tasks);
-        const requests = faults.calls.get(TXN)!;
-        if (server.kind === "conclave") expect(requests).toBe(16);
-        else expect(requests).toBeLessThanOrEqual(32); // A retry, or one more read.
-      });
+      test.runIf(HAS_SHORTCUTS)(
+        "that request concurrently cost one round trip each to acquire and to release, if requests stay in order",
+        async () => {
+          const { client, faults } = await clients.connectTimeless();
+          await client.session.open();
+          const tasks = Array.from({ length: 8 }, () => client.locks.request("l", () => {}));
+          await Promise.all(tasks);
+          const requests = faults.calls.get(TXN)!;
+          if (server.kind === "conclave") expect(requests).toBe(16);
+          else expect(requests).toBeLessThanOrEqual(32); // A retry, or one more read.
+        },
+      );
 
       test("do not overtake another client's waiter that arrived between them", async () => {
         const [a, b] = [await clients.connect(), await clients.connect()];
@@ -392,7 +398,7 @@ describeEachServer(
         const before = faults.calls.get(TXN)!;
         const tasks = Array.from({ length: 8 }, () => client.locks.request("l", () => {}));
         for (let turn = 0; turn < 50; turn += 1) await Promise.resolve(); // No response arrives in the meantime.
-        expect(faults.calls.get(TXN)! - before).toBe(8);
+        expect(faults.calls.get(TXN)! - before).toBe(server.kind === "etcd" ? 1 : 8);
         await Promise.all(tasks);
       });
 

@@ -105,7 +105,7 @@ describeEachServer(
           await client.session.open();
           const { answers } = faults;
           const waiting = client.locks.acquire(name, { mode: "shared" });
-          await eventually(() => expect(faults.answers).toBe(answers + 2)); // It has enqueued its request and read the queue.
+          await eventually(() => expect(faults.answers).toBe(answers + 1)); // It has created its entry and read the queue.
           const before = faults.bytesReceived;
           await writer.release();
           await using _lock = await waiting;

@@ -3,13 +3,9 @@ import type { ClientContext } from "../context.ts";
 import { LockLostError } from "../errors.ts";
 import { limitsOf } from "../limits.ts";
 import { Acquisition, waitToAcquire } from "../locks/acquisition.ts";
-import {
-  CANDIDATE_SUFFIX,
-  type Entering,
-  enterQueue,
-  type QueueEntry,
-} from "../ownership/entry.ts";
-import { waitUntilGranted } from "../ownership/wait.ts";
+import { CANDIDATE_SUFFIX } from "../ownership/entry.ts";
+import type { Entry } from "../ownership/mutex.ts";
+import { shortcutOf } from "../ownership/shortcuts.ts";
 import { retry } from "../retry.ts";
 import {
   CAMPAIGN_RULES,
@@ -35,7 +31,7 @@ export async function campaign(
 ): Promise<Term> {
   const what = () => `campaigning for ${JSON.stringify(name)}`;
   const { priority: _, ...given } = options;
-  using acquisition = new Acquisition(context, limitsOf(given, CAMPAIGN_RULES), what);
+  const acquisition = new Acquisition(context, limitsOf(given, CAMPAIGN_RULES), what);
   const wait = { kind: "election", names: [name], session: options.session } as const;
   return await waitToAcquire(context, acquisition, wait, () =>
     campaignOnce(context, name, options, acquisition, onQueued),
@@ -55,48 +51,29 @@ async function campaignOnce(
     acquisition.bindTo(session);
     const { signal } = acquisition;
     const mark = priorityMark(options.priority);
-    const kind = { claim: EXCLUSIVE, mark, suffix: CANDIDATE_SUFFIX };
-    const entering = { names: [name], ...kind, value: electionBytes(value), session };
-    const first = await enterQueue(context, entering, signal);
-    acquisition.queuedAt = first.createRevision;
-    onQueued?.();
-    const { entry, revision } = await waitUntilElected(context, entering, first, signal);
-    session.assert();
-    return new Term(context, entry, revision, value, closeOwn);
+    const kind = { code: "LEADERSHIP_LOST", claim: EXCLUSIVE, suffix: CANDIDATE_SUFFIX } as const;
+    const contender = { ...kind, names: [name], mark, value: electionBytes(value), session };
+    // A candidate that had to step back for a transfer queues again, behind the others.
+    for (;;) {
+      const entry = await acquisition.enter(context, contender);
+      onQueued?.();
+      try {
+        const grant = await entry.untilGranted(signal, shortcutOf(context, entry));
+        return new Term(context, grant, value, closeOwn);
+      } catch (error) {
+        if (!(error instanceof LockLostError) || signal.aborted) throw error;
+        if (!(await hadToStepBack(context, entry, signal))) throw error;
+      }
+    }
   } catch (error) {
     await closeOwn();
     throw error;
   }
 }
 
-/**
- * Waits until elected. A candidate that had to step back for a transfer queues again, behind the others.
- * @returns its last entry, and the revision that proved the grant
- * @throws as {@link waitUntilGranted} does
- */
-async function waitUntilElected(
-  context: ClientContext,
-  entering: Entering,
-  first: QueueEntry,
-  signal: AbortSignal,
-): Promise<{ readonly entry: QueueEntry; readonly revision: number }> {
-  let entry = first;
-  while (!entry.wasGranted) {
-    try {
-      const revision = await waitUntilGranted(context, entry, "LEADERSHIP_LOST", signal);
-      return { entry, revision };
-    } catch (error) {
-      if (!(error instanceof LockLostError) || signal.aborted) throw error;
-      if (!(await hadToStepBack(context, entry, signal))) throw error;
-      entry = await enterQueue(context, entering, signal);
-    }
-  }
-  return { entry, revision: entry.createRevision };
-}
-
 async function hadToStepBack(
   { kv, runtime }: ClientContext,
-  entry: QueueEntry,
+  entry: Entry,
   signal: AbortSignal,
 ): Promise<boolean> {
   const key = transferMark(entry.keys[0]!);

@@ -8,8 +8,8 @@ import { op } from "../kv/op.ts";
 import { limitsOf } from "../limits.ts";
 import { Acquisition } from "../locks/acquisition.ts";
 import { PendingReleases } from "../ownership/cleanup.ts";
-import type { QueueEntry } from "../ownership/entry.ts";
-import { queuePrefix } from "../ownership/order.ts";
+import { Entry } from "../ownership/mutex.ts";
+import { queuePrefix, unobstructed } from "../ownership/order.ts";
 import { isUncertain } from "../retry.ts";
 import { assertHadSpace, isFull } from "../session/full-store.ts";
 import { CAMPAIGN_RULES, type ResumeOptions } from "./leader.ts";
@@ -39,22 +39,12 @@ export async function resumeTerm(
       await closeOwn();
       return null;
     }
-    session.assert();
-    const entry: QueueEntry = {
-      names: [name],
-      claim: EXCLUSIVE,
-      keys: [place.key],
-      companionKeys: [],
-      session,
-      leaseId,
-      nonce: null,
-      createRevision: place.createRevision,
-      wasUncertain: false,
-      wasGranted: true,
-      local: null,
-      ahead: null,
-    };
-    return new Term(context, entry, taken.revision, taken.value, closeOwn);
+    const { revision, value } = taken;
+    const kind = { code: "LEADERSHIP_LOST", claim: EXCLUSIVE } as const;
+    const entry = new Entry(context, { ...kind, names: [name], value, session }, leaseId);
+    Object.assign(entry, { keys: [place.key], createRevision: place.createRevision, nonce: null });
+    // Only a term has a token, and no entry can get ahead of one that was first.
+    return new Term(context, entry.grant(unobstructed(revision))!, value, closeOwn);
   } catch (error) {
     // A key that may have moved to the session, or still may, would have no leader for as long as the session lives. Once it
     // is gone, a request in flight moves nothing.

@@ -6,8 +6,9 @@ import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
-import { CANDIDATE_SUFFIX, type QueueEntry, type ReleaseResult } from "../ownership/entry.ts";
+import { CANDIDATE_SUFFIX, type ReleaseResult } from "../ownership/entry.ts";
 import { Hold } from "../ownership/hold.ts";
+import type { Grant } from "../ownership/mutex.ts";
 import { queuePrefix } from "../ownership/order.ts";
 import { isUncertain } from "../retry.ts";
 import { assertHadSpace } from "../session/full-store.ts";
@@ -136,13 +137,12 @@ export class Term extends Hold {
   /** @internal */
   constructor(
     context: ClientContext,
-    entry: QueueEntry,
-    revision: number,
+    grant: Grant,
     value: ElectionValue,
     onOver: () => Promise<void>,
   ) {
-    super(context, entry, { code: "LEADERSHIP_LOST", revision, onOver });
-    this.#leaseId = entry.leaseId;
+    super(context, grant, { onOver });
+    this.#leaseId = grant.entry.leaseId;
     this.#value = electionBytes(value);
   }
 

@@ -4,7 +4,9 @@ import type { ClientContext } from "../context.ts";
 import { beginWait } from "../diagnostics.ts";
 import { type LossReason, SessionLostError } from "../errors.ts";
 import type { Lifecycle } from "../lifecycle.ts";
-import { retryAfter } from "../retry.ts";
+import type { Contender } from "../ownership/entry.ts";
+import { Entry } from "../ownership/mutex.ts";
+import { isOutage, retry, retryAfter } from "../retry.ts";
 import type { Session } from "../session/session.ts";
 import type { CallLimits } from "../transport/transport.ts";
 import { explainTimeout, isTimeout } from "./explain-timeout.ts";
@@ -17,11 +19,12 @@ const OUTAGE_REASONS: ReadonlySet<LossReason> = new Set(["expired", "revoked", "
  * the current attempt. Without limits of its own it allocates no signal.
  */
 export class Acquisition implements Disposable {
-  /** The create revision of its entry in the server's queue; null while it has none. */
-  queuedAt: number | null = null;
+  /** The entry of its last attempt that had one. */
+  entry: Entry | null = null;
+  readonly hasTimeout: boolean;
+  readonly #runtime: ClientContext["runtime"];
   readonly #lifecycle: Lifecycle;
   readonly #own: OperationLimit | null;
-  readonly #hasTimeout: boolean;
   #attempt: JointSignal | null = null;
   #signal: AbortSignal;
 
@@ -31,9 +34,10 @@ export class Acquisition implements Disposable {
     limits: CallLimits,
     what: () => string,
   ) {
+    this.#runtime = runtime;
     this.#lifecycle = lifecycle;
-    this.#hasTimeout = limits.timeoutMs !== undefined;
-    const hasOwn = limits.signal !== undefined || this.#hasTimeout;
+    this.hasTimeout = limits.timeoutMs !== undefined;
+    const hasOwn = limits.signal !== undefined || this.hasTimeout;
     this.#own = hasOwn ? new OperationLimit(runtime.clock, what(), limits) : null;
     this.#own?.alsoEndWith(lifecycle.signal);
     this.#signal = this.#own?.signal ?? lifecycle.signal;
@@ -42,6 +46,25 @@ export class Acquisition implements Disposable {
   /** The signal for the next steps. It aborts with the error that the acquisition rejects with. */
   get signal(): AbortSignal {
     return this.#signal;
+  }
+
+  /** The create revision of its entry in the server's queue; null while it has none. */
+  get queuedAt(): number | null {
+    return this.entry?.createRevision || null;
+  }
+
+  /** Opens the contender's session. @returns its lease */
+  open({ session, waitsOutOutages = true }: Contender): Promise<bigint> {
+    const { signal } = this;
+    const retryIf = (error: unknown) => waitsOutOutages && isOutage(error);
+    return retry(this.#runtime, { signal, retryIf }, () => session.open({ signal }));
+  }
+
+  /** Appends a new entry to its queues. @throws as {@link Entry.create} does */
+  async enter(context: ClientContext, contender: Contender): Promise<Entry> {
+    this.entry = new Entry(context, contender, await this.open(contender));
+    await this.entry.create(this.signal);
+    return this.entry;
   }
 
   /** Ties the current attempt to its session. */
@@ -59,8 +82,8 @@ export class Acquisition implements Disposable {
    * SessionLostError when it loses its place in the queue, so its attempt is repeated only if it had none.
    */
   maybeRestart(error: unknown): boolean {
-    const isOutage = error instanceof SessionLostError && OUTAGE_REASONS.has(error.reason);
-    if (!isOutage || (!this.#hasTimeout && this.queuedAt !== null)) return false;
+    const isDown = error instanceof SessionLostError && OUTAGE_REASONS.has(error.reason);
+    if (!isDown || (!this.hasTimeout && this.queuedAt !== null)) return false;
     this.#attempt?.[Symbol.dispose]();
     this.#signal = this.#own?.signal ?? this.#lifecycle.signal;
     return true;
@@ -82,7 +105,7 @@ export interface Wait {
 }
 
 /**
- * Runs attempts until one acquires the name, and publishes the wait on the diagnostics channels.
+ * Runs attempts until one acquires the name, publishes the wait on the diagnostics channels, and disposes of the acquisition.
  * @throws the error of the last attempt; a timeout names the holder
  */
 export async function waitToAcquire<Held>(
@@ -108,5 +131,7 @@ export async function waitToAcquire<Held>(
     endWait?.(error);
     if (!isTimeout(error) || !signal.aborted) throw error;
     throw await explainTimeout(context, names, error, acquisition.queuedAt, mayBeDeadlock);
+  } finally {
+    acquisition[Symbol.dispose]();
   }
 }

@@ -4,9 +4,8 @@ import type { ClientContext } from "../context.ts";
 import { type ConclaveError, DeadlockError, type WaitingLock } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
-import { type QueueEntry, releaseLater } from "../ownership/entry.ts";
 import type { Hold } from "../ownership/hold.ts";
-import { waitUntilGranted } from "../ownership/wait.ts";
+import type { Entry, Grant } from "../ownership/mutex.ts";
 import { Backoff } from "../retry.ts";
 import { entryFacts, ownerOf, type StandingEntry } from "./query.ts";
 import { awaitedHolds } from "./task-holds.ts";
@@ -26,18 +25,16 @@ const BATCH_WAITS_MAX = 1_000;
 const PAUSE_PER_STEP_MS = 60;
 
 /**
- * Waits until the entry has the lock, with deadlock detection if the task holds other locks. After any failure the entry is
- * gone, or will be deleted.
- * @returns the revision that proves the grant
- * @throws LockLostError if the entry is gone; DeadlockError; the signal's reason
+ * Settles as `waiting` does, unless the task holds other locks and is the victim of a deadlock. The caller then discards the entry,
+ * which also ends `waiting`.
+ * @throws DeadlockError
  */
-export async function waitForLock(
+export async function detectDeadlock(
   context: ClientContext,
-  entry: QueueEntry,
+  entry: Entry,
+  waiting: Promise<Grant>,
   within: readonly Hold[],
-  signal: AbortSignal,
-): Promise<number> {
-  const waiting = waitUntilGranted(context, entry, "LOCK_LOST", signal);
+): Promise<Grant> {
   const held = within.length > 0 ? within : await awaitedHolds(context, waiting);
   const heldKeys = new Map<string, number>();
   for (const { isTerm, keys, fence } of held) {
@@ -51,10 +48,6 @@ export async function waitForLock(
   const deadlock = new DeadlockWatch(context, entry, heldKeys);
   try {
     return await orAborted(waiting, deadlock.signal);
-  } catch (error) {
-    // The wait of a victim ends in the background, when it sees this deletion.
-    if (deadlock.signal.aborted) releaseLater(context, entry);
-    throw error;
   } finally {
     deadlock.close();
   }
@@ -67,7 +60,7 @@ export async function waitForLock(
  * the next queue. The youngest entry of a cycle is the victim, so exactly one task gives up.
  */
 class DeadlockWatch {
-  readonly entry: QueueEntry;
+  readonly entry: Entry;
   readonly #context: ClientContext;
   readonly #heldKeys: ReadonlyMap<string, number>;
   readonly #controller = new AbortController();
@@ -76,7 +69,7 @@ class DeadlockWatch {
   #isAnnounced = false;
 
   /** @param heldKeys the entries that the task holds meanwhile, each with its create revision */
-  constructor(context: ClientContext, entry: QueueEntry, heldKeys: ReadonlyMap<string, number>) {
+  constructor(context: ClientContext, entry: Entry, heldKeys: ReadonlyMap<string, number>) {
     this.entry = entry;
     this.#context = context;
     this.#heldKeys = heldKeys;
@@ -187,7 +180,7 @@ class CycleSearches {
   }
 }
 
-function deadlockError(entry: QueueEntry, entriesInCycle: readonly StandingEntry[]): ConclaveError {
+function deadlockError(entry: Entry, entriesInCycle: readonly StandingEntry[]): ConclaveError {
   const cycle: WaitingLock[] = entriesInCycle.map((waiting) => {
     const { name, key, kv } = waiting;
     return { name, key, ...ownerOf(entryFacts(kv) ?? {}), waitingOn: waiting.waitingOn() };

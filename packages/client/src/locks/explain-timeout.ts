@@ -4,7 +4,7 @@ import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { RangeResult } from "../kv/op.ts";
 import { LocalQueues } from "../ownership/local-queue.ts";
-import { isEntry, queuePrefix } from "../ownership/order.ts";
+import { isEntry, placeOf, queuePrefix } from "../ownership/order.ts";
 import { entryFacts, ownerOf, type StandingEntry, standingEntries } from "./query.ts";
 
 /** How long the explanation may delay a timeout, ms. */
@@ -45,7 +45,7 @@ export async function explainTimeout(
       names.map((name) => context.kv.getAll({ prefix: queuePrefix(name) }, limits)),
     );
     const isOwn = ({ name, kv }: StandingEntry) =>
-      context.shared(LocalQueues).find(name, kv) !== null;
+      context.shared(LocalQueues).find(name, placeOf(kv)) !== null;
     const reasons = queues.map((queue, at) =>
       describeBlockers(names[at]!, queue, queuedAt, isOwn, hint),
     );

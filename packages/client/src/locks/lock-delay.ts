@@ -1,7 +1,6 @@
 import type { Timer } from "@conclave/base";
 import type { ClientContext } from "../context.ts";
-import { entryKey } from "../ownership/entry.ts";
-import type { Companion } from "../ownership/entry-requests.ts";
+import { type Companion, entryKey } from "../ownership/entry.ts";
 import { drawLeaseId, drawNonce } from "../runtime.ts";
 import { revokeLease } from "../session/leases.ts";
 import type { Session } from "../session/session.ts";

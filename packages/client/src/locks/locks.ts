@@ -3,14 +3,10 @@ import { must } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { checkBytes } from "../kv/keys.ts";
 import { limitsOf } from "../limits.ts";
-import { type Entering, enterQueue, type QueueEntry } from "../ownership/entry.ts";
 import { Hold } from "../ownership/hold.ts";
-import type { LocalTurn } from "../ownership/local-queue.ts";
-import { isOutage, retry } from "../retry.ts";
 import { Acquisition, waitToAcquire } from "./acquisition.ts";
-import { waitForLock } from "./deadlock.ts";
+import { LockAttempt } from "./attempt.ts";
 import { explainTimeout, isTimeout } from "./explain-timeout.ts";
-import { LockDelay } from "./lock-delay.ts";
 import {
   type Body,
   LOCK_RULES,
@@ -22,10 +18,7 @@ import {
   resolveLockOptions,
 } from "./options.ts";
 import { type LockQuery, type LockQueryOptions, queryLocks } from "./query.ts";
-import { removeThoseAhead } from "./steal.ts";
 import { heldByThisTask, runHeld, runInside, runReentrant } from "./task-holds.ts";
-import { enterIfFree } from "./try-lock.ts";
-import { endAll, leaveAll, takeTurns, tryTurns } from "./turns.ts";
 
 export type { Lock, LockName } from "./options.ts";
 
@@ -80,15 +73,15 @@ export class Locks {
    */
   request<Result>(name: LockName, body: Body<Result>): Promise<Result>;
   request<Result>(name: LockName, options: RequestOptions, body: Body<Result>): Promise<Result>;
-  async request<Result>(
+  request<Result>(
     name: LockName,
     ...rest: [body: Body<Result>] | [options: RequestOptions, body: Body<Result>]
   ): Promise<Result> {
     const [given, body] = rest.length < 2 ? [{}, ...rest] : rest;
     const options = (given ?? {}) as RequestOptions;
-    must(typeof body === "function", "body", "a function (the last argument)", body);
-    if (options.reentrant) return await this.#reenter(name, options, body as Body<Result>);
-    return await this.runUnder(await this.acquire(name, options), body as Body<Result>, options);
+    if (typeof body !== "function" || options.reentrant)
+      return this.#reenter(name, options, body as Body<Result>);
+    return this.runUnder(this.acquire(name, options), body as Body<Result>, options);
   }
 
   /**
@@ -101,18 +94,19 @@ export class Locks {
    * await using lock = await client.locks.acquire("order/42", { timeout: "5s" });
    * ```
    */
-  async acquire(name: LockName, options: LockOptions = {}): Promise<Lock> {
-    const terms = resolveLockOptions(name, options);
-    using acquisition = this.#begin(terms, options);
-    const { names, session, within } = terms;
-    const wait = { kind: "lock", names, session, mayBeDeadlock: within.length === 0 } as const;
-    return await waitToAcquire(this.#context, acquisition, wait, async () => {
-      const { turns, held } = await takeTurns(this.#context, terms, acquisition.signal);
-      const lock = await this.#hold(terms, acquisition, turns, true, (entering) =>
-        this.#enqueue(entering, terms.steals, held, acquisition),
-      );
-      return lock!;
-    });
+  acquire(name: LockName, options: LockOptions = {}): Promise<Lock> {
+    // Neither this nor `request` is an async function, which would cost each lock two more promises.
+    try {
+      const context = this.#context;
+      const terms = resolveLockOptions(name, options);
+      const acquisition = this.#begin(terms, options);
+      const { names, session, within } = terms;
+      const wait = { kind: "lock", names, session, mayBeDeadlock: within.length === 0 } as const;
+      const attempt = () => new LockAttempt(context, terms, acquisition, "acquire").run();
+      return waitToAcquire(context, acquisition, wait, attempt) as Promise<Lock>;
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   /**
@@ -122,22 +116,14 @@ export class Locks {
   async try(name: LockName, options: LockOptions = {}): Promise<Lock | null> {
     const context = this.#context;
     const terms = resolveLockOptions(name, options);
-    const { names, claim, steals, within } = terms;
+    const { names, within } = terms;
     using acquisition = this.#begin(terms, options);
     // The attempt could overtake this client's own release, and find the lock taken.
     const isOwn = (lock: Lock) => lock.names.some((each) => names.includes(each));
     const releases = [...this.#releasing].filter(isOwn).map((lock) => lock.release());
     if (releases.length > 0) await orAborted(Promise.all(releases), acquisition.signal);
-    // A shared lock may be available although another task of this client is about to request it too.
-    const turns = steals || claim.kind !== "exclusive" ? [] : tryTurns(context, terms);
-    if (turns === null) return null;
     try {
-      const waitsOutOutages = options.timeout !== undefined;
-      return await this.#hold(terms, acquisition, turns, waitsOutOutages, async (entering) => {
-        if (steals) return await this.#enqueue(entering, true, within, acquisition);
-        const entry = await enterIfFree(context, entering, acquisition.signal);
-        return entry && { entry, revision: entry.createRevision };
-      });
+      return await new LockAttempt(context, terms, acquisition, "try").run();
     } catch (error) {
       if (!isTimeout(error) || !acquisition.signal.aborted) throw error;
       throw await explainTimeout(context, names, error, null, within.length === 0);
@@ -164,10 +150,11 @@ export class Locks {
 
   /** The second half of {@link request}: runs `body` under an acquired lock, and releases it. @internal */
   async runUnder<Result>(
-    lock: Lock,
+    acquiring: Lock | Promise<Lock>,
     body: Body<Result>,
     options?: RequestOptions,
   ): Promise<Result> {
+    const lock = acquiring instanceof Hold ? acquiring : await acquiring;
     const release = () =>
       options?.releaseInBackground ? this.#releaseLater(lock) : lock.release();
     let result: Result;
@@ -196,6 +183,7 @@ export class Locks {
     options: RequestOptions,
     body: Body<Result>,
   ): Promise<Result> {
+    must(typeof body === "function", "body", "a function (the last argument)", body);
     const { names, claim } = resolveLockOptions(name, options);
     if (claim.kind === "permits") throw new TypeError("reentrant cannot be combined with permits");
     const outer = heldByThisTask(this.#context, names, claim);
@@ -208,93 +196,4 @@ export class Locks {
     const what = () => `locking ${names.map((name) => JSON.stringify(name)).join(", ")}`;
     return new Acquisition(this.#context, limitsOf(options, LOCK_RULES), what);
   }
-
-  /** Creates the entry in the server's queue, and waits until it is granted. `held`: the locks that the task holds meanwhile. */
-  async #enqueue(
-    entering: Entering,
-    steals: boolean,
-    held: readonly Hold[],
-    acquisition: Acquisition,
-  ): Promise<Granted> {
-    const { signal } = acquisition;
-    const entry = await enterQueue(this.#context, entering, signal);
-    acquisition.queuedAt = entry.createRevision;
-    if (entry.wasGranted) return { entry, revision: entry.createRevision };
-    const retryIf = (error: unknown) => entering.waitsOutOutages === true && isOutage(error);
-    if (steals) await removeThoseAhead(this.#context, entry, signal, retryIf);
-    return { entry, revision: await waitForLock(this.#context, entry, held, signal) };
-  }
-
-  /** Makes a lock of the entry that `enter` returns. If there is none, undoes everything. Takes ownership of the turns. */
-  async #hold(
-    { names, claim, value, maxHoldMs, delayMs, share, session: choice }: ResolvedLockOptions,
-    acquisition: Acquisition,
-    turns: readonly LocalTurn[],
-    waitsOutOutages: boolean,
-    enter: (entering: Entering) => Promise<Granted | null>,
-  ): Promise<Lock | null> {
-    const context = this.#context;
-    const local = share === "place" ? (turns[0] ?? null) : null;
-    let closeOwn = async (): Promise<void> => {};
-    let delay: LockDelay | null = null;
-    const cleanUp = async (isClean: boolean): Promise<void> => {
-      endAll(turns);
-      if (delay !== null) await delay.close(isClean);
-      if (choice === "own") await closeOwn();
-    };
-    try {
-      const chosen = context.sessions.choose(choice);
-      const { session } = chosen;
-      closeOwn = chosen.closeOwn;
-      acquisition.bindTo(session);
-      if (delayMs > 0) {
-        const { signal } = acquisition;
-        const retryIf = (error: unknown) => waitsOutOutages && isOutage(error);
-        delay = await retry(context.runtime, { signal, retryIf }, () =>
-          LockDelay.open(context, session, names, delayMs, signal),
-        );
-      }
-      const companions = delay?.companions ?? [];
-      const granted = await enter({
-        names,
-        claim,
-        value,
-        session,
-        local,
-        companions,
-        waitsOutOutages,
-      });
-      if (granted !== null) {
-        session.assert();
-        // Tasks wait for a shared lock one after the other, and then hold it together.
-        if (claim.kind !== "exclusive") leaveAll(turns);
-        return new Hold(context, granted.entry, {
-          code: "LOCK_LOST",
-          revision: granted.revision,
-          maxHoldMs,
-          onLeaving: (isQuiet) => {
-            // Otherwise a write of this holder could still be applied after one of the next.
-            if (isQuiet) local?.giveUp();
-            // The next task's request is sent along with the release; the server's queue orders them.
-            leaveAll(turns);
-          },
-          onOver: (isClean) => {
-            if (isClean) local?.giveUp();
-            return cleanUp(isClean);
-          },
-        });
-      }
-    } catch (error) {
-      await cleanUp(true);
-      throw error;
-    }
-    await cleanUp(true);
-    return null;
-  }
-}
-
-interface Granted {
-  readonly entry: QueueEntry;
-  /** The revision of the read or write that proved the grant. */
-  readonly revision: number;
 }

@@ -1,7 +1,9 @@
 import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import { type Op, op } from "../kv/op.ts";
-import { type QueueEntry, releaseLater, STOLEN } from "../ownership/entry.ts";
+import { discardEntry } from "../ownership/cleanup.ts";
+import { STOLEN } from "../ownership/entry.ts";
+import type { Entry } from "../ownership/mutex.ts";
 import { isEntry, queuePrefix } from "../ownership/order.ts";
 import { isUncertain, retry } from "../retry.ts";
 
@@ -10,11 +12,11 @@ const VICTIMS_AT_A_TIME = 60;
 
 /**
  * Removes all earlier entries from the entry's queues. Each victim's key is first overwritten on the thief's lease, which
- * tells its holder that it was stolen, and then deleted. After any failure the entry is gone, or will be deleted.
+ * tells its holder that it was stolen, and then deleted.
  */
 export async function removeThoseAhead(
   context: ClientContext,
-  entry: QueueEntry,
+  entry: Entry,
   signal: AbortSignal,
   retryIf: (error: unknown) => boolean,
 ): Promise<void> {
@@ -24,7 +26,6 @@ export async function removeThoseAhead(
       while (await retry(context.runtime, { signal, retryIf }, remove));
     }
   } catch (error) {
-    releaseLater(context, entry);
     throw signal.aborted ? signal.reason : error;
   }
 }
@@ -32,7 +33,7 @@ export async function removeThoseAhead(
 /** @returns false when no earlier entry is left */
 async function removeSome(
   context: ClientContext,
-  entry: QueueEntry,
+  entry: Entry,
   name: string,
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -59,8 +60,9 @@ async function removeSome(
     if (isMarked) await commit(victims.map(({ key }) => op.delete(key)));
   } catch (error) {
     // The keys may be on our lease now, and would block the name for as long as it lives.
-    const keys = victims.map(({ keyText }) => keyText);
-    if (isMarked || isUncertain(error)) releaseLater(context, entry, keys);
+    for (const { keyText } of isMarked || isUncertain(error) ? victims : []) {
+      discardEntry(context, entry, keyText, { again: entry.wasUncertain });
+    }
     throw error;
   }
   return true;

@@ -18,7 +18,12 @@ interface Wrapper {
   readonly name: string;
   readonly run: <Result>(body: Body<Result>, lock: Hold) => Promise<Result>;
   /** Null while it is idle. */
-  running: { readonly context: ClientContext; readonly lock: Hold } | null;
+  running: Running | null;
+}
+
+interface Running {
+  readonly context: ClientContext;
+  readonly lock: Hold;
 }
 
 const wrappersByName = new Map<string, Wrapper>();
@@ -34,27 +39,30 @@ const marks =
   process.versions.bun === undefined ? null : new AsyncLocalStorage<readonly string[]>();
 
 /** Runs a body under a lock, inside a uniquely named function by which nested requests find that lock. */
-export async function runHeld<Result>(
+export function runHeld<Result>(
   context: ClientContext,
   lock: Hold,
   body: Body<Result>,
 ): Promise<Result> {
   const wrapper = idleWrappers.pop() ?? newWrapper(`${MARK}${++count}`);
-  const { name } = wrapper;
   wrapper.running = { context, lock };
-  try {
-    if (marks === null) return await wrapper.run(body, lock);
-    return await marks.run([...(marks.getStore() ?? []), name], body, lock);
-  } finally {
-    wrapper.running = null;
-    // A name in an async context can outlive its body, so it is not reused.
-    if (marks === null && idleWrappers.length < IDLE_WRAPPERS_MAX) idleWrappers.push(wrapper);
-    else wrappersByName.delete(name);
-  }
+  if (marks === null) return wrapper.run(body, lock);
+  return marks.run([...(marks.getStore() ?? []), wrapper.name], wrapper.run, body, lock);
 }
 
 function newWrapper(name: string): Wrapper {
-  const named: Record<string, Wrapper["run"]> = { [name]: async (body, lock) => await body(lock) };
+  const named: Record<string, Wrapper["run"]> = {
+    [name]: async (body, lock) => {
+      try {
+        return await body(lock);
+      } finally {
+        wrapper.running = null;
+        // A name in an async context can outlive its body, so it is not reused.
+        if (marks === null && idleWrappers.length < IDLE_WRAPPERS_MAX) idleWrappers.push(wrapper);
+        else wrappersByName.delete(name);
+      }
+    },
+  };
   const wrapper: Wrapper = { name, run: named[name]!, running: null };
   wrappersByName.set(name, wrapper);
   return wrapper;

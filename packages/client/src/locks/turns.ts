@@ -1,9 +1,30 @@
 /** Orders the lock requests of one client before they reach the server. */
 import type { ClientContext } from "../context.ts";
+import { compare } from "../kv/compare.ts";
 import type { Hold } from "../ownership/hold.ts";
-import { LocalQueues, type LocalTurn } from "../ownership/local-queue.ts";
-import type { ResolvedLockOptions } from "./options.ts";
+import { LocalQueues, type LocalTurn, type Share } from "../ownership/local-queue.ts";
+import type { Entry } from "../ownership/mutex.ts";
 import { awaitedHolds } from "./task-holds.ts";
+
+/** The turns for all names if they are available, else null. With `onlyIfIdle`, no other task may have one. */
+export function turnsNow(
+  context: ClientContext,
+  names: readonly string[],
+  share: Share,
+  onlyIfIdle: boolean,
+): readonly LocalTurn[] | null {
+  const turns: LocalTurn[] = [];
+  for (const name of names) {
+    const queue = context.shared(LocalQueues).of(name);
+    const turn = onlyIfIdle ? queue.tryEnter(share) : queue.enterNow(share);
+    if (turn === null) {
+      for (const each of turns) each.end();
+      return null;
+    }
+    turns.push(turn);
+  }
+  return turns;
+}
 
 /**
  * Waits behind the other tasks of this client, for one name after the other in sorted order. A task that holds other locks
@@ -12,55 +33,48 @@ import { awaitedHolds } from "./task-holds.ts";
  */
 export async function takeTurns(
   context: ClientContext,
-  { names, share, steals, within }: ResolvedLockOptions,
+  names: readonly string[],
+  share: Share,
   signal: AbortSignal,
 ): Promise<{ readonly turns: readonly LocalTurn[]; readonly held: readonly Hold[] }> {
-  if (steals || within.length > 0) return { turns: [], held: within };
   const turns: LocalTurn[] = [];
   try {
     for (const name of names) {
-      const queue = context.shared(LocalQueues).of(name);
-      let turn = queue.enterNow(share);
-      if (turn === null) {
-        const waiting = queue.enter(signal, share);
-        const held = await awaitedHolds(context, waiting);
-        if (held.length > 0) {
-          waiting.then((late) => late.end()).catch(() => {});
-          endAll(turns);
-          return { turns: [], held };
-        }
-        turn = await waiting;
+      const waiting = context.shared(LocalQueues).of(name).enter(signal, share);
+      const held = await awaitedHolds(context, waiting);
+      if (held.length > 0) {
+        waiting.then((late) => late.end()).catch(() => {});
+        return { turns: [], held };
       }
-      turns.push(turn);
+      turns.push(await waiting);
     }
-  } catch (error) {
-    endAll(turns);
-    throw error;
+    return { turns: turns.splice(0), held: [] };
+  } finally {
+    for (const turn of turns) turn.end();
   }
-  return { turns, held: [] };
 }
 
-/** The turns for all names; null if another task has or awaits one. */
-export function tryTurns(
-  context: ClientContext,
-  { names, share }: ResolvedLockOptions,
-): readonly LocalTurn[] | null {
-  const turns: LocalTurn[] = [];
-  for (const name of names) {
-    const turn = context.shared(LocalQueues).of(name).tryEnter(share);
-    if (turn === null) {
-      endAll(turns);
-      return null;
+/**
+ * Creates the entry behind those of the earlier tasks. A Conclave server applies requests in the order in which they were sent, so
+ * the request follows the previous one at once, on the condition that its key exists. etcd handles each on its own thread.
+ */
+export async function createInTurn(
+  { runtime, transport }: ClientContext,
+  entry: Entry,
+  turn: LocalTurn,
+  signal: AbortSignal,
+): Promise<void> {
+  let mayFollow = transport.isConclave;
+  for (;;) {
+    const { previous } = turn;
+    if (previous !== null && !(mayFollow && previous.state === "sent")) {
+      await previous.untilChanged(signal);
+      continue;
     }
-    turns.push(turn);
+    turn.send(entry, runtime.clock.nowMs());
+    const conditions = previous?.entry ? [compare({ key: previous.entry.keys[0]! }).exists()] : [];
+    if ((await entry.create(signal, conditions)).createRevision > 0) return;
+    turn.moveTo("waiting");
+    mayFollow = false;
   }
-  return turns;
-}
-
-export function leaveAll(turns: readonly LocalTurn[]): void {
-  for (const turn of turns) turn.leave();
-}
-
-export function endAll(turns: readonly LocalTurn[]): void {
-  for (const turn of turns) turn.end();
 }

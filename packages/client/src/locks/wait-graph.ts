@@ -1,7 +1,7 @@
 import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
-import type { QueueEntry } from "../ownership/entry.ts";
+import type { StoredEntry } from "../ownership/entry.ts";
 import { isEntry, queuePrefix } from "../ownership/order.ts";
 import { entryFacts, type StandingEntry, standingIn } from "./query.ts";
 
@@ -16,7 +16,7 @@ const HOLDERS_MAX = 4_096;
 const OPS_MAX = 64;
 
 /** The fields of a waiting entry that a search needs. */
-export type WaitingEntry = Pick<QueueEntry, "keys" | "createRevision">;
+export type WaitingEntry = Pick<StoredEntry, "keys" | "createRevision">;
 
 interface At {
   readonly revision?: number;

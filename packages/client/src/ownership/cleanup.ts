@@ -3,9 +3,9 @@
  * and block every waiter behind it, for ever (failure mode 8).
  */
 import { KV } from "@conclave/wire";
-import { JointSignal, OperationLimit, pause } from "../abort.ts";
+import { JointSignal, OperationLimit, orAborted, pause } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
-import type { ConclaveError } from "../errors.ts";
+import { type ConclaveError, hasCode } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { type DeleteResult, op } from "../kv/op.ts";
 import { BACKGROUND_DELAY, isKind, isUncertain, retry } from "../retry.ts";
@@ -181,6 +181,49 @@ function keysOf(context: ClientContext): ReleasedKeys {
 export interface LeaseRef {
   readonly session: Session;
   readonly leaseId: bigint;
+}
+
+/** The attempts to create one entry. */
+export interface Creation extends LeaseRef {
+  /** Whether a request has an unknown outcome. It may still be in flight, and create the keys again after they are deleted. */
+  wasUncertain: boolean;
+  /** The last request; null before the first. */
+  inFlight: Promise<unknown> | null;
+}
+
+/**
+ * Sends a request that creates an entry. If the caller's signal aborts, the caller stops waiting but the request is not
+ * cancelled: its response tells the cleanup that the key cannot appear later, so the key need not be watched.
+ */
+export function sendCreation<Result>(
+  creation: Creation,
+  commit: (options: { readonly signal: AbortSignal }) => Promise<Result>,
+  signal: AbortSignal,
+): Promise<Result> {
+  signal.throwIfAborted();
+  const request = commit({ signal: creation.session.signal });
+  creation.inFlight = request;
+  return orAborted(request, signal);
+}
+
+/** Deletes the keys of an entry whose creation failed or was given up. @returns the error to throw */
+export function abandon(
+  context: ClientContext,
+  creation: Creation,
+  keys: readonly string[],
+  signal: AbortSignal,
+  error: unknown,
+): unknown {
+  const { session, wasUncertain, inFlight } = creation;
+  if (hasCode(error, "LEASE_NOT_FOUND")) {
+    session.onLeaseNotFound();
+    return session.signal.reason;
+  }
+  const pending = wasUncertain ? {} : { isOneRequest: true, ...(inFlight && { inFlight }) };
+  for (const key of inFlight === null ? [] : keys) {
+    discardEntry(context, creation, key, { again: true, ...pending });
+  }
+  return signal.aborted ? signal.reason : error;
 }
 
 /**

@@ -2,8 +2,8 @@ import { byteStringOf } from "@conclave/base";
 import { claimOf, FilterType } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
 import { KeyValue } from "../kv/key-value.ts";
-import type { QueueEntry } from "./entry.ts";
 import { LocalQueues } from "./local-queue.ts";
+import type { Entry } from "./mutex.ts";
 import { isEntry, obstacles, placesIn, queuePrefix } from "./order.ts";
 
 const NO_BYTES = new Uint8Array(0);
@@ -14,7 +14,7 @@ const NO_BYTES = new Uint8Array(0);
  */
 export function untilContended(
   context: ClientContext,
-  entry: QueueEntry,
+  entry: Entry,
   over: AbortSignal,
 ): Promise<void> {
   return new Promise((resolve) => {
@@ -39,7 +39,7 @@ export function untilContended(
 }
 
 /** Whether a newcomer may have to wait for our entry. */
-function isKeptOut({ claim, createRevision }: QueueEntry, newcomer: KeyValue): boolean {
+function isKeptOut({ claim, createRevision }: Entry, newcomer: KeyValue): boolean {
   const ours = { key: byteStringOf(NO_BYTES), createRevision, claim };
   return obstacles(claimOf(newcomer.text), [ours]).length > 0;
 }
@@ -47,7 +47,7 @@ function isKeptOut({ claim, createRevision }: QueueEntry, newcomer: KeyValue): b
 const isNewEntry = (pair: KeyValue): boolean =>
   pair.createRevision === pair.modRevision && isEntry(pair);
 
-function hasWaiterBehind({ createRevision }: QueueEntry, queue: readonly KeyValue[]): boolean {
+function hasWaiterBehind({ createRevision }: Entry, queue: readonly KeyValue[]): boolean {
   const places = placesIn(queue);
   return places.some(
     (place, at) =>
@@ -59,7 +59,7 @@ function hasWaiterBehind({ createRevision }: QueueEntry, queue: readonly KeyValu
 /** Calls back when a later entry has to wait. The watch starts at the revision after ours, so none is missed. */
 function onNewcomer(
   context: ClientContext,
-  entry: QueueEntry,
+  entry: Entry,
   name: string,
   callback: () => void,
 ): () => void {

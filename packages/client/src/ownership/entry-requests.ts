@@ -1,4 +1,4 @@
-/** The transactions that create and delete an entry. Every lock sends both, so they bypass the `Txn` builder and its checks. */
+/** The requests of the protocol. Every lock creates and deletes an entry, so those two bypass the `Txn` builder and its checks. */
 import {
   type Claim,
   type CompareInit,
@@ -6,56 +6,38 @@ import {
   CompareTarget,
   KV,
   type RequestOpInit,
-  type ResponseOp,
   SortOrder,
   SortTarget,
-  type TxnRequestInit,
   type TxnResponse,
 } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
-import { type Bytes, bytesToSend, type KeyRange } from "../kv/keys.ts";
-import { type RangeResult, rangeResult } from "../kv/op.ts";
-import { decidingCount, isWide, queuePrefix } from "./order.ts";
+import type { Comparison } from "../kv/compare.ts";
+import type { KeyValue } from "../kv/key-value.ts";
+import { bytesToSend, type KeyRange } from "../kv/keys.ts";
+import { op, type RangeResult, rangeResult } from "../kv/op.ts";
+import type { StoredEntry } from "./entry.ts";
+import {
+  decidingCount,
+  FRONT_MAX,
+  isContenderKey,
+  placesIn,
+  type QueueView,
+  queuePrefix,
+  type View,
+} from "./order.ts";
 import { incompleteResponse, TxnBatcher } from "./txn-batcher.ts";
 
 /** An entry with a larger value is not batched, so that a batch stays small. */
 const BATCHED_VALUE_BYTES_MAX = 4_096;
 
-/** A key on a lease of its own that is created and deleted with an entry. */
-export interface Companion {
-  readonly key: string;
-  readonly leaseId: bigint;
-  readonly value: Bytes;
-}
-
-export interface NewEntry {
-  readonly names: readonly string[];
-  readonly claim: Claim;
-  readonly value: Bytes;
-  /** In each queue, in the order of `names`. */
-  readonly keys: readonly string[];
-  readonly leaseId: bigint;
-  readonly companions: readonly Companion[];
-}
-
-export interface CreateResult {
-  readonly revision: number;
-  /** False if the entry existed, or the key that had to precede it did not. */
-  readonly isNew: boolean;
-  /** Null if the entry does not exist. */
-  readonly createRevision: number | null;
-  /**
-   * For an exclusive claim, the newest entries before it in each queue, newest first and without values; none unless it is
-   * new. For other claims, the reads of {@link claimReads} for each queue.
-   */
-  readonly queues: readonly RangeResult[];
-}
-
-export interface OldEntry {
-  readonly keys: readonly string[];
-  readonly companionKeys: readonly string[];
+/** The result of a request that creates an entry. */
+export interface Created {
+  /** 0 if a condition failed. */
   readonly createRevision: number;
-  readonly leaseId: bigint;
+  /** The entries before it, if the request has read enough of them. */
+  readonly view: View | null;
+  /** If a condition failed for an exclusive claim, the newest keys of its queues, without values. */
+  readonly others: readonly KeyValue[];
 }
 
 /** Sends the requests of one client's entries. Those of concurrent tasks share a request. */
@@ -71,51 +53,76 @@ export class EntryRequests {
     this.#deletions = new TxnBatcher(context.transport);
   }
 
-  /** Creates the entry unless it exists. With `behind`, only if that key exists. @throws ConclaveError */
-  async create(entry: NewEntry, behind: string | null, signal: AbortSignal): Promise<CreateResult> {
+  /** Reads the queues and creates the entry, unless it exists or a condition fails. @throws ConclaveError */
+  create(
+    entry: StoredEntry,
+    conditions: readonly Comparison[],
+    signal: AbortSignal,
+  ): Promise<TxnResponse> {
     const { namespace, transport } = this.#context;
-    const { names, claim, leaseId, companions } = entry;
+    const { names, claim, companions = [] } = entry.contender;
     const keys = entry.keys.map((key) => namespace.keyOf(key));
-    const value = bytesToSend(entry.value);
-    const compare = keys.map((key) => createdAt(key, CompareResult.EQUAL, 0));
-    if (behind !== null) compare.push(createdAt(namespace.keyOf(behind), CompareResult.GREATER, 0));
-    const puts = keys.map((key) => put(key, value, leaseId));
+    const value = bytesToSend(entry.contender.value);
+    const compare = keys.map((key) => createdAt(key, 0));
+    for (const condition of conditions) compare.push(...condition.requests(namespace));
+    const success: RequestOpInit[] = [];
+    for (const name of names) success.push(...readsOf(namespace.rangeOf(queuePrefix(name)), claim));
+    const failure: RequestOpInit[] = [{ requestRange: { key: keys[0] } }];
+    if (conditions.length > 0 && claim.kind === "exclusive") failure.push(...success);
+    for (const key of keys) success.push(put(key, value, entry.leaseId));
     for (const each of companions) {
-      puts.push(put(namespace.keyOf(each.key), bytesToSend(each.value), each.leaseId));
+      success.push(put(namespace.keyOf(each.key), bytesToSend(each.value), each.leaseId));
     }
-    const isExclusive = claim.kind === "exclusive";
-    const reads: RequestOpInit[] = [];
-    for (const name of names) {
-      const queue = namespace.rangeOf(queuePrefix(name));
-      if (isExclusive) reads.push(read(queue, decidingCount(claim), SortOrder.DESCEND, true));
-      else reads.push(...claimReads(queue, claim, puts.length));
-    }
-    const getOwn: RequestOpInit = { requestRange: { key: keys[0] } };
-    // The reads of an exclusive claim come first, so that they are empty if the lock is free.
-    const request: TxnRequestInit = isExclusive
-      ? { compare, success: reads.concat(puts), failure: [getOwn] }
-      : { compare, success: puts.concat(reads), failure: [getOwn, ...reads] };
-    const isBatched = puts.length === 1 && value.length <= BATCHED_VALUE_BYTES_MAX;
-    const response = await (isBatched
+    const request = { compare, success, failure };
+    return keys.length + companions.length === 1 && value.length <= BATCHED_VALUE_BYTES_MAX
       ? this.#creations.send(request, queuePrefix(names[0]!), signal)
-      : transport.call(KV.Txn, request, "once", { signal, isMovable: true }));
-    return this.#resultOf(response, isExclusive, reads.length);
+      : transport.call(KV.Txn, request, "once", { signal, isMovable: true });
   }
 
-  #resultOf(response: TxnResponse, isExclusive: boolean, readCount: number): CreateResult {
-    const { succeeded: isNew, responses } = response;
-    const revision = response.header?.revision ?? 0;
-    const rangeOf = (each: ResponseOp | undefined): RangeResult => {
-      if (each?.responseRange == null) throw incompleteResponse();
-      return rangeResult(this.#context.namespace, each.responseRange, revision);
+  /** Interprets the response to {@link create}. @throws ConclaveError PROTOCOL */
+  resultOf({ contender }: StoredEntry, { header, succeeded, responses }: TxnResponse): Created {
+    const revision = header?.revision ?? 0;
+    const rangeAt = (at: number): RangeResult => {
+      const range = responses[at]?.responseRange;
+      if (range == null) throw incompleteResponse();
+      return rangeResult(this.#context.namespace, range, revision);
     };
-    const from = isExclusive ? 0 : responses.length - readCount;
-    const queues: RangeResult[] = [];
-    for (let at = 0; at < readCount && (isNew || !isExclusive); at += 1) {
-      queues.push(rangeOf(responses[from + at]));
+    if (!succeeded) {
+      const others = responses.slice(1).flatMap((_, at) => rangeAt(at + 1).items);
+      return { createRevision: rangeAt(0).items[0]?.createRevision ?? 0, view: null, others };
     }
-    const own = isNew ? revision : rangeOf(responses[0]).items[0]?.createRevision;
-    return { revision, isNew, createRevision: own ?? null, queues };
+    const { names, claim } = contender;
+    const queues = names.map((_, at) => {
+      if (claim.kind === "permits") return bothEnds(rangeAt(0), rangeAt(1));
+      const range = rangeAt(at);
+      // Only the value tells whether another kind of leased key is an entry.
+      return claim.kind === "exclusive" && range.items.some(isUnclear) ? null : queueOf(range);
+    });
+    const view = queues.every((queue) => queue !== null) ? { revision, queues } : null;
+    return { createRevision: revision, view, others: [] };
+  }
+
+  /**
+   * Reads the entry's keys and the entries before it, at one revision.
+   * @param newest for each queue, the last create revision to read
+   * @param limit how many keys of each queue to read, the newest first; 0 for all
+   */
+  async read(
+    { contender, keys }: StoredEntry,
+    newest: readonly number[],
+    limit: number,
+    signal: AbortSignal,
+  ): Promise<{ readonly own: readonly (KeyValue | undefined)[]; readonly view: View }> {
+    const sort = { by: "create", order: "descend" } as const;
+    const { revision, results } = await this.#context.readAll(
+      { signal },
+      ...keys.map((key) => op.getAll({ key })),
+      ...contender.names.map((name, at) =>
+        op.getAll({ prefix: queuePrefix(name) }, { maxCreateRevision: newest[at]!, sort, limit }),
+      ),
+    );
+    const own = results.slice(0, keys.length).map(({ items }) => items[0]);
+    return { own, view: { revision, queues: results.slice(keys.length).map(queueOf) } };
   }
 
   /**
@@ -123,35 +130,44 @@ export class EntryRequests {
    * @returns a response that has succeeded if the entry was still there
    * @throws ConclaveError
    */
-  delete(entry: OldEntry, signal: AbortSignal): Promise<TxnResponse> {
+  delete(entry: StoredEntry, signal: AbortSignal): Promise<TxnResponse> {
     const { namespace, transport } = this.#context;
     const keys = entry.keys.map((key) => namespace.keyOf(key));
-    const compare = keys.map((key) => createdAt(key, CompareResult.EQUAL, entry.createRevision));
+    const compare = keys.map((key) => createdAt(key, entry.createRevision));
     if (keys.length === 1) compare.push(leasedBy(keys[0]!, entry.leaseId));
-    for (const key of entry.companionKeys) keys.push(namespace.keyOf(key));
+    for (const { key } of entry.contender.companions ?? []) keys.push(namespace.keyOf(key));
     const success = keys.map((key): RequestOpInit => ({ requestDeleteRange: { key } }));
     if (keys.length === 1) return this.#deletions.send({ compare, success }, null, signal);
     // If one of several keys is gone, the others must still be deleted.
-    return transport.call(KV.Txn, { compare, success, failure: success }, "once", {
-      signal,
-      isMovable: true,
-    });
+    const request = { compare, success, failure: success };
+    return transport.call(KV.Txn, request, "once", { signal, isMovable: true });
   }
 }
 
-/**
- * The reads that show whether a non-exclusive claim has to wait and agrees with the others: the whole queue for a shared claim,
- * the oldest entries for permits, and also the newest for a wide claim.
- * @param ownCount the entry's own keys. All may be in one queue: those of `order` and `order/42` are both below `order/`
- */
-function claimReads(queue: KeyRange, claim: Claim, ownCount: number): readonly RequestOpInit[] {
-  const count = decidingCount(claim);
-  if (count === 0) return [{ requestRange: queue }];
-  if (!isWide(claim)) return [read(queue, count + ownCount, SortOrder.ASCEND, false)];
+/** The reads that show whether a claim has to wait. For permits, the oldest entries show whether it agrees with the others. */
+function readsOf(queue: KeyRange, claim: Claim): readonly RequestOpInit[] {
+  if (claim.kind === "exclusive")
+    return [read(queue, decidingCount(claim), SortOrder.DESCEND, true)];
+  if (claim.kind === "shared") return [{ requestRange: queue }];
   return [
-    read(queue, 1 + ownCount, SortOrder.ASCEND, false),
-    read(queue, count + ownCount, SortOrder.DESCEND, false),
+    read(queue, FRONT_MAX, SortOrder.ASCEND, false),
+    read(queue, decidingCount(claim), SortOrder.DESCEND, false),
   ];
+}
+
+const isUnclear = (pair: KeyValue): boolean => pair.leaseId !== 0n && !isContenderKey(pair);
+
+function queueOf({ items, more }: RangeResult): QueueView {
+  return { ahead: placesIn(items), isWhole: !more };
+}
+
+/** Merges the oldest and the newest entries of a queue; null if the oldest non-exclusive one may be missing. */
+function bothEnds(oldest: RangeResult, newest: RangeResult): QueueView | null {
+  if (!newest.more) return queueOf(newest);
+  if (placesIn(oldest.items).every(({ claim }) => claim.kind === "exclusive")) return null;
+  const isNew = new Set(newest.items.map(({ keyText }) => keyText));
+  const others = oldest.items.filter(({ keyText }) => !isNew.has(keyText));
+  return { ahead: placesIn([...others, ...newest.items]), isWhole: false };
 }
 
 function read(
@@ -168,8 +184,8 @@ function put(key: Uint8Array, value: Uint8Array, lease: bigint): RequestOpInit {
   return { requestPut: { key, value, lease } };
 }
 
-function createdAt(key: Uint8Array, result: CompareResult, createRevision: number): CompareInit {
-  return { key, result, target: CompareTarget.CREATE, createRevision };
+function createdAt(key: Uint8Array, createRevision: number): CompareInit {
+  return { key, result: CompareResult.EQUAL, target: CompareTarget.CREATE, createRevision };
 }
 
 function leasedBy(key: Uint8Array, lease: bigint): CompareInit {

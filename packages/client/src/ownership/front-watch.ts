@@ -6,7 +6,7 @@ import type { ConclaveError } from "../errors.ts";
 import { bytesToSend } from "../kv/keys.ts";
 import type { Subscription } from "../watch/subscription.ts";
 import { untilEvent } from "../watch/until-event.ts";
-import type { QueueEntry } from "./entry.ts";
+import type { Entry } from "./mutex.ts";
 import { obstacles, type Place, queuePrefix, type View } from "./order.ts";
 
 /** A watch without waiters is kept for the next one, for one to two times this long, ms. */
@@ -40,31 +40,29 @@ export class FrontWatches {
   }
 
   /**
-   * Waits until no entry of `view` blocks `entry` in its queue number `at`. Requires: its key existed at the view's revision.
-   * @returns the revision at which that was so; null if its own key was deleted too, or events were compacted away
+   * Waits until no entry of `view` blocks `entry`, which has one name.
+   * @returns the view at that revision; null if `view` is not whole, its own key was deleted too, or events were compacted away
    * @throws the signal's reason, or the error of the watch
    */
   async untilUnblocked(
-    { names, keys, claim }: QueueEntry,
-    at: number,
-    { revision, ahead }: View,
+    { names, keys, claim }: Entry,
+    { revision, queues }: View,
     signal: AbortSignal,
-  ): Promise<number | null> {
-    let grantRevision: number | null = null;
-    await untilEvent(signal, (resolve, onFailed) => [
-      this.#watchAfter(names[at]!, revision).add({
-        ownKey: byteStringOf(bytesToSend(keys[at]!)),
-        claim,
-        ahead: new Map(ahead.map((place) => [place.key, place])),
-        revision,
-        onOver: (result) => {
-          grantRevision = result;
-          resolve();
-        },
-        onFailed,
-      }),
-    ]);
-    return grantRevision;
+  ): Promise<View | null> {
+    const { isWhole, ahead: places } = queues[0]!;
+    const ahead = new Map(places.map((place) => [place.key, place]));
+    const ownKey = byteStringOf(bytesToSend(keys[0]!));
+    let view: View | null = null;
+    await untilEvent(signal, (resolve, onFailed) => {
+      const onOver = (at: number | null): void => {
+        const queue = { ahead: [...ahead.values()], isWhole };
+        view = at !== null && isWhole ? { revision: at, queues: [queue] } : null;
+        resolve();
+      };
+      const waiter = { ownKey, claim, ahead, revision, onOver, onFailed };
+      return [this.#watchAfter(names[0]!, revision).add(waiter)];
+    });
+    return view;
   }
 
   #watchAfter(name: string, revision: number): FrontWatch {

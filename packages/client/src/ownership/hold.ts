@@ -15,20 +15,14 @@ import { op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { printed } from "../printed.ts";
 import { untilContended } from "./contention.ts";
-import type { LossCode, QueueEntry } from "./entry.ts";
-import { entryGuards, type ReleaseResult, releaseLater, removeEntry } from "./entry.ts";
+import { entryGuards, type ReleaseResult } from "./entry.ts";
 import { Fence } from "./fence.ts";
 import { GuardedKv } from "./guarded-kv.ts";
 import { HoldScope } from "./hold-scope.ts";
-import { OwnKeyWatch } from "./own-key-watch.ts";
+import type { Entry, Grant } from "./mutex.ts";
+import { OwnKeyWatch, WATCH_AFTER_MS } from "./own-key-watch.ts";
 import { Ownership } from "./ownership.ts";
 import { isDevelopment, warnOfBlindHold } from "./warnings.ts";
-
-/**
- * A hold watches its keys only after this long, ms: most holds are shorter, and a watch costs more than the lock. No event
- * is missed, because the watch starts at the revision of the acquisition.
- */
-const WATCH_AFTER_MS = 50;
 
 const ALREADY_LOST: ReleaseResult = "already-lost";
 
@@ -45,15 +39,12 @@ type HoldState =
     }
   | Lost;
 
-/** The settings of a hold besides its entry. */
+/** The settings of a hold besides its grant. */
 export interface HoldSettings {
-  readonly code: LossCode;
-  /** The revision of the read or write that proved the grant. */
-  readonly revision: number;
-  /** Called once the release has been sent. `isQuiet`: no guarded write has an unknown outcome. */
-  readonly onLeaving?: (isQuiet: boolean) => void;
+  /** Releases the entry. `isQuiet`: no guarded write can still be applied. Default: {@link Entry.release}. */
+  readonly release?: (isQuiet: boolean) => Promise<ReleaseResult>;
   /** Called once, after release or loss. */
-  readonly onOver: (isClean: boolean) => Promise<void>;
+  readonly onOver: (isClean: boolean) => Promise<void> | undefined;
   /** It is lost after this long, whatever the holder does. Null: never. */
   readonly maxHoldMs?: number | null;
 }
@@ -80,7 +71,7 @@ export class Hold extends Ownership implements AsyncDisposable {
   readonly kv: GuardedKv;
   protected readonly context: ClientContext;
   readonly #fence: Fence;
-  readonly #entry: QueueEntry;
+  readonly #entry: Entry;
   readonly #terms: HoldSettings;
   /** Tells the client's lifecycle that the hold is over. */
   readonly #leaveShutdown: () => void;
@@ -93,12 +84,11 @@ export class Hold extends Ownership implements AsyncDisposable {
   #givingUp: Promise<ReleaseResult> | null = null;
   /** Whether its guards were handed out, for transactions that the SDK cannot track. */
   #guardsAreOut = false;
-  /** Whether the deletion of a lost session's entry has been started. */
-  #isDiscarded = false;
   #state: HoldState = { kind: "held" };
 
   /** @internal */
-  constructor(context: ClientContext, entry: QueueEntry, terms: HoldSettings) {
+  constructor(context: ClientContext, grant: Grant, terms: HoldSettings) {
+    const { entry } = grant;
     super(entry.session);
     this.context = context;
     this.names = entry.names;
@@ -111,7 +101,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.kv = new GuardedKv(context, {
       names: this.names,
       key: this.key,
-      revision: terms.revision,
+      revision: grant.revision,
       guards: () => {
         this.isObserved = true;
         return entryGuards(this.#entry);
@@ -120,7 +110,7 @@ export class Hold extends Ownership implements AsyncDisposable {
       onGuardFailed: () => this.onGuardFailed(),
     });
     const { maxHoldMs = null } = terms;
-    this.#after(WATCH_AFTER_MS, () => this.#watchOwnKeys());
+    this.#after(WATCH_AFTER_MS, () => this.#watchOwnKeys(grant));
     if (maxHoldMs !== null) this.#after(maxHoldMs, () => this.#lose("max-hold"));
     this.#stops.push(onAbort(this.session.signal, () => this.#onSessionLost()));
     context.runtime.onHold?.(this);
@@ -163,7 +153,7 @@ export class Hold extends Ownership implements AsyncDisposable {
 
   /** Whether it is a term, whose entry's value belongs to the user. @internal */
   get isTerm(): boolean {
-    return this.#terms.code === "LEADERSHIP_LOST";
+    return this.#entry.contender.code === "LEADERSHIP_LOST";
   }
 
   /** @internal */
@@ -239,21 +229,12 @@ export class Hold extends Ownership implements AsyncDisposable {
     const state = this.#state;
     if (state.kind === "released") return state.over;
     if (state.kind === "lost") {
-      this.#onWorkEnded();
+      // The work has ended, so others need not wait for the lease to expire. A lock delay still applies.
+      if (this.session.signal.aborted) this.#entry.discard(this.keys);
       return Promise.resolve(ALREADY_LOST);
     }
-    return this.#end(() => {
-      const removed = removeEntry(this.context, this.#entry);
-      this.#terms.onLeaving?.(!this.#guardsAreOut && this.kv.writes.isSettled);
-      return removed;
-    });
-  }
-
-  /** The work under a lost hold has ended, so others need not wait for the lease to expire. A lock delay still applies. */
-  #onWorkEnded(): void {
-    if (!this.session.signal.aborted || this.#isDiscarded) return;
-    this.#isDiscarded = true;
-    releaseLater(this.context, this.#entry, this.keys);
+    const isQuiet = !this.#guardsAreOut && this.kv.writes.isSettled;
+    return this.#end(() => this.#terms.release?.(isQuiet) ?? this.#entry.release());
   }
 
   /**
@@ -313,7 +294,7 @@ export class Hold extends Ownership implements AsyncDisposable {
 
   /** The error for a release that found the key already gone. @internal */
   lossFoundAtRelease(): LockLostError {
-    return new LockLostError(this.#terms.code, "unknown", this.name, "deleted");
+    return new LockLostError(this.#entry.contender.code, "unknown", this.name, "deleted");
   }
 
   #after(delayMs: number, act: () => void): void {
@@ -321,18 +302,13 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.#stops.push(() => timer.cancel());
   }
 
-  #watchOwnKeys(): void {
+  #watchOwnKeys(grant: Grant): void {
     const { ttlMs } = this.session;
     if (isDevelopment()) {
       this.#after(ttlMs, () => this.isObserved || warnOfBlindHold(this.name, ttlMs));
     }
-    const terms = {
-      startRevision: this.#terms.revision + 1,
-      isTerm: this.isTerm,
-      onLost: (reason: LossReason) => this.#onKeyLost(reason),
-    };
     for (const key of this.keys) {
-      const ownKey = new OwnKeyWatch(this.context, this.#entry, key, terms);
+      const ownKey = new OwnKeyWatch(this.context, grant, key, (why) => this.#onKeyLost(why));
       this.#stops.push(() => ownKey.close());
     }
   }
@@ -372,7 +348,10 @@ export class Hold extends Ownership implements AsyncDisposable {
     const lost = typeof ending === "function" ? null : ending;
     for (const stop of this.#stops) stop(); // First, because any check of the session below may find it lost.
     const removed = typeof ending === "function" ? ending() : Promise.resolve(ALREADY_LOST);
-    const over = this.#untilOver(removed);
+    const over = removed.then((result) => {
+      this.#leaveShutdown();
+      return this.#terms.onOver(result === "released")?.then(() => result) ?? result;
+    });
     this.#state = lost ?? { kind: "released", removed, over };
     this.markEnded();
     if (lost !== null) this.#removeRest(lost.reason);
@@ -380,18 +359,11 @@ export class Hold extends Ownership implements AsyncDisposable {
     return over;
   }
 
-  async #untilOver(removed: Promise<ReleaseResult>): Promise<ReleaseResult> {
-    const result = await removed;
-    this.#leaveShutdown();
-    await this.#terms.onOver(result === "released");
-    return result;
-  }
-
   #removeRest(reason: LossReason): void {
     this.session.renewNow(); // A missing key may mean that the lease is gone.
     const isLeft = reason === "max-hold" || this.keys.length > 1;
     if (isLeft && !this.session.signal.aborted) {
-      releaseLater(this.context, this.#entry, this.keys); // The companions stay: they are the lock delay.
+      this.#entry.discard(this.keys); // The companions stay: they are the lock delay.
     }
   }
 
@@ -404,7 +376,7 @@ export class Hold extends Ownership implements AsyncDisposable {
 
   #lossError(outcome: Outcome): LockLostError {
     const { reason, cause } = this.#state as Lost;
-    return new LockLostError(this.#terms.code, outcome, this.name, reason, { cause });
+    return new LockLostError(this.#entry.contender.code, outcome, this.name, reason, { cause });
   }
 }
 

@@ -1,3 +1,4 @@
+import { utf8ByteString } from "@conclave/base";
 import { expect, test } from "vitest";
 import { settle } from "../testing/scripted-caller.ts";
 import { LOCAL_PLACES, LOCAL_WAITERS_MAX, LocalQueues, type LocalTurn } from "./local-queue.ts";
@@ -12,12 +13,17 @@ function take(lines: LocalQueues, name = "l"): LocalTurn {
   return turn;
 }
 
-/** The turn of a task whose entry was requested and has no response yet. */
-function asked(lines: LocalQueues, key: string, name = "l"): LocalTurn {
+/** The turn of a task whose entry was requested. */
+function asked(lines: LocalQueues, key: string, createRevision = 0, name = "l"): LocalTurn {
   const turn = take(lines, name);
-  turn.send(key, 0);
+  turn.send({ keys: [key], createRevision }, 0);
   return turn;
 }
+
+const place = (key: string, createRevision: number) => ({
+  key: utf8ByteString(key),
+  createRevision,
+});
 
 test("tasks that need the whole queue get their turns one at a time, in order", async () => {
   const line = newLine();
@@ -151,131 +157,61 @@ test("beyond the limit of waiters a task is refused with LOCAL_QUEUE_FULL", asyn
 
 test("an entry is found by its queue, key and create revision until it is gone", () => {
   const lines = new LocalQueues();
-  const entry = asked(lines, "l/1-a");
-  const found = { keyText: "l/1-a", createRevision: 7 };
-  expect(lines.find("l", found)).toBeNull();
-  entry.markQueued(7);
-  expect(lines.find("l", found)).toBe(entry);
-  expect(lines.find("l", { ...found, createRevision: 5 })).toBeNull();
-  entry.giveUp();
-  expect(lines.find("l", found)).toBe(entry);
-  entry.end();
-  expect(lines.find("l", found)).toBeNull();
+  const turn = asked(lines, "l/1-a", 7);
+  expect(lines.find("l", place("l/1-a", 5))).toBeNull();
+  expect(lines.find("l", place("l/1-b", 7))).toBeNull();
+  turn.moveTo("handed-over");
+  expect(lines.find("l", place("l/1-a", 7))).toBe(turn);
+  turn.end();
+  expect(lines.find("l", place("l/1-a", 7))).toBeNull();
 });
 
 test("an entry of a nested name is not found in the parent's queue", () => {
   const lines = new LocalQueues();
-  asked(lines, "l/x/1-a", "l/x").markQueued(7);
-  expect(lines.find("l", { keyText: "l/x/1-a", createRevision: 7 })).toBeNull();
+  asked(lines, "l/x/1-a", 7, "l/x");
+  expect(lines.find("l", place("l/x/1-a", 7))).toBeNull();
 });
 
 test("an entry whose key is reused is no longer found, and ending it does not affect the new one", () => {
   const lines = new LocalQueues();
-  const old = asked(lines, "l/1-a");
-  old.markQueued(7);
-  const next = asked(lines, "l/1-a");
-  next.markQueued(9);
+  const [old, next] = [asked(lines, "l/1-a", 7), asked(lines, "l/1-a", 9)];
   old.end();
-  expect(lines.find("l", { keyText: "l/1-a", createRevision: 7 })).toBeNull();
-  expect(lines.find("l", { keyText: "l/1-a", createRevision: 9 })).toBe(next);
+  expect(lines.find("l", place("l/1-a", 7))).toBeNull();
+  expect(lines.find("l", place("l/1-a", 9))).toBe(next);
 });
 
-test("an entry follows the previous one while that has no response", () => {
+test("a turn follows the previous one until that is queued, and skips those that have ended", () => {
   const lines = new LocalQueues();
-  const first = asked(lines, "l/1-a");
-  expect(first.ahead).toBeNull();
-  expect(take(lines, "m").ahead).toBeNull();
-  const second = asked(lines, "l/1-b");
-  expect(second.ahead).toBe(first);
-  first.markQueued(7);
-  expect(take(lines).ahead).toBe(second);
-  second.markQueued(8);
-  expect(second.ahead).toBeNull(); // Otherwise each turn would retain all earlier ones.
-  const third = take(lines);
-  third.send("l/1-c", 0);
-  third.end();
-  expect(take(lines).ahead).toBe(third); // while its predecessor has no response
-});
-
-test("an entry behind a cancelled one follows that one's predecessor", async () => {
-  const lines = new LocalQueues();
-  const first = asked(lines, "l/1-a");
-  const second = asked(lines, "l/1-b");
-  let wasAnswered = false;
-  const answered = second.untilAnswered(never).then(() => {
-    wasAnswered = true;
-  });
+  const [first, second, third] = [asked(lines, "l/1-a"), take(lines), take(lines)];
+  expect([first.previous, take(lines, "m").previous]).toEqual([null, null]);
+  expect(third.previous).toBe(second);
   second.end();
-  for (let turn = 0; turn < 10; turn += 1) await Promise.resolve();
-  expect(wasAnswered).toBe(false);
-  expect(take(lines).ahead).toBe(second);
-  first.markQueued(7);
-  await answered;
+  expect(third.previous).toBe(first);
+  first.moveTo("queued");
+  expect(third.previous).toBeNull();
 });
 
-test("a chain of ten thousand cancelled turns resolves with the response to the first", async () => {
-  const lines = new LocalQueues();
-  const first = asked(lines, "l/1-a");
-  let last = first;
-  for (let task = 0; task < 10_000; task += 1) {
-    last = asked(lines, `l/1-${task}`);
-    last.end();
-  }
-  const answered = last.untilAnswered(never);
-  first.end();
-  await answered;
-  expect(take(lines).ahead).toBeNull();
-});
-
-test("an entry is in flight only during its first request, and records whether that request created it", () => {
-  const lines = new LocalQueues();
-  const entry = take(lines);
-  expect(entry.isInFlight).toBe(false);
-  entry.send("l/1-a", 0);
-  expect(entry.isInFlight).toBe(true);
-  entry.markQueued(7);
-  expect([entry.isInFlight, entry.wasCreatedFirstTime]).toEqual([false, true]);
-  const repeated = asked(lines, "l/1-b");
-  repeated.repeat();
-  expect(repeated.isInFlight).toBe(false);
-  repeated.markQueued(8);
-  expect(repeated.wasCreatedFirstTime).toBe(false);
-  const refused = asked(lines, "l/1-c");
-  refused.end();
-  expect([refused.isInFlight, refused.wasCreatedFirstTime]).toEqual([false, false]);
-});
-
-test("after a reordering, the next thousand entries do not rely on request order", () => {
-  const lines = new LocalQueues();
-  expect(lines.reliesOnOrder()).toBe(true);
-  lines.onReordered();
-  for (let count = 0; count < 1_000; count += 1) expect(lines.reliesOnOrder()).toBe(false);
-  expect(lines.reliesOnOrder()).toBe(true);
-});
-
-test.each([
-  ["handed over and then deleted", "given-up"],
-  ["deleted without a handover", "otherwise"],
-] as const)(
-  "a waiter learns that the entry is %s, whether it waits before or after",
-  async (_what, fate) => {
-    const entry = asked(new LocalQueues(), "l/1-a");
-    entry.markQueued(7);
-    const told = entry.untilOver(never);
-    if (fate === "given-up") entry.giveUp();
-    entry.end();
-    expect(await told).toBe(fate);
-    expect(await entry.untilOver(never)).toBe(fate);
+test.each(["handed-over", "ended"] as const)(
+  "a waiter learns that a turn is %s, whether it waits before or after",
+  async (state) => {
+    const turn = asked(new LocalQueues(), "l/1-a", 7);
+    const told = turn.untilOver(never).then(() => turn.state);
+    turn.moveTo("queued");
+    await settle();
+    turn.moveTo(state);
+    turn.end();
+    expect(await told).toBe(state);
+    await turn.untilOver(never);
   },
 );
 
-test("waiting for an entry ends with the reason of the signal that aborts first", async () => {
-  const entry = asked(new LocalQueues(), "l/1-a");
+test("waiting for a turn ends with the reason of the signal that aborts first", async () => {
+  const turn = asked(new LocalQueues(), "l/1-a");
   const impatient = new AbortController();
-  const waiting = [entry.untilAnswered(impatient.signal), entry.untilOver(impatient.signal)];
+  const waiting = [turn.untilChanged(impatient.signal), turn.untilOver(impatient.signal)];
   impatient.abort(new Error("too slow"));
   for (const each of waiting) await expect(each).rejects.toThrow("too slow");
-  await expect(entry.untilOver(impatient.signal)).rejects.toThrow("too slow");
+  await expect(turn.untilOver(impatient.signal)).rejects.toThrow("too slow");
 });
 
 test("a queue is shared by its users, and dropped when it is idle", async () => {
@@ -284,7 +220,7 @@ test("a queue is shared by its users, and dropped when it is idle", async () => 
   const line = lines.of("l");
   expect(lines.of("l")).toBe(line);
   const second = take(lines);
-  second.end(); // It comes after the first one, which has no response.
+  second.end();
   first.end();
   await settle();
   expect(lines.of("l")).not.toBe(line);

@@ -1,14 +1,16 @@
-import { type Deferred, deferred } from "@conclave/base";
+import { byteStringOf, type Deferred, deferred } from "@conclave/base";
 import { onAbort } from "../abort.ts";
 import { ConclaveError } from "../errors.ts";
-import type { KeyValue } from "../kv/key-value.ts";
+import { bytesToSend } from "../kv/keys.ts";
+import type { StoredEntry } from "./entry.ts";
+import type { Place } from "./order.ts";
 
 /** The maximum number of one client's tasks that wait for one name. Beyond it, `enter` is refused with LOCAL_QUEUE_FULL. */
 export const LOCAL_WAITERS_MAX = 10_000;
 /** Tasks of one client that may be in the server's queue of one name at a time. The others wait locally. */
 export const LOCAL_PLACES = 8;
-/** After the server reordered two requests, this many entries are created one at a time. */
-const SEQUENTIAL_COUNT = 1_000;
+
+type Sent = Pick<StoredEntry, "keys" | "createRevision">;
 
 /**
  * - `place`: the task queues next to others of its client at the server, and takes over from the previous one
@@ -26,9 +28,6 @@ interface Waiter {
  * The tasks of one client that want one name. Only a few of them have entries at the server (failure mode 16); the others
  * wait here. A task that releases admits the next, which queues behind the waiters of other clients, so no client
  * monopolises a lock.
- *
- * A task whose entry is directly behind that of another local task needs no round trip to take over: no entry can come
- * between them, and the release is known here before the server knows it.
  */
 export class LocalQueue {
   readonly #name: string;
@@ -36,10 +35,10 @@ export class LocalQueue {
   #freePlaces = LOCAL_PLACES;
   /** Tasks without a turn. Arrays, because a queue is created for every uncontended lock and sets cost more. */
   readonly #waiting: Waiter[] = [];
-  /** Turns that have not ended. */
-  readonly #turns: LocalTurn[] = [];
-  /** The last turn with a `place`. */
-  #last: LocalTurn | null = null;
+  /** The turns with a `place` that have not ended, in order. */
+  readonly #places: LocalTurn[] = [];
+  /** All turns that have not ended. Count. */
+  #turnCount = 0;
   /** Each is called when a task begins to wait. */
   readonly #listeners: (() => void)[] = [];
 
@@ -93,12 +92,17 @@ export class LocalQueue {
   }
 
   /** The turn whose entry is `found`; null if it belongs to another client or has ended. */
-  find(found: Pick<KeyValue, "keyText" | "createRevision">): LocalTurn | null {
-    for (const turn of this.#turns) {
-      // Keys are reused, but a key and its create revision are unique.
-      if (turn.createRevision === found.createRevision && turn.key === found.keyText) return turn;
-    }
-    return null;
+  find({ key, createRevision }: Omit<Place, "claim">): LocalTurn | null {
+    // Keys are reused, but a key and its create revision are unique.
+    const isFound = ({ entry }: LocalTurn) =>
+      entry?.createRevision === createRevision && byteStringOf(bytesToSend(entry.keys[0]!)) === key;
+    return this.#places.find(isFound) ?? null;
+  }
+
+  /** @internal */
+  before(turn: LocalTurn): LocalTurn | undefined {
+    const at = this.#places.indexOf(turn);
+    return at > 0 ? this.#places[at - 1] : undefined;
   }
 
   /** @internal */
@@ -109,12 +113,8 @@ export class LocalQueue {
 
   /** @internal */
   onEnded(turn: LocalTurn): void {
-    remove(this.#turns, turn);
-    this.#dropIfIdle();
-  }
-
-  /** @internal */
-  onAnswered(): void {
+    remove(this.#places, turn);
+    this.#turnCount -= 1;
     this.#dropIfIdle();
   }
 
@@ -124,9 +124,9 @@ export class LocalQueue {
 
   #take(share: Share): LocalTurn {
     this.#freePlaces -= placesOf(share);
-    const turn = new LocalTurn(this, share, this.#last);
-    this.#turns.push(turn);
-    if (share === "place") this.#last = turn;
+    this.#turnCount += 1;
+    const turn = new LocalTurn(this, share);
+    if (share === "place") this.#places.push(turn);
     return turn;
   }
 
@@ -140,16 +140,13 @@ export class LocalQueue {
   }
 
   #dropIfIdle(): void {
-    const inUse = this.#turns.length + this.#waiting.length + this.#listeners.length;
-    if (inUse === 0 && (this.#last === null || this.#last.isAnswered)) this.#onIdle();
+    if (this.#turnCount + this.#waiting.length + this.#listeners.length === 0) this.#onIdle();
   }
 }
 
 /** The local queues of one client. */
 export class LocalQueues {
   readonly #lines = new Map<string, LocalQueue>();
-  /** How many more entries wait for the previous one's response before they are sent. */
-  #sequentialCount = 0;
 
   /** The queue of a name. Use it immediately: an idle queue is dropped. */
   of(name: string): LocalQueue {
@@ -166,23 +163,8 @@ export class LocalQueues {
    * The local turn whose entry is `found` in the queue of `name`, or null. Entries of other names do not count: the holder
    * of `order/42` blocks `order`, but cannot hand it over.
    */
-  find(name: string, found: Pick<KeyValue, "keyText" | "createRevision">): LocalTurn | null {
+  find(name: string, found: Omit<Place, "claim">): LocalTurn | null {
     return this.#lines.get(name)?.find(found) ?? null;
-  }
-
-  /**
-   * Whether to assume that concurrent requests take effect in the order in which they were sent. They do at a Conclave
-   * server; etcd handles each on its own thread, and a request that is retried on another connection is late on any server.
-   */
-  reliesOnOrder(): boolean {
-    if (this.#sequentialCount === 0) return true;
-    this.#sequentialCount -= 1;
-    return false;
-  }
-
-  /** Records that the server reordered two requests. */
-  onReordered(): void {
-    this.#sequentialCount = SEQUENTIAL_COUNT;
   }
 }
 
@@ -195,67 +177,51 @@ function placesOf(share: Share): number {
   return share === "place" ? 1 : LOCAL_PLACES;
 }
 
-/** How a hold ended, as the next task sees it. */
-type HoldEnd = "given-up" | "otherwise";
+/**
+ * - `waiting`: its entry has not been requested, or has to be requested again
+ * - `sent`: the request has no response yet
+ * - `queued`: its entry is in the server's queue
+ * - `handed-over`: it has held the lock, and none of its guarded writes can still be applied. Final
+ * - `ended`: it is over in any other way. Final
+ */
+export type TurnState = "waiting" | "sent" | "queued" | "handed-over" | "ended";
 
 /** The turn of one task, from before its entry is requested until the entry has left the server's queue. */
 export class LocalTurn {
-  /** The key of its entry. Empty until the entry is requested. */
-  key = "";
+  state: TurnState = "waiting";
+  /** Null until it is requested. */
+  entry: Sent | null = null;
   /** When the entry was last requested, on the client's clock. */
   sentAtMs = 0;
-  /** Null until the entry is known to be in the queue. */
-  createRevision: number | null = null;
-  /** The previous task, while neither its entry nor this one has a response. */
-  ahead: LocalTurn | null;
-  /** Whether the outcome of the entry's creation is known. */
-  isAnswered = false;
   readonly #line: LocalQueue;
   readonly #share: Share;
   #hasLeft = false;
-  #wasRepeated = false;
-  #fate: HoldEnd | null = null;
-  /** Each checks the condition of one pending wait. */
-  readonly #waiting: (() => void)[] = [];
+  #hasEnded = false;
+  /** Each is called at the next change of the state. */
+  readonly #listeners: (() => void)[] = [];
 
   /** @internal */
-  constructor(line: LocalQueue, share: Share, last: LocalTurn | null) {
+  constructor(line: LocalQueue, share: Share) {
     this.#line = line;
     this.#share = share;
-    this.ahead = last?.isAnswered === false ? last : null;
   }
 
-  /** Whether the first request for the entry is in flight. */
-  get isInFlight(): boolean {
-    return this.key !== "" && !this.#wasRepeated && !this.isAnswered;
+  /** The task before it, while that one's entry is not known to be in the queue. */
+  get previous(): LocalTurn | null {
+    const turn = this.#line.before(this);
+    return turn?.state === "waiting" || turn?.state === "sent" ? turn : null;
   }
 
-  /** Whether the first request created the entry. */
-  get wasCreatedFirstTime(): boolean {
-    return this.createRevision !== null && !this.#wasRepeated;
-  }
-
-  /** Records that the entry is being requested. */
-  send(key: string, sentAtMs: number): void {
-    this.key = key;
+  send(entry: Sent, sentAtMs: number): void {
+    this.entry = entry;
     this.sentAtMs = sentAtMs;
+    this.moveTo("sent");
   }
 
-  /** Records that the request will be retried. */
-  repeat(): void {
-    this.#wasRepeated = true;
-  }
-
-  /** Records that the entry is in the queue. */
-  markQueued(createRevision: number): void {
-    this.createRevision = createRevision;
-    this.#answer();
-  }
-
-  /** Hands the name over to the next local task. */
-  giveUp(): void {
-    this.#fate ??= "given-up";
-    this.#tell();
+  moveTo(state: TurnState): void {
+    if (this.#isOver) return;
+    this.state = state;
+    for (const listener of this.#listeners.splice(0)) listener();
   }
 
   /** Frees the turn's places for other tasks. Idempotent. */
@@ -265,54 +231,36 @@ export class LocalTurn {
     this.#line.onLeft(this.#share);
   }
 
-  /**
-   * Ends the turn once its entry has left the queue. The next task has to ask the server, unless the name was handed over.
-   * If the entry was never created, the next task still waits for the response of the previous one.
-   */
+  /** Ends the turn once its entry has left the queue. Idempotent. */
   end(): void {
-    this.#fate ??= "otherwise";
-    if (this.ahead === null || this.isAnswered) this.#answer();
-    else void this.ahead.untilAnswered().then(() => this.#answer());
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.moveTo("ended");
     this.leave();
     this.#line.onEnded(this);
   }
 
-  /** Resolves when the entry is in the queue or gone. @throws the signal's reason */
-  untilAnswered(signal?: AbortSignal): Promise<void> {
-    return this.#until(() => this.isAnswered, signal);
-  }
-
-  /** Resolves when the hold is handed over or ends in another way. @throws the signal's reason */
-  async untilOver(signal: AbortSignal): Promise<HoldEnd> {
-    await this.#until(() => this.#fate !== null, signal);
-    return this.#fate!;
-  }
-
-  #answer(): void {
-    this.ahead = null;
-    this.isAnswered = true;
-    this.#tell();
-    this.#line.onAnswered();
-  }
-
-  #tell(): void {
-    if (this.#waiting.length > 0) for (const look of [...this.#waiting]) look();
-  }
-
-  #until(isSo: () => boolean, signal: AbortSignal | undefined): Promise<void> {
+  /** @throws the signal's reason */
+  untilChanged(signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
-      const look = () => {
-        if (isSo()) leave(resolve);
-      };
-      const leave = (settle: () => void) => {
-        remove(this.#waiting, look);
+      const listener = () => {
         stop();
-        settle();
+        resolve();
       };
-      let stop = () => {};
-      this.#waiting.push(look);
-      stop = onAbort(signal, () => leave(() => reject(signal?.reason)));
-      look();
+      this.#listeners.push(listener);
+      const stop = onAbort(signal, () => {
+        remove(this.#listeners, listener);
+        reject(signal.reason);
+      });
     });
+  }
+
+  /** Resolves when the state is final. @throws the signal's reason */
+  async untilOver(signal: AbortSignal): Promise<void> {
+    while (!this.#isOver) await this.untilChanged(signal);
+  }
+
+  get #isOver(): boolean {
+    return this.state === "handed-over" || this.state === "ended";
   }
 }

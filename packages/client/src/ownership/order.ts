@@ -2,7 +2,6 @@ import { type ByteString, byteStringOf } from "@conclave/base";
 import { type Claim, claimOf, permitsOf, whichWait } from "@conclave/wire";
 import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import type { RangeResult } from "../kv/op.ts";
 
 export const queuePrefix = (name: string): string => `${name}/`;
 
@@ -14,14 +13,23 @@ export interface Place {
   readonly claim: Claim;
 }
 
-/** The entries ahead of a waiter, as it last read them. */
+/** The entries ahead of an entry, at a revision at which its own keys existed. */
 export interface View {
-  /** The revision of the read. */
   readonly revision: number;
+  /** In the order of its names. */
+  readonly queues: readonly QueueView[];
+}
+
+export interface QueueView {
   /** The oldest first. */
   readonly ahead: readonly Place[];
-  /** False if there are older entries too. */
+  /** False if other entries may be obstacles too. */
   readonly isWhole: boolean;
+}
+
+/** The view of an entry for one name that is known to be first. */
+export function unobstructed(revision: number): View {
+  return { revision, queues: [{ ahead: [], isWhole: true }] };
 }
 
 /** The fields that store a claim in an entry's value. */
@@ -127,40 +135,18 @@ export function disagreementError(name: string, why: string): ConclaveError {
   return new ConclaveError("FAILED_PRECONDITION", "not-applied", `${JSON.stringify(name)}: ${why}`);
 }
 
-/** The entries among `pairs`, oldest first. With `before`, only those created before that revision. */
-export function placesIn(
-  pairs: readonly KeyValue[],
-  before = Number.POSITIVE_INFINITY,
-): readonly Place[] {
-  return pairs
-    .filter((other) => other.createRevision < before && isEntry(other))
-    .map(placeOf)
-    .sort((a, b) => a.createRevision - b.createRevision);
+/** @throws ConclaveError FAILED_PRECONDITION if the claim conflicts with the earlier ones in one of its queues */
+export function assertAgreement(names: readonly string[], claim: Claim, { queues }: View): void {
+  for (const [at, name] of claim.kind === "exclusive" ? [] : names.entries()) {
+    const contradiction = disagreement(claim, queues[at]!.ahead);
+    if (contradiction !== null) throw disagreementError(name, contradiction);
+  }
 }
 
-/**
- * Whether a non-exclusive claim is granted in all of its queues. If a queue was read only in part, the claim has to wait.
- * @throws ConclaveError FAILED_PRECONDITION if it conflicts with an earlier claim
- */
-export async function isGrantedJointly(
-  names: readonly string[],
-  claim: Claim,
-  createRevision: number,
-  queues: readonly RangeResult[],
-  readAll: (name: string) => Promise<RangeResult>,
-): Promise<boolean> {
-  const aheadIn = ({ items }: RangeResult) => placesIn(items, createRevision);
-  let isGranted = true;
-  for (const [at, name] of names.entries()) {
-    let queue = queues[at]!;
-    // The first non-exclusive entry determines how the name is used.
-    if (queue.more && aheadIn(queue).every((place) => place.claim.kind === "exclusive")) {
-      queue = await readAll(name);
-    }
-    const places = aheadIn(queue);
-    const contradiction = disagreement(claim, places);
-    if (contradiction !== null) throw disagreementError(name, contradiction);
-    isGranted &&= !queue.more && obstacles(claim, places).length === 0;
-  }
-  return isGranted;
+/** The entries among `pairs`, oldest first. */
+export function placesIn(pairs: readonly KeyValue[]): readonly Place[] {
+  return pairs
+    .filter(isEntry)
+    .map(placeOf)
+    .sort((a, b) => a.createRevision - b.createRevision);
 }

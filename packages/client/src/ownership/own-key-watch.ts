@@ -6,7 +6,11 @@ import { textOf } from "../kv/keys.ts";
 import { FOREGROUND_DELAY } from "../retry.ts";
 import { ErrorReporter, supervise } from "../supervisor.ts";
 import type { Subscription } from "../watch/subscription.ts";
-import { type QueueEntry, STOLEN } from "./entry.ts";
+import { STOLEN } from "./entry.ts";
+import type { Entry, Grant } from "./mutex.ts";
+
+/** A key is watched only after this long, ms: most holds are shorter, and a watch costs more than the lock. No event is missed. */
+export const WATCH_AFTER_MS = 50;
 
 /**
  * Watches the key of a hold. An administrator may delete it or revoke its lease, and another client can then acquire the
@@ -14,9 +18,8 @@ import { type QueueEntry, STOLEN } from "./entry.ts";
  */
 export class OwnKeyWatch {
   readonly #context: ClientContext;
-  readonly #entry: QueueEntry;
+  readonly #entry: Entry;
   readonly #key: string;
-  readonly #isTerm: boolean;
   readonly #onLost: (reason: LossReason) => void;
   #subscription: Subscription | null = null;
   #recovering: AbortController | null = null;
@@ -24,21 +27,15 @@ export class OwnKeyWatch {
 
   constructor(
     context: ClientContext,
-    entry: QueueEntry,
+    { entry, revision }: Grant,
     key: string,
-    terms: {
-      readonly startRevision: number;
-      /** Whether the key's value belongs to the user. */
-      readonly isTerm: boolean;
-      readonly onLost: (reason: LossReason) => void;
-    },
+    onLost: (reason: LossReason) => void,
   ) {
     this.#context = context;
     this.#entry = entry;
     this.#key = key;
-    this.#isTerm = terms.isTerm;
-    this.#onLost = terms.onLost;
-    this.#watchFrom(terms.startRevision);
+    this.#onLost = onLost;
+    this.#watchFrom(revision + 1);
   }
 
   close(): void {
@@ -66,7 +63,8 @@ export class OwnKeyWatch {
   /** Whether a write to the key came from a thief, which may use the same session. */
   #isForeign(leaseId: bigint, value: Uint8Array): boolean {
     if (leaseId !== this.#entry.leaseId) return true;
-    return !this.#isTerm && textOf(value) === STOLEN;
+    // The value of a term belongs to the user.
+    return this.#entry.contender.code === "LOCK_LOST" && textOf(value) === STOLEN;
   }
 
   #lost(reason: LossReason): void {

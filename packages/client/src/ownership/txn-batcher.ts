@@ -9,6 +9,8 @@ import type { Transport } from "../transport/transport.ts";
  */
 export const BATCH_MAX = 16;
 
+const RESOLVED = Promise.resolve();
+
 interface Part {
   readonly request: TxnRequestInit;
   readonly prefix: string | null;
@@ -42,7 +44,7 @@ export class TxnBatcher {
     }
     this.#signal = signal;
     // A promise, because queueMicrotask creates an async resource and costs several times as much.
-    if (this.#parts.length === 0) void Promise.resolve().then(this.#flush);
+    if (this.#parts.length === 0) void RESOLVED.then(this.#flush);
     return new Promise((resolve, reject) => {
       this.#parts.push({ request, prefix, resolve, reject });
     });

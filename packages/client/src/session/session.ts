@@ -98,6 +98,12 @@ export class Session implements AsyncDisposable {
     return this.#options.ttlMs;
   }
 
+  /** The ID of its lease; null unless it is open and not lost. @internal */
+  get leaseId(): bigint | null {
+    this.#loseIfOverdue();
+    return this.#phase.kind === "live" ? this.#phase.leaseId : null;
+  }
+
   /** The current state, computed from the clock on each access. */
   get state(): SessionState {
     this.#loseIfOverdue();
