@@ -244,11 +244,12 @@ export class LockLostError extends ConclaveError {
     outcome: Outcome,
     holdName: string,
     reason: LossReason,
-    options?: ErrorOptions,
+    options?: ErrorOptions & { readonly explanation?: string },
   ) {
     const what = code === "LOCK_LOST" ? "lock" : "leadership of";
     const cause = options?.cause;
-    const explanation = cause instanceof SessionLostError ? causeText(cause.cause) : "";
+    const explanation =
+      cause instanceof SessionLostError ? causeText(cause.cause) : options?.explanation;
     const remedy = explanation || (REMEDY[reason] ?? "");
     const message = `${what} ${JSON.stringify(holdName)} was lost: ${reason}${remedy}`;
     super(code, outcome, message, options);

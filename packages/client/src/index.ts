@@ -90,6 +90,8 @@ export type {
   PendingLock,
   QueuedLock,
 } from "./locks/query.ts";
+export type { TimedLockOptions } from "./locks/timed-acquisition.ts";
+export { TimedLock } from "./locks/timed-lock.ts";
 export { Live, type LiveOptions, type LiveValue } from "./mirror/live.ts";
 export { Mirror, type MirrorOptions } from "./mirror/mirror.ts";
 export type { MirrorBatch } from "./mirror/mirror-state.ts";

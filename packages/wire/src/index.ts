@@ -27,6 +27,8 @@ export {
   OWN_PREFIX,
   permitsOf,
   queueOf,
+  TIMED_SUFFIX,
+  timedEntryLease,
   whichWait,
 } from "./lock-queue.ts";
 export { PROBE_INTERVAL_TRAILER } from "./probe-interval.ts";

@@ -25,10 +25,21 @@ export const MARKER_PREFIX: string = `${OWN_PREFIX}commit/`;
 /** The priority that precedes the lease id in the key of a candidate. Lease ids have no leading zero. */
 const PRIORITY_MARK = /^0\d{3}(?=[0-9a-f]+-[0-9a-f]{16}c$)/;
 
+/** Ends the key of a lock that is held for a given time. */
+export const TIMED_SUFFIX = "t";
+const TIMED_KEY = /\/([0-9a-f]{1,16})-[0-9a-f]{16}t$/;
+
+/** The lease on which a timed lock waited, which its key names; 0 if it did not wait. Null for any other key. */
+export function timedEntryLease(key: string): bigint | null {
+  const match = key.endsWith(TIMED_SUFFIX) ? TIMED_KEY.exec(key) : null;
+  return match && BigInt(`0x${match[1]}`);
+}
+
 /** The name of the queue that a key belongs to, or null if the key is not an entry. */
 export function queueOf(key: string, leaseId: bigint): string | null {
   const slash = key.lastIndexOf("/");
   if (slash <= 0 || leaseId === 0n) return null;
+  if (timedEntryLease(key) !== null) return key.slice(0, slash); // It is held on other leases.
   const entry = key.slice(slash + 1).replace(PRIORITY_MARK, "");
   // Go prints a negative id with its sign.
   const isOn = (id: string): boolean => entry === id || entry.startsWith(`${id}-`);

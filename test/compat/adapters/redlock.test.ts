@@ -169,6 +169,20 @@ describeEachServer(
       },
     );
 
+    test.each(recordedSdks())("release $commit waits for a timed lock", async ({ sdk }) => {
+      const { namespace } = clients;
+      await using earlier = await sdk.connect(server.deployment.endpoints, { namespace });
+      const lock = await (await clients.connect()).locks.acquireFor("job", "10m");
+      const waiting = earlier.locks.acquire("job");
+      await lock.extend("10m");
+      await expect.poll(() => earlier.kv.count("job/"), { timeout: 30_000 }).toBe(2);
+      expect(await earlier.locks.try("job")).toBeNull();
+      const { revision } = await earlier.kv.getAll("job/");
+      const granted = waiting.then(() => earlier.kv.getAll("job/"));
+      await lock.release();
+      expect((await granted).revision).toBeGreaterThan(revision);
+    });
+
     test("the value of a lock is the text of its fence, and identifies it to another instance", async () => {
       const lock = await new Redlock([await clients.connect()]).acquire(["a"], 60_000);
       expect(lock.value).toMatch(/^0\d{15}$/);

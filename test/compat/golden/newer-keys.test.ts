@@ -159,3 +159,16 @@ test("a health record is written in its documented form, and read as an unhealth
     isHealthy = false;
     expect(await stored()).toEqual([[key, value]]);
   }));
+
+test("the token of a timed lock refers to its key, unless that is still on the lease of its wait", () =>
+  withClient(async (client) => {
+    const key = "export/a1-0123456789abcdeft";
+    for (const leaseId of [0xa1n, 0xb2n]) await client.leases.grant("1h", { leaseId });
+    const { revision } = await client.kv.put(key, "{}", { leaseId: 0xa1n });
+    const token = Buffer.from(`["${key}",${revision}]`).toString("base64url");
+    const lock = client.locks.fromToken("export", token);
+    await expect(lock.verify()).rejects.toMatchObject({ code: "LOCK_LOST" });
+    await client.kv.put(key, "{}", { leaseId: 0xb2n });
+    expect((await client.locks.query("export")).held).toMatchObject([{ key }]);
+    expect(await lock.release()).toBe("released");
+  }));

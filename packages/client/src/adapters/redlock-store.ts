@@ -13,14 +13,20 @@ import type { ClientContext } from "../context.ts";
 import { beginHold } from "../diagnostics.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { type Op, op } from "../kv/op.ts";
+import { op } from "../kv/op.ts";
 import { FOREVER } from "../limits.ts";
+import {
+  deleteKeys,
+  extendKeys,
+  type KeysWrite,
+  putOnLease,
+  putOnNewLease,
+  revokeEventually,
+} from "../locks/timed-keys.ts";
 import { LocalQueues } from "../ownership/local-queue.ts";
-import { BACKGROUND_DELAY, retry } from "../retry.ts";
 
 /** A lock has to fit into one transaction, and its waiter into one lock. Count. */
 const RESOURCES_MAX = 32;
-const LEASE_MS_MIN = 1_000;
 
 /** The names under which resources are locked. @throws RangeError */
 export function namesOf(resources: readonly string[]): string[] {
@@ -35,8 +41,8 @@ const queueOf = (name: string): string => `${name}:waiting`;
 
 /** A lock that this client acquired or extended. */
 interface Tracked {
-  leaseId: bigint;
-  timer: Timer;
+  readonly leaseId: bigint;
+  readonly timer: Timer;
   readonly onEnd: (end: string) => void;
 }
 
@@ -60,27 +66,17 @@ export class RedlockStore {
    * Creates the keys on `leaseId` if all resources are free and, unless `isFirst`, have no waiters.
    * @returns the fence, or null
    */
-  async create(names: string[], leaseId: bigint, isFirst: boolean): Promise<number | null> {
-    const keys = names.map((name) => `${name}/${leaseId.toString(16)}`);
-    const empty = isFirst ? names : [...names, ...names.map(queueOf)];
-    const value = JSON.stringify({ host: hostname(), pid: process.pid, since: new Date() });
-    const result = await this.#context
-      .txn()
-      .if(...empty.map((name) => compare({ prefix: `${name}/` }).absent()))
-      .then(...keys.map((key) => op.put(key, value, { leaseId })))
-      .else(op.get(keys[0]!)) // Finds an earlier attempt whose response was lost.
-      .commitAs("idempotent", {});
-    return result.succeeded ? result.revision : (result.results[0]?.createRevision ?? null);
+  create(names: string[], leaseId: bigint, isFirst: boolean): Promise<number | null> {
+    return putOnLease(this.#context, creation(names, leaseId, isFirst), leaseId, {});
   }
 
   /** {@link create} on a new lease, for a lock that ends after `durationMs`. */
-  createFor(names: string[], durationMs: number, isFirst: boolean): Promise<number | null> {
-    return this.#onNewLease(names, durationMs, (leaseId) =>
-      this.create(names, leaseId, isFirst).catch((error: unknown) => {
-        this.#revoke(leaseId); // The keys may have been created.
-        throw error;
-      }),
-    );
+  async createFor(names: string[], durationMs: number, isFirst: boolean): Promise<number | null> {
+    const endMs = this.#context.runtime.clock.nowMs() + durationMs;
+    const writeFor = (leaseId: bigint) => creation(names, leaseId, isFirst);
+    const written = await putOnNewLease(this.#context, writeFor, durationMs, {});
+    if (written !== null) this.#track(names, written.revision, written.leaseId, endMs);
+    return written?.revision ?? null;
   }
 
   /** Waits behind earlier waiters, then calls `attempt` whenever all resources are free, until it returns a result. */
@@ -123,25 +119,25 @@ export class RedlockStore {
       .shared(LocalQueues)
       .of(`conclave.redlock/${fence}`)
       .enter(this.#context.closed);
-    const moved = await this.#onNewLease(names, durationMs, async (leaseId) => {
-      for (;;) {
+    try {
+      const endMs = this.#context.runtime.clock.nowMs() + durationMs;
+      const findAll = async () => {
         const pairs = await this.#find(names, fence);
-        if (pairs.length !== names.length) return null;
-        if (pairs[0]!.leaseId === leaseId) return fence; // The response was lost.
-        const puts = pairs.map(({ keyText, text }) => op.put(keyText, text, { leaseId }));
-        // A delayed request must not move the lock back to this lease after a later extension.
-        if (await this.#whileSame("modRevision", pairs, puts)) return fence;
-      }
-    }).finally(() => turn.end());
-    return moved !== null;
+        return pairs.length === names.length ? pairs : [];
+      };
+      const written = await extendKeys(this.#context, findAll, durationMs, {});
+      if (written !== null) this.#track(names, fence, written.leaseId, endMs);
+      return written !== null;
+    } finally {
+      turn.end();
+    }
   }
 
   /** @returns false if the lock had ended */
   async release(names: string[], fence: number): Promise<boolean> {
     try {
       const pairs = await this.#find(names, fence);
-      const deletes = pairs.map(({ keyText }) => op.delete(keyText));
-      if (pairs.length > 0) await this.#whileSame("createRevision", pairs, deletes);
+      if (pairs.length > 0) await deleteKeys(this.#context, pairs, {});
       return pairs.length === names.length;
     } finally {
       this.#revoke(this.#untrack(fence, "released"));
@@ -164,38 +160,16 @@ export class RedlockStore {
     return (await this.#context.readAll({}, ...reads)).results.flatMap(({ items }) => items);
   }
 
-  async #whileSame(field: `${"create" | "mod"}Revision`, pairs: KeyValue[], ops: Op<unknown>[]) {
-    const guards = pairs.map((pair) => compare({ key: pair.keyText })[field].eq(pair[field]));
-    const txn = this.#context.txn().if(...guards);
-    return (await txn.then(...ops).commitAs("idempotent", {})).succeeded;
-  }
-
   /** Leases count whole seconds, so a timer ends the lock on time. The lease ends it if this process is blocked or gone. */
-  async #onNewLease(
-    names: string[],
-    durationMs: number,
-    write: (leaseId: bigint) => Promise<number | null>,
-  ): Promise<number | null> {
-    const { leases, runtime } = this.#context;
-    const endMs = runtime.clock.nowMs() + durationMs;
-    const { leaseId } = await leases.grant(Math.max(LEASE_MS_MIN, durationMs));
-    const fence = await write(leaseId);
-    if (fence === null) {
-      this.#revoke(leaseId);
-      return null;
-    }
-    const timer = runtime.clock.setTimer(Math.max(0, endMs - runtime.clock.nowMs()), () =>
+  #track(names: string[], fence: number, leaseId: bigint, endMs: number): void {
+    const { clock } = this.#context.runtime;
+    const timer = clock.setTimer(Math.max(0, endMs - clock.nowMs()), () =>
       this.#revoke(this.#untrack(fence, "max-hold")),
     );
     const known = this.#tracked.get(fence);
-    if (known !== undefined) {
-      known.timer.cancel();
-      this.#revoke(known.leaseId);
-      Object.assign(known, { leaseId, timer });
-      return fence;
-    }
-    this.#tracked.set(fence, { leaseId, timer, onEnd: this.#enter(names, fence) });
-    return fence;
+    known?.timer.cancel();
+    this.#revoke(known?.leaseId);
+    this.#tracked.set(fence, { leaseId, timer, onEnd: known?.onEnd ?? this.#enter(names, fence) });
   }
 
   /** Makes `close({ grace })` wait for a lock, and reports it to observers. Returns the function that ends both. */
@@ -217,11 +191,17 @@ export class RedlockStore {
     return tracked?.leaseId;
   }
 
-  /** Continues through outages. A lock that another process has extended is on another lease, and is not affected. */
+  /** A lock that another process has extended is on another lease, and is not affected. */
   #revoke(leaseId: bigint | undefined): void {
-    if (leaseId === undefined) return;
-    const { runtime, closed, leases } = this.#context;
-    const plan = { signal: closed, delay: BACKGROUND_DELAY };
-    retry(runtime, plan, () => leases.revoke(leaseId)).catch(() => {}); // The lease expires by itself.
+    if (leaseId !== undefined) void revokeEventually(this.#context, leaseId);
   }
+}
+
+function creation(names: string[], leaseId: bigint, isFirst: boolean): KeysWrite {
+  const empty = isFirst ? names : [...names, ...names.map(queueOf)];
+  const text = JSON.stringify({ host: hostname(), pid: process.pid, since: new Date() });
+  return {
+    conditions: empty.map((name) => compare({ prefix: `${name}/` }).absent()),
+    pairs: names.map((name) => ({ keyText: `${name}/${leaseId.toString(16)}`, text })),
+  };
 }

@@ -3,13 +3,14 @@ import { inDoubt } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError, hasCode } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
-import { jsonOrNull, type KeyValue } from "../kv/key-value.ts";
+import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { limitsOf } from "../limits.ts";
 import { Acquisition } from "../locks/acquisition.ts";
+import { type EntryId, entryIdOf } from "../locks/token.ts";
 import { PendingReleases } from "../ownership/cleanup.ts";
 import { Entry } from "../ownership/mutex.ts";
-import { queuePrefix, unobstructed } from "../ownership/order.ts";
+import { unobstructed } from "../ownership/order.ts";
 import { isUncertain } from "../retry.ts";
 import { assertHadSpace, isFull } from "../session/full-store.ts";
 import { CAMPAIGN_RULES, type ResumeOptions } from "./leader.ts";
@@ -25,7 +26,7 @@ export async function resumeTerm(
   token: string,
   options: ResumeOptions,
 ): Promise<Term | null> {
-  const place = placeIn(name, token);
+  const place = entryIdOf(name, token, { held: "a term", named: "an election" });
   const what = () => `resuming ${JSON.stringify(name)}`;
   using limit = new Acquisition(context, limitsOf(options, CAMPAIGN_RULES), what);
   const { session, closeOwn } = context.sessions.choose(options.session);
@@ -65,29 +66,9 @@ interface Attempt {
   wasUncertain: boolean;
 }
 
-interface Place {
-  readonly key: string;
-  readonly createRevision: number;
-}
-
-/** @throws TypeError */
-function placeIn(name: string, token: string): Place {
-  const decoded =
-    typeof token === "string" && jsonOrNull(Buffer.from(token, "base64url").toString());
-  const [key, createRevision] = Array.isArray(decoded) ? decoded : [];
-  if (typeof key !== "string" || !Number.isSafeInteger(createRevision) || createRevision < 1) {
-    throw new TypeError("token must be the token of a term");
-  }
-  const prefix = queuePrefix(name);
-  if (!key.startsWith(prefix) || key.indexOf("/", prefix.length) !== -1) {
-    throw new TypeError(`token belongs to an election other than ${JSON.stringify(name)}`);
-  }
-  return { key, createRevision };
-}
-
 async function takeOver(
   context: ClientContext,
-  { key, createRevision }: Place,
+  { key, createRevision }: EntryId,
   leaseId: bigint,
   attempt: Attempt,
   signal: AbortSignal,

@@ -6,6 +6,7 @@ import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
+import { tokenOf } from "../locks/token.ts";
 import { CANDIDATE_SUFFIX, type ReleaseResult } from "../ownership/entry.ts";
 import { Hold } from "../ownership/hold.ts";
 import type { Grant } from "../ownership/mutex.ts";
@@ -153,7 +154,7 @@ export class Term extends Hold {
 
   /** Identifies the term for {@link Election.resume} after a crash. Store it where only the replacing process can read it. */
   get token(): string {
-    return Buffer.from(JSON.stringify([this.key, this.fence.revision])).toString("base64url");
+    return tokenOf({ key: this.key, createRevision: this.fence.revision });
   }
 
   /**

@@ -1,8 +1,8 @@
 import { orAborted } from "../abort.ts";
-import { must } from "../arguments.ts";
+import { must, nameOf } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { checkBytes } from "../kv/keys.ts";
-import { limitsOf } from "../limits.ts";
+import { type Duration, limitsOf } from "../limits.ts";
 import { Hold } from "../ownership/hold.ts";
 import { Acquisition, waitToAcquire } from "./acquisition.ts";
 import { LockAttempt } from "./attempt.ts";
@@ -19,6 +19,9 @@ import {
 } from "./options.ts";
 import { type LockQuery, type LockQueryOptions, queryLocks } from "./query.ts";
 import { heldByThisTask, runHeld, runInside, runReentrant } from "./task-holds.ts";
+import { TimedAcquisition, type TimedLockOptions } from "./timed-acquisition.ts";
+import { TimedLock } from "./timed-lock.ts";
+import { entryIdOf } from "./token.ts";
 
 export type { Lock, LockName } from "./options.ts";
 
@@ -128,6 +131,41 @@ export class Locks {
       if (!isTimeout(error) || !acquisition.signal.aborted) throw error;
       throw await explainTimeout(context, names, error, null, within.length === 0);
     }
+  }
+
+  /**
+   * Waits for the lock, and holds it for `ttl` whatever happens to this client: see {@link TimedLock}. `ttl` is rounded up to
+   * whole seconds and to the server's minimum, and can start again after a leader change or a restart of the cluster.
+   * @throws the same errors as {@link acquire}
+   */
+  async acquireFor(
+    name: string,
+    ttl: Duration,
+    options: TimedLockOptions = {},
+  ): Promise<TimedLock> {
+    return await new TimedAcquisition(this.#context, name, ttl, options).acquire();
+  }
+
+  /**
+   * Like {@link acquireFor}, but returns null if the lock is not free.
+   * @throws ConclaveError if the server cannot be reached
+   */
+  async tryFor(
+    name: string,
+    ttl: Duration,
+    options: TimedLockOptions = {},
+  ): Promise<TimedLock | null> {
+    using acquisition = new TimedAcquisition(this.#context, name, ttl, options);
+    return await acquisition.try();
+  }
+
+  /**
+   * Returns the lock that a {@link TimedLock.token} refers to, without checking whether it is still held.
+   * @throws TypeError if `token` is not the token of a timed lock on `name`
+   */
+  fromToken(name: string, token: string): TimedLock {
+    const id = entryIdOf(nameOf(name), token, { held: "a timed lock", named: "a lock" });
+    return new TimedLock(this.#context, nameOf(name), id);
   }
 
   /**

@@ -59,3 +59,11 @@ test("a candidate with a priority is in the queue of its election", () => {
   expect(queue?.isElection).toBe(true);
   expect(queue?.standing.map(({ kv }) => kv.text)).toEqual(["ada", "bob"]);
 });
+
+test("a timed lock stays in its queue on any lease", () => {
+  const { member, counts } = usedFeed();
+  for (const lease of [10n, 11n]) {
+    member.put("export/0-0123456789abcdeft", "", { lease });
+    expect(counts().queues).toBe(2);
+  }
+});

@@ -2,7 +2,7 @@ import { type ByteString, bytesOf, type Timer } from "@conclave/base";
 import { KeyValue, Namespace, type StandingEntry, standingIn } from "@conclave/client/internal";
 import { INTERNAL_PREFIX } from "@conclave/console";
 import { OrderedMap } from "@conclave/state-machine";
-import { queueOf, KeyValue as WireKeyValue } from "@conclave/wire";
+import { queueOf, timedEntryLease, KeyValue as WireKeyValue } from "@conclave/wire";
 import type { Member } from "../../member/member.ts";
 import { IDLE_CHECK_MS, IDLE_MS } from "./idle.ts";
 
@@ -237,7 +237,9 @@ export class QueueFeed {
   #queueOf(key: ByteString, pair: WireKeyValue): Queue | null {
     const prefix = prefixOf(key);
     const leaseAt = prefix.length + (key[prefix.length] === "0" ? PRIORITY_DIGITS : 0);
-    if (!key.startsWith(leaseText(pair.lease), leaseAt)) return null;
+    const mayBeEntry =
+      key.startsWith(leaseText(pair.lease), leaseAt) || timedEntryLease(key) !== null;
+    if (!mayBeEntry) return null;
     const known = this.queues.get(prefix);
     if (known?.pairs.has(key)) return known;
     const name = queueOf(bytesOf(key).toString(), pair.lease);

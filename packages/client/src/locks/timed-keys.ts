@@ -1,0 +1,131 @@
+/**
+ * Keys on a lease that nobody renews, so that they outlive their client: those of timed locks and of the redlock adapter. An
+ * extension moves them to a new lease. They never return to a lease that they have left, so it is safe to revoke that lease.
+ */
+import { Lease } from "@conclave/wire";
+import type { ClientContext } from "../context.ts";
+import { hasCode } from "../errors.ts";
+import { type Comparison, compare } from "../kv/compare.ts";
+import type { KeyValue } from "../kv/key-value.ts";
+import { op } from "../kv/op.ts";
+import { waitAtMost } from "../lifecycle.ts";
+import { durationMs } from "../limits.ts";
+import { BACKGROUND_DELAY, isUncertain, retry } from "../retry.ts";
+import { drawLeaseId } from "../runtime.ts";
+import type { CallLimits } from "../transport/transport.ts";
+
+/** Further leases that are tried if an ID is in use, or if a lease expires before the write arrives. Count. */
+const LEASE_RETRIES = 3;
+const CLEANUP_WAIT_MS = 500;
+
+/** A write that is applied only if all its conditions are true. Requires: they are false once it has been applied. */
+export interface KeysWrite {
+  readonly conditions: readonly Comparison[];
+  readonly pairs: readonly Pick<KeyValue, "keyText" | "text">[];
+}
+
+/** Keys that were written to a new lease. */
+export interface Written {
+  readonly leaseId: bigint;
+  readonly revision: number;
+}
+
+/** @returns the revision of the write; null if a condition was false */
+export async function putOnLease(
+  context: ClientContext,
+  { conditions, pairs }: KeysWrite,
+  leaseId: bigint,
+  limits: CallLimits,
+): Promise<number | null> {
+  const result = await context
+    .txn()
+    .if(...conditions)
+    .then(...pairs.map(({ keyText, text }) => op.put(keyText, text, { leaseId })))
+    .else(op.get(pairs[0]!.keyText)) // Finds an earlier attempt whose response was lost.
+    .commitAs("idempotent", limits);
+  if (result.succeeded) return result.revision;
+  const [own] = result.results;
+  return own?.leaseId === leaseId ? own.modRevision : null;
+}
+
+/**
+ * Writes keys to a new lease of `ttlMs`, rounded up to whole seconds.
+ * @param ifInDoubt what happens to the keys if the write fails with an unknown outcome
+ * @returns null if a condition was false
+ */
+export function putOnNewLease(
+  context: ClientContext,
+  writeFor: (leaseId: bigint) => KeysWrite,
+  ttlMs: number,
+  limits: CallLimits,
+  ifInDoubt: "delete" | "keep" = "delete",
+): Promise<Written | null> {
+  const { runtime, transport } = context;
+  const retryIf = (error: unknown) =>
+    hasCode(error, "ALREADY_EXISTS") || hasCode(error, "LEASE_NOT_FOUND");
+  return retry(runtime, { signal: limits.signal, retryIf, retries: LEASE_RETRIES }, async () => {
+    const leaseId = drawLeaseId(runtime.prng);
+    const request = { ID: leaseId, TTL: Math.ceil(durationMs(Math.max(1, ttlMs), "ttl") / 1_000) };
+    await transport.call(Lease.LeaseGrant, request, "idempotent", limits);
+    try {
+      const revision = await putOnLease(context, writeFor(leaseId), leaseId, limits);
+      if (revision !== null) return { leaseId, revision };
+    } catch (error) {
+      if (ifInDoubt === "delete" || !isUncertain(error)) void revokeEventually(context, leaseId);
+      throw error;
+    }
+    void revokeEventually(context, leaseId);
+    return null;
+  });
+}
+
+/**
+ * Moves the keys that `find` returns to a new lease, so that they expire after `ttlMs`.
+ * @returns the new lease and the previous one; null if `find` returns no keys
+ */
+export async function extendKeys(
+  context: ClientContext,
+  find: () => Promise<readonly KeyValue[]>,
+  ttlMs: number,
+  limits: CallLimits,
+): Promise<(Written & { readonly previousLeaseId: bigint }) | null> {
+  for (;;) {
+    const pairs = await find();
+    if (pairs.length === 0) return null;
+    // A delayed request must not move the keys back after a later extension.
+    const write = { conditions: unchanged("modRevision", pairs), pairs };
+    const written = await putOnNewLease(context, () => write, ttlMs, limits, "keep");
+    if (written !== null) return { ...written, previousLeaseId: pairs[0]!.leaseId };
+  }
+}
+
+/** Deletes the keys, unless they have been deleted and created again. */
+export async function deleteKeys(
+  context: ClientContext,
+  pairs: readonly KeyValue[],
+  limits: CallLimits,
+): Promise<void> {
+  await context
+    .txn()
+    .if(...unchanged("createRevision", pairs))
+    .then(...pairs.map(({ key }) => op.delete(key)))
+    .commitAs("idempotent", limits);
+}
+
+function unchanged(field: `${"create" | "mod"}Revision`, pairs: readonly KeyValue[]): Comparison[] {
+  return pairs.map((pair) => compare({ key: pair.key })[field].eq(pair[field]));
+}
+
+/** Continues through outages, until the client is closed. Never rejects: the lease expires by itself. */
+export function revokeEventually(
+  { runtime, closed, leases }: ClientContext,
+  leaseId: bigint,
+): Promise<void> {
+  const plan = { signal: closed, delay: BACKGROUND_DELAY };
+  return retry(runtime, plan, () => leases.revoke(leaseId)).catch(() => {});
+}
+
+/** Waits briefly for a cleanup, because the caller may close its client or be frozen next. In an outage, the cleanup continues in the background. */
+export function awaitCleanup({ runtime }: ClientContext, cleanup: Promise<void>): Promise<void> {
+  return waitAtMost(runtime.clock, CLEANUP_WAIT_MS, cleanup);
+}

@@ -1,0 +1,129 @@
+import { timedEntryLease } from "@conclave/wire";
+import { mustCount } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
+import { LockLostError } from "../errors.ts";
+import { allOf, type Comparison, compare } from "../kv/compare.ts";
+import type { KeyValue } from "../kv/key-value.ts";
+import { op } from "../kv/op.ts";
+import { type CallOptions, type Duration, leaseTtlMs, limitsOf } from "../limits.ts";
+import { STOLEN } from "../ownership/entry.ts";
+import { Fence } from "../ownership/fence.ts";
+import type { CallLimits } from "../transport/transport.ts";
+import { awaitCleanup, deleteKeys, extendKeys, revokeEventually } from "./timed-keys.ts";
+import { type EntryId, tokenOf } from "./token.ts";
+
+/**
+ * An exclusive lock that lasts for a given time, even if its process exits. Any process that has its {@link token} can extend,
+ * verify or release it. It has no signal, because nothing renews or watches it: pass {@link fence} to the protected resource.
+ *
+ * @example
+ * ```ts
+ * const { token } = await client.locks.acquireFor("export/7", "5m", { timeout: "10s", label: "export" });
+ *
+ * // In another request or process:
+ * const lock = client.locks.fromToken("export/7", token);
+ * await lock.extend("5m");
+ * await lock.verify();
+ * await client.txn().if(lock.guard).commit(); // guards your own transaction
+ * console.log(lock.name, `${lock.fence}`);
+ * console.log(await lock.release()); // released
+ * ```
+ */
+export class TimedLock {
+  /** The name of the lock. */
+  readonly name: string;
+  /** Increases with every holder of the name. An extension does not change it. */
+  readonly fence: Fence;
+  readonly #context: ClientContext;
+  readonly #id: EntryId;
+  /** The lease on which the entry waited, or 0. A restored backup may show it there again, and then it is not held. */
+  readonly #waitingLeaseId: bigint;
+
+  /** @internal */
+  constructor(context: ClientContext, name: string, id: EntryId) {
+    const leaseId = timedEntryLease(id.key);
+    if (leaseId === null) throw new TypeError("token must be the token of a timed lock");
+    this.name = name;
+    this.fence = new Fence(id.createRevision);
+    this.#context = context;
+    this.#id = id;
+    this.#waitingLeaseId = leaseId;
+  }
+
+  /** Identifies this acquisition for {@link Locks.fromToken}. It is safe in URLs, and never refers to a later holder. */
+  get token(): string {
+    return tokenOf(this.#id);
+  }
+
+  /** A condition for your own transactions that is true while the lock is held. */
+  get guard(): Comparison {
+    const { createRevision, leaseId } = compare({ key: this.#id.key });
+    const isThere = createRevision.eq(this.fence.revision);
+    return allOf(isThere, leaseId.ne(0n), leaseId.ne(this.#waitingLeaseId));
+  }
+
+  /**
+   * Makes the lock expire `ttl` from now, which may be sooner than before.
+   * @throws LockLostError if it has ended; ConclaveError, with outcome `"unknown"` if it may have been extended
+   */
+  async extend(ttl: Duration, options: CallOptions = {}): Promise<void> {
+    const ttlMs = lockTtlMs(ttl);
+    const extended = await this.#within("extending", options, (limits) =>
+      extendKeys(this.#context, () => this.#find(limits), ttlMs, limits),
+    );
+    if (extended === null) throw this.#lossError();
+    await awaitCleanup(this.#context, revokeEventually(this.#context, extended.previousLeaseId));
+  }
+
+  /**
+   * Checks the lock with a linearizable read.
+   * @throws LockLostError if it has ended; ConclaveError if the server cannot be reached
+   */
+  async verify(options: CallOptions = {}): Promise<void> {
+    if ((await this.#find(limitsOf(options))).length === 0) throw this.#lossError();
+  }
+
+  /**
+   * Releases the lock, unless it has ended.
+   * @throws ConclaveError if the server cannot be reached. Call it again, or let the lock expire
+   */
+  release(options: CallOptions = {}): Promise<"released" | "already-lost"> {
+    return this.#within("releasing", options, async (limits) => {
+      const pairs = await this.#find(limits);
+      if (pairs.length === 0) return "already-lost";
+      await deleteKeys(this.#context, pairs, limits);
+      await awaitCleanup(this.#context, revokeEventually(this.#context, pairs[0]!.leaseId));
+      return "released";
+    });
+  }
+
+  /** Applies the caller's timeout to all steps together. */
+  async #within<Result>(
+    verb: string,
+    options: CallOptions,
+    steps: (limits: CallLimits) => Promise<Result>,
+  ): Promise<Result> {
+    const limits = limitsOf(options);
+    using limit = this.#context.limit(`${verb} ${JSON.stringify(this.name)}`, limits);
+    return await steps({ ...limits, signal: limit.signal });
+  }
+
+  /** Its entry, if it is held. A stolen entry is on the thief's session, whose lease must not be revoked. */
+  async #find(limits: CallLimits): Promise<readonly KeyValue[]> {
+    const txn = this.#context.txn().if(this.guard);
+    const read = await txn.then(op.getAll({ key: this.#id.key })).commitAs("read", limits);
+    return read.succeeded ? read.results[0].items.filter(({ text }) => text !== STOLEN) : [];
+  }
+
+  #lossError(): LockLostError {
+    const explanation = "; its time has run out, or it was released or stolen";
+    return new LockLostError("LOCK_LOST", "not-applied", this.name, "expired", { explanation });
+  }
+}
+
+/** @throws RangeError */
+export function lockTtlMs(ttl: Duration): number {
+  const ttlMs = leaseTtlMs(ttl, "ttl");
+  mustCount(ttlMs > 0, "ttl", "greater than 0", ttlMs);
+  return ttlMs;
+}

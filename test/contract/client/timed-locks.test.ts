@@ -1,0 +1,170 @@
+import { seededPrng } from "@conclave/base";
+import { type Client, op } from "@conclave/client";
+import { expect, test } from "vitest";
+import { systemRuntime } from "../../../packages/client/src/runtime.ts";
+import { clientsOf } from "../../support/client-support.ts";
+import { describeEachServer } from "../../support/each-server.ts";
+import { eventually } from "../../support/eventually.ts";
+
+const TXN = "/etcdserverpb.KV/Txn";
+const LOST = { name: "LockLostError", code: "LOCK_LOST", outcome: "not-applied" };
+
+const entryOf = async ({ locks }: Client) => (await locks.query("job")).held[0]!;
+const untilWaiting = ({ locks }: Client, count: number) =>
+  eventually(async () => expect((await locks.query("job")).pending).toHaveLength(count));
+
+/** Asserts that the token changes nothing, and proves nothing. */
+async function expectEnded(client: Client, token: string): Promise<void> {
+  const lock = client.locks.fromToken("job", token);
+  const before = await entryOf(client);
+  await expect(lock.verify()).rejects.toMatchObject(LOST);
+  await expect(lock.extend("1h")).rejects.toMatchObject(LOST);
+  const write = client.txn().if(lock.guard).then(op.put("state", "stale"));
+  expect((await write.commit()).succeeded).toBe(false);
+  expect(await lock.release()).toBe("already-lost");
+  expect(await entryOf(client)).toEqual(before);
+}
+
+describeEachServer(
+  "A timed lock",
+  (server) => {
+    const clients = clientsOf(server);
+
+    test("outlives its client, and another client extends, verifies and releases it", async () => {
+      const [first, other] = [await clients.connect(), await clients.connect()];
+      const { token, fence } = await first.locks.acquireFor("job", "10m", { label: "export" });
+      await first.close();
+      await expect(first.locks.tryFor("job", "1m")).rejects.toMatchObject({ code: "CLOSED" });
+      expect([await other.locks.try("job"), await other.locks.tryFor("job", "1m")]).toEqual([
+        null,
+        null,
+      ]);
+      const { leaseId } = await entryOf(other);
+
+      const lock = other.locks.fromToken("job", token);
+      await lock.extend("1h");
+      await lock.verify();
+      const entry = await entryOf(other);
+      expect(entry).toMatchObject({ name: "job", fence, owner: { label: "export" } });
+      expect((await other.leases.timeToLive(entry.leaseId))?.grantedTtl).toBe(3_600_000);
+      expect((await other.txn().if(lock.guard).commit()).succeeded).toBe(true);
+      expect([lock.token, await lock.release()]).toEqual([token, "released"]);
+      for (const each of [leaseId, entry.leaseId])
+        await eventually(async () => expect(await other.leases.timeToLive(each)).toBeNull());
+
+      const next = await other.locks.tryFor("job", "10m");
+      expect(next!.fence > fence).toBe(true);
+      await expectEnded(other, token);
+    });
+
+    test("waits in order with ordinary locks, and outlives its client after a wait too", async () => {
+      const [client, waiter] = [await clients.connect(), await clients.connect()];
+      const first = await client.locks.acquire("job");
+      const second = waiter.locks.acquireFor("job", "10m");
+      await untilWaiting(client, 1);
+      const third = client.locks.acquire("job");
+      await untilWaiting(client, 2);
+      await first.release();
+      const { token, fence } = await second;
+      await waiter.close();
+      const lock = client.locks.fromToken("job", token);
+      await lock.extend("10m");
+      await untilWaiting(client, 1);
+      expect(await lock.release()).toBe("released");
+      expect(first.fence < fence && fence < (await third).fence).toBe(true);
+      await expectEnded(client, token);
+    });
+
+    test("leaves the queue when its wait is cancelled", async () => {
+      const client = await clients.connect();
+      await client.locks.acquireFor("job", "10m");
+      const stop = new AbortController();
+      const waiting = client.locks.acquireFor("job", "10m", { signal: stop.signal });
+      await untilWaiting(client, 1);
+      stop.abort();
+      await expect(waiting).rejects.toMatchObject({ code: "CANCELLED" });
+      await untilWaiting(client, 0);
+    });
+
+    test("cannot affect a later holder that has the same key and lease ID", async () => {
+      const clone = async () => {
+        const runtime = { ...systemRuntime(), prng: seededPrng(1) };
+        return (await clients.connectThrough((channel) => channel, {}, runtime)).client;
+      };
+      const [one, two] = [await clone(), await clone()];
+      const { token } = await one.locks.acquireFor("job", "10m");
+      const { key, leaseId } = await entryOf(one);
+      await one.leases.revoke(leaseId);
+      const later = await two.locks.acquireFor("job", "10m");
+      expect(await entryOf(two)).toMatchObject({ key, leaseId });
+      await expectEnded(one, token);
+      await later.release();
+      await eventually(async () => expect(await two.leases.timeToLive(leaseId)).toBeNull());
+    });
+
+    test("can be stolen, and its token then spares the session of the thief", async () => {
+      const client = await clients.connect();
+      const lock = await client.locks.acquireFor("job", "10m");
+      // The first step of a theft.
+      const leaseId = await client.session.open();
+      await client.kv.put((await entryOf(client)).key, "stolen", { leaseId });
+      await expect(lock.extend("1m")).rejects.toMatchObject(LOST);
+      expect(await lock.release()).toBe("already-lost");
+      await using thief = await client.locks.acquire("job", { steal: true });
+      await expectEnded(client, lock.token);
+      await thief.verify();
+    });
+
+    test("ignores data and registrations below its name", async () => {
+      const client = await clients.connect();
+      await client.kv.put("job/state", "new");
+      await client.services.register("job", { addr: "10.0.0.1:80" }, { drain: 0 });
+      expect(await (await client.locks.tryFor("job", "10m"))?.release()).toBe("released");
+      expect(await (await client.locks.acquireFor("job", "10m")).release()).toBe("released");
+    });
+
+    test("is acquired, extended and released although the response to each write is lost", async () => {
+      const { client, faults } = await clients.connectFaulty();
+      const seen = new Map<string, number>();
+      faults.faultOf = (path) => {
+        seen.set(path, (seen.get(path) ?? 0) + 1);
+        const isLost = path === TXN ? seen.get(path)! % 2 === 1 : seen.get(path) === 1;
+        return isLost ? "drop-answer" : undefined;
+      };
+      const lock = await client.locks.acquireFor("job", "10m");
+      await lock.extend("1h");
+      const { leaseId, fence } = await entryOf(client);
+      expect(fence).toEqual(lock.fence);
+      expect((await client.leases.timeToLive(leaseId))?.grantedTtl).toBe(3_600_000);
+      expect([await lock.release(), await client.kv.count("job/")]).toEqual(["released", 0]);
+    });
+
+    test("survives an extension that fails after it was applied, and is freed if its acquisition does", async () => {
+      const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
+      faults.failNext(TXN, "drop-answer");
+      await expect(client.locks.tryFor("job", "1h")).rejects.toMatchObject({ outcome: "unknown" });
+      const lock = await client.locks.acquireFor("job", "10m");
+      let count = 0;
+      faults.faultOf = (path) => (path === TXN && ++count === 2 ? "drop-answer" : undefined);
+      await expect(lock.extend("1h")).rejects.toMatchObject({ outcome: "unknown" });
+      await eventually(() => expect(faults.underWay).toBe(0));
+      await lock.verify();
+    });
+
+    test("refuses the token of another lock, of a term or of any other key, and an invalid time", async () => {
+      const client = await clients.connect();
+      const { locks } = client;
+      const { token } = await locks.acquireFor("job/1", "10m");
+      expect(() => locks.fromToken("job", token)).toThrow('belongs to a lock other than "job"');
+      const term = await client.election("e").campaign();
+      const forged = Buffer.from('["e/state",2]').toString("base64url");
+      for (const each of [term.token, forged, "", undefined as never])
+        expect(() => locks.fromToken("e", each)).toThrow("must be the token of a timed lock");
+      for (const ttl of [30, "0s", undefined as never] as const) {
+        await expect(locks.acquireFor("job", ttl)).rejects.toThrow(/^ttl must be/);
+        await expect(locks.fromToken("job/1", token).extend(ttl)).rejects.toThrow(/^ttl must be/);
+      }
+    });
+  },
+  { sizes: [1] },
+);
