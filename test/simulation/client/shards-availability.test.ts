@@ -92,12 +92,34 @@ function withFleet(
   });
 }
 
+/** Repeats `round`. @returns the time after the first TTL in which less than 90 percent of the shards run */
+async function shortfallMs(
+  sim: Simulation,
+  fleet: Fleet,
+  loopMs: number,
+  round: () => Promise<void>,
+): Promise<number> {
+  const endMs = sim.nowMs + loopMs;
+  const loop = async () => {
+    while (sim.nowMs < endMs) await round();
+  };
+  const looping = loop();
+  let shortMs = 0;
+  await sim.sleep(FIRST_TTL_MS);
+  while (sim.nowMs < endMs) {
+    // The shards of a handover are between two owners for a few round trips.
+    const before = fleet.running;
+    await sim.sleep(100);
+    if (Math.max(before, fleet.running) < 0.9 * COUNT) shortMs += 100;
+  }
+  await looping;
+  return shortMs;
+}
+
 interface Sickness {
   readonly title: string;
   /** The options of worker 0, which is the sick one. */
   readonly options?: TestWorkerOptions;
-  /** How much older the fleet is at the first incident. */
-  readonly afterMs?: number;
   /** One round of the loop. `lifeMs` is from 0.3 to 40 s. */
   round(sim: Simulation, fleet: Fleet, lifeMs: number, prng: Prng): Promise<void>;
 }
@@ -114,7 +136,6 @@ const crashing = (title: string, options: TestWorkerOptions): Sickness => ({
 
 const SICKNESSES: readonly Sickness[] = [
   crashing("crashes", {}),
-  { ...crashing("crashes after a long life", {}), afterMs: 160_000 },
   crashing("crashes under a stable name", { name: "sick" }),
   {
     title: "throws",
@@ -141,27 +162,52 @@ const SICKNESSES: readonly Sickness[] = [
   },
 ];
 
-describe.each(SICKNESSES)("while one worker of four $title", ({ options = {}, afterMs, round }) => {
+describe.each(SICKNESSES)("while one worker of four $title", ({ options = {}, round }) => {
   test.each(testSeeds(1, 2))("90 percent of the shards run after the first TTL, seed %i", (seed) =>
     withFleet(seed, 1, options, async (sim, fleet, prng) => {
       const lifeMs = 300 + nextBelow(prng, [1_500, 8_000, 20_000, 39_700][seed % 4]!);
-      await sim.advance(afterMs ?? 0);
-      const startMs = sim.nowMs;
-      const loop = async () => {
-        while (sim.nowMs - startMs < LOOP_MS) await round(sim, fleet, lifeMs, prng);
-      };
-      const looping = loop();
-      await sim.sleep(FIRST_TTL_MS);
-      while (sim.nowMs - startMs < LOOP_MS) {
-        const when = `after ${sim.nowMs - startMs} ms, with a life of ${lifeMs} ms`;
-        // The shards of a handover are between two owners for a few round trips.
-        const before = fleet.running;
-        await sim.sleep(100);
-        expect(Math.max(before, fleet.running), when).toBeGreaterThanOrEqual(0.9 * COUNT);
-      }
-      await looping;
+      const shortMs = await shortfallMs(sim, fleet, LOOP_MS, () => round(sim, fleet, lifeMs, prng));
+      expect(shortMs, `with a life of ${lifeMs} ms`).toBe(0);
     }),
   );
+});
+
+/** A life of 20 s is long enough for a new worker to get its share. */
+const restart = (afterMs: number) => async (sim: Simulation, fleet: Fleet) => {
+  fleet.crash(0);
+  await sim.sleep(afterMs);
+  fleet.start(0);
+  await sim.sleep("20s");
+};
+
+const freeze = async (sim: Simulation, fleet: Fleet) => {
+  await fleet.pause(0, 15_000);
+  await sim.sleep("20s");
+};
+
+describe.each([
+  { title: "crashes at an age of 45 s", ageMs: 45_000, round: restart(0) },
+  { title: "crashes at an age of 165 s", ageMs: 165_000, round: restart(0) },
+  { title: "is paused 1 s after joining", ageMs: 15_000, isNew: true, round: freeze },
+  // These start like events after which the spread must be even within seconds: a first start, and the replacement of a machine.
+  { title: "crashes while the group starts", ageMs: 1_000, round: restart(0), extraTtls: 1 },
+  { title: "is paused while the group starts", ageMs: 1_000, round: freeze, extraTtls: 1 },
+  { title: "crashes and restarts late", ageMs: 45_000, round: restart(11_000), extraTtls: 1 },
+])("a loop that begins when a worker $title", ({ title, ageMs, isNew, round, extraTtls = 0 }) => {
+  test.each(testSeeds(1, 1))(`stops its shards for ${1 + extraTtls} TTL, seed %i`, (seed) => {
+    printReplayOnFailure(seed);
+    return simulate({ members: 1, seed }, async (sim) => {
+      const fleet = new Fleet(sim);
+      for (const at of isNew ? [1, 2, 3] : [0, 1, 2, 3]) fleet.start(at);
+      await sim.advance(ageMs);
+      if (isNew) fleet.start(0);
+      await sim.advance(isNew ? 1_000 : 0);
+      const shortMs = await shortfallMs(sim, fleet, 80_000, () => round(sim, fleet));
+      if (process.env.CONCLAVE_REPORT) process.stdout.write(`${title}: ${shortMs} ms\n`);
+      expect(shortMs).toBeLessThanOrEqual(extraTtls * FIRST_TTL_MS);
+      sim.history.check(exclusiveShards("feeds"));
+    });
+  });
 });
 
 const OUTAGES: Record<

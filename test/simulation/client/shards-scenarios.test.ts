@@ -211,14 +211,16 @@ const SCENARIOS: readonly Scenario[] = [
     events: async (fleet) => [1, 2, 3].map(() => fleet.start()),
     target: { seconds: 15, moves: 20 },
   },
-  ...[0, 30].map((seconds) => ({
-    title: `a crashed machine is replaced after ${seconds} s`,
+  // A replacement that starts before the session has expired may be in a crash loop, so it waits longer.
+  ...[0, 11, 30].map((seconds) => ({
+    title: `a crashed pod is replaced after ${seconds} s`,
+    isVariant: seconds === 30,
     async events(fleet: Fleet) {
       fleet.crash(shuffled(fleet)[0]!);
       await fleet.sim.sleep(seconds * 1_000);
       fleet.start();
     },
-    target: { seconds: 15, peak: 15 },
+    target: { seconds: seconds === 0 ? 45 : 15, peak: 15 },
   })),
   {
     title: "one pod is restarted",
@@ -226,7 +228,6 @@ const SCENARIOS: readonly Scenario[] = [
     target: { seconds: 15 },
   },
   looping("crash after 1 to 8 s", crashAfter(1_000, 8_000), TTL_MS, 60_000),
-  // The first replacement gets its share, as that of any crashed machine does, and loses it for one more TTL.
   looping("crash after 15 to 35 s", crashAfter(15_000, 35_000), TTL_MS, 420_000),
   {
     ...looping("crash after 60 to 120 s", crashAfter(60_000, 120_000), 130_000, 150_000),

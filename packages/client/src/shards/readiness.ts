@@ -12,7 +12,7 @@ const RETRIAL_AFTER_MS = 20_000;
 /** A lost session is forgiven unless there was another within this time. */
 const LOSS_MEMORY_MS = 120_000;
 
-/** What the age counts from: the first registration, the return from a first or a repeated loss of the session, or a stall. */
+/** What the age counts from: the first registration, the return from a loss of the session that is forgiven or not, or a stall. */
 type Origin = "new" | "forgiven" | "returned" | "stalled";
 
 /** Its bodies are not known to work. The evidence is a body that started after `sinceMs` and has run for `trialMs`. */
@@ -67,11 +67,11 @@ export class Readiness implements Disposable {
     if (this.#age < AGE.settled) this.#countFromNow(this.#origin.kind);
   }
 
-  /** One loss is taken for an outage, after which the whole fleet has to return quickly. */
+  /** One loss is taken for an outage, after which the workers that had shards have to return quickly. */
   onSessionLost(): void {
-    const isRepeated = this.#nowMs - this.#lastLossMs < LOSS_MEMORY_MS;
+    const isForgiven = this.#runner.hasRun && this.#nowMs - this.#lastLossMs >= LOSS_MEMORY_MS;
     this.#lastLossMs = this.#nowMs;
-    if (this.report.stage !== "stalled") this.#countFromNow(isRepeated ? "returned" : "forgiven");
+    if (this.report.stage !== "stalled") this.#countFromNow(isForgiven ? "forgiven" : "returned");
   }
 
   [Symbol.dispose](): void {

@@ -52,6 +52,8 @@ export class ShardRunner implements AsyncDisposable {
   onReady: (id: string) => void = () => {};
   /** Called whenever a shard fails with no retries left, with the time for which its body ran. */
   onExhausted: (ranMs: number) => void = () => {};
+  /** Whether any body has started. */
+  hasRun = false;
   readonly #runtime: Runtime;
   readonly #options: RunnerOptions;
   /** The bodies that are running, unless they have exceeded their grace period. */
@@ -79,7 +81,9 @@ export class ShardRunner implements AsyncDisposable {
   }
 
   get failing(): WorkerRecord["failing"] {
-    return [...this.#failing].slice(0, FAILING_MAX);
+    const entries = this.#failing.entries();
+    const length = Math.min(this.#failing.size, FAILING_MAX);
+    return Array.from({ length }, () => entries.next().value!);
   }
 
   /** The number of shards that run or wait for their restart. */
@@ -150,6 +154,7 @@ export class ShardRunner implements AsyncDisposable {
   run(shard: Shard): Promise<void> {
     const run = this.#run(shard).then(() => void this.#runs.delete(run));
     this.#runs.add(run);
+    this.hasRun = true;
     return run;
   }
 
@@ -240,10 +245,8 @@ export class ShardRunner implements AsyncDisposable {
 
   #restartAfter(id: string, delayMs: number): void {
     if (this.#isDisposed) return;
-    this.#waiting.set(
-      id,
-      this.#runtime.clock.setTimer(delayMs, () => this.#restart(id)),
-    );
+    const timer = this.#runtime.clock.setTimer(delayMs, () => this.#restart(id));
+    this.#waiting.set(id, timer);
   }
 
   #restart(id: string): void {

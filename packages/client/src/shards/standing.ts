@@ -26,21 +26,19 @@ export function turnoverAfter(
 ): Turnover {
   const leftMs = Date.parse(stored.until ?? "") - nowMs;
   let turnover = leftMs > 0 && leftMs < 2 * CRASH_MEMORY_MS ? stored : CALM;
-  const canSurvive = oldestOf(workers) === AGE.old;
-  const isRepeated = canSurvive && turnover.cause === "crash";
-  // A replacement that has registered before the crash is known is a restart of the same program, not a new machine.
-  const isRestarted = canSurvive && workers.some(({ age }) => age <= AGE.settled);
+  const isRepeated = turnover.cause !== undefined;
   const after = (ms: number) => new Date(nowMs + ms).toISOString();
-  const isReplaced = ({ age, isCrash }: Departure) =>
-    !isCrash && workers.some((worker) => worker.age < Math.min(age, AGE.steady));
-  if (departures.some(isReplaced)) {
+  const isReplaced = (age: number) => workers.some((each) => each.age < Math.min(age, AGE.steady));
+  if (departures.some(({ age, isCrash }) => !isCrash && isReplaced(age))) {
     turnover = { ...CALM, cause: "deploy", until: after(DEPLOY_MEMORY_MS) };
   }
   for (const { age } of departures.filter(({ isCrash }) => isCrash)) {
-    const isSlowLoop = isRepeated && age >= AGE.steady && age < AGE.old;
-    const settleFactor = isSlowLoop ? AGE.old : age < AGE.steady || isRestarted ? AGE.steady : 1;
-    if (settleFactor < turnover.settleFactor) continue;
-    turnover = { settleFactor, cause: "crash", until: after(CRASH_MEMORY_MS) };
+    const crash = { cause: "crash", until: after(CRASH_MEMORY_MS) } as const;
+    const settleFactor = age < AGE.steady || isReplaced(age) ? AGE.steady : 1;
+    if (isRepeated && age >= AGE.steady && age < AGE.old) {
+      // If no worker lives longer, a wait would only collect the shards on the next one to crash.
+      turnover = { settleFactor: oldestOf(workers) === AGE.old ? AGE.old : 1, ...crash };
+    } else if (settleFactor >= turnover.settleFactor) turnover = { settleFactor, ...crash };
   }
   return turnover;
 }
