@@ -1,3 +1,4 @@
+import { deferred } from "@conclave/base";
 import { type Shard, shardOf } from "@conclave/client";
 import { exclusiveShards, type Simulation, simulate } from "@conclave/testing";
 import { WatchResponse } from "@conclave/wire";
@@ -112,6 +113,34 @@ test("a stage that reaches the cluster late does not replace a newer one", () =>
     expect(reports).toEqual(["new 0", "new 0.25", "new 1", "proven 1", "proven 4"]);
     checkSettled(sim, 10, 2);
   }));
+
+test.each(["claim", "release"])("a %s that arrives after its retry has no effect", (late) =>
+  simulate({ seed: 1, members: 3 }, async (sim) => {
+    let end = deferred<void>();
+    const [worker] = await fleet(sim, 1, { body: (it) => Promise.race([end.promise, it.until()]) });
+    // The shard is released at once, and claimed again after a second.
+    const restart = () => {
+      end.resolve();
+      end = deferred();
+    };
+    const holdRequests = () => sim.cut(worker.client, sim.leader!);
+    if (late === "release") holdRequests();
+    restart();
+    await sim.advance(500);
+    if (late === "claim") holdRequests();
+    while (worker.started.length < 2) await sim.advance(100);
+    if (late === "claim") restart();
+    await sim.advance(500);
+    sim.heal();
+    await sim.advance("3s");
+    const claims = sim.history.changes.filter(({ key, value }) => key.includes("/owner/") && value);
+    expect(claims.map(({ revision }) => revision)).toEqual(
+      worker.started.map(({ fence }) => fence.revision),
+    );
+    expect(worker.started).toHaveLength(late === "claim" ? 3 : 2);
+    checkSettled(sim, 1, 1);
+  }),
+);
 
 describe("handover", () => {
   simulated("a move waits for the body, whose checkpoint the next owner reads", async (sim) => {
@@ -517,7 +546,7 @@ describe("settling", () => {
     expect(waiting.map(({ name }) => name)).toEqual(["d"]);
   });
 
-  simulated("a crash is forgotten after ten minutes, whoever plans", async (sim) => {
+  simulated("a crash is forgotten after ten minutes, even if the planner changes", async (sim) => {
     const [planner, , victim] = await fleet(sim, 8, {}, {}, { settle: "10s" });
     sim.crash(victim.client);
     await sim.advance("8m");
@@ -569,18 +598,27 @@ describe("settling", () => {
     expect((await feeds.status()).failing).toMatchObject([{ id: "0", error: "second" }]);
   });
 
-  test("the watch events of a start grow linearly with the number of workers", async () => {
+  test("the watch events of a start and a stop grow linearly with the workers", async () => {
     const eventsOf = (workers: number) =>
       simulate({ members: 1, seed: 1 }, async (sim) => {
         using decode = vi.spyOn(WatchResponse, "decode");
-        for (let at = 0; at < workers; at += 1) startWorker(sim.client(), { count: 100 });
+        const events = () =>
+          decode.mock.results.reduce((sum, { value }) => sum + value.events.length, 0);
+        const all = Array.from({ length: workers }, () => sim.client()).map((client) =>
+          startWorker(client, { count: 2 * workers }),
+        );
         await sim.advance("15s");
-        checkSettled(sim, 100, workers);
-        return decode.mock.results.reduce((sum, { value }) => sum + value.events.length, 0);
+        checkSettled(sim, 2 * workers, workers);
+        const start = events();
+        await all.at(-1)!.stop();
+        await sim.advance("1s");
+        checkSettled(sim, 2 * workers, workers - 1);
+        return { start, stop: events() - start };
       });
     const [few, many] = [await eventsOf(10), await eventsOf(50)];
-    expect(few).toBeGreaterThan(100);
-    expect(many).toBeLessThan(5 * few);
+    expect(Math.min(few.start, few.stop)).toBeGreaterThan(20);
+    expect(many.start).toBeLessThan(5.5 * few.start);
+    expect(many.stop).toBeLessThan(5.5 * few.stop);
   });
 
   simulated("shards without an owner go to a new worker at once", async (sim) => {

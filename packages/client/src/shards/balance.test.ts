@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { testSeed } from "@conclave/base/testing";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type BalancedWorker, balance } from "./balance.ts";
+import { type BalancedWorker, balance, STANDINGS } from "./balance.ts";
 
 const idsOf = (count: number) => Array.from({ length: count }, (_, at) => String(at));
 const sum = (numbers: number[]) => numbers.reduce((a, b) => a + b, 0);
@@ -53,16 +53,7 @@ const troubled = fleets({
   capacity: capacities,
   failing: someIds(15).map((ids) => new Set(ids)),
   limit: fc.constantFrom(0, 1, 4, Infinity, Infinity),
-  standing: fc.constantFrom(
-    "trusted",
-    "trusted",
-    "settled",
-    "young",
-    "unknown",
-    "stalled",
-    "failing",
-    "silent",
-  ),
+  standing: fc.constantFrom("trusted", ...STANDINGS),
   elsewhere: fc.nat(2),
 });
 

@@ -20,7 +20,7 @@ export interface BalancedWorker {
 }
 
 /** From best to worst. The workers up to `young` are known to respond, and the shares are theirs. */
-const STANDINGS = [
+export const STANDINGS = [
   "trusted",
   "settled",
   "young",

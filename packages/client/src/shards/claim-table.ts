@@ -1,36 +1,26 @@
 /** The state of each owner key of one registration. It does no I/O. */
 import { assert } from "@conclave/base";
 
-/**
- * - `wanted`: it is to be claimed
- * - `claiming`: the claim is in flight
- * - `blocked`: it is assigned, but another worker has the key or the body cannot start yet
- * - `in-doubt`: the claim had no response, and may still take effect
- * - `owned`: the body is running
- * - `lost`: the session has ended, and the key is kept until the body has too
- * - `releasing`: the key is to be deleted if it is ours
- */
-export type ClaimState =
-  | "none"
-  | "wanted"
-  | "claiming"
-  | "blocked"
-  | "in-doubt"
-  | "owned"
-  | "lost"
-  | "releasing";
-
 /** The states that may follow each state. */
-const NEXT: Readonly<Record<ClaimState, readonly ClaimState[]>> = {
+const NEXT = {
   none: ["wanted", "releasing"],
+  /** It is to be claimed. */
   wanted: ["claiming", "blocked", "releasing", "none"],
+  /** The claim is in flight. */
   claiming: ["owned", "blocked", "wanted", "in-doubt", "releasing", "none"],
+  /** It is assigned, but another worker has the key or the body cannot start yet. */
   blocked: ["wanted", "releasing", "none"],
+  /** The claim had no response, and may still take effect. */
   "in-doubt": ["releasing"],
+  /** The body is running. */
   owned: ["releasing", "lost"],
+  /** The session has ended, and the key is kept until the body has too. */
   lost: ["releasing"],
+  /** The key is to be deleted if it is ours. */
   releasing: ["wanted", "none"],
-};
+} as const;
+
+type ClaimState = keyof typeof NEXT;
 
 export class ClaimTable {
   readonly #states = new Map<string, ClaimState>();
@@ -55,7 +45,8 @@ export class ClaimTable {
   /** Requires: `to` may follow the current state. */
   move(id: string, to: ClaimState): void {
     const from = this.stateOf(id);
-    assert(NEXT[from].includes(to), `a claim cannot go from ${from} to ${to}`);
+    const allowed: readonly ClaimState[] = NEXT[from];
+    assert(allowed.includes(to), `a claim cannot go from ${from} to ${to}`);
     this.#ids.get(from)!.delete(id);
     if (to === "none") return void this.#states.delete(id);
     this.#states.set(id, to);

@@ -6,7 +6,7 @@ import type { Term } from "../elections/term.ts";
 import { SessionLostError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { textOf } from "../kv/keys.ts";
-import { type Op, op } from "../kv/op.ts";
+import { op } from "../kv/op.ts";
 import { onReleaseFailed } from "../ownership/cleanup.ts";
 import { FOREGROUND_DELAY, isKind, isUncertain } from "../retry.ts";
 import type { Session } from "../session/session.ts";
@@ -14,7 +14,7 @@ import { type NextStep, type Supervision, supervise } from "../supervisor.ts";
 import { untilEvent } from "../watch/until-event.ts";
 import { ChangeFlag } from "./change-flag.ts";
 import { ClaimTable } from "./claim-table.ts";
-import type { ShardKeys, WorkerRecord } from "./format.ts";
+import type { Report, ShardKeys, WorkerRecord } from "./format.ts";
 import type { Readiness } from "./readiness.ts";
 import { startReservation } from "./reservation.ts";
 import type { ShardRunner } from "./runner.ts";
@@ -30,8 +30,11 @@ const REASSIGN_WAIT_MS = 250;
 const DISCARD_MS = 60_000;
 
 /** What calls for a rewrite of the registration. Error messages do not, because they often differ in details. */
-const summaryOf = (record: WorkerRecord): string =>
-  JSON.stringify({ ...record, failing: record.failing.map(([id]) => id) });
+const summaryOf = ({ stage, age, since, trialSize, isLeaving, failing }: Status): string =>
+  JSON.stringify([stage, age, since, trialSize, isLeaving, failing.map(([id]) => id)]);
+
+/** The fields of a registration that change. */
+type Status = Report & Pick<WorkerRecord, "isLeaving" | "failing">;
 
 /** The parts of a worker that outlast its registrations. */
 export interface Worker {
@@ -71,19 +74,19 @@ export class Claims {
   readonly #table = new ClaimTable();
   /** Ends the requests. It outlasts the session, whose lease may still exist. */
   readonly #over = new AbortController();
+  readonly #limits = { signal: this.#over.signal, isMovable: true };
   #assigned: ReadonlySet<string> = new Set();
   /** The shards in the state `owned`. */
   readonly #owned = new Map<string, Shard>();
   /** Owned shards whose deletion the watch may have missed. */
-  readonly #toVerify = new Set<string>();
-  /** The revision at which each key of the claim in flight was last deleted. */
+  #toVerify: Shard[] = [];
+  /** The revision at which each key of the claim in flight was last deleted; Infinity if that is unknown. */
   readonly #deletedAt = new Map<string, number>();
   #phase: "working" | "leaving" | "lost" = "working";
   #isWatching = false;
   #mustSweep = false;
   /** The summary of the registration; null if it has to be rewritten in any case. */
   #published: string | null;
-  #mustPublish = true;
   /** The mod revision of the registration. */
   #registeredAt: number;
   /** The revision of the last response. Every later claim has a higher one. */
@@ -99,7 +102,7 @@ export class Claims {
     this.#revision = this.#registeredAt;
     this.#published = summaryOf(member.record);
     member.runner.onReady = (id) => this.#unblock(id);
-    member.readiness.onChanged = () => this.#publishSoon();
+    member.readiness.onChanged = () => this.#isOutdated && this.#changed.raise();
   }
 
   /** Follows a new assignment. Shards that stay are not interrupted. */
@@ -134,7 +137,7 @@ export class Claims {
   async run(): Promise<void> {
     const context = this.#context;
     const { clock } = context.runtime;
-    const { term, session, reporter } = this.#member;
+    const { term, record, session, reporter } = this.#member;
     const lost = deferred<void>();
     const timers: Timer[] = [];
     const leaveShutdown = context.lifecycle.enter(() => {}); // The shards outlast a registration that is deleted.
@@ -145,7 +148,9 @@ export class Claims {
     };
     const onEnding = () => {
       if (session.signal.aborted) return;
-      this.#leave();
+      this.#phase = "leaving";
+      // Reserved shards get no new owner. The others stop when theirs is already waiting, which shortens the gap.
+      this.assign(record.rejoinDelayMs > 0 ? [] : [...this.#assigned]);
       timers.push(clock.setTimer(REASSIGN_WAIT_MS, () => this.assign([])));
     };
     const stops = [onAbort(session.signal, onLost), onAbort(term.signal, onEnding)];
@@ -164,13 +169,6 @@ export class Claims {
     leaveShutdown();
   }
 
-  /** Reserved shards get no new owner. The others stop when theirs is already waiting, which shortens the gap. */
-  #leave(): void {
-    this.#phase = "leaving";
-    this.assign(this.#member.record.rejoinDelayMs > 0 ? [] : [...this.#assigned]);
-    this.#publishSoon();
-  }
-
   #onSessionLost(): void {
     const cause: unknown = this.#member.session.signal.reason;
     const reason = cause instanceof SessionLostError ? cause.reason : "shutdown";
@@ -186,9 +184,9 @@ export class Claims {
     if (table.count("releasing") > 0) await this.#release();
     else if (phase === "lost" && table.count("lost") === 0) return "done";
     else if (phase === "leaving" && this.#owned.size === 0) return await this.#resign();
-    else if (phase !== "lost" && this.#mustPublish) await this.#publish();
+    else if (phase !== "lost" && this.#isOutdated) await this.#publish();
     else if (phase !== "lost" && this.#mustSweep) await this.#sweep();
-    else if (this.#toVerify.size > 0) await this.#verify();
+    else if (this.#toVerify.length > 0) await this.#verify();
     else if (table.count("wanted") > 0 && this.#room() > 0) return await this.#claim();
     else await this.#changed.take(this.#over.signal);
     return 0;
@@ -201,14 +199,13 @@ export class Claims {
     const spec = { ...range, startRevision: null, filters: [FilterType.NOPUT] };
     const onCreated = () => {
       this.#isWatching = true;
-      for (const id of this.#owned.keys()) this.#toVerify.add(id);
-      for (const id of this.#table.list("claiming")) this.#toVerify.add(id);
+      this.#toVerify = [...this.#owned.values()];
+      for (const id of this.#table.list("claiming")) this.#deletedAt.set(id, Infinity);
       for (const id of this.#table.list("blocked")) this.#unblock(id);
       this.#changed.raise();
     };
     const onEvents = (events: readonly WireEvent[]) => {
-      for (const { kv } of events)
-        this.#onDeleted(textOf(namespace.strip(kv!.key)), kv!.modRevision);
+      for (const { kv } of events) this.#onDeleted(namespace.strip(kv!.key), kv!.modRevision);
     };
     try {
       await untilEvent(signal, (_, onFailed) => [
@@ -226,8 +223,8 @@ export class Claims {
     return "again";
   }
 
-  #onDeleted(key: string, revision: number): void {
-    const { kind, subject: id } = this.#member.keys.parse(key);
+  #onDeleted(key: Uint8Array, revision: number): void {
+    const { kind, subject: id } = this.#member.keys.parse(textOf(key));
     const shard = this.#owned.get(id);
     if (kind === "worker") this.#member.watchdog.expect(revision);
     if (kind !== "owner") return;
@@ -262,21 +259,18 @@ export class Claims {
     return Math.min(BATCH_MAX, (record.capacity ?? Number.POSITIVE_INFINITY) - this.#owned.size);
   }
 
-  #publishSoon(): void {
-    this.#mustPublish = true;
-    this.#changed.raise();
+  get #status(): Status {
+    const { readiness, runner } = this.#member;
+    return { isLeaving: this.#phase !== "working", failing: runner.failing, ...readiness.report };
+  }
+
+  get #isOutdated(): boolean {
+    return summaryOf(this.#status) !== this.#published;
   }
 
   #rewriteSoon(): void {
     this.#published = null;
-    this.#publishSoon();
-  }
-
-  #commit<Result>(ops: readonly Op<Result>[]) {
-    return this.#context
-      .txn()
-      .then(...ops)
-      .commitAs("once", { signal: this.#over.signal, isMovable: true });
+    this.#changed.raise();
   }
 
   /** Deletes a key that never exists, so that the request needs write permission: etcd 3.4 does not check nested transactions. */
@@ -302,12 +296,11 @@ export class Claims {
     });
     this.#deletedAt.clear();
     const isRegistered = compare({ key: term.key }).modRevision.eq(this.#registeredAt);
-    const sending = this.#context
+    const claim = this.#context
       .txn()
       .if(isRegistered, ...this.#member.conditions()!)
-      .then(this.#permissionCheck(), ...claims)
-      .commitAs("once", { signal: this.#over.signal, isMovable: true });
-    const response = await sending.catch((error: unknown) => {
+      .then(this.#permissionCheck(), ...claims);
+    const response = await claim.commitAs("once", this.#limits).catch((error: unknown) => {
       for (const id of ids) isUncertain(error) ? table.move(id, "in-doubt") : this.#reset(id);
       if (isUncertain(error)) this.#rewriteSoon();
       throw error;
@@ -325,10 +318,9 @@ export class Claims {
       session.remaining(); // The session may have expired during a pause, or while the previous body was computing.
       const result = results[at]!;
       const other = result.succeeded ? null : result.results[0];
-      const mayBeDeleted = (this.#deletedAt.get(id) ?? 0) > revision || this.#toVerify.has(id);
+      const mayBeDeleted = (this.#deletedAt.get(id) ?? 0) > revision;
       // A key of ours that has no body is released first, because a new owner needs a new fence.
       const isOurs = other === null || (other.leaseId === leaseId && other.text === name);
-      this.#toVerify.delete(id);
       if (result.succeeded && this.#isToRun(id) && !mayBeDeleted) this.#start(id, revision);
       else if (isOurs) table.move(id, "releasing");
       else if (mayBeDeleted || !this.#isToRun(id)) this.#reset(id);
@@ -357,18 +349,12 @@ export class Claims {
   }
 
   async #verify(): Promise<void> {
-    const shards: Shard[] = [];
-    for (const id of this.#toVerify) {
-      this.#toVerify.delete(id);
-      const shard = this.#owned.get(id);
-      if (shard !== undefined && shards.push(shard) === BATCH_MAX) break;
-    }
-    if (shards.length === 0) return;
+    const queue = this.#toVerify;
+    const shards = queue.slice(-BATCH_MAX);
     const checks = shards.map(({ guard }) => this.#context.txn().if(guard).asOp());
-    const { results } = await this.#commit(checks).catch((error: unknown) => {
-      for (const { id } of shards) this.#toVerify.add(id);
-      throw error;
-    });
+    const txn = this.#context.txn().then(...checks);
+    const { results } = await txn.commitAs("once", this.#limits);
+    queue.length -= shards.length;
     for (const [at, shard] of shards.entries()) if (!results[at]!.succeeded) shard.end("deleted");
   }
 
@@ -380,13 +366,12 @@ export class Claims {
     const releases = ids.map((id) => {
       const key = keys.owner(id);
       const { value, leaseId: lease, createRevision } = compare({ key });
-      const txn = this.#context.txn();
-      return txn
-        .if(value.eq(name), lease.eq(leaseId), createRevision.lt(newest))
-        .then(op.delete(key))
-        .asOp();
+      const isOurs = [value.eq(name), lease.eq(leaseId), createRevision.lt(newest)];
+      const txn = this.#context.txn().if(...isOurs);
+      return txn.then(op.delete(key)).asOp();
     });
-    await this.#commit<unknown>([this.#permissionCheck(), ...releases]).catch((error: unknown) => {
+    const release = this.#context.txn().then(this.#permissionCheck(), ...releases);
+    await release.commitAs("once", this.#limits).catch((error: unknown) => {
       const nowMs = this.#context.runtime.clock.nowMs();
       this.#failingSinceMs ??= nowMs;
       onReleaseFailed(session, error, nowMs - this.#failingSinceMs);
@@ -398,12 +383,10 @@ export class Claims {
 
   async #resign(): Promise<NextStep> {
     const { keys, name, term, record } = this.#member;
-    const { rejoinDelayMs } = record;
+    const [key, delayMs] = [keys.assignment(name), record.rejoinDelayMs];
     try {
-      await this.#publish();
-      const key = keys.assignment(name);
-      if (rejoinDelayMs > 0)
-        await startReservation(this.#context, key, rejoinDelayMs, this.#over.signal);
+      if (this.#isOutdated) await this.#publish();
+      if (delayMs > 0) await startReservation(this.#context, key, delayMs, this.#over.signal);
     } catch {
       // The planner may take the departure for a crash. It starts the reservation.
     }
@@ -414,15 +397,12 @@ export class Claims {
 
   /** Rewrites the registration, or makes sure that it is gone. No earlier claim can take effect afterwards. */
   async #publish(): Promise<void> {
-    const { keys, term, record, runner, readiness, watchdog, leaseId } = this.#member;
-    const current = { isLeaving: this.#phase !== "working", failing: runner.failing };
-    const next = { ...record, ...current, ...readiness.report };
-    this.#mustPublish = false;
-    if (summaryOf(next) === this.#published) return;
-    this.#published = summaryOf(next);
-    const put = op.put(term.key, JSON.stringify(next), { leaseId });
+    const { keys, term, record, watchdog, leaseId } = this.#member;
+    const status = this.#status;
+    this.#published = summaryOf(status);
+    const put = op.put(term.key, JSON.stringify({ ...record, ...status }), { leaseId });
     // The registration may be gone before the planner has seen that it was leaving.
-    const stop = current.isLeaving ? [op.put(keys.stop(term.fence.revision), "")] : [];
+    const stop = status.isLeaving ? [op.put(keys.stop(term.fence.revision), "")] : [];
     // A full store refuses a transaction that contains a put.
     const writes = term.lost.aborted ? [op.delete(term.key)] : [put, ...stop];
     try {
@@ -432,11 +412,10 @@ export class Claims {
         .if(stored.leaseId.eq(leaseId), stored.modRevision.eq(this.#registeredAt))
         .then(...writes)
         .else(op.get(term.key))
-        .commitAs("once", { signal: this.#over.signal, isMovable: true });
+        .commitAs("once", this.#limits);
       if (!succeeded && results[0]?.leaseId === leaseId) {
         // A write without a response took effect, or the store was restored.
         this.#registeredAt = results[0].modRevision;
-        this.#published = null;
         return await this.#publish();
       }
       this.#registeredAt = revision;

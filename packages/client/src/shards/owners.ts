@@ -6,12 +6,11 @@ import type { Bytes } from "../kv/keys.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import type { Mirror } from "../mirror/mirror.ts";
 import { refusal } from "./definition.ts";
-import { type ShardKeys, shardOf } from "./format.ts";
+import { shardOf } from "./format.ts";
 import type { GroupState, ShardOwner, ShardsStatus } from "./group.ts";
 
 interface Parts {
   readonly clock: Clock;
-  readonly keys: ShardKeys;
   readonly group: GroupState;
   readonly mirror: Mirror<KeyValue>;
   readonly declaredCount: number | undefined;
@@ -52,7 +51,7 @@ export class ShardOwners implements AsyncDisposable {
     const { count = this.#parts.declaredCount } = this.#parts.group;
     if (typeof count === "number") return shardOf(key, count);
     const problem = count === null ? "has ids; pass an id to get()" : "does not exist yet";
-    throw refusal(this.#parts.keys, `has no count to hash keys with: it ${problem}`);
+    throw refusal(this.#parts.group.keys, `has no count to hash keys with: it ${problem}`);
   }
 
   /** The owner of a shard; null while it has none. */
@@ -73,7 +72,7 @@ export class ShardOwners implements AsyncDisposable {
    * ```
    */
   async waitFor(id: string, options: CallOptions = {}): Promise<ShardOwner> {
-    const what = `waiting for an owner of shard ${JSON.stringify(`${this.#parts.keys.name}/${nameOf(id, "id")}`)}`;
+    const what = `waiting for an owner of shard ${JSON.stringify(`${this.#parts.group.keys.name}/${nameOf(id, "id")}`)}`;
     using limit = new OperationLimit(this.#parts.clock, what, limitsOf(options));
     return await this.#parts.mirror.until(() => this.get(id), limit.signal);
   }

@@ -50,19 +50,16 @@ export async function plan(
   const group = new GroupState(keys);
   const rollCall = new RollCall();
   using changed = new ChangeFlag(clock);
-  /** Changes that the other workers expect a response to, and how many of them have had it. Counts. */
-  let [requests, responses] = [1, 0];
+  /** The revision of the last change that the other workers expect a response to. */
+  let requestedAt = 0;
   let [restMs, firstJoinMs, admissionMs] = [0, 0, Number.NEGATIVE_INFINITY];
   const options = { signal, onError: (error: unknown) => reporter.report(error) };
   await using mirror = mirrorGroup(context, { prefix: keys.prefix }, group, options, (batch) => {
     const all = [...batch.puts.keys(), ...batch.deletes];
-    // The record of a stop is written with a registration, and deleted by the planner.
-    const touched = all.filter(
-      (key) => key.startsWith(keys.group) && keys.parse(key).kind !== "stop",
-    );
+    const touched = all.filter((key) => key.startsWith(keys.group));
     // The assignments sort before the config.
     const isRequest = (key: string) => key >= keys.config && key !== keys.plan;
-    if (batch.resync || touched.some(isRequest)) requests += 1;
+    if (batch.resync || touched.some(isRequest)) requestedAt = batch.revision;
     const created = [...batch.puts.values()].filter(({ version }) => version === 1);
     if (created.some(({ keyText }) => keyText.startsWith(keys.worker("")))) {
       if (clock.nowMs() >= admissionMs) firstJoinMs = clock.nowMs();
@@ -84,13 +81,11 @@ export async function plan(
     for (const atMs of [dueMs + restMs, admissionMs, forgottenMs]) {
       if (atMs > nowMs) changed.raiseAt(atMs);
     }
-    const seen = requests;
-    const isSame = next.writes.length === 0 && next.turnover.until === group.turnover.until;
-    if (isSame && seen === responses) return 0;
+    const isAnswered = (mirror.get(keys.plan)?.modRevision ?? 0) >= requestedAt;
+    const isSame = next.turnover.until === group.turnover.until;
+    if (isAnswered && isSame && next.writes.length + next.stops.length === 0) return 0;
     try {
-      const written = await commit(context, group, term, next, signal);
-      responses = seen;
-      await mirror.atLeast(written, { signal });
+      await mirror.atLeast(await commit(context, group, term, next, signal), { signal });
     } finally {
       changed.raise();
     }

@@ -109,7 +109,7 @@ export class Shards {
       if (error) throw error;
     });
     const [{ clock }, declaredCount] = [this.#context.runtime, this.#declared.count];
-    return new ShardOwners({ clock, keys: this.#keys, group, mirror, declaredCount });
+    return new ShardOwners({ clock, group, mirror, declaredCount });
   }
 
   /**
