@@ -299,7 +299,7 @@ function whoWaits({ label, host, pid }: WaitingLock): string {
 function selfDeadlockText({ name, waitingOn }: WaitingLock): string {
   const held = waitingOn.map((key) => key.slice(0, key.lastIndexOf("/")));
   if (held.length === 0 || held.includes(name)) {
-    return "the requesting task already holds it. Release it first, or make both requests { reentrant: true }";
+    return "the requesting task already holds it. Release it first, or make both requests { reentrant: true }, with { serial: true } if nested requests run concurrently";
   }
   return `the task holds ${JSON.stringify(held[0])}, and a lock waits for every lock below its own name. Use names that are not nested`;
 }

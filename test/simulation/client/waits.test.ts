@@ -12,7 +12,10 @@ async function outage(sim: Simulation, client: Client): Promise<void> {
   sim.heal();
 }
 
-type Wait = (client: Client, options: { readonly timeout?: number }) => Promise<unknown>;
+type Wait = (
+  client: Client,
+  options: { readonly timeout?: number; readonly signal?: AbortSignal },
+) => Promise<unknown>;
 
 const waits: readonly (readonly [string, Wait])[] = [
   ["a lock request", (client, options) => client.locks.acquire("x", options)],
@@ -34,6 +37,26 @@ describe.each(waits)("%s", (_title, wait) => {
       if (isOpen) await client.session.open();
       const [, held] = await Promise.all([outage(sim, client), wait(client, {})]);
       expect(held).toMatchObject({ name: "x" });
+    }),
+  );
+
+  test.each([
+    ["it waits", "1s"],
+    ["its entry is being created", "10ms"],
+  ] as const)("that is cancelled while %s has left the queue when it rejects", (_when, after) =>
+    inSimulation(async (sim) => {
+      const [holder, client] = [sim.client(), sim.client()];
+      await holder.locks.acquire("x");
+      await client.session.open();
+      sim.delay(client, 50);
+      const stop = new AbortController();
+      const ended = wait(client, { signal: stop.signal }).catch((error: unknown) => error);
+      await sim.sleep(after);
+      stop.abort();
+      expect(await ended).toMatchObject({ code: "CANCELLED" });
+      expect(await holder.kv.count("x/")).toBe(1);
+      await sim.sleep(45);
+      expect(await holder.kv.count("x/")).toBe(1);
     }),
   );
 
@@ -130,6 +153,25 @@ test("a leader whose body returns at once is elected at most ten times a second"
     expect(terms).toBeGreaterThan(25);
     expect(terms).toBeLessThanOrEqual(51);
   }));
+
+test.each([true, false])(
+  "a cancelled lead returns promptly, and has left the queue if it is connected (%s)",
+  (isConnected) =>
+    inSimulation(async (sim) => {
+      const [leader, client] = [sim.client(), sim.client()];
+      await leader.election("x").campaign();
+      sim.delay(client, 50);
+      const stop = new AbortController();
+      const leading = client.election("x").lead(() => {}, { signal: stop.signal });
+      await sim.sleep("2s");
+      if (!isConnected) sim.partition(client, "all");
+      const sinceMs = sim.nowMs;
+      stop.abort();
+      await leading;
+      expect(sim.nowMs - sinceMs).toBeLessThan(600);
+      expect(await leader.election("x").candidates()).toHaveLength(isConnected ? 1 : 2);
+    }),
+);
 
 test("a loop over the leaders ends without an error when its client is closed", () =>
   inSimulation(async (sim) => {

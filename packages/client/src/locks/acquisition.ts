@@ -2,14 +2,15 @@
 import { JointSignal, OperationLimit } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { beginWait } from "../diagnostics.ts";
-import { type LossReason, SessionLostError } from "../errors.ts";
-import type { Lifecycle } from "../lifecycle.ts";
+import { hasCode, type LossReason, SessionLostError } from "../errors.ts";
+import { type Lifecycle, waitAtMost } from "../lifecycle.ts";
+import { PendingReleases } from "../ownership/cleanup.ts";
 import type { Contender } from "../ownership/entry.ts";
 import { Entry } from "../ownership/mutex.ts";
 import { isOutage, retry, retryAfter } from "../retry.ts";
 import type { Session } from "../session/session.ts";
 import type { CallLimits } from "../transport/transport.ts";
-import { explainTimeout, isTimeout } from "./explain-timeout.ts";
+import { DIAGNOSIS_TIMEOUT_MS, explainTimeout, isTimeout } from "./explain-timeout.ts";
 
 /** The reasons with which an outage ends a session. */
 const OUTAGE_REASONS: ReadonlySet<LossReason> = new Set(["expired", "revoked", "stalled"]);
@@ -129,8 +130,16 @@ export async function waitToAcquire<Held>(
     return held;
   } catch (error) {
     endWait?.(error);
-    if (!isTimeout(error) || !signal.aborted) throw error;
-    throw await explainTimeout(context, names, error, acquisition.queuedAt, mayBeDeadlock);
+    if (!signal.aborted || !(isTimeout(error) || hasCode(error, "CANCELLED"))) throw error;
+    // The caller is promised that nothing is left in the queue. In an outage, the deletion continues in the background.
+    const cleared = context.shared(PendingReleases).untilCleared(acquisition.entry?.keys ?? []);
+    const [thrown] = await Promise.all([
+      isTimeout(error)
+        ? explainTimeout(context, names, error, acquisition.queuedAt, mayBeDeadlock)
+        : error,
+      waitAtMost(context.runtime.clock, DIAGNOSIS_TIMEOUT_MS, cleared),
+    ]);
+    throw thrown;
   } finally {
     acquisition[Symbol.dispose]();
   }

@@ -12,7 +12,9 @@ import type { Acquisition } from "./acquisition.ts";
 import { detectDeadlock } from "./deadlock.ts";
 import { LockDelay } from "./lock-delay.ts";
 import type { Lock, ResolvedLockOptions } from "./options.ts";
+import { PossibleDeadlocks } from "./possible-deadlock.ts";
 import { removeThoseAhead } from "./steal.ts";
+import { enclosingHolds } from "./task-holds.ts";
 import { createIfFree } from "./try-lock.ts";
 import { createInTurn, takeTurns, turnsNow } from "./turns.ts";
 
@@ -47,6 +49,8 @@ export class LockAttempt {
     const [context, acquisition] = [this.#context, this.#acquisition];
     const { names, claim, value, steals, delayMs, share, session: choice } = this.#terms;
     const isConditional = this.#isTry && !steals;
+    const enclosing = this.#isTry ? [] : [...this.#terms.within, ...enclosingHolds()];
+    using _wait = context.shared(PossibleDeadlocks).add(names, enclosing);
     let entry: Entry | undefined;
     let lock: Lock | undefined;
     try {

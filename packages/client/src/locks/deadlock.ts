@@ -98,14 +98,8 @@ class DeadlockWatch {
     // The announcement outlives the wait, so no other task may reuse the key that it names.
     this.entry.nonce = null;
     for (const [key, createRevision] of this.#heldKeys) {
-      const found = await this.#context.kv.get(key);
-      if (found?.createRevision !== createRevision) continue;
-      const value = JSON.stringify({ ...entryFacts(found), waitsWith: this.entry.keys });
-      await this.#context
-        .txn()
-        .if(compare({ key }).modRevision.eq(found.modRevision))
-        .then(op.put(key, value, { leaseId: found.leaseId }))
-        .commit();
+      if (!(await annotate(this.#context, key, createRevision, { waitsWith: this.entry.keys })))
+        return;
     }
     this.#isAnnounced = true;
   }
@@ -118,6 +112,21 @@ class DeadlockWatch {
   close(): void {
     this.#context.shared(CycleSearches).remove(this);
   }
+}
+
+/** Sets fields in the value of an entry, unless it is gone. @returns false if it was written concurrently */
+export async function annotate(
+  context: ClientContext,
+  key: string,
+  createRevision: number,
+  fields: object,
+): Promise<boolean> {
+  const found = await context.kv.get(key);
+  const facts = found?.createRevision === createRevision ? entryFacts(found) : null;
+  if (found === null || facts === null) return true;
+  const put = op.put(key, JSON.stringify({ ...facts, ...fields }), { leaseId: found.leaseId });
+  const isUnchanged = compare({ key }).modRevision.eq(found.modRevision);
+  return (await context.txn().if(isUnchanged).then(put).commit()).succeeded;
 }
 
 /** The searches of one client. Concurrent waits share a search, because they are usually in the same queues. */

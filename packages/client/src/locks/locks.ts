@@ -18,7 +18,8 @@ import {
   resolveLockOptions,
 } from "./options.ts";
 import { type LockQuery, type LockQueryOptions, queryLocks } from "./query.ts";
-import { heldByThisTask, runHeld, runInside, runReentrant } from "./task-holds.ts";
+import { runInside, runOutermost, sectionAround } from "./reentry.ts";
+import { runHeld } from "./task-holds.ts";
 import { TimedAcquisition, type TimedLockOptions } from "./timed-acquisition.ts";
 import { TimedLock } from "./timed-lock.ts";
 import { entryIdOf } from "./token.ts";
@@ -222,12 +223,14 @@ export class Locks {
     body: Body<Result>,
   ): Promise<Result> {
     must(typeof body === "function", "body", "a function (the last argument)", body);
-    const { names, claim } = resolveLockOptions(name, options);
-    if (claim.kind === "permits") throw new TypeError("reentrant cannot be combined with permits");
-    const outer = heldByThisTask(this.#context, names, claim);
-    if (outer !== null) return await runInside(outer, body);
-    const lock = await this.acquire(name, options);
-    return await this.runUnder(lock, () => runReentrant(this.#context, lock, claim, body), options);
+    const terms = resolveLockOptions(name, options);
+    if (terms.claim.kind === "permits")
+      throw new TypeError("reentrant cannot be combined with permits");
+    const outer = sectionAround(this.#context, terms);
+    if (outer !== null)
+      return await runInside(outer, terms, body, () => this.#begin(terms, options));
+    const run = (lock: Lock) => runOutermost(this.#context, lock, terms, body);
+    return await this.runUnder(this.acquire(name, options), run, options);
   }
 
   #begin({ names }: ResolvedLockOptions, options: LockOptions): Acquisition {

@@ -91,8 +91,9 @@ export interface LockOptions {
   readonly delay?: Duration;
   /**
    * Locks that this task already holds. The locks of enclosing {@link Locks.request} bodies that await this request are
-   * detected automatically. If tasks in any processes wait for each other in a cycle, one of them rejects with a {@link
-   * DeadlockError} within seconds. A cycle of more than 1,000 tasks is not detected: only a `timeout` ends it.
+   * detected automatically, except through a queue or a stream, which causes the warning `CONCLAVE_DEADLOCK` instead. If tasks in any
+   * processes wait for each other in a cycle, one of them rejects with a {@link DeadlockError} within seconds. A cycle of more than
+   * 1,000 tasks is not detected: only a `timeout` ends it.
    */
   readonly within?: Hold | readonly Hold[];
   /**
@@ -112,7 +113,7 @@ export interface LockOptions {
  *     await lock.kv.put(`state/order/${id}`, "paid");
  *   });
  * const settle = (id: number) =>
- *   client.locks.request(`order/${id}`, { reentrant: true }, () => pay(id)); // inside, under the same lock
+ *   client.locks.request(`order/${id}`, { reentrant: true, serial: true }, () => pay(id)); // under the same lock
  * await settle(42);
  *
  * await client.locks.request("order/43", { releaseInBackground: true }, () => {}); // one round trip
@@ -121,9 +122,15 @@ export interface LockOptions {
 export interface RequestOptions extends LockOptions {
   /**
    * Inside the body of another `reentrant` request for this name, runs immediately under the same lock instead of
-   * deadlocking. Requesting an exclusive lock inside a shared one throws.
+   * deadlocking. Requesting an exclusive lock inside a shared one throws. Nested requests that run side by side, as in
+   * `Promise.all`, do not exclude each other without `serial`; the warning `CONCLAVE_REENTRANT` reports them.
    */
   readonly reentrant?: boolean;
+  /**
+   * With `reentrant`, nested requests that run side by side take turns, so they must not wait for each other. It applies to this
+   * request and to all inside it. Default false.
+   */
+  readonly serial?: boolean;
   /**
    * Settles as soon as the body has, without waiting for the server to confirm the release. This saves one of the two round trips.
    * Other clients may find the lock held for a moment longer, and a deletion of the lock that this client had not noticed when the
@@ -145,6 +152,7 @@ export const LOCK_RULES: Rules<RequestOptions> = {
   within: 0,
   steal: 0,
   reentrant: 0,
+  serial: 0,
   releaseInBackground: 0,
 };
 
@@ -161,6 +169,7 @@ export interface ResolvedLockOptions {
   /** 0: none. */
   readonly delayMs: number;
   readonly steals: boolean;
+  readonly isSerial: boolean;
   readonly within: readonly Hold[];
   readonly session: LockOptions["session"];
   /** `"place"` if tasks with these options can queue next to each other at the server and hand over locally. */
@@ -195,6 +204,7 @@ export function resolveLockOptions(
   // Closing the client would cancel the release, and start the delay.
   if (delayMs > 0 && options.releaseInBackground)
     throw new TypeError("releaseInBackground cannot be combined with delay");
+  if (options.serial && !options.reentrant) throw new TypeError("serial requires reentrant");
   const isPlain = delayMs === 0 && !steals && within.length === 0 && names.length === 1;
   return {
     names,
@@ -203,6 +213,7 @@ export function resolveLockOptions(
     maxHoldMs: maxHold === undefined ? null : maxHoldMsOf(maxHold),
     delayMs,
     steals,
+    isSerial: Boolean(options.serial),
     within,
     session: options.session,
     share: isPlain && claim.kind === "exclusive" ? "place" : "whole",

@@ -1,9 +1,10 @@
-/** Which locks the current task holds: found from the async stack trace for deadlock detection, and from async context for reentry. */
+/**
+ * Which locks the current task holds. Async context tells which bodies enclose a request, and the async stack trace which of them
+ * certainly await it.
+ */
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { Timer } from "@conclave/base";
-import type { Claim } from "@conclave/wire";
+import { systemClock } from "@conclave/base";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
 import type { Hold } from "../ownership/hold.ts";
 import type { Body } from "./options.ts";
 
@@ -11,43 +12,34 @@ import type { Body } from "./options.ts";
 const INSPECT_AFTER_MS = 300;
 /** The most stack frames that are inspected. */
 const FRAMES_MAX = 200;
-const MARK = "conclave holds ";
+/** Before Node 24, async context slows down every `await`, and so does turning it on. It stays on this long without a body, ms. */
+const CONTEXT_LINGER_MS = 50;
+/** Wrappers are reused, because creating a function with a new name is slow. At most this many are kept. */
+const IDLE_WRAPPERS_MAX = 1_024;
 
 /** A uniquely named function that runs bodies, one at a time. */
 interface Wrapper {
   readonly name: string;
   readonly run: <Result>(body: Body<Result>, lock: Hold) => Promise<Result>;
   /** Null while it is idle. */
-  running: Running | null;
+  running: { readonly context: ClientContext; readonly lock: Hold } | null;
 }
 
-interface Running {
-  readonly context: ClientContext;
-  readonly lock: Hold;
-}
-
-const wrappersByName = new Map<string, Wrapper>();
-/** Wrappers are reused, because creating a function with a new name is slow. At most this many are kept. */
-const IDLE_WRAPPERS_MAX = 1_024;
+const wrappers = new Map<string, Wrapper>();
 const idleWrappers: Wrapper[] = [];
 let count = 0;
-/**
- * Bun's async stack traces omit these names and end at `return promise`, so there the names travel in the async context. It cannot
- * tell whether a body awaits a request: every request that a running body started counts as awaited.
- */
-const marks =
-  process.versions.bun === undefined ? null : new AsyncLocalStorage<readonly string[]>();
+const enclosing = new AsyncLocalStorage<readonly Hold[]>();
+let isLingering = false;
 
-/** Runs a body under a lock, inside a uniquely named function by which nested requests find that lock. */
+/** Runs a body under a lock, so that nested requests find that lock. */
 export function runHeld<Result>(
   context: ClientContext,
   lock: Hold,
   body: Body<Result>,
 ): Promise<Result> {
-  const wrapper = idleWrappers.pop() ?? newWrapper(`${MARK}${++count}`);
+  const wrapper = idleWrappers.pop() ?? newWrapper(`conclave holds ${++count}`);
   wrapper.running = { context, lock };
-  if (marks === null) return wrapper.run(body, lock);
-  return marks.run([...(marks.getStore() ?? []), wrapper.name], wrapper.run, body, lock);
+  return enclosing.run([...enclosingHolds(), lock], wrapper.run, body, lock);
 }
 
 function newWrapper(name: string): Wrapper {
@@ -57,41 +49,56 @@ function newWrapper(name: string): Wrapper {
         return await body(lock);
       } finally {
         wrapper.running = null;
-        // A name in an async context can outlive its body, so it is not reused.
-        if (marks === null && idleWrappers.length < IDLE_WRAPPERS_MAX) idleWrappers.push(wrapper);
-        else wrappersByName.delete(name);
+        if (idleWrappers.length < IDLE_WRAPPERS_MAX) idleWrappers.push(wrapper);
+        else wrappers.delete(name);
+        if (isIdle() && !isLingering) disableSoon();
       }
     },
   };
   const wrapper: Wrapper = { name, run: named[name]!, running: null };
-  wrappersByName.set(name, wrapper);
+  wrappers.set(name, wrapper);
   return wrapper;
+}
+
+const isIdle = (): boolean => idleWrappers.length === wrappers.size;
+
+function disableSoon(): void {
+  isLingering = true;
+  systemClock().setTimer(CONTEXT_LINGER_MS, () => {
+    isLingering = false;
+    if (isIdle()) enclosing.disable();
+  });
+}
+
+/** The locks that are still held, and whose bodies have started the caller, awaited or not. */
+export function enclosingHolds(): readonly Hold[] {
+  return enclosing.getStore()?.filter(({ isOver }) => !isOver) ?? [];
 }
 
 /**
  * If `waiting` takes long, returns the locks whose bodies await the caller; otherwise none. V8's stack trace names the async
  * functions that await the running one (https://v8.dev/docs/stack-trace-api, "Async stack traces"). A request that a body
- * started but does not await is not on its stack, and cannot block it.
+ * started but does not await is not on its stack, and cannot block it. Bun omits these names, so there every enclosing body counts.
  */
 export async function awaitedHolds(
   context: ClientContext,
   waiting: Promise<unknown>,
 ): Promise<readonly Hold[]> {
-  let hasSettled = false;
-  let timer: Timer | undefined;
-  await new Promise<void>((resolve) => {
-    timer = context.runtime.clock.setTimer(INSPECT_AFTER_MS, resolve);
+  const isLong = await new Promise<boolean>((resolve) => {
+    const timer = context.runtime.clock.setTimer(INSPECT_AFTER_MS, () => resolve(true));
     const settle = () => {
-      hasSettled = true;
-      resolve();
+      timer.cancel();
+      resolve(false);
     };
     waiting.then(settle, settle);
   });
-  timer?.cancel();
-  if (hasSettled) return [];
-  const names = marks === null ? functionsOnStack() : (marks.getStore() ?? []);
-  const held = names.flatMap((name) => wrappersByName.get(name)?.running ?? []);
-  return held.filter((each) => each.context === context).map(({ lock }) => lock);
+  if (!isLong || isIdle()) return [];
+  const bodies = process.versions.bun
+    ? [...wrappers.values()].filter(({ running }) =>
+        enclosingHolds().includes(running?.lock as Hold),
+      )
+    : functionsOnStack().map((name) => wrappers.get(name));
+  return bodies.flatMap((body) => (body?.running?.context === context ? body.running.lock : []));
 }
 
 function functionsOnStack(): readonly string[] {
@@ -105,76 +112,5 @@ function functionsOnStack(): readonly string[] {
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
     Error.prepareStackTrace = prepareStackTrace;
-  }
-}
-
-interface Held {
-  /** The same name may mean a different lock to another client. */
-  readonly context: ClientContext;
-  readonly lock: Hold;
-  readonly claim: Claim;
-  /** The nested bodies that are running under it. */
-  readonly inside: Set<Promise<unknown>>;
-}
-
-/** The reentrant locks of the current async context, innermost last. */
-const heldHere = new AsyncLocalStorage<readonly Held[]>();
-/** Running reentrant bodies. Without any, the storage is disabled, because before Node 24 it slows down every `await`. */
-let reentrantCount = 0;
-
-/**
- * The reentrant lock on all these names that the current task holds, or null.
- * @throws ConclaveError FAILED_PRECONDITION if it is shared and the claim is exclusive, which would deadlock
- */
-export function heldByThisTask(
-  context: ClientContext,
-  names: readonly string[],
-  claim: Claim,
-): Held | null {
-  const covering = (heldHere.getStore() ?? []).findLast(
-    (held) =>
-      held.context === context &&
-      !held.lock.isOver &&
-      names.every((name) => held.lock.names.includes(name)),
-  );
-  if (covering === undefined) return null;
-  if (covering.claim.kind === "shared" && claim.kind === "exclusive") {
-    const message = `${JSON.stringify(names.join(", "))} is held in shared mode by this task, and cannot be upgraded to exclusive`;
-    throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
-  }
-  return covering;
-}
-
-/** Runs `body` so that nested requests can reenter the lock. Waits for them too, even if `body` does not. */
-export async function runReentrant<Result>(
-  context: ClientContext,
-  lock: Hold,
-  claim: Claim,
-  body: Body<Result>,
-): Promise<Result> {
-  const held: Held = { context, lock, claim, inside: new Set() };
-  reentrantCount += 1;
-  try {
-    return await heldHere.run([...(heldHere.getStore() ?? []), held], body, lock);
-  } finally {
-    while (held.inside.size > 0) await Promise.allSettled(held.inside);
-    reentrantCount -= 1;
-    if (reentrantCount === 0) heldHere.disable();
-  }
-}
-
-/** Runs `body` under a lock that this task holds already. @throws LockLostError if it was lost, even though `body` returned */
-export async function runInside<Result>(
-  { lock, inside }: Held,
-  body: Body<Result>,
-): Promise<Result> {
-  const running = (async () => body(lock))();
-  inside.add(running);
-  try {
-    const result = await running;
-    lock.assert();
-    return result;
-  } finally {
-    inside.delete(running);
   }
 }

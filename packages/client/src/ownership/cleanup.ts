@@ -68,7 +68,7 @@ export class PendingReleases {
   readonly #keys: ReleasedKeys;
   /** Each ends the watch on one key. Oldest first. */
   readonly #watched = new Set<AbortController>();
-  readonly #pending = new Set<string>();
+  readonly #pending = new Map<string, Promise<void>>();
 
   constructor(context: ClientContext, keys: ReleasedKeys = keysOf(context)) {
     this.#runtime = context.runtime;
@@ -76,10 +76,16 @@ export class PendingReleases {
   }
 
   add(session: KeySession, key: string, options: ReleaseOptions): void {
-    this.#pending.add(key);
-    void this.#clear(session, key, options)
-      .catch(() => options.onLost?.())
-      .finally(() => this.#pending.delete(key));
+    const cleared = this.#clear(session, key, options).catch(() => options.onLost?.());
+    this.#pending.set(
+      key,
+      cleared.finally(() => this.#pending.delete(key)),
+    );
+  }
+
+  /** Resolves when the keys are gone for good, or their session is lost. */
+  async untilCleared(keys: readonly string[]): Promise<void> {
+    for (const key of keys) await this.#pending.get(key);
   }
 
   /** Whether the key is being deleted, or will be if it appears. */

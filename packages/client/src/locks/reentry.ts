@@ -1,0 +1,146 @@
+/** Reentrant requests: those inside the body of another one run under its lock. */
+import { AsyncLocalStorage } from "node:async_hooks";
+import { type Deferred, deferred } from "@conclave/base";
+import { orAborted } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
+import { ConclaveError } from "../errors.ts";
+import type { Hold } from "../ownership/hold.ts";
+import type { Acquisition } from "./acquisition.ts";
+import type { Body, ResolvedLockOptions } from "./options.ts";
+import { PossibleDeadlocks } from "./possible-deadlock.ts";
+
+const WARNED_NAMES_MAX = 20;
+
+type Terms = Pick<ResolvedLockOptions, "names" | "claim" | "isSerial">;
+
+/** The body of one reentrant request. It is open until that has ended, and every section inside it too. */
+interface Section extends Terms {
+  /** The same name may mean a different lock to another client. */
+  readonly context: ClientContext;
+  readonly lock: Hold;
+  /** The open sections directly inside it, in request order. */
+  readonly inside: Set<Section>;
+  readonly closed: Deferred<void>;
+  isOpen: boolean;
+}
+
+/** The sections of the current async context, innermost last. */
+const sections = new AsyncLocalStorage<readonly Section[]>();
+/** Reentrant locks that are held. Without any, the storage is disabled, because before Node 24 it slows down every `await`. */
+let outermostCount = 0;
+
+const isExclusive = ({ claim }: Terms): boolean => claim.kind === "exclusive";
+
+/**
+ * The innermost section of the current task that has all these names, or null.
+ * @throws ConclaveError FAILED_PRECONDITION if it has them only in shared mode and the claim is exclusive, which would deadlock
+ */
+export function sectionAround(context: ClientContext, terms: Terms): Section | null {
+  const covering = (sections.getStore() ?? []).filter(
+    (each) =>
+      each.context === context &&
+      each.isOpen &&
+      !each.lock.isOver &&
+      terms.names.every((name) => each.names.includes(name)),
+  );
+  const outer = covering.findLast((each) => isExclusive(each) || !isExclusive(terms));
+  if (outer !== undefined || covering.length === 0) return outer ?? null;
+  const message = `${JSON.stringify(terms.names.join(", "))} is held in shared mode by this task, and cannot be upgraded to exclusive`;
+  throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
+}
+
+/** Runs `body` so that nested requests can reenter the lock. Waits for them too, even if `body` does not. */
+export async function runOutermost<Result>(
+  context: ClientContext,
+  lock: Hold,
+  terms: Terms,
+  body: Body<Result>,
+): Promise<Result> {
+  const section = newSection(context, lock, terms);
+  outermostCount += 1;
+  try {
+    return await run(section, body);
+  } finally {
+    await close(section, null);
+    outermostCount -= 1;
+    if (outermostCount === 0) sections.disable();
+  }
+}
+
+/**
+ * Runs `body` under a lock that this task holds already. If it conflicts with an earlier section beside it, it waits for that one
+ * only with `serial`, because tasks that depend on each other would otherwise hang.
+ * @param begin starts the limits of that wait
+ * @throws LockLostError if the lock was lost, even though `body` returned
+ */
+export async function runInside<Result>(
+  outer: Section,
+  terms: Terms,
+  body: Body<Result>,
+  begin: () => Acquisition,
+): Promise<Result> {
+  const { context, lock } = outer;
+  const isSerial = terms.isSerial || outer.isSerial;
+  const section = newSection(context, lock, { ...terms, isSerial });
+  outer.inside.add(section);
+  try {
+    let rival = rivalOf(section, outer);
+    if (rival !== null && section.isSerial) {
+      using limit = begin();
+      using _wait = context.shared(PossibleDeadlocks).add(section.names, [lock]);
+      for (; rival !== null; rival = rivalOf(section, outer)) {
+        await orAborted(rival.closed.promise, limit.signal);
+      }
+      lock.assert();
+    } else if (rival !== null) context.shared(OverlapWarnings).warn(lock.name);
+    const result = await run(section, body);
+    lock.assert();
+    return result;
+  } finally {
+    void close(section, outer);
+  }
+}
+
+/** The last section before this one that conflicts with it and does not enclose it. Without `serial`, the first. */
+function rivalOf(section: Section, { inside }: Section): Section | null {
+  const own = sections.getStore() ?? [];
+  let rival: Section | null = null;
+  for (const other of inside) {
+    if (other === section || (rival !== null && !section.isSerial)) break;
+    const overlaps = other.names.some((name) => section.names.includes(name));
+    if (overlaps && (isExclusive(other) || isExclusive(section)) && !own.includes(other))
+      rival = other;
+  }
+  return rival;
+}
+
+/** Warns once for each of a client's first names. */
+class OverlapWarnings {
+  readonly #names = new Set<string>();
+
+  warn(name: string): void {
+    if (this.#names.has(name) || this.#names.size >= WARNED_NAMES_MAX) return;
+    this.#names.add(name);
+    const message =
+      `reentrant requests for ${JSON.stringify(name)} run concurrently under one lock, so they do not exclude each other. ` +
+      "Await each before you start the next, or pass { serial: true } so that they take turns";
+    process.emitWarning(message, { code: "CONCLAVE_REENTRANT" });
+  }
+}
+
+function newSection(context: ClientContext, lock: Hold, terms: Terms): Section {
+  return { ...terms, context, lock, inside: new Set(), closed: deferred(), isOpen: true };
+}
+
+function run<Result>(section: Section, body: Body<Result>): Result | Promise<Result> {
+  const around = sections.getStore()?.filter(({ isOpen }) => isOpen) ?? [];
+  return sections.run([...around, section], body, section.lock);
+}
+
+/** Synchronous if nothing is open inside it, so that the caller's next request does not find it. */
+async function close(section: Section, outer: Section | null): Promise<void> {
+  for (const inner of section.inside) await inner.closed.promise;
+  section.isOpen = false;
+  outer?.inside.delete(section);
+  section.closed.resolve();
+}

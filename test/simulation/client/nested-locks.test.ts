@@ -1,0 +1,186 @@
+/** Requests inside the body of another request: deadlocks that cannot be proved, and reentrant tasks side by side. */
+import { deferred } from "@conclave/base";
+import type { Client, RequestOptions } from "@conclave/client";
+import { type Simulation, simulate } from "@conclave/testing";
+import { afterEach, describe, expect, test, vi } from "vitest";
+
+afterEach(() => vi.restoreAllMocks());
+
+/** Runs a simulation, and returns the warnings with this code. */
+async function warningsOf(code: string, body: (sim: Simulation) => Promise<unknown>) {
+  const emit = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  await simulate({ members: 1, limit: "10m" }, async (sim) => void (await body(sim)));
+  const calls = emit.mock.calls.filter(
+    ([, options]) => (options as { code?: string })?.code === code,
+  );
+  return calls.map(([message]) => String(message));
+}
+
+/** Settles from a callback, as p-limit or a stream does, so that no stack trace leads to the caller. */
+const queued = <Result>(task: () => Promise<Result>): Promise<Result> =>
+  new Promise((resolve, reject) => void task().then((result) => resolve(result), reject));
+
+const nothing = (): void => {};
+
+describe("a wait that may never end", () => {
+  const warnings = (body: (sim: Simulation) => Promise<unknown>) =>
+    warningsOf("CONCLAVE_DEADLOCK", body);
+
+  test.each<[string, RequestOptions, number]>([
+    ["at the server", {}, 1],
+    ["in the client's queue", { delay: "2s" }, 1],
+    ["with many others", {}, 20],
+  ])("%s, for the enclosing lock, is reported once within 10 s", async (_where, options, count) => {
+    const seen = await warnings(async (sim) => {
+      const { locks } = sim.client();
+      const inner = () => queued(() => locks.request("a", nothing));
+      locks
+        .request("a", options, () => Promise.all(Array.from({ length: count }, inner)))
+        .catch(nothing);
+      await sim.sleep("10s");
+    });
+    expect(seen).toEqual([
+      expect.stringMatching(/^possible deadlock: .* "a" is waiting for "a"\./),
+    ]);
+  });
+
+  test.each([
+    ["both requests are", queued],
+    ["one request is", <Result>(task: () => Promise<Result>) => task()],
+  ])("in a cycle of two clients is reported if %s awaited indirectly", async (_title, start) => {
+    const seen = await warnings(async (sim) => {
+      const cross = ({ locks }: Client, first: string, second: string, way: typeof start) =>
+        locks.request(first, async () => {
+          await sim.sleep(first === "a" ? "1s" : "20s");
+          await way(() => locks.request(second, nothing));
+        });
+      cross(sim.client(), "a", "b", queued).catch(nothing);
+      cross(sim.client(), "b", "a", start).catch(nothing);
+      await sim.sleep("30s");
+    });
+    expect(seen.join()).toContain('"b" is waiting for "a", whose holder is waiting for "b"');
+  });
+
+  test("behind a request for several names is reported", async () => {
+    const seen = await warnings(async (sim) => {
+      const { locks } = sim.client();
+      const outer = locks.request("y", async () => {
+        sim.client().locks.acquire(["x", "y"]).catch(nothing);
+        await sim.sleep("1s");
+        await queued(() => locks.request("x", nothing));
+      });
+      outer.catch(nothing);
+      await sim.sleep("11s");
+    });
+    expect(seen).toEqual([expect.stringContaining('"x", whose holder is waiting for "y"')]);
+  });
+
+  test("is not refused, because the body may not await it", () =>
+    warnings(async (sim) => {
+      const { locks } = sim.client();
+      let later: Promise<string> | undefined;
+      await locks.request("a", async () => {
+        later = locks.request("a", () => "later");
+        await sim.sleep("1m");
+      });
+      expect(await later).toBe("later");
+    }));
+
+  test("is not assumed for long waits without a cycle, or for one that has ended", async () => {
+    const seen = await warnings(async (sim) => {
+      const [one, two] = [sim.client(), sim.client()];
+      await Promise.all([
+        one.locks.request("a", async () => {
+          await sim.sleep("1s");
+          await queued(() => one.locks.request("b", nothing));
+          await sim.sleep("1m");
+        }),
+        one.locks.request("a", nothing),
+        two.locks
+          .request("b", () => sim.sleep("20s"))
+          .then(() => two.locks.request("b", () => queued(() => two.locks.request("a", nothing)))),
+      ]);
+    });
+    expect(seen).toEqual([]);
+  });
+});
+
+describe("reentrant requests side by side", () => {
+  const warnings = (body: (sim: Simulation) => Promise<unknown>) =>
+    warningsOf("CONCLAVE_REENTRANT", body);
+  const reentrant = { reentrant: true } as const;
+  const serial = { reentrant: true, serial: true } as const;
+
+  test("may wait for each other, and cause one warning", async () => {
+    const seen = await warnings(async (sim) => {
+      const { locks } = sim.client();
+      const produced = deferred<void>();
+      const tasks = [() => produced.promise, () => produced.resolve(), nothing];
+      await locks.request("a", reentrant, () =>
+        Promise.all(tasks.map((task) => locks.request("a", reentrant, task))),
+      );
+    });
+    expect(seen).toEqual([expect.stringMatching(/"a" run concurrently.*serial: true/)]);
+  });
+
+  test("cause no warning if they are sequential, shared, or for different names", async () => {
+    const seen = await warnings(async (sim) => {
+      const { locks } = sim.client();
+      const use = (name: string, options: RequestOptions = {}) =>
+        locks.request(name, { ...reentrant, ...options }, () => sim.sleep(10));
+      await locks.request(["a", "b"], reentrant, async () => {
+        await locks.request("a", reentrant, () => use("a").then(() => use("b")));
+        await Promise.all([use("a"), use("b")]);
+        await Promise.all([use("a", { mode: "shared" }), use("a", { mode: "shared" })]);
+      });
+    });
+    expect(seen).toEqual([]);
+  });
+
+  test.each([
+    ["the outer request", serial, reentrant],
+    ["the inner requests", reentrant, serial],
+  ])("take turns, at every depth, with serial on %s", async (_title, outer, inner) => {
+    let balance = 0;
+    const seen = await warnings(async (sim) => {
+      const { locks } = sim.client();
+      const twice = (task: () => Promise<unknown>) => () =>
+        Promise.all([1, 2].map(() => locks.request("a", inner, task)));
+      const deposit = async () => {
+        const before = balance;
+        await sim.sleep(10);
+        balance = before + 1;
+      };
+      await locks.request("a", outer, twice(twice(twice(deposit))));
+    });
+    expect([balance, seen]).toEqual([8, []]);
+  });
+
+  test("that take turns keep their order when one times out, or leaves a nested request running", () =>
+    warnings(async (sim) => {
+      const { locks } = sim.client();
+      const order: string[] = [];
+      await locks.request("a", serial, async () => {
+        await locks.request("a", reentrant, () => {
+          void locks.request("a", reentrant, () => sim.sleep("2s").then(() => order.push("first")));
+        });
+        const impatient = locks.request("a", { ...reentrant, timeout: "1s" }, nothing);
+        const last = locks.request("a", reentrant, () => order.push("last"));
+        await expect(impatient).rejects.toMatchObject({ code: "TIMEOUT" });
+        await last;
+      });
+      expect(order).toEqual(["first", "last"]);
+    }));
+
+  test("that take turns and wait for each other are reported as a possible deadlock", async () => {
+    const seen = await warningsOf("CONCLAVE_DEADLOCK", async (sim) => {
+      const { locks } = sim.client();
+      const produced = deferred<void>();
+      const tasks = [() => produced.promise, () => produced.resolve()];
+      const all = () => Promise.all(tasks.map((task) => locks.request("a", reentrant, task)));
+      locks.request("a", serial, all).catch(nothing);
+      await sim.sleep("10s");
+    });
+    expect(seen).toHaveLength(1);
+  });
+});
