@@ -150,7 +150,7 @@ export const SUITES = [
   {
     name: "full",
     group: "release",
-    include: [...FULL_PROCESSES, ...FULL_SIMULATION],
+    include: ["test/simulation/client/retain.test.ts", ...FULL_PROCESSES, ...FULL_SIMULATION],
     exclude: [],
     workers: 2,
     isIsolated: true,

@@ -38,7 +38,7 @@ export function mutualExclusion(name: string): Check {
 
 /**
  * Checks that fences increase from one holder of a name to the next, and never decrease across the writes recorded for a resource with
- * `history.accept`.
+ * `history.accept`. Consecutive holds of one client may share a fence, as they do with `retain`.
  *
  * @example
  * ```ts
@@ -56,7 +56,8 @@ export function monotonicFences(): Check {
     for (const hold of holds) {
       for (const name of hold.names) {
         const last = lastHolds.get(name);
-        if (last !== undefined && hold.fence <= last.fence) {
+        const isRetained = last?.client === hold.client && last.fence === hold.fence;
+        if (last !== undefined && hold.fence <= last.fence && !isRetained) {
           return `the fence of ${JSON.stringify(name)} did not increase: ${describeHold(last)}, then ${describeHold(hold)}`;
         }
         lastHolds.set(name, hold);

@@ -1,9 +1,10 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Sdk from "@conclave/client";
+import { connect } from "@conclave/client";
 import { releaseFolder } from "../../support/built-release.ts";
 import { lockRow, newName, TTL_MS } from "../locks/rows.ts";
-import { conclave, loadOf, redlock } from "../sdk/libraries.ts";
+import { conclave, loadOf, redlock, uniqueName } from "../sdk/libraries.ts";
 import type { Load, Row } from "../sdk/row.ts";
 import type { Target } from "./report.ts";
 
@@ -51,6 +52,35 @@ const handover = lockRow(
   { name: "handovers", title: "Handovers per second among four processes", tasks: 1, processes: 4 },
   () => HANDOVER_NAME,
 );
+
+const yieldOnce = async (): Promise<void> => {
+  await null;
+};
+
+/** One request at a time for one name. Each of four clients has its own connections and session, like a process. */
+function sharing(name: string, options: Sdk.RequestOptions, clientAt: (count: number) => number) {
+  return async (address: string): Promise<Load> => {
+    const clients = await Promise.all([0, 1, 2, 3].map(() => connect(address.split(","))));
+    let count = 0;
+    const operate = () => clients[clientAt(count++)]!.locks.request(name, options, yieldOnce);
+    return loadOf(operate, () => Promise.all(clients.map((client) => client.close())));
+  };
+}
+
+function retainRow(name: string, title: string, clientAt: (count: number) => number): Row {
+  const lockName = uniqueName(name);
+  const row = lockRow(
+    { name, title: `Cycles per second with \`retain\`, ${title}`, tasks: 1 },
+    () => lockName,
+  );
+  const libraries = {
+    conclave: sharing(lockName, { retain: "1s" }, clientAt),
+    unretained: sharing(lockName, {}, clientAt),
+    redlock: row.libraries.redlock!,
+    advisory: row.libraries.postgres!,
+  };
+  return { ...row, libraries };
+}
 
 /** The first row needs servers that have not run another. */
 export const clusterRows: readonly ClusterRow[] = [
@@ -103,5 +133,19 @@ export const clusterRows: readonly ClusterRow[] = [
       noteGrant,
     ),
     target: { is: "≤", bound: 0.7, of: "etcd" },
+  },
+  {
+    ...retainRow("retain-one", "one client", () => 0),
+    target: { is: "≥", bound: 10, of: "PostgreSQL" },
+  },
+  {
+    ...retainRow("retain-mostly", "nine of ten from one client", (at) =>
+      at % 10 === 9 ? 1 + (at % 3) : 0,
+    ),
+    target: { is: "≥", bound: 1.5, of: "redlock" },
+  },
+  {
+    ...retainRow("retain-moving", "a different client each time", (at) => at % 4),
+    target: { is: "≥", bound: 0.9, of: "without retain" },
   },
 ];

@@ -2,6 +2,7 @@ import { buildReleasedSdk, builtRelease, isInHistory } from "../../support/built
 import { goWithEtcd } from "../../support/go-program.ts";
 import { separateHosts } from "../../support/hosts/network.ts";
 import { conclaveServer, etcdServer, python, redisServer } from "../../support/tools.ts";
+import { postgres } from "../locks/section.ts";
 import { versionOf } from "../sdk/plan.ts";
 import { conditions, rowTables } from "../sdk/report.ts";
 import type { BenchServer, Plan } from "../sdk/row.ts";
@@ -53,6 +54,8 @@ const plan: Plan = {
   contestants: [
     ...KINDS.map(([title, server]) => ({ title, library: "conclave", server })),
     { title: "redlock", library: "redlock", server: "redis" },
+    { title: "without retain", library: "unretained", server: "conclave", isReference: true },
+    { title: "PostgreSQL", library: "advisory", server: "postgres", isReference: true },
     { title: "floor", library: "floor", server: "floor", isReference: true },
     { title: RELEASE, library: "release", server: "release", isReference: true },
   ],
@@ -135,7 +138,12 @@ export const clusterSection: Section = {
       .filter(({ name }) => rows.includes(name))
       .map((row) => (effort.isQuick ? shortened(row) : row));
     const needsRelease = !effort.isQuick && chosen.some(({ libraries }) => "release" in libraries);
-    const servers = { ...(needsRelease && { release }), ...plan.servers };
+    const needsPostgres = chosen.some(({ libraries }) => "advisory" in libraries);
+    const servers = {
+      ...(needsRelease && { release }),
+      ...(needsPostgres && { postgres }),
+      ...plan.servers,
+    };
     const others: Line[] = [];
     const results = await withServers(servers, progress, async (running) => {
       const done = await runRows({ ...plan, rows: chosen }, running, effort, progress);

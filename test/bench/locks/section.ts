@@ -8,7 +8,7 @@ import { floor, member, redis } from "../sdk/servers.ts";
 import type { Section } from "../section.ts";
 import { lockRows } from "./rows.ts";
 
-async function postgres(): Promise<BenchServer | null> {
+export async function postgres(): Promise<BenchServer | null> {
   if (!postgresql.present) return null;
   const server = await startPostgres();
   return { address: server.url, pids: [], [Symbol.asyncDispose]: server[Symbol.asyncDispose] };

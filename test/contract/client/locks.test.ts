@@ -604,6 +604,27 @@ describeEachServer(
       await (await next).release();
     });
 
+    test("a retained lock is used again without a request, and released for a waiter", async () => {
+      const { client, faults } = await clients.connectFaulty();
+      const use = () => client.locks.request("l", { retain: "1h" }, ({ fence }) => fence.revision);
+      const fence = await use();
+      expect(await use()).toBe(fence);
+      expect(faults.calls.get(TXN)).toBe(1);
+      // Like a Go client, which only puts its key and waits.
+      const other = await clients.connect();
+      const leaseId = await other.session.open();
+      const key = `l/${leaseId.toString(16)}`;
+      const taken = other.kv.put(key, "", { leaseId }).then(async () => {
+        await eventually(async () => {
+          const { items } = await other.kv.getAll("l/", { sort: { by: "create" } });
+          expect(items[0]!.keyText).toBe(key);
+        });
+        await other.kv.delete(key);
+      });
+      while ((await use()) === fence); // The loop awaits no I/O.
+      await taken;
+    });
+
     test("a queue entry identifies its waiter", async () => {
       const { locks, kv } = await clients.connect();
       await using lock = await locks.acquire("l", { label: "nightly run" });

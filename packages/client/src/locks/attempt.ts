@@ -1,4 +1,5 @@
 /** Puts the layers around the protocol of `ownership/mutex.ts`, for one attempt to acquire a lock on one session. */
+import { orAborted } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { type Contender, NOTIFYING_SUFFIX } from "../ownership/entry.ts";
 import { Hold } from "../ownership/hold.ts";
@@ -13,6 +14,7 @@ import { detectDeadlock } from "./deadlock.ts";
 import { LockDelay } from "./lock-delay.ts";
 import type { Lock, ResolvedLockOptions } from "./options.ts";
 import { PossibleDeadlocks } from "./possible-deadlock.ts";
+import { type RetainedLock, RetainedLocks } from "./retain.ts";
 import { removeThoseAhead } from "./steal.ts";
 import { enclosingHolds } from "./task-holds.ts";
 import { createIfFree } from "./try-lock.ts";
@@ -47,7 +49,11 @@ export class LockAttempt {
   /** @returns null if a `try` finds the lock taken. Unless it returns a lock, it leaves nothing behind */
   async run(): Promise<Lock | null> {
     const [context, acquisition] = [this.#context, this.#acquisition];
-    const { names, claim, value, steals, delayMs, share, session: choice } = this.#terms;
+    const { names, claim, value, steals, delayMs, retainMs, session: choice } = this.#terms;
+    const retained = context.shared(RetainedLocks);
+    const retains = retainMs > 0 && retained.shouldRetain(names[0]!);
+    // Its entry serves the next task too, so that one must not create its own meanwhile.
+    const share = retains ? "whole" : this.#terms.share;
     const isConditional = this.#isTry && !steals;
     const enclosing = this.#isTry ? [] : [...this.#terms.within, ...enclosingHolds()];
     using _wait = context.shared(PossibleDeadlocks).add(names, enclosing);
@@ -68,6 +74,16 @@ export class LockAttempt {
       if (choice === "own") this.#closeOwn = closeOwn;
       acquisition.bindTo(session);
       const { signal } = acquisition;
+      if (retains) {
+        const yielded = retained.untilYielded(names[0]!);
+        if (yielded !== null) await yielded;
+        signal.throwIfAborted();
+        lock = this.#use(retained.take(names[0]!, session));
+        if (lock !== undefined) return lock;
+      }
+      const releases = retained.giveUp(names);
+      // A request that overtook the release would find the lock taken.
+      if (releases.length > 0) await orAborted(Promise.all(releases), signal);
       if (delayMs > 0) {
         const open = () => LockDelay.open(context, session, names, delayMs, signal);
         this.#delay = await retry(context.runtime, { signal, retryIf: this.#retryIf }, open);
@@ -93,7 +109,10 @@ export class LockAttempt {
         else if (!(await createIfFree(context, entry, signal))) return null;
       }
       place?.moveTo("queued");
-      lock = this.#hold(entry.grant() ?? (await this.#wait(entry, signal)));
+      const grant = entry.grant();
+      if (retains && grant !== null) lock = this.#use(retained.keep(names[0]!, grant));
+      else if (retains) retained.onMiss(names[0]!);
+      lock ??= this.#hold(grant ?? (await this.#wait(entry, signal)));
       return lock;
     } finally {
       if (lock === undefined) {
@@ -146,6 +165,11 @@ export class LockAttempt {
         return this.#cleanUp(isClean);
       },
     });
+  }
+
+  #use(retained: RetainedLock | null): Lock | undefined {
+    const { retainMs, maxHoldMs } = this.#terms;
+    return retained?.use(retainMs, { maxHoldMs, onOver: (isClean) => this.#cleanUp(isClean) });
   }
 
   #leaveTurns(): void {

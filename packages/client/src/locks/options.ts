@@ -45,6 +45,10 @@ export type Body<Result> = (lock: Lock) => Result | Promise<Result>;
  *   async (lock) => lock.assert(),
  * );
  *
+ * for (let job = 0; job < 3; job += 1) {
+ *   await client.locks.request("printer/1", { retain: "1s" }, () => {}); // only the first makes a round trip
+ * }
+ *
  * // An operator takes the lock from a hung holder whose lease is still being renewed.
  * const hung = await client.locks.acquire("printer/2");
  * await using taken = await client.locks.acquire("printer/2", { steal: true });
@@ -101,6 +105,12 @@ export interface LockOptions {
    * holder's work in progress. Not available for permits.
    */
   readonly steal?: boolean;
+  /**
+   * Keeps the lock at the server for this long after its release, or until another client waits for it. This client's next request
+   * with `retain` then takes it without a round trip, and may get the same fence. Meanwhile, a `try` of another client finds the lock
+   * taken. Only for an exclusive lock on one name, without `delay`, `steal` or its `"own"` session. Default: it is released at once.
+   */
+  readonly retain?: Duration;
 }
 
 /**
@@ -151,6 +161,7 @@ export const LOCK_RULES: Rules<RequestOptions> = {
   delay: 0,
   within: 0,
   steal: 0,
+  retain: 0,
   reentrant: 0,
   serial: 0,
   releaseInBackground: 0,
@@ -168,6 +179,8 @@ export interface ResolvedLockOptions {
   readonly maxHoldMs: number | null;
   /** 0: none. */
   readonly delayMs: number;
+  /** 0: it is not retained. */
+  readonly retainMs: number;
   readonly steals: boolean;
   readonly isSerial: boolean;
   readonly within: readonly Hold[];
@@ -205,18 +218,25 @@ export function resolveLockOptions(
   if (delayMs > 0 && options.releaseInBackground)
     throw new TypeError("releaseInBackground cannot be combined with delay");
   if (options.serial && !options.reentrant) throw new TypeError("serial requires reentrant");
-  const isPlain = delayMs === 0 && !steals && within.length === 0 && names.length === 1;
+  const isPlain = delayMs === 0 && !steals && names.length === 1 && claim.kind === "exclusive";
+  const retainMs = options.retain === undefined ? 0 : durationMs(options.retain, "retain");
+  if (retainMs > 0 && (!isPlain || options.session === "own")) {
+    throw new TypeError(
+      'retain requires an exclusive lock on one name, without delay, steal or session: "own"',
+    );
+  }
   return {
     names,
     claim,
     value: entryValue(options, claim, names),
     maxHoldMs: maxHold === undefined ? null : maxHoldMsOf(maxHold),
     delayMs,
+    retainMs,
     steals,
     isSerial: Boolean(options.serial),
     within,
     session: options.session,
-    share: isPlain && claim.kind === "exclusive" ? "place" : "whole",
+    share: isPlain && within.length === 0 ? "place" : "whole",
   };
 }
 

@@ -56,14 +56,19 @@ function hasWaiterBehind({ createRevision }: Entry, queue: readonly KeyValue[]):
   );
 }
 
-/** Calls back when a later entry has to wait. The watch starts at the revision after ours, so none is missed. */
-function onNewcomer(
+/**
+ * Calls back when a later entry has to wait. The watch starts at the revision after ours, so none is missed.
+ * @param onInterrupted for a caller that must not learn of a waiter late: called when the watch is interrupted or fails
+ */
+export function onNewcomer(
   context: ClientContext,
   entry: Entry,
   name: string,
   callback: () => void,
+  onInterrupted?: () => void,
 ): () => void {
-  const { hub, namespace } = context;
+  const { namespace } = context;
+  const hub = onInterrupted ? context.handoverHub : context.hub;
   const prefix = queuePrefix(name);
   // Whether permits run out depends on the whole queue. If the read fails, no contention is reported.
   const lookForWaiters = () => {
@@ -89,7 +94,9 @@ function onNewcomer(
     // Compacted events may have hidden a waiter, and a false report is harmless.
     onFailed: (error) => {
       if (error.code === "COMPACTED") callback();
+      onInterrupted?.();
     },
+    onInterrupted: () => onInterrupted?.(),
   });
   return () => subscription.close();
 }

@@ -9,7 +9,7 @@ import {
   type Outcome,
   SessionLostError,
 } from "../errors.ts";
-import type { Comparison } from "../kv/compare.ts";
+import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
@@ -45,6 +45,8 @@ export interface HoldSettings {
   readonly release?: (isQuiet: boolean) => Promise<ReleaseResult>;
   /** Called once, after release or loss. */
   readonly onOver: (isClean: boolean) => Promise<void> | undefined;
+  /** Whether the caller watches its keys, and calls {@link Hold.onKeyLost}. Default false. */
+  readonly isWatched?: boolean;
   /** It is lost after this long, whatever the holder does. Null: never. */
   readonly maxHoldMs?: number | null;
 }
@@ -118,7 +120,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.#observed = beginHold(kind, this.names, entry.createRevision);
   }
 
-  /** Increases with every holder of the name. Pass it to the resource that the hold protects. */
+  /** Increases with every holder of the name, except between uses of a retained lock. Pass it to the resource that the hold protects. */
   get fence(): Fence {
     this.isObserved = true;
     return this.#fence;
@@ -186,7 +188,9 @@ export class Hold extends Ownership implements AsyncDisposable {
   get guards(): readonly Comparison[] {
     this.#guardsAreOut = true;
     this.isObserved = true;
-    return entryGuards(this.#entry);
+    // After a release, the entry may still exist for the next holder of this client.
+    if (this.#state.kind !== "released") return entryGuards(this.#entry);
+    return this.keys.map((key) => compare({ key }).createRevision.lt(0));
   }
 
   /**
@@ -264,8 +268,9 @@ export class Hold extends Ownership implements AsyncDisposable {
   /**
    * A key that disappears during {@link giveUpBy} was most likely deleted by it. The successor may lead before the response
    * arrives.
+   * @internal
    */
-  #onKeyLost(reason: LossReason): void {
+  onKeyLost(reason: LossReason): void {
     const removed = this.#givingUp;
     if (removed === null || reason !== "deleted") this.#lose(reason);
     else if (this.#state.kind === "held") void this.#end(() => removed);
@@ -307,8 +312,8 @@ export class Hold extends Ownership implements AsyncDisposable {
     if (isDevelopment()) {
       this.#after(ttlMs, () => this.isObserved || warnOfBlindHold(this.name, ttlMs));
     }
-    for (const key of this.keys) {
-      const ownKey = new OwnKeyWatch(this.context, grant, key, (why) => this.#onKeyLost(why));
+    for (const key of this.#terms.isWatched ? [] : this.keys) {
+      const ownKey = new OwnKeyWatch(this.context, grant, key, (why) => this.onKeyLost(why));
       this.#stops.push(() => ownKey.close());
     }
   }
