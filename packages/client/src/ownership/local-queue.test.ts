@@ -166,6 +166,14 @@ test("an entry is found by its queue, key and create revision until it is gone",
   expect(lines.find("l", place("l/1-a", 7))).toBeNull();
 });
 
+test("a turn that has handed over and ended is still found by the next one", () => {
+  const lines = new LocalQueues();
+  const [turn] = [asked(lines, "l/1-a", 7), asked(lines, "l/1-b")];
+  turn.moveTo("handed-over");
+  turn.end();
+  expect(lines.find("l", place("l/1-a", 7))).toBe(turn);
+});
+
 test("an entry of a nested name is not found in the parent's queue", () => {
   const lines = new LocalQueues();
   asked(lines, "l/x/1-a", 7, "l/x");

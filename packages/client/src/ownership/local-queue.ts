@@ -37,6 +37,8 @@ export class LocalQueue {
   readonly #waiting: Waiter[] = [];
   /** The turns with a `place` that have not ended, in order. */
   readonly #places: LocalTurn[] = [];
+  /** The last of them to hand over and end. The next task may look for it only afterwards. */
+  #handedOver: LocalTurn | null = null;
   /** All turns that have not ended. Count. */
   #turnCount = 0;
   /** Each is called when a task begins to wait. */
@@ -91,11 +93,12 @@ export class LocalQueue {
     };
   }
 
-  /** The turn whose entry is `found`; null if it belongs to another client or has ended. */
+  /** The turn whose entry is `found`; null if it belongs to another client, or has ended without a handover. */
   find({ key, createRevision }: Omit<Place, "claim">): LocalTurn | null {
     // Keys are reused, but a key and its create revision are unique.
     const isFound = ({ entry }: LocalTurn) =>
       entry?.createRevision === createRevision && byteStringOf(bytesToSend(entry.keys[0]!)) === key;
+    if (this.#handedOver !== null && isFound(this.#handedOver)) return this.#handedOver;
     return this.#places.find(isFound) ?? null;
   }
 
@@ -114,6 +117,7 @@ export class LocalQueue {
   /** @internal */
   onEnded(turn: LocalTurn): void {
     remove(this.#places, turn);
+    if (turn.state === "handed-over") this.#handedOver = turn;
     this.#turnCount -= 1;
     this.#dropIfIdle();
   }
