@@ -65,11 +65,12 @@ describe("a wait that may never end", () => {
     const seen = await warnings(async (sim) => {
       const { locks } = sim.client();
       const outer = locks.request("y", async () => {
-        sim.client().locks.acquire(["x", "y"]).catch(nothing);
         await sim.sleep("1s");
         await queued(() => locks.request("x", nothing));
       });
       outer.catch(nothing);
+      await sim.sleep(500);
+      sim.client().locks.acquire(["x", "y"]).catch(nothing);
       await sim.sleep("11s");
     });
     expect(seen).toEqual([expect.stringContaining('"x", whose holder is waiting for "y"')]);
