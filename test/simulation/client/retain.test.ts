@@ -107,8 +107,9 @@ describe("a retained lock", () => {
       await use(client);
       await use(client, { mode: "shared", timeout: 100 });
       await use(client);
-      await using tried = await client.locks.try("a");
-      expect(tried).not.toBeNull();
+      expect(await (await client.locks.try("a"))?.release()).toBe("released");
+      await use(client);
+      expect(await client.locks.tryFor("a", "5s")).not.toBeNull();
     }));
 
   test("is taken by a try with the option, unless it is in use", () =>

@@ -1,6 +1,6 @@
 /** Acquires timed locks. A free lock is created on its own lease. A waiter queues on a session, and its entry moves to that lease when it is granted. */
 import { EXCLUSIVE, TIMED_SUFFIX } from "@conclave/wire";
-import { JointSignal } from "../abort.ts";
+import { JointSignal, orAborted } from "../abort.ts";
 import { nameOf, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { LockLostError } from "../errors.ts";
@@ -14,6 +14,9 @@ import { drawNonce } from "../runtime.ts";
 import { Acquisition, waitToAcquire } from "./acquisition.ts";
 import { detectDeadlock } from "./deadlock.ts";
 import { type LockOptions, resolveLockOptions } from "./options.ts";
+import { PossibleDeadlocks } from "./possible-deadlock.ts";
+import { RetainedLocks } from "./retain.ts";
+import { enclosingHolds } from "./task-holds.ts";
 import { awaitCleanup, putOnNewLease } from "./timed-keys.ts";
 import { lockTtlMs, TimedLock } from "./timed-lock.ts";
 
@@ -56,6 +59,7 @@ export class TimedAcquisition extends Acquisition {
     using ending = new JointSignal(this.signal);
     const { signal } = ending;
     const queue = { prefix: queuePrefix(this.#name) };
+    await orAborted(Promise.all(this.#context.shared(RetainedLocks).giveUp([this.#name])), signal);
     const retryIf = (error: unknown) => this.hasTimeout && isOutage(error);
     return await retry(this.#context.runtime, { signal, retryIf }, async () => {
       for (;;) {
@@ -83,6 +87,7 @@ export class TimedAcquisition extends Acquisition {
     const context = this.#context;
     const { session, closeOwn } = context.sessions.choose("own");
     try {
+      using _wait = context.shared(PossibleDeadlocks).add([this.#name], enclosingHolds());
       this.bindTo(session);
       const kind = { code: "LOCK_LOST", claim: EXCLUSIVE, suffix: TIMED_SUFFIX } as const;
       const contender = { ...kind, names: [this.#name], value: this.#value, session };
