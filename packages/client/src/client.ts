@@ -47,6 +47,7 @@ import type { TransactOptions } from "./transact/options.ts";
 import type { TransactBody, Transacted } from "./transact/transact.ts";
 import { transact } from "./transact/transact.ts";
 import { withAuth } from "./transport/auth-caller.ts";
+import type { Connection } from "./transport/connection.ts";
 import { openChannel } from "./transport/h2.ts";
 import { loadedTls } from "./transport/tls-files.ts";
 import type { Tokens } from "./transport/tokens.ts";
@@ -89,6 +90,8 @@ export class Client implements AsyncDisposable {
   readonly admin: Asked<Admin>;
   /** Users, roles and authentication settings. */
   readonly users: Asked<Users>;
+  /** Whether the cluster is reachable, and why not. */
+  readonly connection: Connection;
   readonly #context: ClientContext;
   #stopListening = () => {};
   #closing: Promise<void> | null = null;
@@ -103,6 +106,7 @@ export class Client implements AsyncDisposable {
     const context = new ClientContext(caller, terms, runtime);
     this.#context = context;
     this.kv = context.kv;
+    this.connection = context.connection;
     this.leases = context.leases;
     this.admin = asyncFacade(() => new Admin(context.transport));
     this.users = asyncFacade(() => new Users(context.transport, context.namespace));

@@ -10,6 +10,7 @@ import type { Runtime } from "./runtime.ts";
 import { Leases } from "./session/leases.ts";
 import type { Session } from "./session/session.ts";
 import { Sessions } from "./session/sessions.ts";
+import { Connection } from "./transport/connection.ts";
 import {
   type CallLimits,
   type ClosableCaller,
@@ -22,6 +23,7 @@ import { WatchHub } from "./watch/watch-hub.ts";
 export class ClientContext {
   readonly runtime: Runtime;
   readonly transport: Transport;
+  readonly connection: Connection;
   readonly namespace: Namespace;
   readonly kv: Kv;
   readonly leases: Leases;
@@ -37,6 +39,7 @@ export class ClientContext {
     this.#caller = caller;
     this.runtime = runtime;
     this.transport = new Transport(caller, runtime, terms.transport);
+    this.connection = new Connection(this.transport, runtime, terms.session.ttlMs);
     this.namespace = new Namespace(terms.namespace);
     this.hub = new WatchHub(this.transport, runtime);
     this.#leaderHub = new WatchHub(this.transport, runtime);
@@ -90,6 +93,7 @@ export class ClientContext {
     await this.sessions.closeAll("shutdown");
     for (const hub of [this.hub, this.#leaderHub]) hub.close(closedError());
     this.transport.close();
+    this.connection.onChange("closed");
     this.#caller.close();
   }
 }

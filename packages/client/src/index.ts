@@ -131,6 +131,7 @@ export type { Counter, NumberBlock } from "./transact/counter.ts";
 export type { Isolation, TransactOptions, TransactRetryOptions } from "./transact/options.ts";
 export type { TransactBody, Transacted } from "./transact/transact.ts";
 export { type Requirable, Transaction, type TransactionPair } from "./transact/transaction.ts";
+export { Connection, type ConnectionState } from "./transport/connection.ts";
 export type { OpenTransport, TlsOptions } from "./transport/h2.ts";
 export type { AuthOptions, PasswordAuth, TokenAuth } from "./transport/tokens.ts";
 export { Watch, WatchEvent, type WatchOptions } from "./watch/watch.ts";

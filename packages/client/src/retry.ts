@@ -60,9 +60,12 @@ export function isKind(error: unknown, ...kinds: readonly ErrorKind[]): boolean 
 
 export const isOutage = (error: unknown): boolean => isKind(error, "outage");
 
-/** Whether connections fail because of a certificate. The code is that of an outage, but the failure lasts until someone acts. */
+/** Connections fail because of a certificate. The code is that of an outage, but the failure lasts until someone acts. */
+export class CertificateError extends ConclaveError {}
+
 export function isCertificateFailure(error: unknown): boolean {
-  return isOutage(error) && (error as Error).message.includes("certificate");
+  if (!isOutage(error)) return false;
+  return error instanceof CertificateError || isCertificateFailure((error as Error).cause);
 }
 
 /** Whether the failed request may have taken effect, or still may. */

@@ -35,6 +35,10 @@ export interface Runtime {
   readonly beforeContinuations?: (check: () => number) => () => void;
   /** Called when a hold begins, so that a simulation can record it. */
   readonly onHold?: (hold: BegunHold) => void;
+  /** For timers that must not keep the process alive. Default: `clock`. @internal */
+  readonly backgroundClock?: Clock;
+  /** Receives the warning about an outage. Default: it becomes a process warning. @internal */
+  readonly onOutage?: (message: string) => void;
   /** Default: sockets to the client's endpoints. @internal */
   readonly bindingNetwork?: BindingNetwork;
   /** The value of the header `conclave-process`. Default: no header is sent. @internal */
@@ -47,7 +51,7 @@ export function systemRuntime(): Runtime {
   const clock = systemClock({ keepsProcessAlive: true });
   const prng = seededPrng((high! & 0x1f_ffff) * 2 ** 32 + low!);
   const name = `${process.pid}@${encodeURIComponent(hostname())}`;
-  return { clock, prng, beforeContinuations, process: name };
+  return { clock, backgroundClock: systemClock(), prng, beforeContinuations, process: name };
 }
 
 /** Reads {@link Runtime.wallMs}. */

@@ -12,11 +12,10 @@ export {
   type Target,
   type TlsClientOptions,
 } from "./client/dial.ts";
+export type { BackoffOptions } from "./client/member-table.ts";
 export { type Resolve, systemResolve } from "./client/names.ts";
-export type { BackoffOptions } from "./client/subchannel.ts";
 export { type Abortable, AbortRegistry, keepListening } from "./grpc/abort-registry.ts";
 export type * from "./grpc/call.ts";
-export { NOT_RESPONDING, SENT_GOAWAY } from "./grpc/call.ts";
 export { parseTimeoutMs } from "./grpc/heads.ts";
 export { firstValueOf, type Metadata } from "./http2/header-field.ts";
 export type { RateLimit } from "./http2/limits.ts";

@@ -606,7 +606,7 @@ export class Simulation implements AsyncDisposable {
       (announcesClose: boolean): Dial =>
       (target, result) => {
         const to = front
-          ? members[memberBehind(front, target)]!.name
+          ? (front.proxy ?? members[memberBehind(front, target)]!.name)
           : target.endpoint.split(":")[0]!;
         return network.dialer(name, name, to, `${to}/client`, announcesClose)(target, result);
       };
@@ -623,7 +623,9 @@ export class Simulation implements AsyncDisposable {
     const { beforeContinuations } = process;
     const onHold = (hold: BegunHold) => recordHold(this.history, name, hold);
     const wallMs = () => process.wallMs;
-    const runtime = { clock: process, wallMs, prng, beforeContinuations, onHold, bindingNetwork };
+    const onOutage = (message: string) => this.history.note(`${name} warns: ${message}`);
+    const hooks = { beforeContinuations, onHold, onOutage };
+    const runtime = { clock: process, wallMs, prng, bindingNetwork, ...hooks };
     const parts = [
       channel,
       clientTerms(options, null, front && endpoints),

@@ -29,6 +29,8 @@ type Labels = Record<string, string>;
 export interface MeterOptions<Registry> {
   /** Where the metrics are registered. Default: the global registry of `prom-client`. */
   readonly register?: Registry;
+  /** Clients that are counted by the state of their connection. */
+  readonly clients?: readonly Pick<Client, "connection">[];
   /** Queues whose jobs are counted at each scrape, with one short read each. A queue that cannot be read within 2 s is left out. */
   readonly queues?: readonly Pick<ReturnType<Client["queue"]>, "name" | "counts">[];
   /** Shard groups that are read at each scrape, within 2 s. The read includes every owner key, so pass a large group in few processes. */
@@ -37,6 +39,8 @@ export interface MeterOptions<Registry> {
 
 /** Well below the time that Prometheus allows for a scrape, 10 s by default. */
 const COUNT_TIMEOUT = "2s";
+
+const STATES = ["idle", "connecting", "connected", "disconnected", "closed"] as const;
 
 const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
 
@@ -48,6 +52,7 @@ const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
  * | `conclave_client_waiting`, `conclave_client_held`: the current number | `kind`: `lock`, `election` or `shard` |
  * | `conclave_client_wait_seconds` | `kind`; `result`: `granted` or `failed` |
  * | `conclave_client_hold_seconds` | `kind`; `end`: `released`, or why it was lost |
+ * | `conclave_client_connections`: the number of `clients` | `state`: `idle`, `connecting`, `connected`, `disconnected` or `closed` |
  * | `conclave_client_queue_jobs` | `queue`; `state` |
  * | `conclave_client_shards` | `group`; `state`: `owned`, `unowned`, or `failing`, which overlaps with both |
  *
@@ -60,6 +65,7 @@ const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
  * const register = new prometheus.Registry();
  * const stop = meterConclave(prometheus, {
  *   register,
+ *   clients: [client],
  *   queues: [client.queue("mails")],
  *   shards: [client.shards("feeds")],
  * });
@@ -72,7 +78,7 @@ export function meterConclave<Registry>(
   { Gauge, Histogram }: PromClient<Registry>,
   options: MeterOptions<Registry> = {},
 ): () => void {
-  const { register, queues = [], shards = [] } = options;
+  const { register, clients = [], queues = [], shards = [] } = options;
   const registers = register === undefined ? {} : { registers: [register] };
   const gauge = (name: string, help: string) =>
     new Gauge({ name: `conclave_client_${name}`, help, labelNames: ["kind"], ...registers });
@@ -111,6 +117,21 @@ export function meterConclave<Registry>(
       },
     });
   };
+  if (clients.length > 0) {
+    const connections = new Gauge({
+      name: "conclave_client_connections",
+      help: "Number of clients, by the state of their connection.",
+      labelNames: ["state"],
+      ...registers,
+      async collect() {
+        connections.reset?.();
+        for (const state of isStopped ? [] : STATES) {
+          const count = clients.filter(({ connection }) => connection.state === state).length;
+          connections.set({ state }, count);
+        }
+      },
+    });
+  }
   const timeout = COUNT_TIMEOUT;
   const jobs = { name: "queue_jobs", help: "Number of queue jobs, by state.", label: "queue" };
   scraped(jobs, queues, (queue) => queue.counts({ timeout }));

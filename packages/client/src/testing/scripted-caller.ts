@@ -2,6 +2,7 @@ import { Status, type StatusCode, VirtualClock } from "@conclave/base";
 import type {
   CallOptions,
   CallStatus,
+  Cause,
   ClientStream,
   ClientStreamHandler,
   Metadata,
@@ -51,8 +52,9 @@ class PendingUnary {
     this.#callback(statusOf(Status.OK), bytes);
   }
 
-  fail(code: StatusCode, message = "", mayHaveReachedServer = true): void {
-    this.#callback(statusOf(code, message, mayHaveReachedServer), null);
+  fail(code: StatusCode, message = "", mayHaveReachedServer = true, cause?: Cause): void {
+    const status = statusOf(code, message, mayHaveReachedServer);
+    this.#callback({ ...status, ...(cause && { cause }) }, null);
   }
 }
 

@@ -116,6 +116,7 @@ function missingRight({ method, hasNamespace }: FailedCall): string {
 /** Matches the endpoint that precedes the cause in a connection error. */
 const TLS_ENDPOINT = String.raw`(?<=https:\S+: |unixs:\S+: )`;
 const CLOSED = "(connection closed|(read|write) (ECONNRESET|EPIPE))";
+const NO_MEMBER = "a proxy or load balancer has no member available";
 
 /** Connection errors from OpenSSL and Node, and their explanations. */
 const CONNECTION_PROBLEMS: readonly (readonly [
@@ -123,11 +124,12 @@ const CONNECTION_PROBLEMS: readonly (readonly [
   meaning: string | ((call: FailedCall) => string),
 ])[] = [
   [
-    new RegExp(
-      `${TLS_ENDPOINT}([^;]*wrong version number[^;]*|Client network socket disc[^;]*)`,
-      "g",
-    ),
+    new RegExp(`${TLS_ENDPOINT}[^;]*wrong version number[^;]*`, "g"),
     "the endpoint does not use TLS; use an http:// address, or check the port",
+  ],
+  [
+    new RegExp(`${TLS_ENDPOINT}Client network socket disc[^;]*`, "g"),
+    `the connection was closed during the TLS handshake: ${NO_MEMBER}, or the endpoint does not use TLS`,
   ],
   [
     /self-signed certificate[^;]*|unable to (get|verify) [^;]*certificate[^;]*/g,
@@ -145,11 +147,11 @@ const CONNECTION_PROBLEMS: readonly (readonly [
   // A port without TLS may also reset the connection, as etcd's sometimes does.
   [
     new RegExp(TLS_ENDPOINT + CLOSED, "g"),
-    (call) => `${refusedCertificate(call)}, or the endpoint does not use TLS`,
+    (call) => `${refusedCertificate(call)}, or ${NO_MEMBER}, or the endpoint does not use TLS`,
   ],
   [
     new RegExp(`(?<=:\\d+: )${CLOSED}`, "g"),
-    "the server closed the connection immediately; if it uses TLS, the address must begin with https://; otherwise another service may be listening on that port",
+    `the server closed the connection immediately; if it uses TLS, the address must begin with https://; otherwise another service may be listening on that port, or ${NO_MEMBER}`,
   ],
 ];
 

@@ -1,5 +1,5 @@
-import type { Caller, Failover, Prober } from "@conclave/rpc";
-import { Cluster, PROBE_INTERVAL_TRAILER } from "@conclave/wire";
+import type { Caller, CallStatus, Failover, ProbeResult, Survey } from "@conclave/rpc";
+import { Cluster, Maintenance, PROBE_INTERVAL_TRAILER } from "@conclave/wire";
 import { isKind } from "../retry.ts";
 import { errorOfStatus } from "./status-errors.ts";
 
@@ -8,46 +8,55 @@ import { errorOfStatus } from "./status-errors.ts";
  * etcd 3.4 answers from local state, but refuses once it knows that it has no leader.
  */
 const PROBE = Cluster.MemberList;
-const REQUEST = PROBE.request.encode({ linearizable: true });
-const PROBE_TIMEOUT_MS = 5_000;
-/** The range of intervals that a member can ask for. ms */
-const INTERVAL_MS = { min: 800, max: 10_000 } as const;
+const PROBE_REQUEST = PROBE.request.encode({ linearizable: true });
+const SURVEY_REQUEST = Maintenance.Status.request.encode({});
+const OPTIONS = { timeoutMs: 5_000, isProbe: true } as const;
 
-/** Probes the members for one client, and learns from the responses whether they have many clients. */
-export class MemberProbe {
-  /** The {@link Failover} options of calls that leave an unresponsive member, and of those that wait for it. */
-  readonly movable: Failover;
-  readonly patient: Failover;
-  readonly #caller: Caller;
-  #intervalMs = 0;
+/** The calls with which a channel examines the members. */
+export function memberProbes(caller: Caller): Omit<Failover, "kind"> {
+  return {
+    probe(endpoint, onResult) {
+      const options = { ...OPTIONS, endpoint, metadata: { hasleader: "true" } };
+      caller.unary(PROBE.path, PROBE_REQUEST, options, (...end) => onResult(resultOf(...end)));
+    },
+    survey(endpoint, onResult) {
+      const options = { ...OPTIONS, endpoint };
+      caller.unary(Maintenance.Status.path, SURVEY_REQUEST, options, (_, response) =>
+        onResult(surveyOf(response)),
+      );
+    },
+  };
+}
 
-  constructor(caller: Caller) {
-    this.#caller = caller;
-    const probe: Prober = (endpoint, onResult) => this.#probe(endpoint, onResult);
-    this.movable = { kind: "repeatable", probe };
-    this.patient = { kind: "patient", probe };
+function resultOf(status: CallStatus, response: Uint8Array | null): ProbeResult {
+  if (response !== null) {
+    const intervalMs = Number(status.trailers.get(PROBE_INTERVAL_TRAILER)) || 0;
+    const answer = decoded(PROBE.response, response)?.header ?? null;
+    return { isHealthy: true, intervalMs, answer };
   }
+  const error = errorOfStatus(status, "read", PROBE.path);
+  const message =
+    error.code === "TIMEOUT" ? `no response within ${OPTIONS.timeoutMs} ms` : status.message;
+  return {
+    // A member that refuses the credentials or the method is responding.
+    isHealthy: isKind(error, "denied", "invalid"),
+    intervalMs: Number.POSITIVE_INFINITY,
+    ...(status.cause === undefined && { failure: { message } }),
+  };
+}
 
-  /** The time between probes that members with many clients have asked for; otherwise 0. ms */
-  get intervalMs(): number {
-    return this.#intervalMs;
-  }
+function surveyOf(response: Uint8Array | null): Survey | null {
+  const status = response && decoded(Maintenance.Status.response, response);
+  if (!status?.header) return null;
+  const { memberId } = status.header;
+  return { memberId, raftTerm: status.raftTerm, isLeader: status.leader === memberId };
+}
 
-  #probe(endpoint: string, onResult: Parameters<Prober>[1]): void {
-    const metadata = { hasleader: "true" };
-    const options = { endpoint, metadata, timeoutMs: PROBE_TIMEOUT_MS, isProbe: true };
-    this.#caller.unary(PROBE.path, REQUEST, options, (status, response) => {
-      if (response !== null) {
-        const askedMs = Number(status.trailers.get(PROBE_INTERVAL_TRAILER)) || 0;
-        // It falls gradually: a member that has just restarted has few clients, although the fleet is large.
-        const intervalMs = Math.min(INTERVAL_MS.max, Math.max(askedMs, this.#intervalMs * 0.85));
-        this.#intervalMs = intervalMs < INTERVAL_MS.min ? 0 : intervalMs;
-        onResult({ isHealthy: true, intervalMs: this.#intervalMs });
-        return;
-      }
-      // A member that refuses the credentials or the method is responding. It logs each refusal, so it is asked rarely.
-      const isRefused = isKind(errorOfStatus(status, "read", PROBE.path), "denied", "invalid");
-      onResult({ isHealthy: isRefused, intervalMs: Number.POSITIVE_INFINITY });
-    });
+/** Null if the response is malformed. */
+function decoded<T>(codec: { decode(bytes: Uint8Array): T }, response: Uint8Array): T | null {
+  try {
+    return codec.decode(response);
+  } catch {
+    return null;
   }
 }

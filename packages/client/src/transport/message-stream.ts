@@ -1,8 +1,13 @@
 import { Status } from "@conclave/base";
-import type { Caller, CallOptions, ClientStream, ClientStreamHandler } from "@conclave/rpc";
+import type {
+  Caller,
+  CallOptions,
+  CallStatus,
+  ClientStream,
+  ClientStreamHandler,
+} from "@conclave/rpc";
 import type { MethodDescriptor } from "@conclave/wire";
 import type { ConclaveError } from "../errors.ts";
-import type { RestoreDetector } from "./restore-detector.ts";
 import { errorOfStatus, protocolError } from "./status-errors.ts";
 
 /** The client's end of a typed stream. */
@@ -59,13 +64,19 @@ export function refusedStream(
   };
 }
 
-/** Messages are decoded from a copy, because they outlive the callback. `restores` sees each one before `handler` does. */
+/** Sees what happens on a stream before its handler does. */
+interface StreamObserver<Response> {
+  onMessage(message: Response, endpoint: string | null): void;
+  onFailed(error: ConclaveError, status: CallStatus): void;
+}
+
+/** Messages are decoded from a copy, because they outlive the callback. */
 export function openMessageStream<Request, Response, RequestInit, ResponseInit>(
   caller: Caller,
   method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
   options: CallOptions,
   handler: MessageHandler<Response>,
-  restores: RestoreDetector,
+  observer: StreamObserver<Response>,
 ): MessageStream<RequestInit> {
   let over = false;
   const end = (error: ConclaveError) => {
@@ -85,12 +96,14 @@ export function openMessageStream<Request, Response, RequestInit, ResponseInit>(
         stream.cancel();
         return;
       }
-      restores.observe(message);
+      observer.onMessage(message, stream.endpoint);
       if (!over) handler.onMessage(message);
     },
     onEnd: (status) => {
       if (status.code !== Status.OK || handler.onDone === undefined) {
-        end(errorOfStatus(status, "read", method.path));
+        const error = errorOfStatus(status, "read", method.path);
+        if (!over) observer.onFailed(error, status);
+        end(error);
       } else if (!over) {
         over = true;
         handler.onDone();

@@ -2,7 +2,7 @@ import { nextBelow } from "@conclave/base";
 import { Lease } from "@conclave/wire";
 import { pause } from "../abort.ts";
 import { ConclaveError, hasCode } from "../errors.ts";
-import { BACKGROUND_DELAY, isCertificateFailure, isUncertain } from "../retry.ts";
+import { BACKGROUND_DELAY, CertificateError, isCertificateFailure, isUncertain } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Transport } from "./transport.ts";
 
@@ -78,7 +78,7 @@ export class OutageGate {
       .call(Lease.LeaseTimeToLive, {}, "once", limits)
       .catch((failure) => failure);
     if (!isCertificateFailure(error)) return previous;
-    return new ConclaveError("UNAVAILABLE", previous.outcome, (error as Error).message);
+    return new CertificateError("UNAVAILABLE", previous.outcome, (error as Error).message);
   }
 
   /** @throws UNAVAILABLE if it does not wait for a connection and gets none within the client's retries, as the step would */

@@ -3,6 +3,7 @@ import type { CallStatus } from "@conclave/rpc";
 import { LIMIT_EXCEEDED, quarantined } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { CompactedError, ConclaveError, type ErrorCode, type Outcome } from "../errors.ts";
+import { CertificateError } from "../retry.ts";
 
 /**
  * The effect of retrying a request.
@@ -143,9 +144,17 @@ export function errorOfStatus(
   const outcome = effect === "read" ? "not-applied" : (known ?? outcomeOf(status, requestBytes));
   const remedy = status.message === EtcdErrors.userEmpty.message ? `; ${SIGN_IN_REMEDY}` : "";
   const message = `${methodOf(path)}: ${status.message || code}${remedy}`;
-  return code === "COMPACTED"
-    ? new CompactedError(message, null)
-    : new ConclaveError(code, outcome, message);
+  if (code === "COMPACTED") return new CompactedError(message, null);
+  return new (isCertificate(status) ? CertificateError : ConclaveError)(code, outcome, message);
+}
+
+/** Other transports, such as grpc-js, pass on only OpenSSL's text. No host name can contain one of these phrases. */
+const OPENSSL_REJECTION =
+  /self.signed certificate|unable to (get|verify) [^;]*certificate|certificate has expired|certificate's altnames| alert \w+ |https:\S+: (connection closed|(read|write) E)/;
+
+function isCertificate({ code, cause, message }: CallStatus): boolean {
+  if (code !== Status.UNAVAILABLE) return false;
+  return cause === undefined ? OPENSSL_REJECTION.test(message) : cause === "certificate";
 }
 
 export function protocolError(path: string, effect: Effect, cause: unknown): ConclaveError {

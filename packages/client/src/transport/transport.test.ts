@@ -1,5 +1,4 @@
 import { Status, type StatusCode, seededPrng, VirtualClock } from "@conclave/base";
-import { NOT_RESPONDING, SENT_GOAWAY } from "@conclave/rpc";
 import { Auth, KV, Lease } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { ScriptedCaller } from "../testing/scripted-caller.ts";
@@ -112,7 +111,7 @@ test("a write rejected by GOAWAY is resent immediately, without counting as a re
   const { caller, transport } = transportWithOneRetry();
   const writing = transport.call(KV.Put, {}, "once");
   for (let turn = 0; turn < 30; turn += 1) {
-    caller.takeUnary().fail(Status.UNAVAILABLE, `${SENT_GOAWAY} NO_ERROR`, false);
+    caller.takeUnary().fail(Status.UNAVAILABLE, "", false, "goaway");
   }
   caller.takeUnary().reply(KV.Put, { header: { revision: 7 } });
   expect((await writing).header?.revision).toBe(7);
@@ -123,7 +122,7 @@ test("a read leaves an unresponsive member only once, because it may be what blo
   void read(transport);
   const first = caller.takeUnary();
   expect(first.options.failover?.kind).toBe("repeatable");
-  first.fail(Status.UNAVAILABLE, `a:1 ${NOT_RESPONDING}`);
+  first.fail(Status.UNAVAILABLE, "", true, "unresponsive");
   await expect
     .poll(() => {
       clock.advance(0);

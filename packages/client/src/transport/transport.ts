@@ -1,11 +1,11 @@
-import {
-  type Caller,
-  type CallOptions,
-  type CallStatus,
-  type Failover,
-  NOT_RESPONDING,
-  SENT_GOAWAY,
-  type TlsClientOptions as TlsOptions,
+import type {
+  Caller,
+  CallOptions,
+  CallStatus,
+  Failover,
+  Reachability,
+  Report,
+  TlsClientOptions as TlsOptions,
 } from "@conclave/rpc";
 import {
   KV,
@@ -20,11 +20,11 @@ import {
 } from "@conclave/wire";
 import { endedBy } from "../abort.ts";
 import { ConclaveError } from "../errors.ts";
-import { BACKGROUND_DELAY, Backoff, isOutage, type RetryPlan, retryAfter } from "../retry.ts";
+import { isOutage, type RetryPlan, retryAfter } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import { explained, type FailedCall } from "./explain.ts";
 import { FailedAttempts } from "./failed-attempts.ts";
-import { MemberProbe } from "./member-probe.ts";
+import { memberProbes } from "./member-probe.ts";
 import {
   type MessageHandler,
   type MessageStream,
@@ -32,7 +32,6 @@ import {
   refusedStream,
 } from "./message-stream.ts";
 import { RestoreDetector } from "./restore-detector.ts";
-import { Routes } from "./routes.ts";
 import { type Effect, errorOfStatus, methodOf, protocolError } from "./status-errors.ts";
 
 /** The number of retries and the delays between them. Times in ms. */
@@ -112,7 +111,7 @@ export interface StreamOptions {
   /** Whether to dial again, without waiting for the connection backoff. Default false. */
   readonly isUrgent?: boolean;
   /** Ends the stream when its member stops responding, so that its owner can reopen it. Default: it stays open. */
-  readonly failover?: Pick<Failover, "isSubscribed">;
+  readonly failover?: Pick<Failover, "isSubscribed" | "heartbeat">;
 }
 
 /** The endpoint of a call's last attempt, which the next attempt avoids. */
@@ -121,6 +120,8 @@ interface Sent {
   /** Whether it has left a member that did not respond. It does so only once: the request itself may be what blocks members. */
   hasMoved: boolean;
 }
+
+type MutableOptions = { -readonly [Name in keyof CallOptions]: CallOptions[Name] };
 
 interface Attempt {
   readonly request: unknown;
@@ -155,9 +156,6 @@ const REQUIRE_LEADER = { hasleader: "true" } as const;
  */
 const ATTEMPT_PART = 1 / 2;
 
-/** How long calls avoid a member after it reported that it has no leader, ms. About one election timeout. */
-const AVOID_LEADERLESS_MS = 1_000;
-
 /** Services whose calls a member without a leader can only hold until they time out. */
 const NEEDS_LEADER = /^\/etcdserverpb\.(KV|Lease)\//;
 
@@ -167,31 +165,30 @@ export class Transport {
   readonly restores: RestoreDetector = new RestoreDetector(
     async () => (await this.call(KV.Txn, { success: [{ requestTxn: {} }] }, "idempotent")).header,
   );
-  readonly routes: Routes;
   /** When a session of this client last ended for lack of a renewal. Monotonic ms. */
   sessionExpiredAtMs: number = Number.NEGATIVE_INFINITY;
   readonly #caller: Caller;
   readonly #runtime: Runtime;
   readonly #defaults: TransportDefaults;
-  readonly #probe: MemberProbe;
+  /** The options of calls that leave an unresponsive member, and of those that wait for it. */
+  readonly #movable: Failover;
+  readonly #patient: Failover;
   #closed = false;
   #isConclave = false;
   /** A member's wall clock minus the local monotonic clock, ms. */
   #memberClockOffsetMs = Number.POSITIVE_INFINITY;
   #revision = 0;
-  /** The member that last reported that it has no leader. */
-  #leaderless: { readonly endpoint: string; readonly untilMs: number } | null = null;
-  /** Spaces the connections that are opened because a single endpoint has no leader. */
-  readonly #redials: Backoff;
-  #redialFromMs = Number.NEGATIVE_INFINITY;
+  /** A custom transport has no table of members, so the results of its calls stand in for one. */
+  #onReachability: ((reachability: Reachability) => void) | null = null;
+  #lastFailure: ConclaveError | null = null;
 
   constructor(caller: Caller, runtime: Runtime, defaults: TransportDefaults) {
     this.#caller = caller;
     this.#runtime = runtime;
     this.#defaults = defaults;
-    this.#probe = new MemberProbe(caller);
-    this.routes = new Routes(caller, runtime, () => this.fleetSpreadMs > 0);
-    this.#redials = new Backoff(runtime.prng, BACKGROUND_DELAY.minMs, BACKGROUND_DELAY.maxMs);
+    const probes = memberProbes(caller);
+    this.#movable = { ...probes, kind: "repeatable" };
+    this.#patient = { ...probes, kind: "patient" };
   }
 
   /** The default timeout of a call, ms. */
@@ -201,17 +198,43 @@ export class Transport {
 
   /** The endpoints, for error messages. */
   get where(): string {
-    return this.#defaults.endpoints?.join(", ") ?? "the cluster";
+    return this.#defaults.endpoints?.join(", ") || "the cluster";
   }
 
   /** The current endpoints, with one for each address of a name; undefined for a custom transport. */
   get members(): readonly string[] | undefined {
-    return this.#caller.members?.endpoints;
+    return this.#caller.members?.table.paths.map(({ endpoint }) => endpoint);
+  }
+
+  /** The endpoint of the Raft leader, if known, and the path of the latest subscription. */
+  get routes(): {
+    readonly leader: string | undefined;
+    readonly subscription: { readonly endpoint: string } | null;
+  } {
+    const { leader, subscription = null } = this.#caller.members?.table ?? {};
+    return { leader: leader?.path.endpoint, subscription };
+  }
+
+  /** Why endpoints do not serve; null if none has failed. */
+  get failure(): ConclaveError | null {
+    const message = this.#caller.members?.failure().message ?? this.#lastFailure?.message;
+    if (!message) return null;
+    return this.explained(new ConclaveError("UNAVAILABLE", "not-applied", message), "", {});
+  }
+
+  /** Calls `listener` with each change. It must not make calls. */
+  followReachability(listener: (reachability: Reachability) => void): void {
+    const { members } = this.#caller;
+    if (members === undefined) this.#onReachability = listener;
+    else {
+      members.onReachability = () => listener(members.table.reachability);
+      members.onReachability();
+    }
   }
 
   /** If the members have many clients, the time over which those spread work that can wait; otherwise 0. ms */
   get fleetSpreadMs(): number {
-    return this.#probe.intervalMs;
+    return this.#caller.members?.table.fleetMs ?? 0;
   }
 
   /** The leader's endpoint, if it is known and the members do not have so many clients that all must share the watches. */
@@ -326,41 +349,41 @@ export class Transport {
       const nowMs = clock.nowMs();
       const remainingMs = Math.max(1, deadlineMs - nowMs);
       const { retry, endpoints } = this.#defaults;
-      const { members, routes } = this;
-      const isSingle = endpoints?.length === 1 && (members ?? endpoints).length === 1;
+      const paths = this.#caller.members?.table.paths;
+      const isSingle = endpoints?.length === 1 && (paths ?? endpoints).length === 1;
       // A channel can reach another member even through a single endpoint, by dialling again.
-      const canMove = retry.retriesMax > 0 && (!isSingle || members !== undefined);
+      const canMove = retry.retriesMax > 0 && (!isSingle || paths !== undefined);
       const isOnly = effect === "once" || isSingle || !canMove;
-      // A member that is cut off from its peers refuses the first attempt, so the second goes to another member. That one
-      // does not ask for a leader: during an election it waits at the server, and is served as soon as there is one.
+      // A member that is cut off from its peers refuses the first attempt, so the second goes to another member. That one does not ask
+      // for a leader, unless a proxy chooses the member: during an election it waits at the server, and is served as soon as there is one.
       const isRouted = !endpoint && NEEDS_LEADER.test(method.path);
-      const needsLeader = canMove && isRouted && sent.endpoint === null;
+      const mayWait = sent.endpoint !== null && !paths?.some(({ isShared }) => isShared);
+      const needsLeader = canMove && isRouted && !mayWait;
       const isForLeader = isRouted && !(attempt.request as RangeRequestInit).serializable;
-      if (this.#leaderless !== null && nowMs >= this.#leaderless.untilMs) this.#leaderless = null;
-      const avoidEndpoint = sent.endpoint ?? this.#leaderless?.endpoint;
       const timeoutMs = isOnly ? remainingMs : remainingMs * ATTEMPT_PART;
-      const options: { -readonly [Name in keyof CallOptions]: CallOptions[Name] } = { timeoutMs };
+      const options: MutableOptions = { timeoutMs };
       if (signal) options.signal = signal;
       if (limits.waitForReady) options.waitForReady = true;
       if (endpoint) options.endpoint = endpoint;
-      if (avoidEndpoint) options.avoidEndpoint = avoidEndpoint;
-      if (isRouted) options.preferredEndpoint = isForLeader ? routes.leader : routes.near();
+      if (sent.endpoint) options.avoidEndpoint = sent.endpoint;
+      if (isRouted) options.destination = isForLeader ? "leader" : "near";
+      if (effect !== "read") options.isWrite = true;
       if (needsLeader) options.metadata = REQUIRE_LEADER;
       if (limits.metadata) options.metadata = { ...options.metadata, ...limits.metadata };
       if (method.path === Lease.LeaseGrant.path) this.#nameProcess(options);
       const moves = canMove && isMovable(method.path, attempt);
-      if (!endpoint) options.failover = moves ? this.#probe.movable : this.#probe.patient;
+      if (!endpoint) options.failover = moves ? this.#movable : this.#patient;
       this.#caller.unary(method.path, bytes, options, (status, response) => {
         // A proxy can recycle many connections before a call gets its turn, so this is not counted as a retry.
-        if (isRejectedByGoAway(status) && retry.retriesMax > 0 && clock.nowMs() < deadlineMs) {
+        if (status.cause === "goaway" && retry.retriesMax > 0 && clock.nowMs() < deadlineMs) {
           resolve(this.#attempt(method, bytes, attempt));
           return;
         }
         sent.endpoint = status.endpoint;
         if (response === null) {
-          sent.hasMoved ||= status.message.endsWith(NOT_RESPONDING);
+          sent.hasMoved ||= status.cause === "unresponsive";
           const error = errorOfStatus(status, effect, method.path, bytes.length);
-          this.#noteLeaderless(error, status.endpoint);
+          if (!endpoint) this.#onFailed(error, status);
           reject(signal?.aborted ? endedBy(signal, error.outcome) : error);
           return;
         }
@@ -369,7 +392,7 @@ export class Transport {
           const { header = null } = message as { readonly header?: ResponseHeader | null };
           this.#learn(method.path, status, header);
           limits.onTrailers?.(status.trailers);
-          if (isRouted && header !== null) routes.observe(header, isForLeader);
+          this.#onAnswered(status.endpoint, header, needsLeader || isForLeader, options);
           if (effect !== "read") this.restores.observe(message);
           else this.restores.observeRead(message, method.path, attempt.request);
           resolve(message);
@@ -380,15 +403,28 @@ export class Transport {
     });
   }
 
-  /** Steers the next calls away from a member that has no leader: to another endpoint, or else to a new connection. */
-  #noteLeaderless({ code }: ConclaveError, endpoint: string | null): void {
-    if (code !== "NO_LEADER" || endpoint === null) return;
-    const nowMs = this.#runtime.clock.nowMs();
-    this.#leaderless = { endpoint, untilMs: nowMs + AVOID_LEADERLESS_MS };
-    if (this.members?.length !== 1 || nowMs < this.#redialFromMs) return;
-    if (nowMs > this.#redialFromMs + BACKGROUND_DELAY.maxMs) this.#redials.reset();
-    this.#redialFromMs = nowMs + this.#redials.nextDelayMs();
-    this.#caller.members?.redial(endpoint);
+  #onAnswered(
+    endpoint: string | null,
+    header: ResponseHeader | null,
+    hasLeader: boolean,
+    options?: CallOptions,
+  ): void {
+    const { memberId = 0n, raftTerm = 0 } = header ?? {};
+    const report: Report = { kind: "answered", memberId, raftTerm, hasLeader, options };
+    this.#caller.members?.report(endpoint, report);
+    if (hasLeader) this.#onReachability?.("connected");
+  }
+
+  #onFailed(error: ConclaveError, status: CallStatus): void {
+    const { endpoint, message, cause, mayHaveReachedServer } = status;
+    const { members } = this.#caller;
+    const isUnavailable = error.code === "UNAVAILABLE" && cause === undefined;
+    if (error.code === "NO_LEADER")
+      members?.report(endpoint, { kind: "leaderless", failure: { message } });
+    else if (isUnavailable) members?.report(endpoint, { kind: "unavailable" });
+    if (error.code !== "NO_LEADER" && (!isUnavailable || mayHaveReachedServer)) return;
+    this.#lastFailure = error;
+    this.#onReachability?.("disconnected");
   }
 
   #learn(path: string, { trailers }: CallStatus, header: ResponseHeader | null): void {
@@ -413,33 +449,28 @@ export class Transport {
     }: StreamOptions = {},
   ): MessageStream<RequestInit> {
     if (this.#closed) return refusedStream(handler, closedError());
-    const options = {
-      preferredEndpoint:
-        preferredEndpoint ?? this.routes.forStream(method.path === Watch.Watch.path, avoidEndpoint),
+    const options: MutableOptions = {
+      preferredEndpoint,
+      destination: method.path === Watch.Watch.path ? "near" : "any",
       ...(endpoint && { endpoint, waitForReady: true }),
       ...(needsLeader && { metadata: REQUIRE_LEADER }),
       ...(avoidEndpoint !== null && { avoidEndpoint }),
       ...(isUrgent && { isUrgent }),
-      ...(failover && { failover: { ...this.#probe.movable, ...failover } }),
+      ...(failover && { failover: { ...this.#movable, ...failover } }),
     };
     if (method.path === Lease.LeaseKeepAlive.path) this.#nameProcess(options);
-    const onEnd = (error: ConclaveError): void => {
-      this.#noteLeaderless(error, stream.endpoint);
-      handler.onEnd(error);
-    };
-    const stream = openMessageStream(
-      this.#caller,
-      method,
-      options,
-      { ...handler, onEnd },
-      this.restores,
-    );
-    if (failover?.isSubscribed && !preferredEndpoint) this.routes.subscription = stream;
-    return stream;
+    return openMessageStream(this.#caller, method, options, handler, {
+      onMessage: (message, from) => {
+        const { header = null } = message as { readonly header?: ResponseHeader | null };
+        this.#onAnswered(from, header, needsLeader);
+        this.restores.observe(message);
+      },
+      onFailed: (error, status) => failover && this.#onFailed(error, status),
+    });
   }
 
   /** Lets the console show the process behind a lease. etcd ignores the header. */
-  #nameProcess(options: { metadata?: CallOptions["metadata"] }): void {
+  #nameProcess(options: MutableOptions): void {
     const { process: name } = this.#runtime;
     if (name !== undefined) options.metadata = { ...options.metadata, [PROCESS_HEADER]: name };
   }
@@ -450,11 +481,6 @@ function isMovable(path: string, { effect, limits, sent }: Attempt): boolean {
   if (sent.hasMoved) return false;
   if (effect === "once") return limits.isMovable === true;
   return effect === "read" || NEEDS_LEADER.test(path);
-}
-
-/** Whether GOAWAY ended the call before the server accepted it (RFC 9113 8.7). */
-function isRejectedByGoAway({ mayHaveReachedServer, message }: CallStatus): boolean {
-  return !mayHaveReachedServer && message.startsWith(SENT_GOAWAY);
 }
 
 export function closedError(): ConclaveError {

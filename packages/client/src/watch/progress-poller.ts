@@ -1,11 +1,14 @@
 import type { Clock, Timer } from "@conclave/base";
 import { KV, Maintenance, type RangeResponse } from "@conclave/wire";
+import { hasCode } from "../errors.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { Subscription } from "./subscription.ts";
 import type { WatchStream } from "./watch-stream.ts";
 
 /** The polling interval, ms. Clusters with periodic compaction keep minutes of history. */
 const POLL_INTERVAL_MS = 60_000;
+/** A new stream keeps the schedule of the last one, which a proxy may have ended for its silence, but waits at least this long. ms */
+const FIRST_POLL_MIN_MS = 10_000;
 
 /**
  * Advances the cursors of idle watches. An interrupted watch resumes at its cursor, which is eventually compacted if its keys do
@@ -17,6 +20,7 @@ export class ProgressPoller {
   readonly #timers = new Map<WatchStream, Timer>();
   /** Whether each stream's server answers progress requests in order. */
   readonly #isOrdered = new WeakMap<WatchStream, boolean>();
+  #polledAtMs: number | null = null;
 
   constructor(transport: Transport, clock: Clock) {
     this.#transport = transport;
@@ -24,7 +28,10 @@ export class ProgressPoller {
   }
 
   begin(stream: WatchStream): void {
-    const timer = this.#clock.setTimer(POLL_INTERVAL_MS, () => void this.#poll(stream));
+    const nowMs = this.#clock.nowMs();
+    this.#polledAtMs ??= nowMs;
+    const delayMs = Math.max(FIRST_POLL_MIN_MS, this.#polledAtMs + POLL_INTERVAL_MS - nowMs);
+    const timer = this.#clock.setTimer(delayMs, () => void this.#poll(stream));
     this.#timers.set(stream, timer);
   }
 
@@ -35,6 +42,7 @@ export class ProgressPoller {
 
   async #poll(stream: WatchStream): Promise<void> {
     const { endpoint } = stream;
+    this.#polledAtMs = this.#clock.nowMs();
     if (endpoint !== null && !stream.isEmpty) {
       // A failure is retried at the next interval.
       await this.#pollAt(stream, endpoint).catch(() => {});
@@ -44,8 +52,12 @@ export class ProgressPoller {
 
   async #pollAt(stream: WatchStream, endpoint: string): Promise<void> {
     if (stream.takesProgressRequests && !this.#isOrdered.has(stream)) {
-      const { version } = await this.#transport.call(Maintenance.Status, {}, "read", { endpoint });
-      this.#isOrdered.set(stream, answersInOrder(version));
+      const isOrdered = await this.#transport
+        .call(Maintenance.Status, {}, "read", { endpoint })
+        .then(({ version }) => answersInOrder(version))
+        // The versions of etcd that reserve `Status` for root are later than the fix.
+        .catch((error) => hasCode(error, "PERMISSION_DENIED") || Promise.reject(error));
+      this.#isOrdered.set(stream, isOrdered);
     }
     if (this.#isOrdered.get(stream) === true) stream.requestProgress();
     else await this.#readKeys(stream, endpoint);

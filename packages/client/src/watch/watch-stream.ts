@@ -54,7 +54,7 @@ export class WatchStream {
       onEnd: (error: ConclaveError) => this.#end(error),
       onNewToken: () => owner.onNewToken(this),
     };
-    const failover = { isSubscribed: () => !this.isEmpty };
+    const failover = { isSubscribed: () => !this.isEmpty, heartbeat: () => this.#heartbeat() };
     this.#stream = transport.stream(WatchService.Watch, handler, { ...route, failover });
   }
 
@@ -103,6 +103,15 @@ export class WatchStream {
   requestProgress(): void {
     this.#asked = [...this.#byId.keys()];
     this.#stream.send({ progressRequest: {} });
+  }
+
+  /** Every version refuses a watch of an empty range, and keeps no state for it. A progress request is not always answered. */
+  #heartbeat(): void {
+    if (this.#creating.length > 0) return;
+    this.#lastId += 1;
+    this.#creating.push(this.#lastId);
+    const key = Uint8Array.of(1);
+    this.#stream.send({ createRequest: { key, rangeEnd: key, watchId: this.#lastId } });
   }
 
   #createWaiting(): void {

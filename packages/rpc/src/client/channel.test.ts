@@ -5,9 +5,9 @@ import { clockTurn } from "../http2/turn.ts";
 import { memoryDial } from "../in-memory.ts";
 import { createRpcServer, type RpcServer } from "../server/server.ts";
 import { chat } from "../testing/raw-peer.ts";
-import { Channel, type ChannelOptions } from "./channel.ts";
+import { Channel, type ChannelOptions, CONNECT_BACKOFF } from "./channel.ts";
 import { parseTarget } from "./dial.ts";
-import { backoffMs, CONNECT_BACKOFF } from "./subchannel.ts";
+import { backoffMs } from "./step.ts";
 
 /** A channel and the servers a, b and c, which respond with their names. */
 class Cluster {
@@ -196,7 +196,7 @@ describe("connecting", () => {
       });
       channel.connect();
       for (let ms = 0; ms < 4_000; ms += 10) {
-        channel.members.redial("a:1");
+        channel.unary("/t.S/Who", Buffer.alloc(0), { isUrgent: true }, () => {});
         clock.advance(10);
       }
       expect(dials).toBe(accepted);
@@ -208,7 +208,7 @@ describe("connecting", () => {
     cluster.who();
     cluster.up.clear();
     cluster.clock.advance(1_000);
-    cluster.channel.members.redial("a:1");
+    cluster.who({ isUrgent: true, avoidEndpoint: "a:1" });
     expect([cluster.names(2), cluster.dials.length]).toEqual(["aa", 2]);
   });
 
@@ -279,7 +279,7 @@ describe("connecting", () => {
     cluster.who();
     expect(cluster.channel.endpoints).toEqual([
       { endpoint: "a:1", state: "ready", failure: null },
-      { endpoint: "b:1", state: "waiting", failure: "connection refused" },
+      { endpoint: "b:1", state: "down", failure: "connection refused" },
     ]);
   });
 });

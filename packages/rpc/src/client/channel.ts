@@ -7,13 +7,16 @@ import {
   type StatusCode,
   seededPrng,
   systemClock,
+  type Timer,
 } from "@conclave/base";
 import { AbortRegistry } from "../grpc/abort-registry.ts";
 import type {
   Caller,
   CallOptions,
+  Cause,
   ClientStream,
   ClientStreamHandler,
+  Failover,
   Members,
   UnaryCallback,
 } from "../grpc/call.ts";
@@ -30,14 +33,18 @@ import {
 } from "./client-call.ts";
 import type { ClientConnection } from "./client-connection.ts";
 import { type Dial, parseTarget, socketDial, type TlsClientOptions } from "./dial.ts";
-import { HealthMonitor } from "./health-monitor.ts";
+import { type BackoffOptions, failureOf, MemberTable, type Path } from "./member-table.ts";
 import { FollowedName, type Resolve } from "./names.ts";
-import {
-  type BackoffOptions,
-  CONNECT_BACKOFF,
-  Subchannel,
-  type SubchannelContext,
-} from "./subchannel.ts";
+import { pick, rankOf } from "./pick.ts";
+import { type Action, type Event, type PathEvent, step } from "./step.ts";
+import { Subchannel, type SubchannelContext } from "./subchannel.ts";
+
+export const CONNECT_BACKOFF: BackoffOptions = {
+  initialMs: 100,
+  maxMs: 5_000,
+  factor: 1.6,
+  jitter: 0.2,
+};
 
 export interface ChannelOptions {
   /** `host:port`, `http(s)://host:port`, `unix:path`; at least one. */
@@ -63,32 +70,35 @@ export interface ChannelOptions {
 
 export interface EndpointState {
   readonly endpoint: string;
-  readonly state: "idle" | "connecting" | "ready" | "waiting" | "closed";
-  /** Why the last connection attempt failed; null after a successful one. */
+  readonly state: Path["state"]["kind"];
+  /** Why the endpoint does not serve; null if it does, or if nothing has failed yet. */
   readonly failure: string | null;
 }
 
 /**
- * Balances calls round-robin over the connected endpoints, unless they prefer one. It connects to all of them on its first call
- * and keeps them connected. A call is sent only once; `mayHaveReachedServer` tells its caller whether a retry is safe.
+ * Carries calls to a set of endpoints. It connects to all of them on its first call and keeps them connected. A call is sent only
+ * once; `mayHaveReachedServer` tells its caller whether a retry is safe.
+ *
+ * The channel is the loop around a {@link MemberTable}: it reports events to {@link step}, and performs the resulting actions.
  */
 export class Channel implements Caller, CallOwner {
   readonly deadlines: DeadlineWheel;
   readonly aborts = new AbortRegistry();
-  readonly members: Members & { endpoints: readonly string[] } = {
-    endpoints: [],
-    redial: (endpoint) => this.#balancer.find(endpoint)?.redial(true),
-  };
+  readonly members: Members;
   readonly #names = new Map<string, FollowedName>();
   readonly #context: SubchannelContext;
-  readonly #balancer = new Balancer();
-  readonly #monitor: HealthMonitor;
+  readonly #table: MemberTable;
+  /** Actions that have not been performed yet. An action can call back into the channel, and so cause more. */
+  readonly #actions: Action[] = [];
+  #isActing = false;
+  #tick: Timer | null = null;
+  /** Supplies the probes. That of a subscription is kept, because the latest call may be a sign-in, whose probes have no token. */
+  #failover: Failover | undefined;
   readonly #pendingCallsMax: number;
   /** Calls waiting for a connection or a stream slot, in order. Invariant: at most `#pendingCallsMax`. */
   readonly #pending = new Set<ClientCall>();
   #pinnedPending = 0;
   #closed = false;
-  #connected = false;
 
   constructor(options: ChannelOptions) {
     const exactClock = options.clock ?? systemClock();
@@ -99,21 +109,27 @@ export class Channel implements Caller, CallOwner {
       clock,
       atTurnEnd,
       outputBudget: new OutputBudget(limits.outputBytesMax, clock, atTurnEnd),
-      prng: options.prng ?? seededPrng(crypto.getRandomValues(new Uint32Array(1))[0]!),
       dial: options.dial ?? socketDial(options.tls),
       limits,
-      backoff: { ...CONNECT_BACKOFF, ...options.backoff },
       connectTimeoutMs: options.connectTimeoutMs ?? 5_000,
+      onEvent: (path, event) => this.#onPathEvent(path, event),
+      onRoom: () => this.#dispatch(),
     };
     this.deadlines = new DeadlineWheel(exactClock);
-    this.#monitor = new HealthMonitor(
-      clock,
-      () => this.#balancer.subchannels,
-      () => this.#pending.size > 0,
-    );
+    const prng = options.prng ?? seededPrng(crypto.getRandomValues(new Uint32Array(1))[0]!);
+    const table = new MemberTable(prng, { ...CONNECT_BACKOFF, ...options.backoff });
+    this.#table = table;
+    this.members = {
+      table,
+      failure: () => failureOf(table.paths),
+      report: (endpoint, report) => {
+        const path = table.find(endpoint);
+        if (path !== undefined) this.#onPathEvent(path, report);
+      },
+    };
     this.#pendingCallsMax = options.pendingCallsMax ?? 10_000;
     this.setEndpoints(options.endpoints);
-    if (options.resolve) this.#followNames(this.members.endpoints, options.resolve);
+    if (options.resolve) this.#followNames([...new Set(options.endpoints)], options.resolve);
   }
 
   #followNames(endpoints: readonly string[], resolve: Resolve): void {
@@ -134,48 +150,85 @@ export class Channel implements Caller, CallOwner {
   // ---- endpoints ------------------------------------------------------------------------------------------------
 
   get endpoints(): readonly EndpointState[] {
-    return this.#balancer.subchannels.map(({ target, state, failure }) => ({
-      endpoint: target.endpoint,
-      state,
-      failure,
+    return this.#table.paths.map(({ endpoint, state, failure }) => ({
+      endpoint,
+      state: state.kind,
+      failure: failure?.message ?? null,
     }));
   }
 
   /** Replaces the endpoints. Connections to remaining endpoints are kept, and the others are drained. */
   setEndpoints(endpoints: readonly string[]): void {
     if (endpoints.length === 0) throw new TypeError("a channel requires at least one endpoint");
-    const targets = [...new Set(endpoints)].map(parseTarget);
-    this.members.endpoints = targets.map(({ endpoint }) => endpoint);
-    const before = new Map(this.#balancer.subchannels.map((sub) => [sub.target.endpoint, sub]));
-    this.#balancer.subchannels = targets.map((target) => {
-      const kept = before.get(target.endpoint);
-      before.delete(target.endpoint);
-      return kept ?? new Subchannel(target, this.#context, this.#subchannelOwner);
-    });
-    for (const dropped of before.values()) dropped.retire();
-    if (this.#connected) for (const subchannel of this.#balancer.subchannels) subchannel.connect();
+    const paths = [...new Set(endpoints)].map(
+      (each) => this.#table.find(each) ?? new Subchannel(parseTarget(each), this.#context).path,
+    );
+    this.#step({ kind: "paths", paths });
     this.#failWaiting();
   }
 
-  readonly #subchannelOwner = {
-    onRoom: () => this.#dispatch(),
-    // All clients lose a server at the same moment. Those that have another one return to it gradually.
-    postponementMs: () => (this.#balancer.isServing ? this.#monitor.busyIntervalMs : 0),
-    isOnly: () => this.#balancer.subchannels.length === 1,
-    onDisconnected: (endpoint: string) => {
-      for (const name of this.#names.values())
-        if (name.endpoints.includes(endpoint)) name.refresh();
-      if (!this.#balancer.isServing) this.#balancer.hasten();
-      this.#dispatch(); // a call may have waited for a better endpoint than the ones left
-      this.#failWaiting();
-    },
-  };
-
   /** Starts to connect to every endpoint; the first call does so too. */
   connect(): void {
-    this.#connected = true;
     for (const name of this.#names.values()) name.refresh();
-    for (const subchannel of this.#balancer.subchannels) subchannel.connect();
+    this.#step({ kind: "start" });
+  }
+
+  // ---- the loop -------------------------------------------------------------------------------------------------
+
+  #onPathEvent(path: Path, event: PathEvent): void {
+    const { state } = path;
+    this.#step({ ...event, path });
+    const isDisconnected = event.kind === "lost" || event.kind === "dialFailed";
+    if (isDisconnected && !path.isConnected) {
+      for (const name of this.#names.values())
+        if (name.endpoints.includes(path.endpoint)) name.refresh();
+    }
+    if (event.kind !== "answered" || path.state !== state) this.#dispatch();
+    if (isDisconnected) this.#failWaiting();
+  }
+
+  #step(event: Event): void {
+    if (this.#closed) return;
+    const { reachability } = this.#table;
+    const actions = step(this.#table, event, this.#context.clock.nowMs());
+    if (this.#table.reachability !== reachability) this.members.onReachability?.();
+    for (const action of actions) this.#actions.push(action);
+    if (this.#isActing || this.#actions.length === 0) return;
+    this.#isActing = true;
+    try {
+      while (this.#actions.length > 0 && !this.#closed) this.#perform(this.#actions.shift()!);
+    } finally {
+      this.#isActing = false;
+    }
+  }
+
+  #perform(action: Action): void {
+    if (action.kind === "tickAfter") {
+      this.#tick?.cancel();
+      this.#tick = this.#context.clock.setTimer(action.delayMs, () => {
+        this.#step({ kind: "tick", waiting: [...this.#pending] });
+        this.#dispatch();
+      });
+    } else if (action.kind === "move") {
+      (action.call as ClientCall).abort(Status.UNAVAILABLE, action.why, action.cause);
+    } else if (action.kind === "heartbeat") action.call.options.failover?.heartbeat?.();
+    else this.#performOn(action.path, action.path.link as Subchannel, action);
+  }
+
+  #performOn(path: Path, subchannel: Subchannel, action: Action): void {
+    const report = (event: PathEvent): void => this.#onPathEvent(path, event);
+    if (action.kind === "dial") subchannel.dial(action.attempt);
+    else if (action.kind === "adopt") subchannel.replace(action.attempt);
+    else if (action.kind === "abandon") subchannel.abandon(action.attempt);
+    else if (action.kind === "retire") subchannel.replace();
+    else if (action.kind === "wait") subchannel.wait(action.delayMs);
+    else if (action.kind === "ping") subchannel.connection?.ping();
+    else if (action.kind === "survey")
+      this.#failover?.survey?.(path.endpoint, (survey) => report({ kind: "surveyed", survey }));
+    else if (action.kind === "probe") {
+      const { probe } = action;
+      this.#failover?.probe(path.endpoint, (result) => report({ kind: "probed", probe, result }));
+    }
   }
 
   // ---- calls ----------------------------------------------------------------------------------------------------
@@ -183,7 +236,7 @@ export class Channel implements Caller, CallOwner {
   unary(path: string, request: Uint8Array, options: CallOptions, callback: UnaryCallback): void {
     const call = new UnaryClientCall(path, request, options, callback, this);
     if (!this.#admit(call)) return;
-    const connection = this.#balancer.pick(call);
+    const connection = this.#pick(call);
     if (connection !== null) connection.openUnary(call);
     else if (this.#wait(call)) call.request = Buffer.from(request);
   }
@@ -192,8 +245,7 @@ export class Channel implements Caller, CallOwner {
     const highWaterBytes = this.#context.limits.streamHighWaterBytes;
     const call = new StreamClientCall(path, options, handler, this, highWaterBytes);
     if (!this.#admit(call)) return call;
-    if (options.isUrgent) this.#monitor.onUrgent(this.#balancer.find(options.avoidEndpoint));
-    const connection = this.#balancer.pick(call);
+    const connection = this.#pick(call);
     if (connection !== null) connection.openStream(call);
     else this.#wait(call);
     return call;
@@ -214,32 +266,48 @@ export class Channel implements Caller, CallOwner {
       this.deadlines.add(call);
     }
     if (signal !== undefined) this.aborts.add(signal, call);
-    if (!this.#connected) this.connect();
-    this.#monitor.onRequest(call);
+    if (this.#table.reachability === "idle") this.connect();
+    if (call.options.failover?.isSubscribed || !this.#failover?.isSubscribed)
+      this.#failover = call.options.failover ?? this.#failover;
+    this.#step({ kind: "called", call });
     return true;
   }
 
-  #refuse(call: ClientCall, code: StatusCode, message: string): false {
-    this.defer(() => call.finish(code, message, NO_METADATA, false));
+  #refuse(call: ClientCall, code: StatusCode, message: string, cause?: Cause): false {
+    this.defer(() => call.finish(code, message, NO_METADATA, false, cause));
     return false;
   }
 
+  /** @returns null if no connection that may serve the call can take it now. */
+  #pick(call: ClientCall): ClientConnection | null {
+    const path = pick(this.#table, call, this.#context.clock.nowMs());
+    if (path === null) this.#step({ kind: "waiting", call });
+    else if (rankOf(this.#table, path, call) > 0) this.#step({ kind: "diverted", call });
+    return path && (path.link as Subchannel).connection;
+  }
+
   #wait(call: ClientCall): boolean {
-    if (call.options.isUrgent === true) {
-      for (const subchannel of this.#balancer.subchannels) subchannel.redial(false);
-    }
-    if (call.options.waitForReady !== true) {
-      const failure = this.#balancer.failureOf(call.options);
-      if (failure !== null) return this.#refuse(call, Status.UNAVAILABLE, failure);
-    }
+    const failure = this.#failureOf(call);
+    if (failure !== null) return this.#refuse(call, Status.UNAVAILABLE, ...failure);
     if (this.#pending.size >= this.#pendingCallsMax) {
       const message = "too many calls are waiting for a connection";
       return this.#refuse(call, Status.RESOURCE_EXHAUSTED, message);
     }
     this.#pending.add(call);
     if (hasEndpointPreference(call)) this.#pinnedPending += 1;
-    for (const { connection } of this.#balancer.eligible(call.options)) connection?.probeIfStale();
     return true;
+  }
+
+  /** Why a call cannot wait any longer. Null while one of its endpoints is connected or on its first attempt. */
+  #failureOf({ options }: ClientCall): [message: string, cause: Cause] | null {
+    const paths = this.#table.eligible(options);
+    if (options.waitForReady || paths.some((path) => path.isConnected || !path.failure))
+      return null;
+    const { message, isCertificate } = failureOf(paths);
+    return [
+      message || `no endpoint ${options.endpoint}`,
+      isCertificate ? "certificate" : "connection",
+    ];
   }
 
   forget(call: ClientCall): void {
@@ -247,7 +315,7 @@ export class Channel implements Caller, CallOwner {
   }
 
   onRequest(call: ClientCall): void {
-    this.#monitor.onRequest(call);
+    this.#step({ kind: "sent", call });
   }
 
   defer(callback: () => void): void {
@@ -256,7 +324,7 @@ export class Channel implements Caller, CallOwner {
 
   /** Sends as many pending calls as the connections can take. */
   #dispatch(): void {
-    if (this.#pending.size === 0) return;
+    if (this.#pending.size === 0 || this.#closed) return;
     let full = false;
     for (const call of this.#pending) {
       const hasPreference = hasEndpointPreference(call);
@@ -264,25 +332,24 @@ export class Channel implements Caller, CallOwner {
         if (this.#pinnedPending === 0) return;
         continue;
       }
-      const connection = this.#balancer.pick(call);
+      const connection = this.#pick(call);
       if (connection === null) {
         if (!hasPreference) full = true;
         continue;
       }
       this.forget(call);
-      this.#monitor.onRequest(call);
       if (call instanceof UnaryClientCall) connection.openUnary(call);
       else connection.openStream(call);
+      this.onRequest(call);
     }
   }
 
   /** Fails the pending calls whose endpoints have all failed. */
   #failWaiting(): void {
-    if (this.#pending.size === 0) return;
+    if (this.#pending.size === 0 || this.#closed) return;
     for (const call of [...this.#pending]) {
-      if (call.options.waitForReady === true) continue;
-      const failure = this.#balancer.failureOf(call.options);
-      if (failure !== null) call.finish(Status.UNAVAILABLE, failure, NO_METADATA, false);
+      const [message, cause] = this.#failureOf(call) ?? [];
+      if (message) call.finish(Status.UNAVAILABLE, message, NO_METADATA, false, cause);
     }
   }
 
@@ -290,11 +357,11 @@ export class Channel implements Caller, CallOwner {
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.#monitor.stop();
+    this.#tick?.cancel();
     for (const name of this.#names.values()) name.stop();
     for (const call of this.#pending) this.#refuse(call, Status.CANCELLED, "channel closed");
     this.defer(() => {
-      for (const subchannel of this.#balancer.subchannels) subchannel.close("channel closed");
+      for (const { link } of this.#table.paths) (link as Subchannel).close("channel closed");
       this.deadlines.rest();
     });
   }
@@ -311,80 +378,4 @@ function hasEndpointPreference(call: ClientCall): boolean {
 
 export function createChannel(options: ChannelOptions): Channel {
   return new Channel(options);
-}
-
-/** Chooses where a call goes: round-robin over the endpoints that are connected, have room and are not suspect. */
-class Balancer {
-  subchannels: readonly Subchannel[] = [];
-  #next = 0;
-
-  /** @returns null if no endpoint that may serve the call can take it now. */
-  pick(call: ClientCall): ClientConnection | null {
-    const { options } = call;
-    if (options.endpoint !== undefined) {
-      const subchannel = this.find(options.endpoint);
-      if (options.isProbe !== true) subchannel?.hasten();
-      return subchannel?.connection?.hasRoomFor(call) ? subchannel.connection : null;
-    }
-    const preferred = this.find(options.preferredEndpoint);
-    // It may have received all calls until now, so it gets no more while the others are compared with it.
-    if (preferred?.health.inquiry?.isOverdue) preferred.health.inquiry.isAvoided = true;
-    const rankOf = ({ target: { endpoint }, health }: Subchannel): number =>
-      health.isSuspect
-        ? 2
-        : endpoint === options.avoidEndpoint || health.inquiry?.isAvoided
-          ? 1
-          : 0;
-    if (preferred?.connection?.hasRoomFor(call) && rankOf(preferred) === 0)
-      return preferred.connection;
-    let best: ClientConnection | null = null;
-    let bestRank = Number.POSITIVE_INFINITY;
-    for (let tried = 0; tried < this.subchannels.length; tried += 1) {
-      const at = this.#next % this.subchannels.length;
-      this.#next = at + 1;
-      const subchannel = this.subchannels[at]!;
-      const { connection } = subchannel;
-      if (connection === null) continue;
-      // A call waits for room on a better endpoint rather than go to a worse one.
-      const rank = rankOf(subchannel);
-      if (rank > bestRank || (rank === bestRank && best !== null)) continue;
-      bestRank = rank;
-      best = connection.hasRoomFor(call) ? connection : null;
-      if (rank === 0 && best !== null) break;
-    }
-    if (bestRank > 0) this.hasten();
-    return best;
-  }
-
-  /** Whether an endpoint is connected and not suspect. */
-  get isServing(): boolean {
-    return this.subchannels.some(({ connection, health }) => connection && !health.isSuspect);
-  }
-
-  hasten(): void {
-    for (const subchannel of this.subchannels) subchannel.hasten();
-  }
-
-  eligible({ endpoint }: CallOptions): readonly Subchannel[] {
-    return this.subchannels.filter(
-      ({ target }) => (endpoint ?? target.endpoint) === target.endpoint,
-    );
-  }
-
-  find(endpoint: string | undefined): Subchannel | undefined {
-    return this.subchannels.find(({ target }) => target.endpoint === endpoint);
-  }
-
-  /**
-   * Lists each eligible endpoint with the cause of its connection failure. Null while one of them is connected or on its
-   * first attempt.
-   */
-  failureOf(options: CallOptions): string | null {
-    const candidates = this.eligible(options);
-    if (candidates.length === 0) {
-      return options.endpoint === undefined ? "no endpoints" : `no endpoint ${options.endpoint}`;
-    }
-    if (candidates.some(({ failure }) => failure === null)) return null;
-    return candidates.map(({ target, failure }) => `${target.endpoint}: ${failure}`).join("; ");
-  }
 }

@@ -3,6 +3,7 @@ import type { Abortable, AbortRegistry } from "../grpc/abort-registry.ts";
 import type {
   CallOptions,
   CallStatus,
+  Cause,
   ClientStream,
   ClientStreamHandler,
   UnaryCallback,
@@ -13,6 +14,7 @@ import { ErrorCode, errorCodeName } from "../http2/frame.ts";
 import type { Metadata } from "../http2/header-field.ts";
 import { NO_METADATA, requireValidField } from "../http2/header-field.ts";
 import { Stream, type StreamLoss } from "../http2/stream.ts";
+import type { WatchedCall } from "./member-table.ts";
 
 /** A connection, as seen by its calls. */
 export interface CallConnection {
@@ -42,7 +44,7 @@ export interface CallOwner {
  * The client side of a call. It may first wait for a connection, and then becomes an HTTP/2 stream.
  * It ends exactly once, by {@link finish}.
  */
-export abstract class ClientCall extends Stream implements Expiring, Abortable {
+export abstract class ClientCall extends Stream implements Expiring, Abortable, WatchedCall {
   readonly path: string;
   readonly options: CallOptions;
   deadlineMs = Number.POSITIVE_INFINITY;
@@ -54,10 +56,12 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
   /** The endpoint it was sent to. Remains set after the connection is lost. */
   endpoint: string | null = null;
   ended = false;
-  /** Whether a response is outstanding. For a stream: it has received nothing since it last sent a message. */
+  abstract readonly isUnary: boolean;
+  abstract readonly requestBytes: number;
   isAwaited = true;
-  /** When the health monitor first found that response outstanding; null until then. Monotonic ms. */
   seenAtMs: number | null = null;
+  lostRounds = 0;
+  checkedAtMs: number | null = null;
   protected readonly owner: CallOwner;
   #sent = false;
   #headSeen = false;
@@ -70,11 +74,16 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
     for (const name in options.metadata) requireValidField(name, options.metadata[name]!);
   }
 
+  get isReceiving(): boolean {
+    return this.reader.insideMessage;
+  }
+
   /** The connection has assigned it a stream. */
   onSent(connection: CallConnection): void {
     this.connection = connection;
     this.endpoint = connection.endpoint;
     this.#sent = true;
+    this.seenAtMs = null;
   }
 
   onDeadline(): void {
@@ -86,10 +95,10 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
   }
 
   /** Ends the call locally, and resets its stream. */
-  abort(code: StatusCode, message: string): void {
+  abort(code: StatusCode, message: string, cause?: Cause): void {
     if (this.ended) return;
     this.connection?.abandon(this, ErrorCode.CANCEL);
-    this.finish(code, message, NO_METADATA, this.#sent);
+    this.finish(code, message, NO_METADATA, this.#sent, cause);
   }
 
   /** Resets the stream immediately, but defers the callback to avoid re-entering the caller. */
@@ -164,11 +173,11 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
     if (this.ended) return;
     switch (loss.kind) {
       case "unseen":
-        this.finish(Status.UNAVAILABLE, loss.message, NO_METADATA, false);
+        this.finish(Status.UNAVAILABLE, loss.message, NO_METADATA, false, "goaway");
         return;
       case "disconnected": {
         const text = `connection to ${this.endpoint} lost: ${loss.message}`;
-        this.finish(Status.UNAVAILABLE, text, NO_METADATA, true);
+        this.finish(Status.UNAVAILABLE, text, NO_METADATA, true, "connection");
         return;
       }
       case "fault":
@@ -193,7 +202,13 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
   }
 
   /** Ends the call, and reports its status to the caller. */
-  finish(code: StatusCode, message: string, trailers: Metadata, mayHaveReached: boolean): void {
+  finish(
+    code: StatusCode,
+    message: string,
+    trailers: Metadata,
+    mayHaveReached: boolean,
+    cause?: Cause,
+  ): void {
     if (this.ended) return;
     this.ended = true;
     this.reader.stopped = true;
@@ -207,6 +222,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
       trailers,
       mayHaveReachedServer: mayHaveReached,
       endpoint: this.endpoint,
+      ...(cause && { cause }),
     });
   }
 
@@ -234,6 +250,8 @@ function codeOfReset(code: number): StatusCode {
 export class UnaryClientCall extends ClientCall {
   /** A copy if the call has to wait for a connection; the caller's buffer if it is sent immediately. */
   request: Uint8Array;
+  readonly isUnary = true;
+  readonly requestBytes: number;
   readonly #callback: UnaryCallback;
   #response: Buffer | null = null;
 
@@ -246,6 +264,7 @@ export class UnaryClientCall extends ClientCall {
   ) {
     super(path, options, owner);
     this.request = request;
+    this.requestBytes = request.length;
     this.#callback = callback;
   }
 
@@ -272,6 +291,8 @@ export class UnaryClientCall extends ClientCall {
 }
 
 export class StreamClientCall extends ClientCall implements ClientStream {
+  readonly isUnary = false;
+  readonly requestBytes = 0;
   readonly #handler: ClientStreamHandler;
   readonly #highWaterBytes: number;
 
@@ -327,6 +348,7 @@ export class StreamClientCall extends ClientCall implements ClientStream {
   onMessage(message: Buffer): void {
     this.isAwaited = false;
     this.seenAtMs = null;
+    this.lostRounds = 0;
     if (!this.ended) this.#handler.onMessage(message);
   }
 

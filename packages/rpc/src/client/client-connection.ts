@@ -1,4 +1,3 @@
-import { SENT_GOAWAY } from "../grpc/call.ts";
 import { formatTimeout, HeaderCache, type ResponseHead, readResponseHead } from "../grpc/heads.ts";
 import { Connection, type ConnectionContext } from "../http2/connection.ts";
 import {
@@ -18,12 +17,13 @@ import {
 import type { ConnectionLimits } from "../http2/limits.ts";
 import type { ByteLink } from "../http2/link.ts";
 import { MESSAGE_PREFIX_BYTES } from "../http2/stream.ts";
-import { type CallConnection, type ClientCall, UnaryClientCall } from "./client-call.ts";
+import type { CallConnection, ClientCall, UnaryClientCall } from "./client-call.ts";
+import type { WatchedCall } from "./member-table.ts";
 
 const USER_AGENT = "conclave-rpc/0.1";
 /** The GOAWAY debug data for a client that pings too often. */
 const TOO_MANY_PINGS = "too_many_pings";
-const CHALLENGE_PING = new Uint8Array(8);
+const PING = new Uint8Array(8);
 /** The number of paths whose encoded header prefix is cached, per connection. */
 const CACHED_PATHS_MAX = 64;
 
@@ -50,17 +50,16 @@ export class ClientConnection extends Connection implements CallConnection {
   readonly endpoint: string;
   /** Whether the peer accepted calls and then asked for a new connection, as proxies do after a number of requests. */
   wasRecycled = false;
+  /** When {@link ping} sent the PING that is still unanswered. Monotonic ms. */
+  pingedAtMs: number | null = null;
   readonly #authority: string;
   readonly #owner: ClientConnectionOwner;
   readonly #prefixes = new Map<string, PathPrefix>();
   readonly #heads: HeaderCache<ResponseHead>;
   #nextStreamId = 1;
   #draining = false;
-  /** Whether a stale connection has been pinged, and has not responded yet. */
-  #isAwaited = false;
-  /** When {@link challenge} sent the PING that is still unanswered, and when it may send the next. Monotonic ms. */
-  #challengedAtMs: number | null = null;
-  #mayChallengeFromMs = Number.NEGATIVE_INFINITY;
+  /** Servers penalize frequent PINGs unless they have responded to a call in between. Monotonic ms. */
+  #mayPingFromMs = Number.NEGATIVE_INFINITY;
   /** The reason in the peer's GOAWAY, reported to the calls that fail afterwards. */
   #goAwayReason: string | null = null;
 
@@ -93,59 +92,35 @@ export class ClientConnection extends Connection implements CallConnection {
   }
 
   /** Whether one more call may be made now. A stream that its owner reopens need not wait until a stale connection has responded. */
-  hasRoomFor(call: ClientCall): boolean {
-    const isReopened = call.options.failover !== undefined && !(call instanceof UnaryClientCall);
+  hasRoomFor(call: WatchedCall): boolean {
+    const isReopened = call.options.failover !== undefined && !call.isUnary;
     return (
       this.phase === "open" &&
       this.settingsReceived &&
       !this.#draining &&
       this.streams.size < this.peerStreamsMax &&
-      (isReopened || !this.#isStale)
+      (isReopened || !this.isStale)
     );
   }
 
-  /**
-   * Whether the connection has been idle for so long that the network may have dropped it silently. A call sent on such a
-   * connection would have an unknown outcome.
-   */
-  get #isStale(): boolean {
+  /** The keepalive covers a connection that has streams, unless this process was frozen for longer than that takes. */
+  get isStale(): boolean {
+    const { keepaliveTimeMs, keepaliveTimeoutMs } = this.limits;
+    const isCovered = this.streams.size > 0 && this.pingedAtMs === null;
     const silentMs = this.clock.nowMs() - this.heardAtMs;
-    return (this.streams.size === 0 || this.#isAwaited) && silentMs >= this.limits.keepaliveTimeMs;
+    return silentMs >= keepaliveTimeMs + (isCovered ? keepaliveTimeoutMs : 0);
   }
 
-  /** Pings the server if the connection is stale. Called when a call has to wait, or a stream is opened. */
-  probeIfStale(): void {
-    if (this.phase !== "open" || !this.#isStale) return;
-    this.#isAwaited = true;
-    this.probe();
-  }
-
-  /**
-   * Sends a PING to tell a slow server from a dead connection. Unlike a keepalive it never closes the connection, on which
-   * a write may be waiting. Servers penalize frequent PINGs unless they have responded to a call in between.
-   */
-  challenge(): void {
-    const nowMs = this.clock.nowMs();
-    if (nowMs < this.#mayChallengeFromMs || this.unansweredMs !== null) return;
-    this.#challengedAtMs = nowMs;
-    this.#mayChallengeFromMs = nowMs + this.limits.keepaliveTimeMs;
-    this.writer.ping(false, CHALLENGE_PING);
+  /** Sends a PING, unless one is unanswered. The lack of a response closes only a stale connection: on another, a write may be waiting. */
+  ping(): void {
+    const [nowMs, isStale] = [this.clock.nowMs(), this.isStale];
+    if (this.phase !== "open" || this.pingedAtMs !== null) return;
+    if (!isStale && nowMs < this.#mayPingFromMs) return;
+    this.pingedAtMs = nowMs;
+    this.#mayPingFromMs = nowMs + this.limits.keepaliveTimeMs;
+    if (isStale) this.probe();
+    else this.writer.ping(false, PING);
     this.askFlush();
-  }
-
-  /** The time since the last {@link challenge}; null once its PING is acknowledged. ms */
-  get unansweredMs(): number | null {
-    return this.#challengedAtMs === null ? null : this.clock.nowMs() - this.#challengedAtMs;
-  }
-
-  /**
-   * Whether a {@link challenge} is unanswered. Other input excuses that only for `patienceMs`, because after an outage one direction of a
-   * connection can resume long before the other.
-   */
-  isDead(patienceMs = Number.POSITIVE_INFINITY): boolean {
-    const sinceMs = this.#challengedAtMs;
-    if (sinceMs === null) return false;
-    return this.heardAtMs < sinceMs || this.clock.nowMs() - sinceMs > patienceMs;
   }
 
   // ---- requests -------------------------------------------------------------------------------------------------
@@ -190,7 +165,7 @@ export class ClientConnection extends Connection implements CallConnection {
   }
 
   openStream(call: ClientCall): void {
-    this.probeIfStale();
+    if (this.isStale) this.ping();
     this.open(call);
     this.writeHeaders(call.id, false, this.#headBlock(call));
     // Messages queued before the connection existed are sent now, as far as flow control allows.
@@ -263,7 +238,7 @@ export class ClientConnection extends Connection implements CallConnection {
       return;
     }
     this.controlBudget.earn(1);
-    this.#mayChallengeFromMs = Number.NEGATIVE_INFINITY;
+    this.#mayPingFromMs = Number.NEGATIVE_INFINITY;
     const call = stream as ClientCall;
     if (head === null) {
       const text = "response headers larger than the limit";
@@ -287,7 +262,7 @@ export class ClientConnection extends Connection implements CallConnection {
 
   onGoAway(lastStreamId: number, code: number, debugText: string): void {
     const said = debugText === "" ? errorCodeName(code) : `${errorCodeName(code)} ${debugText}`;
-    this.#goAwayReason = `${SENT_GOAWAY} ${said}`;
+    this.#goAwayReason = `server sent GOAWAY ${said}`;
     this.wasRecycled = code === ErrorCode.NO_ERROR && lastStreamId > 0 && this.#nextStreamId > 1;
     if (debugText === TOO_MANY_PINGS) this.#owner.onTooManyPings();
     this.#stopOpening(this.#goAwayReason);
@@ -328,14 +303,13 @@ export class ClientConnection extends Connection implements CallConnection {
   }
 
   protected onPingAck(): void {
-    this.#isAwaited = false;
-    this.#challengedAtMs = null;
+    this.pingedAtMs = null;
     this.#owner.onRoom();
   }
 
   /** grpc-go and etcd penalize PINGs on connections without calls, so ping only if a call is open or waiting. */
   protected mayProbe(): boolean {
-    return this.streams.size > 0 || this.#isAwaited;
+    return this.streams.size > 0 || this.pingedAtMs !== null;
   }
 
   protected onConnectionClosed(reason: string): void {

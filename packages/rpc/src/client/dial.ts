@@ -75,8 +75,8 @@ export interface DialResult {
   /** The host has accepted the connection, and the TLS handshake begins. */
   onReached?(): void;
   onLink(link: ByteLink): void;
-  /** `isRefused`: the host is reachable, but nothing listens on the port. */
-  onFailed(reason: string, isRefused?: boolean): void;
+  /** `isRefused`: the host is reachable, but nothing listens on the port. `isCertificate`: either side has rejected a certificate. */
+  onFailed(reason: string, isRefused?: boolean, isCertificate?: boolean): void;
 }
 
 /** Connects to a target. @returns a function that cancels the attempt; no result is reported after it is called. */
@@ -119,7 +119,7 @@ export function socketDial(
       if (over) return;
       over = true;
       if (failure === null) result.onFailed("connection closed before it was established");
-      else result.onFailed(textOf(failure), isRefusal(failure));
+      else result.onFailed(textOf(failure), isRefusal(failure), isRejection(failure, socket));
     });
     if (encrypted) socket.once("connect", () => result.onReached?.());
     socket.once(encrypted ? "secureConnect" : "connect", () => {
@@ -199,6 +199,11 @@ function lookupOf(resolved: Target["resolved"]): LookupFunction {
 function isRefusal(error: NodeJS.ErrnoException): boolean {
   if (error instanceof AggregateError) return error.errors.every(isRefusal);
   return error.code === "ECONNREFUSED";
+}
+
+/** OpenSSL's codes for a certificate that cannot be verified, and for an alert from the server. */
+function isRejection({ code }: NodeJS.ErrnoException, socket: Socket): boolean {
+  return /CERT|_ALERT_/.test(code ?? "") || Boolean((socket as TLSSocket).authorizationError);
 }
 
 /** If several addresses were tried, the error is an AggregateError without a message of its own. */

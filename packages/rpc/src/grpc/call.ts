@@ -113,7 +113,18 @@ export interface CallStatus {
   readonly mayHaveReachedServer: boolean;
   /** The endpoint that the call was sent to, null if it was not sent. */
   readonly endpoint: string | null;
+  /** @internal Set if a {@link Channel} ended the call, rather than the server, its deadline or its caller. */
+  readonly cause?: Cause;
 }
+
+/**
+ * - `connection`: it was lost, or none could be made
+ * - `certificate`: none could be made, because either side rejected a certificate
+ * - `goaway`: the server closed the connection before it accepted the call
+ * - `unresponsive`: the call left a member that did not respond, and can be repeated on another
+ * - `moved`: the call can be repeated, but may reach the same member again
+ */
+export type Cause = "connection" | "certificate" | "goaway" | "unresponsive" | "moved";
 
 export interface CallOptions {
   /** Names must be lowercase and not reserved by gRPC, and values must be printable ASCII. Otherwise a TypeError is thrown. */
@@ -137,6 +148,10 @@ export interface CallOptions {
   readonly avoidEndpoint?: string;
   /** This endpoint serves the call if it can take it now, and is responding. Otherwise any other does. */
   readonly preferredEndpoint?: string | undefined;
+  /** @internal The kind of member that the call prefers. With any of them, a stream joins the latest subscription. */
+  readonly destination?: "leader" | "near" | "any";
+  /** @internal The call waits for the members' disks, which probes do not. */
+  readonly isWrite?: boolean;
   /** Lets the channel end the call when its endpoint stops responding while another one responds. Default: it never does. */
   readonly failover?: Failover;
   /** The call only examines its endpoint, so it is no reason to reconnect sooner, or to sign in again. Default false. */
@@ -150,6 +165,10 @@ export interface Failover {
   readonly probe: Prober;
   /** For a stream: whether the server may send at any time. Silence proves nothing then, so the endpoint is probed regularly. */
   readonly isSubscribed?: (() => boolean) | undefined;
+  /** @internal For a subscription: sends a message that the member always answers on the same stream. */
+  readonly heartbeat?: () => void;
+  /** @internal Asks a member about itself. Calls back exactly once, in a later turn; with null if there was no answer. */
+  readonly survey?: (endpoint: string, onResult: (survey: Survey | null) => void) => void;
 }
 
 /** Makes a cheap call that only a working endpoint answers. Calls back exactly once, in a later turn. */
@@ -159,13 +178,41 @@ export interface ProbeResult {
   readonly isHealthy: boolean;
   /** The probe interval in ms that a healthy server requests, or 0 for no preference. */
   readonly intervalMs: number;
+  /** @internal */
+  readonly answer?: Answer | null;
+  /** @internal Why the member did not answer, unless the connection is the reason. */
+  readonly failure?: Failure;
 }
 
-/** End of the status message of a call that was ended by {@link Failover}. */
-export const NOT_RESPONDING = "is not responding, while other endpoints are";
+/** The sender of a response. */
+export interface Answer {
+  readonly memberId: bigint;
+  readonly raftTerm: number;
+}
 
-/** Start of the status message of a call that was ended by GOAWAY. */
-export const SENT_GOAWAY = "server sent GOAWAY";
+export interface Survey extends Answer {
+  readonly isLeader: boolean;
+}
+
+export interface Failure {
+  readonly message: string;
+  readonly isCertificate?: boolean;
+}
+
+/** What a response says about its endpoint. The channel does not decode messages, so its caller reports this. */
+export type Report =
+  /** `options`: those of a unary call. */
+  | (Answer & {
+      readonly kind: "answered";
+      readonly hasLeader: boolean;
+      readonly options?: CallOptions | undefined;
+    })
+  | { readonly kind: "leaderless"; readonly failure: Failure }
+  /** The member, or a proxy in front of it, could not serve a call. */
+  | { readonly kind: "unavailable" };
+
+/** `connected`: some endpoint serves, as far as is known. `disconnected`: all have failed. In between, it stays as it was. */
+export type Reachability = "idle" | "connecting" | "connected" | "disconnected";
 
 /** Called exactly once, and never synchronously. The callback owns `response`, which is null unless the status is OK. */
 export type UnaryCallback = (status: CallStatus, response: Uint8Array | null) => void;
@@ -196,10 +243,19 @@ export interface ClientStreamHandler {
 
 /** The servers behind a channel. */
 export interface Members {
-  /** The current endpoints. A name with several addresses counts once for each. */
-  readonly endpoints: readonly string[];
-  /** Replaces the connection to an endpoint, because a load balancer may choose another server. */
-  redial(endpoint: string): void;
+  readonly table: {
+    /** A name with several addresses counts once for each. */
+    readonly paths: readonly { readonly endpoint: string; readonly isShared: boolean }[];
+    readonly leader: { readonly path: { readonly endpoint: string } } | null;
+    readonly subscription: { readonly endpoint: string } | null;
+    readonly fleetMs: number;
+    readonly reachability: Reachability;
+  };
+  /** Called when the reachability changes. It must not make calls. */
+  onReachability?: () => void;
+  /** The endpoints that have failed, each with its cause. */
+  failure(): Failure;
+  report(endpoint: string | null, report: Report): void;
 }
 
 /** Anything that can make calls, such as a {@link Channel}. */

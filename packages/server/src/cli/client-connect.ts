@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { systemClock } from "@conclave/base";
 import { type Client, ConclaveError, connect } from "@conclave/client";
+import { isCertificateFailure } from "@conclave/client/internal";
 import type { ClientArguments } from "./client-arguments.ts";
 import type { ProcessHost } from "./process-host.ts";
 
@@ -61,7 +62,7 @@ export async function connectInTime(
 const isUnreachable = (error: unknown): error is ConclaveError =>
   error instanceof ConclaveError &&
   ["UNAVAILABLE", "TIMEOUT", "NO_LEADER"].includes(error.code) &&
-  !error.message.includes("certificate");
+  !isCertificateFailure(error);
 
 /** Removes the method name from a message, and spells out system error codes. */
 const reasonOf = ({ message }: ConclaveError): string =>

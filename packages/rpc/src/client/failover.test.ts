@@ -142,12 +142,14 @@ test("no call is ended when all endpoints are slow, even if they differ", () => 
   for (let turn = 0; turn < 9; turn += 1) expect(rig.call("repeatable").code).toBe(Status.OK);
 });
 
-test("a single endpoint is never probed", () => {
+test("a single endpoint is probed only while a call is late, with growing pauses", () => {
   const rig = new Rig(["a:1"]);
   rig.subscribe(() => true);
+  rig.clock.advance(60_000);
+  expect(rig.probed).toEqual([]);
   rig.delaysMs["a:1"] = 5_000;
   expect(rig.call("repeatable").code).toBe(Status.OK);
-  expect(rig.probed).toEqual([]);
+  expect(rig.probed).toHaveLength(3);
 });
 
 test("quick calls and a stream without subscriptions cause no probe", () => {

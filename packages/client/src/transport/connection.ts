@@ -1,0 +1,118 @@
+import type { Clock, Timer } from "@conclave/base";
+import { Latest } from "../async-reader.ts";
+import type { ConclaveError } from "../errors.ts";
+import { printed } from "../printed.ts";
+import type { Runtime } from "../runtime.ts";
+import type { Transport } from "./transport.ts";
+
+/**
+ * The state of a client's {@link Connection}.
+ * - `idle`: the client has not been used yet.
+ * - `connecting`: its first attempts to connect are in progress.
+ * - `connected`: at least one member serves, as far as the client knows.
+ * - `disconnected`: every endpoint is unreachable, does not respond or has no leader. The client keeps trying.
+ * - `closed`: the client was closed. This state is final.
+ */
+export type ConnectionState = "idle" | "connecting" | "connected" | "disconnected" | "closed";
+
+/** A connected client does not report a shorter interruption, such as a reconnection or most elections. ms */
+const GRACE_MS = 1_000;
+
+/**
+ * Whether a client can reach the cluster, and why not. Reading it sends nothing.
+ *
+ * @example
+ * ```ts
+ * const { state, cause, elapsed } = client.connection;
+ * console.log(`${state} for ${Math.round(elapsed)} ms`, cause?.message ?? "");
+ * ```
+ */
+export class Connection {
+  readonly #transport: Transport;
+  readonly #clock: Clock;
+  readonly #state = new Latest<ConnectionState>("idle");
+  readonly #warn: () => void;
+  readonly #ttlMs: number;
+  #changedAtMs: number;
+  #cause: ConclaveError | null = null;
+  /** The grace and the warning of the current outage. Empty if there is none. */
+  #timers: Timer[] = [];
+
+  /** @internal */
+  constructor(transport: Transport, runtime: Runtime, ttlMs: number) {
+    this.#transport = transport;
+    this.#clock = runtime.backgroundClock ?? runtime.clock;
+    this.#changedAtMs = this.#clock.nowMs();
+    this.#ttlMs = ttlMs;
+    const { onOutage = (message) => process.emitWarning(message, { code: "CONCLAVE_OUTAGE" }) } =
+      runtime;
+    this.#warn = () =>
+      onOutage(
+        `${transport.where} has been unavailable for ${ttlMs / 1_000} s, the session's TTL; the client keeps trying: ${this.#currentCause()?.message}`,
+      );
+    transport.followReachability((state) => this.onChange(state));
+  }
+
+  /** The current state. */
+  get state(): ConnectionState {
+    return this.#state.value;
+  }
+
+  /** While the state is `"disconnected"`, an UNAVAILABLE error that names each endpoint and its problem. Otherwise `null`. */
+  get cause(): ConclaveError | null {
+    return this.state === "disconnected" ? this.#currentCause() : null;
+  }
+
+  /** The time since the state last changed, in milliseconds. */
+  get elapsed(): number {
+    return this.#clock.nowMs() - this.#changedAtMs;
+  }
+
+  /**
+   * Yields the current state, and then each new one, until `"closed"`. A slow reader skips states. Never rejects.
+   *
+   * @example
+   * ```ts
+   * void (async () => {
+   *   for await (const state of client.connection.changes()) {
+   *     console.log(`coordination is ${state}`, client.connection.cause?.message ?? "");
+   *   }
+   * })();
+   * ```
+   */
+  changes(): AsyncIterableIterator<ConnectionState> {
+    return this.#state.read();
+  }
+
+  /** @internal */
+  onChange(state: ConnectionState): void {
+    if (this.state === "closed" || (state === "disconnected" && this.#timers.length > 0)) return;
+    for (const timer of this.#timers.splice(0)) timer.cancel();
+    if (state === "disconnected") {
+      this.#currentCause();
+      this.#timers = [
+        this.#clock.setTimer(GRACE_MS, () => this.#set(state)),
+        this.#clock.setTimer(this.#ttlMs, this.#warn),
+      ];
+    }
+    if (state !== "disconnected" || this.state !== "connected") this.#set(state);
+    if (state === "closed") this.#state.end(null);
+  }
+
+  #set(state: ConnectionState): void {
+    if (state !== this.state) this.#changedAtMs = this.#clock.nowMs();
+    this.#state.set(state);
+  }
+
+  /** During a new attempt, the last failure remains the cause. */
+  #currentCause(): ConclaveError | null {
+    this.#cause = this.#transport.failure ?? this.#cause;
+    return this.#cause;
+  }
+}
+
+printed(Connection.prototype, ({ state, cause, elapsed }) => ({
+  state,
+  cause: cause?.message ?? null,
+  elapsed: Math.round(elapsed),
+}));

@@ -1,0 +1,163 @@
+/** Clients behind a proxy that speaks HTTP/2, and behind a load balancer with several addresses. */
+import { nextBelow, seededPrng } from "@conclave/base";
+import { testSeeds } from "@conclave/base/testing";
+import type { Client } from "@conclave/client";
+import { type Simulation, simulate } from "@conclave/testing";
+import { describe, expect, test, vi } from "vitest";
+import { startProxy } from "./http2-proxy.ts";
+
+// The bounds are in virtual time. Simulating them can take long on a busy machine.
+vi.setConfig({ testTimeout: 120_000 });
+
+const MEMBERS = [0, 1, 2];
+/** HAProxy's health checks take this long to fail. nginx has none. ms */
+const CHECKS_MS = { nginx: Number.POSITIVE_INFINITY, HAProxy: 2_000 };
+
+function inTurn(isUp: (member: number) => boolean = () => true): () => number {
+  let calls = 0;
+  const choose = (): number => (isUp(++calls % 3) ? calls % 3 : choose());
+  return choose;
+}
+
+async function tookMs(sim: Simulation, work: () => Promise<unknown>): Promise<number> {
+  const sinceMs = sim.nowMs;
+  await work();
+  return sim.nowMs - sinceMs;
+}
+
+describe.each(testSeeds(1, 1))("seed %i", (seed) => {
+  describe.each(Object.entries(CHECKS_MS))("behind a proxy like %s", (_, checksMs) => {
+    /** @returns the front, and a function that makes a member hang */
+    function proxied(sim: Simulation, role: string) {
+      const bad = (sim.leader! + (role === "leader" ? 0 : 1)) % 3;
+      let removedAtMs = Number.POSITIVE_INFINITY;
+      const front = startProxy(sim, {
+        choose: inTurn((member) => member !== bad || sim.nowMs < removedAtMs),
+      });
+      const hang = (): void => {
+        sim.member(bad).pause(60_000);
+        removedAtMs = sim.nowMs + checksMs;
+      };
+      return { front, hang };
+    }
+
+    test.each(["follower", "leader"])(
+      "a hung %s delays a read or a lock request by less than 3 s",
+      (role) =>
+        simulate({ seed }, async (sim) => {
+          const { front, hang } = proxied(sim, role);
+          const client = sim.clientBehind(front);
+          await client.locks.request("warm", () => {});
+          const { session } = client;
+          hang();
+          for (let turn = 0; turn < 12; turn += 1) {
+            expect(await tookMs(sim, () => client.kv.get("key"))).toBeLessThan(3_000);
+            const request = () => client.locks.request(`free/${turn}`, () => {});
+            expect(await tookMs(sim, request)).toBeLessThan(3_000);
+          }
+          expect(session.state).not.toBe("lost");
+        }),
+    );
+
+    test.each(["follower", "leader"])(
+      "a hung %s delays waiters and mirrors by less than 10 s, and costs no session",
+      (role) =>
+        simulate({ seed }, async (sim) => {
+          const { front, hang } = proxied(sim, role);
+          const owner = sim.client();
+          const waitIn = async (at: number) => {
+            await sim.sleep(at * 1_100);
+            const held = await owner.locks.acquire(`lock-${at}`);
+            const [waiter, viewer] = [sim.clientBehind(front), sim.clientBehind(front)];
+            const mirror = await viewer.mirror(`flag-${at}`);
+            return { held, mirror, granted: waiter.locks.acquire(`lock-${at}`) };
+          };
+          const rows = await Promise.all([0, 1, 2, 3, 4, 5].map(waitIn));
+          await sim.sleep("1s");
+          hang();
+          const changed = sim.sleep("3s").then(async () => {
+            await Promise.all(rows.map(({ held }) => held.release()));
+            await Promise.all(rows.map((_, at) => owner.kv.put(`flag-${at}`, "on")));
+          });
+          const locks: { readonly signal: AbortSignal }[] = [];
+          for (const { granted } of rows) void granted.then((lock) => locks.push(lock));
+          await Promise.all([changed, sim.sleep("10s")]);
+          expect(rows.map(({ mirror }) => mirror.size)).toEqual(rows.map(() => 1));
+          expect(locks.map(({ signal }) => signal.aborted)).toEqual(rows.map(() => false));
+        }),
+    );
+  });
+});
+
+test.each([false, true])(
+  "behind a proxy, slow lock requests succeed (a member hangs: %s)",
+  (hangs) =>
+    simulate({ seed: 1 }, async (sim) => {
+      const client = sim.clientBehind(startProxy(sim, { choose: inTurn() }));
+      await client.session.open();
+      for (const at of MEMBERS) sim.member(at).disk.troubles.slowMs = hangs ? 200 : 600;
+      if (hangs) sim.member((sim.leader! + 1) % 3).pause(120_000);
+      for (let turn = 0; turn < 3; turn += 1)
+        await client.locks.request("job", { timeout: hangs ? "30s" : "10s" }, () => {});
+    }),
+);
+
+test("behind a proxy, no write fails while a member has no leader", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    const prng = seededPrng(1);
+    const client = sim.clientBehind(startProxy(sim, { choose: () => nextBelow(prng, 3) }));
+    for (const _ of MEMBERS) await client.kv.put("key", "x");
+    sim.partition((sim.leader! + 1) % 3, "all");
+    await sim.sleep("3s");
+    for (let turn = 0; turn < 30; turn += 1) await client.kv.put("key", "x");
+  }));
+
+test.each([
+  { members: "each member in turn", choose: inTurn() },
+  { members: "one member", choose: () => 0 },
+])(
+  "an idle watch survives compaction behind a proxy that ends silent streams and uses $members",
+  (row) =>
+    simulate({ seed: 1 }, async (sim) => {
+      const client = sim.clientBehind(startProxy(sim, { ...row, idleMs: 40_000 }));
+      await client.session.open();
+      const watch = client.watch("config");
+      await watch.started();
+      await client.kv.put("other", "1");
+      const { revision } = await client.kv.put("other", "2");
+      await sim.sleep("62s");
+      await client.kv.compact(revision);
+      await sim.sleep("40s");
+      await client.kv.put("config", "changed");
+      expect((await watch.next()).value?.text).toBe("changed");
+    }),
+);
+
+describe("both addresses of a load balancer lead to one member", () => {
+  /** The first connections to the name and to its two addresses reach a follower, and later ones each member in turn. */
+  async function clientAtFollower(sim: Simulation): Promise<[Client, number]> {
+    const bad = (sim.leader! + 1) % 3;
+    const front = { published: () => [0, 1], choose: () => bad };
+    const client = sim.clientBehind(front);
+    for (const _ of [1, 2]) await Promise.all([client.kv.get("key"), sim.sleep("1s")]);
+    let dials = 0;
+    front.choose = () => (bad + dials++) % 3;
+    return [client, bad];
+  }
+
+  test("a client leaves it when it has no leader", () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const [client, bad] = await clientAtFollower(sim);
+      sim.partition(bad, "all");
+      await sim.sleep("3s");
+      expect(await tookMs(sim, () => client.kv.get("key"))).toBeLessThan(2_000);
+      for (const _ of MEMBERS) await client.kv.put("key", "x");
+    }));
+
+  test("a client leaves it when it hangs", () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const [client, bad] = await clientAtFollower(sim);
+      sim.member(bad).pause(60_000);
+      expect(await tookMs(sim, () => client.kv.get("key"))).toBeLessThan(3_000);
+    }));
+});
