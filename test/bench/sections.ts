@@ -1,6 +1,7 @@
 import { clusterSection } from "./cluster/section.ts";
 import { fleetSection } from "./fleet/section.ts";
 import { locksSection } from "./locks/section.ts";
+import { proxySection } from "./network/proxy-section.ts";
 import { networkSection } from "./network/section.ts";
 import { tenfoldSection } from "./pairs/tenfold.ts";
 import { zookeeperSection } from "./pairs/zookeeper.ts";
@@ -21,6 +22,7 @@ export const sections: readonly Section[] = [
   backupSection,
   failOverSection,
   networkSection,
+  proxySection,
   fleetSection,
   tenfoldSection,
   zookeeperSection,

@@ -217,10 +217,12 @@ describeEachServer(
       const mails = client.queue<string>("mails");
       await mails.add("ada");
       const register = new prometheus.Registry();
-      onTestFinished(meterConclave(prometheus, { register, queues: [mails] }));
+      onTestFinished(meterConclave(prometheus, { register, clients: [client], queues: [mails] }));
       const lock = await client.locks.acquire("a");
       const waiting = client.locks.acquire("a");
       const text = await register.metrics();
+      expect(text).toContain('conclave_client_connections{state="connected"} 1');
+      expect(text).toContain('conclave_client_connections{state="disconnected"} 0');
       expect(text).toContain('conclave_client_held{kind="lock"} 1');
       expect(text).toContain('conclave_client_waiting{kind="lock"} 1');
       expect(text).toMatch(/conclave_client_queue_jobs\{queue="mails",state="waiting"\} 1/);

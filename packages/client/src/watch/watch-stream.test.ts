@@ -104,6 +104,17 @@ test("an interrupted idle watch resumes at the revision that the server last con
   await late.return();
 });
 
+test("a user who may not call Status gets progress requests", async () => {
+  const rig = new WatchRig();
+  rig.watch();
+  rig.answerCreate(10);
+  await rig.advance(PROGRESS_EVERY_MS);
+  rig.caller.takeUnary().fail(Status.PERMISSION_DENIED, "etcdserver: permission denied");
+  await settle();
+  const [request] = rig.caller.lastStream.takeSent(WatchService.Watch);
+  expect(request?.progressRequest).toEqual({});
+});
+
 // etcd#15220
 test.each([
   { what: "is older than the watch proves that nothing came", modRevision: 9, next: 501 },

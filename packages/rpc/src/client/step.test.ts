@@ -1,0 +1,237 @@
+import { seededPrng } from "@conclave/base";
+import { describe, expect, test } from "vitest";
+import type { CallOptions } from "../grpc/call.ts";
+import { CONNECT_BACKOFF } from "./channel.ts";
+import { MemberTable, Path, type WatchedCall } from "./member-table.ts";
+import { type Action, type Event, type PathEvent, step } from "./step.ts";
+
+/**
+ * Plays the channel and the network around a table. A script says what answers, and the log lists the table's actions with their times.
+ * Connections and answers take 1 ms.
+ */
+class Script {
+  readonly table = new MemberTable(seededPrng(1), { ...CONNECT_BACKOFF, jitter: 0 });
+  /** By endpoint, the members that answer its probes in turn. 0 is one that hangs. */
+  readonly members: Record<string, number[]>;
+  answersPings = true;
+  acceptsDials = true;
+  term = 1;
+  #log: string[] = [];
+  #nowMs = 0;
+  #timers: { atMs: number; key: unknown; run(): void }[] = [];
+
+  constructor(members: Record<string, number[]>) {
+    this.members = members;
+    const link = () => ({ calls: [], isDraining: false, connection: null });
+    this.#step({ kind: "paths", paths: Object.keys(members).map((at) => new Path(at, link())) });
+    this.#step({ kind: "start" });
+    this.run(1_000);
+    this.#nowMs = 0;
+    for (const path of this.table.paths) path.dialledAtMs = path.connectedAtMs = -1_000;
+  }
+
+  /** Starts a call that gets no response. A subscription awaits none. */
+  call(endpoint: string, kind: "repeatable" | "patient" | "subscription"): void {
+    const isUnary = kind !== "subscription";
+    const subscribed = { kind: "repeatable", isSubscribed: () => true, heartbeat() {} } as const;
+    const options: CallOptions = { failover: { probe() {}, ...(isUnary ? { kind } : subscribed) } };
+    const unseen = { seenAtMs: null, lostRounds: 0, checkedAtMs: null };
+    const call = { options, isUnary, isAwaited: isUnary, isReceiving: false, requestBytes: 0 };
+    const { calls } = this.table.find(endpoint)!.link;
+    (calls as WatchedCall[]).push({ ...call, ...unseen });
+    this.#step({ kind: "called", call: calls.at(-1)! });
+  }
+
+  report(endpoint: string, event: PathEvent): void {
+    this.#step({ ...event, path: this.table.find(endpoint)! });
+  }
+
+  /** Ordinary calls on `endpoint` are answered by these members. */
+  answered(endpoint: string, ...members: number[]): void {
+    for (const memberId of members.map(BigInt))
+      this.report(endpoint, { kind: "answered", memberId, raftTerm: 1, hasLeader: true });
+  }
+
+  get states(): string {
+    return `${this.table.paths.map(({ state }) => state.kind).join(" ")}: ${this.table.reachability}`;
+  }
+
+  /** @returns the actions since the last run */
+  run(durationMs: number): string {
+    const endMs = this.#nowMs + durationMs;
+    while (this.#timers[0] !== undefined && this.#timers[0].atMs <= endMs) {
+      const timer = this.#timers.shift()!;
+      this.#nowMs = timer.atMs;
+      timer.run();
+    }
+    this.#nowMs = endMs;
+    return this.#log.splice(0).join(", ");
+  }
+
+  #after(delayMs: number, run: () => void, key: unknown = run): void {
+    const timers = this.#timers.filter((timer) => timer.key !== key);
+    this.#timers = [...timers, { atMs: this.#nowMs + delayMs, key, run }];
+    this.#timers.sort((a, b) => (a.atMs > b.atMs ? 1 : a.atMs < b.atMs ? -1 : 0));
+  }
+
+  #step(event: Event): void {
+    for (const action of step(this.table, event, this.#nowMs)) this.#perform(action);
+  }
+
+  #perform(action: Action): void {
+    if (action.kind === "tickAfter") {
+      this.#after(action.delayMs, () => this.#step({ kind: "tick", waiting: [] }), this);
+      return;
+    }
+    const path =
+      "path" in action
+        ? action.path
+        : this.table.paths.find(({ link }) => link.calls.includes(action.call))!;
+    const { endpoint, link } = path;
+    const soon = (event: PathEvent) => this.#after(1, () => this.report(endpoint, event));
+    const isRepeated = action.kind === "ping" && link.connection?.pingedAtMs !== null;
+    if (action.kind !== "wait" && action.kind !== "abandon" && !isRepeated)
+      this.#log.push(`${this.#nowMs} ${action.kind} ${endpoint}`);
+    if (action.kind === "wait")
+      this.#after(action.delayMs, () => this.report(endpoint, { kind: "due" }), path);
+    if (action.kind === "dial") {
+      const failed = { kind: "dialFailed", failure: { message: "refused" } } as const;
+      soon({ ...(this.acceptsDials ? { kind: "established" } : failed), attempt: action.attempt });
+    }
+    if (action.kind === "adopt")
+      Object.assign(link, { connection: { heardAtMs: this.#nowMs, pingedAtMs: null } });
+    if (action.kind === "ping" && !isRepeated)
+      Object.assign(link.connection!, {
+        [this.answersPings ? "heardAtMs" : "pingedAtMs"]: this.#nowMs,
+      });
+    if (action.kind === "heartbeat") {
+      Object.assign(action.call, { isAwaited: true });
+      this.#after(0, () => this.#step({ kind: "sent", call: action.call }));
+    }
+    if (action.kind === "move")
+      Object.assign(link, { calls: link.calls.filter((call) => call !== action.call) });
+    if (action.kind !== "probe") return;
+    const turns = this.members[endpoint]!;
+    turns.push(turns.shift()!);
+    const answer = { memberId: BigInt(turns.at(-1)!), raftTerm: this.term };
+    const result = { isHealthy: true, intervalMs: 0, answer };
+    if (answer.memberId !== 0n) soon({ kind: "probed", probe: action.probe, result });
+  }
+}
+
+const NO_LEADER = { kind: "leaderless", failure: { message: "no leader" } } as const;
+const LOST = { kind: "lost", failure: { message: "reset" }, wasRecycled: false } as const;
+
+describe("with a path to each member", () => {
+  test("a repeatable call moves after three probes that another member answers first", () => {
+    const script = new Script({ a: [0], b: [2] });
+    script.call("a", "repeatable");
+    expect(script.run(2_000)).toBe(
+      "300 probe a, 450 probe b, 600 probe b, 750 probe b, 751 move a",
+    );
+    expect(script.states).toBe("doubted ready: connected");
+  });
+
+  test.each([
+    { when: "it is not repeatable", kind: "patient", a: [0], b: [2] },
+    { when: "no member answers", kind: "repeatable", a: [0], b: [0] },
+    { when: "its member answers probes", kind: "repeatable", a: [1], b: [2] },
+  ] as const)("a call stays when $when", ({ kind, a, b }) => {
+    const script = new Script({ a: [...a], b: [...b] });
+    script.call("a", kind);
+    expect(script.run(10_000)).not.toMatch(/move|dial/);
+  });
+
+  test("a call that is still unanswered after an election moves", () => {
+    const script = new Script({ a: [1], b: [2] });
+    script.call("a", "repeatable");
+    script.run(500);
+    script.term = 2;
+    expect(script.run(2_000)).toMatch(/1200 probe a, 1650 move a$/);
+  });
+
+  test("the probes of a subscription make heartbeats unnecessary", () => {
+    const script = new Script({ a: [1], b: [2] });
+    script.call("a", "subscription");
+    expect(script.run(60_000)).toMatch(/^(\d+ probe a(, )?){75}$/);
+  });
+
+  test("an election causes no new connection", () => {
+    const script = new Script({ a: [0], b: [0] });
+    script.answered("a", 1);
+    script.answered("b", 2);
+    for (const endpoint of ["a", "b"]) script.report(endpoint, NO_LEADER);
+    expect(script.states).toBe("doubted doubted: disconnected");
+    expect(script.run(2_000)).toBe("150 probe a, 150 probe b");
+    script.answered("b", 2);
+    expect(script.states).toBe("doubted ready: connected");
+  });
+});
+
+describe("behind a TCP balancer", () => {
+  test("a silent connection is replaced by one that is established before a PING is answered", () => {
+    const script = new Script({ a: [0] });
+    script.answersPings = false;
+    script.call("a", "repeatable");
+    expect(script.run(1_300)).toBe(
+      "300 probe a, 1050 ping a, 1050 probe a, 1200 dial a, 1221 adopt a, 1221 move a, 1221 probe a",
+    );
+  });
+
+  test("all paths to a member without a leader are replaced", () => {
+    const script = new Script({ a: [2], b: [3] });
+    for (const endpoint of ["a", "b"]) script.answered(endpoint, 1);
+    script.report("a", NO_LEADER);
+    expect(script.run(1_000)).toBe(
+      "0 dial a, 0 dial b, 1 adopt a, 1 probe a, 1 adopt b, 1 probe b",
+    );
+    expect(script.states).toBe("ready ready: connected");
+  });
+
+  test("a lost connection is dialled at once, and then with a backoff", () => {
+    const script = new Script({ a: [1] });
+    script.acceptsDials = false;
+    script.report("a", LOST);
+    expect(script.states).toBe("connecting: connected");
+    expect(script.run(300)).toBe("0 dial a, 101 dial a, 262 dial a");
+    expect(script.states).toBe("down: disconnected");
+  });
+
+  test("a subscription costs nothing while its member answers other calls", () => {
+    const script = new Script({ a: [1] });
+    script.call("a", "subscription");
+    for (let renewals = 0; renewals < 20; renewals += 1) {
+      expect(script.run(3_333)).toBe("");
+      script.answered("a", 1);
+    }
+  });
+});
+
+describe("behind an HTTP/2 proxy", () => {
+  test("a subscription moves if its heartbeat is overtaken, although other calls are answered", () => {
+    const script = new Script({ a: [1, 2] });
+    script.call("a", "subscription");
+    script.run(6_000);
+    script.answered("a", 1, 2);
+    expect(script.run(2_000)).toMatch(
+      /^6950 heartbeat a, 7250 probe a, 7400 probe a, 7550 probe a, .*7551 move a$/,
+    );
+  });
+
+  test("each move without proof of a hung member makes the next call wait longer", () => {
+    const script = new Script({ a: [1, 2, 3] });
+    script.answered("a", 1, 2);
+    const movedAtMs = [0, 1, 2].map(() => {
+      script.call("a", "repeatable");
+      return Number(/(\d+) move/.exec(script.run(5_000))?.[1]) % 5_000;
+    });
+    expect(movedAtMs).toEqual([601, 1_351, 2_251]);
+  });
+
+  test("a call moves at the first answer while an earlier probe hangs", () => {
+    const script = new Script({ a: [0, 1, 1, 1, 1, 1] });
+    script.answered("a", 1, 2);
+    script.call("a", "repeatable");
+    expect(script.run(1_000)).toMatch(/^300 probe a, 450 probe a, .*451 move a$/);
+  });
+});

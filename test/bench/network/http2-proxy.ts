@@ -1,0 +1,69 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { connect } from "@conclave/client";
+import { eventually } from "../../support/eventually.ts";
+import { freePorts } from "../../support/free-ports.ts";
+import type { ProcessCluster } from "../../support/process-cluster.ts";
+import { haproxy, nginx } from "../../support/tools.ts";
+
+/** Each keeps its default timeouts; those of HAProxy are from Debian's configuration. Neither ends the calls of a member that hangs. */
+export const PROXIES = {
+  nginx: {
+    tool: nginx,
+    args: (directory: string) => ["-e", "stderr", "-p", directory, "-c"],
+    configOf: (port: number, { endpoints, directory }: ProcessCluster) => `
+      daemon off; master_process off; pid ${directory}/nginx.pid; error_log stderr; events {}
+      http {
+        access_log off;
+        ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${directory};`).join(" ")}
+        upstream members { ${endpoints.map((endpoint) => `server ${endpoint};`).join(" ")} }
+        server { listen 127.0.0.1:${port} http2; location / { grpc_pass grpc://members; } }
+      }\n`,
+  },
+  HAProxy: {
+    tool: haproxy,
+    args: () => ["-db", "-f"],
+    configOf: (port: number, { endpoints }: ProcessCluster) => `
+      global
+        maxconn 1000
+      defaults
+        mode http
+        timeout connect 5s
+        timeout client 50s
+        timeout server 50s
+      listen members
+        bind 127.0.0.1:${port} proto h2
+        option httpchk GET /readyz
+        default-server proto h2 check-proto h1 check
+        ${endpoints.map((endpoint, at) => `server m${at} ${endpoint}`).join("\n")}\n`,
+  },
+} as const;
+
+export type ProxyName = keyof typeof PROXIES;
+
+/** Starts a proxy that speaks HTTP/2 on both sides, and waits until it serves. */
+export async function startProxy(
+  name: ProxyName,
+  cluster: ProcessCluster,
+): Promise<AsyncDisposable & { readonly url: string }> {
+  const { tool, args, configOf } = PROXIES[name];
+  const [port = 0] = await freePorts(1);
+  const file = join(cluster.directory, "proxy.conf");
+  await writeFile(file, configOf(port, cluster));
+  const child = spawn(tool.path, [...args(cluster.directory), file], { stdio: "ignore" });
+  const exited = once(child, "exit");
+  const kill = () => child.kill("SIGKILL");
+  process.once("exit", kill);
+  const url = `http://127.0.0.1:${port}`;
+  await eventually(async () => (await connect(url)).close(), 30_000);
+  return {
+    url,
+    async [Symbol.asyncDispose]() {
+      process.off("exit", kill);
+      kill();
+      await exited;
+    },
+  };
+}

@@ -1,0 +1,62 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { deferred } from "@conclave/base";
+import { dayAndMachine } from "../../support/page-section.ts";
+import type { Effort, Section } from "../section.ts";
+import { PROXIES, type ProxyName } from "./http2-proxy.ts";
+import { CLIENTS, OBSERVATION_MS, type ProxyOutcome, proxyTrial, WORK } from "./proxy-trial.ts";
+
+const TITLE = "A hung member behind an HTTP/2 proxy";
+const ROW = { name: "hung-member", title: "Longest delay, and sessions lost" };
+/** The trials of one round run together, because they mostly wait. Their faults are spaced, so that they do not compete for CPU. */
+const FAULT_SPACING_MS = 1_000;
+
+async function tableOf({ rounds, isQuick }: Effort): Promise<string[]> {
+  const cases = (Object.keys(PROXIES) as ProxyName[])
+    .filter((name) => PROXIES[name].tool.present)
+    .flatMap((name) => (["follower", "leader"] as const).map((role) => ({ name, role })))
+    .slice(0, isQuick ? 1 : undefined);
+  if (cases.length === 0) return ["Not measured: neither nginx nor HAProxy is installed."];
+  const outcomes: ProxyOutcome[][] = [];
+  for (let round = 0; round < rounds; round += 1) {
+    const ready = cases.map(() => deferred<void>());
+    const trials = cases.map(({ name, role }, at) =>
+      proxyTrial(name, role, isQuick, async () => {
+        ready[at]!.resolve();
+        await Promise.all(ready.map(({ promise }) => promise));
+        await sleep((at + 1) * FAULT_SPACING_MS);
+      }),
+    );
+    outcomes.push(await Promise.all(trials));
+  }
+  const text = (ms: number): string => (Number.isFinite(ms) ? (ms / 1_000).toFixed(1) : "failed");
+  return [
+    `| proxy | hung member | ${WORK.map((work) => `${work}, s`).join(" | ")} | sessions lost |`,
+    `| --- | --- |${" --: |".repeat(WORK.length + 1)}`,
+    ...cases.map(({ name, role }, at) => {
+      const own = outcomes.map((round) => round[at]!);
+      const times = WORK.map((work) => text(Math.max(...own.map((each) => each.longestMs[work]))));
+      const lost = own.reduce((sum, { sessionsLost }) => sum + sessionsLost, 0);
+      return `| ${name} | ${role} | ${times.join(" | ")} | ${lost} of ${2 * CLIENTS * rounds} |`;
+    }),
+  ];
+}
+
+export const proxySection: Section = {
+  name: "proxies",
+  title: TITLE,
+  rows: [ROW],
+  async run({ effort, remark }) {
+    const page = [
+      `## ${TITLE}`,
+      "",
+      `One of three members is stopped behind nginx or HAProxy with default timeouts. For ${OBSERVATION_MS / 1_000} s, ${CLIENTS} clients read and take free locks. Another ${CLIENTS} wait for a`,
+      "lock, a leadership and the removal of an instance, which are released as the member stops.",
+      "",
+      `${dayAndMachine()}${remark && `, ${remark}`}: \`npm run bench -- proxies\`. The longest time in ${effort.rounds} trials.`,
+      "",
+      ...(await tableOf(effort)),
+      "",
+    ].join("\n");
+    return { page, details: page, drawings: new Map() };
+  },
+};
