@@ -12,8 +12,8 @@ const SAME_OUTAGE_MS = 2 * BACKGROUND_DELAY.maxMs;
 const POLLED_MIN_MS = 1_000;
 /** The timeout of a call that only fetches the reason why there is no connection. */
 const FAIL_FAST_MS = 50;
-/** Members hold calls until they have a leader, and then answer a whole fleet at once. Its next steps are spread over this time. */
-const SPREAD_MS = { min: 1_000, max: 30_000 } as const;
+/** Members hold calls until they have a leader, and then answer a whole fleet at once. Its next steps are spread over this time, in all. */
+const SPREAD_MS = { min: 1_000, total: 31_000 } as const;
 /** A slower response shows that the cluster or this process is overloaded. The step then waits again, and the spread doubles. */
 const OVERLOADED_MS = 1_000;
 
@@ -59,14 +59,19 @@ export class OutageGate {
   async #untilResponsive(previous: ConclaveError | null, signal: AbortSignal): Promise<void> {
     const { clock, prng } = this.#runtime;
     let lateFromMs = previous === null ? clock.nowMs() + OVERLOADED_MS : Number.NEGATIVE_INFINITY;
-    let spreadMs = Math.max(SPREAD_MS.min, this.#transport.fleetSpreadMs);
-    for (; spreadMs <= SPREAD_MS.max; spreadMs *= 2) {
+    const { fleetSpreadMs } = this.#transport;
+    // An interval that the members have asked for already grows with the fleet. More would leave its last clients waiting for idle members.
+    const spreadMsMax = 2 * fleetSpreadMs || SPREAD_MS.total;
+    let spreadMs = Math.max(SPREAD_MS.min, fleetSpreadMs);
+    for (let leftMs = SPREAD_MS.total; leftMs >= spreadMs; ) {
       const timeout = await this.#timeoutOfProbe(previous !== null, signal);
       if (timeout !== null) throw await this.#currentCause(previous ?? timeout, signal);
       if (clock.nowMs() < lateFromMs) return;
       const delayMs = nextBelow(prng, spreadMs);
       lateFromMs = clock.nowMs() + delayMs + OVERLOADED_MS;
       await pause(clock, delayMs, signal);
+      leftMs -= spreadMs;
+      spreadMs = Math.min(spreadMsMax, 2 * spreadMs);
     }
   }
 

@@ -40,6 +40,7 @@ export class Subchannel implements Link {
   }
 
   get calls(): readonly ClientCall[] {
+    if (this.connection !== null && !this.isDraining) return this.connection.calls;
     return [...this.#connections].flatMap(({ calls }) => calls);
   }
 
