@@ -18,8 +18,12 @@ const noMember = ({ member }: Named) =>
   `${member}n, in hex ${member?.toString(16)}; members() lists the ids`;
 
 /** Remedies by error message. The server's messages are terse, and do not name the user, role or member. */
-const REMEDIES = new Map<string, string | ((named: Named) => string)>([
-  [EtcdErrors.userNotFound.message, ({ user }) => `"${user}"; list() returns the existing users`],
+const REMEDIES = new Map<string, string | ((named: Named) => string | undefined)>([
+  // In a request that names no user, this is about the caller.
+  [
+    EtcdErrors.userNotFound.message,
+    ({ user }) => user && `"${user}"; list() returns the existing users`,
+  ],
   [
     EtcdErrors.userAlreadyExists.message,
     ({ user }) => `"${user}"; to set its password, call changePassword()`,
@@ -88,8 +92,8 @@ export async function withRemedy<Result>(
     const { code, outcome, message } = error;
     const text = message.slice(message.indexOf(": ") + 2);
     const remedy = REMEDIES.get(text);
-    if (remedy === undefined) throw error;
-    const hint = typeof remedy === "string" ? remedy : remedy(named);
+    const hint = typeof remedy === "function" ? remedy(named) : remedy;
+    if (!hint) throw error;
     throw new ConclaveError(code, outcome, `${message}: ${hint}`, { cause: error });
   }
 }
