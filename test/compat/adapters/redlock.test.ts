@@ -183,6 +183,13 @@ describeEachServer(
       expect((await granted).revision).toBeGreaterThan(revision);
     });
 
+    test("a lost response to the grant of a lease is a failed attempt, so the duration starts again", async () => {
+      const { client, faults } = await clients.connectFaulty();
+      faults.failNext("/etcdserverpb.Lease/LeaseGrant", "drop-answer");
+      const { attempts } = await new Redlock(client).acquire(["a"], 60_000);
+      expect(attempts).toHaveLength(2);
+    });
+
     test("the value of a lock is the text of its fence, and identifies it to another instance", async () => {
       const lock = await new Redlock([await clients.connect()]).acquire(["a"], 60_000);
       expect(lock.value).toMatch(/^0\d{15}$/);

@@ -160,7 +160,7 @@ test("a health record is written in its documented form, and read as an unhealth
     expect(await stored()).toEqual([[key, value]]);
   }));
 
-test("the token of a timed lock refers to its key, unless that is still on the lease of its wait", () =>
+test("the token of a timed lock refers to its key, unless that has not been written since it began to wait", () =>
   withClient(async (client) => {
     const key = "export/a1-0123456789abcdeft";
     for (const leaseId of [0xa1n, 0xb2n]) await client.leases.grant("1h", { leaseId });
@@ -171,4 +171,12 @@ test("the token of a timed lock refers to its key, unless that is still on the l
     await client.kv.put(key, "{}", { leaseId: 0xb2n });
     expect((await client.locks.query("export")).held).toMatchObject([{ key }]);
     expect(await lock.release()).toBe("released");
+
+    // A restore with --expire-leases gives the lease of a waiter a new ID.
+    const { leaseId } = await client.leases.grant("1h");
+    const restored = await client.kv.put(key, "{}", { leaseId });
+    const waiter = Buffer.from(`["${key}",${restored.revision}]`).toString("base64url");
+    await expect(client.locks.fromToken("export", waiter).verify()).rejects.toMatchObject({
+      code: "LOCK_LOST",
+    });
   }));

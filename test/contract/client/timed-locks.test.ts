@@ -108,8 +108,7 @@ describeEachServer(
       // The first step of a theft.
       const leaseId = await client.session.open();
       await client.kv.put((await entryOf(client)).key, "stolen", { leaseId });
-      await expect(lock.extend("1m")).rejects.toMatchObject(LOST);
-      expect(await lock.release()).toBe("already-lost");
+      await expectEnded(client, lock.token);
       await using thief = await client.locks.acquire("job", { steal: true });
       await expectEnded(client, lock.token);
       await thief.verify();
@@ -151,11 +150,22 @@ describeEachServer(
       await lock.verify();
     });
 
+    test("is freed if its client closes before the response to the acquisition arrives", async () => {
+      const [other, { client, faults }] = [await clients.connect(), await clients.connectFaulty()];
+      faults.failNext(TXN, "hang-after");
+      const failure = client.locks.acquireFor("job", "1h").catch((error: unknown) => error);
+      await eventually(async () => expect(await other.kv.count("job/")).toBe(1));
+      await client.close();
+      expect(await failure).toMatchObject({ code: "CLOSED" });
+      expect(await other.kv.count("job/")).toBe(0);
+    });
+
     test("refuses the token of another lock, of a term or of any other key, and an invalid time", async () => {
       const client = await clients.connect();
       const { locks } = client;
       const { token } = await locks.acquireFor("job/1", "10m");
       expect(() => locks.fromToken("job", token)).toThrow('belongs to a lock other than "job"');
+      await expect(client.election("job/1").resume(token)).rejects.toThrow("the token of a term");
       const term = await client.election("e").campaign();
       const forged = Buffer.from('["e/state",2]').toString("base64url");
       for (const each of [term.token, forged, "", undefined as never])

@@ -26,7 +26,7 @@ export async function resumeTerm(
   token: string,
   options: ResumeOptions,
 ): Promise<Term | null> {
-  const place = entryIdOf(name, token, { held: "a term", named: "an election" });
+  const place = entryIdOf(name, token, "term");
   const what = () => `resuming ${JSON.stringify(name)}`;
   using limit = new Acquisition(context, limitsOf(options, CAMPAIGN_RULES), what);
   const { session, closeOwn } = context.sessions.choose(options.session);

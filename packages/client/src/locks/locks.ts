@@ -136,7 +136,8 @@ export class Locks {
 
   /**
    * Waits for the lock, and holds it for `ttl` whatever happens to this client: see {@link TimedLock}. `ttl` is rounded up to
-   * whole seconds and to the server's minimum, and can start again after a leader change or a restart of the cluster.
+   * whole seconds and to the server's minimum, and can start again after a leader change or a restart of the cluster. It starts
+   * before the response arrives, so leave a margin.
    * @throws the same errors as {@link acquire}
    */
   async acquireFor(
@@ -165,8 +166,7 @@ export class Locks {
    * @throws TypeError if `token` is not the token of a timed lock on `name`
    */
   fromToken(name: string, token: string): TimedLock {
-    const id = entryIdOf(nameOf(name), token, { held: "a timed lock", named: "a lock" });
-    return new TimedLock(this.#context, nameOf(name), id);
+    return new TimedLock(this.#context, nameOf(name), entryIdOf(nameOf(name), token, "timed lock"));
   }
 
   /**

@@ -1,6 +1,6 @@
 /** Acquires timed locks. A free lock is created on its own lease. A waiter queues on a session, and its entry moves to that lease when it is granted. */
 import { EXCLUSIVE, TIMED_SUFFIX } from "@conclave/wire";
-import { JointSignal, orAborted } from "../abort.ts";
+import { JointSignal, onAbort, orAborted } from "../abort.ts";
 import { nameOf, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { LockLostError } from "../errors.ts";
@@ -17,7 +17,7 @@ import { type LockOptions, resolveLockOptions } from "./options.ts";
 import { PossibleDeadlocks } from "./possible-deadlock.ts";
 import { RetainedLocks } from "./retain.ts";
 import { enclosingHolds } from "./task-holds.ts";
-import { awaitCleanup, putOnNewLease } from "./timed-keys.ts";
+import { awaitCleanup, putOnNewLease, retryOnNewLease } from "./timed-keys.ts";
 import { lockTtlMs, TimedLock } from "./timed-lock.ts";
 
 /** The options of {@link Locks.acquireFor} and {@link Locks.tryFor}. */
@@ -108,7 +108,14 @@ export class TimedAcquisition extends Acquisition {
   async #put(keyText: string, conditions: readonly Comparison[], timeoutMs?: number) {
     using ending = new JointSignal(this.signal);
     const limits = { signal: ending.signal, timeoutMs };
-    const write = { conditions, pairs: [{ keyText, text: this.#value }] };
-    return await putOnNewLease(this.#context, () => write, this.#ttlMs, limits);
+    const writeFor = (leaseId: bigint) => {
+      // Nobody would have the token. A closing client waits only for revocations that are registered at once.
+      onAbort(ending.signal, () => this.#context.sessions.revokeLater(leaseId, 0));
+      return { conditions, pairs: [{ keyText, text: this.#value }] };
+    };
+    const put = () => putOnNewLease(this.#context, writeFor, this.#ttlMs, limits);
+    const written = await retryOnNewLease(this.#context, limits, put);
+    ending.signal.throwIfAborted();
+    return written;
   }
 }

@@ -14,7 +14,7 @@ import { BACKGROUND_DELAY, isUncertain, retry } from "../retry.ts";
 import { drawLeaseId } from "../runtime.ts";
 import type { CallLimits } from "../transport/transport.ts";
 
-/** Further leases that are tried if an ID is in use, or if a lease expires before the write arrives. Count. */
+/** Further leases that are tried. Count. */
 const LEASE_RETRIES = 3;
 const CLEANUP_WAIT_MS = 500;
 
@@ -53,30 +53,36 @@ export async function putOnLease(
  * @param ifInDoubt what happens to the keys if the write fails with an unknown outcome
  * @returns null if a condition was false
  */
-export function putOnNewLease(
+export async function putOnNewLease(
   context: ClientContext,
   writeFor: (leaseId: bigint) => KeysWrite,
   ttlMs: number,
   limits: CallLimits,
   ifInDoubt: "delete" | "keep" = "delete",
 ): Promise<Written | null> {
-  const { runtime, transport } = context;
+  const leaseId = drawLeaseId(context.runtime.prng);
+  const request = { ID: leaseId, TTL: Math.ceil(durationMs(Math.max(1, ttlMs), "ttl") / 1_000) };
+  await context.transport.call(Lease.LeaseGrant, request, "idempotent", limits);
+  try {
+    const revision = await putOnLease(context, writeFor(leaseId), leaseId, limits);
+    if (revision !== null) return { leaseId, revision };
+  } catch (error) {
+    if (ifInDoubt === "delete" || !isUncertain(error)) void revokeEventually(context, leaseId);
+    throw error;
+  }
+  void revokeEventually(context, leaseId);
+  return null;
+}
+
+/** Repeats `attempt` if the ID of its lease is in use, as after a lost response, or if the lease expires before the write arrives. */
+export function retryOnNewLease<Result>(
+  { runtime }: ClientContext,
+  { signal }: CallLimits,
+  attempt: () => Promise<Result>,
+): Promise<Result> {
   const retryIf = (error: unknown) =>
     hasCode(error, "ALREADY_EXISTS") || hasCode(error, "LEASE_NOT_FOUND");
-  return retry(runtime, { signal: limits.signal, retryIf, retries: LEASE_RETRIES }, async () => {
-    const leaseId = drawLeaseId(runtime.prng);
-    const request = { ID: leaseId, TTL: Math.ceil(durationMs(Math.max(1, ttlMs), "ttl") / 1_000) };
-    await transport.call(Lease.LeaseGrant, request, "idempotent", limits);
-    try {
-      const revision = await putOnLease(context, writeFor(leaseId), leaseId, limits);
-      if (revision !== null) return { leaseId, revision };
-    } catch (error) {
-      if (ifInDoubt === "delete" || !isUncertain(error)) void revokeEventually(context, leaseId);
-      throw error;
-    }
-    void revokeEventually(context, leaseId);
-    return null;
-  });
+  return retry(runtime, { signal, retryIf, retries: LEASE_RETRIES }, attempt);
 }
 
 /**

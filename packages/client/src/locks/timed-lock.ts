@@ -9,7 +9,13 @@ import { type CallOptions, type Duration, leaseTtlMs, limitsOf } from "../limits
 import { STOLEN } from "../ownership/entry.ts";
 import { Fence } from "../ownership/fence.ts";
 import type { CallLimits } from "../transport/transport.ts";
-import { awaitCleanup, deleteKeys, extendKeys, revokeEventually } from "./timed-keys.ts";
+import {
+  awaitCleanup,
+  deleteKeys,
+  extendKeys,
+  retryOnNewLease,
+  revokeEventually,
+} from "./timed-keys.ts";
 import { type EntryId, tokenOf } from "./token.ts";
 
 /**
@@ -36,41 +42,46 @@ export class TimedLock {
   readonly fence: Fence;
   readonly #context: ClientContext;
   readonly #id: EntryId;
-  /** The lease on which the entry waited, or 0. A restored backup may show it there again, and then it is not held. */
-  readonly #waitingLeaseId: bigint;
 
   /** @internal */
   constructor(context: ClientContext, name: string, id: EntryId) {
-    const leaseId = timedEntryLease(id.key);
-    if (leaseId === null) throw new TypeError("token must be the token of a timed lock");
     this.name = name;
     this.fence = new Fence(id.createRevision);
     this.#context = context;
     this.#id = id;
-    this.#waitingLeaseId = leaseId;
   }
 
-  /** Identifies this acquisition for {@link Locks.fromToken}. It is safe in URLs, and never refers to a later holder. */
+  /** Identifies this acquisition for {@link Locks.fromToken}. It is safe in URLs, and never refers to a later holder. It is not a credential: any client that can read the lock's key can derive it. */
   get token(): string {
     return tokenOf(this.#id);
   }
 
   /** A condition for your own transactions that is true while the lock is held. */
   get guard(): Comparison {
-    const { createRevision, leaseId } = compare({ key: this.#id.key });
-    const isThere = createRevision.eq(this.fence.revision);
-    return allOf(isThere, leaseId.ne(0n), leaseId.ne(this.#waitingLeaseId));
+    const { key } = this.#id;
+    const { createRevision, version, leaseId, value } = compare({ key });
+    // An entry that waited is written again at its grant. A restored backup may show it before that, on any lease.
+    const isGranted = version.gt(timedEntryLease(key) === 0n ? 0 : 1);
+    // A stolen entry is on the thief's session, whose lease must not be revoked.
+    return allOf(
+      createRevision.eq(this.fence.revision),
+      isGranted,
+      leaseId.ne(0n),
+      value.ne(STOLEN),
+    );
   }
 
   /**
-   * Makes the lock expire `ttl` from now, which may be sooner than before.
+   * Makes the lock expire `ttl` after this call began, which may be sooner than before. It needs a new lease, so it fails while the
+   * store is full or the user is at its lease limit.
    * @throws LockLostError if it has ended; ConclaveError, with outcome `"unknown"` if it may have been extended
    */
   async extend(ttl: Duration, options: CallOptions = {}): Promise<void> {
     const ttlMs = lockTtlMs(ttl);
-    const extended = await this.#within("extending", options, (limits) =>
-      extendKeys(this.#context, () => this.#find(limits), ttlMs, limits),
-    );
+    const extended = await this.#within("extending", options, (limits) => {
+      const extend = () => extendKeys(this.#context, () => this.#find(limits), ttlMs, limits);
+      return retryOnNewLease(this.#context, limits, extend);
+    });
     if (extended === null) throw this.#lossError();
     await awaitCleanup(this.#context, revokeEventually(this.#context, extended.previousLeaseId));
   }
@@ -108,11 +119,11 @@ export class TimedLock {
     return await steps({ ...limits, signal: limit.signal });
   }
 
-  /** Its entry, if it is held. A stolen entry is on the thief's session, whose lease must not be revoked. */
+  /** Its entry, if it is held. */
   async #find(limits: CallLimits): Promise<readonly KeyValue[]> {
     const txn = this.#context.txn().if(this.guard);
     const read = await txn.then(op.getAll({ key: this.#id.key })).commitAs("read", limits);
-    return read.succeeded ? read.results[0].items.filter(({ text }) => text !== STOLEN) : [];
+    return read.succeeded ? read.results[0].items : [];
   }
 
   #lossError(): LockLostError {

@@ -73,7 +73,7 @@ export class Sessions {
   readonly #keepAlives: KeepAlives;
   readonly #options: ResolvedSessionOptions;
   readonly #all = new Set<Session>();
-  /** Pending revocations of leases that a restore may have revived. At most one per session. */
+  /** Pending revocations: one for each session that a restore may have revived, and for each cancelled timed lock. */
   readonly #revocations = new Set<Promise<void>>();
   readonly #closed = new AbortController();
   #shared: Session;
@@ -93,7 +93,7 @@ export class Sessions {
       bindings: new Bindings(runtime, connection, transport),
       prepareKeepAlive: (options) => this.#keepAlives.prepare(options),
       makeFork: (forked) => this.#make(forked),
-      revokeLater: (leaseId, delayMs) => this.#revokeLater(leaseId, delayMs),
+      revokeLater: (leaseId, delayMs) => this.revokeLater(leaseId, delayMs),
     };
     transport.restores.onRestore = () => {
       for (const session of [...this.#all]) session.onRestored();
@@ -139,7 +139,8 @@ export class Sessions {
     if (this.#closed.signal.aborted) throw closedError();
   }
 
-  #revokeLater(leaseId: bigint, delayMs: number): void {
+  /** Revokes a lease after `delayMs`, or when the client closes. {@link closeAll} waits for it. */
+  revokeLater(leaseId: bigint, delayMs: number): void {
     const { transport, runtime } = this.#parts;
     const revoke = async (): Promise<void> => {
       await revokeLease(transport, leaseId);
