@@ -24,6 +24,7 @@ export class Lifecycle {
   readonly #onAllReleased = (): void => this.#allReleased?.resolve();
   readonly #sessionSignals = new WeakMap<object, AbortSignal>();
   #isShuttingDown = false;
+  #graceOver: Promise<void> | undefined;
   #allReleased: Deferred<void> | null = null;
 
   /** Aborts with CLOSED when new work is refused. Holders receive the same reason, and waits reject with it. */
@@ -39,6 +40,11 @@ export class Lifecycle {
   /** Whether any step has started. */
   get isShuttingDown(): boolean {
     return this.#isShuttingDown;
+  }
+
+  /** Resolves at the end of step 3. Undefined before that step. */
+  get graceOver(): Promise<void> | undefined {
+    return this.#graceOver;
   }
 
   /** Whether this client holds anything. */
@@ -75,7 +81,10 @@ export class Lifecycle {
     this.#isShuttingDown = true;
     if (this.#drains.size > 0) await Promise.all([...this.#drains].map((drain) => drain()));
     if (afterDrain !== undefined) await afterDrain();
-    if (graceMs > 0) await waitAtMost(clock, graceMs, this.begin());
+    if (graceMs > 0) {
+      this.#graceOver = waitAtMost(clock, graceMs, this.begin());
+      await this.#graceOver;
+    }
     this.endWaits();
     this.#finished.abort(this.signal.reason);
   }

@@ -136,7 +136,7 @@ function checkWorkerConnection(worker: WorkerConnection | null): void {
     throw new TypeError('session.keepalive: "worker" requires the default transport');
   }
   try {
-    structuredClone(worker.tls);
+    if (worker.tls !== undefined) structuredClone(worker.tls);
   } catch (cause) {
     const message =
       'tls: functions and contexts cannot be passed to a worker thread (keepalive: "worker")';

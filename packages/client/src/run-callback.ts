@@ -1,9 +1,9 @@
 /** Runs the user's work for a leader, a shard, a job or a queue. docs/reference/callbacks.md compares their settings. */
 import { type Clock, deferred, type Timer } from "@conclave/base";
 import { onAbort } from "./abort.ts";
+import { isCausedBy, noteCallbackError } from "./callback-errors.ts";
 import { ConclaveError } from "./errors.ts";
 import { OwnershipSignal } from "./ownership-signal.ts";
-import { isKind } from "./retry.ts";
 
 /** `stopped`: it threw only because its signal had aborted. */
 export type CallbackEnd<Result> =
@@ -49,14 +49,9 @@ async function endOf<Result>(
   try {
     return { kind: "returned", value: await callback() };
   } catch (error) {
+    noteCallbackError(error);
     return { kind: signal !== null && isCausedBy(signal, error) ? "stopped" : "threw", error };
   }
-}
-
-function isCausedBy(signal: AbortSignal, error: unknown): boolean {
-  if (!signal.aborted) return false;
-  if (error === signal.reason || isKind(error, "stopped", "lost", "outage")) return true;
-  return error instanceof Error && error.name === "AbortError";
 }
 
 /**

@@ -1,5 +1,7 @@
+import { constants } from "node:os";
 import { deferred } from "@conclave/base";
 import { checkOptions, must, type Rules } from "./arguments.ts";
+import { causesOf, isFromCallback, isInterruption } from "./callback-errors.ts";
 import type { Client } from "./client.ts";
 import { hasCode, LockLostError, SessionLostError } from "./errors.ts";
 import { waitAtMost } from "./lifecycle.ts";
@@ -53,6 +55,8 @@ interface ProcessShutdowns {
   readonly listeners: WeakSet<object>;
   /** Shutdowns in progress. The last to finish ends the process. */
   running: number;
+  /** An uncaught error of a callback, which is thrown again after the last shutdown. */
+  failure?: Error | undefined;
 }
 
 function processShutdowns(): ProcessShutdowns {
@@ -65,7 +69,8 @@ function processShutdowns(): ProcessShutdowns {
 /**
  * Shuts clients down when the process receives a signal, so that other processes need not wait for a TTL. See
  * {@link Client.close} for the order. An uncaught error that the shutdown itself causes does not end the process: a lock
- * request that was still waiting would otherwise cut the other holders' grace period short.
+ * request that was still waiting would otherwise cut the other holders' grace period short. Any other error of a holder's
+ * callback ends it only after the shutdown.
  *
  * Afterwards the signal takes its default effect and ends the process. If the program listens for the signal too, the program
  * has to end the process itself. A second signal does not wait for anything.
@@ -97,7 +102,11 @@ export function closeOnSignals(
   };
   const onSignal = async (name: NodeJS.Signals): Promise<void> => {
     const programListens = hasProgramListener(name);
-    queueMicrotask(stopListening); // After the other listeners have run: some end the process if they are alone.
+    // After the other listeners have run: some end the process if they are alone.
+    queueMicrotask(() => {
+      stopListening();
+      if (process.pid === 1) for (const each of signals) process.prependListener(each, endProcess);
+    });
     shutdowns.running += 1;
     process.off("uncaughtExceptionMonitor", surviveShutdown);
     process.on("uncaughtExceptionMonitor", surviveShutdown);
@@ -105,15 +114,53 @@ export function closeOnSignals(
     started.abort();
     abortReasons.add(started.signal.reason);
     await closing;
-    closed.resolve();
     shutdowns.running -= 1;
-    if (shutdowns.running > 0 || programListens || hasProgramListener(name)) return;
-    process.kill(process.pid, name);
+    if (shutdowns.running === 0 && shutdowns.failure !== undefined) throwAgain(shutdowns.failure);
+    else if (shutdowns.running === 0 && !programListens) endProcess(name);
+    closed.resolve();
   };
-  shutdowns.listeners.add(onSignal);
+  shutdowns.listeners.add(onSignal).add(endProcess);
   // First in line, because a `once` listener is removed before it is called.
   for (const name of signals) process.prependListener(name, onSignal);
   return { signal: started.signal, closed: closed.promise, [Symbol.dispose]: stopListening };
+}
+
+/**
+ * Runs background work in a process that a framework ends, such as the server of Next.js. When the process receives a signal,
+ * the `signal` of `work` aborts. The framework's listeners run only after `work` has ended, or after `grace`. No client is
+ * closed, so requests in progress can still acquire locks. Call it after the framework has added its listeners.
+ *
+ * @throws what `work` throws; TypeError if it is not a function; RangeError for an invalid `grace`
+ * @example
+ * ```ts
+ * import { runUntilShutdown } from "conclave/client/shutdown";
+ *
+ * const relay = client.election("relay");
+ * void runUntilShutdown((signal) => relay.lead((term) => term.until(), { signal }), { grace: "2s" });
+ * ```
+ */
+export async function runUntilShutdown<Result>(
+  work: (signal: AbortSignal) => Promise<Result>,
+  options: Omit<ShutdownOptions, "onDrained"> = {},
+): Promise<Result> {
+  must(typeof work === "function", "work", "a function", work);
+  checkOptions(options, { signals: 0, grace: 0 });
+  const onDrained = () => Promise.allSettled([running]);
+  const { signal, closed } = closeOnSignals([], { ...options, onDrained });
+  for (const name of options.signals ?? SIGNALS_DEFAULT) {
+    for (const listener of programListeners(name)) delayListener(name, listener, closed);
+  }
+  const running = (async () => work(signal))();
+  return running;
+}
+
+function delayListener(name: NodeJS.Signals, listener: Listener, until: Promise<void>): void {
+  const delayed: Listener = async (...args) => {
+    await until;
+    if (process.listeners(name).includes(delayed)) process.on(name, listener).off(name, delayed);
+    listener.apply(process, args);
+  };
+  process.on(name, delayed).off(name, listener);
 }
 
 /** No client refuses work until all have drained and `onDrained` is done: a request may use any of them. */
@@ -134,7 +181,7 @@ async function closeTogether(
     await client.close({ grace: graceMs, afterDrain });
     await afterDrain(); // A client that was closed earlier does not call it.
   });
-  await Promise.all(closes);
+  await Promise.all([ready, ...closes]);
 }
 
 async function callOrWarn(onDrained: (() => unknown) | undefined): Promise<void> {
@@ -145,9 +192,31 @@ async function callOrWarn(onDrained: (() => unknown) | undefined): Promise<void>
   }
 }
 
-function hasProgramListener(name: NodeJS.Signals): boolean {
+type Listener = NodeJS.SignalsListener;
+
+function programListeners(name: NodeJS.Signals): readonly Listener[] {
   const { listeners } = processShutdowns();
-  return process.listeners(name).some((listener) => !listeners.has(listener));
+  return (process.rawListeners(name) as Listener[]).filter((each) => !listeners.has(each));
+}
+
+/** The package signal-exit, which execa and many others use, listens too. But it ends the process only if nothing else listens. */
+function hasProgramListener(name: NodeJS.Signals): boolean {
+  const version4 = Reflect.get(globalThis, Symbol.for("signal-exit emitter"))?.count ?? 0;
+  const version3 = Reflect.get(process, "__signal_exit_emitter__")?.count ?? 0;
+  return programListeners(name).length > version3 + version4;
+}
+
+/** Gives the signal its default effect, unless the program listens for it. The kernel does not do that for a container's first process. */
+function endProcess(name: NodeJS.Signals): void {
+  if (hasProgramListener(name)) return;
+  if (process.pid === 1) process.exit(128 + constants.signals[name]);
+  process.kill(process.pid, name);
+}
+
+function throwAgain(error: Error): void {
+  queueMicrotask(() => {
+    throw error;
+  });
 }
 
 /** The reason of each {@link Shutdown.signal} that has aborted. */
@@ -155,15 +224,25 @@ const abortReasons = new WeakSet<object>();
 
 /** Node calls monitors just before it looks for a handler, so every other error keeps its default effect. */
 function surviveShutdown(error: Error): void {
-  // Node's own APIs and the SDK both wrap the reason of a signal such as `lock.signal`.
-  const isWrapper = error?.name === "AbortError" || hasCode(error, "CANCELLED");
-  const reason = isWrapper ? (error.cause ?? error) : error;
-  const isLoss = reason instanceof LockLostError || reason instanceof SessionLostError;
-  if (isLoss && reason.reason === "shutdown") {
-    const message = `work was still running when the grace period ended: ${reason.message}`;
+  const causes = causesOf(error);
+  const shutdowns = processShutdowns();
+  const overrun = causes.find(isLostToShutdown);
+  if (overrun !== undefined) {
+    const message = `work was still running when the grace period ended: ${overrun.message}`;
     process.emitWarning(message, { code: "CONCLAVE_SHUTDOWN" });
-  } else if (!hasCode(reason, "CLOSED") && !abortReasons.has(reason as object)) {
-    return;
+  } else if (!causes.some(isStop)) {
+    const isHandled = process.listenerCount("uncaughtException") > 0;
+    if (isHandled || shutdowns.running === 0 || !causes.some(isFromCallback)) return;
+    shutdowns.failure ??= error;
   }
   process.once("uncaughtException", () => {});
+}
+
+function isLostToShutdown(error: unknown): error is Error {
+  const isLoss = error instanceof LockLostError || error instanceof SessionLostError;
+  return isLoss && error.reason === "shutdown";
+}
+
+function isStop(error: unknown): boolean {
+  return hasCode(error, "CLOSED") || abortReasons.has(error as object) || isInterruption(error);
 }

@@ -120,6 +120,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
     const quiet = { signal: "SIGTERM", stdout: "", stderr: "" };
+    const failed = { code: 1, stderr: expect.stringContaining("Error: on purpose") };
 
     async function run(scenario: string) {
       const args = [
@@ -143,6 +144,15 @@ describeEachServer(
       ["second client", { ...quiet, stdout: "still running\n" }],
       ["failing onDrained", { ...quiet, stderr: expect.stringContaining("not listening") }],
       ["hanging onDrained", quiet],
+      ["library's cancellation", quiet],
+      ["failing lock callback", failed],
+      ["failing leader", failed],
+      ["failing leader of another client", failed],
+      ["failing leader whose caller exits", { code: 3 }],
+      [
+        "framework's listener",
+        { code: 143, stdout: "quick work\nslow work\nframework: SIGTERM\n" },
+      ],
     ])("lets a holder finish and releases its lock: %s", async (scenario, result) => {
       expect(await run(scenario)).toMatchObject(result);
       const { kv } = await clients.connect();

@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@conclave/client";
-import { closeOnSignals } from "@conclave/client/shutdown";
+import { closeOnSignals, runUntilShutdown } from "@conclave/client/shutdown";
 
 const [address = "", namespace = "", scenario = ""] = process.argv.slice(2);
 const client = await connect(address, { namespace, session: { ttl: "1m" } });
@@ -17,6 +17,12 @@ lock.signal.addEventListener("abort", async () => {
   await lock.release();
 });
 const terminate = () => process.kill(process.pid, "SIGTERM");
+const aborted = (signal: AbortSignal) => signal.aborted || once(signal, "abort");
+const failWhenStopped = async ({ signal }: { readonly signal: AbortSignal }) => {
+  terminate();
+  await aborted(signal);
+  throw new Error("on purpose");
+};
 const afterShutdown = async () => {
   await shutdown.closed;
   await sleep(100);
@@ -82,6 +88,46 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     terminate();
     await once(lock.signal, "abort");
     throw new Error("a bug");
+  },
+  async "library's cancellation"() {
+    await client.locks.request("call", async ({ signal }) => {
+      terminate();
+      await aborted(signal);
+      throw Object.assign(new Error("canceled"), { code: "ERR_CANCELED" });
+    });
+  },
+  async "failing lock callback"() {
+    await client.locks.request("call", failWhenStopped);
+  },
+  async "failing leader"() {
+    await client.election("relay").lead(failWhenStopped);
+  },
+  async "failing leader of another client"() {
+    const other = await connect(address, { namespace });
+    closeOnSignals(other);
+    await other.election("relay").lead(failWhenStopped);
+  },
+  async "failing leader whose caller exits"() {
+    await client
+      .election("relay")
+      .lead(failWhenStopped)
+      .catch(() => process.exit(3));
+  },
+  async "framework's listener"() {
+    process.once("SIGTERM", async (name) => {
+      console.log(`framework: ${name}`);
+      await shutdown.closed;
+      process.exit(143);
+    });
+    const work = (name: string, delayMs: number) => async (signal: AbortSignal) => {
+      await aborted(signal);
+      if (delayMs > 0) await sleep(delayMs);
+      console.log(name);
+    };
+    void runUntilShutdown(work("slow work", 50), { grace: "1m" });
+    void runUntilShutdown(work("quick work", 0), { grace: "1m" });
+    void runUntilShutdown(() => new Promise(() => {}), { grace: 10 });
+    terminate();
   },
   async "second signal"() {
     terminate();

@@ -68,8 +68,8 @@ export class Election {
    * fails is retried with backoff; errors other than outages are reported as the process warning `CONCLAVE_LEAD`.
    *
    * Resolves when `signal` aborts or the client is closed, after the body has ended.
-   * @throws what `body` threw, unless its term was over or `onError` chose to continue; ConclaveError if the first campaign
-   *   is refused (PERMISSION_DENIED, …), and CLOSED if the client was closed before the call
+   * @throws what `body` threw, unless that only reports its aborted signal or `onError` chose to continue; ConclaveError if
+   *   the first campaign is refused (PERMISSION_DENIED, …), and CLOSED if the client was closed before the call
    *
    * @example
    * ```ts
@@ -81,7 +81,7 @@ export class Election {
    *     console.log(`leading with fence ${term.fence}`);
    *     await work(term.signal);
    *   },
-   *   { signal: shutdown.signal, grace: "5s" },
+   *   { signal: shutdown.signal, grace: "5s", onError: "stand-again" },
    * );
    * ```
    */

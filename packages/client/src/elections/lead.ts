@@ -138,6 +138,9 @@ export async function lead(
     } finally {
       await giveUp();
     }
+  }).catch(async (error: unknown) => {
+    await context.lifecycle.graceOver; // The rejection may end the process, while other holders are still finishing.
+    throw error;
   });
 }
 

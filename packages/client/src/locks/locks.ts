@@ -1,5 +1,6 @@
 import { orAborted } from "../abort.ts";
 import { must, nameOf } from "../arguments.ts";
+import { noteCallbackError } from "../callback-errors.ts";
 import type { ClientContext } from "../context.ts";
 import { checkBytes } from "../kv/keys.ts";
 import { type Duration, limitsOf } from "../limits.ts";
@@ -200,6 +201,7 @@ export class Locks {
     try {
       result = await runHeld(this.#context, lock, body);
     } catch (error) {
+      noteCallbackError(error);
       await release();
       throw error;
     }
