@@ -87,7 +87,7 @@ export function published(options: PublishedPackage): Options[] {
     treeshake: false,
     removeNodeProtocol: false, // Deno needs the prefix `node:` outside node_modules
     clean: false, // build.mjs empties dist; the configurations of a package would delete each other's output
-    inject,
+    inject: [join(packages, "../scripts/real-globals.ts"), ...inject],
     external: external === undefined ? [] : [external],
     noExternal: bundled.map(([name]) => name),
     banner: { js: DISPOSAL_SYMBOLS },
