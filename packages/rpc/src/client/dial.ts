@@ -106,6 +106,9 @@ export function socketDial(
   tls: TlsClientOptions | undefined,
   { announcesClose = false }: { readonly announcesClose?: boolean } = {},
 ): Dial {
+  if (IS_WORKERD && (tls?.ca ?? tls?.cert ?? tls?.pfx) !== undefined) {
+    throw new TypeError("tls: workerd ignores certificates; use a CA that it trusts, and auth");
+  }
   return (target, result) => {
     const encrypted = target.tls ?? tls !== undefined;
     const reads = directReads(() => socket);
@@ -121,17 +124,19 @@ export function socketDial(
       if (failure === null) result.onFailed("connection closed before it was established");
       else result.onFailed(textOf(failure), isRefusal(failure), isRejection(failure, socket));
     });
-    if (encrypted) socket.once("connect", () => result.onReached?.());
+    if (encrypted) socket.once("connect", () => over || result.onReached?.());
     socket.once(encrypted ? "secureConnect" : "connect", () => {
       if (over) return;
-      if (encrypted && (socket as TLSSocket).alpnProtocol !== "h2") {
+      if (encrypted && !IS_WORKERD && (socket as TLSSocket).alpnProtocol !== "h2") {
         failure = new Error("the server does not support HTTP/2 (ALPN)");
         socket.destroy();
         return;
       }
       over = true;
       if (announcesClose) announceClose(socket);
-      result.onLink(new SocketLink(socket));
+      // A client has no use for the name in the certificate, and workerd cannot provide it.
+      const { remoteAddress = "", remotePort = 0 } = socket;
+      result.onLink(new SocketLink(socket, { remoteAddress, remotePort, certificateName: null }));
     });
     return () => {
       over = true;
@@ -143,6 +148,8 @@ export function socketDial(
 /** Bun, Deno and workerd only emulate Node's sockets. Each has a user agent of its own, whereas Node 20 has none. */
 const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?: string } };
 const IS_NODE = navigator?.userAgent?.startsWith("Node.js") ?? true;
+/** workerd has no ALPN, resolves names only by itself, and emits `connect` after `secureConnect`. */
+const IS_WORKERD = navigator?.userAgent === "Cloudflare-Workers";
 
 /** All sockets read into it, because each read is copied at once. */
 const READ_BUFFER = IS_NODE ? Buffer.alloc(64 * 1024) : null;
@@ -175,7 +182,7 @@ function openTls({ address, resolved }: Target, tls: TlsClientOptions, reads: Re
     allowPartialTrustChain: tls.ca !== undefined,
     ...tls,
     ...reads,
-    ALPNProtocols: ["h2"],
+    ALPNProtocols: IS_WORKERD ? undefined : ["h2"],
   };
   if (address.kind === "unix") return connectTls({ ...options, path: address.path });
   const { host, port } = address;
@@ -184,7 +191,8 @@ function openTls({ address, resolved }: Target, tls: TlsClientOptions, reads: Re
   return connectTls({ ...options, host, port, servername, lookup: lookupOf(resolved) });
 }
 
-function lookupOf(resolved: Target["resolved"]): LookupFunction {
+function lookupOf(resolved: Target["resolved"]): LookupFunction | undefined {
+  if (IS_WORKERD) return undefined;
   return (host, { all }, callback) => {
     const known = resolved?.map((address) => ({ address, family: isIP(address) }));
     (known ? Promise.resolve(known) : systemResolve(host)).then(

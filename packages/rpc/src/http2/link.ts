@@ -55,14 +55,14 @@ export class SocketLink implements ByteLink {
   readonly #socket: Socket;
   #error: Error | null = null;
 
-  constructor(socket: Socket) {
+  constructor(socket: Socket, peer: PeerAddress = peerOf(socket)) {
     this.#socket = socket;
     // 'close' always follows. `errored` then holds the error, except after a fatal TLS 1.3 alert.
     socket.on("error", (error) => {
       this.#error = error;
     });
     this.encrypted = isEncrypted(socket);
-    this.peer = peerOf(socket);
+    this.peer = peer;
   }
 
   start(receiver: LinkReceiver): void {
