@@ -44,7 +44,7 @@ export function packageManagerEnvironment() {
 
 /**
  * pnpm is run through npx, so that only Node and git are required.
- * @param {"." | "site"} [folder] the site is a workspace of its own, so that only `npm run docs` installs its tools
+ * @param {"." | "site" | "test/compat/hosts/programs"} [folder] the last two are workspaces of their own, installed only by their users
  */
 export async function install(folder = ".") {
   const stamp = join(root, folder, "node_modules/.conclave-installed");

@@ -54,7 +54,7 @@ const RELEASE_PROCESSES = [
 /** Tests that keep one core or more busy. With more workers, they would starve the members of other tests. */
 const HEAVY = testsIn([
   ...["test/fuzz", "test/system/overload"],
-  ...["test/compat/differential", "test/compat/published"],
+  ...["test/compat/differential", "test/compat/hosts", "test/compat/published"],
 ]);
 
 /** Locks then confirm every grant after a wait with a read. See packages/client/src/ownership/shortcuts.ts. */

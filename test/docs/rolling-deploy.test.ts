@@ -69,9 +69,9 @@ describeEachServer(
         for (const { child, instance } of old) {
           await start();
           // This request is still waiting for its lock when the instance has left the list.
-          const lock = await client.locks.acquire("page/slow");
+          const lock = await client.locks.acquire("page/%2Fslow");
           const slow = fetch(`http://${instance.addr}/slow`, { headers: { connection: "close" } });
-          await expect.poll(() => client.kv.count("page/slow/"), POLL_OPTIONS).toBe(2);
+          await expect.poll(() => client.kv.count("page/%2Fslow/"), POLL_OPTIONS).toBe(2);
           const servedBefore = served;
           child.kill("SIGTERM");
           await expect.poll(() => statusOf(instance), POLL_OPTIONS).toBeUndefined();
