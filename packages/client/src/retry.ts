@@ -116,6 +116,8 @@ export interface RetryPlan {
   readonly retryIf?: (error: unknown) => boolean;
   /** Default: {@link FOREGROUND_DELAY}. */
   readonly delay?: DelayRange;
+  /** Whether the next attempt follows at once. Default: never. */
+  readonly skipsDelay?: () => boolean;
   /** Attempts after the first. Default: unlimited. */
   readonly retries?: number;
   /** The last attempt starts at this time of the runtime's clock. Default: none. */
@@ -155,7 +157,8 @@ export async function retryAfter<Result>(
   const backoff = new Backoff(prng, delay.minMs, delay.maxMs);
   const delayedAttempt = async (): Promise<Result> => {
     try {
-      await pause(clock, Math.min(backoff.nextDelayMs(), deadlineMs - clock.nowMs()), signal);
+      const delayMs = plan.skipsDelay?.() ? 0 : backoff.nextDelayMs();
+      await pause(clock, Math.min(delayMs, deadlineMs - clock.nowMs()), signal);
       return await attempt();
     } catch (error) {
       lastError = error;

@@ -35,8 +35,11 @@ async function waitBehind(owner: Client, client: Client, at: number) {
   const term = await owner.election(`leader-${at}`).campaign();
   const instance = await owner.services.register(`web-${at}`, { addr: "web:80" }, { drain: 0 });
   const view = await client.services.use(`web-${at}`);
-  const waiter = client.locks.acquire(`lock-${at}`);
-  const standby = client.election(`leader-${at}`).campaign();
+  const waiter = client.locks.acquire(`lock-${at}`).then(({ signal }) => signal);
+  const standby = client
+    .election(`leader-${at}`)
+    .campaign()
+    .then(({ signal }) => signal);
   const isEmpty = async () => {
     if (view.endpoints.length > 0) throw new Error("the instance is still listed");
   };

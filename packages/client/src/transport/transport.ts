@@ -119,6 +119,7 @@ interface Sent {
   endpoint: string | null;
   /** Whether it has left a member that did not respond. It does so only once: the request itself may be what blocks members. */
   hasMoved: boolean;
+  cause?: CallStatus["cause"];
 }
 
 type MutableOptions = { -readonly [Name in keyof CallOptions]: CallOptions[Name] };
@@ -292,8 +293,11 @@ export class Transport {
       if (!(error instanceof ConclaveError)) throw error;
       const failed = new FailedAttempts(error);
       try {
-        return await retryAfter(error, this.#runtime, this.#plan(effect, deadlineMs, limits), () =>
-          attempt().catch((next: ConclaveError) => Promise.reject(failed.add(next))),
+        return await retryAfter(
+          error,
+          this.#runtime,
+          this.#plan(effect, deadlineMs, limits, sent),
+          () => attempt().catch((next: ConclaveError) => Promise.reject(failed.add(next))),
         );
       } catch (last) {
         const { signal } = limits;
@@ -307,7 +311,12 @@ export class Transport {
     }
   }
 
-  #plan(effect: Effect, deadlineMs: number, { signal, timeoutMs }: CallLimits): RetryPlan {
+  #plan(
+    effect: Effect,
+    deadlineMs: number,
+    { signal, timeoutMs }: CallLimits,
+    sent: Sent,
+  ): RetryPlan {
     const { retriesMax, delayMinMs, delayMaxMs, isUntilTimeout } = this.#defaults.retry;
     return {
       signal,
@@ -315,6 +324,8 @@ export class Transport {
       retryIf: (error) => mayRetry(error, effect),
       retries: isUntilTimeout && timeoutMs !== undefined ? Number.POSITIVE_INFINITY : retriesMax,
       delay: { minMs: delayMinMs * 2, maxMs: delayMaxMs },
+      // A proxy can send a call to its hung member several times, and each time the call has already waited.
+      skipsDelay: () => sent.cause === "moved",
     };
   }
 
@@ -381,6 +392,7 @@ export class Transport {
         }
         sent.endpoint = status.endpoint;
         if (response === null) {
+          sent.cause = status.cause;
           sent.hasMoved ||= status.cause === "unresponsive";
           const error = errorOfStatus(status, effect, method.path, bytes.length);
           if (!endpoint) this.#onFailed(error, status);

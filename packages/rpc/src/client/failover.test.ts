@@ -149,6 +149,10 @@ test("a single endpoint is probed only while a call is late, with growing pauses
   expect(rig.probed).toEqual([]);
   rig.delaysMs["a:1"] = 5_000;
   expect(rig.call("repeatable").code).toBe(Status.OK);
+  expect(rig.probed.length).toBeLessThanOrEqual(6 * 4); // bursts that look for a proxy
+  rig.probed.length = 0;
+  rig.clock.advance(10_000);
+  expect(rig.call("repeatable").code).toBe(Status.OK);
   expect(rig.probed).toHaveLength(3);
 });
 

@@ -85,6 +85,8 @@ export class Path {
 
   /** The member that last answered on the current connection; 0 if none has. */
   memberId = 0n;
+  /** Answers on the current connection. Count. */
+  answers = 0;
   answeredAtMs = Number.NEGATIVE_INFINITY;
   /** One connection has carried answers of two members, so a proxy chooses the member for each call. Never reset. */
   isShared = false;
@@ -96,7 +98,7 @@ export class Path {
   /** The outstanding probes, oldest first. Bounded by their timeout. */
   probes: Probe[] = [];
   probedAtMs = Number.NEGATIVE_INFINITY;
-  /** The newest probe that was answered. */
+  /** The newest round of probes that was answered, and its first answer. */
   lastAnswer = { sentAtMs: Number.NEGATIVE_INFINITY, atMs: Number.NEGATIVE_INFINITY };
   /** Of the last probe, which includes a quorum; null if it failed or there was none. ms */
   roundTripMs: number | null = null;

@@ -56,7 +56,7 @@ class Script {
     return `${this.table.paths.map(({ state }) => state.kind).join(" ")}: ${this.table.reachability}`;
   }
 
-  /** @returns the actions since the last run */
+  /** @returns the actions since the last run. A burst of probes is listed once. */
   run(durationMs: number): string {
     const endMs = this.#nowMs + durationMs;
     while (this.#timers[0] !== undefined && this.#timers[0].atMs <= endMs) {
@@ -65,7 +65,7 @@ class Script {
       timer.run();
     }
     this.#nowMs = endMs;
-    return this.#log.splice(0).join(", ");
+    return [...new Set(this.#log.splice(0))].join(", ");
   }
 
   #after(delayMs: number, run: () => void, key: unknown = run): void {
@@ -171,6 +171,7 @@ describe("with a path to each member", () => {
 describe("behind a TCP balancer", () => {
   test("a silent connection is replaced by one that is established before a PING is answered", () => {
     const script = new Script({ a: [0] });
+    script.answered("a", ...Array(8).fill(1));
     script.answersPings = false;
     script.call("a", "repeatable");
     expect(script.run(1_300)).toBe(

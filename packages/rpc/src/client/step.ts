@@ -78,6 +78,8 @@ const SILENT_MS = 900;
 const SINGLE_PATIENCE_MAX_MS = 600;
 /** A subscription whose member has been silent for this long is asked for a heartbeat. That replaces the keepalive PING at 7 s. ms */
 const HEARTBEAT_MS = 6_800;
+/** After this many answers of one member on a connection, no proxy is assumed to choose the member for each call. Count. */
+const PINNED_ANSWERS = 8;
 /** Writes that were moved this many times in a row are more likely slow than unlucky. Count. */
 const MOVED_WRITES_MAX = 8;
 /** How long {@link Path.leniency} lasts. ms */
@@ -223,7 +225,7 @@ function inspect(s: Step, path: Path, connected: Path[], overdue: Path[]): numbe
   // Within the interval, only a call that is newer than the last probe and much slower says anything new.
   const isNews = (call: WatchedCall): boolean =>
     isDue ||
-    unansweredProbes(path) > 0 ||
+    unansweredRounds(path) > 0 ||
     (call.seenAtMs! >= path.probedAtMs && waitedMsOf(s, call) >= 2 * (path.roundTripMs ?? NEVER));
   const hasNews = late.some(isNews);
   if (connected.length > 1 && path.inquiry === null && (hasNews || (isRoutine && isDue))) {
@@ -234,10 +236,12 @@ function inspect(s: Step, path: Path, connected: Path[], overdue: Path[]): numbe
   // A witness whose last probe failed is not asked again before the interval has passed.
   if (overdue.length > 0) maybeProbe(s, path, path.roundTripMs === null ? intervalMs : 0);
   if (path.state.kind === "doubted") maybeProbe(s, path, RECOVERY_INTERVALS * intervalMs);
-  // Behind a proxy, the next probe may reach another member. On the only path, probes find out whether there is a proxy.
-  if (path.isShared && (overdue.includes(path) || late.some((call) => mayBeStuck(s, path, call))))
-    probeAgain(s, path, TICK_MS);
-  else if (connected.length === 1 && late.length > 0) probeAgain(s, path, intervalMs);
+  // Behind a proxy, other probes may reach other members. On the only path, they find out whether there is a proxy.
+  const isAlone = connected.length === 1;
+  const mayBeShared = path.isShared || (isAlone && path.answers < PINNED_ANSWERS);
+  if (mayBeShared && (overdue.includes(path) || late.some((call) => mayBeStuck(s, path, call))))
+    probeAgain(s, path, TICK_MS, true);
+  else if (isAlone && late.length > 0) probeAgain(s, path, intervalMs, false);
   // etcd drops a request that it has forwarded to the previous leader, and reports that only after 7 s.
   if (nowMs >= table.electedAtMs + 2 * TICK_MS) {
     const older = late.filter((call) => call.isUnary && call.seenAtMs! < table.electedAtMs);
@@ -288,13 +292,14 @@ function replaceSilentConnections(s: Step, paths: Path[], waiting: readonly Watc
 
 // ---- probes -----------------------------------------------------------------------------------------------------
 
-const unansweredProbes = ({ probes, lastAnswer }: Path): number =>
-  probes.filter(({ sentAtMs }) => sentAtMs > lastAnswer.sentAtMs).length;
+/** The times at which probes were sent since the newest one that was answered. Count. */
+const unansweredRounds = ({ probes, lastAnswer }: Path): number =>
+  new Set(probes.map(({ sentAtMs }) => sentAtMs).filter((ms) => ms > lastAnswer.sentAtMs)).size;
 
 /** A later probe has overtaken an earlier one, so the proxy still sends calls to a member that does not answer. */
 const hasHungMember = (path: Path): boolean =>
   path.isShared &&
-  path.probes.length > unansweredProbes(path) &&
+  path.probes.some(({ sentAtMs }) => sentAtMs < path.lastAnswer.sentAtMs) &&
   path.movedWrites < MOVED_WRITES_MAX;
 
 const leniencyMsOf = ({ nowMs }: Step, { leniency }: Path): number =>
@@ -314,14 +319,17 @@ function sendProbe({ nowMs, actions }: Step, path: Path): void {
 }
 
 function maybeProbe(s: Step, path: Path, afterMs: number): void {
-  const isIdle = path.isConnected && unansweredProbes(path) === 0;
+  const isIdle = path.isConnected && unansweredRounds(path) === 0;
   if (isIdle && s.nowMs - path.probedAtMs >= afterMs) sendProbe(s, path);
 }
 
-/** Probes although earlier probes are unanswered. Each of them after the first doubles the pause. */
-function probeAgain(s: Step, path: Path, afterMs: number): void {
-  const pauseMs = afterMs * 2 ** Math.max(0, unansweredProbes(path) - 1);
-  if (s.nowMs - path.probedAtMs >= pauseMs - TICK_MS / 2) sendProbe(s, path);
+/** Probes although earlier rounds are unanswered. Each of them after the first doubles the pause. */
+function probeAgain(s: Step, path: Path, afterMs: number, isBurst: boolean): void {
+  const pauseMs = afterMs * 2 ** Math.max(0, unansweredRounds(path) - 1);
+  if (s.nowMs - path.probedAtMs < pauseMs - TICK_MS / 2) return;
+  // The size of a burst is random, or a proxy that takes turns could send every repetition of a call to the same member.
+  for (let count = isBurst ? 2 + nextBelow(s.table.prng, 3) : 1; count > 0; count -= 1)
+    sendProbe(s, path);
 }
 
 function onProbed(s: Step, path: Path, probe: Probe, result: ProbeResult): void {
@@ -338,7 +346,7 @@ function onProbed(s: Step, path: Path, probe: Probe, result: ProbeResult): void 
   const others = table.paths.filter((other) => other !== path);
   const rivalsMs = others.map((each) => (each.isResponsive ? each.roundTripMs : null) ?? NEVER);
   const isNewRound = probe.sentAtMs >= path.lastAnswer.atMs;
-  path.lastAnswer = { sentAtMs: Math.max(probe.sentAtMs, path.lastAnswer.sentAtMs), atMs: nowMs };
+  if (probe.sentAtMs > path.lastAnswer.sentAtMs) path.lastAnswer = { ...probe, atMs: nowMs };
   path.roundTripMs = roundTripMs;
   path.inquiry = null;
   if (roundTripMs <= 2 * (TICK_MS + Math.min(...rivalsMs))) path.state = { kind: "ready" };
@@ -395,8 +403,6 @@ function overtakeCalls(s: Step, path: Path, probe: Probe): void {
   for (const call of calls) if (call.seenAtMs! < probe.sentAtMs) call.lostRounds += 1;
   const stuck = calls.filter(({ lostRounds }) => lostRounds >= rounds);
   if (stuck.length === 0) return;
-  // A proxy that takes turns could otherwise send every repetition to the same member.
-  for (let more = nextBelow(s.table.prng, ROUNDS); more > 0; more -= 1) sendProbe(s, path);
   if (stuck.some(({ options }) => options.isWrite)) path.movedWrites += 1;
   move(s, path, stuck, "moved", "has not responded, while other members behind it have");
   if (isProven || !stuck.some((call) => call.isUnary && call.seenAtMs! > path.leniency.sinceMs))
@@ -421,6 +427,7 @@ function onServed({ nowMs }: Step, path: Path): void {
 }
 
 function identify({ table }: Step, path: Path, memberId: bigint): void {
+  path.answers += 1;
   if (memberId === 0n || memberId === path.memberId) return;
   path.isShared ||= path.memberId !== 0n;
   table.hasBalancers ||= table.paths.some((other) => other.memberId === memberId);
@@ -585,7 +592,7 @@ function adopt(s: Step, path: Path, attempt: Attempt): void {
   path.attempts = [];
   path.connectedAtMs = s.nowMs;
   s.actions.push({ kind: "adopt", path, attempt });
-  if (unansweredProbes(path) > 0) {
+  if (unansweredRounds(path) > 0) {
     doubt(path);
     path.failure ??= { message: "no response" };
   }
@@ -609,7 +616,7 @@ function leaveConnection(s: Step, path: Path, wasDead: boolean): void {
 }
 
 function forgetMember(path: Path): void {
-  [path.memberId, path.probes, path.inquiry] = [0n, [], null];
+  [path.memberId, path.answers, path.probes, path.inquiry] = [0n, 0, [], null];
 }
 
 function onDialFailed(s: Step, path: Path, attempt: Attempt, failure: Failure): void {
