@@ -8,7 +8,7 @@ import type { ClientContext } from "../context.ts";
 import { type ConclaveError, hasCode } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { type DeleteResult, op } from "../kv/op.ts";
-import { BACKGROUND_DELAY, isKind, isUncertain, retry } from "../retry.ts";
+import { BACKGROUND_DELAY, FOREGROUND_DELAY, isKind, isUncertain, retry } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 import { OutageGate } from "../transport/outage-gate.ts";
@@ -137,11 +137,9 @@ export class PendingReleases {
       onReleaseFailed(session, error, nowMs - failingSinceMs);
       return true;
     };
-    return retry(
-      this.#runtime,
-      { signal: session.signal, retryIf, delay: BACKGROUND_DELAY },
-      remove,
-    );
+    // The caller of `release` waits for the first attempts, and a proxy can send several in a row to a hung member.
+    const delay = { ...BACKGROUND_DELAY, minMs: FOREGROUND_DELAY.minMs };
+    return retry(this.#runtime, { signal: session.signal, retryIf, delay }, remove);
   }
 
   #register(watching: AbortController): void {
