@@ -3,7 +3,6 @@
  * certainly await it.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { systemClock } from "@conclave/base";
 import type { ClientContext } from "../context.ts";
 import type { Hold } from "../ownership/hold.ts";
 import type { Body } from "./options.ts";
@@ -12,8 +11,6 @@ import type { Body } from "./options.ts";
 const INSPECT_AFTER_MS = 300;
 /** The most stack frames that are inspected. */
 const FRAMES_MAX = 200;
-/** Before Node 24, async context slows down every `await`, and so does turning it on. It stays on this long without a body, ms. */
-const CONTEXT_LINGER_MS = 50;
 /** Wrappers are reused, because creating a function with a new name is slow. At most this many are kept. */
 const IDLE_WRAPPERS_MAX = 1_024;
 
@@ -62,9 +59,10 @@ function newWrapper(name: string): Wrapper {
 
 const isIdle = (): boolean => idleWrappers.length === wrappers.size;
 
+/** Before Node 24, async context slows down every `await`. Turning it on is slow too, so it stays on for the pending microtasks. */
 function disableSoon(): void {
   isLingering = true;
-  systemClock().setTimer(CONTEXT_LINGER_MS, () => {
+  process.nextTick(() => {
     isLingering = false;
     if (isIdle()) enclosing.disable();
   });
