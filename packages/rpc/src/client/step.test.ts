@@ -226,7 +226,7 @@ describe("behind an HTTP/2 proxy", () => {
       script.call("a", "repeatable");
       return Number(/(\d+) move/.exec(script.run(5_000))?.[1]) % 5_000;
     });
-    expect(movedAtMs).toEqual([601, 1_351, 2_251]);
+    expect(movedAtMs).toEqual([601, 1_051, 1_951]);
   });
 
   test("a call moves at the first answer while an earlier probe hangs", () => {

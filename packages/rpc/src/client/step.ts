@@ -239,7 +239,10 @@ function inspect(s: Step, path: Path, connected: Path[], overdue: Path[]): numbe
   // Behind a proxy, other probes may reach other members. On the only path, they find out whether there is a proxy.
   const isAlone = connected.length === 1;
   const mayBeShared = path.isShared || (isAlone && path.answers < PINNED_ANSWERS);
-  if (mayBeShared && (overdue.includes(path) || late.some((call) => mayBeStuck(s, path, call))))
+  // A call that gets more time still has its first rounds, which may prove a hung member.
+  const needsRound = (call: WatchedCall): boolean =>
+    mayBeStuck(s, path, call) || (isMovable(call) && call.lostRounds < ROUNDS - 1);
+  if (mayBeShared && (overdue.includes(path) || late.some(needsRound)))
     probeAgain(s, path, TICK_MS, true);
   else if (isAlone && late.length > 0) probeAgain(s, path, intervalMs, false);
   // etcd drops a request that it has forwarded to the previous leader, and reports that only after 7 s.
@@ -398,10 +401,10 @@ function overtakePath(s: Step, path: Path, probe: Probe): void {
 /** A member behind a shared path has answered `probe`. Calls may only be slow, so each move without proof makes the next ones wait longer. */
 function overtakeCalls(s: Step, path: Path, probe: Probe): void {
   const isProven = hasHungMember(path);
-  const calls = path.link.calls.filter((call) => mayBeStuck(s, path, call));
+  const calls = path.link.calls.filter((call) => isMovable(call) && call.seenAtMs !== null);
   const rounds = (isProven ? 1 : ROUNDS) + uploadRounds(calls);
   for (const call of calls) if (call.seenAtMs! < probe.sentAtMs) call.lostRounds += 1;
-  const stuck = calls.filter(({ lostRounds }) => lostRounds >= rounds);
+  const stuck = calls.filter((call) => call.lostRounds >= rounds && mayBeStuck(s, path, call));
   if (stuck.length === 0) return;
   if (stuck.some(({ options }) => options.isWrite)) path.movedWrites += 1;
   move(s, path, stuck, "moved", "has not responded, while other members behind it have");
