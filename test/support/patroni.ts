@@ -9,7 +9,6 @@ import { postgresql } from "./tools.ts";
 
 /** The shortest times that Patroni allows, in seconds. `ttl` must be at least `loop_wait` plus twice `retry_timeout`. */
 const TIMES = { ttl: 10, loop_wait: 1, retry_timeout: 4 } as const;
-export const LEADER_TTL_MS = TIMES.ttl * 1_000;
 
 const PASSWORD = "secret";
 

@@ -36,7 +36,7 @@ export interface Operation {
 /** Longer than any run, so that lease expiry does not clean anything up. */
 const LONG = { ttl: "5m" } as const;
 export const CALL_TIMEOUT_MS = 500;
-export const LOCK_TIMEOUT_MS = 2 * CALL_TIMEOUT_MS;
+const LOCK_TIMEOUT_MS = 2 * CALL_TIMEOUT_MS;
 /** Conditions that are checked after the network is restored may be delayed by a busy disk. */
 const SETTLED_MS = 30_000;
 

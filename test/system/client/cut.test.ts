@@ -10,21 +10,13 @@ import {
 } from "../../support/cutting-proxy.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
-import {
-  CALL_TIMEOUT_MS,
-  type Ending,
-  LOCK_TIMEOUT_MS,
-  type Operation,
-  operations,
-} from "./cut-operations.ts";
+import { CALL_TIMEOUT_MS, type Ending, type Operation, operations } from "./cut-operations.ts";
 
 /**
- * The network is cut throughout an exchange, in each direction, in three ways. Afterwards every error must be truthful, nothing may
- * be left behind, and no operation may have exceeded its timeout. `CONCLAVE_SCALE=100` cuts at every byte.
+ * The network is cut throughout an exchange, in each direction, in three ways. Afterwards every error must be truthful, and nothing may
+ * be left behind. The simulation checks that operations end in time: client/deadlines.test.ts. `CONCLAVE_SCALE=100` cuts at every byte.
  */
 
-/** An allowance for a busy test machine. */
-const SLACK_MS = 3_000;
 /** The disk may stall for this long, even while nothing is cut. */
 const STALL_MS = 60_000;
 const SWEEP_TIMEOUT_MS = 900_000;
@@ -60,15 +52,12 @@ describeEachServer(
       const { exchange, check } = await eventually(() => operation.prepare(scene), STALL_MS);
       for (const each of networks) each.count();
       if (cut !== null) armFirstUsed(networks, cut);
-      const startedMs = performance.now();
       const ending = await endingOf(exchange());
-      const tookMs = performance.now() - startedMs;
       const passed = (direction: Direction) =>
         networks.reduce((sum, each) => sum + each.passed[direction], 0);
       const size = { up: passed("up"), down: passed("down") };
       for (const each of networks) each.disarm();
       if (cut?.kind === "black-hole") for (const each of networks) each.resetAll();
-      expect(tookMs, "ms").toBeLessThan(LOCK_TIMEOUT_MS + SLACK_MS);
       await check(ending);
       return size;
     }

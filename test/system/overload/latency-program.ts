@@ -11,6 +11,7 @@ import {
   LeaseGrantRequest,
   LeaseGrantResponse,
   LeaseKeepAliveRequest,
+  LeaseKeepAliveResponse,
   PutRequest,
 } from "@conclave/wire";
 
@@ -65,7 +66,10 @@ async function keepAlive(): Promise<void> {
     Lease.LeaseKeepAlive.path,
     {},
     {
-      onMessage: () => onAnswer(),
+      onMessage: (message) => {
+        if (LeaseKeepAliveResponse.decode(message).TTL <= 0) measured.refusals["lease expired"] = 1;
+        onAnswer();
+      },
       onEnd: ({ message }) => {
         measured.refusals[`keep-alives ended: ${message}`] = 1;
         onAnswer();
