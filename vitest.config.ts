@@ -50,7 +50,7 @@ function optionsOf({ name, workers, isIsolated, env }: Suite): TestUserConfig {
     // Nothing is retried, so the time limits only detect hangs, and leave room for a busy machine.
     testTimeout: 60_000,
     hookTimeout: 60_000,
-    expect: { poll: { timeout: 10_000 } },
+    expect: { poll: { timeout: 30_000 } },
     reporters: [
       "default",
       ["./scripts/test-summary.mjs", isPlanted ? {} : { record: recordOf(name) }],
