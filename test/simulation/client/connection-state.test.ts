@@ -121,3 +121,34 @@ describe.each([1, 3])(
     );
   },
 );
+
+test("a member that returns without a majority does not end the outage", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    const [worker, idle] = [sim.client(), sim.client()];
+    void worker.election("billing").lead((term) => term.until());
+    await Promise.all([idle.kv.get("key"), sim.sleep("2s")]);
+    const states = [worker, idle].map(statesOf);
+    for (const at of MEMBERS) sim.kill(at);
+    await sim.sleep("12s");
+    const first = sim.restart(0); // resolves once there is a leader
+    await sim.sleep("25s");
+    expect(states).toEqual(Array(2).fill(["connected", "disconnected"]));
+    expect(warningsOf(sim)).toHaveLength(2);
+    await Promise.all([first, sim.restart(1)]);
+    await sim.sleep("8s");
+    expect(states).toEqual(Array(2).fill(["connected", "disconnected", "connected"]));
+  }));
+
+test.each([
+  { outage: "9s", warnings: 0 },
+  { outage: "14s", warnings: 1 },
+] as const)("packets that are dropped for $outage cause $warnings warnings", (row) =>
+  simulate({ seed: 1 }, async (sim) => {
+    const client = sim.client();
+    void client.election("billing").lead((term) => term.until());
+    await sim.sleep("2s");
+    sim.partition(client, "all");
+    await sim.sleep(row.outage);
+    expect(warningsOf(sim)).toHaveLength(row.warnings);
+  }),
+);

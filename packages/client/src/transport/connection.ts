@@ -37,6 +37,8 @@ export class Connection {
   #cause: ConclaveError | null = null;
   /** The grace and the warning of the current outage. Empty if there is none. */
   #timers: Timer[] = [];
+  /** A custom transport does not notice the end of an outage by itself, so its warning waits for another failure. */
+  #isWarningDue = false;
 
   /** @internal */
   constructor(transport: Transport, runtime: Runtime, ttlMs: number) {
@@ -86,13 +88,19 @@ export class Connection {
 
   /** @internal */
   onChange(state: ConnectionState): void {
+    if (state === "disconnected" && this.#isWarningDue) this.#warn();
+    this.#isWarningDue = false;
     if (this.state === "closed" || (state === "disconnected" && this.#timers.length > 0)) return;
     for (const timer of this.#timers.splice(0)) timer.cancel();
     if (state === "disconnected") {
       this.#currentCause();
+      const { silentMs } = this.#transport;
       this.#timers = [
         this.#clock.setTimer(GRACE_MS, () => this.#set(state)),
-        this.#clock.setTimer(this.#ttlMs, this.#warn),
+        this.#clock.setTimer(Math.max(GRACE_MS, this.#ttlMs - (silentMs ?? 0)), () => {
+          if (silentMs === undefined) this.#isWarningDue = true;
+          else this.#warn();
+        }),
       ];
     }
     if (state !== "disconnected" || this.state !== "connected") this.#set(state);

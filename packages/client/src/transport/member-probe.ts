@@ -35,13 +35,13 @@ function resultOf(status: CallStatus, response: Uint8Array | null): ProbeResult 
     return { isHealthy: true, intervalMs, answer };
   }
   const error = errorOfStatus(status, "read", PROBE.path);
-  const message =
-    error.code === "TIMEOUT" ? `no response within ${OPTIONS.timeoutMs} ms` : status.message;
+  const waitedMs = error.code === "TIMEOUT" ? OPTIONS.timeoutMs : 0;
+  const message = waitedMs > 0 ? `no response within ${waitedMs} ms` : status.message;
   return {
     // A member that refuses the credentials or the method is responding.
     isHealthy: isKind(error, "denied", "invalid"),
     intervalMs: Number.POSITIVE_INFINITY,
-    ...(status.cause === undefined && { failure: { message } }),
+    ...(status.cause === undefined && { failure: { message, waitedMs } }),
   };
 }
 

@@ -104,3 +104,11 @@ test("a request rejected by a learner is retried, because voting members serve i
 test("a permanent rejection is not retried", () => {
   expect(mayRetry(errorOf(EtcdErrors.permissionDenied, "read"), "read")).toBe(false);
 });
+
+test("a denial that etcd's gRPC proxy sends without its code is PERMISSION_DENIED", () => {
+  const status = statusOf(Status.UNKNOWN, "etcdserver: permission denied");
+  expect(errorOfStatus(status, "once", "/etcdserverpb.KV/Put")).toMatchObject({
+    code: "PERMISSION_DENIED",
+    outcome: "not-applied",
+  });
+});

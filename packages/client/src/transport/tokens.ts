@@ -4,7 +4,7 @@ import type { CallStatus } from "@conclave/rpc";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { ConclaveError, type ErrorCode } from "../errors.ts";
 import type { Duration } from "../limits.ts";
-import { Backoff } from "../retry.ts";
+import { Backoff, isCertificateFailure } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import { refreshAfterMs } from "./token-life.ts";
 
@@ -192,5 +192,6 @@ export function statusOfFailedSignIn(error: unknown, refused: CallStatus): CallS
     code: code ?? Status.UNAVAILABLE,
     message: error instanceof Error ? error.message : String(error),
     mayHaveReachedServer: false,
+    ...(isCertificateFailure(error) && { cause: "certificate" }),
   };
 }

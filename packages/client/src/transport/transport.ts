@@ -8,6 +8,7 @@ import type {
   TlsClientOptions as TlsOptions,
 } from "@conclave/rpc";
 import {
+  Auth,
   KV,
   Lease,
   type MethodDescriptor,
@@ -223,6 +224,11 @@ export class Transport {
     return this.explained(new ConclaveError("UNAVAILABLE", "not-applied", message), "", {});
   }
 
+  /** How long all endpoints had been silent when their failure was noticed; undefined for a custom transport. ms */
+  get silentMs(): number | undefined {
+    return this.#caller.members?.failure().waitedMs;
+  }
+
   /** Calls `listener` with each change. It must not make calls. */
   followReachability(listener: (reachability: Reachability) => void): void {
     const { members } = this.#caller;
@@ -379,6 +385,7 @@ export class Transport {
       if (sent.endpoint) options.avoidEndpoint = sent.endpoint;
       if (isRouted) options.destination = isForLeader ? "leader" : "near";
       if (effect !== "read") options.isWrite = true;
+      if (method.path === Auth.Authenticate.path) options.isSignIn = true;
       if (needsLeader) options.metadata = REQUIRE_LEADER;
       if (limits.metadata) options.metadata = { ...options.metadata, ...limits.metadata };
       if (method.path === Lease.LeaseGrant.path) this.#nameProcess(options);
@@ -430,7 +437,7 @@ export class Transport {
   #onFailed(error: ConclaveError, status: CallStatus): void {
     const { endpoint, message, cause, mayHaveReachedServer } = status;
     const { members } = this.#caller;
-    const isUnavailable = error.code === "UNAVAILABLE" && cause === undefined;
+    const isUnavailable = error.code === "UNAVAILABLE" && (cause === undefined || !members);
     if (error.code === "NO_LEADER")
       members?.report(endpoint, { kind: "leaderless", failure: { message } });
     else if (isUnavailable) members?.report(endpoint, { kind: "unavailable" });

@@ -104,6 +104,15 @@ test("an interrupted idle watch resumes at the revision that the server last con
   await late.return();
 });
 
+test("a heartbeat names an empty range beside a watched key, which the user may read", () => {
+  const rig = new WatchRig();
+  rig.watch();
+  rig.answerCreate(10);
+  rig.caller.lastStream.options.failover?.heartbeat?.();
+  const ranges = rig.created().map(({ key, rangeEnd }) => [...key, ...rangeEnd]);
+  expect(ranges).toEqual([[97, 1, 97, 1]]);
+});
+
 test("a user who may not call Status gets progress requests", async () => {
   const rig = new WatchRig();
   rig.watch();

@@ -107,10 +107,12 @@ export class WatchStream {
 
   /** Every version refuses a watch of an empty range, and keeps no state for it. A progress request is not always answered. */
   #heartbeat(): void {
-    if (this.#creating.length > 0) return;
+    const [watched] = this.#byId.values();
+    if (watched === undefined || this.#creating.length > 0) return;
     this.#lastId += 1;
     this.#creating.push(this.#lastId);
-    const key = Uint8Array.of(1);
+    // A key outside the user's permissions would add a denial to the audit log each time.
+    const key = Buffer.concat([watched.spec.key, Uint8Array.of(1)]);
     this.#stream.send({ createRequest: { key, rangeEnd: key, watchId: this.#lastId } });
   }
 

@@ -137,6 +137,8 @@ export class MemberTable {
   readonly backoff: BackoffOptions;
   paths: readonly Path[] = [];
   reachability: Reachability = "idle";
+  /** A call has supplied probes. Channels between members have none. */
+  canProbe = false;
   /** Two paths have led to one member, so the endpoints are load balancers. Never reset. */
   hasBalancers = false;
 
@@ -197,5 +199,6 @@ export function failureOf(paths: readonly Path[]): Failure {
   return {
     message: failed.map(({ endpoint, failure }) => `${endpoint}: ${failure!.message}`).join("; "),
     isCertificate: failed.some(({ failure }) => failure!.isCertificate === true),
+    waitedMs: Math.min(...paths.map(({ failure }) => failure?.waitedMs ?? 0)),
   };
 }

@@ -31,10 +31,15 @@ class Script {
   }
 
   /** Starts a call that gets no response. A subscription awaits none. */
-  call(endpoint: string, kind: "repeatable" | "patient" | "subscription"): void {
+  call(
+    endpoint: string,
+    kind: "repeatable" | "patient" | "subscription",
+    more: CallOptions = {},
+  ): void {
     const isUnary = kind !== "subscription";
     const subscribed = { kind: "repeatable", isSubscribed: () => true, heartbeat() {} } as const;
-    const options: CallOptions = { failover: { probe() {}, ...(isUnary ? { kind } : subscribed) } };
+    const failover = { probe() {}, ...(isUnary ? { kind } : subscribed) };
+    const options: CallOptions = { failover, ...more };
     const unseen = { seenAtMs: null, lostRounds: 0, checkedAtMs: null };
     const call = { options, isUnary, isAwaited: isUnary, isReceiving: false, requestBytes: 0 };
     const { calls } = this.table.find(endpoint)!.link;
@@ -189,6 +194,23 @@ describe("behind a TCP balancer", () => {
     expect(script.states).toBe("ready ready: connected");
   });
 
+  test("a probe that times out behind a large message is no failure", () => {
+    const script = new Script({ a: [0] });
+    script.call("a", "repeatable");
+    script.run(5_300);
+    const { link, probes } = script.table.find("a")!;
+    Object.assign(link.calls[0]!, { isReceiving: true });
+    const result = { isHealthy: false, intervalMs: 0, failure: { message: "no response" } };
+    script.report("a", { kind: "probed", probe: probes[0]!, result });
+    expect([script.run(10), script.states]).toEqual(["", "ready: connected"]);
+  });
+
+  test("a slow sign-in causes no probe", () => {
+    const script = new Script({ a: [1] });
+    script.call("a", "repeatable", { isSignIn: true });
+    expect(script.run(3_000)).not.toMatch(/probe/);
+  });
+
   test("a lost connection is dialled at once, and then with a backoff", () => {
     const script = new Script({ a: [1] });
     script.acceptsDials = false;
@@ -227,6 +249,15 @@ describe("behind an HTTP/2 proxy", () => {
       return Number(/(\d+) move/.exec(script.run(5_000))?.[1]) % 5_000;
     });
     expect(movedAtMs).toEqual([601, 1_051, 1_951]);
+  });
+
+  test("a call that has been repeated moves only with proof of a hung member", () => {
+    const script = new Script({ a: [1, 2, 3] });
+    script.answered("a", 1, 2);
+    script.call("a", "repeatable", { avoidEndpoint: "a" });
+    expect(script.run(4_000)).not.toMatch(/move/);
+    script.members.a = [0, 1, 2];
+    expect(script.run(1_000)).toMatch(/move/);
   });
 
   test("a call moves at the first answer while an earlier probe hangs", () => {

@@ -110,11 +110,15 @@ export function step(table: MemberTable, event: Event, nowMs: number): Action[] 
   else if (event.kind === "tick") onTick(s, event.waiting);
   else if ("call" in event) onCall(s, event);
   else if (table.paths.includes(event.path)) onPathEvent(s, event.path, event);
-  if (table.paths.some((path) => path.isConnected && path.failure === null))
-    table.reachability = "connected";
+  const serves = (path: Path) => path.isConnected && !path.failure && !isUnproven(table, path);
+  if (table.paths.some(serves)) table.reachability = "connected";
   else if (table.paths.every((path) => path.failure !== null)) table.reachability = "disconnected";
   return s.actions;
 }
+
+/** A new connection does not end an outage: its member may have no leader, and a proxy may have no member. */
+const isUnproven = (table: MemberTable, path: Path): boolean =>
+  table.reachability === "disconnected" && table.canProbe && path.answeredAtMs < path.connectedAtMs;
 
 function onPathEvent(s: Step, path: Path, event: PathEvent): void {
   if ("attempt" in event && !path.attempts.includes(event.attempt)) return;
@@ -135,6 +139,7 @@ function onPathEvent(s: Step, path: Path, event: PathEvent): void {
 function onCall(s: Step, { kind, call }: CallEvent): void {
   const { table } = s;
   const { failover, endpoint, avoidEndpoint, isUrgent, isProbe } = call.options;
+  table.canProbe ||= failover !== undefined;
   if (failover !== undefined) tickWithin(s, tickMsOf(table, call));
   if (kind === "called" && isUrgent && !table.isBusy) {
     const avoided = table.find(avoidEndpoint);
@@ -235,9 +240,12 @@ function inspect(s: Step, path: Path, connected: Path[], overdue: Path[]): numbe
   }
   // A witness whose last probe failed is not asked again before the interval has passed.
   if (overdue.length > 0) maybeProbe(s, path, path.roundTripMs === null ? intervalMs : 0);
-  if (path.state.kind === "doubted") maybeProbe(s, path, RECOVERY_INTERVALS * intervalMs);
+  // A returning fleet's own calls prove its connections, so they get an interval for that.
+  const needsProof = isUnproven(table, path) && nowMs >= path.connectedAtMs + intervalMs;
+  if (path.state.kind === "doubted" || needsProof)
+    maybeProbe(s, path, RECOVERY_INTERVALS * intervalMs);
   // Behind a proxy, other probes may reach other members. On the only path, they find out whether there is a proxy.
-  const isAlone = connected.length === 1;
+  const isAlone = connected.length === 1 && late.some(({ options }) => !options.isSignIn);
   const mayBeShared = path.isShared || (isAlone && path.answers < PINNED_ANSWERS);
   // A call that gets more time still has its first rounds, which may prove a hung member.
   const needsRound = (call: WatchedCall): boolean =>
@@ -259,7 +267,9 @@ function inspect(s: Step, path: Path, connected: Path[], overdue: Path[]): numbe
     path.inquiry === null ? NEVER : Math.max(TICK_MS, path.inquiry.compareFromMs - nowMs),
     isRoutine && path.inquiry === null ? untilMs(intervalMs) : NEVER,
     // Without calls, only a probe notices the end of an outage.
-    connected.some(({ failure }) => !failure) ? NEVER : untilMs(RECOVERY_INTERVALS * intervalMs),
+    connected.some((each) => !each.failure && !isUnproven(table, each))
+      ? NEVER
+      : untilMs(RECOVERY_INTERVALS * intervalMs),
   );
 }
 
@@ -342,7 +352,8 @@ function onProbed(s: Step, path: Path, probe: Probe, result: ProbeResult): void 
   if (!result.isHealthy) {
     path.roundTripMs = null;
     if (!path.link.calls.some(isWatched)) path.inquiry = null;
-    if (result.failure && path.answeredAtMs <= probe.sentAtMs) onFailure(s, path, result.failure);
+    const isAlive = path.answeredAtMs > probe.sentAtMs || isReceivingSince(path, probe.sentAtMs);
+    if (result.failure && !isAlive) onFailure(s, path, result.failure);
     return;
   }
   const roundTripMs = nowMs - probe.sentAtMs;
@@ -380,14 +391,17 @@ function pace(table: MemberTable, askedMs: number, roundTripMs: number): void {
   table.intervalMs = Math.min(max, Math.max(min, table.fleetMs, ownMs));
 }
 
+/** A probe's response may be queued behind a large message that is still arriving. */
+const isReceivingSince = ({ link }: Path, sinceMs: number): boolean =>
+  (link.connection?.heardAtMs ?? 0) > sinceMs && link.calls.some(({ isReceiving }) => isReceiving);
+
 /** Another path has answered `probe`. */
 function overtakePath(s: Step, path: Path, probe: Probe): void {
   const { inquiry, link } = path;
   if (inquiry === null || probe.sentAtMs <= inquiry.roundBeganMs) return;
-  // The probe's response may be queued behind a large message that is still arriving.
-  const isHeard = (link.connection?.heardAtMs ?? 0) > inquiry.roundBeganMs;
+  const isReceiving = isReceivingSince(path, inquiry.roundBeganMs);
   inquiry.roundBeganMs = probe.sentAtMs;
-  if (isHeard && link.calls.some(({ isReceiving }) => isReceiving)) return;
+  if (isReceiving) return;
   inquiry.lostRounds += 1;
   if (inquiry.lostRounds < ROUNDS) return;
   path.state = { kind: "doubted", isUnresponsive: true };
@@ -404,7 +418,10 @@ function overtakeCalls(s: Step, path: Path, probe: Probe): void {
   const calls = path.link.calls.filter((call) => isMovable(call) && call.seenAtMs !== null);
   const rounds = (isProven ? 1 : ROUNDS) + uploadRounds(calls);
   for (const call of calls) if (call.seenAtMs! < probe.sentAtMs) call.lostRounds += 1;
-  const stuck = calls.filter((call) => call.lostRounds >= rounds && mayBeStuck(s, path, call));
+  // Without proof, a call moves only once: a slow one would otherwise be restarted until it times out.
+  const mayMove = (call: WatchedCall): boolean =>
+    mayBeStuck(s, path, call) && (isProven || !call.isUnary || !call.options.avoidEndpoint);
+  const stuck = calls.filter((call) => call.lostRounds >= rounds && mayMove(call));
   if (stuck.length === 0) return;
   if (stuck.some(({ options }) => options.isWrite)) path.movedWrites += 1;
   move(s, path, stuck, "moved", "has not responded, while other members behind it have");
@@ -603,8 +620,8 @@ function adopt(s: Step, path: Path, attempt: Attempt): void {
   else [path.state, path.failure, path.replacement] = [{ kind: "ready" }, null, null];
   if (path.state.kind === "doubted") sendProbe(s, path);
   // Calls can now be compared with this path, also those that remain on its earlier connections.
-  if (s.table.paths.some(({ link }) => link.calls.some(isWatched)))
-    tickWithin(s, s.table.intervalMs);
+  const hasCalls = s.table.paths.some(({ link }) => link.calls.some(isWatched));
+  if (hasCalls || isUnproven(s.table, path)) tickWithin(s, s.table.intervalMs);
 }
 
 /** If the connection responds, only the movable calls that await a response stay on it. */

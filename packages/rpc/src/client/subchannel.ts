@@ -1,4 +1,5 @@
 import type { Timer } from "@conclave/base";
+import type { Failure } from "../grpc/call.ts";
 import type { ConnectionContext } from "../http2/connection.ts";
 import type { ConnectionLimits } from "../http2/limits.ts";
 import type { ByteLink } from "../http2/link.ts";
@@ -56,10 +57,9 @@ export class Subchannel implements Link {
 
   dial(attempt: Attempt): void {
     const { clock, connectTimeoutMs, dial } = this.#context;
-    const onFailed = (message: string, _isRefused?: boolean, isCertificate = false): void =>
-      this.#report({ kind: "dialFailed", attempt, failure: { message, isCertificate } });
+    const fail = (failure: Failure): void => this.#report({ kind: "dialFailed", attempt, failure });
     const timer = clock.setTimer(connectTimeoutMs, () =>
-      onFailed(`not connected within ${connectTimeoutMs} ms`),
+      fail({ message: `not connected within ${connectTimeoutMs} ms`, waitedMs: connectTimeoutMs }),
     );
     const stopDialling = dial(this.#target, {
       onReached: () => this.#report({ kind: "reached", attempt }),
@@ -67,7 +67,7 @@ export class Subchannel implements Link {
         timer.cancel();
         this.#onLink(attempt, link);
       },
-      onFailed,
+      onFailed: (message, _isRefused, isCertificate = false) => fail({ message, isCertificate }),
     });
     this.#attempts.set(attempt, () => {
       timer.cancel();

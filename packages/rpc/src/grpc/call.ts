@@ -152,6 +152,8 @@ export interface CallOptions {
   readonly destination?: "leader" | "near" | "any";
   /** @internal The call waits for the members' disks, which probes do not. */
   readonly isWrite?: boolean;
+  /** @internal Checking a password is slow, and a member logs each probe that has no token yet as a refusal. */
+  readonly isSignIn?: boolean;
   /** Lets the channel end the call when its endpoint stops responding while another one responds. Default: it never does. */
   readonly failover?: Failover;
   /** The call only examines its endpoint, so it is no reason to reconnect sooner, or to sign in again. Default false. */
@@ -197,6 +199,8 @@ export interface Survey extends Answer {
 export interface Failure {
   readonly message: string;
   readonly isCertificate?: boolean;
+  /** For a timeout: how long the endpoint had already been silent. ms */
+  readonly waitedMs?: number;
 }
 
 /** What a response says about its endpoint. The channel does not decode messages, so its caller reports this. */

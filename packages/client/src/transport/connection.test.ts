@@ -1,0 +1,43 @@
+import { Status, seededPrng, VirtualClock } from "@conclave/base";
+import { Auth, KV } from "@conclave/wire";
+import { expect, test, vi } from "vitest";
+import { isCertificateFailure } from "../retry.ts";
+import { ScriptedCaller, untilCalled } from "../testing/scripted-caller.ts";
+import { withAuth } from "./auth-caller.ts";
+import { Connection } from "./connection.ts";
+import { Transport } from "./transport.ts";
+
+const DEFAULTS = { timeoutMs: 5_000, retry: { retriesMax: 0, delayMinMs: 0, delayMaxMs: 0 } };
+
+function rig() {
+  const [caller, clock, onOutage] = [new ScriptedCaller(), new VirtualClock(), vi.fn()];
+  return { caller, clock, onOutage, runtime: { clock, prng: seededPrng(1), onOutage } };
+}
+
+test("with a custom transport, only a call that fails after the TTL causes the warning", async () => {
+  const { caller, clock, onOutage, runtime } = rig();
+  const transport = new Transport(caller, runtime, DEFAULTS);
+  const connection = new Connection(transport, runtime, 10_000);
+  const warningsAfterFailure = async (): Promise<number> => {
+    const reading = transport.call(KV.Range, {}, "read");
+    caller.takeUnary().fail(Status.UNAVAILABLE, "refused", false);
+    await expect(reading).rejects.toThrow("refused");
+    clock.advance(60_000);
+    return onOutage.mock.calls.length;
+  };
+  for (const count of [0, 1, 1]) expect(await warningsAfterFailure()).toBe(count);
+  expect(connection.state).toBe("disconnected");
+});
+
+test("a certificate that is rejected during authentication is not taken for an outage", async () => {
+  const { caller, runtime } = rig();
+  const auth = { username: "alice", password: "secret" };
+  const signedIn = withAuth(caller, auth, runtime, DEFAULTS, {}).caller;
+  const reading = new Transport(signedIn, runtime, DEFAULTS).call(KV.Range, {}, "read");
+  await untilCalled(caller);
+  const call = caller.takeUnary();
+  expect(call.path).toBe(Auth.Authenticate.path);
+  call.fail(Status.UNAVAILABLE, "https://a:1: self-signed certificate", false, "certificate");
+  expect(await reading.catch(isCertificateFailure)).toBe(true);
+  signedIn.close();
+});
