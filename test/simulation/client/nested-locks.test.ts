@@ -76,6 +76,18 @@ describe("a wait that may never end", () => {
     expect(seen).toEqual([expect.stringContaining('"x", whose holder is waiting for "y"')]);
   });
 
+  test("is not assumed behind a holder of several names that shares the enclosing lock", async () => {
+    const seen = await warnings(async (sim) => {
+      const { locks } = sim.client();
+      const reader = await sim.client().locks.acquire(["x", "y"], { mode: "shared" });
+      const outer = locks.request("y", { mode: "shared" }, () => locks.request("x", nothing));
+      await sim.sleep("11s");
+      await reader.release();
+      await outer;
+    });
+    expect(seen).toEqual([]);
+  });
+
   test("is not refused, because the body may not await it", () =>
     warnings(async (sim) => {
       const { locks } = sim.client();

@@ -108,11 +108,14 @@ export class PossibleDeadlocks {
       for (const { key, kv } of await this.#holdersOf(name, fronts)) {
         const hold = held.find(({ keys }) => keys.includes(key));
         if (hold !== undefined && this.#waits.has(wait)) return this.#warn(hold, path);
-        // An entry for several names may be first in this queue while it waits in another.
         const { mayWaitFor, names } = entryFacts(kv) ?? {};
-        for (const next of [mayWaitFor, names].flat()) {
-          const isNew = typeof next === "string" && !paths.has(next) && paths.size < NAMES_MAX;
-          if (isNew) paths.set(next, [...path, next]);
+        const announced = [mayWaitFor].flat();
+        for (const next of [...announced, names].flat()) {
+          if (typeof next !== "string" || paths.has(next) || paths.size >= NAMES_MAX) continue;
+          // An entry for several names may hold this one while it waits for another.
+          const holders = announced.includes(next) ? [] : await this.#holdersOf(next, fronts);
+          if (holders.every((each) => each.kv.createRevision !== kv.createRevision))
+            paths.set(next, [...path, next]);
         }
       }
     }
