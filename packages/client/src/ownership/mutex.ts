@@ -12,7 +12,9 @@
  * 5. Every request is safe to repeat. The keys contain a nonce, a creation requires that they are absent, and a deletion that they have
  *    their create revision. A late creation can only add an entry that nobody holds, which `cleanup.ts` deletes.
  *
- * A view comes from the creation, from a linearizable read, or from a {@link Shortcut}, which must prove the same.
+ * A view comes from the creation, from a linearizable read, or from a {@link Shortcut}, which must prove the same, with one exception:
+ * an entry that this client has released counts as gone if none of its guarded writes can still be applied (`shortcuts.ts`).
+ * A resumed term keeps its earlier grant. A timed lock needs no grant if the server creates its key in an empty queue.
  */
 import { assert, bytesOf } from "@conclave/base";
 import type { Claim } from "@conclave/wire";
