@@ -42,7 +42,7 @@ export async function readPreferred(
   signal: AbortSignal,
 ): Promise<{ readonly candidates: readonly KeyValue[]; readonly revision: number }> {
   const { items, revision } = await retry(runtime, { signal }, () =>
-    kv.getAll(rangeAbove(name, priority), { keysOnly: true, signal }),
+    kv.getAll(rangeAbove(name, priority), { signal }),
   );
   const rankOf = ({ keyText }: KeyValue): number =>
     keyText.lastIndexOf("/") === name.length ? priorityOfKey(keyText) : 0;

@@ -95,8 +95,10 @@ export class EntryRequests {
     const queues = names.map((_, at) => {
       if (claim.kind === "permits") return bothEnds(rangeAt(0), rangeAt(1));
       const range = rangeAt(at);
-      // Only the value tells whether another kind of leased key is an entry.
-      return claim.kind === "exclusive" && range.items.some(isUnclear) ? null : queueOf(range);
+      // Any other key has to be read in full: etcd 3.7 omits the lease together with the value.
+      return claim.kind !== "exclusive" || range.items.every(isContenderKey)
+        ? queueOf(range)
+        : null;
     });
     const view = queues.every((queue) => queue !== null) ? { revision, queues } : null;
     return { createRevision: revision, view, others: [] };
@@ -154,8 +156,6 @@ function readsOf(queue: KeyRange, claim: Claim): readonly RequestOpInit[] {
     read(queue, decidingCount(claim), SortOrder.DESCEND, false),
   ];
 }
-
-const isUnclear = (pair: KeyValue): boolean => pair.leaseId !== 0n && !isContenderKey(pair);
 
 function queueOf({ items, more }: RangeResult): QueueView {
   return { ahead: placesIn(items), isWhole: !more };
