@@ -18,6 +18,12 @@ function real<Owner, Name extends keyof Owner & string>(owner: Owner, name: Name
 
 const timers = builtin("node:timers");
 
+if (builtin("node:util").TextEncoder === undefined) {
+  throw new Error(
+    'TextEncoder is not defined: use the test environment "node" instead of jsdom, or upgrade to Node.js 20.16 or 22.3',
+  );
+}
+
 export const setTimeout = real(timers, "setTimeout");
 export const clearTimeout = real(timers, "clearTimeout");
 export const setInterval = real(timers, "setInterval");

@@ -9,6 +9,9 @@ export interface Timer {
  */
 export interface Clock {
   nowMs(): number;
-  /** Calls `callback` once, after at least `delayMs`. A negative delay is treated as 0. */
-  setTimer(delayMs: number, callback: () => void): Timer;
+  /**
+   * Calls `callback` once, after at least `delayMs`. A negative delay is treated as 0.
+   * @param isSkippable a user's test may end the delay early by advancing fake timers. Not for renewals, probes and other timers of a protocol.
+   */
+  setTimer(delayMs: number, callback: () => void, isSkippable?: boolean): Timer;
 }

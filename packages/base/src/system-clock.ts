@@ -4,28 +4,61 @@ import type { Clock, Timer } from "./clock.ts";
 /** setTimeout overflows above 2^31 - 1 ms and fires immediately, so longer delays are split into several timeouts. */
 const LAP_MS_MAX = 2 ** 31 - 1;
 
+const setTimeoutAtLoad = globalThis.setTimeout;
+
+/**
+ * The published bundles call the real `setTimeout`, so that fake timers cannot stop the SDK. A test that advances its fake timers still expects
+ * sleeps and timeouts to end, so their timers are set there too.
+ * @returns a function that cancels it; null without fake timers
+ */
+function maybeSetFakeTimer(delayMs: number, callback: () => void): (() => void) | null {
+  const { setTimeout: set, clearTimeout: clear } = globalThis;
+  if (set === setTimeout || (set === setTimeoutAtLoad && !("clock" in set))) return null;
+  let isPending = true;
+  const handle = set(() => {
+    if (!isPending) return;
+    isPending = false;
+    callback();
+  }, delayMs);
+  return () => {
+    if (isPending && globalThis.setTimeout === set) clear(handle);
+    isPending = false;
+  };
+}
+
 class SystemTimer implements Timer {
   #handle: NodeJS.Timeout | null = null;
+  #cancelFake: (() => void) | null = null;
   readonly #keepsProcessAlive: boolean;
+  readonly #isSkippable: boolean;
 
-  constructor(delayMs: number, callback: () => void, keepsProcessAlive: boolean) {
+  constructor(
+    delayMs: number,
+    callback: () => void,
+    keepsProcessAlive: boolean,
+    isSkippable: boolean,
+  ) {
+    this.#isSkippable = isSkippable;
     this.#keepsProcessAlive = keepsProcessAlive;
     this.#start(Math.max(0, delayMs), callback);
   }
 
   #start(remainingMs: number, callback: () => void): void {
     const lapMs = Math.min(remainingMs, LAP_MS_MAX);
-    this.#handle = setTimeout(() => {
-      this.#handle = null;
+    const onLap = (): void => {
+      this.cancel();
       if (remainingMs > lapMs) this.#start(remainingMs - lapMs, callback);
       else callback();
-    }, lapMs);
+    };
+    this.#handle = setTimeout(onLap, lapMs);
     if (!this.#keepsProcessAlive) this.#handle.unref();
+    if (this.#isSkippable) this.#cancelFake = maybeSetFakeTimer(lapMs, onLap);
   }
 
   cancel(): void {
     if (this.#handle !== null) clearTimeout(this.#handle);
     this.#handle = null;
+    this.#cancelFake?.();
   }
 }
 
@@ -34,6 +67,7 @@ export function systemClock(options: { readonly keepsProcessAlive?: boolean } = 
   const keepsProcessAlive = options.keepsProcessAlive ?? false;
   return {
     nowMs: () => performance.now(),
-    setTimer: (delayMs, callback) => new SystemTimer(delayMs, callback, keepsProcessAlive),
+    setTimer: (delayMs, callback, isSkippable = false) =>
+      new SystemTimer(delayMs, callback, keepsProcessAlive, isSkippable),
   };
 }

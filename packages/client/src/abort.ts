@@ -113,9 +113,8 @@ export class OperationLimit extends JointSignal {
     const { signal, timeoutMs } = limits;
     if (timeoutMs !== undefined) {
       const message = `${what} took longer than ${timeoutMs} ms`;
-      const timer = clock.setTimer(timeoutMs, () =>
-        this.end(new ConclaveError("TIMEOUT", "not-applied", message)),
-      );
+      const expire = () => this.end(new ConclaveError("TIMEOUT", "not-applied", message));
+      const timer = clock.setTimer(timeoutMs, expire, true);
       this.stopWith(() => timer.cancel());
     }
     if (signal !== undefined) {
@@ -148,10 +147,11 @@ export function pause(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
       reject(signal.reason);
       return;
     }
-    const timer = clock.setTimer(delayMs, () => {
+    const end = (): void => {
       stop();
       resolve();
-    });
+    };
+    const timer = clock.setTimer(delayMs, end, true);
     const stop = onAbort(signal, () => {
       timer.cancel();
       reject(signal?.reason);

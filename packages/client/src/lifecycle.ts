@@ -116,7 +116,7 @@ export async function waitAtMost(
   work: Promise<unknown>,
 ): Promise<void> {
   const expired = deferred<void>();
-  const timer = clock.setTimer(limitMs, () => expired.resolve());
+  const timer = clock.setTimer(limitMs, () => expired.resolve(), true);
   await Promise.race([work, expired.promise]);
   timer.cancel();
 }

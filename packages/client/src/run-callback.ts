@@ -32,7 +32,7 @@ export async function runCallback<Result>(
   let timer: Timer | undefined;
   // Before the call: listening reads the signal, which would time out a callback that has just finished computing.
   const stopListening = onAbort(signal, () => {
-    timer = clock.setTimer(graceMs, () => overrun.resolve({ kind: "overran", ended }));
+    timer = clock.setTimer(graceMs, () => overrun.resolve({ kind: "overran", ended }), true);
   });
   const ended = endOf(callback, signal);
   // Deadlock detection follows the async stack trace, which passes through Promise.race.
@@ -66,7 +66,7 @@ export function startTimeout(
   let deadlineMs = clock.nowMs() + timeoutMs;
   const expire = (): void => source.abort(() => new ConclaveError("TIMEOUT", "unknown", message()));
   const source = new OwnershipSignal(() => clock.nowMs() >= deadlineMs && expire());
-  const timer = clock.setTimer(timeoutMs, expire);
+  const timer = clock.setTimer(timeoutMs, expire, true);
   const cancel = (): void => {
     deadlineMs = Number.POSITIVE_INFINITY;
     timer.cancel();

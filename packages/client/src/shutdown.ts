@@ -1,12 +1,11 @@
 import { constants } from "node:os";
-import { deferred } from "@conclave/base";
+import { deferred, systemClock } from "@conclave/base";
 import { checkOptions, must, type Rules } from "./arguments.ts";
 import { causesOf, isFromCallback, isInterruption } from "./callback-errors.ts";
 import type { Client } from "./client.ts";
 import { hasCode, LockLostError, SessionLostError } from "./errors.ts";
 import { waitAtMost } from "./lifecycle.ts";
 import { type Duration, durationMs } from "./limits.ts";
-import { systemRuntime } from "./runtime.ts";
 
 /**
  * Options of {@link closeOnSignals}.
@@ -49,6 +48,8 @@ export interface Shutdown extends Disposable {
 const RULES: Rules<ShutdownOptions> = { signals: 0, grace: 0, onDrained: "function" };
 const SIGNALS_DEFAULT: readonly NodeJS.Signals[] = ["SIGTERM", "SIGINT"];
 const GRACE_DEFAULT: Duration = "5s";
+/** How long a process on which the signal has no default effect may take to end by itself, with its own exit code. */
+const EXIT_DELAY_MS = 1_000;
 
 /** What all calls of {@link closeOnSignals} in a process share, even if they come from different copies of the SDK. */
 interface ProcessShutdowns {
@@ -116,8 +117,10 @@ export function closeOnSignals(
     await closing;
     shutdowns.running -= 1;
     if (shutdowns.running === 0 && shutdowns.failure !== undefined) throwAgain(shutdowns.failure);
-    else if (shutdowns.running === 0 && !programListens) endProcess(name);
     closed.resolve();
+    if (shutdowns.running > 0 || shutdowns.failure !== undefined || programListens) return;
+    if (process.pid !== 1 && process.listenerCount(name) === 0) endProcess(name);
+    else systemClock().setTimer(EXIT_DELAY_MS, () => endProcess(name));
   };
   shutdowns.listeners.add(onSignal).add(endProcess);
   // First in line, because a `once` listener is removed before it is called.
@@ -171,7 +174,7 @@ async function closeTogether(
 ): Promise<void> {
   const drains = clients.map(() => deferred<void>());
   const ready = Promise.all(drains.map(({ promise }) => promise)).then(() =>
-    waitAtMost(systemRuntime().clock, graceMs, callOrWarn(onDrained)),
+    waitAtMost(systemClock({ keepsProcessAlive: true }), graceMs, callOrWarn(onDrained)),
   );
   const closes = clients.map(async (client, index) => {
     const afterDrain = () => {
@@ -231,9 +234,12 @@ function surviveShutdown(error: Error): void {
     const message = `work was still running when the grace period ended: ${overrun.message}`;
     process.emitWarning(message, { code: "CONCLAVE_SHUTDOWN" });
   } else if (!causes.some(isStop)) {
-    const isHandled = process.listenerCount("uncaughtException") > 0;
-    if (isHandled || shutdowns.running === 0 || !causes.some(isFromCallback)) return;
-    shutdowns.failure ??= error;
+    if (shutdowns.running === 0) return;
+    // A cancellation that names another cause, such as a timeout, is a failure.
+    if (!isInterruption(causes.findLast((each) => each instanceof Error))) {
+      if (process.listenerCount("uncaughtException") > 0 || !causes.some(isFromCallback)) return;
+      shutdowns.failure ??= error;
+    }
   }
   process.once("uncaughtException", () => {});
 }
@@ -244,5 +250,5 @@ function isLostToShutdown(error: unknown): error is Error {
 }
 
 function isStop(error: unknown): boolean {
-  return hasCode(error, "CLOSED") || abortReasons.has(error as object) || isInterruption(error);
+  return hasCode(error, "CLOSED") || abortReasons.has(error as object);
 }

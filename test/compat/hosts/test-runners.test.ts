@@ -6,7 +6,7 @@ import { Application, installed, PATIENCE_MS } from "./application.ts";
 
 const [jest, vitest] = [await installed("jest"), await installed("vitest")];
 
-/** A user's tests. `load` imports a module, and `fake` installs fake timers: before the module is loaded, or after. */
+/** A user's tests. `load` imports a module, and `fake` installs fake timers: before the module is loaded, or after. `advance` advances them. */
 const userTests = ({ fakesFirst }: { readonly fakesFirst: boolean }) => `
   async function loaded(name) {
     if (${fakesFirst}) fake();
@@ -27,6 +27,12 @@ const userTests = ({ fakesFirst }: { readonly fakesFirst: boolean }) => `
     await lock.kv.put("state", "paid", { signal: new AbortController().signal });
     expect([lock.signal.aborted, await lock.release()]).toEqual([false, "released"]);
     expect([...(await client.watch("bytes", { from: revision }).next()).value.value]).toEqual([1, 2]);
+    const sleeping = client.sleep("10m");
+    await client.locks.request("order", async (held) => {
+      await advance(600_000);
+      await sleeping;
+      await held.kv.put("state", "shipped");
+    });
     await client.close();
   }
   test("the SDK", () => useLocks("127.0.0.1:2379", { session: { keepalive: "worker" } }));
@@ -59,13 +65,15 @@ for (const { tool, command, prelude, passed } of [
       "--transform={}",
       TIMEOUT,
     ],
-    prelude: "const load = require, fake = () => jest.useFakeTimers();",
+    prelude:
+      "const load = require, fake = () => jest.useFakeTimers(), advance = jest.advanceTimersByTimeAsync;",
     passed: /Tests: +6 passed, 6 total/,
   },
   {
     tool: vitest,
     command: [join(vitest.path, "vitest.mjs"), "run", "--globals", "--maxWorkers=1", TIMEOUT],
-    prelude: "const load = (name) => import(name), fake = () => vi.useFakeTimers();",
+    prelude:
+      "const load = (name) => import(name), fake = () => vi.useFakeTimers(), advance = vi.advanceTimersByTimeAsync;",
     passed: /Tests +6 passed \(6\)/,
   },
 ]) {

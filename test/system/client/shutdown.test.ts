@@ -149,6 +149,9 @@ describeEachServer(
       ["failing leader", failed],
       ["failing leader of another client", failed],
       ["failing leader whose caller exits", { code: 3 }],
+      ["failing leader under a lock", { ...quiet, stdout: "cleaned up\n" }],
+      ["timeout of a lock callback", { code: 1, stderr: expect.stringContaining("TimeoutError") }],
+      ["listener of signal-exit", { code: 0, stderr: "" }],
       [
         "framework's listener",
         { code: 143, stdout: "quick work\nslow work\nframework: SIGTERM\n" },

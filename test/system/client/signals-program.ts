@@ -4,12 +4,20 @@
  */
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
+import { deferred } from "@conclave/base";
 import { connect } from "@conclave/client";
 import { closeOnSignals, runUntilShutdown } from "@conclave/client/shutdown";
 
 const [address = "", namespace = "", scenario = ""] = process.argv.slice(2);
 const client = await connect(address, { namespace, session: { ttl: "1m" } });
 const shutdown = closeOnSignals(client, { grace: "1m" });
+const acquired = deferred<void>();
+const exitingLeader =
+  scenario === "failing leader whose caller exits" &&
+  client
+    .election("relay")
+    .lead((term) => acquired.promise.then(() => failWhenStopped(term)))
+    .catch(() => process.exit(3));
 const lock = await client.locks.acquire("job");
 lock.signal.addEventListener("abort", async () => {
   await sleep(100);
@@ -108,10 +116,30 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     await other.election("relay").lead(failWhenStopped);
   },
   async "failing leader whose caller exits"() {
-    await client
-      .election("relay")
-      .lead(failWhenStopped)
-      .catch(() => process.exit(3));
+    acquired.resolve();
+    await exitingLeader;
+  },
+  async "failing leader under a lock"() {
+    await client.locks.request("outer", async ({ kv }) => {
+      const leading = client.election("relay").lead(failWhenStopped);
+      await leading.catch(() => kv.put("outer-state", "failed"));
+      console.log("cleaned up");
+    });
+  },
+  async "timeout of a lock callback"() {
+    await client.locks.request("call", async ({ signal }) => {
+      terminate();
+      await aborted(signal);
+      await sleep(60_000, null, { signal: AbortSignal.timeout(1) });
+    });
+  },
+  async "listener of signal-exit"() {
+    Reflect.set(globalThis, Symbol.for("signal-exit emitter"), { count: 1 });
+    process.on("SIGTERM", () => process.listenerCount("SIGTERM") === 1 && process.exit(143));
+    terminate();
+    await shutdown.closed;
+    await new Promise(setImmediate);
+    await new Promise(setImmediate);
   },
   async "framework's listener"() {
     process.once("SIGTERM", async (name) => {

@@ -95,6 +95,7 @@ export async function lead(
   const { signal } = options;
   using stop = new JointSignal(context.lifecycle.signal, ...(signal ? [signal] : []));
   const warnings = new ErrorReporter(`leading ${JSON.stringify(name)}`, "CONCLAVE_LEAD");
+  const mayBeNested = context.lifecycle.hasHolds;
   let hasStarted = false;
   /** The body's error, and what follows it; null unless the last step failed in the body. */
   let afterBody: AfterError | null = null;
@@ -139,7 +140,8 @@ export async function lead(
       await giveUp();
     }
   }).catch(async (error: unknown) => {
-    await context.lifecycle.graceOver; // The rejection may end the process, while other holders are still finishing.
+    // The rejection may end the process while other holders are finishing. But an earlier holder may be awaiting this call.
+    if (!mayBeNested) await context.lifecycle.graceOver;
     throw error;
   });
 }
