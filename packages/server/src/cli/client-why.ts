@@ -13,7 +13,7 @@ export async function explainName(client: Client, name: string): Promise<readonl
   const [{ held, pending }, candidates, { items }] = await Promise.all([
     client.locks.query(below),
     client.election(name).candidates(),
-    client.kv.getAll({ prefix: below }, { keysOnly: true }),
+    client.kv.getAll({ prefix: below }),
   ]);
   const texts = new Map(candidates.map(({ key, text }) => [key, text]));
   const lines = held.length === 0 ? [`nobody holds "${name}"`] : [];
