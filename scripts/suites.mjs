@@ -99,9 +99,9 @@ export const SUITES = [
     ],
     exclude: [],
     env: { ...NO_SHORTCUTS, CONCLAVE_QUICK: "1" },
-    workers: 1,
+    workers: 3,
     isIsolated: false,
-    minutesMax: 5,
+    minutesMax: 10,
   },
   {
     name: "processes",

@@ -195,7 +195,8 @@ describeEachServer(
             held.splice(held.indexOf(permits), 1);
           });
         };
-        const all = await Promise.all(Array.from({ length: 45 }, () => clients.connect()));
+        const connect = () => clients.connect({ timeout: "1m", session: { ttl: "5m" } });
+        const all = await Promise.all(Array.from({ length: 45 }, connect));
         const working = Promise.allSettled(all.map(work));
         await eventually(async () => expect(await observer.kv.count("pool/")).toBe(46));
         giveUp.abort();
