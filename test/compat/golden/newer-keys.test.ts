@@ -3,7 +3,7 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Client } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { listingOf } from "@conclave/wire";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 
 const QUEUE = "conclave.queue/mails/";
 /** 2025-12-31T00:00:00Z, a day before the simulation begins. */
@@ -180,3 +180,23 @@ test("the token of a timed lock refers to its key, unless that has not been writ
       code: "LOCK_LOST",
     });
   }));
+
+test("the mayWaitFor of a holder leads the search for a deadlock", async () => {
+  const emit = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => emit.mockRestore());
+  await withClient(async ({ kv, leases, locks }, sim) => {
+    await leases.grant("1h", { leaseId: 0xa1n });
+    await kv.put("b/a1-0123456789abcdef", '{"mayWaitFor":["a"]}', { leaseId: 0xa1n });
+    const nested = locks.request("a", () => locks.request("b", { timeout: "10s" }, () => {}));
+    await Promise.all([
+      expect(nested).rejects.toMatchObject({ code: "TIMEOUT" }),
+      sim.sleep("11s"),
+    ]);
+  });
+  expect(emit).toHaveBeenCalledWith(
+    expect.stringContaining('"b", whose holder is waiting for "a"'),
+    {
+      code: "CONCLAVE_DEADLOCK",
+    },
+  );
+});
