@@ -31,6 +31,7 @@ describe("a delay", () => {
       expect(bothWaysMs).toBeLessThan(450);
       expect(await timeOf(sim, () => quick.kv.get("k"))).toBeLessThan(50);
       sim.delay(slow, 0);
+      await sim.sleep("200ms"); // The response to a probe of the late member is still on its way.
       expect(await timeOf(sim, () => slow.kv.get("k"))).toBeLessThan(50);
     }));
 
