@@ -26,8 +26,12 @@ export function isInterruption(error: unknown): boolean {
     code === "ERR_CANCELED" || // axios
     isCanceled === true || // execa
     message === "Request was aborted." || // openai
-    code === "STALE_FENCE"
+    isStaleFence(error)
   );
+}
+
+export function isStaleFence(error: unknown): boolean {
+  return Object(error).code === "STALE_FENCE";
 }
 
 /** Whether `error` reports only that `signal` has aborted. */

@@ -1,5 +1,6 @@
 import { inspect } from "node:util";
 import type { Timer } from "@conclave/base";
+import { causesOf, isStaleFence } from "../callback-errors.ts";
 import { ConclaveError } from "../errors.ts";
 import { Backoff, isOutage } from "../retry.ts";
 import { type CallbackEnd, runCallback } from "../run-callback.ts";
@@ -182,7 +183,7 @@ export class ShardRunner implements AsyncDisposable {
     this.#lost.delete(id);
     if (end.kind === "overran") return void this.#onOverrun(shard, end.ended);
     if (wasStopped) {
-      if (end.kind === "threw") this.#options.report(end.error, id);
+      this.#reportAfterStop(end, id);
       this.#forgetAfter(id, FORGET_AFTER_MS);
     } else if (end.kind === "returned") {
       this.#returnedSinceMs = sinceMs;
@@ -191,6 +192,13 @@ export class ShardRunner implements AsyncDisposable {
     } else this.#onFailed(id, end.error, clock.nowMs() - sinceMs);
     shard.end("released");
     if (wasStopped) this.onReady(id);
+  }
+
+  /** A refused write is not a failure, but programs count on `onError` to learn that a fence took effect. */
+  #reportAfterStop(end: CallbackEnd<unknown>, id: string): void {
+    if (end.kind === "returned") return;
+    if (end.kind === "threw" || causesOf(end.error).some(isStaleFence))
+      this.#options.report(end.error, id);
   }
 
   #onFailed(id: string, error: unknown, ranMs: number): void {
@@ -231,7 +239,7 @@ export class ShardRunner implements AsyncDisposable {
     this.#markFailing(id, error, 0);
     this.#options.report(error, id);
     const end = await ended;
-    if (end.kind === "threw") this.#options.report(end.error, id);
+    this.#reportAfterStop(end, id);
     this.#overrun.delete(id);
     this.#forget(id);
     this.onReady(id);
