@@ -37,7 +37,8 @@ describeEachServer(
     const startPayer = (ttlMs: number) => {
       const [endpoint = ""] = server.deployment.endpoints;
       const args = [program.file, endpoint, clients.namespace, service, `${ORDERS}`, `${ttlMs}`];
-      return new RunningCommand(process.execPath, args);
+      // The restarts of the server can outlast the short TTL.
+      return new RunningCommand(process.execPath, ["--disable-warning=CONCLAVE_OUTAGE", ...args]);
     };
 
     /** Stops and replaces one worker after another during payments, and waits until all orders are paid. */
