@@ -1,5 +1,5 @@
 /** Locks that a client keeps at the server between uses. */
-import { type Client, type Lock, op, type RequestOptions } from "@conclave/client";
+import { type Client, ConclaveError, type Lock, op, type RequestOptions } from "@conclave/client";
 import { monotonicFences, mutualExclusion, type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
 import { RETAINED_MAX } from "../../../packages/client/src/locks/retain.ts";
@@ -281,8 +281,8 @@ test.each(seeds)(
           const options = { timeout: "5s", retain: below(10) === 0 ? 0 : 500 } as const;
           await client.locks
             .request("a", options, (lock) => increment(client, lock))
-            .catch(({ code }) => {
-              expect(code).toBeDefined();
+            .catch((error: unknown) => {
+              expect(error).toBeInstanceOf(ConclaveError);
             });
           await sim.sleep(below(pauseMs), client);
         }

@@ -54,7 +54,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     const client = await server.connect({ auth, ...options });
     const { revision } = await client.kv.put("k", "v");
     const watch = client.watch("k", { from: revision });
-    expect((await watch.next()).value?.key).toBeDefined();
+    expect((await watch.next()).value?.revision).toBe(revision);
     await client.locks.request("job", (lock) => lock.kv.put("state", "done"));
     const term = await client.election("boss").campaign();
     await term.resign();
@@ -66,7 +66,9 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     await using writer = create();
     const { revision } = await writer.kv.put("first", "v");
     await using watcher = create();
-    expect((await watcher.watch("first", { from: revision }).next()).value?.key).toBeDefined();
+    expect((await watcher.watch("first", { from: revision }).next()).value?.revision).toBe(
+      revision,
+    );
     await using holder = create({ session: { ...SHORTEST_SESSION, keepalive: "worker" } });
     await holder.locks.request("first/lock", () => renewals(holder, 1));
     await using stranger = create({ auth: { ...auth, password: "wrong" } });
