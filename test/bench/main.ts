@@ -55,7 +55,7 @@ const progress = (line: string) => console.error(line);
 for (const { section, rows, isWhole } of selectRows(positionals, sections)) {
   const report = await section.run({ rows, effort, remark: values.remark, progress });
   console.log(report.details);
-  if (isWhole && !values.quick) write(section, report);
+  if (isWhole && !values.quick && !section.isOmitted) write(section, report);
 }
 
 function write({ name }: Section, { page, drawings }: SectionReport): void {

@@ -36,5 +36,7 @@ export interface Section {
   readonly name: string;
   readonly title: string;
   readonly rows: readonly { readonly name: string; readonly title: string }[];
+  /** Whether the results are only printed, and not written to the page. */
+  readonly isOmitted?: boolean;
   run(order: Order): Promise<SectionReport>;
 }

@@ -19,7 +19,7 @@ export async function loadRun(
   return async () => {
     const measured = await measureLoad(servers, workload, settings);
     const { operations, seconds, serverCpuMicros, cpuMicros } = measured;
-    // The page shows ratios, so the titles have no units. Latency is in ms, and CPU time in µs.
+    // Latency is in ms, and CPU time in µs.
     return {
       "per second": operations / seconds,
       "p99 latency": quantileMs(measured, 0.99),

@@ -27,11 +27,8 @@ interface PairSectionOptions {
   readonly needs?: Tool;
   /** Whether each row runs once, for a length of its own. */
   readonly isFixed?: boolean;
-  /**
-   * The figures for which the page shows only the ratio, because another section has the absolute figures of the same workloads.
-   * Default: the page shows all figures, and no ratios.
-   */
-  readonly ratios?: readonly string[];
+  /** Whether the results are only printed, and not written to the page. */
+  readonly isOmitted?: boolean;
   /** All rows must report the same figures. */
   readonly rows: readonly PairRow[];
 }
@@ -45,7 +42,7 @@ interface RowRounds {
 
 /** A section that alternates between two contestants. */
 export function pairSection(options: PairSectionOptions): Section {
-  const { name, title, notes, contestants, needs, isFixed = false, ratios, rows } = options;
+  const { name, title, notes, contestants, needs, isFixed = false, rows } = options;
   const heading = [`## ${title}\n`, `${notes.join("\n")}\n`];
   const measured = async (order: Order) => {
     const details: string[] = [];
@@ -63,8 +60,7 @@ export function pairSection(options: PairSectionOptions): Section {
       details.push(tableOf([...contestants, "ratio"], ranges));
     }
     const begin = [...heading, conditions(options, order)];
-    const summary = () => (ratios ? ratiosTable(ratios, results) : figuresTable(results));
-    const page = results.length === 0 ? details : [summary()];
+    const page = results.length === 0 ? details : [figuresTable(results)];
     return {
       page: [...begin, ...page].join("\n"),
       details: [...begin, ...details].join("\n"),
@@ -75,6 +71,7 @@ export function pairSection(options: PairSectionOptions): Section {
     name,
     title,
     rows,
+    isOmitted: options.isOmitted ?? false,
     run: (order) => unlessItCannotRun(heading, name, order, () => measured(order)),
   };
 }
@@ -132,15 +129,6 @@ function figuresTable(results: readonly RowRounds[]): string {
   );
 }
 
-/** One line per row, with the median of the rounds' ratios for each figure. */
-function ratiosTable(figures: readonly string[], results: readonly RowRounds[]): string {
-  const lines = results.map(({ title, rounds }) => [
-    title,
-    ...figures.map((figure) => `${textOf(median(seriesOf(rounds, figure)[2]!))} ×`),
-  ]);
-  return tableOf(figures, lines);
-}
-
 function rangeText(values: readonly number[]): string {
   return `**${textOf(median(values))}** (${textOf(Math.min(...values))}–${textOf(Math.max(...values))})`;
 }
@@ -150,14 +138,12 @@ function tableOf(columns: readonly string[], lines: readonly string[][]): string
 }
 
 function conditions(
-  { contestants, isFixed, ratios }: PairSectionOptions,
+  { contestants, isFixed }: PairSectionOptions,
   { effort, remark }: Order,
 ): string {
   const rounds = ` ${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s.`;
   return [
     `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; Node ${process.versions.node}.${isFixed ? "" : rounds}`,
-    ratios
-      ? `Each figure is ${contestants.join(" ÷ ")}, as the median of the rounds.\n`
-      : `Pairs of figures are ${contestants.join(" : ")}.\n`,
+    `Pairs of figures are ${contestants.join(" : ")}.\n`,
   ].join("\n");
 }

@@ -42,7 +42,7 @@ export const tenfoldSection = pairSection({
     "the workloads of the comparison with etcd, spread over all their keys.",
   ],
   contestants: ["large", "small"],
-  ratios: ["per second", "p99 latency", "server CPU per operation"],
+  isOmitted: true,
   rows: [
     row("put", "Put on 1 member", "put", 1),
     row("put-lone", "Put by one caller", "put", 1, { connections: 1, callers: 1 }),

@@ -52,12 +52,11 @@ export const zookeeperSection = pairSection({
   title: "Comparison with ZooKeeper",
   notes: [
     "One Conclave member, and one server from Debian's ZooKeeper package. Both sync their logs before they respond. The same Go program drives Conclave with `clientv3`",
-    "and ZooKeeper with `go-zookeeper`, each with its own lock recipe. The clients differ in cost, and share the cores with the server.",
-    "A session connects, registers one ephemeral key, and closes.",
+    "and ZooKeeper with `go-zookeeper`, each with its own lock recipe. A session connects, registers one ephemeral key, and closes.",
   ],
   contestants: ["Conclave", "ZooKeeper"],
   needs: zookeeper,
-  ratios: ["per second", "p99 latency", "server CPU per operation", "client CPU per operation"],
+  isOmitted: true,
   rows: [
     row("put", "Writes of 256 bytes, 256 callers", "put", { connections: 16, callers: 256 }),
     row("put-lone", "Writes of 256 bytes, one caller", "put", { connections: 1, callers: 1 }),

@@ -15,10 +15,7 @@ import { member } from "./servers.ts";
 export const plan: Plan = {
   title: "The SDK compared with npm etcd3",
   notes: [
-    [
-      "One client process, one connection and one member. Client CPU time per operation is in parentheses. Conclave and etcd sync every write",
-      "to disk before they respond.",
-    ].join("\n"),
+    "One client process, one connection and one member. Client CPU time per operation is in parentheses.",
     "An npm etcd3 lock is a leased key without a queue or a fence, so waiters poll, here every 10 ms.",
   ],
   rows: [put, get, txn, lockAlone, lockContended, election, watch, job],

@@ -7,10 +7,19 @@ export const backupSection = serverSection({
   notes: [
     [
       "Sixteen callers write continuously to a store of a million keys, first alone, then while `etcdctl snapshot save` writes all of it to the",
-      "server's own disk. `etcdctl` shares the cores with the callers. With `nice -n 19`, it is closer to a backup taken from another machine.",
-      "The puts stay in the history, so the faster server has more records to save.",
+      "server's own disk. `etcdctl` shares the cores with the callers.",
     ].join("\n"),
   ],
   rows: [backup],
-  omitted: ["growth", "cpu", "saveMillionNice", "growthNice", "cpuNice"],
+  omitted: [
+    "saveMillion",
+    "growth",
+    "cpu",
+    "saveNice",
+    "saveMillionNice",
+    "duringNice",
+    "rateNice",
+    "growthNice",
+    "cpuNice",
+  ],
 });

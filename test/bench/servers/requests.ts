@@ -9,10 +9,8 @@ export const requestsSection = serverSection({
   notes: [
     [
       "etcd's own Go client puts the same load on both servers: 16-byte keys, 256-byte values, and connections spread evenly over the members.",
-      "Both servers sync every write to disk before they respond. Pairs of figures are Conclave : etcd. A linked workload has a chart",
-      "of its latencies. The JSON rows use `h2load` as the client.",
+      "Pairs of figures are Conclave : etcd. A linked workload has a chart of its latencies. The JSON rows use `h2load` as the client.",
     ].join("\n"),
-    "The client shares the machine's cores with the servers, which limits the ratios.",
   ],
   rows: [...requestRows, ...h2loadRows, ...httpRows],
   omitted: [

@@ -16,10 +16,13 @@ const FAST_TRIALS = 40;
 /** Time for the successor to enter the queue. Milliseconds. */
 const QUEUE_MS = 100;
 
+const HEADING = "| | median (range), ms | p99, ms | kills |\n| --- | --: | --: | --: |";
+
 const ROWS = [
   {
     name: "takeover",
     title: "Takeover, one server",
+    suffix: "",
     contestants: [
       cluster("conclave", 1, "fast"),
       advisoryLock,
@@ -31,6 +34,7 @@ const ROWS = [
   {
     name: "takeover-3",
     title: "Takeover, three members",
+    suffix: ", three members",
     contestants: [cluster("conclave", 3, "fast"), cluster("etcd", 3, "lease")],
   },
 ];
@@ -72,16 +76,22 @@ export const takeoverSection: Section = {
       "",
       `${dayAndMachine()}${remark && `, ${remark}`}.`,
     ];
-    for (const { title, contestants } of ROWS.filter(({ name }) => rows.includes(name))) {
+    const page = [...lines, "", HEADING];
+    const details = [...lines];
+    for (const { title, suffix, contestants } of ROWS.filter(({ name }) => rows.includes(name))) {
       progress(title);
-      lines.push("", `### ${title}`, "", "| | median (range), ms | p99, ms | kills |");
-      lines.push("| --- | --: | --: | --: |");
-      const measure = (contestant: Contestant) => lineOf(contestant, effort);
+      const measure = (each: Contestant) => lineOf({ ...each, title: each.title + suffix }, effort);
+      const results: string[] = [];
       // A quick run measures nothing, so its contestants can wait for their TTLs together.
-      if (effort.isQuick) lines.push(...(await Promise.all(contestants.map(measure))));
-      else for (const contestant of contestants) lines.push(await measure(contestant));
+      if (effort.isQuick) results.push(...(await Promise.all(contestants.map(measure))));
+      else for (const contestant of contestants) results.push(await measure(contestant));
+      page.push(...results);
+      details.push("", `### ${title}`, "", HEADING, ...results);
     }
-    const page = `${lines.join("\n")}\n`;
-    return { page, details: page, drawings: new Map() };
+    return {
+      page: `${page.join("\n")}\n`,
+      details: `${details.join("\n")}\n`,
+      drawings: new Map(),
+    };
   },
 };
