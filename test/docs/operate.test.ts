@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { conclaveServer, curl, etcdctl, missingOf } from "../support/tools.ts";
-import { matchesPage, proceduresOf, runSteps, type Step, stepsOf } from "./shell-steps.ts";
+import { matchesPage, proceduresOf, runSteps, stepsOf, type UnshownSteps } from "./shell-steps.ts";
 
 /** Generous, for a shared machine. */
 const TIMEOUT_MS = 600_000;
@@ -16,9 +16,18 @@ const ADVERTISE_OLD_URL = `sed -i '/^initial-cluster:/s/:42380/:32380/' m3.yml
 echo 'initial-advertise-peer-urls: http://127.0.0.1:32380' >> m3.yml
 kill $M3; wait $M3
 start 3`;
-const COMPLETIONS: Readonly<Record<string, readonly Step[]>> = {
-  "members.md": [{ page: "the test", typed: ADVERTISE_OLD_URL, shown: null }],
-  "lost-majority.md": [{ page: "the test", typed: ADD_THIRD_MEMBER, shown: null }],
+const LOSE_MAJORITY = `kill -KILL $M2 $M3; wait $M2 $M3 2> /dev/null
+rm -r m2 m3`;
+const FILL_STORE = `for m in 1 2 3; do echo 'quota-backend-bytes: 4194304' >> m$m.yml; done
+kill $M1 $M2 $M3; wait $M1 $M2 $M3
+start 1 2 3
+for n in 1 2 3 4 5 6; do head -c 1000000 /dev/zero | conclave put big/$n > written 2>&1 || break; done
+etcdctl alarm list | sort -u | cut -d' ' -f2`;
+const step = (typed: string, shown: string | null = null) => [{ page: "the test", typed, shown }];
+const UNSHOWN: Readonly<Record<string, UnshownSteps>> = {
+  "members.md": { after: step(ADVERTISE_OLD_URL) },
+  "lost-majority.md": { before: step(LOSE_MAJORITY), after: step(ADD_THIRD_MEMBER) },
+  "full-disk.md": { before: step(FILL_STORE, "alarm:NOSPACE") },
 };
 
 describe.skipIf(missing !== "")(`the commands in the operations pages${missing}`, () => {
@@ -30,7 +39,7 @@ describe.skipIf(missing !== "")(`the commands in the operations pages${missing}`
     "$pages match the behavior of the cluster from install.md",
     async ({ pages }) => {
       for (const page of pages) expect(stepsOf(page)).not.toEqual([]);
-      const procedures = pages.flatMap((page) => proceduresOf(page, ...(COMPLETIONS[page] ?? [])));
+      const procedures = pages.flatMap((page) => proceduresOf(page, UNSHOWN[page]));
       const steps = [...stepsOf("install.md"), ...procedures];
       const outcomes = await runSteps(steps, TIMEOUT_MS);
       const wrong = outcomes.filter((outcome) => !matchesPage(outcome));

@@ -19,15 +19,27 @@ export function stepsOf(page: string): readonly Step[] {
   return sectionsOf(page).flat();
 }
 
-/**
- * The steps of a page, with a rolling restart and the loss of one member after each section that starts or changes members.
- * @param completion steps that the page describes without showing them, which are run after its last section
- */
-export function proceduresOf(page: string, ...completion: readonly Step[]): readonly Step[] {
+/** Steps that a page describes without showing them. */
+export interface UnshownSteps {
+  /** Cause the failure that the first section recovers from. */
+  readonly before?: readonly Step[];
+  /** Complete the last section. */
+  readonly after?: readonly Step[];
+}
+
+/** The steps of a page, with a rolling restart and the loss of one member after each section that starts or changes members. */
+export function proceduresOf(
+  page: string,
+  { before = [], after = [] }: UnshownSteps = {},
+): readonly Step[] {
   const sections = sectionsOf(page).filter((steps) => steps.length > 0);
   const script = fileURLToPath(new URL("rolling-restart.sh", import.meta.url));
   return sections.flatMap((shown, at) => {
-    const steps = at === sections.length - 1 ? [...shown, ...completion] : shown;
+    const steps = [
+      ...(at === 0 ? before : []),
+      ...shown,
+      ...(at === sections.length - 1 ? after : []),
+    ];
     if (!steps.some(({ typed }) => /\b(start|serve|member|certs)\b/.test(typed))) return steps;
     return [...steps, { page: `${page}, procedure ${at + 1}`, typed: `. '${script}'`, shown: "" }];
   });
