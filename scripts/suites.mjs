@@ -33,6 +33,8 @@ const SLOW_STORAGE = [
   "packages/{state-machine,server/src/storage}/**/*.slow.test.ts",
   "test/compat/golden/*.slow.test.ts",
 ];
+/** Those that flip thousands of bits in stored files. They belong with the other tests of malformed input. */
+const BIT_FLIPS = "packages/server/src/storage/**/{*-flips,wal-corruption}.slow.test.ts";
 
 /** Tests that the full suite repeats at their full size. See test/support/full.ts. */
 const FULL_SIMULATION = ["test/simulation/seeds.test.ts", "test/simulation/smoke/seeds.test.ts"];
@@ -48,7 +50,7 @@ const PROCESSES = [...FULL_PROCESSES, ...testsIn(["test/chaos", "test/docs"])];
 /** The expensive tests of those folders. */
 const RELEASE_PROCESSES = [
   "test/docs/{site,operate,production}.test.ts",
-  "test/chaos/five-members.test.ts",
+  "test/chaos/{five-members,trials}.test.ts",
 ];
 
 /** Tests that keep one core or more busy. With more workers, they would starve the members of other tests. */
@@ -84,7 +86,7 @@ export const SUITES = [
     name: "simulation",
     group: "ci",
     include: [...testsIn(["test/simulation"]), ...SLOW_STORAGE],
-    exclude: testsIn(["test/simulation/smoke"]),
+    exclude: [...testsIn(["test/simulation/smoke"]), BIT_FLIPS],
     workers: 2,
     isIsolated: false,
     minutesMax: 15,
@@ -131,7 +133,7 @@ export const SUITES = [
   {
     name: "heavy",
     group: "release",
-    include: [...HEAVY, ...RELEASE_PROCESSES, MOCKING, "examples/**/*.slow.test.ts"],
+    include: [...HEAVY, ...RELEASE_PROCESSES, BIT_FLIPS, MOCKING, "examples/**/*.slow.test.ts"],
     exclude: FULL_PROCESSES,
     workers: 2,
     isIsolated: true,

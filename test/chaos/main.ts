@@ -20,7 +20,9 @@ const { values } = parseArgs({
 
 const { faults, hold, trials, remark } = values;
 const brief = String(values.brief);
-const { status } = spawnSync("node_modules/.bin/vitest", ["run", "test/chaos/chaos.test.ts"], {
+const files = ["test/chaos/chaos.test.ts", "test/chaos/trials.test.ts"];
+// One file at a time, so that the random runs do not disturb the measurements.
+const { status } = spawnSync("node_modules/.bin/vitest", ["run", "--maxWorkers=1", ...files], {
   stdio: "inherit",
   env: {
     ...process.env,

@@ -13,17 +13,22 @@ export interface Measurements {
   readonly disruption: DisruptionReport;
 }
 
-/** All results. Those of tests that did not run are absent. */
-export type Results = { series?: Series } & {
+/** The results so far. Those of tests that did not run are absent. */
+export type Results = {
   -readonly [Name in keyof Measurements]?: Measurements[Name];
 };
 
-export function hasMeasurements(results: Results): results is Results & Measurements {
+export function hasMeasurements(results: Results): results is Measurements {
   const { failover, handOver, disruption } = results;
   return failover !== undefined && handOver !== undefined && disruption !== undefined;
 }
 
-const { faults, holdMsMax, trials, remark } = settings;
+const { faults, holdMsMax, trials, remark, isPrinting } = settings;
+
+/** Prints the progress of `npm run chaos`. */
+export function printed(line: string): void {
+  if (isPrinting) console.log(line);
+}
 
 /** Summarizes the runs in Markdown. */
 export function runsSection({ reports, failed, minutes }: Series): string {

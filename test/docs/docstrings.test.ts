@@ -1,6 +1,13 @@
 import { expect, test } from "vitest";
 import { coverageOf } from "./coverage.ts";
-import { allExamples, compiled, javaScriptOf, typeErrors } from "./examples.ts";
+import {
+  allExamples,
+  compiled,
+  javaScriptOf,
+  POSTGRESQL_GUIDE,
+  programIn,
+  typeErrors,
+} from "./examples.ts";
 import { CALLED_BY_THE_LANGUAGE, NOT_RUN } from "./not-run.ts";
 import {
   documentsRejection,
@@ -27,6 +34,10 @@ test("every function and class has an example", () => {
 test("the examples in guides and docstrings type-check", () => {
   expect(examples.sources.size).toBeGreaterThan(0);
   expect(typeErrors(examples)).toEqual([]);
+}, 120_000);
+
+test("the program of the PostgreSQL guide compiles with the types of pg", () => {
+  expect(typeErrors(compiled([programIn(POSTGRESQL_GUIDE)]))).toEqual([]);
 }, 120_000);
 
 test("examples import the names that installing the package provides", () => {

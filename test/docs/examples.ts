@@ -1,13 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import ts from "typescript";
-import {
-  compilerOptions,
-  type PublicSymbol,
-  publicEntries,
-  publicSymbols,
-  root,
-} from "./public-api.ts";
+import { type PublicSymbol, programWith, publicSymbols, root } from "./public-api.ts";
 
 /** A runnable example from the documentation. */
 export interface Example {
@@ -40,6 +34,19 @@ export function guideExamples(): readonly Example[] {
   );
 }
 
+export const POSTGRESQL_GUIDE = "docs/guides/fence-postgresql.md";
+
+/** The code blocks of a page in one language. */
+export function blocksIn(page: string, language: string): readonly string[] {
+  const pattern = new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, "gs");
+  return [...readFileSync(join(root, page), "utf8").matchAll(pattern)].map(([, text]) => text!);
+}
+
+/** The `typescript` blocks of a page, which form one program that needs more than a client. */
+export function programIn(page: string): Example {
+  return { title: page, subject: page, source: blocksIn(page, "typescript").join("\n") };
+}
+
 function symbolExamples({ name, file, examples }: PublicSymbol): readonly Example[] {
   return examples.flatMap(blocksOf).map((source, index) => ({
     title: `${name}${index === 0 ? "" : ` ${index + 1}`} in ${file}`,
@@ -66,37 +73,17 @@ export interface ExampleProgram {
 }
 
 export function compiled(examples: readonly Example[]): ExampleProgram {
-  const options = { ...compilerOptions(), noEmit: true };
   // The files are placed in this directory, so that their imports resolve.
   const fileOf = (index: number) => join(import.meta.dirname, `example-${index}.ts`);
   const files = new Map([[join(import.meta.dirname, "example-scope.d.ts"), onSources(SCOPE)]]);
   for (const [index, { source }] of examples.entries()) {
     files.set(fileOf(index), `${onSources(source)}\nexport {};\n`);
   }
-  const host = hostWith(files, options);
-  const program = ts.createProgram([...publicEntries(), ...files.keys()], options, host);
+  const program = programWith(files);
   const sources = examples.map(
     (example, index) => [example, program.getSourceFile(fileOf(index))!] as const,
   );
   return { program, sources: new Map(sources) };
-}
-
-/** A compiler host that adds in-memory `files` to those on disk. */
-function hostWith(
-  files: ReadonlyMap<string, string>,
-  options: ts.CompilerOptions,
-): ts.CompilerHost {
-  const host = ts.createCompilerHost(options, true);
-  const { getSourceFile, fileExists, readFile } = host;
-  host.fileExists = (file) => files.has(file) || fileExists(file);
-  host.readFile = (file) => files.get(file) ?? readFile(file);
-  host.getSourceFile = (file, target, ...rest) => {
-    const text = files.get(file);
-    return text === undefined
-      ? getSourceFile(file, target, ...rest)
-      : ts.createSourceFile(file, text, target, true);
-  };
-  return host;
 }
 
 /** The compiler's errors, each prefixed with the example's title. */

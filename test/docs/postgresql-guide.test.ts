@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, connect, type Fence } from "@conclave/client";
@@ -8,14 +7,10 @@ import pg from "pg";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { type PostgresProcess, startPostgres } from "../support/postgres-process.ts";
 import { missingOf, postgresql } from "../support/tools.ts";
-import { compiled, javaScriptOf, typeErrors } from "./examples.ts";
+import { blocksIn, javaScriptOf, POSTGRESQL_GUIDE, programIn } from "./examples.ts";
 
-const PAGE = "docs/guides/fence-postgresql.md";
-const page = readFileSync(new URL(`../../${PAGE}`, import.meta.url), "utf8");
-const blocks = (language: string) =>
-  [...page.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, "gs"))].map(([, text]) => text!);
-const program = { title: PAGE, subject: PAGE, source: blocks("typescript").join("\n") };
-const [ordersTable, otherTables, resetFences] = blocks("sql");
+const program = programIn(POSTGRESQL_GUIDE);
+const [ordersTable, otherTables, resetFences] = blocksIn(POSTGRESQL_GUIDE, "sql");
 
 interface Guide {
   readonly pool: pg.Pool;
@@ -27,14 +22,10 @@ interface Guide {
   ): Promise<void>;
 }
 
-test("the guide's program compiles with the types of pg", () => {
-  expect(typeErrors(compiled([program]))).toEqual([]);
-}, 120_000);
-
 test("the guide shows the statement that sqlFence builds", () => {
   const fenced = sqlFence({ dialect: "postgres", table: "orders" }, 7);
   const { text } = fenced.update({ set: { cents: 1 }, where: { id: 42 } });
-  expect(blocks("text")).toEqual([`${text}\n`]);
+  expect(blocksIn(POSTGRESQL_GUIDE, "text")).toEqual([`${text}\n`]);
 });
 
 const missing = missingOf([postgresql]);

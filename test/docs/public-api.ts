@@ -50,7 +50,26 @@ export const publicEntries = (): readonly string[] => PUBLIC_PACKAGES.flatMap(en
 
 /** All public symbols of our packages, without duplicates. */
 export function publicSymbols(): readonly PublicSymbol[] {
-  return publicSymbolsIn(ts.createProgram(publicEntries(), compilerOptions()));
+  return publicSymbolsIn(programWith(new Map()));
+}
+
+/** Programs share the files that they have parsed, which takes most of their time. */
+const parsed = new Map<string, ts.SourceFile | undefined>();
+
+/** A program with the entry points of our packages and the in-memory `files`. */
+export function programWith(files: ReadonlyMap<string, string>): ts.Program {
+  const options = { ...compilerOptions(), noEmit: true };
+  const host = ts.createCompilerHost(options, true);
+  const { getSourceFile, fileExists, readFile } = host;
+  host.fileExists = (file) => files.has(file) || fileExists(file);
+  host.readFile = (file) => files.get(file) ?? readFile(file);
+  host.getSourceFile = (file, target) => {
+    const text = files.get(file);
+    if (text !== undefined) return ts.createSourceFile(file, text, target, true);
+    if (!parsed.has(file)) parsed.set(file, getSourceFile(file, target));
+    return parsed.get(file);
+  };
+  return ts.createProgram([...publicEntries(), ...files.keys()], options, host);
 }
 
 /** Like {@link publicSymbols}, for an existing program that includes the entry points. */

@@ -2,7 +2,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** Parts of the paths of files that take long for their size. They start first, in this order, so that no suite ends with one busy worker. */
 const FIRST = `
-  chaos/chaos. deploy/procedures. bench/bench. /rolling. /cut. /same-answers. /patroni. monitoring/alerts. /everything. /durability.
+  chaos/chaos. chaos/trials. deploy/procedures. bench/bench. /rolling. /cut. /same-answers. /patroni. monitoring/alerts. /everything. /durability.
   /log-repeats. client/auth. /full-disk. /mixed-clients. members/members. /payments. /kubernetes. /snapshot. service-discovery/commands.
   /lost-majority. /directories. fast-failover/ /shards-processes. system/console/ /users/ /election-faults.outage. dns-bootstrap/ /guide.
   published/install. published/package. /overload.test docs/site. /deploy.slow. docs/examples. fuzz/fuzz. /operate. /manifests.
