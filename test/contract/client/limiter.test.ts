@@ -98,7 +98,7 @@ describeEachServer(
       const options = { rate: 2, per: "20s", exact: true } as const;
       const startedMs = performance.now();
       await (await clients.connect()).limiter("api", options).take("ada", { count: 2 });
-      await new Promise((resolve) => setTimeout(resolve, 2_500)); // The server's clock cannot be moved.
+      await new Promise((resolve) => setTimeout(resolve, 5_000)); // The server's clock cannot be moved.
       const limiter = (await clients.connect()).limiter("api", options);
       const { allowed, retryAfter } = await limiter.take("ada");
       expect(allowed).toBe(false);
