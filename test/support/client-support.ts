@@ -2,7 +2,7 @@ import { VirtualClock } from "@conclave/base";
 import { type Client, type ConnectOptions, connect } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";
 import { afterEach } from "vitest";
-import { connectOver } from "../../packages/client/src/client.ts";
+import { connectOver } from "../../packages/client/src/connect.ts";
 import { systemRuntime } from "../../packages/client/src/runtime.ts";
 import { FaultyCaller } from "../../packages/client/src/testing/faulty-caller.ts";
 import type { ClosableCaller } from "../../packages/client/src/transport/transport.ts";

@@ -1,6 +1,6 @@
 import { KV } from "@conclave/wire";
 import { expect, test } from "vitest";
-import { connect } from "./client.ts";
+import { connect } from "./connect.ts";
 import { grpcTransport } from "./grpc-js/index.ts";
 import { LoopbackServer } from "./testing/loopback-server.ts";
 

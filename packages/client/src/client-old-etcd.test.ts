@@ -2,7 +2,7 @@ import { Status } from "@conclave/base";
 import { Auth, KV, Watch } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { expect, test } from "vitest";
-import { connect } from "./client.ts";
+import { connect } from "./connect.ts";
 import { LoopbackServer, streamHandler } from "./testing/loopback-server.ts";
 
 const DENIED = "rpc error: code = PermissionDenied desc = etcdserver: permission denied";

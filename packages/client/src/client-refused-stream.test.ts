@@ -3,7 +3,7 @@ import { constants, createServer, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { KV } from "@conclave/wire";
 import { expect, test } from "vitest";
-import { connect } from "./client.ts";
+import { connect } from "./connect.ts";
 import { grpcTransport } from "./grpc-js/index.ts";
 
 const MESSAGE_PREFIX = Buffer.alloc(5);

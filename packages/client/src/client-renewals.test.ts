@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { connect } from "./client.ts";
+import { connect } from "./connect.ts";
 import type { Session } from "./session/session.ts";
 import { TokenServer } from "./testing/token-server.ts";
 

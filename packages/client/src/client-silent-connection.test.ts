@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, connect as dial, type Socket } from "node:net";
 import { KV } from "@conclave/wire";
 import { expect, test, vi } from "vitest";
-import { connect } from "./client.ts";
+import { connect } from "./connect.ts";
 import { grpcTransport } from "./grpc-js/index.ts";
 import { LoopbackServer } from "./testing/loopback-server.ts";
 

@@ -1,5 +1,4 @@
-import { KV } from "@conclave/wire";
-import { OperationLimit, onAbort, orAborted, pause } from "./abort.ts";
+import { onAbort, pause } from "./abort.ts";
 import { Admin } from "./admin/admin.ts";
 import { Users } from "./admin/users.ts";
 import { checkOptions, must, type Rules } from "./arguments.ts";
@@ -7,14 +6,11 @@ import { type Asked, asyncFacade } from "./async-facade.ts";
 import { type Barrier, type BarrierOptions, openBarrier } from "./barriers/barrier.ts";
 import type { CyclicBarrier } from "./barriers/cyclic-barrier.ts";
 import { KeyLatch, type Latch, type LatchOptions } from "./barriers/latch.ts";
-import { withChaos } from "./chaos.ts";
 import { ClientContext } from "./context.ts";
 import { Services } from "./discovery/services.ts";
 import { Election, type ElectionOptions } from "./elections/election.ts";
-import { hasCode } from "./errors.ts";
 import type { JobRun, ScheduledRun } from "./jobs/job-run.ts";
-import type { OnceOptions } from "./jobs/once.ts";
-import { forgetOnce, once } from "./jobs/once.ts";
+import { forgetOnce, type OnceOptions, once } from "./jobs/once.ts";
 import { removeSchedule, Schedule } from "./jobs/schedule.ts";
 import { resolveSchedule, type ScheduleOptions } from "./jobs/schedule-options.ts";
 import type { KeyValue } from "./kv/key-value.ts";
@@ -25,37 +21,23 @@ import { type KeyCodec, type KeyTemplate, keyTemplate } from "./kv/typed-key.ts"
 import type { ValueCodec } from "./kv/value-codec.ts";
 import { type CallOptions, type Duration, durationMs } from "./limits.ts";
 import { Locks } from "./locks/locks.ts";
-import type { Live, LiveOptions } from "./mirror/live.ts";
-import { openLive } from "./mirror/live.ts";
-import type { Mirror, MirrorOptions } from "./mirror/mirror.ts";
-import { openMirror } from "./mirror/mirror.ts";
-import { type ClientTerms, CONNECT_RULES, type ConnectOptions, clientTerms } from "./options.ts";
+import { type Live, type LiveOptions, openLive } from "./mirror/live.ts";
+import { type Mirror, type MirrorOptions, openMirror } from "./mirror/mirror.ts";
+import type { ClientTerms } from "./options.ts";
 import type { QueueOptions } from "./queue/options.ts";
 import { Queue } from "./queue/queue.ts";
-import type { Limiter, LimiterOptions } from "./rate-limits/limiter.ts";
-import { limiterOf } from "./rate-limits/limiter.ts";
-import { isKind } from "./retry.ts";
-import { type Runtime, systemRuntime } from "./runtime.ts";
+import { type Limiter, type LimiterOptions, limiterOf } from "./rate-limits/limiter.ts";
+import type { Runtime } from "./runtime.ts";
 import type { Leases } from "./session/leases.ts";
 import type { Session } from "./session/session.ts";
-import type { WorkerConnection } from "./session/shared-cells.ts";
 import type { ShardsOptions } from "./shards/options.ts";
 import { Shards } from "./shards/shards.ts";
-import type { Counter } from "./transact/counter.ts";
-import { CounterKey } from "./transact/counter.ts";
+import { type Counter, CounterKey } from "./transact/counter.ts";
 import type { TransactOptions } from "./transact/options.ts";
-import type { TransactBody, Transacted } from "./transact/transact.ts";
-import { transact } from "./transact/transact.ts";
-import { withAuth } from "./transport/auth-caller.ts";
+import { type TransactBody, type Transacted, transact } from "./transact/transact.ts";
 import type { Connection } from "./transport/connection.ts";
-import { openChannel } from "./transport/h2.ts";
-import { loadedTls } from "./transport/tls-files.ts";
-import type { Tokens } from "./transport/tokens.ts";
-import { type CallLimits, type ClosableCaller, closedError } from "./transport/transport.ts";
+import { type ClosableCaller, closedError } from "./transport/transport.ts";
 import { Watch, type WatchOptions } from "./watch/watch.ts";
-
-/** A key that is not expected to exist. It is read only to get a response. */
-const NO_KEY = Uint8Array.of(0);
 
 /** Options of {@link Client.close}. */
 export interface CloseOptions {
@@ -333,12 +315,10 @@ export class Client implements AsyncDisposable {
   mirror<T>(target: Target, codec: ValueCodec<T>, options?: MirrorOptions): Promise<Mirror<T>>;
   async mirror<T>(
     target: Target,
-    codec?: ValueCodec<T>,
+    codec: ValueCodec<T> = (pair) => pair as T,
     options: MirrorOptions = {},
-  ): Promise<Mirror<T> | Mirror<KeyValue>> {
-    return codec === undefined
-      ? openMirror(this.#context, target, (pair) => pair, options)
-      : openMirror(this.#context, target, codec, options);
+  ): Promise<Mirror<T>> {
+    return openMirror(this.#context, target, codec, options);
   }
 
   /**
@@ -364,7 +344,7 @@ export class Client implements AsyncDisposable {
   async sleep(duration: Duration, options: Pick<CallOptions, "signal"> = {}): Promise<void> {
     checkOptions(options, { signal: "signal" });
     const { runtime, closed } = this.#context;
-    using limit = new OperationLimit(runtime.clock, "sleep", options);
+    using limit = this.#context.limit("sleep", options);
     limit.alsoEndWith(closed);
     await pause(runtime.clock, durationMs(duration, "duration"), limit.signal);
   }
@@ -416,123 +396,5 @@ export class Client implements AsyncDisposable {
   /** @internal For the adapters, which receive only the client. */
   get context(): ClientContext {
     return this.#context;
-  }
-}
-
-/**
- * Connects to a cluster, and waits until one of its members responds: for about five seconds, or for `options.timeout`.
- *
- * @param endpoints the client URLs of the members, such as `"http://10.0.0.1:2379"` or `"https://…"`. The default scheme is `http:`.
- * @throws TypeError or RangeError for an invalid argument; ConclaveError UNAVAILABLE or TIMEOUT if no member responds
- * @example
- * ```ts
- * import { connect } from "conclave/client";
- *
- * await using client = await connect(["http://127.0.0.1:2379"], { namespace: "shop/" });
- * await client.kv.put("greeting", "hello");
- * ```
- */
-export async function connect(
-  endpoints: string | readonly string[],
-  options: ConnectOptions = {},
-): Promise<Client> {
-  return connected(prepareFor(endpoints, options), options.signal);
-}
-
-/**
- * Creates a client without waiting for the cluster, for example at the top of a module. It opens no connection and does not keep the
- * process running until its first use. While no member responds, calls fail after their timeout, and leaders, shard and queue workers
- * and schedules wait. The arguments are those of {@link connect}.
- *
- * @throws TypeError or RangeError for an invalid argument, such as a TLS file that cannot be read
- * @example
- * ```ts
- * import { createClient } from "conclave/client";
- *
- * await using client = createClient("http://127.0.0.1:2379");
- * await client.kv.put("greeting", "hello"); // connects
- * ```
- */
-export function createClient(
-  endpoints: string | readonly string[],
-  options: ConnectOptions = {},
-): Client {
-  return prepareFor(endpoints, options).client;
-}
-
-/** A client that has not been used, and what {@link connected} needs to try it. */
-interface Prepared {
-  readonly client: Client;
-  readonly tokens: Tokens | null;
-  readonly limits: CallLimits;
-}
-
-function prepareFor(endpoints: string | readonly string[], options: ConnectOptions): Prepared {
-  const list = typeof endpoints === "string" ? [endpoints] : endpoints;
-  const isList =
-    Array.isArray(list) && list.length > 0 && list.every((each) => typeof each === "string");
-  must(
-    isList,
-    "endpoints",
-    'a string such as "http://127.0.0.1:2379", or an array of strings',
-    endpoints,
-  );
-  checkOptions(options, CONNECT_RULES);
-  const open = options.transport ?? openChannel;
-  const tls = options.tls && loadedTls(options.tls);
-  const worker = options.transport === undefined ? { endpoints: list, tls } : null;
-  const checked = { ...options, ...(tls && { tls }) };
-  const { CONCLAVE_CHAOS: chaos } = process.env;
-  const system = systemRuntime();
-  const runtime = chaos ? withChaos(system, chaos) : system;
-  return prepare(() => open(list, tls), checked, runtime, worker, [...new Set(list)]);
-}
-
-/** {@link connect} over another channel. @internal */
-export async function connectOver(
-  openCaller: () => ClosableCaller,
-  options: ConnectOptions,
-  runtime: Runtime = systemRuntime(),
-): Promise<Client> {
-  return connected(prepare(openCaller, options, runtime, null, []), options.signal);
-}
-
-function prepare(
-  openCaller: () => ClosableCaller,
-  options: ConnectOptions,
-  runtime: Runtime,
-  worker: WorkerConnection | null,
-  endpoints: readonly string[],
-): Prepared {
-  const terms = clientTerms(options, worker, endpoints);
-  const { auth, signal, timeout } = options;
-  // A call with a timeout of its own is retried until that timeout.
-  const limits = timeout === undefined ? {} : { timeoutMs: terms.transport.timeoutMs };
-  if (auth === undefined) {
-    return { client: new Client(openCaller(), terms, runtime, signal), tokens: null, limits };
-  }
-  const { caller, tokens } = withAuth(openCaller(), auth, runtime, terms.transport, limits);
-  const withTokens = { ...terms, worker: worker && { ...worker, tokens } };
-  return { client: new Client(caller, withTokens, runtime, signal), tokens, limits };
-}
-
-/** Authenticates, and makes one round trip to check that a member is reachable. Closes the client if either fails. */
-async function connected(
-  { client, tokens, limits }: Prepared,
-  signal: AbortSignal | undefined,
-): Promise<Client> {
-  try {
-    const signingIn = tokens?.replace("");
-    if (signingIn) await (signal ? orAborted(signingIn, signal) : signingIn);
-    const request = { key: NO_KEY, serializable: true, countOnly: true };
-    const probe = client.context.transport.call(KV.Range, request, "read", { ...limits, signal });
-    await probe.catch((error: unknown) => {
-      // A rejection also proves that the member is reachable.
-      if (!hasCode(error, "INVALID_ARGUMENT") && !isKind(error, "denied")) throw error;
-    });
-    return client;
-  } catch (error) {
-    await client.close();
-    throw error;
   }
 }

@@ -20,7 +20,8 @@ export type {
   Tripped,
 } from "./barriers/cyclic-barrier.ts";
 export type { CountDownOptions, Latch, LatchOptions } from "./barriers/latch.ts";
-export { Client, type CloseOptions, connect, createClient } from "./client.ts";
+export { Client, type CloseOptions } from "./client.ts";
+export { connect, createClient } from "./connect.ts";
 export type { Endpoint, EndpointStatus, Instance, Json } from "./discovery/endpoint.ts";
 export type { FetchOptions } from "./discovery/fetch.ts";
 export type { HealthCheck } from "./discovery/health.ts";
@@ -109,12 +110,8 @@ export type { AddOptions } from "./queue/job-factory.ts";
 export type { QueueOptions, WorkOptions } from "./queue/options.ts";
 export { Queue } from "./queue/queue.ts";
 export type { Worker } from "./queue/worker.ts";
-export type {
-  Limiter,
-  LimiterOptions,
-  RatePermission,
-  TakeOptions,
-} from "./rate-limits/limiter.ts";
+export type { RatePermission } from "./rate-limits/key-permits.ts";
+export type { Limiter, LimiterOptions, TakeOptions } from "./rate-limits/limiter.ts";
 export type { FailoverStatus } from "./session/bindings.ts";
 export { type GrantedLease, Leases, type LeaseTime } from "./session/leases.ts";
 export type { SessionTiming } from "./session/renewal-times.ts";

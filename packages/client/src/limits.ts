@@ -26,12 +26,9 @@ const DURATION_TEXT = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)$/;
  */
 export function durationMs(duration: Duration, option: string): number {
   const ms = typeof duration === "number" ? duration : parsedMs(duration);
-  if (!Number.isFinite(ms) || ms < 0) {
-    throw new RangeError(
-      `${option} must be a number of milliseconds or a string such as "10s"; received ${shown(duration)}`,
-    );
-  }
-  return ms;
+  if (Number.isFinite(ms) && ms >= 0) return ms;
+  const expected = 'a number of milliseconds or a string such as "10s"';
+  throw new RangeError(`${option} must be ${expected}; received ${shown(duration)}`);
 }
 
 /**

@@ -59,11 +59,6 @@ export interface ConnectOptions {
   readonly timeout?: Duration;
 }
 
-const TIMEOUT_DEFAULT: Duration = "5s";
-const RETRIES_DEFAULT = 10;
-const RETRY_DELAY_DEFAULT: Duration = 25;
-const RETRY_DELAY_MAX_DEFAULT: Duration = "1s";
-
 export const CONNECT_RULES: Rules<ConnectOptions> = {
   namespace: 0,
   tls: 0,
@@ -95,16 +90,12 @@ export function clientTerms(
   endpoints: readonly string[] = [],
 ): ClientTerms {
   checkOptions(options, CONNECT_RULES);
-  const { retry = {}, timeout = TIMEOUT_DEFAULT } = options;
+  const { retry = {}, timeout = "5s" } = options;
   // It also limits the calls that release locks and close the client.
-  mustCount(
-    timeout !== FOREVER,
-    "timeout",
-    "finite (pass FOREVER to individual calls instead)",
-    timeout,
-  );
+  const finite = "finite (pass FOREVER to individual calls instead)";
+  mustCount(timeout !== FOREVER, "timeout", finite, timeout);
   const namespace = options.namespace ?? "";
-  const retriesMax = retry.retries ?? RETRIES_DEFAULT;
+  const retriesMax = retry.retries ?? 10;
   mustCount(retriesMax >= 0, "retry.retries", "at least 0", retriesMax);
   checkBytes(namespace, "namespace");
   const session = resolveSessionOptions(options.session ?? {});
@@ -123,8 +114,8 @@ export function clientTerms(
       user: options.auth !== undefined && "username" in options.auth ? options.auth.username : null,
       retry: {
         retriesMax,
-        delayMinMs: durationMs(retry.delay ?? RETRY_DELAY_DEFAULT, "retry.delay"),
-        delayMaxMs: durationMs(retry.maxDelay ?? RETRY_DELAY_MAX_DEFAULT, "retry.maxDelay"),
+        delayMinMs: durationMs(retry.delay ?? 25, "retry.delay"),
+        delayMaxMs: durationMs(retry.maxDelay ?? "1s", "retry.maxDelay"),
         isUntilTimeout: retry.retries === undefined,
       },
     },

@@ -98,15 +98,9 @@ export interface WebLockManager {
   query(): Promise<WebLockManagerSnapshot>;
 }
 
-/** A validated request. */
-interface WebLockRequest {
-  readonly name: string;
-  readonly mode: WebLockMode;
-  readonly ifAvailable: boolean;
-  readonly steal: boolean;
-  readonly signal: AbortSignal | null;
-  readonly callback: (lock: WebLock | null) => unknown;
-}
+type WebLockRequest = Required<Omit<WebLockOptions, "signal">> & {
+  signal: AbortSignal | undefined;
+};
 
 /**
  * Validates a request in the order that the specification defines (Web Locks API, "request() method").
@@ -118,7 +112,6 @@ function checkedRequest(
   options: WebLockOptions | undefined,
   callback: unknown,
 ): WebLockRequest {
-  const text = `${name}`; // Unlike String(), this refuses a symbol, as Web IDL does.
   if (typeof callback !== "function") throw new TypeError("callback must be a function");
   if (options != null && Object(options) !== options)
     throw new TypeError("options must be an object");
@@ -129,21 +122,14 @@ function checkedRequest(
   if (signal !== undefined && !(signal instanceof AbortSignal)) {
     throw new TypeError("signal must be an AbortSignal");
   }
-  if (text.startsWith("-")) throw notSupported("names cannot start with '-'");
+  if (name.startsWith("-")) throw notSupported("names cannot start with '-'");
   if (steal && ifAvailable) throw notSupported("steal and ifAvailable are mutually exclusive");
   if (steal && mode !== "exclusive") throw notSupported("steal requires exclusive mode");
   if (signal && (steal || ifAvailable)) {
     throw notSupported("signal cannot be combined with steal or ifAvailable");
   }
   signal?.throwIfAborted();
-  return {
-    name: text,
-    mode,
-    ifAvailable,
-    steal,
-    signal: signal ?? null,
-    callback: callback as WebLockRequest["callback"],
-  };
+  return { mode, ifAvailable, steal, signal };
 }
 
 function notSupported(message: string): DOMException {
@@ -176,21 +162,15 @@ export interface WebLocksOptions {
 export function webLocks(client: Client, options: WebLocksOptions = {}): WebLockManager {
   const prefix = options.prefix ?? "web-locks/";
   return {
-    async request<Result>(
-      name: string,
-      ...rest: readonly [Body] | readonly [WebLockOptions | undefined, Body]
-    ): Promise<Result> {
-      const [given, callback] = rest.length === 1 ? [{}, rest[0]] : rest;
-      const request = checkedRequest(name, given, callback);
-      const lock = await take(client, `${prefix}${encodedName(request.name)}`, request);
-      if (lock === null) return (await request.callback(null)) as Result;
-      const granted = { name: request.name, mode: request.mode };
-      const body = () => request.callback(granted) as Result | Promise<Result>;
-      return Promise.race([client.locks.runUnder(lock, body), untilLost(lock)]).catch(
-        (error: unknown) => {
-          throw error instanceof LockLostError ? abortError("the lock was lost", error) : error;
-        },
-      );
+    async request<Result>(given: string, ...rest: readonly unknown[]): Promise<Result> {
+      const [options, body] = rest.length === 1 ? [{}, rest[0]] : rest;
+      const name = `${given}`; // Unlike String(), this refuses a symbol, as Web IDL does.
+      const request = checkedRequest(name, options as WebLockOptions | undefined, body);
+      const callback = body as (lock: WebLock | null) => Result | Promise<Result>;
+      const lock = await take(client, `${prefix}${encodedName(name)}`, request);
+      if (lock === null) return await callback(null);
+      const running = client.locks.runUnder(lock, () => callback({ name, mode: request.mode }));
+      return Promise.race([running, untilLost(lock)]).catch(rethrowAsAbort);
     },
     async query() {
       const { held, pending } = await client.locks.query(prefix);
@@ -199,8 +179,6 @@ export function webLocks(client: Client, options: WebLocksOptions = {}): WebLock
     },
   };
 }
-
-type Body = (lock: never) => unknown;
 
 /** Rejects when the lock is lost; stays pending after a release. */
 function untilLost(lock: Lock): Promise<never> {
@@ -239,8 +217,9 @@ function lockInfo(prefix: string, { name, mode, owner, leaseId }: QueuedLock): W
   return { name: decoded, mode: mode === "shared" ? "shared" : "exclusive", clientId };
 }
 
-function abortError(message: string, cause: unknown): DOMException {
-  const error = new DOMException(message, "AbortError");
-  Object.defineProperty(error, "cause", { value: cause, configurable: true });
-  return error;
+/** The Web Locks API reports a lost lock as an AbortError. */
+function rethrowAsAbort(cause: unknown): never {
+  if (!(cause instanceof LockLostError)) throw cause;
+  const error = new DOMException("the lock was lost", "AbortError");
+  throw Object.defineProperty(error, "cause", { value: cause, configurable: true });
 }

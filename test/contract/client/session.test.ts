@@ -2,7 +2,7 @@ import { VirtualClock } from "@conclave/base";
 import { type Client, connect } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";
 import { expect, test } from "vitest";
-import { connectOver } from "../../../packages/client/src/client.ts";
+import { connectOver } from "../../../packages/client/src/connect.ts";
 import { systemRuntime } from "../../../packages/client/src/runtime.ts";
 import { aborted, clientsOf, renewals, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";

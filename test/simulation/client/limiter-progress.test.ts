@@ -6,7 +6,7 @@ import { Channel, clockTurn } from "@conclave/rpc";
 import { type Simulation, simulate } from "@conclave/testing";
 import { Cluster } from "@conclave/testing/cluster";
 import { expect, test } from "vitest";
-import { connectOver } from "../../../packages/client/src/client.ts";
+import { connectOver } from "../../../packages/client/src/connect.ts";
 import { scaled } from "../../support/scale.ts";
 
 const range = (length: number): number[] => Array.from({ length }, (_, at) => at);

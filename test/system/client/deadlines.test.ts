@@ -3,7 +3,7 @@ import { testSeed } from "@conclave/base/testing";
 import { type Client, ConclaveError, connect } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { connectOver } from "../../../packages/client/src/client.ts";
+import { connectOver } from "../../../packages/client/src/connect.ts";
 import { FaultyCaller } from "../../../packages/client/src/testing/faulty-caller.ts";
 import { handlesOpen } from "../../support/cut-sweep.ts";
 import { describeEachServer } from "../../support/each-server.ts";

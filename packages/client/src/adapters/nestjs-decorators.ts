@@ -122,11 +122,8 @@ export function OnShard(
     const error = disagreement(keys, declared, (await openGroup(client, keys, declared, {})).count);
     if (error !== null) throw error;
     const subject = `@OnShard(${JSON.stringify(name)})`;
-    const reporter = new ErrorReporter(
-      subject,
-      "CONCLAVE_NEST",
-      onError && ((each) => onError(each, null)),
-    );
+    const report = onError && ((each: unknown) => onError(each, null));
+    const reporter = new ErrorReporter(subject, "CONCLAVE_NEST", report);
     return keepRunning(client, reporter, (signal) => shards.run(call, { ...runOptions, signal }));
   });
 }

@@ -1,4 +1,5 @@
-import { type Client, connect } from "../client.ts";
+import type { Client } from "../client.ts";
+import { connect } from "../connect.ts";
 import { waitAtMost } from "../lifecycle.ts";
 import { type Duration, durationMs } from "../limits.ts";
 import type { ConnectOptions } from "../options.ts";
@@ -34,8 +35,6 @@ interface InstanceWrapper {
   /** False for a provider that is request-scoped, or depends on one. Its `instance` was never constructed. */
   isDependencyTreeStatic(): boolean;
 }
-
-const GRACE_DEFAULT: Duration = "10s";
 
 /** The running applications, in the order in which they started. */
 const running = new Set<ClientLifecycle>();
@@ -75,7 +74,7 @@ export class ClientLifecycle implements Application {
     this.client = client;
     this.#options = options;
     this.#discovery = discovery;
-    this.#graceMs = durationMs(options.grace ?? GRACE_DEFAULT, "grace");
+    this.#graceMs = durationMs(options.grace ?? "10s", "grace");
     running.add(this);
   }
 

@@ -9,31 +9,26 @@ export interface Observer {
   onAdd?(add: ObservedAdd): void;
 }
 
+type Listener = readonly [channel: string, onMessage: (event: unknown) => void];
+
 /** Subscribes an observer. Returns a function that unsubscribes it. */
 export function observe({ onWait, onHold, onJob, onAdd }: Observer): () => void {
-  const stops = [
-    pair("conclave.wait", (wait) => onWait(wait as ObservedWait)),
-    pair("conclave.hold", (hold) => onHold(hold as ObservedHold)),
-    ...(onJob ? [pair("conclave.job", (job) => onJob(job as ObservedJob))] : []),
-  ];
-  if (onAdd !== undefined) {
-    const listener = (add: unknown) => onAdd(add as ObservedAdd);
-    subscribe("conclave.job.add", listener);
-    stops.push(() => unsubscribe("conclave.job.add", listener));
-  }
+  const listeners = [...pair("conclave.wait", onWait), ...pair("conclave.hold", onHold)];
+  if (onJob) listeners.push(...pair("conclave.job", onJob));
+  if (onAdd) listeners.push(["conclave.job.add", (add) => onAdd(add as ObservedAdd)]);
+  for (const listener of listeners) subscribe(...listener);
   return () => {
-    for (const stop of stops) stop();
+    for (const listener of listeners) unsubscribe(...listener);
   };
 }
 
-function pair(name: string, onBegin: (event: object) => () => void): () => void {
-  const ends = new WeakMap<object, () => void>();
-  const begin = (event: unknown) => void ends.set(event as object, onBegin(event as object));
-  const end = (event: unknown) => ends.get(event as object)?.();
-  subscribe(`${name}.begin`, begin);
-  subscribe(`${name}.end`, end);
-  return () => {
-    unsubscribe(`${name}.begin`, begin);
-    unsubscribe(`${name}.end`, end);
-  };
+function pair<Event extends object>(
+  name: string,
+  onBegin: (event: Event) => () => void,
+): Listener[] {
+  const ends = new WeakMap<Event, () => void>();
+  return [
+    [`${name}.begin`, (event) => ends.set(event as Event, onBegin(event as Event))],
+    [`${name}.end`, (event) => ends.get(event as Event)?.()],
+  ];
 }

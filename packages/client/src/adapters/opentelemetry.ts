@@ -98,9 +98,8 @@ export function traceConclave(options: TraceOptions = {}): () => void {
     },
     onHold: (hold) => {
       if (isBackground(hold.names)) return () => {};
-      const span = begin(`conclave.hold ${hold.kind}`, hold.names, {
-        "conclave.fence": hold.fence,
-      });
+      const attributes = { "conclave.fence": hold.fence };
+      const span = begin(`conclave.hold ${hold.kind}`, hold.names, attributes);
       return () => {
         const { end = "released" } = hold;
         span.setAttribute("conclave.end", end);
@@ -110,11 +109,8 @@ export function traceConclave(options: TraceOptions = {}): () => void {
     },
     onAdd: (add) => {
       if (trace.getActiveSpan() === undefined) return;
-      const attributes = messaging(add.name, "create");
-      const span = tracer.startSpan(`conclave.add ${add.name}`, {
-        kind: SpanKind.PRODUCER,
-        attributes,
-      });
+      const spanOptions = { kind: SpanKind.PRODUCER, attributes: messaging(add.name, "create") };
+      const span = tracer.startSpan(`conclave.add ${add.name}`, spanOptions);
       const { traceId, spanId, traceFlags } = span.spanContext();
       add.traceparent = `00-${traceId}-${spanId}-${traceFlags.toString(16).padStart(2, "0")}`;
       span.end();
@@ -131,11 +127,8 @@ export function traceConclave(options: TraceOptions = {}): () => void {
       const spanKind = kind === "queue" ? SpanKind.CONSUMER : SpanKind.INTERNAL;
       // The name of a `once` job usually contains an id, and span names must have low cardinality.
       const spanName = `conclave.job ${kind === "once" ? kind : name}`;
-      const span = tracer.startSpan(
-        spanName,
-        { kind: spanKind, attributes, links: linksTo(job.traceparent) },
-        parent,
-      );
+      const spanOptions = { kind: spanKind, attributes, links: linksTo(job.traceparent) };
+      const span = tracer.startSpan(spanName, spanOptions, parent);
       const within = trace.setSpan(parent, span).setValue(IN_JOB, true);
       job.run = context.bind(within, job.run);
       return () => endSpan(span, job.error);

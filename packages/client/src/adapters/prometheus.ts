@@ -80,8 +80,8 @@ export function meterConclave<Registry>(
 ): () => void {
   const { register, clients = [], queues = [], shards = [] } = options;
   const registers = register === undefined ? {} : { registers: [register] };
-  const gauge = (name: string, help: string) =>
-    new Gauge({ name: `conclave_client_${name}`, help, labelNames: ["kind"], ...registers });
+  const gauge = (name: string, help: string, labelNames = ["kind"], more = {}) =>
+    new Gauge({ name: `conclave_client_${name}`, help, labelNames, ...registers, ...more });
   const seconds = (name: string, help: string, label: string) => {
     const labelNames = ["kind", label];
     const settings = { name: `conclave_client_${name}_seconds`, help, labelNames };
@@ -99,38 +99,29 @@ export function meterConclave<Registry>(
     read: (source: Source) => Promise<object>,
   ) => {
     if (sources.length === 0) return;
-    const states = new Gauge({
-      name: `conclave_client_${name}`,
-      help,
-      labelNames: [label, "state"],
-      ...registers,
-      async collect() {
-        // A failure must not fail the application's other metrics. The series of that source are left out.
-        const results = await Promise.allSettled(isStopped ? [] : sources.map(read));
-        states.reset?.();
-        for (const [at, result] of results.entries()) {
-          if (result.status === "rejected") continue;
-          for (const [state, count] of Object.entries(result.value)) {
-            if (typeof count === "number") states.set({ [label]: sources[at]!.name, state }, count);
-          }
+    const collect = async (): Promise<void> => {
+      // A failure must not fail the application's other metrics. The series of that source are left out.
+      const results = await Promise.allSettled(isStopped ? [] : sources.map(read));
+      states.reset?.();
+      for (const [at, result] of results.entries()) {
+        if (result.status === "rejected") continue;
+        for (const [state, count] of Object.entries(result.value)) {
+          if (typeof count === "number") states.set({ [label]: sources[at]!.name, state }, count);
         }
-      },
-    });
+      }
+    };
+    const states = gauge(name, help, [label, "state"], { collect });
   };
   if (clients.length > 0) {
-    const connections = new Gauge({
-      name: "conclave_client_connections",
-      help: "Number of clients, by the state of their connection.",
-      labelNames: ["state"],
-      ...registers,
-      async collect() {
-        connections.reset?.();
-        for (const state of isStopped ? [] : STATES) {
-          const count = clients.filter(({ connection }) => connection.state === state).length;
-          connections.set({ state }, count);
-        }
-      },
-    });
+    const collect = async (): Promise<void> => {
+      connections.reset?.();
+      for (const state of isStopped ? [] : STATES) {
+        const count = clients.filter(({ connection }) => connection.state === state).length;
+        connections.set({ state }, count);
+      }
+    };
+    const help = "Number of clients, by the state of their connection.";
+    const connections = gauge("connections", help, ["state"], { collect });
   }
   const timeout = COUNT_TIMEOUT;
   const jobs = { name: "queue_jobs", help: "Number of queue jobs, by state.", label: "queue" };

@@ -1,11 +1,7 @@
 import type { Client } from "../client.ts";
 import { ConclaveError } from "../errors.ts";
-import {
-  type Limiter,
-  type LimiterOptions,
-  type RatePermission,
-  remembered,
-} from "../rate-limits/limiter.ts";
+import type { RatePermission } from "../rate-limits/key-permits.ts";
+import { type Limiter, type LimiterOptions, remembered } from "../rate-limits/limiter.ts";
 import { isOutage } from "../retry.ts";
 
 /**
@@ -56,16 +52,16 @@ class LimitCounter {
 
   async take(key: Key, rate: number, per: number): Promise<Usage> {
     if (rate < 1) return { hits: 1, resetMs: per };
-    const permission = await withHttpStatus(this.#limiter(rate, per).take(String(key)));
-    if (!permission.allowed) {
-      const refusals = remembered(this.#refusals, String(key), () => ({ count: 0, resetAtMs: 0 }));
-      const nowMs = this.#now();
-      if (nowMs >= refusals.resetAtMs + REFUND_LATE_MS) {
-        Object.assign(refusals, { count: 0, resetAtMs: nowMs + permission.retryAfter });
-      }
-      refusals.count += 1;
+    const taking = this.#limiter(rate, per).take(String(key));
+    const { allowed, remaining, retryAfter } = await withHttpStatus(taking);
+    if (allowed) return { hits: rate - remaining, resetMs: per };
+    const refusals = remembered(this.#refusals, String(key), () => ({ count: 0, resetAtMs: 0 }));
+    const nowMs = this.#now();
+    if (nowMs >= refusals.resetAtMs + REFUND_LATE_MS) {
+      Object.assign(refusals, { count: 0, resetAtMs: nowMs + retryAfter });
     }
-    return usageOf(permission, rate, per);
+    refusals.count += 1;
+    return { hits: rate + 1, resetMs: retryAfter };
   }
 
   async peek(key: Key, rate: number, per: number): Promise<Usage> {
@@ -114,13 +110,6 @@ async function withHttpStatus<Result>(request: Promise<Result>): Promise<Result>
     throw Object.assign(error, { status: 503, statusCode: 503, expose: false, headers });
   }
 }
-
-const usageOf = (
-  { allowed, remaining, retryAfter }: RatePermission,
-  rate: number,
-  per: number,
-): Usage =>
-  allowed ? { hits: rate - remaining, resetMs: per } : { hits: rate + 1, resetMs: retryAfter };
 
 /** Matches the declaration of express-rate-limit. */
 interface ExpressStore {
@@ -240,11 +229,8 @@ export function fastifyRateLimitStore(
     }
 
     decr(key: string, callback: FastifyCallback, timeWindow: number, max: number): void {
-      const giving = this.#counter.giveBack(key, max, timeWindow);
-      answer(
-        giving.then(() => this.#counter.peek(key, max, timeWindow)),
-        callback,
-      );
+      const peek = () => this.#counter.peek(key, max, timeWindow);
+      answer(this.#counter.giveBack(key, max, timeWindow).then(peek), callback);
     }
 
     child(settings: FastifySettings): FastifyStore {
@@ -319,12 +305,8 @@ export function nestThrottlerStorage(
         if (blocks !== null) await withHttpStatus(blocks.take(key));
         return blocked(blocks === null ? resetMs : blockDuration);
       }
-      return {
-        totalHits: hits,
-        timeToExpire: seconds(resetMs),
-        isBlocked: false,
-        timeToBlockExpire: 0,
-      };
+      const timeToExpire = seconds(resetMs);
+      return { totalHits: hits, timeToExpire, isBlocked: false, timeToBlockExpire: 0 };
     },
   };
 }

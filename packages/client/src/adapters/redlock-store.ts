@@ -115,10 +115,8 @@ export class RedlockStore {
   /** Moves a lock to a lease that ends after `durationMs`. @returns false if the lock has ended */
   async extend(names: string[], fence: number, durationMs: number): Promise<boolean> {
     // One at a time: each revokes the previous lease, and with reordered responses that would be the lock's current one.
-    const turn = await this.#context
-      .shared(LocalQueues)
-      .of(`conclave.redlock/${fence}`)
-      .enter(this.#context.closed);
+    const queue = this.#context.shared(LocalQueues).of(`conclave.redlock/${fence}`);
+    const turn = await queue.enter(this.#context.closed);
     try {
       const endMs = this.#context.runtime.clock.nowMs() + durationMs;
       const findAll = async () => {

@@ -250,13 +250,9 @@ export class Redlock extends EventEmitter {
     resources: string[],
     duration: number,
     settings: Partial<Settings>,
-    routine: (signal: RedlockAbortSignal) => Promise<Result>,
+    routine: Routine<Result>,
   ): Promise<Result>;
-  using<Result>(
-    resources: string[],
-    duration: number,
-    routine: (signal: RedlockAbortSignal) => Promise<Result>,
-  ): Promise<Result>;
+  using<Result>(resources: string[], duration: number, routine: Routine<Result>): Promise<Result>;
   async using<Result>(
     resources: string[],
     duration: number,

@@ -98,13 +98,8 @@ export class Admin {
    * ```
    */
   async members(options: CallOptions = {}): Promise<readonly ClusterMember[]> {
-    const { members } = await this.#call(
-      Cluster.MemberList,
-      { linearizable: true },
-      "read",
-      options,
-    );
-    return members.map(memberFrom);
+    const request = { linearizable: true };
+    return (await this.#call(Cluster.MemberList, request, "read", options)).members.map(memberFrom);
   }
 
   /**
@@ -233,11 +228,7 @@ export class Admin {
     const { memberId, kind } = Object(alarm) as Alarm;
     const isAlarm = typeof memberId === "bigint" && (kind === "NOSPACE" || kind === "CORRUPT");
     must(isAlarm, "alarm", "an alarm returned by alarms()", alarm);
-    const request = {
-      action: AlarmAction.DEACTIVATE,
-      memberID: memberId,
-      alarm: AlarmType[kind],
-    };
+    const request = { action: AlarmAction.DEACTIVATE, memberID: memberId, alarm: AlarmType[kind] };
     await this.#call(Maintenance.Alarm, request, "idempotent", options);
   }
 

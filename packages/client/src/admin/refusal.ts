@@ -1,5 +1,5 @@
 import type { MethodDescriptor } from "@conclave/wire";
-import * as EtcdErrors from "@conclave/wire/etcd-errors";
+import * as Etcd from "@conclave/wire/etcd-errors";
 import { must } from "../arguments.ts";
 import { ConclaveError } from "../errors.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
@@ -18,53 +18,31 @@ const noMember = ({ member }: Named) =>
   `${member}n, in hex ${member?.toString(16)}; members() lists the ids`;
 
 /** Remedies by error message. The server's messages are terse, and do not name the user, role or member. */
-const REMEDIES = new Map<string, string | ((named: Named) => string | undefined)>([
+const REMEDIES: Readonly<Record<string, string | ((named: Named) => string | undefined)>> = {
   // In a request that names no user, this is about the caller.
-  [
-    EtcdErrors.userNotFound.message,
-    ({ user }) => user && `"${user}"; list() returns the existing users`,
-  ],
-  [
-    EtcdErrors.userAlreadyExists.message,
-    ({ user }) => `"${user}"; to set its password, call changePassword()`,
-  ],
-  [
-    EtcdErrors.roleNotFound.message,
-    ({ role }) => `"${role}"; listRoles() lists the roles, and addRole() adds one`,
-  ],
-  [EtcdErrors.roleAlreadyExists.message, ({ role }) => `"${role}"`],
-  [
-    EtcdErrors.roleNotGranted.message,
-    ({ user, role }) => `"${user}" does not have "${role}"; rolesOf() lists the roles of a user`,
-  ],
-  [
-    EtcdErrors.permissionNotGranted.message,
-    ({ role }) =>
-      `permissionsOf("${role}") lists the granted permissions; revoke one with the same target`,
-  ],
-  [EtcdErrors.rootUserNotExist.message, ROOT],
-  [EtcdErrors.rootRoleNotExist.message, ROOT],
-  [EtcdErrors.memberNotFound.message, noMember],
-  [EtcdErrors.badLeaderTransferee.message, noMember],
-  [EtcdErrors.wrongDowngradeVersionFormat.message, 'use the form "3.5.0"'],
-  [
-    EtcdErrors.invalidDowngradeTargetVersion.message,
-    "it must be one minor version below the cluster's",
-  ],
-  [EtcdErrors.downgradeInProcess.message, 'downgrade("cancel") cancels it'],
-  [
-    EtcdErrors.notLeader.message,
-    "only the leader accepts this request: connect to the leader only",
-  ],
-  [
-    EtcdErrors.memberBadUrls.message,
+  [Etcd.userNotFound.message]: ({ user }) => user && `"${user}"; list() returns the existing users`,
+  [Etcd.userAlreadyExists.message]: ({ user }) =>
+    `"${user}"; to set its password, call changePassword()`,
+  [Etcd.roleNotFound.message]: ({ role }) =>
+    `"${role}"; listRoles() lists the roles, and addRole() adds one`,
+  [Etcd.roleAlreadyExists.message]: ({ role }) => `"${role}"`,
+  [Etcd.roleNotGranted.message]: ({ user, role }) =>
+    `"${user}" does not have "${role}"; rolesOf() lists the roles of a user`,
+  [Etcd.permissionNotGranted.message]: ({ role }) =>
+    `permissionsOf("${role}") lists the granted permissions; revoke one with the same target`,
+  [Etcd.rootUserNotExist.message]: ROOT,
+  [Etcd.rootRoleNotExist.message]: ROOT,
+  [Etcd.memberNotFound.message]: noMember,
+  [Etcd.badLeaderTransferee.message]: noMember,
+  [Etcd.wrongDowngradeVersionFormat.message]: 'use the form "3.5.0"',
+  [Etcd.invalidDowngradeTargetVersion.message]: "it must be one minor version below the cluster's",
+  [Etcd.downgradeInProcess.message]: 'downgrade("cancel") cancels it',
+  [Etcd.notLeader.message]: "only the leader accepts this request: connect to the leader only",
+  [Etcd.memberBadUrls.message]:
     'each URL must have a scheme, a host and a port, and no path: "http://10.0.0.5:2380"',
-  ],
-  [
-    EtcdErrors.peerUrlExists.message,
+  [Etcd.peerUrlExists.message]:
     "another member uses one of these URLs; find it with members(), and remove it with removeMember()",
-  ],
-]);
+};
 
 /** Validates the options of an administrative request, and sends it {@link withRemedy}. */
 export type Call = <Request, Response, RequestInit, ResponseInit>(
@@ -91,7 +69,7 @@ export async function withRemedy<Result>(
     if (!(error instanceof ConclaveError)) throw error;
     const { code, outcome, message } = error;
     const text = message.slice(message.indexOf(": ") + 2);
-    const remedy = REMEDIES.get(text);
+    const remedy = Object.hasOwn(REMEDIES, text) && REMEDIES[text];
     const hint = typeof remedy === "function" ? remedy(named) : remedy;
     if (!hint) throw error;
     throw new ConclaveError(code, outcome, `${message}: ${hint}`, { cause: error });

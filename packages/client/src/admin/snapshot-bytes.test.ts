@@ -2,7 +2,7 @@ import { Status } from "@conclave/base";
 import { Maintenance } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { expect, test } from "vitest";
-import { connect } from "../client.ts";
+import { connect } from "../connect.ts";
 import { grpcTransport } from "../grpc-js/index.ts";
 import { LoopbackServer, streamHandler } from "../testing/loopback-server.ts";
 

@@ -154,11 +154,8 @@ export class Users {
   async add(name: string, password: string | null, options: CallOptions = {}): Promise<void> {
     const user = nameOf(name);
     checkPassword(password, " or null (for a user who authenticates with a certificate)");
-    const request = {
-      name: user,
-      password: password ?? "",
-      options: { noPassword: password === null },
-    };
+    const noPassword = password === null;
+    const request = { name: user, password: password ?? "", options: { noPassword } };
     await this.#call(Auth.UserAdd, request, "once", options, { user });
   }
 
@@ -243,14 +240,9 @@ export class Users {
    * @throws ConclaveError FAILED_PRECONDITION if there is no such user
    */
   async usageOf(name: string, options: CallOptions = {}): Promise<UserUsage | null> {
-    const user = nameOf(name);
-    const { limits, usage, historyBytes } = await this.#call(
-      Limits.GetLimits,
-      { user },
-      "read",
-      options,
-      { user },
-    );
+    const named = { user: nameOf(name) };
+    const response = await this.#call(Limits.GetLimits, named, "read", options, named);
+    const { limits, usage, historyBytes } = response;
     if (limits === null || usage === null) return null;
     const entries = Object.entries(limits).map(([limit, value]) => [limit, value || null]);
     return { ...usage, historyBytes, limits: Object.fromEntries(entries) };

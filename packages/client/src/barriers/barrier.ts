@@ -144,15 +144,11 @@ class KeyBarrier implements Barrier {
     const held = await this.#context.kv.get(key, { signal });
     if (held === null) return false;
     // The conditions keep a delayed request away from a later hold, which may have replaced RELEASED in the same key.
-    const isSame = compare({ key }).createRevision.eq(held.createRevision);
-    const write = async (condition: Comparison[], change: Op<unknown>) =>
-      (
-        await this.#context
-          .txn()
-          .if(isSame, ...condition)
-          .then(change)
-          .commit({ signal })
-      ).succeeded;
+    const ifSame = this.#context.txn().if(compare({ key }).createRevision.eq(held.createRevision));
+    const write = async (conditions: Comparison[], change: Op<unknown>) => {
+      const txn = ifSame.if(...conditions).then(change);
+      return (await txn.commit({ signal })).succeeded;
+    };
     if (held.leaseId === 0n && held.text !== RELEASED) return await write([], op.delete(key));
     const { value } = compare({ key });
     const mark = op.put(key, RELEASED, { keepLease: true });

@@ -171,10 +171,8 @@ export class NamedCyclicBarrier implements CyclicBarrier {
   async waiting(options: CallOptions = {}): Promise<number> {
     const name = this.#name;
     const { items } = await this.#context.kv.getAll({ prefix: queuePrefix(name) }, options);
-    const { upTo } = Rounds.read(
-      name,
-      items.find(({ keyText }) => keyText === roundsKey(name)),
-    );
+    const stored = items.find(({ keyText }) => keyText === roundsKey(name));
+    const { upTo } = Rounds.read(name, stored);
     return arrivalsAmong(name, items).filter(({ revision }) => revision > upTo).length;
   }
 

@@ -309,15 +309,11 @@ export class Party {
 
   /** @param results end with those of {@link #viewReads} */
   #viewOf(results: readonly unknown[]): View {
-    const [own, stored, oldest] = results.slice(-3) as [
-      KeyValue | null,
-      KeyValue | null,
-      RangeResult,
-    ];
+    type Reads = [own: KeyValue | null, rounds: KeyValue | null, oldest: RangeResult];
+    const [own, stored, oldest] = results.slice(-3) as Reads;
     const rounds = Rounds.read(this.#name, stored);
-    const first = arrivalsAmong(this.#name, oldest.items).find(
-      (each) => each.revision > rounds.upTo,
-    );
+    const arrivals = arrivalsAmong(this.#name, oldest.items);
+    const first = arrivals.find(({ revision }) => revision > rounds.upTo);
     const partiesMax = oldest.count - (stored === null ? 0 : 1);
     return { revision: oldest.revision, rounds, own, first: first ?? null, partiesMax };
   }

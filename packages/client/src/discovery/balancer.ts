@@ -24,6 +24,8 @@ interface EndpointState {
   at: number;
 }
 
+const UNUSED = { inFlight: 0, ejections: 0, ejectedUntilMs: -Infinity, group: null, at: 0 };
+
 /** Endpoints that are equally preferable and have the same weight. The cost of a pick depends on the number of groups, not of endpoints. */
 interface Group {
   readonly id: string;
@@ -69,7 +71,7 @@ export class Balancer {
       this.#tracks.delete(key);
     }
     for (const [key, endpoint] of puts) {
-      const track = this.#tracks.get(key) ?? newEndpointState(endpoint);
+      const track = this.#tracks.get(key) ?? { ...UNUSED, endpoint };
       track.endpoint = endpoint;
       this.#tracks.set(key, track);
       this.#regroup(track);
@@ -84,7 +86,10 @@ export class Balancer {
     this.#readmit();
     const choices = this.#best(avoid);
     if (choices.length === 0) return null;
-    return this.#choose(choices, avoid).endpoint;
+    const { balance } = this.#terms;
+    if (balance === "round-robin") return this.#nextInTurn(choices, avoid).endpoint;
+    if (balance === "random") return this.#atRandom(choices, avoid).endpoint;
+    return this.#betterOfTwo(choices, avoid).endpoint;
   }
 
   /** Records the start of a call. Returns the function to call when it ends. */
@@ -141,7 +146,15 @@ export class Balancer {
     const isNear = zone !== null && zone === this.#terms.zone;
     const rank = this.#rank(track);
     const id = `${rank} ${isNear} ${weight}`;
-    const group = this.#groups.get(id) ?? newGroup({ id, rank, isNear, weight });
+    const group = this.#groups.get(id) ?? {
+      id,
+      rank,
+      isNear,
+      weight,
+      members: [],
+      credit: 0,
+      next: 0,
+    };
     if (track.group === group) return;
     this.#leaveGroup(track);
     track.group = group;
@@ -190,17 +203,6 @@ export class Balancer {
     return isEnough ? near : best;
   }
 
-  #choose(choices: readonly Choice[], avoid: ReadonlySet<string>): EndpointState {
-    switch (this.#terms.balance) {
-      case "round-robin":
-        return this.#nextInTurn(choices, avoid);
-      case "random":
-        return this.#atRandom(choices, avoid);
-      case "p2c":
-        return this.#betterOfTwo(choices, avoid);
-    }
-  }
-
   /** Smooth weighted round-robin: an endpoint of weight 5 among endpoints of weight 1 is not picked five times in a row. */
   #nextInTurn(choices: readonly Choice[], avoid: ReadonlySet<string>): EndpointState {
     let totalWeight = 0;
@@ -238,21 +240,6 @@ export class Balancer {
     const other = this.#atRandom(others, new Set(avoid).add(one.endpoint.key));
     return isBusier(one, other) ? other : one;
   }
-}
-
-function newEndpointState(endpoint: Endpoint): EndpointState {
-  return {
-    endpoint,
-    inFlight: 0,
-    ejections: 0,
-    ejectedUntilMs: Number.NEGATIVE_INFINITY,
-    group: null,
-    at: 0,
-  };
-}
-
-function newGroup(terms: Pick<Group, "id" | "rank" | "isNear" | "weight">): Group {
-  return { ...terms, members: [], credit: 0, next: 0 };
 }
 
 /** The first member at or after `start`, wrapping around, that is not in `avoid`. Requires: there is one. */

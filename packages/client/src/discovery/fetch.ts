@@ -46,10 +46,8 @@ export async function fetchFrom(
   must(isWithin, "path", "a path within the service that starts with a slash", path);
   const timeoutMs = timeout === undefined ? undefined : timeoutMsOf(timeout);
   const signal = init.signal ?? undefined;
-  using limit = new OperationLimit(clock, `fetching ${path} from "${service}"`, {
-    signal,
-    timeoutMs,
-  });
+  const what = `fetching ${path} from "${service}"`;
+  using limit = new OperationLimit(clock, what, { signal, timeoutMs });
   using attempts = new Attempts(service, balancer, path, init);
   // A slow attempt is not cancelled for the next one: it may still be the first to succeed.
   const hedge = (delayMs: number): Timer =>

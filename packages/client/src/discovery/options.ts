@@ -85,7 +85,6 @@ export interface RegisterOptions {
   readonly onError?: (error: unknown) => void;
 }
 
-/** The validated options, with durations in milliseconds. */
 export interface ResolvedRegisterOptions {
   readonly onError: RegisterOptions["onError"];
   readonly health: HealthCheckOptions | null;
@@ -128,10 +127,8 @@ export function resolveRegisterOptions(options: RegisterOptions): ResolvedRegist
   mustCount(intervalMs >= 1, "healthInterval", "at least 1 ms", intervalMs);
   const timeoutMs = durationMs(options.healthTimeout ?? "2s", "healthTimeout");
   const { healthFailures: failures = 1, healthSuccesses: successes = 1 } = options;
-  for (const [name, count] of Object.entries({
-    healthFailures: failures,
-    healthSuccesses: successes,
-  })) {
+  const counts = { healthFailures: failures, healthSuccesses: successes };
+  for (const [name, count] of Object.entries(counts)) {
     mustCount(Number.isSafeInteger(count) && count >= 1, name, "an integer of at least 1", count);
   }
   if (ttl !== null) leaseTtlMs(ttl, "ttl");
@@ -191,7 +188,6 @@ export interface UseOptions {
   readonly onError?: (error: unknown) => void;
 }
 
-/** The validated options, with durations in milliseconds. */
 export interface BalancerOptions {
   readonly balance: Balance;
   readonly zone: string | null;

@@ -57,7 +57,9 @@ export interface Publication {
 /** Traefik applies at most one change in 2 s, unless its `providersThrottleDuration` says otherwise. */
 const TRAEFIK_DRAIN_MS = 5_000;
 export const TRAEFIK_SERVERS = "/loadbalancer/servers/";
-const TRAEFIK_SCHEMES: readonly string[] = ["http", "https", "h2c"];
+const TRAEFIK_SCHEME = /^(http|https|h2c)$/;
+/** Traefik reads a part of a key that has only digits as an index. */
+const TRAEFIK_NAME = /^(?!\d+$)\w[\w.-]*$/;
 /** RFC 2782: the weight of an SRV record has 16 bits. */
 const WEIGHT_MAX = 65_535;
 /** RFC 1035, 2.3.4. Characters. */
@@ -90,12 +92,8 @@ export function registrationKeyOf(service: string, addr: string): string {
 export function checkPublishedWeight({ traefik, coredns }: PublishOptions, weight = 1): void {
   if (!traefik && !coredns) return;
   const isValid = Number.isInteger(weight) && weight <= WEIGHT_MAX;
-  mustCount(
-    isValid,
-    "the weight of a published instance",
-    `an integer up to ${WEIGHT_MAX}`,
-    weight,
-  );
+  const expected = `an integer up to ${WEIGHT_MAX}`;
+  mustCount(isValid, "the weight of a published instance", expected, weight);
 }
 
 /** @throws TypeError or RangeError for anything that the programs would misread */
@@ -132,19 +130,9 @@ function forTraefik(
   { name, id, address: { scheme, authority } }: Target,
   { root }: { readonly root?: string },
 ): readonly Publication[] {
-  // Traefik reads a part of a key that has only digits as an index.
-  mustMatch(
-    name,
-    /^(?!\d+$)\w[\w.-]*$/,
-    "a name published to Traefik",
-    `letters, digits, "-", "_" and ".", and not a number`,
-  );
-  must(
-    TRAEFIK_SCHEMES.includes(scheme),
-    "a scheme published to Traefik",
-    "http, https or h2c",
-    scheme,
-  );
+  const characters = 'letters, digits, "-", "_" and ".", and not a number';
+  mustMatch(name, TRAEFIK_NAME, "a name published to Traefik", characters);
+  mustMatch(scheme, TRAEFIK_SCHEME, "a scheme published to Traefik", "http, https or h2c");
   if (root !== undefined)
     mustMatch(root, KEY_PATH, "Traefik's root key", 'a path such as "prod/traefik"');
   const rootKey = Buffer.from(root ?? namespace.keyOf("traefik"));
@@ -168,28 +156,15 @@ function forCoreDns(
   { name, id, address: { host, port } }: Target,
   { zone, path = "/skydns", ttl }: NonNullable<PublishOptions["coredns"]>,
 ): Publication {
-  mustMatch(
-    name,
-    DNS_LABEL,
-    "a name published to CoreDNS",
-    'one DNS label: at most 63 letters, digits, "_" and inner "-"',
-  );
-  must(
-    !/^any$/i.test(name),
-    "a name published to CoreDNS",
-    'other than "any", which CoreDNS treats as a wildcard',
-    name,
-  );
+  const what = "a name published to CoreDNS";
+  mustMatch(name, DNS_LABEL, what, 'one DNS label: at most 63 letters, digits, "_" and inner "-"');
+  must(!/^any$/i.test(name), what, 'other than "any", which CoreDNS treats as a wildcard', name);
   const labels = typeof zone === "string" ? zone.replace(/\.$/, "").split(".") : [""];
   const isZone = labels.every((label) => DNS_LABEL.test(label));
   must(isZone, "the DNS zone", 'a domain such as "svc.internal"', zone);
   const domain = [id, name, ...labels].join(".").toLowerCase();
-  must(
-    domain.length <= DNS_NAME_MAX,
-    "the instance's DNS name",
-    `at most ${DNS_NAME_MAX} characters`,
-    domain,
-  );
+  const isShort = domain.length <= DNS_NAME_MAX;
+  must(isShort, "the instance's DNS name", `at most ${DNS_NAME_MAX} characters`, domain);
   // CoreDNS adds a missing slash.
   const root = typeof path === "string" ? path.replace(/^\//, "") : path;
   mustMatch(root, KEY_PATH, "CoreDNS's path", 'a path such as "/skydns"');

@@ -1,5 +1,5 @@
 import { assert } from "@conclave/base";
-import { EventType } from "@conclave/wire";
+import { EventType, type Event as WireEvent } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
 import type { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
@@ -140,18 +140,10 @@ export class RegistrationKey {
     onFailed: (error: ConclaveError) => void,
   ): Subscription {
     const { hub, namespace } = this.#context;
-    return hub.open(
-      { ...namespace.rangeOf({ key: this.key }), startRevision: revision + 1 },
-      {
-        onEvents: (events) => {
-          for (const { type, kv } of events) {
-            const isGone = type === EventType.DELETE || kv === null;
-            callback(isGone ? null : holderOf(new KeyValue(namespace, kv)));
-          }
-        },
-        onFailed,
-      },
-    );
+    const spec = { ...namespace.rangeOf({ key: this.key }), startRevision: revision + 1 };
+    const onEvent = ({ type, kv }: WireEvent) =>
+      callback(type === EventType.DELETE || !kv ? null : holderOf(new KeyValue(namespace, kv)));
+    return hub.open(spec, { onEvents: (events) => events.forEach(onEvent), onFailed });
   }
 
   /** Calls back when a published key is deleted after `revision`. */
@@ -229,7 +221,6 @@ export class RegistrationKey {
 export class SessionSource {
   readonly #sessions: Sessions;
   readonly #terms: ResolvedRegisterOptions;
-
   #own: Session | null = null;
   #last: Session | null = null;
 
@@ -262,21 +253,19 @@ export class SessionSource {
     // When the process dies, published keys disappear in one revision with the registration only if a lease ends.
     const endsAtExit = Boolean(publish.traefik || publish.coredns) && shared.releasesRegistrations;
     if (ttl === null && !endsAtExit) return shared;
-    this.#own = shared.fork({
-      ...(ttl !== null && { ttl }),
-      ...(endsAtExit && { fastFailover: true }),
-    });
+    this.#own = this.#fork(shared, endsAtExit ? { fastFailover: true } : {});
     return this.#own;
   }
 
   /** Returns a new session with the registration's TTL, which ends with the process if registrations do. */
   fork(): Session {
-    const { ttl, session } = this.#terms;
-    const parent = session ?? this.#sessions.shared;
-    return parent.fork({
-      ...(ttl !== null && { ttl }),
-      fastFailover: parent.releasesRegistrations,
-    });
+    const parent = this.#terms.session ?? this.#sessions.shared;
+    return this.#fork(parent, { fastFailover: parent.releasesRegistrations });
+  }
+
+  #fork(parent: Session, options: { readonly fastFailover?: boolean }): Session {
+    const { ttl } = this.#terms;
+    return parent.fork(ttl === null ? options : { ttl, ...options });
   }
 
   /** Closes the registration's own session, if it has one, which deletes the keys on its lease. */

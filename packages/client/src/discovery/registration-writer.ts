@@ -135,10 +135,8 @@ export class RegistrationWriter {
       dispatch({ kind: "written", version, isOurs });
     else {
       const message = `${name} is already registered by another client; to take it over, register with { replace: true }`;
-      dispatch({
-        kind: "blocked",
-        error: new ConclaveError("ALREADY_EXISTS", "not-applied", message),
-      });
+      const error = new ConclaveError("ALREADY_EXISTS", "not-applied", message);
+      dispatch({ kind: "blocked", error });
     }
     let isTaken = isOurs;
     using ended = new JointSignal(superseded, session.signal);
@@ -163,10 +161,8 @@ export class RegistrationWriter {
     });
     if (!isTaken) return false;
     const message = `${name} was deleted, or overwritten by another client`;
-    dispatch({
-      kind: "failed",
-      error: new ConclaveError("FAILED_PRECONDITION", "not-applied", message),
-    });
+    const error = new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
+    dispatch({ kind: "failed", error });
     return true;
   }
 

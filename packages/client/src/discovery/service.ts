@@ -55,13 +55,9 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     this.#where = checkedWhere(options.where);
     const { signal, onError } = options;
     const prefix = servicePrefix(name);
-    this.#mirror = new Mirror<Endpoint>(
-      context,
-      { prefix },
-      decoderOf(decodeEndpoint),
-      { ...(signal && { signal }), ...(onError && { onError }) },
-      (batch) => this.#refresh(batch),
-    );
+    const decode = decoderOf(decodeEndpoint);
+    const given = { ...(signal && { signal }), ...(onError && { onError }) };
+    this.#mirror = new Mirror(context, { prefix }, decode, given, (batch) => this.#refresh(batch));
     void this.#endWithMirror();
   }
 

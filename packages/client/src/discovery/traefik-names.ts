@@ -1,7 +1,7 @@
 /** Traefik merges services whose names differ only in case under one spelling, which breaks the routers of the other. */
 import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { NO_NAMESPACE } from "../kv/keys.ts";
+import { NO_NAMESPACE, textOf } from "../kv/keys.ts";
 import { op, type RangeResult } from "../kv/op.ts";
 import { Txn } from "../kv/txn.ts";
 import { isKind } from "../retry.ts";
@@ -39,10 +39,7 @@ export async function findRival(
       .commit({ signal });
     const [ours, ...theirs] = results as RangeResult[];
     const isServer = ({ key }: KeyValue): boolean =>
-      Buffer.from(key.subarray(prefix.length))
-        .toString()
-        .toLowerCase()
-        .startsWith(servers.toLowerCase());
+      textOf(key.subarray(prefix.length)).toLowerCase().startsWith(servers.toLowerCase());
     return ours!.count > 0 ? null : (theirs.flatMap(({ items }) => items).find(isServer) ?? null);
   } catch (error) {
     if (isKind(error, "outage", "stopped")) throw error;

@@ -95,9 +95,11 @@ export interface Attempt<Result> extends Pick<JobRetries, "retries"> {
  * - `interrupted`: it lost its lock or was told to stop; any process may start it again
  * - `superseded`: another process has changed the record
  */
-export type AttemptOutcome =
+type AttemptOutcome =
   | { readonly kind: "done" | "superseded" }
   | { readonly kind: "failed" | "retry" | "interrupted"; readonly error: unknown };
+
+const SUPERSEDED: AttemptOutcome = { kind: "superseded" };
 
 /**
  * Records the start of an attempt, runs the job and records the outcome. The outcome needs no lock, only an unchanged record:
@@ -128,15 +130,11 @@ export async function runAttempt<Result>(
   };
   // A record without `keep` is permanent, so it must not take the reserve that the guards would give it.
   const purpose = kind === "once" && finalWrite.keepMs === undefined ? "optional" : undefined;
-  if (!(await run.replace(started, { guards: lock.guards, signal, purpose })))
-    return { kind: "superseded" };
-  const finish = async (changes: Partial<RunRecord>, write: WriteOptions, end: AttemptOutcome) =>
-    (await run.replace(
-      { ...started, endedAt: now(), ...changes },
-      { ...write, purpose: "finishing" },
-    ))
-      ? end
-      : ({ kind: "superseded" } as const);
+  if (!(await run.replace(started, { guards: lock.guards, signal, purpose }))) return SUPERSEDED;
+  const finish = async (changes: Partial<RunRecord>, write: WriteOptions, end: AttemptOutcome) => {
+    const record = { ...started, endedAt: now(), ...changes };
+    return (await run.replace(record, { ...write, purpose: "finishing" })) ? end : SUPERSEDED;
+  };
 
   const { clock } = context.runtime;
   const { timeoutMs = Number.POSITIVE_INFINITY } = attempt;

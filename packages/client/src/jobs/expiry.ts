@@ -52,32 +52,25 @@ export async function maybeExpire(
   return true;
 }
 
-/** Deletes the overdue records of names that are never used again, such as `digest/2026-12-24`. */
-export class OnceSweeper {
-  readonly #context: ClientContext;
-  #lastSweepMs = Number.NEGATIVE_INFINITY;
+class LastSweep {
+  atMs = Number.NEGATIVE_INFINITY;
+}
 
-  constructor(context: ClientContext) {
-    this.#context = context;
-  }
-
-  /** Starts a sweep in the background, at most once in `keepMs`. A failed sweep leaves the records to the next one. */
-  sweepIfDue(keepMs: number): void {
-    const nowMs = this.#context.runtime.clock.nowMs();
-    if (nowMs - this.#lastSweepMs < Math.max(keepMs, SWEEP_INTERVAL_MIN_MS)) return;
-    this.#lastSweepMs = nowMs;
-    this.#sweep(keepMs).catch(() => {});
-  }
-
-  async #sweep(keepMs: number): Promise<void> {
-    const { kv, closed: signal } = this.#context;
-    const check = { keepMs, signal, isSwept: true };
-    // Names are percent-encoded, so every key sorts below DEL.
-    for (let from = ONCE_PREFIX, to = `${from}\x7f`; ; ) {
-      const { items, more } = await kv.getAll({ from, to }, { signal, limit: SWEEP_PAGE });
-      await Promise.all(items.map((pair) => maybeExpire(this.#context, pair, check)));
-      if (!more) return;
-      from = `${items.at(-1)!.keyText}\0`;
-    }
+/**
+ * Deletes the overdue records of names that are never used again, such as `digest/2026-12-24`, at most once in `keepMs`.
+ * @throws ConclaveError, and leaves the records to the next sweep
+ */
+export async function maybeSweep(context: ClientContext, keepMs: number): Promise<void> {
+  const { kv, closed: signal, runtime } = context;
+  const last = context.shared(LastSweep);
+  if (runtime.clock.nowMs() - last.atMs < Math.max(keepMs, SWEEP_INTERVAL_MIN_MS)) return;
+  last.atMs = runtime.clock.nowMs();
+  const check = { keepMs, signal, isSwept: true };
+  // Names are percent-encoded, so every key sorts below DEL.
+  for (let from = ONCE_PREFIX, to = `${from}\x7f`; ; ) {
+    const { items, more } = await kv.getAll({ from, to }, { signal, limit: SWEEP_PAGE });
+    await Promise.all(items.map((pair) => maybeExpire(context, pair, check)));
+    if (!more) return;
+    from = `${items.at(-1)!.keyText}\0`;
   }
 }

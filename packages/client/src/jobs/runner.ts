@@ -51,10 +51,8 @@ export class Runner<Result> {
     this.schedule = schedule;
     this.#context = context;
     this.#planner = new Planner(context, schedule);
-    this.#reporter = this.#reporterFor(
-      onError,
-      () => new Date(context.shared(AgreedClock).nowMs()),
-    );
+    const now = () => new Date(context.shared(AgreedClock).nowMs());
+    this.#reporter = this.#reporterFor(onError, now);
     const stops = [this.#close.signal, context.lifecycle.signal, context.closed, cancel];
     this.#stopped = new JointSignal(...stops).signal;
     this.#spawn(() => this.#followOpenRuns());
@@ -191,20 +189,13 @@ export class Runner<Result> {
     const crashes = record.crashes + 1;
     if (record.state === "running" && (!isRestartable || crashes >= CRASHES_MAX)) {
       const error = `its process crashed or lost its lock, ${crashes === 1 ? "once" : `${crashes} times`}`;
-      const isFailed = await run.replace(
-        { ...record, state: "failed", crashes, error },
-        finalWrite,
-      );
+      const failed = { ...record, state: "failed", crashes, error } as const;
+      const isFailed = await run.replace(failed, finalWrite);
       if (isFailed) failures.report(new Error(error));
       return isFailed;
     }
-    const attempt = {
-      ...schedule,
-      kind: "schedule",
-      moment: new Date(moment),
-      finalWrite,
-    } as const;
-    const outcome = await runAttempt(this.#context, lock, run, attempt);
+    const attempt = { ...schedule, moment: new Date(moment), finalWrite };
+    const outcome = await runAttempt(this.#context, lock, run, { ...attempt, kind: "schedule" });
     if (outcome.kind === "failed" || outcome.kind === "retry") failures.report(outcome.error);
     if (outcome.kind === "retry") await waitBeforeRetry(this.#context, run, schedule, signal);
     return outcome.kind === "done" || outcome.kind === "failed";

@@ -105,28 +105,21 @@ class RelationsOf<Operand> implements Relations<Operand> {
   }
 }
 
-const versionInit = (version: number): CompareInit => ({
-  target: CompareTarget.VERSION,
-  version: given(version, "version"),
-});
-const createInit = (createRevision: number): CompareInit => ({
-  target: CompareTarget.CREATE,
-  createRevision: given(createRevision, "createRevision"),
-});
-const modInit = (modRevision: number): CompareInit => ({
-  target: CompareTarget.MOD,
-  modRevision: given(modRevision, "modRevision"),
-});
+/** Rejects a missing operand, which would be sent as 0 and match a key that does not exist. */
+function integerInit(target: CompareTarget, field: "version" | "createRevision" | "modRevision") {
+  return (operand: number): CompareInit => {
+    mustCount(Number.isSafeInteger(operand), field, "an integer", operand);
+    return { target, [field]: operand };
+  };
+}
+
+const versionInit = integerInit(CompareTarget.VERSION, "version");
+const createInit = integerInit(CompareTarget.CREATE, "createRevision");
+const modInit = integerInit(CompareTarget.MOD, "modRevision");
 const leaseInit = (lease: bigint): CompareInit => {
   must(typeof lease === "bigint", "leaseId", "a bigint", lease);
   return { target: CompareTarget.LEASE, lease };
 };
-
-/** Rejects a missing operand, which would be sent as 0 and match a key that does not exist. */
-function given(operand: number, name: string): number {
-  mustCount(Number.isSafeInteger(operand), name, "an integer", operand);
-  return operand;
-}
 
 /**
  * Builds conditions on a key or a range, for use with {@link Txn.if}.

@@ -62,18 +62,16 @@ function bytesIn(value: unknown, name: string): Uint8Array {
     return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
   }
   if (isAnyArrayBuffer(value)) return new Uint8Array(value);
-  const isTarget = typeof value === "object" && value !== null && isRange(value);
-  if (isTarget)
-    must(false, name, "a string or bytes (for several keys, use getAll() or deleteAll())", value);
-  const remedy =
-    typeof value === "object"
-      ? " (convert it with JSON.stringify())"
-      : " (convert it with String())";
-  const isMissing = value == null || isPromise(value);
-  must(false, name, `a string or bytes${isMissing ? "" : remedy}`, value);
+  must(false, name, `a string or bytes${remedyFor(value)}`, value);
 }
 
-const isRange = (value: object): boolean => "prefix" in value || "from" in value;
+function remedyFor(value: unknown): string {
+  if (value == null || isPromise(value)) return "";
+  if (typeof value !== "object") return " (convert it with String())";
+  if ("prefix" in value || "from" in value)
+    return " (for several keys, use getAll() or deleteAll())";
+  return " (convert it with JSON.stringify())";
+}
 
 /** The check of {@link bytesToSend}, so that the caller gets the error even if the value is sent later. @throws TypeError */
 export function checkBytes(value: unknown, name: Role): void {
@@ -145,20 +143,13 @@ export class Namespace {
 
   /** Returns the prefixed range for a request. Use {@link keptRange} to retain it. */
   rangeOf(target: Target): KeyRange {
-    if (typeof target === "string") {
-      return target.endsWith("/")
-        ? this.#rangeOfPrefix(bytesToSend(target, "prefix"))
-        : { key: this.keyOf(target), rangeEnd: EMPTY };
-    }
-    if (ArrayBuffer.isView(target)) return { key: this.keyOf(target), rangeEnd: EMPTY };
+    const isText = typeof target === "string";
+    if (isText && target.endsWith("/")) return this.#rangeOfPrefix(target);
+    if (isText || ArrayBuffer.isView(target)) return { key: this.keyOf(target), rangeEnd: EMPTY };
     const isObject = typeof target === "object" && target !== null;
     if (isObject && "key" in target) return { key: this.keyOf(target.key), rangeEnd: EMPTY };
-    if (isObject && "prefix" in target) {
-      return this.#rangeOfPrefix(bytesToSend(target.prefix, "prefix"));
-    }
-    if (isObject && "from" in target) {
-      return this.#rangeBetween(bytesToSend(target.from, "from"), target.to);
-    }
+    if (isObject && "prefix" in target) return this.#rangeOfPrefix(target.prefix);
+    if (isObject && "from" in target) return this.#rangeBetween(target.from, target.to);
     must(false, "keys", "a string, bytes, { key }, { prefix } or { from, to }", target);
   }
 
@@ -167,13 +158,13 @@ export class Namespace {
     return this.#prefix.length === 0 ? key : key.subarray(this.#prefix.length);
   }
 
-  #rangeOfPrefix(prefix: Uint8Array): KeyRange {
-    const whole = joined(this.#prefix, prefix);
+  #rangeOfPrefix(prefix: Bytes): KeyRange {
+    const whole = joined(this.#prefix, bytesToSend(prefix, "prefix"));
     return { key: whole.length === 0 ? NO_END : whole, rangeEnd: endOfPrefix(whole) };
   }
 
-  #rangeBetween(from: Uint8Array, to: Bytes | undefined): KeyRange {
-    const start = joined(this.#prefix, from);
+  #rangeBetween(from: Bytes, to: Bytes | undefined): KeyRange {
+    const start = joined(this.#prefix, bytesToSend(from, "from"));
     const rangeEnd =
       to === undefined ? endOfPrefix(this.#prefix) : joined(this.#prefix, bytesToSend(to, "to"));
     return { key: start.length === 0 ? NO_END : start, rangeEnd };

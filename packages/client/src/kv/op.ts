@@ -177,7 +177,6 @@ const SORT_TARGET = {
   value: SortTarget.VALUE,
 } as const;
 
-/** Validation rules for the options of all reads. */
 export const READ_RULES: Rules<RangeOptions & CallOptions> = {
   ...CALL_RULES,
   revision: "number",
@@ -192,7 +191,6 @@ export const READ_RULES: Rules<RangeOptions & CallOptions> = {
   maxCreateRevision: "number",
 };
 
-/** Validation rules for the options of all writes. */
 export const WRITE_RULES: Rules<PutOptions & DeleteOptions & CallOptions> = {
   ...CALL_RULES,
   leaseId: "bigint",
@@ -338,17 +336,9 @@ export const op = {
 
 function getOp(key: Bytes, options?: ReadOptions): Op<KeyValue | null>;
 function getOp<T>(key: TypedKey<T>, options?: ReadOptions): Op<TypedPair<T> | null>;
-function getOp(
-  key: Bytes | TypedKey<unknown>,
-  options: ReadOptions = {},
-): Op<KeyValue | TypedPair<unknown> | null> {
+function getOp(key: Bytes | TypedKey<unknown>, options: ReadOptions = {}): Op<unknown> {
   const all = op.getAll(targetOf(key), options);
-  return {
-    isRead: true,
-    request: all.request,
-    result: (namespace, response, revision) =>
-      found(key, all.result(namespace, response, revision)),
-  };
+  return { ...all, result: (...response) => found(key, all.result(...response)) };
 }
 
 function putOp<T, Key extends Bytes | TypedKey<unknown> = TypedKey<T>>(
@@ -384,12 +374,6 @@ export function found(
 }
 
 function ofKind<Response>(response: Response | null): Response {
-  if (response === null) {
-    throw new ConclaveError(
-      "PROTOCOL",
-      "unknown",
-      "the response to an operation has the wrong type",
-    );
-  }
-  return response;
+  if (response !== null) return response;
+  throw new ConclaveError("PROTOCOL", "unknown", "the response to an operation has the wrong type");
 }

@@ -131,12 +131,8 @@ export function keyTemplate<const Template extends string, T>(
       const name = `the value of ${JSON.stringify(key)}`;
       if (!isSchema) {
         const bytes = isPromise(value) ? undefined : codec.encode(value);
-        must(
-          bytes !== undefined && representsValue(bytes, value),
-          name,
-          "a value that its codec can encode",
-          value,
-        );
+        const isEncoded = bytes !== undefined && representsValue(bytes, value);
+        must(isEncoded, name, "a value that its codec can encode", value);
         return bytes;
       }
       const json = jsonOf(value, name);

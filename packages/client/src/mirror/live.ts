@@ -12,22 +12,12 @@ import type { MirrorBatch } from "./mirror-state.ts";
  * Reads a fallback value from a file, and decodes it like a value of the key.
  * @throws ConclaveError INVALID_VALUE that names the file, or the file system error
  */
-export async function readFallbackFile<T>(
-  path: string,
-  key: Bytes,
-  codec: ValueCodec<T>,
-): Promise<T> {
+async function readFallbackFile<T>(path: string, key: Bytes, codec: ValueCodec<T>): Promise<T> {
   const file = await readFile(path);
   const hasBom = file.toString("utf8", 0, 3) === "\uFEFF"; // Added by an editor; not part of the value.
   const value = new Uint8Array(file.subarray(hasBom ? 3 : 0));
-  const pair = new KeyValue(NO_NAMESPACE, {
-    key: bytesFrom(key),
-    value,
-    createRevision: 0,
-    modRevision: 0,
-    version: 0,
-    lease: 0n,
-  });
+  const unstored = { createRevision: 0, modRevision: 0, version: 0, lease: 0n };
+  const pair = new KeyValue(NO_NAMESPACE, { key: bytesFrom(key), value, ...unstored });
   try {
     return decoderOf(codec)(pair);
   } catch (cause) {
@@ -49,8 +39,9 @@ export async function readFallbackFile<T>(
  * const fallbackFile = join(tmpdir(), "limits.json"); // shipped with the deployment
  * await writeFile(fallbackFile, '{ "perSecond": 50 }');
  * const Limits = z.object({ perSecond: z.number() });
- * await using limits = await client.live("config/limits", Limits, { fallbackFile });
+ * const limits = await client.live("config/limits", Limits, { fallbackFile });
  * console.log(limits.value.perSecond, limits.current.source); // 50 fallback
+ * await limits.close();
  * ```
  */
 export interface LiveOptions<T> extends MirrorOptions {
@@ -81,12 +72,6 @@ export interface LiveValue<T> {
   readonly source: "store" | "last-good" | "fallback";
 }
 
-/** A valid value with the revision of its write. */
-interface Written<T> {
-  readonly value: T;
-  readonly revision: number;
-}
-
 /**
  * The value of one key, validated and kept up to date. Created by {@link Client.live}. If an invalid value is written, the last valid value
  * stays in effect and `error` describes the problem.
@@ -106,26 +91,23 @@ interface Written<T> {
  */
 export class Live<T> implements AsyncDisposable {
   readonly #key: string;
-  readonly #mirror: Mirror<Written<T>>;
+  readonly #mirror: Mirror<LiveValue<T>>;
   readonly #fallback: LiveValue<T> | null;
   #shown: LiveValue<T> | null;
 
   /** @internal */
   constructor(context: ClientContext, key: Bytes, codec: ValueCodec<T>, options: LiveOptions<T>) {
     this.#key = typeof key === "string" ? key : textOf(bytesFrom(key, "key"));
-    const hasFallback = "fallback" in options;
-    this.#fallback = hasFallback
-      ? { value: options.fallback as T, revision: null, source: "fallback" }
-      : null;
+    const fallback = { value: options.fallback as T, revision: null, source: "fallback" } as const;
+    this.#fallback = "fallback" in options ? fallback : null;
     this.#shown = this.#fallback;
     const decode = decoderOf(codec);
-    const decodeWritten = (pair: KeyValue) => ({
+    const stored = (pair: KeyValue): LiveValue<T> => ({
       value: decode(pair),
       revision: pair.modRevision,
+      source: "store",
     });
-    this.#mirror = new Mirror(context, { key }, decodeWritten, options, (batch) =>
-      this.#onBatch(batch),
-    );
+    this.#mirror = new Mirror(context, { key }, stored, options, (batch) => this.#onBatch(batch));
   }
 
   /**
@@ -175,11 +157,8 @@ export class Live<T> implements AsyncDisposable {
 
   /** Yields the current value, then each new one. A slow reader skips intermediate values. Ends when this object or the client is closed. */
   async *[Symbol.asyncIterator](): AsyncGenerator<LiveValue<T>, void, undefined> {
-    let yielded: LiveValue<T> | null = null;
-    if (this.#shown !== null) {
-      yielded = this.#shown;
-      yield yielded;
-    }
+    let yielded = this.#shown;
+    if (yielded !== null) yield yielded;
     for await (const _ of this.#mirror.changesUntilClosed()) {
       const shown = this.#shown;
       if (shown === null || shown === yielded) continue;
@@ -191,18 +170,7 @@ export class Live<T> implements AsyncDisposable {
   /** Resolves when the value reflects `revision` or a later one. See {@link Mirror.atLeast}. */
   atLeast: Mirror<T>["atLeast"] = (revision, options) => this.#mirror.atLeast(revision, options);
 
-  /**
-   * Stops updating the value. `await using` does this automatically. Never rejects.
-   * @example
-   * ```ts
-   * import { z } from "zod";
-   *
-   * const Config = z.object({ pageSize: z.number() });
-   * const config = await client.live("config/app", Config, { fallback: { pageSize: 20 } });
-   * console.log(config.value.pageSize);
-   * await config.close();
-   * ```
-   */
+  /** Stops updating the value. `await using` does this automatically. Never rejects. */
   close(): Promise<void> {
     return this[Symbol.asyncDispose]();
   }
@@ -221,10 +189,8 @@ export class Live<T> implements AsyncDisposable {
     if (this.#shown === null) throw this.error ?? absentError(this.#key);
   }
 
-  #onBatch({ puts, deletes, invalid }: MirrorBatch<Written<T>>): void {
-    for (const { value, revision } of puts.values()) {
-      this.#shown = { value, revision, source: "store" };
-    }
+  #onBatch({ puts, deletes, invalid }: MirrorBatch<LiveValue<T>>): void {
+    for (const stored of puts.values()) this.#shown = stored;
     if (deletes.size > 0 && this.#fallback !== null) this.#shown = this.#fallback;
     else if (deletes.size + invalid.size > 0 && this.#shown?.source === "store") {
       this.#shown = { ...this.#shown, source: "last-good" };

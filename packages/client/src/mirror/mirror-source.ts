@@ -1,11 +1,12 @@
 import { KV, type Event as WireEvent, type KeyValue as WireKeyValue } from "@conclave/wire";
 import { onAbort } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
-import { type ConclaveError, hasCode } from "../errors.ts";
+import { hasCode } from "../errors.ts";
 import type { KeyRange } from "../kv/keys.ts";
 import { isKind } from "../retry.ts";
-import { type ErrorReporter, type NextStep, supervise } from "../supervisor.ts";
+import { type NextStep, type Supervision, supervise } from "../supervisor.ts";
 import type { Transport } from "../transport/transport.ts";
+import type { WatchSpec } from "../watch/subscription.ts";
 
 /** Pairs in one page, so that a large range does not arrive as one message. Count; Go's mirror uses the minimum. */
 const PAGE_PAIRS_MIN = 1_000;
@@ -37,7 +38,6 @@ async function readSnapshot(
   const pairs = [...page.kvs];
   while (page.more) {
     const key = Buffer.concat([pairs.at(-1)!.key, Uint8Array.of(0)]); // The smallest greater key.
-
     const next = { ...range, key, revision, limit: pairsPerPage(page.kvs) };
     page = await transport.call(KV.Range, next, "read", { signal });
     for (const pair of page.kvs) pairs.push(pair);
@@ -52,7 +52,7 @@ function pairsPerPage(pairs: readonly WireKeyValue[]): number {
   return Math.min(PAGE_PAIRS_MAX, Math.max(PAGE_PAIRS_MIN, fitting));
 }
 
-/** Receives what a {@link MirrorSource} reads. An INVALID_VALUE error thrown here ends the source. */
+/** Receives what {@link followRange} reads. An INVALID_VALUE error thrown here ends the source. */
 interface MirrorSourceSink {
   onSnapshot(snapshot: Snapshot, isSameStore: boolean): void;
   onEvents(events: readonly WireEvent[]): void;
@@ -60,102 +60,78 @@ interface MirrorSourceSink {
   onSynced(synced: boolean): void;
   /** The first read failed and will be retried. */
   onFirstReadFailed(error: unknown): void;
-  /** The source has ended. No call follows. */
-  onFailed(error: unknown): void;
 }
 
 /**
  * Reads a range at a revision and watches it from the next one. It starts over whenever the watch cannot continue: after a
  * compaction (failure mode 11), when the store was wiped, restored or replaced (failure mode 13), or after any error.
+ * @throws INVALID_VALUE from the sink, or a configuration error of the first read
  */
-export class MirrorSource {
-  readonly #context: ClientContext;
-  readonly #range: KeyRange;
-  readonly #sink: MirrorSourceSink;
-  readonly #stop = new AbortController();
-  /** The last snapshot, without its pairs. */
-  #last: Snapshot | null = null;
-  /** Whether the store's revision has decreased since the last snapshot. */
-  #isRegressed = false;
-
-  constructor(context: ClientContext, range: KeyRange, sink: MirrorSourceSink) {
-    this.#context = context;
-    this.#range = range;
-    this.#sink = sink;
-  }
-
-  /** Ends the source without notifying the sink. */
-  stop(): void {
-    this.#stop.abort();
-  }
-
-  start(reporter: ErrorReporter): void {
-    let attempts = 0;
-    const isFirstRead = () => attempts === 1 && this.#last === null;
-    // The caller is still awaiting the first read, so a configuration error can reject its call.
-    const isFatal = (error: unknown) =>
-      (isFirstRead() && isKind(error, "denied", "invalid")) || hasCode(error, "INVALID_VALUE");
-    supervise(this.#context, { signal: this.#stop.signal, reporter, isFatal }, async () => {
-      attempts += 1;
-      try {
-        return await this.#readAndFollow();
-      } catch (error) {
-        if (isFirstRead() && !isFatal(error)) this.#sink.onFirstReadFailed(error);
-        throw error;
-      }
-    }).catch((error) => this.#sink.onFailed(error));
-  }
-
-  async #readAndFollow(): Promise<NextStep> {
-    const snapshot = await this.#takeSnapshot();
-    this.#stop.signal.throwIfAborted(); // The sink, or a caller that waited for the snapshot, may have stopped the source.
-    const error = await this.#follow(snapshot);
-    if (!isKind(error, "lost")) throw error;
-    this.#isRegressed = (error as ConclaveError).code === "REVISION_REGRESSED";
-    return "again";
-  }
-
-  async #takeSnapshot(): Promise<Snapshot> {
-    const { signal } = this.#stop;
-    const snapshot = await readSnapshot(this.#context.transport, this.#range, signal);
+export function followRange(
+  context: ClientContext,
+  range: KeyRange,
+  { signal, reporter }: Pick<Supervision, "signal" | "reporter">,
+  sink: MirrorSourceSink,
+): Promise<void> {
+  let attempts = 0;
+  /** The origin of the last snapshot. */
+  let last: Omit<Snapshot, "pairs"> | null = null;
+  /** Whether the store's revision has decreased since then. */
+  let isRegressed = false;
+  const isFirstRead = () => attempts === 1 && last === null;
+  // The caller is still awaiting the first read, so a configuration error can reject its call.
+  const isFatal = (error: unknown) =>
+    (isFirstRead() && isKind(error, "denied", "invalid")) || hasCode(error, "INVALID_VALUE");
+  const load = async (): Promise<Omit<Snapshot, "pairs">> => {
+    const snapshot = await readSnapshot(context.transport, range, signal);
     signal.throwIfAborted();
-    const last = this.#last;
-    const isSameStore =
-      last !== null &&
-      !this.#isRegressed &&
-      snapshot.clusterId === last.clusterId &&
-      snapshot.revision >= last.revision;
-    this.#sink.onSnapshot(snapshot, isSameStore);
-    this.#last = { ...snapshot, pairs: [] };
-    this.#isRegressed = false;
-    return snapshot;
-  }
-
-  /** Watches from the snapshot on. Resolves with the error that ended the watch. Requires: the source is not stopped. */
-  #follow({ revision, clusterId }: Snapshot): Promise<unknown> {
-    return new Promise((resolve) => {
-      const end = (error: unknown) => {
-        stopListening();
-        subscription.close();
-        this.#sink.onSynced(false);
-        resolve(error);
-      };
-      const subscription = this.#context.hub.open(
-        { ...this.#range, startRevision: revision + 1, clusterId },
-        {
-          onCreated: () => this.#sink.onSynced(true),
-          onInterrupted: () => this.#sink.onSynced(false),
-          onEvents: (events) => {
-            try {
-              this.#sink.onEvents(events);
-            } catch (error) {
-              end(error);
-            }
-          },
-          onFailed: end,
-        },
-      );
-      const stopListening = onAbort(this.#stop.signal, () => end(this.#stop.signal.reason));
+    const { clusterId, revision } = snapshot;
+    const isSameStore = !isRegressed && clusterId === last?.clusterId && revision >= last.revision;
+    sink.onSnapshot(snapshot, isSameStore);
+    isRegressed = false;
+    return { clusterId, revision };
+  };
+  return supervise(context, { signal, reporter, isFatal }, async (): Promise<NextStep> => {
+    attempts += 1;
+    last = await load().catch((error: unknown) => {
+      if (isFirstRead() && !isFatal(error)) sink.onFirstReadFailed(error);
+      throw error;
     });
-  }
+    signal.throwIfAborted(); // The sink, or a caller that waited for the snapshot, may have stopped the source.
+    const spec = { ...range, startRevision: last.revision + 1, clusterId: last.clusterId };
+    const error = await watchUntilError(context, spec, signal, sink);
+    if (!isKind(error, "lost")) throw error;
+    isRegressed = hasCode(error, "REVISION_REGRESSED");
+    return "again";
+  });
+}
+
+/** Resolves with the error that ended the watch. Requires: `signal` has not aborted. */
+function watchUntilError(
+  { hub }: ClientContext,
+  spec: WatchSpec,
+  signal: AbortSignal,
+  sink: MirrorSourceSink,
+): Promise<unknown> {
+  return new Promise((resolve) => {
+    const end = (error: unknown) => {
+      stopListening();
+      subscription.close();
+      sink.onSynced(false);
+      resolve(error);
+    };
+    const subscription = hub.open(spec, {
+      onCreated: () => sink.onSynced(true),
+      onInterrupted: () => sink.onSynced(false),
+      onEvents: (events) => {
+        try {
+          sink.onEvents(events);
+        } catch (error) {
+          end(error);
+        }
+      },
+      onFailed: end,
+    });
+    const stopListening = onAbort(signal, () => end(signal.reason));
+  });
 }

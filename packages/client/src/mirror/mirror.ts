@@ -12,7 +12,7 @@ import { type CallOptions, limitsOf } from "../limits.ts";
 import { printed } from "../printed.ts";
 import { Backoff, isKind } from "../retry.ts";
 import { ErrorReporter } from "../supervisor.ts";
-import { MirrorSource, type Snapshot } from "./mirror-source.ts";
+import { followRange, type Snapshot } from "./mirror-source.ts";
 import { BatchReader, type InvalidPolicy, type MirrorBatch, MirrorState } from "./mirror-state.ts";
 
 /**
@@ -91,10 +91,9 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   readonly #context: ClientContext;
   readonly #range: KeyRange;
   readonly #state: MirrorState<T>;
-  readonly #source: MirrorSource;
+  readonly #stop = new AbortController();
   readonly #readers = new Set<BatchReader<T>>();
   readonly #ready = deferred<void>();
-  readonly #stops: (() => void)[] = [];
   readonly #listener: (batch: MirrorBatch<T>) => void;
   #hasSnapshot = false;
   #synced = false;
@@ -120,24 +119,22 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     this.#state = new MirrorState(context.namespace, decode, invalid);
     this.#listener = listener;
     this.#ready.promise.catch(() => {}); // The creator may never await it.
-    this.#source = new MirrorSource(context, this.#range, {
-      onSnapshot: (snapshot, isSameStore) => this.#onSnapshot(snapshot, isSameStore),
-      onEvents: (events) => this.#publish(this.#state.applyEvents(events)),
-      onSynced: (synced) => {
-        this.#synced = synced;
-      },
-      onFirstReadFailed: (error) => this.#ready.reject(error),
-      onFailed: (error) => this.#end(error),
-    });
     const { closed, lifecycle } = context;
-    this.#stops.push(
+    const stops = [
       onAbort(lifecycle.finished, () => this.#end(lifecycle.finished.reason, null)),
       onAbort(closed, () => this.#end(closed.reason)),
       onAbort(signal, () => this.#end(endedBy(signal!, "not-applied"))),
-    );
+    ];
+    for (const stop of stops) onAbort(this.#stop.signal, stop);
     const subject = `the mirror of ${JSON.stringify(textOf(this.#range.key))}`;
-    if (this.#over !== null) this.#stopListening();
-    else this.#source.start(new ErrorReporter(subject, "CONCLAVE_MIRROR", onError));
+    const reporter = new ErrorReporter(subject, "CONCLAVE_MIRROR", onError);
+    const supervision = { signal: this.#stop.signal, reporter };
+    followRange(context, this.#range, supervision, {
+      onSnapshot: (snapshot, isSameStore) => this.#onSnapshot(snapshot, isSameStore),
+      onEvents: (events) => this.#publish(this.#state.applyEvents(events)),
+      onSynced: (synced) => (this.#synced = synced),
+      onFirstReadFailed: this.#ready.reject,
+    }).catch((error) => this.#end(error));
   }
 
   /** The store revision that the mirror reflects. It decreases only if the store's revision does. */
@@ -220,7 +217,9 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
    */
   changes(): AsyncIterableIterator<MirrorBatch<T>> {
     const reader = new BatchReader<T>((left) => this.#readers.delete(left));
-    if (this.#hasSnapshot) reader.push(this.#everything());
+    const { entries: puts, invalid, revision } = this.#state;
+    if (this.#hasSnapshot)
+      reader.push({ puts, deletes: new Set(), invalid, revision, resync: true });
     if (this.#over === null) this.#readers.add(reader);
     else reader.end(this.#over.readerError);
     return reader;
@@ -307,11 +306,6 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     }
   }
 
-  #everything(): MirrorBatch<T> {
-    const { entries, invalid, revision } = this.#state;
-    return { puts: entries, deletes: new Set(), invalid, revision, resync: true };
-  }
-
   #onSnapshot(snapshot: Snapshot, isSameStore: boolean): void {
     // A confirming read may have advanced the revision beyond the last snapshot.
     const continues = isSameStore && snapshot.revision >= this.#state.revision;
@@ -355,16 +349,11 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     if (isUnchanged && isSameState) this.#state.confirm(answer.header?.revision ?? 0);
   }
 
-  #stopListening(): void {
-    for (const stop of this.#stops.splice(0)) stop();
-  }
-
   #end(error: unknown, readerError: unknown = error): void {
     if (this.#over !== null) return;
     this.#over = { error, readerError };
     this.#synced = false;
-    this.#source.stop();
-    this.#stopListening();
+    this.#stop.abort();
     this.#ready.reject(error ?? disposedError());
     for (const reader of [...this.#readers]) reader.end(readerError);
     this.#wake();

@@ -148,22 +148,16 @@ export class Completions {
         change.waiting += 1; // Both the removal and the claim subtracted it.
       } else if (result.kind !== "done") {
         change[result.kind === "dead" ? "dead" : "delayed"] += 1;
-        writes.push(
-          ...this.#putFailed(job, storesErrors ? result : { ...result, error: ERROR_OMITTED }),
-        );
+        const stored = storesErrors ? result : { ...result, error: ERROR_OMITTED };
+        writes.push(...this.#putFailed(job, stored));
       } else if (job.header.id !== undefined) doneIds.push(job.header.id);
     }
     writes.push(...(await finishedIds.finish(doneIds)));
     for (const [claim, count] of countByClaim) {
       if (claim.left === count) writes.push(op.delete(claim.key));
     }
-    return {
-      conditions,
-      writes,
-      otherwise,
-      change,
-      purpose: storesErrors ? "optional" : "finishing",
-    };
+    const purpose = storesErrors ? "optional" : "finishing";
+    return { conditions, writes, otherwise, change, purpose };
   }
 
   #putFailed(job: StoredJob, result: Exclude<AttemptResult, { kind: "done" }>): Op<unknown>[] {

@@ -37,7 +37,6 @@ type DeadLetterName = Pick<DeadLetter<unknown>, "key"> | string;
 
 const DEAD_KEY = /^dead\/\d+\//;
 const RULES: Rules<DeadLetterOptions> = { ...CALL_RULES, limit: "number", after: 0 };
-const LIMIT_DEFAULT = 100;
 /** Letters that are deleted in one transaction. Count. */
 const DELETED_MAX = 40;
 
@@ -70,7 +69,7 @@ export class DeadLetters<T> {
   async list(options: DeadLetterOptions = {}): Promise<readonly DeadLetter<T>[]> {
     checkOptions(options, RULES);
     const { context, keys } = this.#queue;
-    const { limit = LIMIT_DEFAULT, after, timeout, signal } = options;
+    const { limit = 100, after, timeout, signal } = options;
     mustCount(limit >= 1, "limit", "at least 1", limit);
     const { items } = await context.kv.getAll(
       { from: keys.of(after === undefined ? "dead/" : `${after}\0`), to: keys.of("dead0") },

@@ -5,7 +5,7 @@ import { ConclaveError } from "../errors.ts";
 import { bytesFrom } from "../kv/keys.ts";
 import { type KeyCodec, keyTemplate, type TypedKey } from "../kv/typed-key.ts";
 import { CALL_RULES, type CallOptions, type Duration, durationMs } from "../limits.ts";
-import { type Runtime, wallNowMs } from "../runtime.ts";
+import { wallNowMs } from "../runtime.ts";
 import {
   initialHeader,
   isPriority,
@@ -13,6 +13,7 @@ import {
   PRIORITY_MAX,
   type StoredJob,
 } from "./format.ts";
+import type { QueueParts } from "./parts.ts";
 
 /** Leaves room in a request for the job's header and keys. */
 const VALUE_BYTES_MAX = 1024 * 1024;
@@ -58,35 +59,26 @@ const JSON_CODEC: KeyCodec<unknown> = {
   decode: (bytes) => JSON.parse(Buffer.from(bytes).toString()),
 };
 
-/** Validates and encodes new jobs. */
-export class JobFactory<T> {
-  readonly codec: TypedKey<T>;
-  readonly #queueName: string;
-  readonly #runtime: Runtime;
+/** @throws TypeError for an invalid codec */
+export function jobCodec<T>(codec: KeyCodec<T> | undefined): TypedKey<T> {
+  return keyTemplate("job", codec ?? (JSON_CODEC as KeyCodec<T>))();
+}
 
-  /** @throws TypeError for an invalid codec */
-  constructor(runtime: Runtime, queueName: string, codec: KeyCodec<T> | undefined) {
-    this.#queueName = queueName;
-    this.#runtime = runtime;
-    this.codec = keyTemplate("job", codec ?? (JSON_CODEC as KeyCodec<T>))();
+/** Validates and encodes a job. @throws TypeError, RangeError; ConclaveError INVALID_VALUE, TOO_LARGE */
+export function newJob<T>(queue: QueueParts<T>, value: T, options: AddOptions): StoredJob {
+  checkOptions(options, ADD_RULES);
+  const { id, delay = 0, priority = PRIORITY_DEFAULT } = options;
+  if (id !== undefined) checkSegment(id, "id");
+  const priorities = `an integer from 1 to ${PRIORITY_MAX}`;
+  mustCount(isPriority(priority), "priority", priorities, priority);
+  const payload = bytesFrom(queue.codec.encode(value));
+  if (payload.length > VALUE_BYTES_MAX) {
+    const message = `a job of ${payload.length} bytes exceeds the limit of ${VALUE_BYTES_MAX} bytes; store the value elsewhere, and add its key`;
+    throw new ConclaveError("TOO_LARGE", "not-applied", message);
   }
-
-  /** @throws TypeError, RangeError; ConclaveError INVALID_VALUE, TOO_LARGE */
-  create(uid: string, value: T, options: AddOptions): StoredJob {
-    checkOptions(options, ADD_RULES);
-    const { id, delay = 0, priority = PRIORITY_DEFAULT } = options;
-    if (id !== undefined) checkSegment(id, "id");
-    const priorities = `an integer from 1 to ${PRIORITY_MAX}`;
-    mustCount(isPriority(priority), "priority", priorities, priority);
-    const payload = bytesFrom(this.codec.encode(value));
-    if (payload.length > VALUE_BYTES_MAX) {
-      const message = `a job of ${payload.length} bytes exceeds the limit of ${VALUE_BYTES_MAX} bytes; store the value elsewhere, and add its key`;
-      throw new ConclaveError("TOO_LARGE", "not-applied", message);
-    }
-    const at = wallNowMs(this.#runtime);
-    const delayMs = durationMs(delay, "delay");
-    const header = initialHeader({ id, priority, at, traceparent: observeAdd(this.#queueName) });
-    const due = delayMs > 0 && { due: at + delayMs };
-    return { uid, header: { ...header, ...due }, payload };
-  }
+  const at = wallNowMs(queue.context.runtime);
+  const delayMs = durationMs(delay, "delay");
+  const header = initialHeader({ id, priority, at, traceparent: observeAdd(queue.keys.name) });
+  const due = delayMs > 0 && { due: at + delayMs };
+  return { uid: queue.adds.nextUid(), header: { ...header, ...due }, payload };
 }

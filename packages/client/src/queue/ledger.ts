@@ -68,14 +68,11 @@ export class Ledger {
         await this.commit({ conditions: [], writes: [], purpose }, signal);
       const counts = addCounts(this.#counts, txn.change ?? null);
       const nonce = drawNonce(this.#context.runtime.prng);
+      const marks = purpose ? [withPurpose(this.#key, purpose)] : [];
       try {
         const { succeeded, revision, results } = await this.#context
           .txn()
-          .if(
-            this.#isUnchanged(),
-            ...txn.conditions,
-            ...(purpose ? [withPurpose(this.#key, purpose)] : []),
-          )
+          .if(this.#isUnchanged(), ...txn.conditions, ...marks)
           .then(this.#put(nonce, counts), ...txn.writes)
           .else(op.get(this.#key), ...(txn.otherwise ?? []))
           .commitAs("once", { signal, isMovable: true });
@@ -100,7 +97,6 @@ export class Ledger {
   /** Resolves the outcome of the transaction with `nonce`. Ensures: if false, it never will be applied. */
   async #wasApplied(nonce: string, error: unknown, signal: AbortSignal): Promise<boolean> {
     const { kv, runtime } = this.#context;
-
     const voided = `void ${nonce}`;
     const retryIf = (failure: unknown): boolean => {
       this.#owner?.report(failure);

@@ -14,7 +14,7 @@ interface Writers {
 export interface QueueParts<T = unknown> extends Writers {
   readonly context: ClientContext;
   readonly keys: QueueKeys;
-  readonly codec: Pick<TypedKey<T>, "decode">;
+  readonly codec: Pick<TypedKey<T>, "encode" | "decode">;
   readonly finishedIds: FinishedIds;
 }
 

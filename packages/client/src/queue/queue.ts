@@ -23,7 +23,7 @@ import {
   uidOf,
 } from "./format.ts";
 import type { Job } from "./job.ts";
-import { ADD_RULES, type AddOptions, checkSegment, JobFactory } from "./job-factory.ts";
+import { ADD_RULES, type AddOptions, checkSegment, jobCodec, newJob } from "./job-factory.ts";
 import { keepMsOf, type QueueOptions, resolveWorkOptions, type WorkOptions } from "./options.ts";
 import { type QueueParts, SharedWriters } from "./parts.ts";
 import { type Worker, WorkerLoop } from "./worker.ts";
@@ -61,16 +61,15 @@ export class Queue<T> {
   /** Jobs that have failed permanently. */
   readonly dead: Asked<DeadLetters<T>>;
   readonly #parts: QueueParts<T>;
-  readonly #jobs: JobFactory<T>;
 
   /** @internal */
   constructor(context: ClientContext, name: string, options: QueueOptions<T>) {
     this.name = nameOf(name);
     const keys = new QueueKeys(this.name);
     const finishedIds = new FinishedIds(context, keys, keepMsOf(options));
-    this.#jobs = new JobFactory(context.runtime, this.name, options.codec);
+    const codec = jobCodec(options.codec);
     const writers = context.shared(SharedWriters).of(keys);
-    this.#parts = { context, keys, codec: this.#jobs.codec, finishedIds, ...writers };
+    this.#parts = { context, keys, codec, finishedIds, ...writers };
     this.dead = asyncFacade(() => new DeadLetters(this.#parts));
   }
 
@@ -81,7 +80,7 @@ export class Queue<T> {
    */
   async add(value: T, options: AddOptions & CallOptions = {}): Promise<boolean> {
     const { context, adds } = this.#parts;
-    const job = this.#jobs.create(adds.nextUid(), value, options);
+    const job = newJob(this.#parts, value, options);
     const { id, due, priority } = job.header;
     const placement = { job, lane: due === undefined ? priority : null, newId: id };
     const limits = limitsOf(options, ADD_RULES);
@@ -134,8 +133,8 @@ export class Queue<T> {
    * ```
    */
   op(value: T, options: AddOptions = {}): Op<unknown> {
-    const { context, keys, adds } = this.#parts;
-    const job = this.#jobs.create(adds.nextUid(), value, options);
+    const { context, keys } = this.#parts;
+    const job = newJob(this.#parts, value, options);
     const { uid, header, payload } = corrected(job, context.shared(AgreedClock).correctionMs);
     return op.put(keys.of(`in/${uid}`), encodeJob(header, payload));
   }

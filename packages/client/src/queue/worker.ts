@@ -156,31 +156,22 @@ export class WorkerLoop<T> {
     const { timeoutMs } = this.#options;
     const late = () => `job ${header.id ?? uid}: its handler took longer than ${timeoutMs} ms`;
     const timeout = timeoutMs === null ? null : startTimeout(clock, timeoutMs, late);
+    const signal = timeout?.signal ?? null;
     let job: Job<T> | null = null;
     let result: AttemptResult = { kind: "done" };
     try {
       const value = this.#queue.codec.decode({ keyText: claimed.key, value: payload });
-      const current = new Job(owner, claimed, value, timeout?.signal ?? null);
+      const current = new Job(owner, claimed, value, signal);
       job = current;
       const handle = async (): Promise<unknown> => {
-        const end = await runCallback(
-          clock,
-          () => this.#handler(current),
-          timeout?.signal ?? null,
-          0,
-        );
+        const end = await runCallback(clock, () => this.#handler(current), signal, 0);
         timeout?.cancel();
-        timeout?.signal.throwIfAborted(); // Whatever the handler did afterwards.
+        signal?.throwIfAborted(); // Whatever the handler did afterwards.
         if (end.kind === "threw") throw end.error;
         return end.kind === "returned" ? end.value : undefined;
       };
-      const observed = {
-        kind: "queue",
-        name: owner.queue.keys.name,
-        attempt: job.attempt,
-        traceparent: header.traceparent,
-      } as const;
-      await runObserved(observed, handle);
+      const facts = { name: owner.queue.keys.name, attempt: job.attempt };
+      await runObserved({ ...facts, kind: "queue", traceparent: header.traceparent }, handle);
     } catch (error) {
       // A value that cannot be decoded now will not be decoded in a retry either.
       result = this.#resultOfError(error, header, job?.isAbortError(error) ?? true, owner);

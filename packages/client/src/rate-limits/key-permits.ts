@@ -356,15 +356,7 @@ export class KeyPermits {
       this.#see(taken.length === 0 ? null : { modRevision: result.revision, leaseId, text: value });
       this.#queue.onWritten();
     }
-    this.#own = fresh
-      ? {
-          nonce: fresh.nonce,
-          untilMs: sentAtMs + fresh.useMs,
-          used: 0,
-          left: fresh.count,
-          lastUsedMs: 0,
-        }
-      : null;
+    this.#own = fresh ? ownOf(fresh, sentAtMs) : null;
     return true;
   }
 
@@ -378,6 +370,10 @@ export class KeyPermits {
     times.note(revision, sentAtMs, this.#now());
     this.#see(pair);
   }
+}
+
+function ownOf({ nonce, count, useMs }: TakenPermits, sentAtMs: number): Own {
+  return { nonce, untilMs: sentAtMs + useMs, used: 0, left: count, lastUsedMs: 0 };
 }
 
 /** The entries without the `count` permits that were used last. */

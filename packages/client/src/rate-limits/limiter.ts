@@ -11,8 +11,6 @@ import {
 import { LimitLeases } from "./limit-leases.ts";
 import { RevisionTimes } from "./revision-times.ts";
 
-export type { RatePermission };
-
 /** Options of {@link Client.limiter}. */
 export interface LimiterOptions {
   /** Permits per key, across all processes. */
@@ -96,7 +94,6 @@ const TAKE_RULES: Rules<TakeOptions> = { count: "number" };
 /** The prefix of all limits, within the client's namespace. */
 const PREFIX = "conclave.limits/";
 const PER_MS_MIN = 100;
-const TIMEOUT_DEFAULT_MS = 2_000;
 /** How long calls fail without a request after an outage is detected. */
 const OUTAGE_CACHE_MS = 1_000;
 /** Keys and limiters that a client remembers. The least recently used is dropped first, with its reserved permits. Count. */
@@ -120,19 +117,12 @@ export function limiterOf(
   mustCount(Number.isSafeInteger(rate) && rate >= 1, "rate", "a positive integer", rate);
   const perMs = durationMs(options.per, "per");
   mustCount(perMs >= PER_MS_MIN, "per", `at least ${PER_MS_MIN} ms`, options.per);
-  const timeoutMs = timeoutMsOf(options.timeout ?? TIMEOUT_DEFAULT_MS);
+  const timeoutMs = timeoutMsOf(options.timeout ?? "2s");
   const identity = JSON.stringify([name, rate, perMs, unavailable, timeoutMs, exact]);
   return remembered(context.shared(Limiters).byOptions, identity, () => {
-    const { clock } = context.runtime;
-    const shared: SharedLimit = {
-      context,
-      times: new RevisionTimes(2 * perMs),
-      leases: new LimitLeases(clock, context.leases),
-      rate,
-      perMs,
-      isExact: exact,
-      timeoutMs,
-    };
+    const times = new RevisionTimes(2 * perMs);
+    const leases = new LimitLeases(context.runtime.clock, context.leases);
+    const shared = { context, times, leases, rate, perMs, isExact: exact, timeoutMs };
     return new RateLimiter(shared, `${PREFIX}${encodeURIComponent(name)}/`, unavailable);
   });
 }
@@ -140,15 +130,11 @@ export function limiterOf(
 class RateLimiter implements Limiter {
   readonly #shared: SharedLimit;
   readonly #prefix: string;
-  readonly #unavailable: NonNullable<LimiterOptions["unavailable"]>;
+  readonly #unavailable: LimiterOptions["unavailable"];
   readonly #keys = new Map<string, KeyPermits>();
   #outage: { readonly error: unknown; readonly untilMs: number } | null = null;
 
-  constructor(
-    shared: SharedLimit,
-    prefix: string,
-    unavailable: NonNullable<LimiterOptions["unavailable"]>,
-  ) {
+  constructor(shared: SharedLimit, prefix: string, unavailable: LimiterOptions["unavailable"]) {
     this.#shared = shared;
     this.#prefix = prefix;
     this.#unavailable = unavailable;

@@ -1,7 +1,7 @@
 import { Status } from "@conclave/base";
 import { Lease } from "@conclave/wire";
 import { expect, test } from "vitest";
-import { connect } from "../client.ts";
+import { connect } from "../connect.ts";
 import { LoopbackServer, streamHandler } from "../testing/loopback-server.ts";
 
 // etcd 3.5.13 and later: a leader that cannot confirm its leadership (`LeaseRenew` in etcdserver/v3_server.go).

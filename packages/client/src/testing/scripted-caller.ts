@@ -8,10 +8,11 @@ import type {
   Metadata,
   UnaryCallback,
 } from "@conclave/rpc";
-import type { MethodDescriptor } from "@conclave/wire";
 import type { ClosableCaller } from "../transport/transport.ts";
 
-type Method<Req, Res, ReqInit, ResInit> = MethodDescriptor<Req, Res, ReqInit, ResInit>;
+/** The parts of a method's descriptor that a server needs. */
+type Decodes<Request> = { readonly request: { decode(bytes: Uint8Array): Request } };
+type Encodes<Response> = { readonly response: { encode(response: Response): Uint8Array } };
 
 const NO_TRAILERS: Metadata = {
   get: () => undefined,
@@ -36,14 +37,11 @@ class PendingUnary {
     this.#callback = callback;
   }
 
-  request<Req, Res, ReqInit, ResInit>(method: Method<Req, Res, ReqInit, ResInit>): Req {
+  request<Request>(method: Decodes<Request>): Request {
     return method.request.decode(this.#bytes);
   }
 
-  reply<Req, Res, ReqInit, ResInit>(
-    method: Method<Req, Res, ReqInit, ResInit>,
-    response: ResInit,
-  ): void {
+  reply<Response>(method: Encodes<Response>, response: NoInfer<Response>): void {
     this.replyBytes(method.response.encode(response));
   }
 
@@ -76,14 +74,11 @@ class PendingStream implements ClientStream {
   }
 
   /** The messages that the client has sent since the last call. */
-  takeSent<Req, Res, ReqInit, ResInit>(method: Method<Req, Res, ReqInit, ResInit>): Req[] {
+  takeSent<Request>(method: Decodes<Request>): Request[] {
     return this.#sent.splice(0).map((bytes) => method.request.decode(bytes));
   }
 
-  push<Req, Res, ReqInit, ResInit>(
-    method: Method<Req, Res, ReqInit, ResInit>,
-    response: ResInit,
-  ): void {
+  push<Response>(method: Encodes<Response>, response: NoInfer<Response>): void {
     this.#handler.onMessage(method.response.encode(response));
   }
 

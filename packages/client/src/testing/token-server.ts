@@ -17,15 +17,6 @@ export class TokenServer extends LoopbackServer {
 
   constructor() {
     super();
-    this.#register();
-  }
-
-  /** Invalidates all tokens, as a password change does or, with signed tokens, any change to a user or role. */
-  forgetTokens(): void {
-    this.#valid = "";
-  }
-
-  #register(): void {
     this.rpc.unary(Auth.Authenticate.path, (call) => {
       this.signIns += 1;
       this.#valid = `token.${this.signIns}`;
@@ -51,6 +42,11 @@ export class TokenServer extends LoopbackServer {
         onHalfClose: () => stream.end(Status.OK),
       }),
     );
+  }
+
+  /** Invalidates all tokens, as a password change does or, with signed tokens, any change to a user or role. */
+  forgetTokens(): void {
+    this.#valid = "";
   }
 
   #knows({ metadata }: { readonly metadata: { get(name: string): string | undefined } }): boolean {

@@ -245,10 +245,8 @@ function refreshOps(reads: ReadSet, opsMax: number): readonly Op<RangeResult>[] 
 function assertFits({ conditions, writes, opsMax }: CommitRequest): void {
   // If there are writes, the marker adds one condition and one operation.
   const own = writes.length > 0 ? 1 : 0;
-  for (const [what, count] of [
-    ["conditions", conditions.length + own],
-    ["operations", writes.length + own],
-  ] as const) {
+  const counts = { conditions: conditions.length + own, operations: writes.length + own };
+  for (const [what, count] of Object.entries(counts)) {
     if (count <= opsMax) continue;
     const message = `the transaction needs ${count} ${what}, but the server accepts at most ${opsMax}`;
     throw new ConclaveError("TOO_LARGE", "not-applied", message);

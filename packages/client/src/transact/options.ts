@@ -21,7 +21,6 @@ interface IsolationRules {
   readonly isSnapshot: boolean;
   /** Reads are recorded, and must be unchanged at commit. */
   readonly checksReads: boolean;
-
   /** Keys that are written without being read must be unchanged too. */
   readonly checksWrites: boolean;
 }
@@ -129,9 +128,7 @@ export const TRANSACT_RULES: Rules<TransactOptions> = {
   opsMax: 0,
 };
 
-/** The validated options. */
-export interface ResolvedTransactOptions {
-  readonly isolation: IsolationRules;
+export interface ResolvedTransactOptions extends IsolationRules {
   readonly isJittered: boolean;
   readonly pauseMaxMs: number;
   readonly attemptsMax: number;
@@ -141,8 +138,6 @@ export interface ResolvedTransactOptions {
   readonly opsMax: number;
 }
 
-const PAUSE_MAX_DEFAULT: Duration = "1s";
-const ESCALATE_AFTER_DEFAULT = 5;
 /** etcd's default of `--max-txn-ops`. */
 const OPS_MAX_DEFAULT = 128;
 
@@ -152,18 +147,18 @@ export function resolveTransactOptions(options: TransactOptions): ResolvedTransa
   if (retry.retries !== undefined && retry.attempts !== undefined) {
     throw new TypeError("pass either retry.retries or the deprecated retry.attempts, not both");
   }
-  const { retries = Number.POSITIVE_INFINITY, attempts = retries + 1, escalate = "lock" } = retry;
+  const { retries = Number.POSITIVE_INFINITY, attempts = retries + 1 } = retry;
+  const { escalate = "lock", escalateAfter = 5 } = retry;
   mustCount(typeof retries === "number" && retries >= 0, "retry.retries", "at least 0", retries);
-  const { escalateAfter = ESCALATE_AFTER_DEFAULT } = retry;
   mustCount(attempts >= 1, "retry.attempts", "at least 1", attempts);
   mustCount(escalateAfter >= 1, "retry.escalateAfter", "at least 1", escalateAfter);
   mustCount(opsMax >= 2, "opsMax", "at least 2", opsMax);
   const level = options.isolation ?? "serializable-snapshot";
   must(TERMS[level] !== undefined, "isolation", `one of ${Object.keys(TERMS).join(", ")}`, level);
   return {
-    isolation: TERMS[level],
+    ...TERMS[level],
     isJittered: retry.jitter ?? true,
-    pauseMaxMs: durationMs(retry.max ?? PAUSE_MAX_DEFAULT, "retry.max"),
+    pauseMaxMs: durationMs(retry.max ?? "1s", "retry.max"),
     attemptsMax: attempts,
     escalateAfter: escalate === "lock" ? escalateAfter : Number.POSITIVE_INFINITY,
     lockName: retry.lock === undefined ? null : nameOf(retry.lock, "retry.lock"),

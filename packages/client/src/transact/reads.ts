@@ -4,6 +4,7 @@ import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
 import type { Encoded } from "../kv/value-codec.ts";
+import type { ResolvedTransactOptions } from "./options.ts";
 
 /** A pair that a transaction has read. */
 export interface Seen extends Encoded {
@@ -21,26 +22,25 @@ export interface Snapshot {
 
 /** Performs the reads of one attempt, either at the revision of its first read or each at the latest revision. */
 export class SnapshotReader {
+  readonly terms: ResolvedTransactOptions;
+  readonly signal: AbortSignal;
+  /** A cached state of the store, which saves reads. Null at isolation levels that always read the latest value. */
+  readonly known: Snapshot | null;
   readonly #context: ClientContext;
-  readonly #isSnapshot: boolean;
-  readonly #opsMax: number;
-  readonly #signal: AbortSignal;
   /** The revision of the first read. Later reads wait for it. */
-  #first: Promise<number> | null = null;
+  #first: Promise<number> | null;
 
-  /** @param opsMax the most operations that the server accepts in one request */
   constructor(
     context: ClientContext,
-    isSnapshot: boolean,
-    opsMax: number,
+    terms: ResolvedTransactOptions,
     signal: AbortSignal,
     known: Snapshot | null,
   ) {
     this.#context = context;
-    this.#isSnapshot = isSnapshot;
-    this.#opsMax = opsMax;
-    this.#signal = signal;
-    if (known !== null) this.#first = Promise.resolve(known.revision);
+    this.terms = terms;
+    this.signal = signal;
+    this.known = terms.checksReads ? known : null;
+    this.#first = known && Promise.resolve(known.revision);
   }
 
   /**
@@ -49,8 +49,8 @@ export class SnapshotReader {
    */
   async keys(keys: readonly Uint8Array[]): Promise<readonly (KeyValue | null)[]> {
     const found: (KeyValue | null)[] = [];
-    for (let from = 0; from < keys.length; from += this.#opsMax) {
-      const some = keys.slice(from, from + this.#opsMax);
+    for (let from = 0; from < keys.length; from += this.terms.opsMax) {
+      const some = keys.slice(from, from + this.terms.opsMax);
       const pairs = await this.#read((at) => some.map((key) => op.get(key, at)));
       found.push(...pairs);
     }
@@ -65,13 +65,13 @@ export class SnapshotReader {
 
   /** The revision of the snapshot; null if nothing was read, or each read used the latest revision. */
   async revision(): Promise<number | null> {
-    return this.#isSnapshot ? this.#first : null;
+    return this.terms.isSnapshot ? this.#first : null;
   }
 
   async #read<Result>(
     opsAt: (at: { readonly revision?: number }) => readonly Op<Result>[],
   ): Promise<readonly Result[]> {
-    if (!this.#isSnapshot) return (await this.#send(opsAt({}))).results;
+    if (!this.terms.isSnapshot) return (await this.#send(opsAt({}))).results;
     if (this.#first !== null) {
       // Linearizable, so that a lagging member catches up instead of rejecting the revision (etcd#11963).
       return (await this.#send(opsAt({ revision: await this.#first }))).results;
@@ -86,7 +86,7 @@ export class SnapshotReader {
   }
 
   #send<Result>(ops: readonly Op<Result>[]) {
-    return this.#context.readAll({ signal: this.#signal }, ...ops);
+    return this.#context.readAll({ signal: this.signal }, ...ops);
   }
 }
 
@@ -95,9 +95,10 @@ export class ReadSet {
   readonly pairs = new Map<ByteString, Seen | null>();
   readonly ranges = new Map<string, readonly ByteString[]>();
 
-  /** Only the first read of a key is recorded, because the commit is conditional on that state. */
-  add(key: ByteString, pair: Seen | null): void {
+  /** Only the first read of a key is recorded, because the commit is conditional on that state. @returns that state */
+  add(key: ByteString, pair: Seen | null): Seen | null {
     if (!this.pairs.has(key)) this.pairs.set(key, pair);
+    return this.pairs.get(key) ?? null;
   }
 
   /** Conditions that every key read is unchanged, or still absent. */

@@ -25,7 +25,7 @@ const LOCK_WAIT_MAX_MS = 5_000;
 const LOCK_PREFIX = `${OWN_PREFIX}turn/`;
 
 /** Handles the conflicts of a transaction: retries immediately, then with backoff, then under a lock shared with other contending transactions. */
-export class Contention implements AsyncDisposable {
+class Contention implements AsyncDisposable {
   readonly #context: ClientContext;
   readonly #terms: ResolvedTransactOptions;
   readonly #backoff: Backoff;
@@ -105,13 +105,12 @@ export async function transact<Value>(
   try {
     let known = firstKnown;
     for (let attempt = 1; attempt <= terms.attemptsMax; attempt += 1) {
-      const { isSnapshot, checksReads: remembers } = terms.isolation;
-      const reader = new SnapshotReader(context, isSnapshot, terms.opsMax, signal, known);
-      const tx = new Transaction({ attempt, signal, reader, known, remembers });
-      const run = await runBody(tx, body, signal);
+      const reader = new SnapshotReader(context, terms, signal, known);
+      const tx = new Transaction(attempt, reader);
+      const run = await runBody(tx, body);
       const result: CommitResult = run.isOutdated
         ? { kind: "conflict", now: null }
-        : await finish(context, tx, reader, terms, signal);
+        : await finish(context, tx, reader);
       if (result.kind === "committed") {
         for (const callback of tx.callbacks) runCallback(() => callback(result.revision));
         return { value: run.value as Value, revision: result.revision, attempts: attempt };
@@ -138,8 +137,8 @@ export async function transact<Value>(
 async function runBody<Value>(
   tx: Transaction,
   body: TransactBody<Value>,
-  signal: AbortSignal,
 ): Promise<{ readonly isOutdated: boolean; readonly value?: Value }> {
+  const { signal } = tx;
   try {
     signal.throwIfAborted();
     const value = await orAborted((async () => body(tx))(), signal);
@@ -157,10 +156,9 @@ async function finish(
   context: ClientContext,
   tx: Transaction,
   reader: SnapshotReader,
-  { isolation, opsMax }: ResolvedTransactOptions,
-  signal: AbortSignal,
 ): Promise<CommitResult> {
-  const { reads, writes, required } = tx;
+  const { reads, writes, required, signal } = tx;
+  const { checksWrites, opsMax } = reader.terms;
   for (const hold of required) hold.assert();
   const guards = required.map(({ guard }) => guard);
   const snapshotRevision = await reader.revision();
@@ -171,9 +169,7 @@ async function finish(
   const conditions = [...guards, ...reads.conditions()];
   if (snapshotRevision !== null) {
     conditions.push(...reads.phantomConditions(snapshotRevision));
-    if (isolation.checksWrites) {
-      conditions.push(...writes.conditions(snapshotRevision, reads.pairs));
-    }
+    if (checksWrites) conditions.push(...writes.conditions(snapshotRevision, reads.pairs));
   }
   const request = { conditions, writes: writes.ops(), reads, opsMax };
   try {

@@ -6,7 +6,7 @@ import { type Bytes, bytesFrom, NO_NAMESPACE, textOf } from "../kv/keys.ts";
 import { type Op, op, type PutOptions, targetOf } from "../kv/op.ts";
 import { isTypedKey, type TypedKey, type TypedKeys, type WrittenTo } from "../kv/typed-key.ts";
 import type { Encoded } from "../kv/value-codec.ts";
-import { ReadSet, type Seen, type Snapshot, type SnapshotReader } from "./reads.ts";
+import { ReadSet, type Seen, type SnapshotReader } from "./reads.ts";
 
 /** A pending write. `bytes` is null for a delete. */
 interface Write {
@@ -110,26 +110,16 @@ export class Transaction {
   /** @internal */
   readonly callbacks: ((revision: number) => void)[] = [];
   readonly #reader: SnapshotReader;
-  readonly #known: Snapshot | null;
-  readonly #remembers: boolean;
   readonly #asked: Promise<unknown>[] = [];
   #isOver = false;
   #aborted: ConclaveError | null = null;
   #isOutdated = false;
 
-  /** @internal `known` is a cached state of the store. `remembers` makes reads repeatable. */
-  constructor(parts: {
-    readonly attempt: number;
-    readonly signal: AbortSignal;
-    readonly reader: SnapshotReader;
-    readonly known: Snapshot | null;
-    readonly remembers: boolean;
-  }) {
-    this.attempt = parts.attempt;
-    this.signal = parts.signal;
-    this.#reader = parts.reader;
-    this.#known = parts.known;
-    this.#remembers = parts.remembers;
+  /** @internal */
+  constructor(attempt: number, reader: SnapshotReader) {
+    this.attempt = attempt;
+    this.signal = reader.signal;
+    this.#reader = reader;
   }
 
   /**
@@ -195,12 +185,8 @@ export class Transaction {
   async getAll(
     range: { readonly prefix: string } | TypedKeys<unknown>,
   ): Promise<readonly TransactionPair<unknown>[]> {
-    must(
-      typeof range?.prefix === "string",
-      "range",
-      "{ prefix } or the `all` property of a typed key",
-      range,
-    );
+    const expected = "{ prefix } or the `all` property of a typed key";
+    must(typeof range?.prefix === "string", "range", expected, range);
     const isTyped = "has" in range;
     return (await this.#findAll(range.prefix))
       .filter(({ keyText }) => !isTyped || range.has(keyText))
@@ -319,17 +305,14 @@ export class Transaction {
     const pairs = new Map<ByteString, Seen | null>();
     const missing = new Set<ByteString>();
     for (const id of ids) {
-      const seen = this.#remembers ? this.#seen(id) : undefined;
+      const seen = this.#seen(id);
       if (seen !== undefined) pairs.set(id, seen);
       else if (this.writes.get(id) === undefined) missing.add(id);
     }
     if (missing.size === 0) return pairs;
     const list = [...missing];
     const found = await this.#reading(this.#reader.keys(list.map(bytesOf)));
-    list.forEach((id, at) => {
-      if (this.#remembers) this.reads.add(id, found[at] ?? null);
-      pairs.set(id, this.#remembers ? (this.reads.pairs.get(id) ?? null) : (found[at] ?? null));
-    });
+    for (const [at, id] of list.entries()) pairs.set(id, this.#record(id, found[at] ?? null));
     return pairs;
   }
 
@@ -337,9 +320,13 @@ export class Transaction {
   #seen(id: ByteString): Seen | null | undefined {
     const read = this.reads.pairs.get(id);
     if (read !== undefined) return read;
-    const known = this.#known?.pairs.get(id);
-    if (known !== undefined) this.reads.add(id, known);
-    return known;
+    const known = this.#reader.known?.pairs.get(id);
+    return known === undefined ? undefined : this.#record(id, known);
+  }
+
+  /** @returns the state of the key that the attempt sees, which is that of an earlier read if reads are repeatable */
+  #record(id: ByteString, pair: Seen | null): Seen | null {
+    return this.#reader.terms.checksReads ? this.reads.add(id, pair) : pair;
   }
 
   async #findAll(prefix: string): Promise<readonly Encoded[]> {
@@ -356,12 +343,12 @@ export class Transaction {
   }
 
   async #rangeOf(prefix: string): Promise<readonly [ByteString, Seen][]> {
-    const seen = this.#remembers ? this.reads.ranges.get(prefix) : undefined;
+    const seen = this.reads.ranges.get(prefix);
     if (seen !== undefined) return this.#remembered(seen);
-    const known = this.#remembers ? this.#known?.ranges.get(prefix) : undefined;
+    const known = this.#reader.known?.ranges.get(prefix);
     const read = known ?? (await this.#reading(this.#reader.range(prefix)));
     const entries = read.map((pair): [ByteString, Seen] => [byteStringOf(pair.key), pair]);
-    if (!this.#remembers) return entries;
+    if (!this.#reader.terms.checksReads) return entries;
     for (const [id, pair] of entries) this.reads.add(id, pair);
     const keys = entries.map(([id]) => id);
     this.reads.ranges.set(prefix, keys);
@@ -388,13 +375,8 @@ export class Transaction {
   }
 
   #assertOpen(): void {
-    if (this.#isOver) {
-      throw new ConclaveError(
-        "CLOSED",
-        "not-applied",
-        "the body of this transaction has ended; are all its reads awaited?",
-      );
-    }
+    const message = "the body of this transaction has ended; are all its reads awaited?";
+    if (this.#isOver) throw new ConclaveError("CLOSED", "not-applied", message);
   }
 }
 

@@ -113,7 +113,6 @@ export class WatchHub implements WatchStreamOwner {
     for (const subscription of [...this.#subscriptions]) subscription.fail(error);
   }
 
-  /** @internal */
   attach(subscription: Subscription): void {
     if (subscription.stream !== null) return;
     if (this.#reopening !== null) return; // The timer attaches all subscriptions.
@@ -121,7 +120,6 @@ export class WatchHub implements WatchStreamOwner {
     this.#stream.add(subscription);
   }
 
-  /** @internal */
   detach(subscription: Subscription): void {
     if (subscription.isClosed) this.#subscriptions.delete(subscription);
     subscription.stream?.remove(subscription);
@@ -166,12 +164,10 @@ export class WatchHub implements WatchStreamOwner {
     this.#attachAll();
   }
 
-  /** @internal */
   onNewToken(stream: WatchStream): void {
     this.#retire(stream);
   }
 
-  /** @internal */
   onEnd(stream: WatchStream, error: ConclaveError, carried: readonly Subscription[]): void {
     const { endpoint } = stream;
     this.#failedEndpoint = endpoint;
@@ -210,7 +206,6 @@ export class WatchHub implements WatchStreamOwner {
     }
   }
 
-  /** @internal */
   onCreated(subscription: Subscription, { header }: WatchResponse): void {
     this.#backoff.reset();
     const { clusterId = 0n, revision: storeRevision = 0 } = header ?? {};
@@ -225,7 +220,6 @@ export class WatchHub implements WatchStreamOwner {
     subscription.sink.onCreated?.(storeRevision);
   }
 
-  /** @internal */
   onCanceled(subscription: Subscription, response: WatchResponse, stream: WatchStream): void {
     const { compactRevision, cancelReason } = response;
     if (compactRevision > 0) {
@@ -284,7 +278,6 @@ export class WatchHub implements WatchStreamOwner {
     });
   }
 
-  /** @internal */
   onEvents(subscription: Subscription, response: WatchResponse, stream: WatchStream): void {
     this.#backoff.reset();
     if (response.events.length === 0) {

@@ -131,18 +131,9 @@ export class WatchStream {
     this.#byId.set(watchId, subscription);
     this.#creating.push(watchId);
     const { key, rangeEnd, filters, prevKv } = subscription.spec;
-    this.#stream.send({
-      createRequest: {
-        key,
-        rangeEnd,
-        filters,
-        prevKv,
-        watchId,
-        startRevision: (subscription.cursor.next ?? 0) - Number(subscription.overlaps),
-        progressNotify: true,
-        fragment: true,
-      },
-    });
+    const startRevision = (subscription.cursor.next ?? 0) - Number(subscription.overlaps);
+    const request = { key, rangeEnd, filters, prevKv, watchId, startRevision };
+    this.#stream.send({ createRequest: { ...request, progressNotify: true, fragment: true } });
   }
 
   #forget(subscription: Subscription): void {
@@ -220,12 +211,8 @@ export class WatchStream {
     const lastRevision = events.at(-1)?.kv?.modRevision;
     const completeCount = events.findLastIndex(({ kv }) => kv?.modRevision !== lastRevision) + 1;
     this.#parts.set(response.watchId, events.slice(completeCount));
-    if (completeCount === 0) return;
-    this.#owner.onEvents(
-      subscription,
-      { ...response, events: events.slice(0, completeCount) },
-      this,
-    );
+    const complete = { ...response, events: events.slice(0, completeCount) };
+    if (completeCount > 0) this.#owner.onEvents(subscription, complete, this);
   }
 
   #whole(response: WatchResponse): WatchResponse {

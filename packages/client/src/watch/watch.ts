@@ -1,4 +1,4 @@
-import { type Deferred, deferred } from "@conclave/base";
+import { deferred } from "@conclave/base";
 import { EventType, FilterType, type Event as WireEvent } from "@conclave/wire";
 import { endedBy, onAbort } from "../abort.ts";
 import { checkOptions, mustCount, type Rules } from "../arguments.ts";
@@ -143,9 +143,6 @@ const RULES: Rules<WatchOptions> = {
   bufferedBytesMax: 0,
 };
 
-const BUFFERED_EVENTS_MAX_DEFAULT = 4_096;
-const BUFFERED_BYTES_MAX_DEFAULT = 16 * 2 ** 20;
-
 function sizeBytesOf({ kv, previous }: WatchEvent): number {
   return kv.key.length + kv.value.length + (previous?.value.length ?? 0);
 }
@@ -180,11 +177,10 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #read = 0;
   readonly #reader = new AsyncReader<WatchEvent>(
     () => this.#takeBuffered(),
-    () => this.#leave(),
+    () => this.#leave(null),
   );
-  readonly #starters: Deferred<number>[] = [];
-  #startedAt: number | null = null;
-  #over: { readonly error: ConclaveError | null } | null = null;
+  readonly #started = deferred<number>();
+  #isOver = false;
 
   /** @internal `finished` ends it without an error. */
   constructor(
@@ -196,14 +192,15 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   ) {
     checkOptions(options, RULES);
     const { signal, only, from } = options;
-    const eventsMax = options.bufferedEventsMax ?? BUFFERED_EVENTS_MAX_DEFAULT;
-    const bytesMax = options.bufferedBytesMax ?? BUFFERED_BYTES_MAX_DEFAULT;
+    const eventsMax = options.bufferedEventsMax ?? 4_096;
+    const bytesMax = options.bufferedBytesMax ?? 16 * 2 ** 20;
     mustCount(eventsMax >= 1, "bufferedEventsMax", "at least 1", eventsMax);
     mustCount(bytesMax >= 1, "bufferedBytesMax", "at least 1", bytesMax);
     this.#bufferedEventsMax = eventsMax;
     this.#bufferedBytesMax = bytesMax;
     const isRevision = from === undefined || (Number.isSafeInteger(from) && from >= 1);
     mustCount(isRevision, "from", "a revision (a positive integer)", from);
+    this.#started.promise.catch(() => {}); // It may never be awaited.
     const left = only === "put" ? [FilterType.NODELETE] : [FilterType.NOPUT];
     this.#subscription = hub.open(
       {
@@ -214,33 +211,26 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
         prevKv: options.previous ?? false,
       },
       {
-        onCreated: (storeRevision) => this.#onCreated(storeRevision),
+        onCreated: this.#started.resolve,
         onEvents: (events) => this.#onEvents(watchEvents(namespace, events)),
         onFailed: (error) => this.#end(error),
       },
     );
-    const cancel = () => {
-      this.#dropBuffer();
-      this.#end(endedBy(signal!, "not-applied"));
-    };
+    const cancel = () => this.#leave(endedBy(signal!, "not-applied"));
     const finish = () => {
       this.#reader.end(null);
       this.#end(finished!.reason);
     };
     this.#stops.push(onAbort(finished, finish));
-    if (this.#over === null) this.#stops.push(onAbort(signal, cancel));
+    if (!this.#isOver) this.#stops.push(onAbort(signal, cancel));
   }
 
   /**
    * Resolves with the store revision at which the server first confirmed the watch. Every later change will be delivered.
    * @throws TypeError if the watch is closed before it starts; otherwise the errors listed for the class
    */
-  started(): Promise<number> {
-    if (this.#startedAt !== null) return Promise.resolve(this.#startedAt);
-    if (this.#over !== null) return Promise.reject(this.#over.error ?? endedEarly());
-    const starter = deferred<number>();
-    this.#starters.push(starter);
-    return starter.promise;
+  async started(): Promise<number> {
+    return this.#started.promise;
   }
 
   /** Returns the next event. Called by `for await`. @throws the errors listed for the class */
@@ -267,11 +257,6 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.return();
-  }
-
-  #onCreated(storeRevision: number): void {
-    this.#startedAt ??= storeRevision;
-    for (const starter of this.#starters.splice(0)) starter.resolve(this.#startedAt);
   }
 
   #onEvents(events: readonly WatchEvent[]): void {
@@ -303,27 +288,20 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     return { done: false, value };
   }
 
-  #leave(): void {
-    this.#dropBuffer();
-    this.#end(null);
-  }
-
-  #dropBuffer(): void {
+  /** Ends the watch, and drops its unread events. */
+  #leave(error: ConclaveError | null): void {
     this.#buffer.length = 0;
     this.#unreadBytes = 0;
     this.#read = 0;
+    this.#end(error);
   }
 
   #end(error: ConclaveError | null): void {
-    if (this.#over !== null) return;
-    this.#over = { error };
+    if (this.#isOver) return;
+    this.#isOver = true;
     this.#subscription.close();
     for (const stop of this.#stops.splice(0)) stop();
-    for (const starter of this.#starters.splice(0)) starter.reject(error ?? endedEarly());
+    this.#started.reject(error ?? new TypeError("the watch was closed before it started"));
     this.#reader.end(error);
   }
-}
-
-function endedEarly(): TypeError {
-  return new TypeError("the watch was closed before it started");
 }

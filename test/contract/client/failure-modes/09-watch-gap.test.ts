@@ -1,6 +1,6 @@
 import { createChannel } from "@conclave/rpc";
 import { expect, test } from "vitest";
-import { connectOver } from "../../../../packages/client/src/client.ts";
+import { connectOver } from "../../../../packages/client/src/connect.ts";
 import { clientsOf } from "../../../support/client-support.ts";
 import { describeEachServer } from "../../../support/each-server.ts";
 import { eventually } from "../../../support/eventually.ts";

@@ -2,7 +2,7 @@ import { fenceRevision } from "@conclave/client/fencing";
 import { KV } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { connectOver } from "../../../../packages/client/src/client.ts";
+import { connectOver } from "../../../../packages/client/src/connect.ts";
 import { ScriptedCaller } from "../../../../packages/client/src/testing/scripted-caller.ts";
 import { clientsOf } from "../../../support/client-support.ts";
 import { describeEachServer } from "../../../support/each-server.ts";

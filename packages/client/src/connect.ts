@@ -1,0 +1,133 @@
+/** Creates clients: validates the arguments, opens the channel and checks that a member responds. */
+import { KV } from "@conclave/wire";
+import { orAborted } from "./abort.ts";
+import { checkOptions, must } from "./arguments.ts";
+import { withChaos } from "./chaos.ts";
+import { Client } from "./client.ts";
+import { hasCode } from "./errors.ts";
+import { CONNECT_RULES, type ConnectOptions, clientTerms } from "./options.ts";
+import { isKind } from "./retry.ts";
+import { type Runtime, systemRuntime } from "./runtime.ts";
+import type { WorkerConnection } from "./session/shared-cells.ts";
+import { withAuth } from "./transport/auth-caller.ts";
+import { openChannel } from "./transport/h2.ts";
+import { loadedTls } from "./transport/tls-files.ts";
+import type { Tokens } from "./transport/tokens.ts";
+import type { CallLimits, ClosableCaller } from "./transport/transport.ts";
+
+/** A key that is not expected to exist. It is read only to get a response. */
+const NO_KEY = Uint8Array.of(0);
+
+/**
+ * Connects to a cluster, and waits until one of its members responds: for about five seconds, or for `options.timeout`.
+ *
+ * @param endpoints the client URLs of the members, such as `"http://10.0.0.1:2379"` or `"https://…"`. The default scheme is `http:`.
+ * @throws TypeError or RangeError for an invalid argument; ConclaveError UNAVAILABLE or TIMEOUT if no member responds
+ * @example
+ * ```ts
+ * import { connect } from "conclave/client";
+ *
+ * await using client = await connect(["http://127.0.0.1:2379"], { namespace: "shop/" });
+ * await client.kv.put("greeting", "hello");
+ * ```
+ */
+export async function connect(
+  endpoints: string | readonly string[],
+  options: ConnectOptions = {},
+): Promise<Client> {
+  return connected(prepareFor(endpoints, options), options.signal);
+}
+
+/**
+ * Creates a client without waiting for the cluster, for example at the top of a module. It opens no connection and does not keep the
+ * process running until its first use. While no member responds, calls fail after their timeout, and leaders, shard and queue workers
+ * and schedules wait. The arguments are those of {@link connect}.
+ *
+ * @throws TypeError or RangeError for an invalid argument, such as a TLS file that cannot be read
+ * @example
+ * ```ts
+ * import { createClient } from "conclave/client";
+ *
+ * await using client = createClient("http://127.0.0.1:2379");
+ * await client.kv.put("greeting", "hello"); // connects
+ * ```
+ */
+export function createClient(
+  endpoints: string | readonly string[],
+  options: ConnectOptions = {},
+): Client {
+  return prepareFor(endpoints, options).client;
+}
+
+/** A client that has not been used, and what {@link connected} needs to try it. */
+interface Prepared {
+  readonly client: Client;
+  readonly tokens: Tokens | null;
+  readonly limits: CallLimits;
+}
+
+function prepareFor(endpoints: string | readonly string[], options: ConnectOptions): Prepared {
+  const list = typeof endpoints === "string" ? [endpoints] : endpoints;
+  const isList =
+    Array.isArray(list) && list.length > 0 && list.every((each) => typeof each === "string");
+  const expected = 'a string such as "http://127.0.0.1:2379", or an array of strings';
+  must(isList, "endpoints", expected, endpoints);
+  checkOptions(options, CONNECT_RULES);
+  const open = options.transport ?? openChannel;
+  const tls = options.tls && loadedTls(options.tls);
+  const worker = options.transport === undefined ? { endpoints: list, tls } : null;
+  const checked = { ...options, ...(tls && { tls }) };
+  const { CONCLAVE_CHAOS: chaos } = process.env;
+  const system = systemRuntime();
+  const runtime = chaos ? withChaos(system, chaos) : system;
+  return prepare(() => open(list, tls), checked, runtime, worker, [...new Set(list)]);
+}
+
+/** {@link connect} over another channel. @internal */
+export async function connectOver(
+  openCaller: () => ClosableCaller,
+  options: ConnectOptions,
+  runtime: Runtime = systemRuntime(),
+): Promise<Client> {
+  return connected(prepare(openCaller, options, runtime, null, []), options.signal);
+}
+
+function prepare(
+  openCaller: () => ClosableCaller,
+  options: ConnectOptions,
+  runtime: Runtime,
+  worker: WorkerConnection | null,
+  endpoints: readonly string[],
+): Prepared {
+  const terms = clientTerms(options, worker, endpoints);
+  const { auth, signal, timeout } = options;
+  // A call with a timeout of its own is retried until that timeout.
+  const limits = timeout === undefined ? {} : { timeoutMs: terms.transport.timeoutMs };
+  if (auth === undefined) {
+    return { client: new Client(openCaller(), terms, runtime, signal), tokens: null, limits };
+  }
+  const { caller, tokens } = withAuth(openCaller(), auth, runtime, terms.transport, limits);
+  const withTokens = { ...terms, worker: worker && { ...worker, tokens } };
+  return { client: new Client(caller, withTokens, runtime, signal), tokens, limits };
+}
+
+/** Authenticates, and makes one round trip to check that a member is reachable. Closes the client if either fails. */
+async function connected(
+  { client, tokens, limits }: Prepared,
+  signal: AbortSignal | undefined,
+): Promise<Client> {
+  try {
+    const signingIn = tokens?.replace("");
+    if (signingIn) await (signal ? orAborted(signingIn, signal) : signingIn);
+    const request = { key: NO_KEY, serializable: true, countOnly: true };
+    const probe = client.context.transport.call(KV.Range, request, "read", { ...limits, signal });
+    await probe.catch((error: unknown) => {
+      // A rejection also proves that the member is reachable.
+      if (!hasCode(error, "INVALID_ARGUMENT") && !isKind(error, "denied")) throw error;
+    });
+    return client;
+  } catch (error) {
+    await client.close();
+    throw error;
+  }
+}
