@@ -122,17 +122,6 @@ export class Client implements AsyncDisposable {
    * If the response to a commit is lost, the client determines whether the commit was applied, and never applies it twice.
    * @throws any error thrown by `body`, in which case nothing is written; LockLostError if a required lock was lost; ConclaveError ABORTED,
    * CONFLICT or TOO_LARGE; TIMEOUT or CANCELLED, with the outcome `"unknown"` if a commit was in flight
-   * @example
-   * ```ts
-   * await client.kv.put("stock/7", "3");
-   * const { value, attempts } = await client.transact(async (tx) => {
-   *   const left = Number(await tx.getOrThrow("stock/7"));
-   *   if (left === 0) throw tx.abort("sold out");
-   *   tx.put("stock/7", String(left - 1));
-   *   return left - 1;
-   * });
-   * console.log(`${value} left, after ${attempts} attempts`);
-   * ```
    */
   async transact<Value>(
     body: TransactBody<Value>,
@@ -145,18 +134,7 @@ export class Client implements AsyncDisposable {
   /**
    * Defines a template for typed keys. Each segment of `template` that starts with a colon is a parameter, whose value must be non-empty and
    * contain no slash. `codec` is either a Standard Schema (zod, valibot, arktype and others) for JSON values, or an `encode` and a `decode`
-   * function. Invalid values are rejected on both reads and writes. Bigints keep their full precision.
-   *
-   * @example
-   * ```ts
-   * const visits = client.key("visits/:page", {
-   *   encode: (count: number) => String(count),
-   *   decode: (bytes) => Number(new TextDecoder().decode(bytes)),
-   * });
-   * await client.kv.put(visits("home"), 1);
-   * const pair = await client.kv.get(visits({ page: "home" }));
-   * await client.txn().if(visits("home").version.eq(pair?.version ?? 0)).commit();
-   * ```
+   * function. Invalid values are rejected on both reads and writes. Bigints keep their full precision. See {@link TypedKey}.
    */
   key<const Template extends string, T>(
     template: Template,
@@ -174,12 +152,6 @@ export class Client implements AsyncDisposable {
   /**
    * Returns a rate limiter shared by all processes. It allows `rate` permits per key in any window of length `per`. See {@link Limiter}. An
    * invalid argument makes its methods reject with a TypeError or RangeError.
-   *
-   * @example
-   * ```ts
-   * const { allowed, retryAfter } = await client.limiter("api", { rate: 100, per: "1s" }).take("ada");
-   * if (!allowed) console.log(`429: retry in ${retryAfter} ms`);
-   * ```
    */
   limiter(name: string, options: LimiterOptions): Limiter {
     return asyncFacade<Limiter>(() => limiterOf(this.#context, name, options));
@@ -246,18 +218,6 @@ export class Client implements AsyncDisposable {
    * becomes an unhandled rejection that points to this call.
    *
    * @param cron five fields, or six with seconds first, such as `"0 3 * * *"`
-   * @example
-   * ```ts
-   * const nightly = client.schedule(
-   *   "nightly",
-   *   "0 3 * * *",
-   *   async (run) => console.log(`report of ${run.moment.toISOString()}, attempt ${run.attempt}`),
-   *   { timezone: "Europe/Berlin", missed: "latest", retries: 3, timeout: "1h" },
-   * );
-   * console.log(await nightly.next());
-   * // …
-   * await nightly.close(); // waits for a run in progress
-   * ```
    */
   schedule<Result>(
     name: string,

@@ -257,25 +257,7 @@ export class LockLostError extends ConclaveError {
   }
 }
 
-/**
- * A waiting lock request that is part of a deadlock cycle.
- *
- * @example
- * ```ts
- * import { DeadlockError } from "conclave/client";
- *
- * try {
- *   await client.locks.request("a", { label: "import" }, async (held) => {
- *     await client.locks.request("b", { within: held, label: "import" }, async () => {});
- *   });
- * } catch (error) {
- *   if (!(error instanceof DeadlockError)) throw error;
- *   for (const { name, label, host, pid, key, waitingOn } of error.cycle) {
- *     console.log(`${label} (${host}, ${pid}) waits for ${name} as ${key}, behind ${waitingOn.join()}`);
- *   }
- * }
- * ```
- */
+/** A waiting lock request that is part of a deadlock cycle. */
 export interface WaitingLock {
   /** The name of the requested lock. */
   readonly name: string;
@@ -316,12 +298,14 @@ const SHOWN_MAX = 10;
  * import { DeadlockError } from "conclave/client";
  *
  * try {
- *   await client.locks.request("a", async (held) => {
- *     await client.locks.request("b", { within: held }, async () => {});
+ *   await client.locks.request("a", { label: "import" }, async (held) => {
+ *     await client.locks.request("b", { within: held, label: "import" }, async () => {});
  *   });
  * } catch (error) {
  *   if (!(error instanceof DeadlockError)) throw error;
- *   console.log(error.cycle.map(({ name, label }) => `${label} waits for ${name}`).join(", "));
+ *   for (const { name, label, host, pid, key, waitingOn } of error.cycle) {
+ *     console.log(`${label} (${host}, ${pid}) waits for ${name} as ${key}, behind ${waitingOn.join()}`);
+ *   }
  * }
  * ```
  */

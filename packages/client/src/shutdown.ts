@@ -7,23 +7,7 @@ import { hasCode, LockLostError, SessionLostError } from "./errors.ts";
 import { waitAtMost } from "./lifecycle.ts";
 import { type Duration, durationMs } from "./limits.ts";
 
-/**
- * Options of {@link closeOnSignals}.
- *
- * @example
- * ```ts
- * import { createServer } from "node:http";
- * import { closeOnSignals } from "conclave/client/shutdown";
- *
- * const server = createServer();
- * const shutdown = closeOnSignals([client], {
- *   signals: ["SIGTERM", "SIGHUP"],
- *   grace: "20s",
- *   onDrained: () => new Promise((resolve) => server.close(resolve)),
- * });
- * void shutdown.closed.then(() => console.log("locks released; exiting"));
- * ```
- */
+/** Options of {@link closeOnSignals}. */
 export interface ShutdownOptions {
   /** The signals that end the process. Default `["SIGTERM", "SIGINT"]`. */
   readonly signals?: readonly NodeJS.Signals[];
@@ -79,10 +63,17 @@ function processShutdowns(): ProcessShutdowns {
  * @throws TypeError if `clients` is not a client or an array of clients; RangeError for an invalid `grace`
  * @example
  * ```ts
+ * import { createServer } from "node:http";
  * import { closeOnSignals } from "conclave/client/shutdown";
  *
- * const shutdown = closeOnSignals(client, { grace: "10s" });
+ * const server = createServer();
+ * const shutdown = closeOnSignals(client, {
+ *   signals: ["SIGTERM", "SIGHUP"],
+ *   grace: "20s",
+ *   onDrained: () => new Promise((resolve) => server.close(resolve)),
+ * });
  * shutdown.signal.addEventListener("abort", () => console.log("shutting down"));
+ * void shutdown.closed.then(() => console.log("locks released; exiting"));
  * ```
  */
 export function closeOnSignals(

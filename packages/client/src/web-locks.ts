@@ -42,21 +42,7 @@ export interface WebLockOptions {
   readonly signal?: AbortSignal;
 }
 
-/**
- * A held or requested lock, as reported by {@link WebLockManager.query}.
- *
- * @example
- * ```ts
- * import { webLocks } from "conclave/client/web-locks";
- *
- * const locks = webLocks(client);
- * await locks.request("report", async () => {
- *   const { held, pending } = await locks.query();
- *   for (const { name, mode, clientId } of held) console.log(`${clientId} holds ${name}, ${mode}`);
- *   console.log(`${pending.length} waiting`);
- * });
- * ```
- */
+/** A held or requested lock, as reported by {@link WebLockManager.query}. */
 export interface WebLockInfo {
   /** The requested name. */
   readonly name: string;
@@ -155,8 +141,11 @@ export interface WebLocksOptions {
  * import { webLocks } from "conclave/client/web-locks";
  *
  * const locks = webLocks(client);
- * const answer = await locks.request("report", { mode: "shared" }, async (lock) => `${lock?.name} is held`);
- * console.log(answer, await locks.query());
+ * await locks.request("report", async () => {
+ *   const { held, pending } = await locks.query();
+ *   for (const { name, mode, clientId } of held) console.log(`${clientId} holds ${name}, ${mode}`);
+ *   console.log(`${pending.length} waiting`);
+ * });
  * ```
  */
 export function webLocks(client: Client, options: WebLocksOptions = {}): WebLockManager {

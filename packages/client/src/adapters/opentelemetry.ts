@@ -14,18 +14,7 @@ import {
 import type { Job } from "../queue/job.ts";
 import { observe } from "./observe.ts";
 
-/**
- * Options of {@link traceConclave} and {@link traceJobs}.
- *
- * @example
- * ```ts
- * import { traceConclave } from "conclave/client/opentelemetry";
- * import { trace } from "@opentelemetry/api";
- *
- * const stop = traceConclave({ tracer: trace.getTracer("shop") });
- * stop();
- * ```
- */
+/** Options of {@link traceConclave} and {@link traceJobs}. */
 export interface TraceOptions {
   /** The tracer to use. Default: the global provider's tracer named `@conclave/client`. */
   readonly tracer?: Tracer;
@@ -80,8 +69,9 @@ function endSpan(span: Span, error: unknown): void {
  * @example
  * ```ts
  * import { traceConclave } from "conclave/client/opentelemetry";
+ * import { trace } from "@opentelemetry/api";
  *
- * const stop = traceConclave();
+ * const stop = traceConclave({ tracer: trace.getTracer("shop") });
  * await client.locks.request("order/42", async (lock) => lock.assert());
  * stop();
  * ```

@@ -4,16 +4,7 @@ import type { RatePermission } from "../rate-limits/key-permits.ts";
 import { type Limiter, type LimiterOptions, remembered } from "../rate-limits/limiter.ts";
 import { isOutage } from "../retry.ts";
 
-/**
- * Options of the stores, in addition to those of the framework's limiter.
- *
- * @example
- * ```ts
- * import { expressRateLimitStore } from "conclave/client/rate-limit";
- *
- * const store = expressRateLimitStore(client, { name: "search", unavailable: "allow", timeout: "200ms" });
- * ```
- */
+/** Options of the stores, in addition to those of the framework's limiter. */
 export interface RateLimitStoreOptions extends Pick<LimiterOptions, "unavailable" | "timeout"> {
   /** Limits with the same name share their counters. Default: the framework's name. */
   readonly name?: string;
@@ -131,7 +122,8 @@ interface ExpressStore {
  * import { rateLimit } from "express-rate-limit";
  *
  * const app = express();
- * app.use(rateLimit({ windowMs: 60_000, limit: 100, store: expressRateLimitStore(client) }));
+ * const store = expressRateLimitStore(client, { name: "search", unavailable: "allow", timeout: "200ms" });
+ * app.use(rateLimit({ windowMs: 60_000, limit: 100, store }));
  * ```
  */
 export function expressRateLimitStore(

@@ -250,7 +250,7 @@ export class Redlock extends EventEmitter {
     resources: string[],
     duration: number,
     settings: Partial<Settings>,
-    routine: Routine<Result>,
+    routine: (signal: RedlockAbortSignal) => Promise<Result>,
   ): Promise<Result>;
   using<Result>(resources: string[], duration: number, routine: Routine<Result>): Promise<Result>;
   async using<Result>(

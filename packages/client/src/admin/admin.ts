@@ -195,14 +195,8 @@ export class Admin {
   }
 
   /**
-   * Lists the active alarms.
+   * Lists the active alarms. See {@link disarm} for an example.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
-   * @example
-   * ```ts
-   * for (const { memberId, kind } of await client.admin.alarms()) {
-   *   console.log(`${kind} on member ${memberId.toString(16)}`);
-   * }
-   * ```
    */
   async alarms(options: CallOptions = {}): Promise<readonly Alarm[]> {
     const request = { action: AlarmAction.GET };
@@ -218,6 +212,7 @@ export class Admin {
    * @example
    * ```ts
    * for (const alarm of await client.admin.alarms()) {
+   *   console.log(`${alarm.kind} on member ${alarm.memberId.toString(16)}`);
    *   if (alarm.kind !== "NOSPACE") continue; // CORRUPT needs manual investigation
    *   await client.admin.defragment({ timeout: "1m" }); // after deleting old keys and compacting
    *   await client.admin.disarm(alarm);

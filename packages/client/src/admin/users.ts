@@ -73,6 +73,13 @@ const TYPE_OF_KIND = {
  * await client.users.add("warehouse", "correct horse battery");
  * await client.users.grantRole("warehouse", "stock-reader");
  * console.log(await client.users.rolesOf("warehouse")); // [ "stock-reader" ]
+ * await client.users.changePassword("warehouse", "a new password");
+ *
+ * await client.users.revokePermission("stock-reader", { prefix: "stock/" }); // the same target as in the grant
+ * await client.users.revokeRole("warehouse", "stock-reader");
+ * await client.users.removeRole("stock-reader");
+ * await client.users.remove("warehouse");
+ * console.log(await client.users.list(), await client.users.listRoles());
  * ```
  */
 export class Users {
@@ -145,11 +152,6 @@ export class Users {
   /**
    * Adds a user. If `password` is `null`, the user cannot authenticate with a password, and needs another method such as a client certificate.
    * @throws ConclaveError FAILED_PRECONDITION if the user already exists
-   * @example
-   * ```ts
-   * await client.users.add("lin", "a long password");
-   * await client.users.add("backup-job", null); // authenticates with a client certificate
-   * ```
    */
   async add(name: string, password: string | null, options: CallOptions = {}): Promise<void> {
     const user = nameOf(name);
@@ -162,12 +164,6 @@ export class Users {
   /**
    * Deletes a user.
    * @throws ConclaveError FAILED_PRECONDITION if the user does not exist
-   * @example
-   * ```ts
-   * await client.users.add("intern", "a temporary password");
-   * await client.users.remove("intern");
-   * console.log((await client.users.list()).includes("intern")); // false
-   * ```
    */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
     const user = nameOf(name);
@@ -191,11 +187,6 @@ export class Users {
   /**
    * Changes a user's password, and invalidates the user's existing tokens.
    * @throws ConclaveError FAILED_PRECONDITION if the user does not exist
-   * @example
-   * ```ts
-   * await client.users.add("maria", "old password");
-   * await client.users.changePassword("maria", "new password");
-   * ```
    */
   async changePassword(name: string, password: string, options: CallOptions = {}): Promise<void> {
     const user = nameOf(name);
@@ -260,14 +251,6 @@ export class Users {
   /**
    * Revokes a role from a user.
    * @throws ConclaveError FAILED_PRECONDITION if the user does not have the role
-   * @example
-   * ```ts
-   * await client.users.addRole("on-call");
-   * await client.users.add("noor", null);
-   * await client.users.grantRole("noor", "on-call");
-   * // … a week later
-   * await client.users.revokeRole("noor", "on-call");
-   * ```
    */
   async revokeRole(user: string, role: string, options: CallOptions = {}): Promise<void> {
     const named = { user: nameOf(user, "user"), role: nameOf(role, "role") };
@@ -284,12 +267,6 @@ export class Users {
   /**
    * Deletes a role, and revokes it from all users.
    * @throws ConclaveError FAILED_PRECONDITION if the role does not exist
-   * @example
-   * ```ts
-   * await client.users.addRole("migration");
-   * await client.users.removeRole("migration"); // also revokes it from all users
-   * console.log((await client.users.listRoles()).includes("migration")); // false
-   * ```
    */
   async removeRole(role: string, options: CallOptions = {}): Promise<void> {
     const named = { role: nameOf(role, "role") };
@@ -342,13 +319,6 @@ export class Users {
   /**
    * Revokes a permission. `target` must exactly match the target that was granted.
    * @throws ConclaveError FAILED_PRECONDITION if the role does not exist, or has no permission for that target
-   * @example
-   * ```ts
-   * await client.users.addRole("checkout");
-   * await client.users.grantPermission("checkout", "readwrite", "carts/");
-   * await client.users.revokePermission("checkout", "carts/"); // the same target as in the grant
-   * await client.users.grantPermission("checkout", "write", "carts/");
-   * ```
    */
   async revokePermission(role: string, target: Target, options: CallOptions = {}): Promise<void> {
     const request = { role: nameOf(role, "role"), ...this.#namespace.rangeOf(target) };

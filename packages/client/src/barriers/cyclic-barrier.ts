@@ -57,7 +57,7 @@ export interface BarrierPhase extends Tripped, AsyncDisposable {
    * const barrier = client.barrier("copy", { parties: 2 });
    * const copy = async (shard: number) => {
    *   const phase = await barrier.enter({ timeout: "1m" });
-   *   console.log(`shard ${shard} copied`, phase.lost.aborted ? "after the barrier broke" : "in time");
+   *   console.log(`shard ${shard} copied in round ${phase.generation}`, phase.lost.aborted ? "after the barrier broke" : "in time");
    *   await phase.leave({ timeout: "10m" }); // until the other has copied, too
    * };
    * await Promise.all([copy(1), copy(2)]);
@@ -94,16 +94,8 @@ export interface CyclicBarrier {
   arriveAndWait(options?: ArriveOptions): Promise<Tripped>;
   /**
    * Waits until all parties have entered. They also leave together (a double barrier). A party that dies inside does not
-   * block the others.
+   * block the others. The phase is left with {@link BarrierPhase.leave}, or by `await using`.
    * @throws as `arriveAndWait` does
-   * @example
-   * ```ts
-   * const round = async (player: string) => {
-   *   await using phase = await client.barrier("round", { parties: 2 }).enter();
-   *   console.log(`${player} plays in round ${phase.generation}`);
-   * }; // waits here until both are done
-   * await Promise.all([round("ada"), round("bob")]);
-   * ```
    */
   enter(options?: ArriveOptions): Promise<BarrierPhase>;
   /**

@@ -38,7 +38,7 @@ export interface Instance {
  * ```ts
  * await using _me = await client.services.register(
  *   "search",
- *   { addr: "10.0.0.5:8080", weight: 2, meta: { shard: 7 } },
+ *   { addr: "10.0.0.5:8080", weight: 2, zone: "a", meta: { shard: 7 } },
  *   { drain: 0 },
  * );
  * await using search = await client.services.use("search", { wait: "5s" });

@@ -160,7 +160,7 @@ export type Balance = "round-robin" | "random" | "p2c";
  * @example
  * ```ts
  * const stop = new AbortController();
- * await using catalog = await client.services.use("catalog", {
+ * const catalog = await client.services.use("catalog", {
  *   balance: "round-robin",
  *   where: { version: "2" },
  *   prefer: { zone: "a", min: 2 }, // use only this zone while at least two of its instances are up
@@ -168,6 +168,7 @@ export type Balance = "round-robin" | "random" | "p2c";
  *   onError: (error) => console.error("the list may be stale", error),
  * });
  * console.log(catalog.endpoints.length);
+ * await catalog.close();
  * ```
  */
 export interface UseOptions {

@@ -193,15 +193,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     }
   }
 
-  /**
-   * Stops updating the view. `await using` does this automatically. Never rejects.
-   * @example
-   * ```ts
-   * const catalog = await client.services.use("catalog");
-   * console.log(catalog.endpoints.length);
-   * await catalog.close();
-   * ```
-   */
+  /** Stops updating the view. `await using` does this automatically. Never rejects. */
   close(): Promise<void> {
     return this[Symbol.asyncDispose]();
   }

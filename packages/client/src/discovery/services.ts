@@ -29,19 +29,10 @@ export class Services {
 
   /**
    * Registers an instance of `service`, and keeps it registered until the registration or the client is closed. Resolves when the instance is
-   * visible to callers, or when its health check has reported it as unhealthy.
+   * visible to callers, or when its health check has reported it as unhealthy. See {@link Registration} and {@link RegisterOptions}.
    *
    * @throws TypeError or RangeError for an invalid argument; ConclaveError ALREADY_EXISTS if another registration holds the address until
    * `timeout`; TIMEOUT, with the last failure as `cause`; CANCELLED, CLOSED, PERMISSION_DENIED. A failed call leaves nothing registered.
-   * @example
-   * ```ts
-   * const me = await client.services.register(
-   *   "catalog",
-   *   { addr: "10.0.0.5:8080", weight: 2, zone: "a", meta: { version: "1.4.0" } },
-   *   { health: () => process.uptime() > 0, drain: 0 },
-   * );
-   * console.log(me.state); // registered
-   * ```
    */
   async register(
     service: string,
@@ -69,15 +60,10 @@ export class Services {
 
   /**
    * Returns an up-to-date view of the instances of `service`. Resolves after the initial load or, with `wait`, once there is at least one
-   * instance. See {@link Service}.
+   * instance. See {@link Service} and {@link UseOptions}.
    *
    * @throws TypeError or RangeError for an invalid argument; ConclaveError NO_ENDPOINT if no instance appears within `wait`, or the error of
    * the initial read
-   * @example
-   * ```ts
-   * await using catalog = await client.services.use("catalog", { balance: "p2c", prefer: { zone: "a" } });
-   * for (const { addr, zone } of catalog.endpoints) console.log(addr, zone);
-   * ```
    */
   async use(service: string, options: UseOptions = {}): Promise<Service> {
     const { wait, signal } = options;

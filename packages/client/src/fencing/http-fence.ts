@@ -2,17 +2,7 @@ import type { FenceGate } from "./fence-gate.ts";
 import { type FenceToken, fenceText, StaleFenceError } from "./fence-token.ts";
 import { must } from "./must.ts";
 
-/**
- * The name of the HTTP header, and of the gRPC metadata key, that carries a fence.
- *
- * @example
- * ```ts
- * import { FENCE_HEADER } from "conclave/client/fencing";
- *
- * const request = new Request("http://orders.internal/42", { headers: { [FENCE_HEADER]: "42" } });
- * console.log(request.headers.get(FENCE_HEADER));
- * ```
- */
+/** The name of the HTTP header, and of the gRPC metadata key, that carries a fence. */
 export const FENCE_HEADER = "fence-token";
 
 /**
@@ -20,11 +10,11 @@ export const FENCE_HEADER = "fence-token";
  *
  * @example
  * ```ts
- * import { fenceHeaders } from "conclave/client/fencing";
+ * import { FENCE_HEADER, fenceHeaders } from "conclave/client/fencing";
  *
  * await client.locks.request("order/42", async (lock) => {
  *   const request = { method: "PUT", headers: fenceHeaders(lock.fence), signal: lock.signal };
- *   console.log(new Request("http://orders.internal/42", request).headers.get("fence-token"));
+ *   console.log(new Request("http://orders.internal/42", request).headers.get(FENCE_HEADER));
  * });
  * ```
  */

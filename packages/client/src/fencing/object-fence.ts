@@ -9,21 +9,7 @@ export interface FoundObject {
   readonly version: string;
 }
 
-/**
- * The metadata and preconditions to send with a write.
- *
- * @example
- * ```ts
- * import { objectPrecondition } from "conclave/client/fencing";
- *
- * await client.locks.request("report.pdf", async (lock) => {
- *   // Google Cloud Storage: pass null if getMetadata() finds nothing, and otherwise use the generation as the version.
- *   const { metadata, ifGenerationMatch } = objectPrecondition("report.pdf", null, lock.fence);
- *   // For file.save(): { metadata: { metadata }, preconditionOpts: { ifGenerationMatch } }
- *   console.log(metadata, ifGenerationMatch);
- * });
- * ```
- */
+/** The metadata and preconditions to send with a write. */
 export interface ObjectPrecondition {
   /** The user metadata to store with the object. It contains the fence. */
   readonly metadata: Readonly<Record<string, string>>;
@@ -44,11 +30,13 @@ export interface ObjectPrecondition {
  * import { type FoundObject, objectPrecondition } from "conclave/client/fencing";
  *
  * // From S3's HeadObject: its Metadata, and its ETag as the version. Use null for a 404.
+ * // From getMetadata() of Google Cloud Storage, use the generation as the version.
  * const found: FoundObject = { metadata: { "fence-token": "0000000000000001" }, version: '"5eb6"' };
  * await client.locks.request("report.pdf", async (lock) => {
- *   const { headers, metadata } = objectPrecondition("report.pdf", found, lock.fence);
+ *   const { headers, metadata, ifGenerationMatch } = objectPrecondition("report.pdf", found, lock.fence);
  *   // For PutObject: { Metadata: metadata, IfMatch: headers["if-match"], IfNoneMatch: headers["if-none-match"] }
- *   console.log(headers, metadata);
+ *   // For file.save(): { metadata: { metadata }, preconditionOpts: { ifGenerationMatch } }
+ *   console.log(headers, metadata, ifGenerationMatch);
  * });
  * ```
  */

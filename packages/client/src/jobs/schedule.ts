@@ -52,15 +52,8 @@ export class Schedule implements AsyncDisposable {
   }
 
   /**
-   * The most recent runs of all processes, newest first.
+   * The most recent runs of all processes, newest first. See {@link RunReport}.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
-   * @example
-   * ```ts
-   * await using report = client.schedule("report", "0 3 * * *", async () => "sent");
-   * for (const { moment, state, host, result, error } of await report.runs({ limit: 7 })) {
-   *   console.log(moment.toISOString(), state, host, result ?? error);
-   * }
-   * ```
    */
   async runs(options: RunsOptions = {}): Promise<readonly RunReport[]> {
     const { keys } = (await this.#runner).schedule;
@@ -92,25 +85,12 @@ export class Schedule implements AsyncDisposable {
   /**
    * Starts no further run in this process, and resolves when its runs have ended. Other processes continue.
    * @throws TypeError or RangeError for an invalid argument of {@link Client.schedule}
-   * @example
-   * ```ts
-   * const report = client.schedule("report", "0 3 * * *", async () => "sent");
-   * process.once("SIGTERM", () => void report.close()); // a run in progress may finish
-   * await report.close();
-   * ```
    */
   async close(): Promise<void> {
     await (await this.#runner).close();
   }
 
-  /**
-   * @deprecated Use {@link close}.
-   * @throws as `close` does
-   * @example
-   * ```ts
-   * await client.schedule("report", "0 3 * * *", async () => "sent").stop();
-   * ```
-   */
+  /** @deprecated Use {@link close}. @throws as `close` does */
   stop(): Promise<void> {
     return this.close();
   }

@@ -32,9 +32,10 @@ import type { TypedKey, TypedPair, WrittenTo } from "./typed-key.ts";
  * @example
  * ```ts
  * await client.kv.put("stock/42", "7");
- * console.log((await client.kv.get("stock/42"))?.text); // "7"
+ * console.log((await client.kv.get("stock/42", { timeout: "1s" }))?.text); // "7"
  * const { items, revision } = await client.kv.getAll("stock/", { limit: 100 });
  * console.log(items.length, revision);
+ * await client.kv.delete("stock/42");
  * await client.kv.deleteAll("stock/");
  * ```
  */
@@ -51,11 +52,6 @@ export class Kv {
   /**
    * Reads one key. Resolves to `null` if the key does not exist.
    * @throws ConclaveError INVALID_VALUE if the key is typed and its value fails validation
-   * @example
-   * ```ts
-   * const pair = await client.kv.get("stock/42", { timeout: "1s" });
-   * console.log(pair?.text ?? "sold out", `since revision ${pair?.modRevision}`);
-   * ```
    */
   get(key: Bytes, options?: ReadOptions & CallOptions): Promise<KeyValue | null>;
   get<T>(key: TypedKey<T>, options?: ReadOptions & CallOptions): Promise<TypedPair<T> | null>;
@@ -96,12 +92,6 @@ export class Kv {
    * Sets the value of a key.
    * @throws ConclaveError LEASE_NOT_FOUND, NO_SPACE, TOO_LARGE, or KEY_NOT_FOUND with `keepLease`. An error has the outcome `"unknown"` if the
    * write may have been applied.
-   * @example
-   * ```ts
-   * const giveUp = new AbortController();
-   * const { revision } = await client.kv.put("stock/42", "7", { signal: giveUp.signal, timeout: "2s" });
-   * console.log(`written at ${revision}`);
-   * ```
    */
   async put<T, Key extends Bytes | TypedKey<unknown> = TypedKey<T>>(
     key: Key,
@@ -117,11 +107,6 @@ export class Kv {
   /**
    * Deletes a key if it exists.
    * @throws ConclaveError, with the outcome `"unknown"` if the key may have been deleted
-   * @example
-   * ```ts
-   * const { deleted } = await client.kv.delete("stock/42");
-   * console.log(deleted === 1 ? "gone" : "was not there");
-   * ```
    */
   delete(
     key: Bytes | TypedKey<unknown>,

@@ -27,9 +27,12 @@ export type KeyCodec<T> =
  * console.log(bolts.key, (await client.kv.get(bolts))?.value); // stock/bolts 7
  *
  * await client.txn().if(bolts.version.gt(0)).commit(); // a typed key also builds conditions
- * const { items } = await client.kv.getAll({ key: bolts.key });
- * for (const pair of items) console.log(bolts.decode(pair)); // 7
  * console.log(bolts.encode(8)); // 8, in its stored form
+ * console.log(bolts.decode({ keyText: bolts.key, value: Buffer.from("8") })); // 8
+ *
+ * const { all } = stock;
+ * const { items } = await client.kv.getAll({ prefix: all.prefix });
+ * for (const pair of items) if (all.has(pair.keyText)) console.log(all.decode(pair)); // 7
  * ```
  */
 export interface TypedKey<T> extends Comparable<T> {
@@ -41,20 +44,7 @@ export interface TypedKey<T> extends Comparable<T> {
   decode(pair: Encoded): T;
 }
 
-/**
- * The set of all keys that match a template.
- *
- * @example
- * ```ts
- * const { all } = client.key("cart/:user/:item", {
- *   encode: (count: number) => String(count),
- *   decode: (bytes) => Number(new TextDecoder().decode(bytes)),
- * });
- * await client.kv.put("cart/ada/tea", "2");
- * const { items } = await client.kv.getAll({ prefix: all.prefix });
- * for (const pair of items) if (all.has(pair.keyText)) console.log(all.decode(pair)); // 2
- * ```
- */
+/** The set of all keys that match a template. See {@link TypedKey} for an example. */
 export interface TypedKeys<T> {
   /** The common prefix of the keys. Keys of other templates may have the same prefix. */
   readonly prefix: string;

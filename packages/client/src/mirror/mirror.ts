@@ -23,12 +23,13 @@ import { BatchReader, type InvalidPolicy, type MirrorBatch, MirrorState } from "
  * import { z } from "zod";
  *
  * const stop = new AbortController();
- * await using flags = await client.mirror("flags/", z.object({ enabled: z.boolean() }), {
+ * const flags = await client.mirror("flags/", z.object({ enabled: z.boolean() }), {
  *   invalid: "throw", // fail rather than serve outdated flags
  *   signal: stop.signal,
  *   onError: (error) => console.error("the flags may be stale", error),
  * });
  * console.log(flags.size);
+ * await flags.close();
  * ```
  */
 export interface MirrorOptions {
@@ -232,12 +233,6 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
    * @param options a `signal`, and a `timeout` that defaults to the client's
    * @throws ConclaveError TIMEOUT, CANCELLED, or REVISION_REGRESSED if the store was wiped or restored in the meantime; the mirror's error if
    * it has ended
-   * @example
-   * ```ts
-   * await using flags = await client.mirror("flags/");
-   * const { revision } = await client.kv.put("flags/dark-mode", "on");
-   * await flags.atLeast(revision);
-   * ```
    */
   async atLeast(revision: number, options: CallOptions = {}): Promise<void> {
     const { runtime, transport } = this.#context;
@@ -262,17 +257,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     }
   }
 
-  /**
-   * Stops updating the mirror. `await using` does this automatically. Never rejects.
-   * @example
-   * ```ts
-   * import { z } from "zod";
-   *
-   * const flags = await client.mirror("flags/", z.object({ enabled: z.boolean() }));
-   * console.log(flags.size);
-   * await flags.close();
-   * ```
-   */
+  /** Stops updating the mirror. `await using` does this automatically. Never rejects. */
   close(): Promise<void> {
     return this[Symbol.asyncDispose]();
   }

@@ -2,21 +2,7 @@ import { checkOptions, must, mustCount, type Rules } from "../arguments.ts";
 import type { KeyCodec } from "../kv/typed-key.ts";
 import { type Duration, durationMs, timeoutMsOf } from "../limits.ts";
 
-/**
- * Options of {@link Client.queue}. Producers and workers should pass the same ones.
- *
- * @example
- * ```ts
- * const squares = client.queue("squares", {
- *   codec: {
- *     encode: (side: number) => String(side),
- *     decode: (bytes) => Number(new TextDecoder().decode(bytes)),
- *   },
- *   keep: "10m",
- * });
- * console.log(await squares.add(12, { id: "a" })); // true
- * ```
- */
+/** Options of {@link Client.queue}. Producers and workers should pass the same ones. */
 export interface QueueOptions<T> {
   /** A Standard Schema (zod, valibot, arktype and others) or two functions, as for {@link Client.key}. Default: unchecked JSON. */
   readonly codec?: KeyCodec<T>;

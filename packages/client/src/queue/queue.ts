@@ -38,10 +38,9 @@ const READ_MAX = 100;
  *
  * @example
  * ```ts
- * interface Mail {
- *   readonly to: string;
- * }
- * const mails = client.queue<Mail>("mails");
+ * import { z } from "zod";
+ *
+ * const mails = client.queue("mails", { codec: z.object({ to: z.string() }), keep: "10m" });
  * console.log(`queue ${mails.name}`);
  * await mails.add({ to: "ada@example.org" }, { id: "welcome/ada", priority: 1 });
  * await mails.add({ to: "ada@example.org" }, { delay: "3d" });
@@ -142,12 +141,6 @@ export class Queue<T> {
   /**
    * Removes the waiting, delayed or dead job with this `id`, and frees the id. @returns false if it is running, finished or unknown
    * @throws TypeError; ConclaveError, with outcome `"unknown"` if the job may have been removed
-   * @example
-   * ```ts
-   * const reminders = client.queue<{ to: string }>("reminders");
-   * await reminders.add({ to: "ada" }, { id: "order/42", delay: "3d" });
-   * console.log(await reminders.remove("order/42")); // true
-   * ```
    */
   async remove(id: string, options: CallOptions = {}): Promise<boolean> {
     checkSegment(id, "id");
@@ -162,8 +155,8 @@ export class Queue<T> {
    * @example
    * ```ts
    * const imports = client.queue<string>("imports");
-   * await imports.add("a.csv", { id: "a" });
-   * await imports.remove("a");
+   * await imports.add("a.csv", { id: "a", delay: "3d" });
+   * console.log(await imports.remove("a")); // true
    * console.log(await imports.delete()); // true
    * ```
    */

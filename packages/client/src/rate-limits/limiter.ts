@@ -63,6 +63,7 @@ export interface Limiter {
    * await logins.take("ada");
    * await logins.giveBack("ada"); // the password was right: only failures count
    * console.log((await logins.peek("ada")).remaining); // 5
+   * await logins.reset("ada"); // for example, after support unlocks the account
    * ```
    */
   giveBack(key?: string, options?: TakeOptions): Promise<void>;
@@ -74,10 +75,6 @@ export interface Limiter {
   /**
    * Clears the count of `key`. Permits that another process has reserved may still be used.
    * @throws ConclaveError if the server is unreachable
-   * @example
-   * ```ts
-   * await client.limiter("logins", { rate: 5, per: "1m" }).reset("ada"); // for example, after support unlocks the account
-   * ```
    */
   reset(key?: string): Promise<void>;
 }

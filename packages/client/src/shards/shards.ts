@@ -182,6 +182,8 @@ export class Shards {
    * const tenants = client.shards("tenants");
    * await tenants.setIds(["acme", "globex"]);
    * await tenants.setIds((ids) => [...ids, "initech"]);
+   * await tenants.addIds(["hooli"]);
+   * await tenants.removeIds(["globex"], { wait: true, timeout: "1m" });
    * console.log((await tenants.status()).total); // 3
    * ```
    */
@@ -206,15 +208,8 @@ export class Shards {
   }
 
   /**
-   * Removes ids from the group, which stops their bodies. Unknown ids are ignored. Concurrent calls do not conflict.
+   * Removes ids from the group, which stops their bodies. Unknown ids are ignored. Concurrent calls do not conflict. See also {@link setIds}.
    * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION for a group with a count; UNAVAILABLE, TIMEOUT, CANCELLED
-   * @example
-   * ```ts
-   * const tenants = client.shards("tenants");
-   * await tenants.addIds(["acme", "globex"]);
-   * await tenants.removeIds(["globex"], { wait: true, timeout: "1m" });
-   * console.log((await tenants.status()).total); // 1
-   * ```
    */
   async removeIds(ids: readonly string[], options: RemoveIdsOptions = {}): Promise<void> {
     const change = { add: [], remove: checkedIds(ids) };

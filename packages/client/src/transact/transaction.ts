@@ -86,14 +86,14 @@ export interface Requirable {
  * @example
  * ```ts
  * await client.kv.put("stock/42", "7");
- * const { value, revision } = await client.transact(async (tx) => {
- *   const left = Number(await tx.get("stock/42")) - 1;
+ * const { value, revision, attempts } = await client.transact(async (tx) => {
+ *   const left = Number(await tx.getOrThrow("stock/42")) - 1;
  *   if (left < 0) throw tx.abort("sold out");
  *   tx.put("stock/42", String(left));
  *   tx.onCommit(() => console.log("sold"));
  *   return left;
  * });
- * console.log(value, revision);
+ * console.log(`${value} left as of revision ${revision}, after ${attempts} attempts`);
  * ```
  */
 export class Transaction {
@@ -126,13 +126,6 @@ export class Transaction {
    * Reads the value of a key, or `null` if it does not exist. With several keys, reads them in one round trip and returns their values in
    * order.
    * @throws ConclaveError INVALID_VALUE if the value of a typed key fails validation
-   * @example
-   * ```ts
-   * await client.transact(async (tx) => {
-   *   const visits = await tx.get("visits");
-   *   tx.put("visits", String(Number(visits ?? 0) + 1));
-   * });
-   * ```
    */
   get<T>(key: TypedKey<T>): Promise<T | null>;
   get(key: Bytes): Promise<string | null>;
@@ -228,17 +221,8 @@ export class Transaction {
   }
 
   /**
-   * Makes the commit conditional on still holding a lock or a leadership, as checked by the server.
+   * Makes the commit conditional on still holding a lock or a leadership, as checked by the server. See {@link JobRun} for an example.
    * @throws LockLostError if the hold is already known to be lost. If the loss is detected at commit, the transaction rejects with this error.
-   * @example
-   * ```ts
-   * await client.locks.request("order/42", async (lock) => {
-   *   await client.transact(async (tx) => {
-   *     tx.require(lock);
-   *     tx.put("state/order/42", "paid");
-   *   });
-   * });
-   * ```
    */
   require(hold: Requirable): void {
     this.#assertOpen();
