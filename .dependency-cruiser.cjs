@@ -87,6 +87,10 @@ const roomRules = Object.entries(rooms).flatMap(([name, rows]) =>
   }),
 );
 
+/** mutex.ts, and everything of its folder that it imports. */
+const LOCK_PROTOCOL =
+  "^packages/client/src/ownership/(mutex|cleanup|entry|entry-nonces|entry-requests|order|txn-batcher)\\.ts$";
+
 module.exports = {
   forbidden: [
     { name: "no-circle", severity: "error", from: {}, to: { circular: true } },
@@ -100,11 +104,8 @@ module.exports = {
     {
       name: "lock-protocol-knows-no-layer",
       severity: "error",
-      from: { path: "^packages/client/src/ownership/mutex\\.ts$" },
-      to: {
-        path: "/ownership/",
-        pathNot: "/(cleanup|entry|entry-nonces|entry-requests|order)\\.ts$",
-      },
+      from: { path: LOCK_PROTOCOL },
+      to: { path: "^packages/client/src/(locks|ownership)/", pathNot: LOCK_PROTOCOL },
     },
     { name: "not-resolvable", severity: "error", from: {}, to: { couldNotResolve: true } },
     ...onlyDown,

@@ -1,8 +1,10 @@
 import { promiseHooks } from "node:v8";
+import { connect } from "@conclave/client";
 import { expect, test } from "vitest";
 import { clientsOf, HAS_SHORTCUTS } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 
 const TXN = "/etcdserverpb.KV/Txn";
 
@@ -76,3 +78,23 @@ describeEachServer(
   },
   { sizes: [1] },
 );
+
+test("a lock is retained without permission for its parent name", async () => {
+  await using cluster = await ProcessCluster.start({ kind: "conclave" });
+  await using anonymous = await connect(cluster.endpoints, { timeout: "1m" });
+  const { users } = anonymous;
+  for (const name of ["root", "clerk"]) {
+    await users.add(name, "secret");
+    await users.addRole(name);
+    await users.grantRole(name, name);
+  }
+  await users.grantPermission("clerk", "readwrite", { prefix: "app/job/" });
+  await users.enableAuth();
+  const auth = { username: "clerk", password: "secret" };
+  await using clerk = await connect(cluster.endpoints, { auth, timeout: "1m" });
+  const use = () => clerk.locks.request("app/job", { retain: "1h" }, ({ fence }) => fence.revision);
+  const fence = await use();
+  // This refusal follows that of the lock's own watch on the parent.
+  await expect(clerk.watch("app/").next()).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
+  expect(await use()).toBe(fence);
+}, 60_000);

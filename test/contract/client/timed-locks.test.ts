@@ -140,11 +140,12 @@ describeEachServer(
 
     test("survives an extension that fails after it was applied, and is freed if its acquisition does", async () => {
       const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
-      faults.failNext(TXN, "drop-answer");
-      await expect(client.locks.tryFor("job", "1h")).rejects.toMatchObject({ outcome: "unknown" });
-      const lock = await client.locks.acquireFor("job", "10m");
+      // Both calls read before they write.
       let count = 0;
       faults.faultOf = (path) => (path === TXN && ++count === 2 ? "drop-answer" : undefined);
+      await expect(client.locks.tryFor("job", "1h")).rejects.toMatchObject({ outcome: "unknown" });
+      const lock = await client.locks.acquireFor("job", "10m");
+      count = 0;
       await expect(lock.extend("1h")).rejects.toMatchObject({ outcome: "unknown" });
       await eventually(() => expect(faults.underWay).toBe(0));
       await lock.verify();

@@ -83,6 +83,17 @@ describe("a retained lock", () => {
       expect(await twice).toBeGreaterThan(await waiter);
     }));
 
+  test("that had to wait is released without another round trip, and is then free for a try", () =>
+    inSimulation(async (sim, client, other) => {
+      const first = await other.locks.acquire("a");
+      sim.delay(client, 50);
+      const endedAt = client.locks.request("a", RETAIN, () => sim.nowMs);
+      await sim.sleep("1s");
+      await first.release();
+      expect(await endedAt).toBe(sim.nowMs);
+      expect(await client.locks.try("a")).not.toBeNull();
+    }));
+
   test("reaches a waiter although a loop uses it without any I/O", () =>
     inSimulation(async (_sim, client, other) => {
       await other.session.open();
@@ -92,12 +103,51 @@ describe("a retained lock", () => {
       expect(await waiter).toBeGreaterThan(fence);
     }));
 
-  test("in constant use does not block a parent name for ever", () =>
+  test.each(["a", "a/b", "/a"])(
+    "is released at once for a waiter for the parent name %s",
+    (parent) =>
+      inSimulation(async (sim, client, other) => {
+        const names = [`${parent}/7/x`, `${parent}/y`];
+        const retain = () => Promise.all(names.map((name) => use(client, RETAIN, name)));
+        for (const waiter of [other, client]) {
+          await retain();
+          await sim.sleep("1s");
+          await use(waiter, { timeout: 100 }, parent);
+        }
+        await use(client, RETAIN, `${parent}/z`);
+        expect(await client.locks.try(parent)).not.toBeNull();
+      }),
+  );
+
+  test("is not used again ahead of a Go client that waits for a parent name", () =>
     inSimulation(async (sim, client, other) => {
       const fence = await use(client, RETAIN, "a/b");
-      const waiter = use(other, { timeout: "70s" });
-      while ((await use(client, RETAIN, "a/b")) === fence) await sim.sleep("5s");
-      await waiter;
+      const leaseId = await other.session.open();
+      const { revision } = await other.kv.put(`a/${leaseId.toString(16)}`, "", { leaseId });
+      await sim.sleep(20);
+      expect(await entries(other)).toBe(1);
+      expect(fence).toBeLessThan(revision);
+      expect(await use(client, RETAIN, "a/b")).toBeGreaterThan(revision);
+    }));
+
+  test("is released for a nested name, and kept for a sibling or data beside it", () =>
+    inSimulation(async (sim, client, other) => {
+      const fence = await use(client, RETAIN, "a/1");
+      await use(other, {}, "a/2");
+      await other.kv.put("a/3", "data");
+      await sim.sleep(20);
+      expect(await use(client, RETAIN, "a/1")).toBe(fence);
+      await use(other, { timeout: 100 }, "a/1/b");
+      await sim.sleep(20);
+      expect(await other.kv.count("a/1/")).toBe(0);
+    }));
+
+  test("in constant use is acquired again after a minute", () =>
+    inSimulation(async (sim, client) => {
+      const fence = await use(client);
+      const sinceMs = sim.nowMs;
+      while ((await use(client)) === fence) await sim.sleep("5s");
+      expect((sim.nowMs - sinceMs) / 1_000).toBeCloseTo(65, -1);
     }));
 
   test("is released for the client's own requests without the option, which get a new fence", () =>

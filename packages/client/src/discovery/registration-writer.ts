@@ -90,11 +90,9 @@ export class RegistrationWriter {
         () => !key.wasUncertain,
         () => false,
       );
-      const pendingReleases = new PendingReleases(this.#context, {
-        delete: (_, signal) => key.remove(signal),
-        onWritten: (...watch) => onFirst(this.#context, "put", ...watch),
-      });
-      if (!isGone) pendingReleases.add(sessions.last, key.key, { again: key.wasUncertain });
+      const remove = (signal: AbortSignal) => key.remove(signal);
+      const options = { again: key.wasUncertain, remove };
+      if (!isGone) new PendingReleases(this.#context).add(sessions.last, key.key, options);
     }
     await closing;
   }

@@ -2,7 +2,7 @@ import { EXCLUSIVE } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
 import { LockLostError } from "../errors.ts";
 import { limitsOf } from "../limits.ts";
-import { Acquisition, waitToAcquire } from "../locks/acquisition.ts";
+import { Acquisition } from "../locks/acquisition.ts";
 import { CANDIDATE_SUFFIX } from "../ownership/entry.ts";
 import type { Entry } from "../ownership/mutex.ts";
 import { shortcutOf } from "../ownership/shortcuts.ts";
@@ -29,23 +29,22 @@ export async function campaign(
   options: Candidacy,
   onQueued?: () => void,
 ): Promise<Term> {
-  const what = () => `campaigning for ${JSON.stringify(name)}`;
   const { priority: _, ...given } = options;
-  const acquisition = new Acquisition(context, limitsOf(given, CAMPAIGN_RULES), what);
-  const wait = { kind: "election", names: [name], session: options.session } as const;
-  return await waitToAcquire(context, acquisition, wait, () =>
-    campaignOnce(context, name, options, acquisition, onQueued),
+  const limits = limitsOf(given, CAMPAIGN_RULES);
+  const wanted = { names: [name], session: options.session };
+  const acquisition = new Acquisition(context, "campaigning for", wanted, limits);
+  return await acquisition.wait("election", () =>
+    campaignOnce(name, options, acquisition, onQueued),
   );
 }
 
 async function campaignOnce(
-  context: ClientContext,
   name: string,
   options: Candidacy,
   acquisition: Acquisition,
   onQueued: (() => void) | undefined,
 ): Promise<Term> {
-  const { value } = options;
+  const [{ context }, { value }] = [acquisition, options];
   const { session, closeOwn } = context.sessions.choose(options.session);
   try {
     acquisition.bindTo(session);
@@ -55,14 +54,14 @@ async function campaignOnce(
     const contender = { ...kind, names: [name], mark, value: electionBytes(value), session };
     // A candidate that had to step back for a transfer queues again, behind the others.
     for (;;) {
-      const entry = await acquisition.enter(context, contender);
+      const entry = await acquisition.enter(contender);
       onQueued?.();
       try {
-        const grant = await entry.untilGranted(signal, shortcutOf(context, entry));
-        return new Term(context, grant, value, closeOwn);
+        const grant = await entry.untilGranted(signal, shortcutOf(entry));
+        return new Term(grant, value, closeOwn);
       } catch (error) {
         if (!(error instanceof LockLostError) || signal.aborted) throw error;
-        if (!(await hadToStepBack(context, entry, signal))) throw error;
+        if (!(await hadToStepBack(entry, signal))) throw error;
       }
     }
   } catch (error) {
@@ -71,11 +70,8 @@ async function campaignOnce(
   }
 }
 
-async function hadToStepBack(
-  { kv, runtime }: ClientContext,
-  entry: Entry,
-  signal: AbortSignal,
-): Promise<boolean> {
+async function hadToStepBack(entry: Entry, signal: AbortSignal): Promise<boolean> {
+  const { kv, runtime } = entry.context;
   const key = transferMark(entry.keys[0]!);
   if ((await retry(runtime, { signal }, () => kv.get(key, { signal }))) === null) return false;
   kv.delete(key).catch(() => {}); // If this fails, the key expires with its lease.

@@ -27,8 +27,8 @@ export async function resumeTerm(
   options: ResumeOptions,
 ): Promise<Term | null> {
   const place = entryIdOf(name, token, "term");
-  const what = () => `resuming ${JSON.stringify(name)}`;
-  using limit = new Acquisition(context, limitsOf(options, CAMPAIGN_RULES), what);
+  const limits = limitsOf(options, CAMPAIGN_RULES);
+  using limit = new Acquisition(context, "resuming", { names: [name] }, limits);
   const { session, closeOwn } = context.sessions.choose(options.session);
   limit.bindTo(session);
   const attempt: Attempt = { wasUncertain: false };
@@ -45,7 +45,7 @@ export async function resumeTerm(
     const entry = new Entry(context, { ...kind, names: [name], value, session }, leaseId);
     Object.assign(entry, { keys: [place.key], createRevision: place.createRevision, nonce: null });
     // Only a term has a token, and no entry can get ahead of one that was first.
-    return new Term(context, entry.grant(unobstructed(revision))!, value, closeOwn);
+    return new Term(Entry.grant(entry, unobstructed(revision))!, value, closeOwn);
   } catch (error) {
     // A key that may have moved to the session, or still may, would have no leader for as long as the session lives. Once it
     // is gone, a request in flight moves nothing.

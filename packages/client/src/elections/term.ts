@@ -136,13 +136,8 @@ export class Term extends Hold {
   #value: Uint8Array;
 
   /** @internal */
-  constructor(
-    context: ClientContext,
-    grant: Grant,
-    value: ElectionValue,
-    onOver: () => Promise<void>,
-  ) {
-    super(context, grant, { onOver });
+  constructor(grant: Grant, value: ElectionValue, onOver: () => Promise<void>) {
+    super(grant, { onOver });
     this.#leaseId = grant.entry.leaseId;
     this.#value = electionBytes(value);
   }

@@ -149,7 +149,7 @@ export async function runAttempt<Result>(
   const job = () => runObserved({ ...facts, kind }, () => attempt.job(current));
   const held = () => {
     lock.assert(); // The response to the write may have been late.
-    return runHeld(context, lock, job);
+    return runHeld(lock, job);
   };
   const end = await runCallback(clock, held, timeout?.signal ?? null, OVERRUN_MS);
   timeout?.cancel();

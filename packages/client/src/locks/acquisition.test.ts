@@ -1,5 +1,6 @@
 import { seededPrng, VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
+import type { ClientContext } from "../context.ts";
 import { Lifecycle } from "../lifecycle.ts";
 import type { CallLimits } from "../transport/transport.ts";
 import { Acquisition } from "./acquisition.ts";
@@ -8,7 +9,8 @@ function newLimit(limits: CallLimits) {
   const clock = new VirtualClock();
   const lifecycle = new Lifecycle();
   const runtime = { clock, prng: seededPrng(1) };
-  const limit = new Acquisition({ runtime, lifecycle }, limits, () => "locking");
+  const context = { runtime, lifecycle } as unknown as ClientContext;
+  const limit = new Acquisition(context, "locking", { names: ["a"] }, limits);
   return { clock, lifecycle, limit, session: new AbortController() };
 }
 
@@ -42,14 +44,13 @@ test.each(kinds)("an acquisition %s on a lost session ends immediately", (_title
 });
 
 test("the limits of one acquisition do not end others on the same session", () => {
-  const { clock, limit, session, lifecycle } = newLimit({ timeoutMs: 1_000 });
-  const runtime = { clock, prng: seededPrng(1) };
-  const other = new Acquisition({ runtime, lifecycle }, {}, () => "locking");
+  const { clock, limit, session } = newLimit({ timeoutMs: 1_000 });
+  const other = new Acquisition(limit.context, "locking", { names: ["a"] }, {});
   limit.bindTo(session);
   other.bindTo(session);
   clock.advance(1_000);
   expect(limit.signal.reason).toMatchObject({ code: "TIMEOUT", outcome: "not-applied" });
-  expect(`${limit.signal.reason}`).toContain("locking took longer than 1000 ms");
+  expect(`${limit.signal.reason}`).toContain('locking "a" took longer than 1000 ms');
   expect(other.signal.aborted).toBe(false);
 });
 

@@ -2,10 +2,9 @@ import { hostname } from "node:os";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import type { RangeResult } from "../kv/op.ts";
 import { LocalQueues } from "../ownership/local-queue.ts";
-import { isEntry, placeOf, queuePrefix } from "../ownership/order.ts";
-import { entryFacts, ownerOf, type StandingEntry, standingEntries } from "./query.ts";
+import { isEntry, placesIn, queuePrefix } from "../ownership/order.ts";
+import { entryFacts, ownerOf, standingEntries } from "./query.ts";
 
 /** How long the explanation may delay a timeout, ms. */
 export const DIAGNOSIS_TIMEOUT_MS = 500;
@@ -23,34 +22,35 @@ const DEADLOCK_HINT =
   "; if the task holds another lock, pass that lock as { within: lock } so that deadlocks are detected";
 
 /**
- * Adds the holder to the error of a wait that timed out.
- * @param queuedAt the create revision of the waiter's entry; null if it had none
- * @param mayBeDeadlock whether to suggest `within`, if this client holds other locks
+ * What blocks a wait that timed out, or null.
+ * @param wait the create revision of its entry, Infinity if it had none; and whether to suggest `within`, if this client holds other locks
  */
-export async function explainTimeout(
+export async function describeWait(
   context: ClientContext,
   names: readonly string[],
-  timeout: ConclaveError,
-  queuedAt: number | null,
-  mayBeDeadlock: boolean,
-): Promise<ConclaveError> {
-  const hint = mayBeDeadlock && context.lifecycle.hasHolds ? DEADLOCK_HINT : "";
-  const limits = {
-    sort: { by: "create" },
-    limit: ENTRIES_MAX,
-    timeout: DIAGNOSIS_TIMEOUT_MS,
-  } as const;
-  return withDiagnosis(timeout, async () => {
-    const queues = await Promise.all(
-      names.map((name) => context.kv.getAll({ prefix: queuePrefix(name) }, limits)),
-    );
-    const isOwn = ({ name, kv }: StandingEntry) =>
-      context.shared(LocalQueues).find(name, placeOf(kv)) !== null;
-    const reasons = queues.map((queue, at) =>
-      describeBlockers(names[at]!, queue, queuedAt, isOwn, hint),
-    );
-    return reasons.find((each) => each !== null) ?? null;
-  });
+  wait: { readonly queuedAt: number; readonly mayBeDeadlock: boolean },
+): Promise<string | null> {
+  const hint = wait.mayBeDeadlock && context.lifecycle.hasHolds ? DEADLOCK_HINT : "";
+  const limits = { sort: { by: "create" }, limit: ENTRIES_MAX } as const;
+  const describeQueue = async (name: string): Promise<string | null> => {
+    const options = { ...limits, timeout: DIAGNOSIS_TIMEOUT_MS };
+    const { items, more } = await context.kv.getAll(queuePrefix(name), options);
+    const before = items.filter((each) => isEntry(each) && each.createRevision < wait.queuedAt);
+    if (before.length === 0) return null;
+    const standing = standingEntries(before);
+    const holders = standing.filter(({ isWaiting }) => !isWaiting);
+    const [holder] = holders;
+    if (holder === undefined) return `the key "${before[0]!.keyText}" is blocking it`;
+    const others = holders.length > 1 ? ` and ${holders.length - 1} more` : "";
+    const below =
+      holder.name === name ? "" : `"${holder.name}", which is nested under "${name}", is `;
+    const isOwn =
+      context.shared(LocalQueues).find(holder.name, placesIn([holder.kv])[0]!) !== undefined;
+    const advice = isOwn ? SELF : ownerOf(entryFacts(holder.kv) ?? {}).host === null ? "" : hint;
+    const waiters = waitersText(standing.length - holders.length, more);
+    return `${below}held by ${describe(holder.kv)}${others}${advice}${waiters}`;
+  };
+  return (await Promise.all(names.map(describeQueue))).find((each) => each !== null) ?? null;
 }
 
 export const isTimeout = (error: unknown): error is ConclaveError =>
@@ -71,32 +71,7 @@ export async function withDiagnosis(
   return new ConclaveError(code, outcome, `${message}: ${found}`, { cause });
 }
 
-function describeBlockers(
-  name: string,
-  { items, more }: RangeResult,
-  queuedAt: number | null,
-  isOwn: (holder: StandingEntry) => boolean,
-  hint: string,
-): string | null {
-  const before = items.filter(
-    (each) => isEntry(each) && each.createRevision < (queuedAt ?? Number.POSITIVE_INFINITY),
-  );
-  const [oldest] = before;
-  if (oldest === undefined) return null;
-  const standing = standingEntries(before);
-  const holders = standing.filter(({ isWaiting }) => !isWaiting);
-  const [holder] = holders;
-  if (holder === undefined) return `the key "${oldest.keyText}" is blocking it`;
-  const others = holders.length > 1 ? ` and ${holders.length - 1} more` : "";
-  const below =
-    holder.name === name ? "" : `"${holder.name}", which is nested under "${name}", is `;
-  const waiting = standing.length - holders.length;
-  const isOfSdk = ownerOf(entryFacts(holder.kv) ?? {}).host !== null;
-  const self = isOwn(holder) ? SELF : isOfSdk ? hint : "";
-  return `${below}held by ${describe(holder)}${others}${self}${waitersText(waiting, more)}`;
-}
-
-function describe({ kv }: StandingEntry): string {
+function describe(kv: KeyValue): string {
   const facts = entryFacts(kv);
   const { host, pid, label } = ownerOf(facts ?? {});
   const fence = `fence ${kv.createRevision}`;

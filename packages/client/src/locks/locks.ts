@@ -1,13 +1,13 @@
 import { orAborted } from "../abort.ts";
-import { must, nameOf } from "../arguments.ts";
+import { must, mustCount, nameOf } from "../arguments.ts";
 import { noteCallbackError } from "../callback-errors.ts";
 import type { ClientContext } from "../context.ts";
 import { checkBytes } from "../kv/keys.ts";
 import { type Duration, limitsOf } from "../limits.ts";
+import type { ReleaseResult } from "../ownership/entry.ts";
 import { Hold } from "../ownership/hold.ts";
-import { Acquisition, waitToAcquire } from "./acquisition.ts";
+import { Acquisition } from "./acquisition.ts";
 import { LockAttempt } from "./attempt.ts";
-import { explainTimeout, isTimeout } from "./explain-timeout.ts";
 import {
   type Body,
   LOCK_RULES,
@@ -18,7 +18,7 @@ import {
   type ResolvedLockOptions,
   resolveLockOptions,
 } from "./options.ts";
-import { type LockQuery, type LockQueryOptions, queryLocks } from "./query.ts";
+import { type LockQuery, type LockQueryOptions, lockQueryOf } from "./query.ts";
 import { runInside, runOutermost, sectionAround } from "./reentry.ts";
 import { runHeld } from "./task-holds.ts";
 import { TimedAcquisition, type TimedLockOptions } from "./timed-acquisition.ts";
@@ -26,6 +26,8 @@ import { TimedLock } from "./timed-lock.ts";
 import { entryIdOf } from "./token.ts";
 
 export type { Lock, LockName } from "./options.ts";
+
+const QUERY_LIMIT_DEFAULT = 10_000;
 
 /**
  * Named locks, granted in the order of the requests, across processes and clients. Go's `concurrency.Mutex`, `etcdctl lock`
@@ -86,7 +88,7 @@ export class Locks {
     const options = (given ?? {}) as RequestOptions;
     if (typeof body !== "function" || options.reentrant)
       return this.#reenter(name, options, body as Body<Result>);
-    return this.runUnder(this.acquire(name, options), body as Body<Result>, options);
+    return this.runUnder(this.acquire(name, options), body as Body<Result>);
   }
 
   /**
@@ -102,13 +104,10 @@ export class Locks {
   acquire(name: LockName, options: LockOptions = {}): Promise<Lock> {
     // Neither this nor `request` is an async function, which would cost each lock two more promises.
     try {
-      const context = this.#context;
       const terms = resolveLockOptions(name, options);
       const acquisition = this.#begin(terms, options);
-      const { names, session, within } = terms;
-      const wait = { kind: "lock", names, session, mayBeDeadlock: within.length === 0 } as const;
-      const attempt = () => new LockAttempt(context, terms, acquisition, "acquire").run();
-      return waitToAcquire(context, acquisition, wait, attempt) as Promise<Lock>;
+      const attempt = () => new LockAttempt(acquisition, terms, "acquire").run();
+      return acquisition.wait("lock", attempt) as Promise<Lock>;
     } catch (error) {
       return Promise.reject(error);
     }
@@ -119,19 +118,16 @@ export class Locks {
    * @throws ConclaveError if the server cannot be reached
    */
   async try(name: LockName, options: LockOptions = {}): Promise<Lock | null> {
-    const context = this.#context;
     const terms = resolveLockOptions(name, options);
-    const { names, within } = terms;
     using acquisition = this.#begin(terms, options);
     // The attempt could overtake this client's own release, and find the lock taken.
-    const isOwn = (lock: Lock) => lock.names.some((each) => names.includes(each));
+    const isOwn = (lock: Lock) => lock.names.some((each) => terms.names.includes(each));
     const releases = [...this.#releasing].filter(isOwn).map((lock) => lock.release());
     if (releases.length > 0) await orAborted(Promise.all(releases), acquisition.signal);
     try {
-      return await new LockAttempt(context, terms, acquisition, "try").run();
+      return await new LockAttempt(acquisition, terms, "try").run();
     } catch (error) {
-      if (!isTimeout(error) || !acquisition.signal.aborted) throw error;
-      throw await explainTimeout(context, names, error, null, within.length === 0);
+      throw acquisition.signal.aborted ? await acquisition.explained(error) : error;
     }
   }
 
@@ -185,24 +181,24 @@ export class Locks {
    */
   async query(prefix = "", options: LockQueryOptions = {}): Promise<LockQuery> {
     checkBytes(prefix, "prefix");
-    return queryLocks(this.#context, prefix, options);
+    const { limit = QUERY_LIMIT_DEFAULT } = options;
+    mustCount(Number.isSafeInteger(limit) && limit >= 1, "limit", "a positive integer", limit);
+    const { revision, items, more } = await this.#context.kv.getAll(
+      { prefix },
+      { ...options, limit },
+    );
+    return { revision, ...lockQueryOf(items), isTruncated: more };
   }
 
   /** The second half of {@link request}: runs `body` under an acquired lock, and releases it. @internal */
-  async runUnder<Result>(
-    acquiring: Lock | Promise<Lock>,
-    body: Body<Result>,
-    options?: RequestOptions,
-  ): Promise<Result> {
+  async runUnder<Result>(acquiring: Lock | Promise<Lock>, body: Body<Result>): Promise<Result> {
     const lock = acquiring instanceof Hold ? acquiring : await acquiring;
-    const release = () =>
-      options?.releaseInBackground ? this.#releaseLater(lock) : lock.release();
     let result: Result;
     try {
-      result = await runHeld(this.#context, lock, body);
+      result = await runHeld(lock, body);
     } catch (error) {
       noteCallbackError(error);
-      await release();
+      await this.#release(lock);
       throw error;
     }
     const loss = lock.loss();
@@ -210,13 +206,15 @@ export class Locks {
       void lock.release(); // Others need not wait for the lease to expire.
       throw loss;
     }
-    if ((await release()) === "already-lost") throw lock.lossFoundAtRelease();
+    if ((await this.#release(lock)) === "already-lost") throw lock.lossFoundAtRelease();
     return result;
   }
 
-  #releaseLater(lock: Lock): void {
+  #release(lock: Lock): Promise<ReleaseResult> | null {
+    if (!lock.settings.releasesInBackground) return lock.release();
     this.#releasing.add(lock);
     void lock.release().then(() => this.#releasing.delete(lock));
+    return null;
   }
 
   async #reenter<Result>(
@@ -231,12 +229,11 @@ export class Locks {
     const outer = sectionAround(this.#context, terms);
     if (outer !== null)
       return await runInside(outer, terms, body, () => this.#begin(terms, options));
-    const run = (lock: Lock) => runOutermost(this.#context, lock, terms, body);
-    return await this.runUnder(this.acquire(name, options), run, options);
+    const run = (lock: Lock) => runOutermost(lock, terms, body);
+    return await this.runUnder(this.acquire(name, options), run);
   }
 
-  #begin({ names }: ResolvedLockOptions, options: LockOptions): Acquisition {
-    const what = () => `locking ${names.map((name) => JSON.stringify(name)).join(", ")}`;
-    return new Acquisition(this.#context, limitsOf(options, LOCK_RULES), what);
+  #begin(terms: ResolvedLockOptions, options: LockOptions): Acquisition {
+    return new Acquisition(this.#context, "locking", terms, limitsOf(options, LOCK_RULES));
   }
 }

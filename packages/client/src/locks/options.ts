@@ -10,7 +10,6 @@ import {
 } from "../arguments.ts";
 import { CALL_RULES, type Duration, durationMs, leaseTtlMs } from "../limits.ts";
 import { Hold } from "../ownership/hold.ts";
-import type { Share } from "../ownership/local-queue.ts";
 import { claimFields } from "../ownership/order.ts";
 import type { Session } from "../session/session.ts";
 
@@ -97,7 +96,7 @@ export interface LockOptions {
    * Locks that this task already holds. The locks of enclosing {@link Locks.request} bodies that await this request are
    * detected automatically, except through a queue or a stream, which causes the warning `CONCLAVE_DEADLOCK` instead. If tasks in any
    * processes wait for each other in a cycle, one of them rejects with a {@link DeadlockError} within seconds. A cycle of more than
-   * 1,000 tasks is not detected: only a `timeout` ends it.
+   * 1,000 tasks may not be detected: only a `timeout` ends it.
    */
   readonly within?: Hold | readonly Hold[];
   /**
@@ -108,7 +107,8 @@ export interface LockOptions {
   /**
    * Keeps the lock at the server for this long after its release, or until another client waits for it. This client's next request
    * with `retain` then takes it without a round trip, and may get the same fence. Meanwhile, a `try` of another client finds the lock
-   * taken. Only for an exclusive lock on one name, without `delay`, `steal` or its `"own"` session. Default: it is released at once.
+   * taken. If the lock is contended, `request` releases it as with `releaseInBackground`. Only for an exclusive lock on one name, without
+   * `delay`, `steal` or its `"own"` session. Default: it is released at once.
    */
   readonly retain?: Duration;
 }
@@ -183,10 +183,11 @@ export interface ResolvedLockOptions {
   readonly retainMs: number;
   readonly steals: boolean;
   readonly isSerial: boolean;
+  readonly releasesInBackground: boolean;
   readonly within: readonly Hold[];
   readonly session: LockOptions["session"];
-  /** `"place"` if tasks with these options can queue next to each other at the server and hand over locally. */
-  readonly share: Share;
+  /** Whether tasks with these options can queue next to each other at the server and hand over locally. */
+  readonly handsOver: boolean;
 }
 
 /** @throws TypeError or RangeError naming what is wrong */
@@ -208,6 +209,8 @@ export function resolveLockOptions(
     throw new TypeError("permits cannot be combined with several names");
   }
   const { maxHold, delay, steal: steals = false } = options;
+  const maxHoldMs = maxHold === undefined ? null : durationMs(maxHold, "maxHold");
+  mustCount(maxHoldMs !== 0, "maxHold", "greater than 0", maxHoldMs);
   const within = options.within instanceof Hold ? [options.within] : (options.within ?? []);
   const areHeld = Array.isArray(within) && within.every((each) => each instanceof Hold);
   must(areHeld, "within", "a lock or an array of locks", options.within);
@@ -229,21 +232,16 @@ export function resolveLockOptions(
     names,
     claim,
     value: entryValue(options, claim, names),
-    maxHoldMs: maxHold === undefined ? null : maxHoldMsOf(maxHold),
+    maxHoldMs,
     delayMs,
     retainMs,
     steals,
     isSerial: Boolean(options.serial),
+    releasesInBackground: Boolean(options.releaseInBackground),
     within,
     session: options.session,
-    share: isPlain && within.length === 0 ? "place" : "whole",
+    handsOver: isPlain && within.length === 0,
   };
-}
-
-function maxHoldMsOf(maxHold: Duration): number {
-  const ms = durationMs(maxHold, "maxHold");
-  mustCount(ms > 0, "maxHold", "greater than 0", ms);
-  return ms;
 }
 
 function namesOf(given: string | Iterable<string>): readonly string[] {
@@ -276,7 +274,7 @@ function claimAsked({ mode = "exclusive", permits, of }: LockOptions): Claim {
 }
 
 /** The JSON value of the queue entry, which describes the requester. */
-function entryValue({ label }: LockOptions, claim: Claim, names: readonly string[]): string {
+export function entryValue({ label }: LockOptions, claim: Claim, names: readonly string[]): string {
   must(label === undefined || representsValue(String(label), label), "label", "a string", label);
   const since = new Date().toISOString();
   if (label == null && names.length === 1 && claim.kind === "exclusive") {
@@ -287,10 +285,6 @@ function entryValue({ label }: LockOptions, claim: Claim, names: readonly string
     pid: process.pid,
     label: label == null ? undefined : String(label),
   };
-  return JSON.stringify({
-    ...requester,
-    since,
-    ...(names.length > 1 && { names }),
-    ...claimFields(claim),
-  });
+  const several = names.length > 1 && { names };
+  return JSON.stringify({ ...requester, since, ...several, ...claimFields(claim) });
 }

@@ -1,6 +1,4 @@
 import { type Claim, claimOf, isDelayValue, queueOf, whichWait } from "@conclave/wire";
-import { mustCount } from "../arguments.ts";
-import type { ClientContext } from "../context.ts";
 import { jsonOrNull, type KeyValue } from "../kv/key-value.ts";
 import type { CallOptions } from "../limits.ts";
 import { Fence } from "../ownership/fence.ts";
@@ -38,12 +36,10 @@ export function standingEntries(pairs: readonly KeyValue[]): StandingEntry[] {
 /** The entries of one queue, in its order. */
 export function standingIn(name: string, pairs: readonly KeyValue[]): StandingEntry[] {
   const queue = [...pairs].sort((a, b) => a.createRevision - b.createRevision);
-  const revisions = new Map<number, number>();
-  for (const { createRevision } of queue) {
-    revisions.set(createRevision, (revisions.get(createRevision) ?? 0) + 1);
-  }
+  const hasTwin = (at: number): boolean =>
+    [queue[at - 1], queue[at + 1]].some((it) => it?.createRevision === queue[at]!.createRevision);
   // A lock delay has the same revision as its holder, and is listed only once the holder is gone.
-  const shown = queue.filter((kv) => !(isDelay(kv) && revisions.get(kv.createRevision) !== 1));
+  const shown = queue.filter((kv, at) => !(isDelay(kv) && hasTwin(at)));
   const keys = shown.map(({ keyText }) => keyText);
   const claims = shown.map(({ text }) => claimOf(text));
   const waits = whichWait(claims);
@@ -159,20 +155,6 @@ export interface LockQuery {
 export interface LockQueryOptions extends CallOptions {
   /** The maximum number of keys to read. Default 10,000. */
   readonly limit?: number;
-}
-
-const LIMIT_DEFAULT = 10_000;
-
-/** Reads the queues of every name that begins with `prefix`. */
-export async function queryLocks(
-  context: ClientContext,
-  prefix: string,
-  options: LockQueryOptions,
-): Promise<LockQuery> {
-  const { limit = LIMIT_DEFAULT } = options;
-  mustCount(Number.isSafeInteger(limit) && limit >= 1, "limit", "a positive integer", limit);
-  const { revision, items, more } = await context.kv.getAll({ prefix }, { ...options, limit });
-  return { revision, ...lockQueryOf(items), isTruncated: more };
 }
 
 /** The holders and waiters among some keys. */

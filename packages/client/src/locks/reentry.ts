@@ -1,13 +1,13 @@
 /** Reentrant requests: those inside the body of another one run under its lock. */
-import { AsyncLocalStorage } from "node:async_hooks";
 import { type Deferred, deferred } from "@conclave/base";
 import { orAborted } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import type { Hold } from "../ownership/hold.ts";
 import type { Acquisition } from "./acquisition.ts";
+import { Deadlocks } from "./deadlock.ts";
 import type { Body, ResolvedLockOptions } from "./options.ts";
-import { PossibleDeadlocks } from "./possible-deadlock.ts";
+import { frames, runIn } from "./task-holds.ts";
 
 const WARNED_NAMES_MAX = 20;
 
@@ -15,8 +15,6 @@ type Terms = Pick<ResolvedLockOptions, "names" | "claim" | "isSerial">;
 
 /** The body of one reentrant request. It is open until that has ended, and every section inside it too. */
 interface Section extends Terms {
-  /** The same name may mean a different lock to another client. */
-  readonly context: ClientContext;
   readonly lock: Hold;
   /** The open sections directly inside it, in request order. */
   readonly inside: Set<Section>;
@@ -25,9 +23,7 @@ interface Section extends Terms {
 }
 
 /** The sections of the current async context, innermost last. */
-const sections = new AsyncLocalStorage<readonly Section[]>();
-/** Reentrant locks that are held. Without any, the storage is disabled, because before Node 24 it slows down every `await`. */
-let outermostCount = 0;
+const sections = (): readonly Section[] => frames().filter((it): it is Section => "inside" in it);
 
 const isExclusive = ({ claim }: Terms): boolean => claim.kind === "exclusive";
 
@@ -36,13 +32,8 @@ const isExclusive = ({ claim }: Terms): boolean => claim.kind === "exclusive";
  * @throws ConclaveError FAILED_PRECONDITION if it has them only in shared mode and the claim is exclusive, which would deadlock
  */
 export function sectionAround(context: ClientContext, terms: Terms): Section | null {
-  const covering = (sections.getStore() ?? []).filter(
-    (each) =>
-      each.context === context &&
-      each.isOpen &&
-      !each.lock.isOver &&
-      terms.names.every((name) => each.names.includes(name)),
-  );
+  const own = sections().filter(({ lock }) => lock.context === context); // The name may mean another lock to another client.
+  const covering = own.filter(({ names }) => terms.names.every((name) => names.includes(name)));
   const outer = covering.findLast((each) => isExclusive(each) || !isExclusive(terms));
   if (outer !== undefined || covering.length === 0) return outer ?? null;
   const message = `${JSON.stringify(terms.names.join(", "))} is held in shared mode by this task, and cannot be upgraded to exclusive`;
@@ -50,20 +41,12 @@ export function sectionAround(context: ClientContext, terms: Terms): Section | n
 }
 
 /** Runs `body` so that nested requests can reenter the lock. Waits for them too, even if `body` does not. */
-export async function runOutermost<Result>(
-  context: ClientContext,
-  lock: Hold,
-  terms: Terms,
-  body: Body<Result>,
-): Promise<Result> {
-  const section = newSection(context, lock, terms);
-  outermostCount += 1;
+export async function runOutermost<T>(lock: Hold, terms: Terms, body: Body<T>): Promise<T> {
+  const section = newSection(lock, terms);
   try {
-    return await run(section, body);
+    return await runIn(section, () => body(lock));
   } finally {
     await close(section, null);
-    outermostCount -= 1;
-    if (outermostCount === 0) sections.disable();
   }
 }
 
@@ -79,21 +62,21 @@ export async function runInside<Result>(
   body: Body<Result>,
   begin: () => Acquisition,
 ): Promise<Result> {
-  const { context, lock } = outer;
+  const { lock } = outer;
   const isSerial = terms.isSerial || outer.isSerial;
-  const section = newSection(context, lock, { ...terms, isSerial });
+  const section = newSection(lock, { ...terms, isSerial });
   outer.inside.add(section);
   try {
     let rival = rivalOf(section, outer);
     if (rival !== null && section.isSerial) {
       using limit = begin();
-      using _wait = context.shared(PossibleDeadlocks).add(section.names, [lock]);
+      using _wait = lock.context.shared(Deadlocks).suspect(section.names, [lock]);
       for (; rival !== null; rival = rivalOf(section, outer)) {
         await orAborted(rival.closed.promise, limit.signal);
       }
       lock.assert();
-    } else if (rival !== null) context.shared(OverlapWarnings).warn(lock.name);
-    const result = await run(section, body);
+    } else if (rival !== null) lock.context.shared(OverlapWarnings).warn(lock.name);
+    const result = await runIn(section, () => body(lock));
     lock.assert();
     return result;
   } finally {
@@ -103,7 +86,7 @@ export async function runInside<Result>(
 
 /** The last section before this one that conflicts with it and does not enclose it. Without `serial`, the first. */
 function rivalOf(section: Section, { inside }: Section): Section | null {
-  const own = sections.getStore() ?? [];
+  const own = sections();
   let rival: Section | null = null;
   for (const other of inside) {
     if (other === section || (rival !== null && !section.isSerial)) break;
@@ -128,13 +111,8 @@ class OverlapWarnings {
   }
 }
 
-function newSection(context: ClientContext, lock: Hold, terms: Terms): Section {
-  return { ...terms, context, lock, inside: new Set(), closed: deferred(), isOpen: true };
-}
-
-function run<Result>(section: Section, body: Body<Result>): Result | Promise<Result> {
-  const around = sections.getStore()?.filter(({ isOpen }) => isOpen) ?? [];
-  return sections.run([...around, section], body, section.lock);
+function newSection(lock: Hold, terms: Terms): Section {
+  return { ...terms, lock, inside: new Set(), closed: deferred(), isOpen: true };
 }
 
 /** Synchronous if nothing is open inside it, so that the caller's next request does not find it. */

@@ -18,25 +18,24 @@ const IDLE_WRAPPERS_MAX = 1_024;
 interface Wrapper {
   readonly name: string;
   readonly run: <Result>(body: Body<Result>, lock: Hold) => Promise<Result>;
-  /** Null while it is idle. */
-  running: { readonly context: ClientContext; readonly lock: Hold } | null;
+  /** The lock of its body; null while it is idle. */
+  lock: Hold | null;
 }
+
+/** A body that encloses a task. One that is reentrant can close before its lock ends. */
+export type Frame = { readonly lock: Hold; readonly isOpen?: boolean };
 
 const wrappers = new Map<string, Wrapper>();
 const idleWrappers: Wrapper[] = [];
 let count = 0;
-const enclosing = new AsyncLocalStorage<readonly Hold[]>();
+const enclosing = new AsyncLocalStorage<readonly Frame[]>();
 let isLingering = false;
 
 /** Runs a body under a lock, so that nested requests find that lock. */
-export function runHeld<Result>(
-  context: ClientContext,
-  lock: Hold,
-  body: Body<Result>,
-): Promise<Result> {
+export function runHeld<Result>(lock: Hold, body: Body<Result>): Promise<Result> {
   const wrapper = idleWrappers.pop() ?? newWrapper(`conclave holds ${++count}`);
-  wrapper.running = { context, lock };
-  return enclosing.run([...enclosingHolds(), lock], wrapper.run, body, lock);
+  wrapper.lock = lock;
+  return runIn({ lock }, () => wrapper.run(body, lock));
 }
 
 function newWrapper(name: string): Wrapper {
@@ -45,14 +44,14 @@ function newWrapper(name: string): Wrapper {
       try {
         return await body(lock);
       } finally {
-        wrapper.running = null;
+        wrapper.lock = null;
         if (idleWrappers.length < IDLE_WRAPPERS_MAX) idleWrappers.push(wrapper);
         else wrappers.delete(name);
         if (isIdle() && !isLingering) disableSoon();
       }
     },
   };
-  const wrapper: Wrapper = { name, run: named[name]!, running: null };
+  const wrapper: Wrapper = { name, run: named[name]!, lock: null };
   wrappers.set(name, wrapper);
   return wrapper;
 }
@@ -68,10 +67,15 @@ function disableSoon(): void {
   });
 }
 
-/** The locks that are still held, and whose bodies have started the caller, awaited or not. */
-export function enclosingHolds(): readonly Hold[] {
-  return enclosing.getStore()?.filter(({ isOver }) => !isOver) ?? [];
-}
+/** The bodies that have started the caller, awaited or not, and whose locks are still held. The innermost is last. */
+export const frames = (): readonly Frame[] =>
+  enclosing.getStore()?.filter(({ lock, isOpen = true }) => isOpen && !lock.isOver) ?? [];
+
+export const enclosingHolds = (): readonly Hold[] => frames().map(({ lock }) => lock);
+
+/** Requires: {@link runHeld} is running a body under the frame's lock. */
+export const runIn = <Result>(frame: Frame, run: () => Result): Result =>
+  enclosing.run([...frames(), frame], run);
 
 /**
  * If `waiting` takes long, returns the locks whose bodies await the caller; otherwise none. V8's stack trace names the async
@@ -91,12 +95,10 @@ export async function awaitedHolds(
     waiting.then(settle, settle);
   });
   if (!isLong || isIdle()) return [];
-  const bodies = process.versions.bun
-    ? [...wrappers.values()].filter(({ running }) =>
-        enclosingHolds().includes(running?.lock as Hold),
-      )
-    : functionsOnStack().map((name) => wrappers.get(name));
-  return bodies.flatMap((body) => (body?.running?.context === context ? body.running.lock : []));
+  const locks = process.versions.bun
+    ? enclosingHolds().filter((lock) => [...wrappers.values()].some((it) => it.lock === lock))
+    : functionsOnStack().flatMap((name) => wrappers.get(name)?.lock ?? []);
+  return locks.filter((lock) => lock.context === context);
 }
 
 function functionsOnStack(): readonly string[] {

@@ -4,21 +4,22 @@ import { JointSignal, onAbort, orAborted } from "../abort.ts";
 import { nameOf, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { LockLostError } from "../errors.ts";
-import { type Comparison, compare } from "../kv/compare.ts";
+import type { Comparison } from "../kv/compare.ts";
 import { CALL_RULES, type Duration, limitsOf } from "../limits.ts";
 import { entryGuards, entryKey, nobodyIn } from "../ownership/entry.ts";
-import { isEntry, queuePrefix } from "../ownership/order.ts";
+import { type Claimant, Entry, type Grant } from "../ownership/mutex.ts";
+import { unobstructed } from "../ownership/order.ts";
 import { shortcutOf } from "../ownership/shortcuts.ts";
 import { isOutage, retry } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
-import { Acquisition, waitToAcquire } from "./acquisition.ts";
-import { detectDeadlock } from "./deadlock.ts";
-import { type LockOptions, resolveLockOptions } from "./options.ts";
-import { PossibleDeadlocks } from "./possible-deadlock.ts";
+import { Acquisition } from "./acquisition.ts";
+import { Deadlocks } from "./deadlock.ts";
+import { entryValue, type LockOptions } from "./options.ts";
 import { RetainedLocks } from "./retain.ts";
 import { enclosingHolds } from "./task-holds.ts";
 import { awaitCleanup, putOnNewLease, retryOnNewLease } from "./timed-keys.ts";
 import { lockTtlMs, TimedLock } from "./timed-lock.ts";
+import { checkQueues } from "./try-lock.ts";
 
 /** The options of {@link Locks.acquireFor} and {@link Locks.tryFor}. */
 export type TimedLockOptions = Pick<LockOptions, "timeout" | "signal" | "label">;
@@ -27,7 +28,6 @@ const RULES: Rules<TimedLockOptions> = { ...CALL_RULES, label: 0 };
 
 /** One call of `acquireFor` or `tryFor`. */
 export class TimedAcquisition extends Acquisition {
-  readonly #context: ClientContext;
   readonly #name: string;
   readonly #ttlMs: number;
   readonly #value: string;
@@ -35,10 +35,8 @@ export class TimedAcquisition extends Acquisition {
   /** @throws TypeError, RangeError */
   constructor(context: ClientContext, given: string, ttl: Duration, options: TimedLockOptions) {
     const [name, ttlMs, limits] = [nameOf(given), lockTtlMs(ttl), limitsOf(options, RULES)];
-    const { label } = options;
-    const { value } = resolveLockOptions(name, label === undefined ? {} : { label });
-    super(context, limits, () => `locking ${JSON.stringify(name)}`);
-    this.#context = context;
+    const value = entryValue(options, EXCLUSIVE, [name]);
+    super(context, "locking", { names: [name] }, limits);
     this.#name = name;
     this.#ttlMs = ttlMs;
     this.#value = value;
@@ -46,10 +44,9 @@ export class TimedAcquisition extends Acquisition {
 
   /** Also disposes of this object. */
   acquire(): Promise<TimedLock> {
-    const { runtime } = this.#context;
-    const wait = { kind: "lock", names: [this.#name], session: "own" } as const;
-    return waitToAcquire(this.#context, this, wait, async () => {
-      const create = () => this.#createIf(nobodyIn(this.#name));
+    const { runtime } = this.context;
+    return this.wait("lock", async () => {
+      const create = () => this.#createIf([nobodyIn(this.#name)]);
       return (await retry(runtime, { signal: this.signal }, create)) ?? (await this.#waitInQueue());
     });
   }
@@ -58,47 +55,48 @@ export class TimedAcquisition extends Acquisition {
   async try(): Promise<TimedLock | null> {
     using ending = new JointSignal(this.signal);
     const { signal } = ending;
-    const queue = { prefix: queuePrefix(this.#name) };
-    await orAborted(Promise.all(this.#context.shared(RetainedLocks).giveUp([this.#name])), signal);
+    const request = { context: this.context, names: [this.#name], claim: EXCLUSIVE, keys: [] };
+    await orAborted(Promise.all(this.context.shared(RetainedLocks).giveUp([this.#name])), signal);
     const retryIf = (error: unknown) => this.hasTimeout && isOutage(error);
-    return await retry(this.#context.runtime, { signal, retryIf }, async () => {
+    return await retry(this.context.runtime, { signal, retryIf }, async () => {
       for (;;) {
-        const { items, revision } = await this.#context.kv.getAll(queue, { signal });
-        if (items.some(isEntry)) return null;
-        // The registrations of a service with the same name have leases too.
-        const lock = items.some(({ leaseId }) => leaseId !== 0n)
-          ? await this.#createIf(compare(queue).createRevision.lt(revision + 1))
-          : await this.#createIf(nobodyIn(this.#name));
+        const stillFree = await checkQueues(request, signal);
+        if (stillFree === null) return null;
+        const lock = await this.#createIf(stillFree);
         if (lock !== null) return lock;
       }
     });
   }
 
-  /** This needs no `Entry.grant`, and no session: the server creates the key only if the queue has no entry. */
-  async #createIf(isFree: Comparison): Promise<TimedLock | null> {
-    const context = this.#context;
-    const key = entryKey(this.#name, 0n, drawNonce(context.runtime.prng)) + TIMED_SUFFIX;
-    const written = await this.#put(key, [isFree]);
-    return written && new TimedLock(context, this.#name, { key, createRevision: written.revision });
+  /** This needs no session. Requires: the conditions are true only if the queue has no entry, which proves the view. */
+  async #createIf(isFree: readonly Comparison[]): Promise<TimedLock | null> {
+    const key = entryKey(this.#name, 0n, drawNonce(this.context.runtime.prng)) + TIMED_SUFFIX;
+    const written = await this.#put(key, isFree);
+    if (written === null) return null;
+    const { revision } = written;
+    const entry = { names: [this.#name], claim: EXCLUSIVE, keys: [key], createRevision: revision };
+    return this.#lockOf(Entry.grant(entry, unobstructed(revision))!);
+  }
+
+  #lockOf({ entry: { keys, createRevision } }: Grant<Claimant>): TimedLock {
+    return new TimedLock(this.context, this.#name, { key: keys[0]!, createRevision });
   }
 
   /** The session is its own: closing it removes the entry after any failure, and keeps a delayed request from creating it again. */
   async #waitInQueue(): Promise<TimedLock> {
-    const context = this.#context;
+    const context = this.context;
     const { session, closeOwn } = context.sessions.choose("own");
     try {
-      using _wait = context.shared(PossibleDeadlocks).add([this.#name], enclosingHolds());
+      using _wait = context.shared(Deadlocks).suspect([this.#name], enclosingHolds());
       this.bindTo(session);
       const kind = { code: "LOCK_LOST", claim: EXCLUSIVE, suffix: TIMED_SUFFIX } as const;
       const contender = { ...kind, names: [this.#name], value: this.#value, session };
-      const entry = await this.enter(context, contender);
-      const waiting = entry.untilGranted(this.signal, shortcutOf(context, entry));
-      await detectDeadlock(context, entry, waiting, []);
-      const key = entry.keys[0]!;
+      const entry = await this.enter(contender);
+      const waiting = entry.untilGranted(this.signal, shortcutOf(entry));
+      const grant = await context.shared(Deadlocks).detect(entry, waiting, []);
       // Retried for as long as the session can survive an outage.
-      if ((await this.#put(key, entryGuards(entry), session.ttlMs)) !== null) {
-        return new TimedLock(context, this.#name, { key, createRevision: entry.createRevision });
-      }
+      const moved = await this.#put(entry.keys[0]!, entryGuards(entry), session.ttlMs);
+      if (moved !== null) return this.#lockOf(grant);
       throw new LockLostError("LOCK_LOST", "not-applied", this.#name, "deleted");
     } finally {
       await awaitCleanup(context, closeOwn());
@@ -110,11 +108,11 @@ export class TimedAcquisition extends Acquisition {
     const limits = { signal: ending.signal, timeoutMs };
     const writeFor = (leaseId: bigint) => {
       // Nobody would have the token. A closing client waits only for revocations that are registered at once.
-      onAbort(ending.signal, () => this.#context.sessions.revokeLater(leaseId, 0));
+      onAbort(ending.signal, () => this.context.sessions.revokeLater(leaseId, 0));
       return { conditions, pairs: [{ keyText, text: this.#value }] };
     };
-    const put = () => putOnNewLease(this.#context, writeFor, this.#ttlMs, limits);
-    const written = await retryOnNewLease(this.#context, limits, put);
+    const put = () => putOnNewLease(this.context, writeFor, this.#ttlMs, limits);
+    const written = await retryOnNewLease(this.context, limits, put);
     ending.signal.throwIfAborted();
     return written;
   }

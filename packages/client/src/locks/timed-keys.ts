@@ -25,10 +25,7 @@ export interface KeysWrite {
 }
 
 /** Keys that were written to a new lease. */
-export interface Written {
-  readonly leaseId: bigint;
-  readonly revision: number;
-}
+export type Written = { readonly leaseId: bigint; readonly revision: number };
 
 /** @returns the revision of the write; null if a condition was false */
 export async function putOnLease(
@@ -111,11 +108,8 @@ export async function deleteKeys(
   pairs: readonly KeyValue[],
   limits: CallLimits,
 ): Promise<void> {
-  await context
-    .txn()
-    .if(...unchanged("createRevision", pairs))
-    .then(...pairs.map(({ key }) => op.delete(key)))
-    .commitAs("idempotent", limits);
+  const txn = context.txn().if(...unchanged("createRevision", pairs));
+  await txn.then(...pairs.map(({ key }) => op.delete(key))).commitAs("idempotent", limits);
 }
 
 function unchanged(field: `${"create" | "mod"}Revision`, pairs: readonly KeyValue[]): Comparison[] {

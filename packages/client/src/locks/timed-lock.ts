@@ -78,10 +78,10 @@ export class TimedLock {
    */
   async extend(ttl: Duration, options: CallOptions = {}): Promise<void> {
     const ttlMs = lockTtlMs(ttl);
-    const extended = await this.#within("extending", options, (limits) => {
-      const extend = () => extendKeys(this.#context, () => this.#find(limits), ttlMs, limits);
-      return retryOnNewLease(this.#context, limits, extend);
-    });
+    using limit = this.#limit("extending", options);
+    const limits = { ...limitsOf(options), signal: limit.signal };
+    const extend = () => extendKeys(this.#context, () => this.#find(limits), ttlMs, limits);
+    const extended = await retryOnNewLease(this.#context, limits, extend);
     if (extended === null) throw this.#lossError();
     await awaitCleanup(this.#context, revokeEventually(this.#context, extended.previousLeaseId));
   }
@@ -98,25 +98,19 @@ export class TimedLock {
    * Releases the lock, unless it has ended.
    * @throws ConclaveError if the server cannot be reached. Call it again, or let the lock expire
    */
-  release(options: CallOptions = {}): Promise<"released" | "already-lost"> {
-    return this.#within("releasing", options, async (limits) => {
-      const pairs = await this.#find(limits);
-      if (pairs.length === 0) return "already-lost";
-      await deleteKeys(this.#context, pairs, limits);
-      await awaitCleanup(this.#context, revokeEventually(this.#context, pairs[0]!.leaseId));
-      return "released";
-    });
+  async release(options: CallOptions = {}): Promise<"released" | "already-lost"> {
+    using limit = this.#limit("releasing", options);
+    const limits = { ...limitsOf(options), signal: limit.signal };
+    const pairs = await this.#find(limits);
+    if (pairs.length === 0) return "already-lost";
+    await deleteKeys(this.#context, pairs, limits);
+    await awaitCleanup(this.#context, revokeEventually(this.#context, pairs[0]!.leaseId));
+    return "released";
   }
 
   /** Applies the caller's timeout to all steps together. */
-  async #within<Result>(
-    verb: string,
-    options: CallOptions,
-    steps: (limits: CallLimits) => Promise<Result>,
-  ): Promise<Result> {
-    const limits = limitsOf(options);
-    using limit = this.#context.limit(`${verb} ${JSON.stringify(this.name)}`, limits);
-    return await steps({ ...limits, signal: limit.signal });
+  #limit(verb: string, options: CallOptions) {
+    return this.#context.limit(`${verb} ${JSON.stringify(this.name)}`, limitsOf(options));
   }
 
   /** Its entry, if it is held. */

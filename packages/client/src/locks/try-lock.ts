@@ -1,6 +1,5 @@
 /** `try` adds conditions to the creation, so that an entry is written only if it need not wait. */
 import { pause } from "../abort.ts";
-import type { ClientContext } from "../context.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
@@ -12,7 +11,6 @@ import {
   isContenderKey,
   obstacles,
   placesIn,
-  type QueueView,
   queuePrefix,
 } from "../ownership/order.ts";
 import { Backoff } from "../retry.ts";
@@ -24,58 +22,53 @@ const RETRY_MIN_MS = 1;
 const RETRY_MAX_MS = 50;
 
 /** @returns false if the lock is taken */
-export async function createIfFree(
-  context: ClientContext,
-  entry: Entry,
-  signal: AbortSignal,
-): Promise<boolean> {
+export async function createIfFree(entry: Entry, signal: AbortSignal): Promise<boolean> {
+  const { runtime } = entry.context;
   if (entry.claim.kind === "exclusive") {
     const { createRevision, others } = await entry.create(signal, entry.names.map(nobodyIn));
     if (createRevision > 0) return true;
     // Otherwise other leased keys, such as registrations, may be the cause.
-    if (others.some((key) => isContenderKey(key) && !isAbandoned(context, key))) return false;
+    if (others.some((key) => isContenderKey(key) && !isAbandoned(entry, key))) return false;
   }
-  const { clock, prng } = context.runtime;
-  const backoff = new Backoff(prng, RETRY_MIN_MS, RETRY_MAX_MS);
+  const backoff = new Backoff(runtime.prng, RETRY_MIN_MS, RETRY_MAX_MS);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-    const unchanged = await checkQueues(context, entry, signal);
-    if (unchanged === null) return false;
-    if ((await entry.create(signal, unchanged)).createRevision > 0) return true;
-    await pause(clock, backoff.nextDelayMs(), signal);
+    const stillFree = await checkQueues(entry, signal);
+    if (stillFree === null) return false;
+    if ((await entry.create(signal, stillFree)).createRevision > 0) return true;
+    await pause(runtime.clock, backoff.nextDelayMs(), signal);
   }
   return false;
 }
 
+type Request = Pick<Entry, "context" | "names" | "claim" | "keys">;
+
 /** Whether this client has given up the entry. A request that it left at a slow member can create one after the release. */
-function isAbandoned(context: ClientContext, { keyText }: KeyValue): boolean {
-  return context.shared(PendingReleases).has(keyText);
-}
+const isAbandoned = ({ context }: Request, { keyText }: KeyValue): boolean =>
+  context.shared(PendingReleases).has(keyText);
 
 /**
  * Reads the queues to see whether the claim would have to wait, and deletes this client's abandoned entries from them.
  * @returns null if it would; otherwise conditions that hold as long as no entry is added
  */
-async function checkQueues(
-  context: ClientContext,
-  { names, claim, keys }: Entry,
-  signal: AbortSignal,
-): Promise<readonly Comparison[] | null> {
-  const ranges = names.map((name) => ({ prefix: queuePrefix(name) }));
-  const reads = ranges.map((range) => op.getAll(range));
+export async function checkQueues(it: Request, signal: AbortSignal): Promise<Comparison[] | null> {
+  const { context, names, claim, keys } = it;
+  const reads = names.map((name) => op.getAll(queuePrefix(name)));
   const { results, revision } = await context.readAll({ signal }, ...reads);
-  const queues: QueueView[] = [];
-  for (const { items } of results) {
-    const abandoned = items.filter((item) => isAbandoned(context, item));
-    for (const { key } of abandoned) {
-      await context.txn().then(op.delete(key)).commitAs("idempotent", { signal });
-    }
-    // A late request may have created the entry itself. The next attempt finds it.
-    const others = items.filter(
-      (item) => !abandoned.includes(item) && !keys.includes(item.keyText),
-    );
-    queues.push({ ahead: placesIn(others), isWhole: true });
+  const abandoned = results.flatMap(({ items }) => items).filter((key) => isAbandoned(it, key));
+  for (const { key } of abandoned) {
+    await context.txn().then(op.delete(key)).commitAs("idempotent", { signal });
   }
+  // A late request may have created the entry itself. The next attempt finds it.
+  const isOther = (key: KeyValue) => !abandoned.includes(key) && !keys.includes(key.keyText);
+  const queues = results.map(({ items }) => ({
+    ahead: placesIn(items.filter(isOther)),
+    isWhole: true,
+  }));
   assertAgreement(names, claim, { revision, queues });
   if (queues.some(({ ahead }) => obstacles(claim, ahead).length > 0)) return null;
-  return ranges.map((range) => compare(range).createRevision.lt(revision + 1));
+  return names.map((name, at) =>
+    results[at]!.items.some(({ leaseId }) => leaseId !== 0n)
+      ? compare(queuePrefix(name)).createRevision.lt(revision + 1)
+      : nobodyIn(name),
+  );
 }

@@ -1,9 +1,11 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { deferred, VirtualClock } from "@conclave/base";
 import { expect, test, vi } from "vitest";
-import type { ClientContext } from "../context.ts";
+import { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
+import { NO_NAMESPACE, textOf } from "../kv/keys.ts";
 import { systemRuntime } from "../runtime.ts";
+import type { WatchSink, WatchSpec } from "../watch/subscription.ts";
 import { PendingReleases, WATCHED_FOR_MS, WATCHED_KEYS_MAX } from "./cleanup.ts";
 
 /** Pending releases over a set of keys, on a clock that the test moves. */
@@ -14,23 +16,25 @@ function rig() {
   const lost = { signal: controller.signal, ttlMs: 9_000, abort, stopRenewing: vi.fn(abort) };
   const store: { error: ConclaveError | null } = { error: null };
   const keys = new Set<string>();
-  const watches = new Map<string, { onWritten(): void; onFailed(error: ConclaveError): void }>();
-  const releases = new PendingReleases(
-    { runtime: { ...systemRuntime(), clock } } as unknown as ClientContext,
-    {
-      delete: async (key) => {
-        if (store.error !== null) throw store.error;
-        return { revision: 1, deleted: Number(keys.delete(key)) };
-      },
-      onWritten(key, _, onWritten, onFailed) {
-        watches.set(key, { onWritten, onFailed });
-        return { close: () => watches.delete(key) };
-      },
-    },
-  );
+  const watches = new Map<string, WatchSink>();
+  const open = ({ key }: WatchSpec, sink: WatchSink) => {
+    watches.set(textOf(key), sink);
+    return { close: () => watches.delete(textOf(key)) };
+  };
+  const call = async (_: unknown, { key }: { key: Uint8Array }) => {
+    if (store.error !== null) throw store.error;
+    return { header: { revision: 1 }, deleted: Number(keys.delete(textOf(key))) };
+  };
+  const releases = new PendingReleases({
+    runtime: { ...systemRuntime(), clock },
+    namespace: NO_NAMESPACE,
+    hub: { open },
+    transport: { call },
+    limit: ClientContext.prototype.limit,
+  } as unknown as ClientContext);
   const arrive = async (key: string) => {
     keys.add(key);
-    watches.get(key)?.onWritten();
+    watches.get(key)?.onEvents([]);
     await turn();
   };
   const pass = async (ms: number) => {
@@ -58,7 +62,7 @@ test("a key is not watched if no request is in flight, or the only one has arriv
   keys.add("certain").add("arrived");
   releases.add(lost, "certain", { again: false });
   for (const key of ["arrived", "late"])
-    releases.add(lost, key, { again: true, isOneRequest: true });
+    releases.add(lost, key, { again: true, inFlight: deferred().promise });
   await turn();
   expect([...watches.keys()]).toEqual(["late"]);
   await arrive("late");
@@ -71,7 +75,7 @@ test.each([
 ] as const)("after its only request failed as $outcome, $watched keys are watched", async (row) => {
   const { releases, lost, watches, pass } = rig();
   const request = deferred<void>();
-  releases.add(lost, "a", { again: true, isOneRequest: true, inFlight: request.promise });
+  releases.add(lost, "a", { again: true, inFlight: request.promise });
   await pass(1);
   request.reject(new ConclaveError("UNAVAILABLE", row.outcome, "failed"));
   await pass(1);
@@ -81,7 +85,7 @@ test.each([
 test("a key is deleted even if the response to its creation precedes its event", async () => {
   const { releases, lost, keys, watches, pass } = rig();
   const request = deferred<void>();
-  releases.add(lost, "a", { again: true, isOneRequest: true, inFlight: request.promise });
+  releases.add(lost, "a", { again: true, inFlight: request.promise });
   await pass(1);
   keys.add("a");
   request.resolve();
@@ -145,7 +149,7 @@ test("a key whose creation was denied is not deleted, and does not end the sessi
   const { releases, store, lost, pass } = rig();
   store.error = new ConclaveError("PERMISSION_DENIED", "not-applied", "denied");
   const inFlight = Promise.reject(store.error);
-  releases.add(lost, "a", { again: true, isOneRequest: true, inFlight });
+  releases.add(lost, "a", { again: true, inFlight });
   for (let round = 0; round < 10; round += 1) await pass(5_000);
   expect(lost.stopRenewing).not.toHaveBeenCalled();
 });

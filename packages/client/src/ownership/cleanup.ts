@@ -3,16 +3,15 @@
  * and block every waiter behind it, for ever (failure mode 8).
  */
 import { KV } from "@conclave/wire";
-import { JointSignal, OperationLimit, orAborted, pause } from "../abort.ts";
+import { orAborted, pause } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
-import { type ConclaveError, hasCode } from "../errors.ts";
+import { hasCode } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { type DeleteResult, op } from "../kv/op.ts";
 import { BACKGROUND_DELAY, FOREGROUND_DELAY, isKind, isUncertain, retry } from "../retry.ts";
-import type { Runtime } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 import { OutageGate } from "../transport/outage-gate.ts";
-import { onFirst, untilEvent } from "../watch/until-event.ts";
+import { untilFirst } from "../watch/until-event.ts";
 
 /**
  * How long a key is watched that a delayed request may still create, ms. The server's own timeout does not bound this: a
@@ -31,27 +30,15 @@ const FAILING_FOR_MS = 60_000;
 
 type KeySession = Pick<Session, "signal" | "ttlMs" | "stopRenewing">;
 type Deleted = Pick<DeleteResult, "revision" | "deleted">;
-
-/** The store, as the cleanup uses it. */
-export interface ReleasedKeys {
-  /** Deletes a key if it exists and is ours. Safe to repeat. */
-  delete(key: string, signal: AbortSignal): Promise<Deleted>;
-  /** Calls back once when the key is written at `startRevision` or later. */
-  onWritten(
-    key: string,
-    startRevision: number,
-    onWritten: () => void,
-    onFailed: (error: ConclaveError) => void,
-  ): { close(): void };
-}
+const NOTHING: Deleted = { revision: 0, deleted: 0 };
 
 export interface ReleaseOptions {
   /** Whether a request that creates the key may still be in flight. The key is deleted again whenever one arrives. */
   readonly again: boolean;
-  /** Whether there was only one such request, so that finding the key proves that it has arrived. Default false. */
-  readonly isOneRequest?: boolean;
-  /** That one request, not cancelled. Once its outcome is known, one more delete is enough. */
-  readonly inFlight?: Promise<unknown>;
+  /** That request, if there was only one and it is not cancelled. Its outcome, or finding the key, proves that it has arrived. */
+  readonly inFlight?: Promise<unknown> | null;
+  /** Deletes the key if it is ours. Safe to repeat. Default: without a condition. */
+  readonly remove?: (signal: AbortSignal) => Promise<Deleted>;
   /** Called if the session is lost first. Default: the key expires with its lease. */
   readonly onLost?: () => void;
 }
@@ -64,23 +51,19 @@ export function onReleaseFailed(session: KeySession, error: unknown, failingForM
 
 /** Deletes keys in the background, until that succeeds or their session is lost. If it keeps failing, the session is given up. */
 export class PendingReleases {
-  readonly #runtime: Runtime;
-  readonly #keys: ReleasedKeys;
+  readonly #context: ClientContext;
   /** Each ends the watch on one key. Oldest first. */
   readonly #watched = new Set<AbortController>();
   readonly #pending = new Map<string, Promise<void>>();
 
-  constructor(context: ClientContext, keys: ReleasedKeys = keysOf(context)) {
-    this.#runtime = context.runtime;
-    this.#keys = keys;
+  constructor(context: ClientContext) {
+    this.#context = context;
   }
 
   add(session: KeySession, key: string, options: ReleaseOptions): void {
     const cleared = this.#clear(session, key, options).catch(() => options.onLost?.());
-    this.#pending.set(
-      key,
-      cleared.finally(() => this.#pending.delete(key)),
-    );
+    const forgotten = cleared.finally(() => this.#pending.delete(key));
+    this.#pending.set(key, forgotten);
   }
 
   /** Resolves when the keys are gone for good, or their session is lost. */
@@ -94,101 +77,71 @@ export class PendingReleases {
   }
 
   async #clear(session: KeySession, key: string, options: ReleaseOptions): Promise<void> {
-    const lost = session.signal;
+    const { again, inFlight, remove = (signal) => this.#delete(key, signal) } = options;
     const watching = new AbortController();
-    let isAnswered = false;
-    let wasRefused = false;
+    let outcome = "unknown" as "unknown" | "applied" | "refused";
     const onAnswered = (error?: unknown): void => {
-      isAnswered = !isUncertain(error);
-      wasRefused = isAnswered && error !== undefined;
-      if (isAnswered) watching.abort();
+      if (isUncertain(error)) return;
+      outcome = error === undefined ? "applied" : "refused";
+      watching.abort();
     };
-    options.inFlight?.then(() => onAnswered(), onAnswered);
+    inFlight?.then(() => onAnswered(), onAnswered);
     const isGoneForGood = ({ deleted }: Deleted): boolean =>
-      !options.again || wasRefused || (options.isOneRequest === true && deleted > 0);
+      !again || outcome === "refused" || (inFlight != null && deleted > 0);
     // A user who may not create the key may not delete it either.
-    const remove = () =>
-      this.#persist(session, async () =>
-        wasRefused ? { revision: 0, deleted: 0 } : await this.#keys.delete(key, lost),
-      );
-    let last = await remove();
+    const attempt = async () => (outcome === "refused" ? NOTHING : await remove(session.signal));
+    let last = await this.#persist(session, attempt);
     if (isGoneForGood(last)) return;
-    this.#register(watching);
+    const [oldest] = this.#watched.add(watching);
+    if (this.#watched.size > WATCHED_KEYS_MAX && this.#watched.delete(oldest!)) oldest!.abort();
     try {
-      const limits = { signal: lost, timeoutMs: WATCHED_FOR_MS };
-      using limit = new OperationLimit(this.#runtime.clock, "watching", limits);
-      using over = new JointSignal(limit.signal, watching.signal);
+      const limits = { signal: session.signal, timeoutMs: WATCHED_FOR_MS };
+      using over = this.#context.limit("watching", limits);
+      over.alsoEndWith(watching.signal);
       while (!isGoneForGood(last) && (await this.#mayBeBack(key, last.revision, over.signal))) {
-        last = await remove();
+        last = await this.#persist(session, attempt);
       }
     } finally {
       this.#watched.delete(watching);
     }
-    if (isAnswered && !isGoneForGood(last)) await remove();
-    lost.throwIfAborted();
+    if (outcome === "applied" && !isGoneForGood(last)) await this.#persist(session, attempt);
+    session.signal.throwIfAborted();
+  }
+
+  async #delete(key: string, signal: AbortSignal): Promise<Deleted> {
+    const { namespace, transport } = this.#context;
+    const [request, limits] = [{ key: namespace.keyOf(key) }, { signal, isMovable: true }];
+    const { header, deleted } = await transport.call(KV.DeleteRange, request, "once", limits);
+    return { revision: header?.revision ?? 0, deleted };
   }
 
   /** Retries a deletion until it succeeds or the session is lost. */
   #persist(session: KeySession, remove: () => Promise<Deleted>): Promise<Deleted> {
+    const { runtime } = this.#context;
     let failingSinceMs: number | undefined;
     const retryIf = (error: unknown): boolean => {
-      const nowMs = this.#runtime.clock.nowMs();
-      failingSinceMs ??= nowMs;
-      onReleaseFailed(session, error, nowMs - failingSinceMs);
+      failingSinceMs ??= runtime.clock.nowMs();
+      onReleaseFailed(session, error, runtime.clock.nowMs() - failingSinceMs);
       return true;
     };
     // The caller of `release` waits for the first attempts, and a proxy can send several in a row to a hung member.
     const delay = { ...BACKGROUND_DELAY, minMs: FOREGROUND_DELAY.minMs };
-    return retry(this.#runtime, { signal: session.signal, retryIf, delay }, remove);
-  }
-
-  #register(watching: AbortController): void {
-    const [oldest] = this.#watched.add(watching);
-    if (this.#watched.size > WATCHED_KEYS_MAX) {
-      this.#watched.delete(oldest!);
-      oldest!.abort();
-    }
+    return retry(runtime, { signal: session.signal, retryIf, delay }, remove);
   }
 
   /** Waits until the key is written after `revision`; polls if it cannot be watched. @returns false if `over` aborts first */
   async #mayBeBack(key: string, revision: number, over: AbortSignal): Promise<boolean> {
-    try {
-      await untilEvent(over, (resolve, onFailed) => [
-        this.#keys.onWritten(key, revision + 1, resolve, onFailed),
-      ]);
-      return true;
-    } catch {
-      await pause(this.#runtime.clock, BACKGROUND_DELAY.maxMs, over).catch(() => {});
-      return !over.aborted;
-    }
+    const poll = () => pause(this.#context.runtime.clock, BACKGROUND_DELAY.maxMs, over);
+    const written = untilFirst(this.#context, "put", { key }, revision + 1, over);
+    await written.catch(poll).catch(() => {});
+    return !over.aborted;
   }
 }
 
-function keysOf(context: ClientContext): ReleasedKeys {
-  return {
-    delete: async (key, signal) => {
-      const request = { key: context.namespace.keyOf(key) };
-      const limits = { signal, isMovable: true };
-      const { header, deleted } = await context.transport.call(
-        KV.DeleteRange,
-        request,
-        "once",
-        limits,
-      );
-      return { revision: header?.revision ?? 0, deleted };
-    },
-    onWritten: (...watch) => onFirst(context, "put", ...watch),
-  };
-}
-
-/** The lease that an entry is attached to. */
-export interface LeaseRef {
+/** The attempts to create one entry. */
+export interface Creation {
   readonly session: Session;
   readonly leaseId: bigint;
-}
-
-/** The attempts to create one entry. */
-export interface Creation extends LeaseRef {
   /** Whether a request has an unknown outcome. It may still be in flight, and create the keys again after they are deleted. */
   wasUncertain: boolean;
   /** The last request; null before the first. */
@@ -223,10 +176,8 @@ export function abandon(
     session.onLeaseNotFound();
     return session.signal.reason;
   }
-  const pending = wasUncertain ? {} : { isOneRequest: true, ...(inFlight && { inFlight }) };
-  for (const key of inFlight === null ? [] : keys) {
-    discardEntry(context, creation, key, { again: true, ...pending });
-  }
+  const options = { again: true, inFlight: wasUncertain ? null : inFlight };
+  for (const key of inFlight === null ? [] : keys) discardEntry(context, creation, key, options);
   return signal.aborted ? signal.reason : error;
 }
 
@@ -236,9 +187,9 @@ export function abandon(
  */
 export function discardEntry(
   context: ClientContext,
-  { session, leaseId }: LeaseRef,
+  { session, leaseId, wasUncertain }: Creation,
   key: string,
-  options: Omit<ReleaseOptions, "onLost">,
+  options: ReleaseOptions = { again: wasUncertain },
 ): void {
   const { runtime, closed: signal } = context;
   // The condition spares a term that another process has resumed: it has the same key on another lease.

@@ -4,7 +4,6 @@ import {
   type CompareInit,
   CompareResult,
   CompareTarget,
-  KV,
   type RequestOpInit,
   SortOrder,
   SortTarget,
@@ -59,7 +58,7 @@ export class EntryRequests {
     conditions: readonly Comparison[],
     signal: AbortSignal,
   ): Promise<TxnResponse> {
-    const { namespace, transport } = this.#context;
+    const { namespace } = this.#context;
     const { names, claim, companions = [] } = entry.contender;
     const keys = entry.keys.map((key) => namespace.keyOf(key));
     const value = bytesToSend(entry.contender.value);
@@ -69,14 +68,12 @@ export class EntryRequests {
     for (const name of names) success.push(...readsOf(namespace.rangeOf(queuePrefix(name)), claim));
     const failure: RequestOpInit[] = [{ requestRange: { key: keys[0] } }];
     if (conditions.length > 0 && claim.kind === "exclusive") failure.push(...success);
-    for (const key of keys) success.push(put(key, value, entry.leaseId));
-    for (const each of companions) {
-      success.push(put(namespace.keyOf(each.key), bytesToSend(each.value), each.leaseId));
-    }
+    for (const key of keys) success.push({ requestPut: { key, value, lease: entry.leaseId } });
+    for (const { put } of companions) success.push(put.request(namespace));
     const request = { compare, success, failure };
     return keys.length + companions.length === 1 && value.length <= BATCHED_VALUE_BYTES_MAX
       ? this.#creations.send(request, queuePrefix(names[0]!), signal)
-      : transport.call(KV.Txn, request, "once", { signal, isMovable: true });
+      : this.#creations.sendAlone(request, signal);
   }
 
   /** Interprets the response to {@link create}. @throws ConclaveError PROTOCOL */
@@ -133,7 +130,7 @@ export class EntryRequests {
    * @throws ConclaveError
    */
   delete(entry: StoredEntry, signal: AbortSignal): Promise<TxnResponse> {
-    const { namespace, transport } = this.#context;
+    const { namespace } = this.#context;
     const keys = entry.keys.map((key) => namespace.keyOf(key));
     const compare = keys.map((key) => createdAt(key, entry.createRevision));
     if (keys.length === 1) compare.push(leasedBy(keys[0]!, entry.leaseId));
@@ -141,20 +138,19 @@ export class EntryRequests {
     const success = keys.map((key): RequestOpInit => ({ requestDeleteRange: { key } }));
     if (keys.length === 1) return this.#deletions.send({ compare, success }, null, signal);
     // If one of several keys is gone, the others must still be deleted.
-    const request = { compare, success, failure: success };
-    return transport.call(KV.Txn, request, "once", { signal, isMovable: true });
+    return this.#deletions.sendAlone({ compare, success, failure: success }, signal);
   }
 }
 
 /** The reads that show whether a claim has to wait. For permits, the oldest entries show whether it agrees with the others. */
-function readsOf(queue: KeyRange, claim: Claim): readonly RequestOpInit[] {
-  if (claim.kind === "exclusive")
-    return [read(queue, decidingCount(claim), SortOrder.DESCEND, true)];
-  if (claim.kind === "shared") return [{ requestRange: queue }];
-  return [
-    read(queue, FRONT_MAX, SortOrder.ASCEND, false),
-    read(queue, decidingCount(claim), SortOrder.DESCEND, false),
-  ];
+function readsOf({ key, rangeEnd }: KeyRange, claim: Claim): readonly RequestOpInit[] {
+  if (claim.kind === "shared") return [{ requestRange: { key, rangeEnd } }];
+  const keysOnly = claim.kind === "exclusive";
+  const read = (limit: number, sortOrder: SortOrder): RequestOpInit => ({
+    requestRange: { key, rangeEnd, limit, sortTarget: SortTarget.CREATE, sortOrder, keysOnly },
+  });
+  const newest = read(decidingCount(claim), SortOrder.DESCEND);
+  return keysOnly ? [newest] : [read(FRONT_MAX, SortOrder.ASCEND), newest];
 }
 
 function queueOf({ items, more }: RangeResult): QueueView {
@@ -168,20 +164,6 @@ function bothEnds(oldest: RangeResult, newest: RangeResult): QueueView | null {
   const isNew = new Set(newest.items.map(({ keyText }) => keyText));
   const others = oldest.items.filter(({ keyText }) => !isNew.has(keyText));
   return { ahead: placesIn([...others, ...newest.items]), isWhole: false };
-}
-
-function read(
-  { key, rangeEnd }: KeyRange,
-  limit: number,
-  sortOrder: SortOrder,
-  keysOnly: boolean,
-): RequestOpInit {
-  const sortTarget = SortTarget.CREATE;
-  return { requestRange: { key, rangeEnd, limit, sortTarget, sortOrder, keysOnly } };
-}
-
-function put(key: Uint8Array, value: Uint8Array, lease: bigint): RequestOpInit {
-  return { requestPut: { key, value, lease } };
 }
 
 function createdAt(key: Uint8Array, createRevision: number): CompareInit {

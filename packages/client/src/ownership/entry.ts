@@ -8,6 +8,7 @@
 import type { Claim } from "@conclave/wire";
 import { allOf, type Comparison, compare } from "../kv/compare.ts";
 import type { Bytes } from "../kv/keys.ts";
+import type { Op } from "../kv/op.ts";
 import type { Session } from "../session/session.ts";
 import { queuePrefix } from "./order.ts";
 
@@ -27,14 +28,8 @@ export interface Contender {
   readonly suffix?: string;
   /** Whether to keep trying to create the entry during an outage, until the signal aborts. Default true. */
   readonly waitsOutOutages?: boolean;
-  readonly companions?: readonly Companion[] | undefined;
-}
-
-/** A key on a lease of its own that is created and deleted with an entry. */
-export interface Companion {
-  readonly key: string;
-  readonly leaseId: bigint;
-  readonly value: Bytes;
+  /** Keys on a lease of their own that are created and deleted with the entry. */
+  readonly companions?: readonly { readonly key: string; readonly put: Op<unknown> }[] | undefined;
 }
 
 /** What identifies an entry in the store. */

@@ -31,7 +31,7 @@ export class HoldScope implements AsyncDisposable {
   /** @internal */
   constructor(signal: AbortSignal) {
     // Disposal errors are reported to the caller that ends the scope.
-    this.#stopListening = onAbort(signal, () => void this.#dispose().catch(() => {}));
+    this.#stopListening = onAbort(signal, () => void this[Symbol.asyncDispose]().catch(() => {}));
   }
 
   /** Whether disposal has started. */
@@ -65,10 +65,6 @@ export class HoldScope implements AsyncDisposable {
 
   /** Ends the scope. @throws the error of a failed disposal, or an AggregateError if several failed */
   [Symbol.asyncDispose](): Promise<void> {
-    return this.#dispose();
-  }
-
-  #dispose(): Promise<void> {
     this.#disposing ??= this.#disposeAll();
     return this.#disposing;
   }

@@ -10,7 +10,6 @@ import {
   SessionLostError,
 } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
-import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { printed } from "../printed.ts";
@@ -20,7 +19,7 @@ import { Fence } from "./fence.ts";
 import { GuardedKv } from "./guarded-kv.ts";
 import { HoldScope } from "./hold-scope.ts";
 import type { Entry, Grant } from "./mutex.ts";
-import { OwnKeyWatch, WATCH_AFTER_MS } from "./own-key-watch.ts";
+import { WATCH_AFTER_MS, watchOwnKeys } from "./own-key-watch.ts";
 import { Ownership } from "./ownership.ts";
 import { isDevelopment, warnOfBlindHold } from "./warnings.ts";
 
@@ -49,6 +48,8 @@ export interface HoldSettings {
   readonly isWatched?: boolean;
   /** It is lost after this long, whatever the holder does. Null: never. */
   readonly maxHoldMs?: number | null;
+  /** Whether `Locks.request` settles without waiting for the release. Default false. */
+  readonly releasesInBackground?: boolean;
 }
 
 /**
@@ -71,10 +72,12 @@ export class Hold extends Ownership implements AsyncDisposable {
   readonly keys: readonly string[];
   /** Writes that commit only while the lock or term is held. */
   readonly kv: GuardedKv;
-  protected readonly context: ClientContext;
+  /** @internal */
+  readonly settings: HoldSettings;
+  /** @internal */
+  readonly context: ClientContext;
   readonly #fence: Fence;
   readonly #entry: Entry;
-  readonly #terms: HoldSettings;
   /** Tells the client's lifecycle that the hold is over. */
   readonly #leaveShutdown: () => void;
   /** Functions that stop its timers and watches. */
@@ -89,15 +92,16 @@ export class Hold extends Ownership implements AsyncDisposable {
   #state: HoldState = { kind: "held" };
 
   /** @internal */
-  constructor(context: ClientContext, grant: Grant, terms: HoldSettings) {
+  constructor(grant: Grant, settings: HoldSettings) {
     const { entry } = grant;
+    const { context } = entry;
     super(entry.session);
     this.context = context;
     this.names = entry.names;
     this.keys = entry.keys;
     this.#fence = new Fence(entry.createRevision);
     this.#entry = entry;
-    this.#terms = terms;
+    this.settings = settings;
     const { lifecycle } = context;
     this.#leaveShutdown = lifecycle.enter(() => this.askToStop(() => lifecycle.signal.reason));
     this.kv = new GuardedKv(context, {
@@ -111,7 +115,7 @@ export class Hold extends Ownership implements AsyncDisposable {
       assert: () => this.assert(),
       onGuardFailed: () => this.onGuardFailed(),
     });
-    const { maxHoldMs = null } = terms;
+    const { maxHoldMs = null } = settings;
     this.#after(WATCH_AFTER_MS, () => this.#watchOwnKeys(grant));
     if (maxHoldMs !== null) this.#after(maxHoldMs, () => this.#lose("max-hold"));
     this.#stops.push(onAbort(this.session.signal, () => this.#onSessionLost()));
@@ -162,10 +166,10 @@ export class Hold extends Ownership implements AsyncDisposable {
   protected async isStored(options: CallOptions): Promise<boolean> {
     const reads = this.keys.map((key) => op.get(key));
     const { results } = await this.context.readAll(limitsOf(options), ...reads);
-    const { leaseId } = this.#entry;
-    const isOurs = (own: KeyValue | null) =>
-      own?.createRevision === this.fence.revision && own.leaseId === leaseId;
-    return results.every(isOurs);
+    const { createRevision, leaseId } = this.#entry;
+    return results.every(
+      (own) => own?.createRevision === createRevision && own.leaseId === leaseId,
+    );
   }
 
   /**
@@ -173,11 +177,8 @@ export class Hold extends Ownership implements AsyncDisposable {
    * @throws TypeError for a lock on several names, which needs several conditions: use {@link guards}
    */
   get guard(): Comparison {
-    const [guard, ...others] = this.guards;
-    if (guard === undefined || others.length > 0) {
-      throw new TypeError("a lock with several names has several guards; use .if(...lock.guards)");
-    }
-    return guard;
+    if (this.keys.length === 1) return this.guards[0]!;
+    throw new TypeError("a lock with several names has several guards; use .if(...lock.guards)");
   }
 
   /**
@@ -207,7 +208,7 @@ export class Hold extends Ownership implements AsyncDisposable {
    * ```
    */
   get contended(): Promise<void> {
-    this.#contended ??= untilContended(this.context, this.#entry, this.lost);
+    this.#contended ??= untilContended(this.#entry, this.lost);
     return this.#contended;
   }
 
@@ -238,7 +239,7 @@ export class Hold extends Ownership implements AsyncDisposable {
       return Promise.resolve(ALREADY_LOST);
     }
     const isQuiet = !this.#guardsAreOut && this.kv.writes.isSettled;
-    return this.#end(() => this.#terms.release?.(isQuiet) ?? this.#entry.release());
+    return this.#end(() => this.settings.release?.(isQuiet) ?? this.#entry.release());
   }
 
   /**
@@ -292,9 +293,8 @@ export class Hold extends Ownership implements AsyncDisposable {
   }
 
   /** Why it was lost, or null. @internal */
-  loss(): LockLostError | null {
-    this.session.remaining();
-    return this.#state.kind === "lost" ? this.#lossError("unknown") : null;
+  loss(): ConclaveError | null {
+    return this.isOver && this.#state.kind === "lost" ? this.endError("unknown") : null;
   }
 
   /** The error for a release that found the key already gone. @internal */
@@ -312,10 +312,8 @@ export class Hold extends Ownership implements AsyncDisposable {
     if (isDevelopment()) {
       this.#after(ttlMs, () => this.isObserved || warnOfBlindHold(this.name, ttlMs));
     }
-    for (const key of this.#terms.isWatched ? [] : this.keys) {
-      const ownKey = new OwnKeyWatch(this.context, grant, key, (why) => this.onKeyLost(why));
-      this.#stops.push(() => ownKey.close());
-    }
+    if (this.settings.isWatched) return;
+    this.#stops.push(watchOwnKeys(grant, (why) => this.onKeyLost(why)));
   }
 
   #onSessionLost(): void {
@@ -325,7 +323,7 @@ export class Hold extends Ownership implements AsyncDisposable {
 
   /** The server refused a guarded write, so the hold is lost or released. */
   protected onGuardFailed(): Error {
-    if (this.#state.kind === "held") this.#lose("deleted");
+    this.#lose("deleted");
     return this.endError("not-applied");
   }
 
@@ -355,33 +353,28 @@ export class Hold extends Ownership implements AsyncDisposable {
     const removed = typeof ending === "function" ? ending() : Promise.resolve(ALREADY_LOST);
     const over = removed.then((result) => {
       this.#leaveShutdown();
-      return this.#terms.onOver(result === "released")?.then(() => result) ?? result;
+      return this.settings.onOver(result === "released")?.then(() => result) ?? result;
     });
     this.#state = lost ?? { kind: "released", removed, over };
     this.markEnded();
-    if (lost !== null) this.#removeRest(lost.reason);
+    if (lost !== null) {
+      this.session.renewNow(); // A missing key may mean that the lease is gone.
+      const isLeft = lost.reason === "max-hold" || this.keys.length > 1;
+      // The companions stay: they are the lock delay.
+      if (isLeft && !this.session.signal.aborted) this.#entry.discard(this.keys);
+    }
     this.#observed?.(lost?.reason ?? "released");
     return over;
   }
 
-  #removeRest(reason: LossReason): void {
-    this.session.renewNow(); // A missing key may mean that the lease is gone.
-    const isLeft = reason === "max-hold" || this.keys.length > 1;
-    if (isLeft && !this.session.signal.aborted) {
-      this.#entry.discard(this.keys); // The companions stay: they are the lock delay.
-    }
-  }
-
   /** @internal */
   protected endError(outcome: Outcome): ConclaveError {
-    if (this.#state.kind === "lost") return this.#lossError(outcome);
+    if (this.#state.kind === "lost") {
+      const { reason, cause } = this.#state;
+      return new LockLostError(this.#entry.contender.code, outcome, this.name, reason, { cause });
+    }
     const message = `${JSON.stringify(this.name)} was released; is every call that uses it awaited?`;
     return new ConclaveError("CLOSED", "not-applied", message);
-  }
-
-  #lossError(outcome: Outcome): LockLostError {
-    const { reason, cause } = this.#state as Lost;
-    return new LockLostError(this.#entry.contender.code, outcome, this.name, reason, { cause });
   }
 }
 

@@ -1,17 +1,26 @@
 import { utf8ByteString } from "@conclave/base";
 import { expect, test } from "vitest";
 import { settle } from "../testing/scripted-caller.ts";
-import { LOCAL_PLACES, LOCAL_WAITERS_MAX, LocalQueues, type LocalTurn } from "./local-queue.ts";
+import {
+  LOCAL_PLACES,
+  LOCAL_WAITERS_MAX,
+  type LocalQueue,
+  LocalQueues,
+  type LocalTurn,
+} from "./local-queue.ts";
+
+/** Resolves with a turn that needs one place, or all, once it is admitted. */
+async function enterFor(line: LocalQueue, places: number, signal = never): Promise<LocalTurn> {
+  if (places === LOCAL_PLACES) return await line.enter(signal);
+  const turn = line.join(places);
+  if (turn.state === "waiting") await turn.untilChanged(signal);
+  return turn;
+}
 
 const never = new AbortController().signal;
 const newLine = () => new LocalQueues().of("a");
 
-/** The turn of a task that has let the next one in. */
-function take(lines: LocalQueues, name = "l"): LocalTurn {
-  const turn = lines.of(name).enterNow("place")!;
-  turn.leave();
-  return turn;
-}
+const take = (lines: LocalQueues, name = "l"): LocalTurn => lines.of(name).join(1);
 
 /** The turn of a task whose entry was requested. */
 function asked(lines: LocalQueues, key: string, createRevision = 0, name = "l"): LocalTurn {
@@ -52,7 +61,7 @@ test("tasks that need one place share the available places, in order", async () 
   const order: number[] = [];
   const turns: LocalTurn[] = [];
   for (let task = 0; task < LOCAL_PLACES + 2; task += 1) {
-    void line.enter(never, "place").then((turn) => {
+    void enterFor(line, 1).then((turn) => {
       order.push(task);
       turns.push(turn);
     });
@@ -70,21 +79,21 @@ test("tasks that need one place share the available places, in order", async () 
 
 test("a task that needs the whole queue is not overtaken, and runs alone", async () => {
   const line = newLine();
-  const first = await line.enter(never, "place");
+  const first = await enterFor(line, 1);
   const impatient = new AbortController();
   const order: string[] = [];
-  const enter = (what: string, share: "place" | "whole", signal = never) =>
-    line.enter(signal, share).then(
+  const enter = (what: string, places: number, signal = never) =>
+    enterFor(line, places, signal).then(
       (turn) => {
         order.push(what);
         return turn;
       },
       () => null,
     );
-  void enter("impatient", "whole", impatient.signal);
-  const behind = enter("behind", "place");
-  const whole = enter("whole", "whole");
-  void enter("last", "place");
+  void enter("impatient", LOCAL_PLACES, impatient.signal);
+  const behind = enter("behind", 1);
+  const whole = enter("whole", LOCAL_PLACES);
+  void enter("last", 1);
   await settle();
   expect(order).toEqual([]);
   impatient.abort(new Error("too slow"));
@@ -106,9 +115,9 @@ test("all listeners are notified of a waiting task, even if each unsubscribes wh
   const first = await line.enter(never);
   const told: string[] = [];
   for (const who of ["a", "b", "c"]) {
-    const stop = line.onWaiting(() => {
+    const listener = line.onWaiting(() => {
       told.push(who);
-      stop();
+      listener.close();
     });
   }
   void line.enter(never);
@@ -134,13 +143,13 @@ test("a task that gives up waiting leaves its place to the next", async () => {
   await third;
 });
 
-test("a try gets the turn only if it is free", async () => {
+test("a turn that ends while it waits frees no places", () => {
   const line = newLine();
-  const turn = line.tryEnter();
-  expect(turn).not.toBeNull();
-  expect(line.tryEnter()).toBeNull();
-  turn!.leave();
-  expect(line.tryEnter()).not.toBeNull();
+  const first = line.join(1);
+  line.join(LOCAL_PLACES).end();
+  expect(line.freePlaces).toBe(LOCAL_PLACES - 1);
+  first.leave();
+  expect(line.freePlaces).toBe(LOCAL_PLACES);
 });
 
 test("beyond the limit of waiters a task is refused with LOCAL_QUEUE_FULL", async () => {
@@ -158,12 +167,12 @@ test("beyond the limit of waiters a task is refused with LOCAL_QUEUE_FULL", asyn
 test("an entry is found by its queue, key and create revision until it is gone", () => {
   const lines = new LocalQueues();
   const turn = asked(lines, "l/1-a", 7);
-  expect(lines.find("l", place("l/1-a", 5))).toBeNull();
-  expect(lines.find("l", place("l/1-b", 7))).toBeNull();
+  expect(lines.find("l", place("l/1-a", 5))).toBeUndefined();
+  expect(lines.find("l", place("l/1-b", 7))).toBeUndefined();
   turn.moveTo("handed-over");
   expect(lines.find("l", place("l/1-a", 7))).toBe(turn);
   turn.end();
-  expect(lines.find("l", place("l/1-a", 7))).toBeNull();
+  expect(lines.find("l", place("l/1-a", 7))).toBeUndefined();
 });
 
 test("a turn that has handed over and ended is still found by the next one", () => {
@@ -177,14 +186,14 @@ test("a turn that has handed over and ended is still found by the next one", () 
 test("an entry of a nested name is not found in the parent's queue", () => {
   const lines = new LocalQueues();
   asked(lines, "l/x/1-a", 7, "l/x");
-  expect(lines.find("l", place("l/x/1-a", 7))).toBeNull();
+  expect(lines.find("l", place("l/x/1-a", 7))).toBeUndefined();
 });
 
 test("an entry whose key is reused is no longer found, and ending it does not affect the new one", () => {
   const lines = new LocalQueues();
   const [old, next] = [asked(lines, "l/1-a", 7), asked(lines, "l/1-a", 9)];
   old.end();
-  expect(lines.find("l", place("l/1-a", 7))).toBeNull();
+  expect(lines.find("l", place("l/1-a", 7))).toBeUndefined();
   expect(lines.find("l", place("l/1-a", 9))).toBe(next);
 });
 
@@ -200,26 +209,25 @@ test("a turn follows the previous one until that is queued, and skips those that
 });
 
 test.each(["handed-over", "ended"] as const)(
-  "a waiter learns that a turn is %s, whether it waits before or after",
+  "a waiter learns that a turn is %s, which is final",
   async (state) => {
     const turn = asked(new LocalQueues(), "l/1-a", 7);
-    const told = turn.untilOver(never).then(() => turn.state);
     turn.moveTo("queued");
-    await settle();
+    const told = turn.untilChanged(never).then(() => turn.state);
     turn.moveTo(state);
     turn.end();
     expect(await told).toBe(state);
-    await turn.untilOver(never);
+    expect(turn.isOver).toBe(true);
   },
 );
 
 test("waiting for a turn ends with the reason of the signal that aborts first", async () => {
   const turn = asked(new LocalQueues(), "l/1-a");
   const impatient = new AbortController();
-  const waiting = [turn.untilChanged(impatient.signal), turn.untilOver(impatient.signal)];
+  const waiting = turn.untilChanged(impatient.signal);
   impatient.abort(new Error("too slow"));
-  for (const each of waiting) await expect(each).rejects.toThrow("too slow");
-  await expect(turn.untilOver(impatient.signal)).rejects.toThrow("too slow");
+  await expect(waiting).rejects.toThrow("too slow");
+  await expect(turn.untilChanged(impatient.signal)).rejects.toThrow("too slow");
 });
 
 test("a queue is shared by its users, and dropped when it is idle", async () => {

@@ -1,27 +1,37 @@
-import { byteStringOf, type Deferred, deferred } from "@conclave/base";
-import { onAbort } from "../abort.ts";
+import { byteStringOf } from "@conclave/base";
 import { ConclaveError } from "../errors.ts";
 import { bytesToSend } from "../kv/keys.ts";
+import { untilEvent } from "../watch/until-event.ts";
 import type { StoredEntry } from "./entry.ts";
 import type { Place } from "./order.ts";
 
-/** The maximum number of one client's tasks that wait for one name. Beyond it, `enter` is refused with LOCAL_QUEUE_FULL. */
+/** The maximum number of one client's tasks that wait for one name. Beyond it, a task is refused with LOCAL_QUEUE_FULL. */
 export const LOCAL_WAITERS_MAX = 10_000;
 /** Tasks of one client that may be in the server's queue of one name at a time. The others wait locally. */
 export const LOCAL_PLACES = 8;
 
-type Sent = Pick<StoredEntry, "keys" | "createRevision">;
+/** The local queues of one client. */
+export class LocalQueues {
+  readonly #queues = new Map<string, LocalQueue>();
 
-/**
- * - `place`: the task queues next to others of its client at the server, and takes over from the previous one
- * - `whole`: the task is the only one of its client in the server's queue
- */
-export type Share = "place" | "whole";
+  /** The queue of a name. Use it immediately: an idle queue is dropped. */
+  of(name: string): LocalQueue {
+    if (!this.#queues.has(name)) this.#queues.set(name, new LocalQueue(name, this.#queues));
+    return this.#queues.get(name)!;
+  }
 
-interface Waiter {
-  readonly share: Share;
-  readonly turn: Deferred<LocalTurn>;
-  stopListening: () => void;
+  /**
+   * The local turn whose entry is `found` in the queue of `name`. Entries of other names do not count: the holder of `order/42`
+   * blocks `order`, but cannot hand it over.
+   */
+  find(name: string, found: Omit<Place, "claim">): LocalTurn | undefined {
+    const queue = this.#queues.get(name);
+    // Keys are reused, but a key and its create revision are unique.
+    const isFound = (turn: LocalTurn | undefined) =>
+      turn?.entry?.createRevision === found.createRevision &&
+      byteStringOf(bytesToSend(turn.entry.keys[0]!)) === found.key;
+    return queue && [queue.handedOver, ...queue.admitted].find(isFound);
+  }
 }
 
 /**
@@ -30,241 +40,146 @@ interface Waiter {
  * monopolises a lock.
  */
 export class LocalQueue {
+  /** The turns that have not ended, in order. Arrays, because a queue is created for every uncontended lock and sets cost more. */
+  readonly admitted: LocalTurn[] = [];
+  readonly waiting: LocalTurn[] = [];
+  /** The last turn to hand over. The next task may look for it only after it has ended. */
+  handedOver: LocalTurn | undefined;
+  freePlaces: number = LOCAL_PLACES;
   readonly #name: string;
-  readonly #onIdle: () => void;
-  #freePlaces = LOCAL_PLACES;
-  /** Tasks without a turn. Arrays, because a queue is created for every uncontended lock and sets cost more. */
-  readonly #waiting: Waiter[] = [];
-  /** The turns with a `place` that have not ended, in order. */
-  readonly #places: LocalTurn[] = [];
-  /** The last of them to hand over and end. The next task may look for it only afterwards. */
-  #handedOver: LocalTurn | null = null;
-  /** All turns that have not ended. Count. */
-  #turnCount = 0;
-  /** Each is called when a task begins to wait. */
+  readonly #table: Map<string, LocalQueue>;
   readonly #listeners: (() => void)[] = [];
 
-  /** @internal */
-  constructor(name: string, onIdle: () => void) {
+  constructor(name: string, table: Map<string, LocalQueue>) {
     this.#name = name;
-    this.#onIdle = onIdle;
-  }
-
-  /** Waits for a turn, first come, first served. Rejects with the signal's reason if it aborts first. */
-  enter(signal: AbortSignal, share: Share = "whole"): Promise<LocalTurn> {
-    if (signal.aborted) {
-      this.#dropIfIdle();
-      return Promise.reject(signal.reason);
-    }
-    const turn = this.enterNow(share);
-    if (turn !== null) return Promise.resolve(turn);
-    if (this.#waiting.length >= LOCAL_WAITERS_MAX) {
-      const message = `${LOCAL_WAITERS_MAX} tasks of this client are already waiting for ${JSON.stringify(this.#name)}`;
-      return Promise.reject(new ConclaveError("LOCAL_QUEUE_FULL", "not-applied", message));
-    }
-    const waiter: Waiter = { share, turn: deferred<LocalTurn>(), stopListening: () => {} };
-    this.#waiting.push(waiter);
-    for (const listener of [...this.#listeners]) listener();
-    waiter.stopListening = onAbort(signal, () => {
-      remove(this.#waiting, waiter);
-      waiter.turn.reject(signal.reason);
-      this.#admit(); // The following tasks may need fewer places.
-    });
-    return waiter.turn.promise;
-  }
-
-  /** A turn if there is room and no task waits, else null. */
-  enterNow(share: Share): LocalTurn | null {
-    return this.#waiting.length === 0 && this.#hasRoom(share) ? this.#take(share) : null;
-  }
-
-  /** A turn if no task has or awaits one, else null. */
-  tryEnter(share: Share = "whole"): LocalTurn | null {
-    return this.#freePlaces === LOCAL_PLACES ? this.enterNow(share) : null;
-  }
-
-  /** Calls back whenever a task starts to wait, immediately if one is waiting. Returns a function that stops listening. */
-  onWaiting(callback: () => void): () => void {
-    this.#listeners.push(callback);
-    if (this.#waiting.length > 0) callback();
-    return () => {
-      remove(this.#listeners, callback);
-      this.#dropIfIdle();
-    };
-  }
-
-  /** The turn whose entry is `found`; null if it belongs to another client, or has ended without a handover. */
-  find({ key, createRevision }: Omit<Place, "claim">): LocalTurn | null {
-    // Keys are reused, but a key and its create revision are unique.
-    const isFound = ({ entry }: LocalTurn) =>
-      entry?.createRevision === createRevision && byteStringOf(bytesToSend(entry.keys[0]!)) === key;
-    if (this.#handedOver !== null && isFound(this.#handedOver)) return this.#handedOver;
-    return this.#places.find(isFound) ?? null;
-  }
-
-  /** @internal */
-  before(turn: LocalTurn): LocalTurn | undefined {
-    const at = this.#places.indexOf(turn);
-    return at > 0 ? this.#places[at - 1] : undefined;
-  }
-
-  /** @internal */
-  onLeft(share: Share): void {
-    this.#freePlaces += placesOf(share);
-    this.#admit();
-  }
-
-  /** @internal */
-  onEnded(turn: LocalTurn): void {
-    remove(this.#places, turn);
-    if (turn.state === "handed-over") this.#handedOver = turn;
-    this.#turnCount -= 1;
-    this.#dropIfIdle();
-  }
-
-  #hasRoom(share: Share): boolean {
-    return this.#freePlaces >= placesOf(share);
-  }
-
-  #take(share: Share): LocalTurn {
-    this.#freePlaces -= placesOf(share);
-    this.#turnCount += 1;
-    const turn = new LocalTurn(this, share);
-    if (share === "place") this.#places.push(turn);
-    return turn;
-  }
-
-  /** Gives free places to the waiters in order. None overtakes a task that needs more places. */
-  #admit(): void {
-    while (this.#waiting.length > 0 && this.#hasRoom(this.#waiting[0]!.share)) {
-      const waiter = this.#waiting.shift()!;
-      waiter.stopListening();
-      waiter.turn.resolve(this.#take(waiter.share));
-    }
-  }
-
-  #dropIfIdle(): void {
-    if (this.#turnCount + this.#waiting.length + this.#listeners.length === 0) this.#onIdle();
-  }
-}
-
-/** The local queues of one client. */
-export class LocalQueues {
-  readonly #lines = new Map<string, LocalQueue>();
-
-  /** The queue of a name. Use it immediately: an idle queue is dropped. */
-  of(name: string): LocalQueue {
-    const known = this.#lines.get(name);
-    if (known !== undefined) return known;
-    const line: LocalQueue = new LocalQueue(name, () => {
-      if (this.#lines.get(name) === line) this.#lines.delete(name);
-    });
-    this.#lines.set(name, line);
-    return line;
+    this.#table = table;
   }
 
   /**
-   * The local turn whose entry is `found` in the queue of `name`, or null. Entries of other names do not count: the holder
-   * of `order/42` blocks `order`, but cannot hand it over.
+   * Appends a turn, which has to be ended.
+   * @param places 1 to queue next to other tasks at the server and take over from them; {@link LOCAL_PLACES} to be there alone
+   * @throws ConclaveError LOCAL_QUEUE_FULL
    */
-  find(name: string, found: Omit<Place, "claim">): LocalTurn | null {
-    return this.#lines.get(name)?.find(found) ?? null;
+  join(places: number): LocalTurn {
+    if (this.waiting.length >= LOCAL_WAITERS_MAX) {
+      const message = `${LOCAL_WAITERS_MAX} tasks of this client are already waiting for ${JSON.stringify(this.#name)}`;
+      throw new ConclaveError("LOCAL_QUEUE_FULL", "not-applied", message);
+    }
+    const turn = new LocalTurn(this, places);
+    this.waiting.push(turn);
+    this.admit();
+    if (turn.state === "waiting") for (const listener of [...this.#listeners]) listener();
+    return turn;
+  }
+
+  /** Waits until no earlier task has a place. @throws the signal's reason; ConclaveError LOCAL_QUEUE_FULL */
+  async enter(signal: AbortSignal): Promise<LocalTurn> {
+    const turn = this.join(LOCAL_PLACES);
+    if (turn.state === "waiting") await turn.untilChanged(signal).catch(() => {});
+    if (signal.aborted) turn.end();
+    signal.throwIfAborted();
+    return turn;
+  }
+
+  /** Calls back whenever a task starts to wait, immediately if one is waiting. */
+  onWaiting(callback: () => void): { close(): void } {
+    this.#listeners.push(callback);
+    if (this.waiting.length > 0) callback();
+    return { close: () => remove(this.#listeners, callback) && this.admit() };
+  }
+
+  /** Gives free places to the waiting turns in order, so none overtakes one that needs more. Drops the queue if it is idle. */
+  admit(): void {
+    while (this.waiting.length > 0 && this.waiting[0]!.places <= this.freePlaces) {
+      const turn = this.waiting.shift()!;
+      this.freePlaces -= turn.places;
+      this.admitted.push(turn);
+      turn.moveTo("admitted");
+    }
+    if (this.admitted.length + this.#listeners.length === 0) this.#table.delete(this.#name);
   }
 }
 
-function remove<T>(list: T[], one: T): void {
-  const at = list.indexOf(one);
-  if (at !== -1) list.splice(at, 1);
-}
-
-function placesOf(share: Share): number {
-  return share === "place" ? 1 : LOCAL_PLACES;
-}
-
 /**
- * - `waiting`: its entry has not been requested, or has to be requested again
+ * - `waiting`: it has no place
+ * - `admitted`: its entry has not been requested, or has to be requested again
  * - `sent`: the request has no response yet
  * - `queued`: its entry is in the server's queue
  * - `handed-over`: it has held the lock, and none of its guarded writes can still be applied. Final
  * - `ended`: it is over in any other way. Final
  */
-export type TurnState = "waiting" | "sent" | "queued" | "handed-over" | "ended";
+type TurnState = "waiting" | "admitted" | "sent" | "queued" | "handed-over" | "ended";
 
 /** The turn of one task, from before its entry is requested until the entry has left the server's queue. */
 export class LocalTurn {
   state: TurnState = "waiting";
+  /** The places that it needs or has; 0 once it has left. */
+  places: number;
   /** Null until it is requested. */
-  entry: Sent | null = null;
+  entry: Pick<StoredEntry, "keys" | "createRevision"> | null = null;
   /** When the entry was last requested, on the client's clock. */
   sentAtMs = 0;
-  readonly #line: LocalQueue;
-  readonly #share: Share;
-  #hasLeft = false;
-  #hasEnded = false;
-  /** Each is called at the next change of the state. */
+  readonly #queue: LocalQueue;
   readonly #listeners: (() => void)[] = [];
 
-  /** @internal */
-  constructor(line: LocalQueue, share: Share) {
-    this.#line = line;
-    this.#share = share;
+  constructor(queue: LocalQueue, places: number) {
+    this.#queue = queue;
+    this.places = places;
+  }
+
+  get isOver(): boolean {
+    return this.state === "handed-over" || this.state === "ended";
   }
 
   /** The task before it, while that one's entry is not known to be in the queue. */
   get previous(): LocalTurn | null {
-    const turn = this.#line.before(this);
-    return turn?.state === "waiting" || turn?.state === "sent" ? turn : null;
+    const at = this.#queue.admitted.indexOf(this);
+    const turn = at > 0 ? this.#queue.admitted[at - 1]! : null;
+    return turn?.places && (turn.state === "admitted" || turn.state === "sent") ? turn : null;
   }
 
-  send(entry: Sent, sentAtMs: number): void {
+  send(entry: LocalTurn["entry"], sentAtMs: number): void {
     this.entry = entry;
     this.sentAtMs = sentAtMs;
     this.moveTo("sent");
   }
 
   moveTo(state: TurnState): void {
-    if (this.#isOver) return;
+    if (this.isOver) return;
     this.state = state;
     for (const listener of this.#listeners.splice(0)) listener();
   }
 
-  /** Frees the turn's places for other tasks. Idempotent. */
-  leave(): void {
-    if (this.#hasLeft) return;
-    this.#hasLeft = true;
-    this.#line.onLeft(this.#share);
-  }
-
-  /** Ends the turn once its entry has left the queue. Idempotent. */
-  end(): void {
-    if (this.#hasEnded) return;
-    this.#hasEnded = true;
-    this.moveTo("ended");
-    this.leave();
-    this.#line.onEnded(this);
-  }
-
   /** @throws the signal's reason */
   untilChanged(signal: AbortSignal): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const listener = () => {
-        stop();
-        resolve();
-      };
-      this.#listeners.push(listener);
-      const stop = onAbort(signal, () => {
-        remove(this.#listeners, listener);
-        reject(signal.reason);
-      });
+    return untilEvent(signal, (resolve) => {
+      this.#listeners.push(resolve);
+      return [{ close: () => remove(this.#listeners, resolve) }];
     });
   }
 
-  /** Resolves when the state is final. @throws the signal's reason */
-  async untilOver(signal: AbortSignal): Promise<void> {
-    while (!this.#isOver) await this.untilChanged(signal);
+  /** Frees its places for other tasks. Requires: it was admitted. Idempotent. */
+  leave(): void {
+    if (this.places === 0) return;
+    this.#queue.freePlaces += this.places;
+    this.places = 0;
+    this.#queue.admit();
   }
 
-  get #isOver(): boolean {
-    return this.state === "handed-over" || this.state === "ended";
+  /** Ends the turn once its entry has left the server's queue. Idempotent. */
+  end(): void {
+    const queue = this.#queue;
+    if (!remove(this.state === "waiting" ? queue.waiting : queue.admitted, this)) return;
+    if (this.state !== "waiting") queue.freePlaces += this.places;
+    if (this.state === "handed-over") queue.handedOver = this;
+    this.places = 0;
+    this.moveTo("ended");
+    queue.admit();
   }
+}
+
+function remove<T>(list: T[], one: T): boolean {
+  const at = list.indexOf(one);
+  if (at !== -1) list.splice(at, 1);
+  return at !== -1;
 }

@@ -14,7 +14,7 @@
  *
  * A view comes from the creation, from a linearizable read, or from a {@link Shortcut}, which must prove the same, with one exception:
  * an entry that this client has released counts as gone if none of its guarded writes can still be applied (`shortcuts.ts`).
- * A resumed term keeps its earlier grant. A timed lock needs no grant if the server creates its key in an empty queue.
+ * A condition that the server checks can prove a view too: that of a resumed term, or of a timed lock that is created in an empty queue.
  */
 import { assert, bytesOf } from "@conclave/base";
 import type { Claim } from "@conclave/wire";
@@ -28,12 +28,15 @@ import type { Session } from "../session/session.ts";
 import { onFirst, untilEvent } from "../watch/until-event.ts";
 import { abandon, type Creation, discardEntry, sendCreation } from "./cleanup.ts";
 import { type Contender, entryKey, type ReleaseResult } from "./entry.ts";
-import { EntryNonces } from "./entry-nonces.ts";
+import { returnNonce, takeNonce } from "./entry-nonces.ts";
 import { type Created, EntryRequests } from "./entry-requests.ts";
 import { assertAgreement, decidingCount, obstacles, type View } from "./order.ts";
 
 /** The proof that an entry was granted at `revision`. A hold cannot be made without one. */
-export type Grant = { readonly entry: Entry; readonly revision: number; readonly unit: "Grant" };
+export type Grant<Of = Entry> = Readonly<{ entry: Of; revision: number; unit: "Grant" }>;
+
+/** What can be granted: an {@link Entry}, or the key of a timed lock, which has no session. */
+export type Claimant = Pick<Entry, "names" | "claim" | "keys" | "createRevision"> & Partial<Entry>;
 
 /**
  * Another way to wait while `view` shows an obstacle. Returns null if it does not apply. Otherwise it resolves with a view that it has
@@ -43,6 +46,7 @@ export type Shortcut = (view: View, signal: AbortSignal) => Promise<View | null>
 
 /** A place in the queues of some names. After a method has thrown, its keys are gone or will be deleted. */
 export class Entry implements Creation {
+  readonly context: ClientContext;
   readonly contender: Contender;
   readonly names: readonly string[];
   readonly claim: Claim;
@@ -58,14 +62,14 @@ export class Entry implements Creation {
   view: View | null = null;
   wasUncertain = false;
   inFlight: Promise<unknown> | null = null;
-  readonly #context: ClientContext;
+  /** Whether its claim is known to agree with the earlier ones. */
+  hasAgreed = false;
   readonly #requests: EntryRequests;
-  #hasAgreed = false;
   #isDiscarded = false;
 
   constructor(context: ClientContext, contender: Contender, leaseId: bigint) {
     const { names, claim, session, mark, suffix = "" } = contender;
-    const nonce = context.shared(EntryNonces).take(session);
+    const nonce = takeNonce(session, context.runtime.prng);
     this.contender = contender;
     this.names = names;
     this.claim = claim;
@@ -73,7 +77,7 @@ export class Entry implements Creation {
     this.leaseId = leaseId;
     this.keys = names.map((name) => entryKey(name, leaseId, nonce, mark) + suffix);
     this.nonce = nonce;
-    this.#context = context;
+    this.context = context;
     this.#requests = context.shared(EntryRequests);
   }
 
@@ -82,20 +86,16 @@ export class Entry implements Creation {
    * @throws ConclaveError, SessionLostError, or the signal's reason
    */
   async create(signal: AbortSignal, conditions: readonly Comparison[] = []): Promise<Created> {
-    const send = () =>
-      sendCreation(
-        this,
-        (limits) => this.#requests.create(this, conditions, limits.signal),
-        signal,
-      );
+    const commit = () => this.#requests.create(this, conditions, this.session.signal);
     let created: Created;
     try {
-      created = this.#requests.resultOf(this, await send());
+      created = this.#requests.resultOf(this, await sendCreation(this, commit, signal));
     } catch (error) {
-      const again = async () => this.#requests.resultOf(this, await send());
-      created = await this.#recover(error, again, signal).catch((last: unknown) => {
+      const send = async () =>
+        this.#requests.resultOf(this, await sendCreation(this, commit, signal));
+      created = await this.#recover(error, send, signal).catch((last: unknown) => {
         this.#isDiscarded = true;
-        throw abandon(this.#context, this, this.#allKeys, signal, last);
+        throw abandon(this.context, this, this.#allKeys, signal, last);
       });
     }
     this.createRevision = created.createRevision;
@@ -105,7 +105,7 @@ export class Entry implements Creation {
 
   /** Finds out from the key whether a failed creation was applied, and repeats it if not. */
   #recover(first: unknown, send: () => Promise<Created>, signal: AbortSignal): Promise<Created> {
-    const { runtime, kv, transport } = this.#context;
+    const { runtime, kv, transport } = this.context;
     const { waitsOutOutages = true } = this.contender;
     const outages = { signal, retryIf: (error: unknown) => waitsOutOutages && isOutage(error) };
     const mayRepeat = (error: unknown): boolean => isUncertain(error) || outages.retryIf(error);
@@ -127,16 +127,16 @@ export class Entry implements Creation {
    * claim has the oldest such claim of each queue.
    * @throws ConclaveError FAILED_PRECONDITION if the claim cannot share a queue with earlier ones; SessionLostError
    */
-  grant(view: View | null = this.view): Grant | null {
+  static grant<Of extends Claimant>(entry: Of, view: View | null): Grant<Of> | null {
     if (view === null) return null;
-    assert(this.createRevision > 0, "only an entry that exists is granted");
-    if (!this.#hasAgreed) assertAgreement(this.names, this.claim, view);
-    this.#hasAgreed = true;
+    assert(entry.createRevision > 0, "only an entry that exists is granted");
+    if (!entry.hasAgreed) assertAgreement(entry.names, entry.claim, view);
+    entry.hasAgreed = true;
     for (const { ahead, isWhole } of view.queues) {
-      if (!isWhole || obstacles(this.claim, ahead).length > 0) return null;
+      if (!isWhole || obstacles(entry.claim, ahead).length > 0) return null;
     }
-    this.session.assert();
-    return { entry: this, revision: view.revision, unit: "Grant" };
+    entry.session?.assert();
+    return { entry, revision: view.revision, unit: "Grant" };
   }
 
   /** @throws LockLostError if one of its keys is gone; the errors of {@link grant}; the signal's reason */
@@ -149,7 +149,7 @@ export class Entry implements Creation {
     try {
       let view = this.view ?? (await read(claim.kind === "exclusive" ? limit : 0));
       for (;;) {
-        const grant = this.grant(view);
+        const grant = Entry.grant<Entry>(this, view);
         if (grant !== null) return grant;
         const inTheWay = view.queues.map(({ ahead }) => obstacles(claim, ahead));
         const at = inTheWay.findIndex(({ length }) => length > 0);
@@ -172,7 +172,7 @@ export class Entry implements Creation {
   /** A waiter whose own key is gone must not become the holder (failure mode 4). */
   async #read(newest: readonly number[], limit: number, signal: AbortSignal): Promise<View> {
     const read = () => this.#requests.read(this, newest, limit, signal);
-    const { own, view } = await retry(this.#context.runtime, { signal }, read);
+    const { own, view } = await retry(this.context.runtime, { signal }, read);
     if (own.every((pair) => pair?.createRevision === this.createRevision)) return view;
     throw new LockLostError(this.contender.code, "not-applied", this.names.join(", "), "deleted");
   }
@@ -180,14 +180,14 @@ export class Entry implements Creation {
   /** Resolves when one of the keys is deleted after the view, or when that event may have been compacted away. */
   #untilDeleted(keys: readonly Bytes[], { revision }: View, signal: AbortSignal): Promise<void> {
     return untilEvent(signal, (resolve, onFailed) =>
-      keys.map((key) => onFirst(this.#context, "delete", key, revision + 1, resolve, onFailed)),
+      keys.map((key) => onFirst(this.context, "delete", key, revision + 1, resolve, onFailed)),
     );
   }
 
   /** Ends the session if the entry went with its lease, so that the caller can queue again on a new one. Never rejects. */
   async #checkLease(signal: AbortSignal): Promise<void> {
-    const read = () => this.#context.leases.timeToLive(this.leaseId, { signal });
-    const lease = await retry(this.#context.runtime, { signal }, read).catch(() => undefined);
+    const read = () => this.context.leases.timeToLive(this.leaseId, { signal });
+    const lease = await retry(this.context.runtime, { signal }, read).catch(() => undefined);
     if (lease === null) this.session.onLeaseNotFound();
   }
 
@@ -219,9 +219,8 @@ export class Entry implements Creation {
   discard(keys: readonly string[] = this.#allKeys): void {
     if (this.#isDiscarded) return;
     this.#isDiscarded = true;
-    const again = this.wasUncertain;
-    if (this.createRevision === 0 && !again) this.#freeNonce();
-    else for (const key of keys) discardEntry(this.#context, this, key, { again });
+    if (this.createRevision === 0 && !this.wasUncertain) this.#freeNonce();
+    else for (const key of keys) discardEntry(this.context, this, key);
   }
 
   get #allKeys(): readonly string[] {
@@ -229,7 +228,7 @@ export class Entry implements Creation {
   }
 
   #freeNonce(): void {
-    if (this.nonce !== null) this.#context.shared(EntryNonces).giveBack(this.session, this.nonce);
+    if (this.nonce !== null) returnNonce(this.session, this.nonce);
     this.nonce = null;
   }
 }

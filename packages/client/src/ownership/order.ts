@@ -46,7 +46,9 @@ export function claimFields(claim: Claim): Readonly<Record<string, unknown>> {
  */
 export function obstacles(claim: Claim, ahead: readonly Place[]): readonly Place[] {
   if (claim.kind === "exclusive") return ahead.slice(-1);
-  const excluding = ahead.findLast((place) => isExcluding(claim, place.claim));
+  const excluding = ahead.findLast(({ claim: { kind } }) =>
+    claim.kind === "shared" ? kind !== "shared" : kind === "exclusive",
+  );
   if (excluding !== undefined) return [excluding];
   if (claim.kind === "shared") return [];
   // Waiters count too, or small claims could overtake a large one for ever.
@@ -100,13 +102,9 @@ export function disagreement(claim: Claim, ahead: readonly Place[]): string | nu
   return null;
 }
 
-function isExcluding(claim: Claim, before: Claim): boolean {
-  return claim.kind === "shared" ? before.kind !== "shared" : before.kind === "exclusive";
-}
-
 /** Whether the earlier claim blocks a waiting claim. */
 export function blocks(before: Claim, claim: Claim): boolean {
-  return claim.kind !== "shared" || isExcluding(claim, before);
+  return claim.kind !== "shared" || before.kind !== "shared";
 }
 
 /** How the key of a contender ends: a lease id, and for this SDK a nonce and a suffix. */
@@ -124,12 +122,6 @@ export const isContenderKey = ({ keyText, leaseId }: KeyValue): boolean =>
 export const isEntry = (pair: KeyValue): boolean =>
   pair.leaseId !== 0n && (isContenderKey(pair) || !pair.text.startsWith('{"Op":0,"Addr":'));
 
-/** Requires: the entry was read with its value. */
-export function placeOf(entry: KeyValue): Place {
-  const key = byteStringOf(entry.key);
-  return { key, createRevision: entry.createRevision, claim: claimOf(entry.text) };
-}
-
 /** The error for a claim that conflicts with earlier ones. */
 export function disagreementError(name: string, why: string): ConclaveError {
   return new ConclaveError("FAILED_PRECONDITION", "not-applied", `${JSON.stringify(name)}: ${why}`);
@@ -143,10 +135,10 @@ export function assertAgreement(names: readonly string[], claim: Claim, { queues
   }
 }
 
-/** The entries among `pairs`, oldest first. */
+/** The entries among `pairs`, oldest first. Requires: they were read with their values. */
 export function placesIn(pairs: readonly KeyValue[]): readonly Place[] {
-  return pairs
-    .filter(isEntry)
-    .map(placeOf)
-    .sort((a, b) => a.createRevision - b.createRevision);
+  const places = pairs.filter(isEntry).map(({ key, createRevision, text }) => {
+    return { key: byteStringOf(key), createRevision, claim: claimOf(text) };
+  });
+  return places.sort((a, b) => a.createRevision - b.createRevision);
 }

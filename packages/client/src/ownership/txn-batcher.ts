@@ -39,9 +39,8 @@ export class TxnBatcher {
    * @throws ConclaveError
    */
   send(request: TxnRequestInit, prefix: string | null, signal: AbortSignal): Promise<TxnResponse> {
-    if (signal !== this.#signal || this.#parts.length === BATCH_MAX || this.#overlaps(prefix)) {
-      this.#flush();
-    }
+    const overlaps = prefix !== null && this.#parts.some((it) => isNested(it.prefix, prefix));
+    if (overlaps || signal !== this.#signal || this.#parts.length === BATCH_MAX) this.#flush();
     this.#signal = signal;
     // A promise, because queueMicrotask creates an async resource and costs several times as much.
     if (this.#parts.length === 0) void RESOLVED.then(this.#flush);
@@ -50,58 +49,40 @@ export class TxnBatcher {
     });
   }
 
-  #overlaps(prefix: string | null): boolean {
-    if (prefix === null) return false;
-    for (const { prefix: other } of this.#parts) {
-      if (other === null) continue;
-      if (other.length === prefix.length ? other === prefix : isNested(other, prefix)) return true;
-    }
-    return false;
+  /** Sends `request` at once, by itself. @throws ConclaveError */
+  sendAlone(request: TxnRequestInit, signal: AbortSignal | undefined): Promise<TxnResponse> {
+    return this.#transport.call(KV.Txn, request, "once", { signal, isMovable: true });
   }
 
   readonly #flush = (): void => {
-    const parts = this.#parts;
-    if (parts.length === 0) return;
+    const [parts, signal] = [this.#parts, this.#signal];
     this.#parts = [];
-    if (parts.length > 1 && this.#transport.isConclave)
-      void this.#sendTogether(parts, this.#signal);
-    else for (const part of parts) this.#sendAlone(part, this.#signal);
+    if (parts.length > 1 && this.#transport.isConclave) void this.#sendTogether(parts, signal);
+    else for (const it of parts) this.sendAlone(it.request, signal).then(it.resolve, it.reject);
   };
-
-  #sendAlone({ request, resolve, reject }: Part, signal: AbortSignal | undefined): void {
-    this.#transport
-      .call(KV.Txn, request, "once", { signal, isMovable: true })
-      .then(resolve, reject);
-  }
 
   async #sendTogether(parts: readonly Part[], signal: AbortSignal | undefined): Promise<void> {
     try {
       const success = parts.map(({ request }) => ({ requestTxn: request }));
-      const whole = await this.#transport.call(KV.Txn, { success }, "once", {
-        signal,
-        isMovable: true,
-      });
-      const responses = parts.map((_, at) => nestedResponse(whole, at));
-      for (let at = 0; at < parts.length; at += 1) parts[at]!.resolve(responses[at]!);
+      const { header, responses } = await this.sendAlone({ success }, signal);
+      if (parts.some((_, at) => responses[at]?.responseTxn == null)) throw incompleteResponse();
+      for (const [at, { resolve }] of parts.entries()) {
+        const nested = responses[at]!.responseTxn!;
+        resolve({ header, succeeded: nested.succeeded, responses: nested.responses });
+      }
     } catch (error) {
       // One part, such as a name without permission, can cause the refusal of all.
       const isRefusal = !isUncertain(error) && !isKind(error, "outage", "stopped");
-      for (const part of parts) {
-        if (isRefusal) this.#sendAlone(part, signal);
-        else part.reject(error);
+      for (const { request, resolve, reject } of parts) {
+        if (isRefusal) this.sendAlone(request, signal).then(resolve, reject);
+        else reject(error);
       }
     }
   }
 }
 
-const isNested = (a: string, b: string): boolean =>
-  a.length > b.length ? a.startsWith(b) : b.startsWith(a);
-
-function nestedResponse({ header, responses }: TxnResponse, at: number): TxnResponse {
-  const nested = responses[at]?.responseTxn;
-  if (nested == null) throw incompleteResponse();
-  return { header, succeeded: nested.succeeded, responses: nested.responses };
-}
+const isNested = (a: string | null, b: string): boolean =>
+  a !== null && (a.length === b.length ? a === b : a.startsWith(b) || b.startsWith(a));
 
 export function incompleteResponse(): ConclaveError {
   return new ConclaveError("PROTOCOL", "unknown", "the response to a transaction is incomplete");

@@ -1,5 +1,5 @@
 /** Process warnings about two common mistakes with holds. Each is emitted once per process. */
-import { type Bytes, textOf } from "../kv/keys.ts";
+import { textOf } from "../kv/keys.ts";
 import type { Op } from "../kv/op.ts";
 import { queuePrefix } from "./order.ts";
 
@@ -26,7 +26,7 @@ export function warnOfKeysBelow(names: readonly string[], ops: readonly Op<unkno
   if (warned.keyBelowName) return;
   for (const { written } of ops) {
     if (written === undefined) continue;
-    const key = textFrom(written);
+    const key = typeof written === "string" ? written : textOf(written);
     const name = names.find((each) => key.startsWith(queuePrefix(each)));
     if (name === undefined) continue;
     warned.keyBelowName = true;
@@ -37,5 +37,3 @@ export function warnOfKeysBelow(names: readonly string[], ops: readonly Op<unkno
     return;
   }
 }
-
-const textFrom = (key: Bytes): string => (typeof key === "string" ? key : textOf(key));
