@@ -21,7 +21,7 @@ import type { TransportDefaults } from "./transport/transport.ts";
  * const stop = new AbortController();
  * await using client = await connect("http://127.0.0.1:2379", {
  *   retry: { retries: 3, delay: "50ms", maxDelay: "500ms" }, // for requests that are safe to retry
- *   timeout: "2s", // includes all retries
+ *   timeout: "10s", // includes all retries
  *   signal: stop.signal, // closes the client
  * });
  * await client.kv.get("greeting");

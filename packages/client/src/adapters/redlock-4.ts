@@ -12,8 +12,8 @@ type Callback<Result> = (error: Error | null, result?: Result) => void;
  * import { LockError, RedlockV4 } from "conclave/client/redlock";
  *
  * const redlock = new RedlockV4([client], { retryCount: 1, retryDelay: 10 });
- * const lock = await redlock.acquire("a", 1_000);
- * const error = await redlock.acquireWithOptions("a", 1_000, { retryDelay: 20 }).catch((error: unknown) => error);
+ * const lock = await redlock.acquire("a", 10_000);
+ * const error = await redlock.acquireWithOptions("a", 10_000, { retryDelay: 20 }).catch((error: unknown) => error);
  * if (error instanceof LockError) console.log(error.attempts); // 2
  * await redlock.release(lock);
  * await redlock.quit(); // closes the client
@@ -52,12 +52,12 @@ interface LockV4 {
  *
  * const redlock = new Redlock([client], { retryCount: 10, retryDelay: 200, retryJitter: 200 });
  * redlock.on("clientError", (error) => console.error(error));
- * const lock = await redlock.lock("locks:account:322456", 1_000);
+ * const lock = await redlock.lock("locks:account:322456", 10_000);
  * await lock.extend(1_000);
  * await lock.unlock();
  *
- * await redlock.lock("a", 1_000).then((held) => redlock.extend(held, 1_000)).then((held) => redlock.unlock(held));
- * const failing = redlock.lockWithOptions("a", 1_000, { retryCount: 1, retryDelay: 100 });
+ * await redlock.lock("a", 10_000).then((held) => redlock.extend(held, 10_000)).then((held) => redlock.unlock(held));
+ * const failing = redlock.lockWithOptions("a", 10_000, { retryCount: 1, retryDelay: 100 });
  * console.log(await failing.catch((error) => error instanceof Redlock.LockError));
  * ```
  */
