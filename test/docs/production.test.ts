@@ -47,6 +47,16 @@ const check = (typed: string, shown: string): Step => ({ page: "the test", typed
 const waitFor = (vm: string): string =>
   `until curl -sfo /dev/null --cacert cluster/ca/ca.crt https://${vm}:2379/readyz; do sleep 0.5; done`;
 
+/** A member remembers a correct password. On a busy machine, its first comparison can exceed the default timeout of the page's program. */
+const SIGN_IN = check(
+  `credentials=$('${process.execPath}' -p 'const { auth } = require("./cluster/app.json").options; JSON.stringify({ name: auth.username, password: auth.password })')
+for vm in ${MACHINES.join(" ")}; do
+  ${waitFor("$vm")}
+  curl -s --cacert cluster/ca/ca.crt https://$vm:2379/v3/auth/authenticate -d "$credentials" | grep -c '"token"'
+done`,
+  "1\n1\n1",
+);
+
 /** Ends a procedure, like rolling-restart.sh. While each member is down, the other two must accept a write. */
 const ROLLING_RESTART = check(
   `for vm in ${MACHINES.join(" ")}; do
@@ -71,6 +81,7 @@ test.skipIf(missing !== "")(
     const steps = [
       init!,
       install!,
+      SIGN_IN,
       check(
         `mkdir node_modules; ln -s '${root}' node_modules/conclave
         '${process.execPath}' --input-type=module <<'END'\n${program}\nEND`,

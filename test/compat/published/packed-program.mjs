@@ -33,8 +33,9 @@ for (const [name, options] of Object.entries({
   watch[Symbol.dispose]();
   await client.close();
 }
-const closedMs = performance.now();
+// A timer would delay the exit. Any other resource that stays open prevents it.
+const hasTimer = process.getActiveResourcesInfo().includes("Timeout");
 process.on("exit", () => {
-  found["nothing keeps the process alive"] = performance.now() - closedMs < 1_500;
+  found["nothing keeps the process alive"] = !hasTimer;
   console.log(JSON.stringify(found));
 });

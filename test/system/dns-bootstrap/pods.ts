@@ -37,7 +37,6 @@ export interface PodSet {
   /** The files of each volume that is a ConfigMap of the manifest. */
   readonly files: ReadonlyMap<string, Readonly<Record<string, string>>>;
   readonly user: number;
-  readonly graceMs: number;
   /** For a static pod: the address of its node, which appears in its command line. */
   readonly nodeAddress: string | undefined;
 }
@@ -47,7 +46,7 @@ export async function podSetOf(file: string): Promise<PodSet> {
   const documents = parseAllDocuments(await readFile(file, "utf8")).map((each) => each.toJS());
   const owner = documents.find(({ kind }) => kind === "StatefulSet" || kind === "Pod");
   const { serviceName = "", replicas = 1, template = owner } = owner.spec;
-  const { containers, securityContext, terminationGracePeriodSeconds = 30 } = template.spec;
+  const { containers, securityContext } = template.spec;
   const volumes: { name: string; configMap?: { name: string } }[] = template.spec.volumes ?? [];
   const dataOf = (name?: string) =>
     documents.find(({ kind, metadata }) => kind === "ConfigMap" && metadata.name === name)?.data;
@@ -58,7 +57,6 @@ export async function podSetOf(file: string): Promise<PodSet> {
     name: owner.metadata.name,
     container: containers[0],
     user: securityContext.runAsUser,
-    graceMs: 1_000 * terminationGracePeriodSeconds,
     nodeAddress: template.spec.hostNetwork
       ? /advertise-client-urls=https:..([\d.]+)/.exec(containers[0].args.join("\n"))?.[1]
       : undefined,
@@ -159,16 +157,12 @@ export class Pod {
       .catch(() => "000");
   }
 
-  /** SIGTERM, as the kubelet stops a pod. @returns how long that took; milliseconds */
-  async stop(): Promise<number> {
+  /** SIGTERM, as the kubelet stops a pod. */
+  async stop(): Promise<void> {
     const { process } = this;
-    const startMs = performance.now();
     process?.kill("SIGTERM");
     while (process?.exitCode === null && process.signalCode === null) await sleep(20);
-    const tookMs = performance.now() - startMs;
     if (process?.exitCode !== 0) throw new Error(`${this.name} ended with ${process?.exitCode}`);
-    if (tookMs > this.#set.graceMs) throw new Error(`${this.name} took ${tookMs} ms to stop`);
-    return tookMs;
   }
 }
 

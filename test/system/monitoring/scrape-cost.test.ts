@@ -1,10 +1,11 @@
 import { connect, op } from "@conclave/client";
 import { startServer } from "@conclave/server";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { scaled } from "../../support/scale.ts";
 
-/** The most CPU time, over all threads, that one event loop turn may take during a scrape. */
-const TURN_MS_MAX = 50;
+/** A scrape reads the clock for each entry that it examines. In this test, each read takes this long, so a slice of 2 ms has 200. */
+const READ_MS = 0.01;
+const READS_PER_TURN_MAX = 1_000;
 const KEYS = scaled(100_000);
 const LOCKS = 10_000;
 const BATCH = 100;
@@ -16,7 +17,7 @@ test("scraping a member with very many keys and locks does not stall its event l
     listenPeerUrls: ["http://127.0.0.1:0"],
   });
   const [url = ""] = server.clientUrls;
-  await using client = await connect(url);
+  await using client = await connect(url, { timeout: "60s" });
   const fill = async (count: number, keyOf: (at: number) => string, leaseId?: bigint) => {
     for (let at = 0; at < count; at += 20 * BATCH) {
       const batches = Array.from({ length: 20 }, (_, nth) => {
@@ -38,25 +39,33 @@ test("scraping a member with very many keys and locks does not stall its event l
     await fill(LOCKS, (at) => `lock/${at}/${leaseId.toString(16)}`, leaseId);
   }
 
+  const now = performance.now.bind(performance);
+  let reads = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + READ_MS * ++reads);
   let isOver = false;
-  let turnMsMax = 0;
-  let before = process.cpuUsage();
-  const onTurn = (): void => {
-    const { user, system } = process.cpuUsage(before);
-    turnMsMax = Math.max(turnMsMax, (user + system) / 1_000);
-    before = process.cpuUsage();
-    if (!isOver) setImmediate(onTurn);
-  };
   onTestFinished(() => {
     isOver = true;
+    clock.mockRestore();
   });
-  const scrape = async () => (await fetch(`${url}/metrics`)).text();
-  await scrape(); // warm-up
-  before = process.cpuUsage();
+  let readsBefore = 0;
+  let readsPerTurnMax = 0;
+  let cpuBefore = process.cpuUsage();
+  let turnMsMax = 0;
+  const onTurn = (): void => {
+    readsPerTurnMax = Math.max(readsPerTurnMax, reads - readsBefore);
+    readsBefore = reads;
+    const { user, system } = process.cpuUsage(cpuBefore);
+    turnMsMax = Math.max(turnMsMax, (user + system) / 1_000);
+    cpuBefore = process.cpuUsage();
+    if (!isOver) setImmediate(onTurn);
+  };
   setImmediate(onTurn);
+  const scrape = async () => (await fetch(`${url}/metrics`)).text();
   const held = new RegExp(`^conclave_locks_held ${LOCKS}$`, "m");
   await expect.poll(scrape, { timeout: 30_000, interval: 500 }).toMatch(held);
   isOver = true;
   expect(await scrape()).toMatch(new RegExp(`^conclave_locks_waiting ${LOCKS}$`, "m"));
-  expect(turnMsMax).toBeLessThan(TURN_MS_MAX);
+  expect(reads).toBeGreaterThan(2 * LOCKS);
+  expect(readsPerTurnMax).toBeLessThan(READS_PER_TURN_MAX);
+  console.info(`The longest turn during a scrape took ${turnMsMax.toFixed(0)} ms of CPU time.`);
 }, 180_000);

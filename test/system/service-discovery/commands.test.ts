@@ -192,16 +192,24 @@ describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_M
     });
     await once(proxy.listen(0, "127.0.0.1"), "listening");
     onTestFinished(() => void proxy.close());
-    const env = { ETCDCTL_ENDPOINTS: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
+    // After the signal, no request times out and the session lasts, so waiting for the cluster would never end.
+    const stopTimeouts = `import timers from "node:timers";
+      const set = timers.setTimeout;
+      let isStopped = false;
+      process.on("SIGTERM", () => (isStopped = true));
+      globalThis.setTimeout = timers.setTimeout = (callback, ms) => set(callback, isStopped && ms > 0 ? 1e9 : ms);`;
+    const env = {
+      ETCDCTL_ENDPOINTS: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
+      NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(stopTimeouts)}`,
+    };
     const program = 'trap "echo stopped; exit" TERM; echo ready; while :; do sleep 0.1; done';
-    const args = ["register", "web", ADDR, "--drain", "0", "--", "sh", "-c", program];
+    const options = ["--drain", "0", "--ttl", "10m"];
+    const args = ["register", "web", ADDR, ...options, "--", "sh", "-c", program];
     await using instance = new Started([conclaveServer.path, ...args], { env });
     await instance.printed(/ready/);
     isSilent = true;
-    const startMs = performance.now();
     instance.child.kill("SIGTERM");
     await instance.printed(/stopped/);
-    expect(performance.now() - startMs).toBeLessThan(5_000); // The timeout of one request.
   });
 
   test("with --no-wait, starts the command while the cluster is down, and registers it later", async () => {

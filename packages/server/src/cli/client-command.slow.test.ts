@@ -12,6 +12,7 @@ const startAt = (port: number): Promise<RunningServer> =>
     listenClientUrls: [`http://127.0.0.1:${port}`],
     listenPeerUrls: ["http://127.0.0.1:0"],
     logLevel: "error",
+    bcryptCost: 4, // On a busy machine, the default cost can exceed a command's timeout.
   });
 
 let server: RunningServer;
