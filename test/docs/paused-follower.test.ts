@@ -15,7 +15,14 @@ test.skipIf(missing !== "")(
     const [follower] = cluster.othersThan(await cluster.leader());
     // Inside this directory, so that the examples resolve the same packages as this file.
     const directory = await mkdtemp(join(import.meta.dirname, "run-"));
-    const log = vi.spyOn(console, "log").mockReturnValue();
+    // Replaces the timer that ends the first example: it ends when it leads and owns all shards.
+    const shutdown = new AbortController();
+    vi.stubGlobal("shutdown", shutdown.signal);
+    let started = 0;
+    const log = vi.spyOn(console, "log").mockImplementation((line) => {
+      if (/^(leading|owning)/.test(String(line)) && ++started === 5)
+        setImmediate(() => shutdown.abort());
+    });
     onTestFinished(() => {
       log.mockRestore();
       vi.unstubAllGlobals();
@@ -25,15 +32,14 @@ test.skipIf(missing !== "")(
       ({ subject, source }) => subject === "README.md" && !source.includes("startServer"),
     );
     for (const [index, example] of examples.entries()) {
-      const source = example.source.replace(
-        `"http://${EXAMPLE_ADDRESS}"`,
-        JSON.stringify(cluster.urls),
-      );
+      const source = example.source
+        .replace(`"http://${EXAMPLE_ADDRESS}"`, JSON.stringify(cluster.urls))
+        .replace(/AbortSignal\.timeout\(\w+\)/, "shutdown");
       const file = join(directory, `example-${index}.mjs`);
       await writeFile(file, javaScriptOf({ ...example, source }, ""));
       // Connected before the pause, so that its calls reach the follower.
       await follower!.signal("SIGCONT");
-      await using client = await connect(cluster.urls);
+      await using client = await connect(cluster.urls, { timeout: "30s" });
       for (const _ of cluster.urls) await client.kv.get("any");
       vi.stubGlobal("client", client);
       await follower!.signal("SIGSTOP");

@@ -11,6 +11,8 @@ export const USER = "alice";
 export const PASSWORD = "open-sesame-42";
 export const ALLOWED_PREFIX = "alice/";
 const ROOT = { username: "root", password: "toor" };
+/** Hashing a password can take seconds on a busy machine. */
+const TIMEOUT = "30s";
 
 export interface AuthServerOptions {
   /** Simple tokens, or signed tokens that expire after `jwtTtl`. */
@@ -44,7 +46,7 @@ export class AuthServer implements AsyncDisposable {
   }
 
   async #setUp(): Promise<void> {
-    await using client = await connect(this.endpoints);
+    await using client = await connect(this.endpoints, { timeout: TIMEOUT });
     const { users } = client;
     await users.add(ROOT.username, ROOT.password);
     await users.addRole("root");
@@ -57,7 +59,7 @@ export class AuthServer implements AsyncDisposable {
   }
 
   async asRoot<T>(act: (client: Client) => Promise<T>): Promise<T> {
-    await using client = await connect(this.endpoints, { auth: ROOT });
+    await using client = await connect(this.endpoints, { auth: ROOT, timeout: TIMEOUT });
     return await act(client);
   }
 

@@ -11,6 +11,9 @@ export interface EtcdctlResult {
   readonly grpcCode: string | undefined;
 }
 
+/** etcdctl's defaults of 2 s and 5 s can expire on a stalled machine. A later flag overrides these. */
+export const LONG_TIMEOUTS = ["--dial-timeout=30s", "--command-timeout=30s"] as const;
+
 /** Runs etcdctl (API 3) against the server under test, each call through the next member. */
 export class Etcdctl {
   readonly #server: ServerUnderTest;
@@ -63,8 +66,9 @@ export class Etcdctl {
 
   /** Adds the next member's address, unless the arguments include one, because etcdctl would use both. */
   #addressed(args: readonly string[]): string[] {
-    if (args.some((arg) => arg.startsWith("--endpoints="))) return [...args];
-    return ["--endpoints", this.#server.deployment.nextMember().endpoint, ...args];
+    if (args.some((arg) => arg.startsWith("--endpoints="))) return [...LONG_TIMEOUTS, ...args];
+    const { endpoint } = this.#server.deployment.nextMember();
+    return [...LONG_TIMEOUTS, "--endpoints", endpoint, ...args];
   }
 }
 

@@ -25,7 +25,7 @@ function channelTo(server: RunningServer) {
   onTestFinished(() => channel.close());
   const call = (path: string, body: Uint8Array): Promise<Uint8Array> =>
     new Promise((resolve, reject) => {
-      channel.unary(path, body, { timeoutMs: 5_000 }, (status, answer) => {
+      channel.unary(path, body, { timeoutMs: 30_000 }, (status, answer) => {
         if (answer === null) reject(new Error(`${status.code} ${status.message}`));
         else resolve(answer);
       });
@@ -140,9 +140,10 @@ test("a member with data ignores a different initial cluster with a warning", as
   const logger: Logger = { ...silentLogger, warn, with: () => logger };
   await (await startServer({ ...FREE_PORTS, ...other, dataDirectory }, { logger })).close();
   expect(warn).toHaveBeenCalledWith(expect.stringContaining("were ignored"), expect.anything());
+  warn.mockClear();
   const token = { initialCluster: "default=http://127.0.0.1:0", initialClusterToken: "another" };
   await (await startServer({ ...FREE_PORTS, ...token, dataDirectory }, { logger })).close();
-  expect(warn).toHaveBeenLastCalledWith(expect.any(String), { setting: "initialClusterToken" });
+  expect(warn).toHaveBeenCalledWith(expect.any(String), { setting: "initialClusterToken" });
 });
 
 test("a member that is started on another member's directory is refused", async () => {

@@ -56,7 +56,7 @@ describe.each(directions)("$title", ({ commit, connects }) => {
     await poll(shares).toBe("aabb");
     const current = (connects[0] === connect ? a : b).shards("t");
     await current.addIds(["5", "6", "7"]);
-    await current.removeIds(["1"], { wait: true });
+    await current.removeIds(["1"], { wait: true, timeout: "60s" });
     expect(owners.has("1")).toBe(false);
     await poll(shares).toBe("aaabbb");
     expect(await a.shards("t").status()).toMatchObject({

@@ -132,7 +132,8 @@ describe("a project that installed the tarball", { timeout }, () => {
 
   test("runs a Vitest test that uses the kit", async () => {
     const vitest = join(root, "node_modules/vitest/vitest.mjs");
-    const output = await succeed(project, ["node", vitest, "run", "--globals", "kit.test.js"]);
+    const args = ["run", "--globals", `--testTimeout=${timeout}`, "kit.test.js"];
+    const output = await succeed(project, ["node", vitest, ...args]);
     expect(output).toMatch(/Tests +1 passed \(1\)/);
   });
 

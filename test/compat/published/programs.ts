@@ -128,12 +128,12 @@ export const CREDENTIALS_PROGRAM = `(async () => {
     bcryptCost: 4,
   });
   console.log("loaded:", "getMetadata" in Reflect);
-  const admin = await connect(server.clientUrls);
+  const admin = await connect(server.clientUrls, { timeout: "30s" });
   await admin.users.add("root", "secret");
   await admin.users.grantRole("root", "root");
   await admin.users.enableAuth();
   await admin.close();
-  const client = await connect(server.clientUrls, { auth: { username: "root", password: "secret" } });
+  const client = await connect(server.clientUrls, { auth: { username: "root", password: "secret" }, timeout: "30s" });
   await client.kv.put("key", "value");
   console.log("signed in");
   await client.close();

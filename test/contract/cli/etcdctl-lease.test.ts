@@ -16,10 +16,15 @@ describeEachServer(
     }
 
     test("grant creates a lease that timetolive and list show", async () => {
+      const requestedMs = performance.now();
       const id = await grant(100);
-      expect(await ctl.ok("lease", "timetolive", id)).toMatch(
-        new RegExp(`^lease ${id} granted with TTL\\(100s\\), remaining\\((99|100)s\\)\n$`),
-      );
+      const output = await ctl.ok("lease", "timetolive", id);
+      const elapsedSeconds = (performance.now() - requestedMs) / 1_000;
+      const line = new RegExp(`^lease ${id} granted with TTL\\(100s\\), remaining\\((\\d+)s\\)\n$`);
+      expect(output).toMatch(line);
+      const remaining = Number(line.exec(output)![1]);
+      expect(remaining).toBeGreaterThanOrEqual(Math.floor(100 - elapsedSeconds));
+      expect(remaining).toBeLessThanOrEqual(100);
       await expect.poll(() => ctl.lines("lease", "list"), { timeout: 10_000 }).toContain(id);
     });
 

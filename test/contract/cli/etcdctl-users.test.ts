@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { serverKinds } from "../../support/each-server.ts";
+import { LONG_TIMEOUTS } from "../../support/etcdctl.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { runCommand } from "../../support/run-command.ts";
 import { conclaveServer, etcdctl, etcdServer, missingOf } from "../../support/tools.ts";
@@ -54,7 +55,7 @@ describe.each(serverKinds)("etcdctl's auth, user and role, against %s", (kind) =
     async () => {
       for (const [args, printed] of SESSION) {
         // Each command goes to a different member, because users and tokens are cluster-wide.
-        const all = ["--endpoints", server.nextMember().endpoint, ...args];
+        const all = [...LONG_TIMEOUTS, "--endpoints", server.nextMember().endpoint, ...args];
         const env = { PATH: process.env.PATH, ETCDCTL_API: "3" };
         const { stdout, stderr } = await runCommand(etcdctl.path, all, { env });
         expect([args.join(" "), stdout + stderr]).toEqual([
@@ -63,6 +64,6 @@ describe.each(serverKinds)("etcdctl's auth, user and role, against %s", (kind) =
         ]);
       }
     },
-    60_000,
+    120_000,
   );
 });

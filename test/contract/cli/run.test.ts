@@ -53,7 +53,8 @@ describeEachServer(
           stderr: expect.stringContaining("timed out waiting for"),
         };
         expect(await conclave("lock", "--no-wait", job, "--", "echo", "ran")).toMatchObject(late);
-        expect(await conclave("lock", job, "--timeout", "0.3", "--", "echo", "ran")).toMatchObject(
+        // The timeout includes connecting, which must not use it up.
+        expect(await conclave("lock", job, "--timeout", "4", "--", "echo", "ran")).toMatchObject(
           late,
         );
         await using waiting = start("lock", job, "--", "echo", "ran");
@@ -71,7 +72,8 @@ describeEachServer(
       "a command whose lock is lost is signalled, then killed, and the exit code is 76",
       async () => {
         const job = name();
-        await using holder = start("lock", job, "--grace", "0.5", "--", "sh", "-c", STUBBORN);
+        // The grace period outlasts a stall, so that the command can report the signal.
+        await using holder = start("lock", job, "--grace", "3", "--", "sh", "-c", STUBBORN);
         await holder.waitForOutput(/runs/, START_MS);
         await conclave("del", "--prefix", `${job}/`);
         const ended = await holder.result(START_MS);

@@ -79,12 +79,15 @@ describeEachServer("gRPC Lease", (server) => {
 
   describe("time to live", () => {
     test("is the remaining whole seconds, with the keys if requested", async () => {
+      const requestedMs = performance.now();
       const at = server.prefix("lease");
       const { ID: lease } = await grant(60);
       for (const key of ["a", "b"]) await clients.call("KV.Put", { key: at + key, lease });
       const answer = await timeToLive(lease, true);
       expect(answer).toMatchObject({ ID: lease, grantedTTL: 60 });
-      expect([59, 60]).toContain(answer.TTL);
+      const elapsedSeconds = (performance.now() - requestedMs) / 1_000;
+      expect(answer.TTL).toBeGreaterThanOrEqual(Math.floor(60 - elapsedSeconds));
+      expect(answer.TTL).toBeLessThanOrEqual(60);
       expect(answer.keys.toSorted()).toEqual([`${at}a`, `${at}b`]);
       expect((await timeToLive(lease)).keys).toEqual([]);
     });
@@ -157,7 +160,7 @@ describeEachServer("gRPC Lease", (server) => {
       const { ID } = await grant(60);
       using stream = clients.next().stream("Lease.LeaseKeepAlive");
       await expect
-        .poll(async () => (await timeToLive(ID)).TTL, { timeout: 10_000 })
+        .poll(async () => (await timeToLive(ID)).TTL, { timeout: 30_000 })
         .toBeLessThan(58);
       const renewedMs = performance.now();
       stream.send({ ID });

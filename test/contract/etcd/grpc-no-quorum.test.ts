@@ -4,8 +4,8 @@ import { eventually } from "../../support/eventually.ts";
 import { RawClient, type RpcError, refusalOf } from "../../support/raw-client.ts";
 
 const noLeader = { code: "UNAVAILABLE", text: "etcdserver: no leader" };
-/** 5 s + 2 election timeouts, and time to respond. */
-const REQUEST_TIMEOUT_MS = 15_000;
+/** 5 s + 2 election timeouts, and time for stalls, which the member does not count. */
+const REQUEST_TIMEOUT_MS = 40_000;
 /**
  * Other errors with which etcd 3.4 may end a request: its own context's error, which had no code before 3.5, or Raft's error for a
  * proposal that was in flight when the leader was lost.

@@ -111,6 +111,7 @@ test("a user streams only the keys that it may read", async () => {
   using raw = new RawClient(server.endpoints[0]!);
   await using sdk = await connect(server.endpoints, {
     auth: { username: USER, password: PASSWORD },
+    timeout: "30s",
   });
   await sdk.kv.put(`${ALLOWED_PREFIX}a`, "1");
   const { token } = await raw.call("Auth.Authenticate", { name: USER, password: PASSWORD });

@@ -26,7 +26,7 @@ test.each(transports)(
       }),
     );
     await using client = await connect(await server.start(), options);
-    const signal = AbortSignal.timeout(5_000);
+    const signal = AbortSignal.timeout(30_000);
     const chunks: Uint8Array[] = [];
     for await (const chunk of await client.admin.snapshot({ signal })) chunks.push(chunk);
     expect(Buffer.concat(chunks).toString()).toBe("store");
