@@ -200,7 +200,7 @@ describeEachServer(
         async (term) => {
           stop.abort();
           await term.until();
-          await sleep(60);
+          await eventually(() => expect(overran).toBe(true));
         },
         { signal: stop.signal, grace: 20, onOverrun: () => (overran = true) },
       );

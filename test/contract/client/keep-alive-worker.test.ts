@@ -71,7 +71,7 @@ describeEachServer(
       const client = await connectKept({ renewWhile: () => isHealthy });
       await client.session.open();
       await renewals(client, 1);
-      expect(client.session.state).toBe("held");
+      await eventually(() => expect(client.session.state).toBe("held")); // The next renewal may be late.
       isHealthy = false;
       await eventually(() => expect(client.session.state).toBe("doubt"));
       await aborted(client.session.signal);

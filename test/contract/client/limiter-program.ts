@@ -11,7 +11,7 @@ const rightNow = Date.now;
 Date.now = () => rightNow() + Number(wrongByMs);
 
 const client = await connect(address, { namespace });
-const limiter = client.limiter("api", { rate: Number(rate), per: Number(per) });
+const limiter = client.limiter("api", { rate: Number(rate), per: Number(per), timeout: "30s" });
 const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 for (;;) {
   const calledMs = nowMs();

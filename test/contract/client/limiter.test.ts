@@ -8,6 +8,8 @@ import { RunningCommand } from "../../support/run-command.ts";
 import { sourceProgram } from "../../support/source-program.ts";
 
 const TXN = "/etcdserverpb.KV/Txn";
+/** A stall of the machine can exceed the default. */
+const timeout = "30s";
 
 let program: Awaited<ReturnType<typeof sourceProgram>>;
 beforeAll(async () => {
@@ -19,10 +21,12 @@ describeEachServer(
   "a limiter",
   (server) => {
     const clients = clientsOf(server);
+    /** On a real clock, a slow response makes a client reserve its permits for longer. */
+    const connectTimeless = async () => (await clients.connectTimeless()).client;
 
     test("shares the rate among all clients, and reports the remaining permits and when to retry", async () => {
-      const [a, b] = [await clients.connect(), await clients.connect()];
-      const options = { rate: 3, per: "1m" } as const;
+      const [a, b] = [await connectTimeless(), await connectTimeless()];
+      const options = { rate: 3, per: "1m", timeout } as const;
       const startedMs = performance.now();
       const first = await a.limiter("api", options).take("ada");
       expect(first).toEqual({ allowed: true, remaining: 2, retryAfter: 0 });
@@ -39,7 +43,7 @@ describeEachServer(
     });
 
     test("counts an empty key, and a key that ends with a slash, separately from the keys that begin with it", async () => {
-      const limiter = (await clients.connect()).limiter("paths", { rate: 3, per: "1m" });
+      const limiter = (await clients.connect()).limiter("paths", { rate: 3, per: "1m", timeout });
       for (const remaining of [2, 1]) {
         for (const key of ["/shop/cart", "/shop/", undefined]) {
           expect(await limiter.take(key)).toMatchObject({ allowed: true, remaining });
@@ -48,8 +52,8 @@ describeEachServer(
     });
 
     test("sends one request for many calls, and none while no permit is free", async () => {
-      const { client, faults } = await clients.connectFaulty();
-      const limiter = client.limiter("api", { rate: 1_000, per: "1m" });
+      const { client, faults } = await clients.connectTimeless();
+      const limiter = client.limiter("api", { rate: 1_000, per: "1m", timeout });
       let allowed = 0;
       for (let call = 0; call < 1_500; call += 1) {
         if ((await limiter.take("ada")).allowed) allowed += 1;
@@ -59,8 +63,8 @@ describeEachServer(
     });
 
     test("serves many concurrent callers with one request", async () => {
-      const { client, faults } = await clients.connectFaulty();
-      const limiter = client.limiter("api", { rate: 100, per: "1m" });
+      const { client, faults } = await clients.connectTimeless();
+      const limiter = client.limiter("api", { rate: 100, per: "1m", timeout });
       await limiter.take("bob"); // Grants a lease.
       const before = faults.calls.get(TXN) ?? 0;
       const answers = await Promise.all(Array.from({ length: 130 }, () => limiter.take("ada")));
@@ -70,7 +74,7 @@ describeEachServer(
 
     test("rejects calls beyond the limit of waiters for one key", async () => {
       const client = await clients.connect();
-      const limiter = client.limiter("api", { rate: 20_000, per: "1m" });
+      const limiter = client.limiter("api", { rate: 20_000, per: "1m", timeout });
       const calls = Array.from({ length: 10_002 }, () => limiter.take("ada"));
       const ends = await Promise.allSettled(calls);
       const refused = ends.filter(({ status }) => status === "rejected");
@@ -80,7 +84,7 @@ describeEachServer(
 
     test("frees a permit after its period, and keeps its key on a lease that is not renewed", async () => {
       const { client, clock } = await clients.connectTimeless();
-      const limiter = client.limiter("api", { rate: 1, per: "20s" });
+      const limiter = client.limiter("api", { rate: 1, per: "20s", timeout });
       expect((await limiter.take()).allowed).toBe(true);
       const { allowed, retryAfter } = await limiter.take();
       expect(allowed).toBe(false);
@@ -95,9 +99,9 @@ describeEachServer(
     });
 
     test("of a newly started process knows the age of other processes' permits", async () => {
-      const options = { rate: 2, per: "20s", exact: true } as const;
+      const options = { rate: 2, per: "20s", exact: true, timeout } as const;
       const startedMs = performance.now();
-      await (await clients.connect()).limiter("api", options).take("ada", { count: 2 });
+      await (await connectTimeless()).limiter("api", options).take("ada", { count: 2 });
       await new Promise((resolve) => setTimeout(resolve, 5_000)); // The server's clock cannot be moved.
       const limiter = (await clients.connect()).limiter("api", options);
       const { allowed, retryAfter } = await limiter.take("ada");
@@ -108,7 +112,9 @@ describeEachServer(
 
     test("returns, reports and resets taken permits", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
-      const [here, there] = [a, b].map((client) => client.limiter("api", { rate: 5, per: "1m" }));
+      const [here, there] = [a, b].map((client) =>
+        client.limiter("api", { rate: 5, per: "1m", timeout }),
+      );
       await here!.take("ada", { count: 3 });
       await here!.giveBack("ada");
       expect(await there!.peek("ada")).toMatchObject({ allowed: true, remaining: 3 });
@@ -122,7 +128,7 @@ describeEachServer(
 
     test("counts a permit once if its response was lost", async () => {
       const { client, faults } = await clients.connectFaulty();
-      const limiter = client.limiter("api", { rate: 3, per: "1m" });
+      const limiter = client.limiter("api", { rate: 3, per: "1m", timeout });
       await limiter.take("bob");
       faults.failNext(TXN, "drop-answer");
       expect(await limiter.take("ada")).toEqual({ allowed: true, remaining: 2, retryAfter: 0 });
@@ -130,7 +136,7 @@ describeEachServer(
 
     test("continues when an administrator revokes the lease of a limit", async () => {
       const client = await clients.connect();
-      const limiter = client.limiter("api", { rate: 2, per: "1m" });
+      const limiter = client.limiter("api", { rate: 2, per: "1m", timeout });
       await limiter.take("ada");
       const [key] = (await client.kv.getAll("conclave.limits/")).items;
       await client.leases.revoke(key!.leaseId);
@@ -139,7 +145,7 @@ describeEachServer(
 
     test("applies its configured policy while the server is unavailable, and retries after a second", async () => {
       const { client, faults, clock } = await clients.connectTimeless({ retry: { retries: 0 } });
-      const options = { rate: 2, per: "1m" } as const;
+      const options = { rate: 2, per: "1m", timeout } as const;
       faults.faultOf = () => "drop-request";
       await expect(client.limiter("api", options).take()).rejects.toMatchObject({
         code: expect.stringMatching(/^(UNAVAILABLE|TIMEOUT)$/),

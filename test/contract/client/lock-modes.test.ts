@@ -90,7 +90,7 @@ describeEachServer(
       test("is locked only by its entries: a key without a lease is not a contender", async () => {
         const [a, b] = await two();
         for (const client of [a, b, a]) {
-          await client.locks.request("order/42", { timeout: "5s" }, (lock) =>
+          await client.locks.request("order/42", { timeout: "30s" }, (lock) =>
             lock.kv.put("order/42/state", "paid"),
           );
         }
@@ -102,7 +102,7 @@ describeEachServer(
         await first!.release();
         await (await next).release();
         for (const options of [{ mode: "shared" }, { permits: 2, of: 2 }] as const) {
-          await (await a.locks.acquire("order/42", { ...options, timeout: "5s" })).release();
+          await (await a.locks.acquire("order/42", { ...options, timeout: "30s" })).release();
           const tried = await a.locks.try("order/42", options);
           expect(tried).not.toBeNull();
           await tried!.release();
@@ -113,8 +113,8 @@ describeEachServer(
       test("keeps the data when the lock is stolen", async () => {
         const [a, b] = await two();
         await a.kv.put("order/42/state", "paid");
-        const victim = await a.locks.acquire("order/42", { timeout: "5s" });
-        await (await b.locks.acquire("order/42", { steal: true, timeout: "5s" })).release();
+        const victim = await a.locks.acquire("order/42", { timeout: "30s" });
+        await (await b.locks.acquire("order/42", { steal: true, timeout: "30s" })).release();
         await aborted(victim.signal);
         expect(await dataOf(a)).toBe("paid");
       });
@@ -124,7 +124,7 @@ describeEachServer(
         await a.kv.put("order/42/state", "paid");
         const election = a.election("order/42", { value: "a" });
         expect(await election.leader()).toBeNull();
-        await using _term = await election.campaign({ timeout: "5s" });
+        await using _term = await election.campaign({ timeout: "30s" });
         expect((await election.leader())?.text).toBe("a");
         expect((await election.candidates()).map(({ text }) => text)).toEqual(["a"]);
         for await (const leader of election.observe()) {
@@ -224,7 +224,7 @@ describeEachServer(
         // Simulates a rejected request, whose entry stays in the queue until it is deleted.
         const leaseId = await b.session.open();
         await b.kv.put("pool/misfit", JSON.stringify({ permits: 1, of: 5 }), { leaseId });
-        await using _other = await b.locks.acquire("pool", { ...take(1, 3), timeout: "5s" });
+        await using _other = await b.locks.acquire("pool", { ...take(1, 3), timeout: "30s" });
       });
 
       test("and shared locks are granted to all tasks that try concurrently", async () => {
@@ -292,7 +292,7 @@ describeEachServer(
         await b.kv.delete(both.keys[0]!);
         await aborted(both.signal);
         expect(both.signal.reason).toMatchObject({ code: "LOCK_LOST", reason: "deleted" });
-        await (await b.locks.acquire("y", { timeout: "5s" })).release();
+        await (await b.locks.acquire("y", { timeout: "30s" })).release();
         await expect(both.kv.put("k", "v")).rejects.toMatchObject({ outcome: "not-applied" });
       });
 
@@ -394,7 +394,7 @@ describeEachServer(
         const [a, b, c] = await three();
         const victim = await a.locks.acquire("l");
         const { lock: waiting } = await queued(b, "l", {});
-        const thief = await c.locks.acquire("l", { steal: true, timeout: "5s" });
+        const thief = await c.locks.acquire("l", { steal: true, timeout: "30s" });
         expect(thief.fence.revision).toBeGreaterThan(victim.fence.revision);
         await aborted(victim.signal);
         expect(victim.signal.reason).toMatchObject({ code: "LOCK_LOST", reason: "stolen" });
@@ -446,7 +446,7 @@ describeEachServer(
       test("takes it from a task of the same client too", async () => {
         const [a] = await two();
         const victim = await a.locks.acquire("l");
-        const thief = await a.locks.acquire("l", { steal: true, timeout: "5s" });
+        const thief = await a.locks.acquire("l", { steal: true, timeout: "30s" });
         await aborted(victim.signal);
         expect(victim.signal.reason).toMatchObject({ reason: "stolen" });
         await thief.verify();

@@ -9,6 +9,7 @@ import {
   type LockOptions,
   op,
 } from "@conclave/client";
+import { simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
 import type { UnaryFault } from "../../../packages/client/src/testing/faulty-caller.ts";
 import { aborted, clientsOf, HAS_SHORTCUTS } from "../../support/client-support.ts";
@@ -531,14 +532,6 @@ describeEachServer(
     });
 
     // Failure mode 1.
-    test("a timeout of a client that holds another lock names the option that finds deadlocks", async () => {
-      const [a, b] = [await clients.connect(), await clients.connect()];
-      await using _first = await a.locks.acquire("first");
-      await using _second = await b.locks.acquire("second");
-      const waiting = a.locks.acquire("second", { timeout: 100 });
-      await expect(waiting).rejects.toThrow("pass that lock as { within: lock }");
-    });
-
     test("lock.kv writes while the lock is held, and is rejected by the server afterwards", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const lock = await a.locks.acquire("l");
@@ -636,3 +629,13 @@ describeEachServer(
   },
   { sizes: [1] },
 );
+
+// Simulated, because the read that explains a timeout has a short timeout of its own.
+test("a timeout of a client that holds another lock names the option that finds deadlocks", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const [a, b] = [sim.client(), sim.client()];
+    await using _first = await a.locks.acquire("first");
+    await using _second = await b.locks.acquire("second");
+    const waiting = a.locks.acquire("second", { timeout: 100 });
+    await expect(waiting).rejects.toThrow("pass that lock as { within: lock }");
+  }));

@@ -276,7 +276,7 @@ describeEachServer(
       for (let n = 0; n < 20; n += 1) await writer.kv.put("f/old", String(n));
       await using mirror = await client.mirror("f/");
       const refused = expect(
-        mirror.atLeast(mirror.revision + 1_000, { timeout: "20s" }),
+        mirror.atLeast(mirror.revision + 1_000, { timeout: "50s" }),
       ).rejects.toMatchObject({ code: "REVISION_REGRESSED" });
       const [member] = server.deployment.members;
       await member!.kill();

@@ -127,10 +127,11 @@ describeEachServer(
 
     test("a result is forgotten when it expires", async () => {
       const client = await clients.connect();
+      const startedMs = performance.now();
       expect(await client.once("short", () => 1, { keep: "1s" })).toBe(1);
       const again = () => client.once("short", () => 2, { keep: "1s" });
-      expect(await again()).toBe(1);
-      await expect.poll(again, { timeout: 15_000, interval: 500 }).toBe(2);
+      await expect.poll(again, { timeout: 30_000, interval: 500 }).toBe(2);
+      expect(performance.now() - startedMs).toBeGreaterThanOrEqual(1_000);
     });
 
     test("a caller that cancels aborts its function, and another caller takes over", async () => {

@@ -350,7 +350,8 @@ describeEachServer(
 
     test("wake one idle worker for a new job, and the next in line to watch, but no others", async () => {
       // The clock is stopped, so that no worker polls.
-      const rigs = await Promise.all([1, 2, 3, 4, 5].map(() => clients.connectTimeless()));
+      const connect = () => clients.connectTimeless({ session: { ttl: "10m" } });
+      const rigs = await Promise.all([1, 2, 3, 4, 5].map(connect));
       const adder = await clients.connect();
       const runs: number[] = [];
       const workers = rigs.map(({ client }) => mailsOf(client).work(() => void runs.push(1)));

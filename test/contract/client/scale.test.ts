@@ -7,6 +7,9 @@ import { eventually } from "../../support/eventually.ts";
 /** The allowed growth in cost for ten times the size. Quadratic growth would be a factor of 100. */
 const GROWTH_MAX = 20;
 
+/** For clients with hundreds of concurrent requests, or with a stopped clock, on which no session is renewed. */
+const PATIENT = { timeout: "1m", session: { ttl: "10m" } } as const;
+
 const each = <Result>(count: number, make: (at: number) => Promise<Result>) =>
   Promise.all(Array.from({ length: count }, (_, at) => make(at)));
 
@@ -26,7 +29,7 @@ describeEachServer(
 
     describe("locks", () => {
       test("a query reads each entry of a long queue once", async () => {
-        const client = await clients.connect();
+        const client = await clients.connect(PATIENT);
         const textsRead = async (count: number): Promise<number> => {
           await fillQueue(client, `hot${count}`, count);
           const decode = vi.spyOn(TextDecoder.prototype, "decode");
@@ -43,12 +46,12 @@ describeEachServer(
       });
 
       test("a waiter for permits receives only its neighbours' events, however long the queue is", async () => {
-        const observer = await clients.connect();
+        const observer = await clients.connect(PATIENT);
         const bytesOfWait = async (count: number): Promise<number> => {
           const name = `gpu${count}`;
           const claim = JSON.stringify({ permits: 1, of: 3 });
           const leaseId = await fillQueue(observer, name, count, claim);
-          const { client, faults } = await clients.connectFaulty();
+          const { client, faults } = await clients.connectTimeless(PATIENT);
           await client.session.open();
           const before = faults.bytesReceived;
           const waiting = client.locks.acquire(name, { permits: 1, of: 3 });
@@ -66,7 +69,7 @@ describeEachServer(
       });
 
       test("a waiter receives only its neighbours' events even if there are too many permits to watch individually", async () => {
-        const observer = await clients.connect();
+        const observer = await clients.connect(PATIENT);
         const claim = { permits: 1, of: 20 };
         const bytesOfWait = async (count: number): Promise<number> => {
           const name = `cpu${count}`;
@@ -75,7 +78,8 @@ describeEachServer(
           const write = (at: number) =>
             observer.kv.put(keyOf(at), JSON.stringify(claim), { leaseId });
           for (let at = 0; at < count; at += 1) await write(at);
-          const { client, faults } = await clients.connectFaulty();
+          // On a real clock, a long wait makes it watch more entries.
+          const { client, faults } = await clients.connectTimeless(PATIENT);
           await client.session.open();
           const before = faults.bytesReceived;
           const waiting = client.locks.acquire(name, claim);
@@ -96,7 +100,7 @@ describeEachServer(
       });
 
       test("a reader that waited for a writer does not re-read the readers that waited with it", async () => {
-        const observer = await clients.connect();
+        const observer = await clients.connect(PATIENT);
         const bytesOfTurn = async (count: number): Promise<number> => {
           const name = `page${count}`;
           const writer = await observer.locks.acquire(name);
@@ -122,7 +126,7 @@ describeEachServer(
         "deadlock detection has a constant cost for each task that waits $who",
         async ({ nameAt }) => {
           const bytesOfSearch = async (count: number): Promise<number> => {
-            const { client, faults, clock } = await clients.connectTimeless();
+            const { client, faults, clock } = await clients.connectTimeless(PATIENT);
             const within = await each(count, (at) => client.locks.acquire(`account${at}`));
             const last = await client.locks.acquire(nameAt(count - 1));
             const waits = within.map((lock, at) =>
@@ -130,7 +134,7 @@ describeEachServer(
             );
             // It ends when one of them detects a cycle.
             waits.push(client.locks.acquire("account0", { within: last }));
-            const observer = await clients.connect();
+            const observer = await clients.connect(PATIENT);
             await eventually(async () => {
               expect((await observer.locks.query()).pending.length).toBe(count + 1);
             });
@@ -180,7 +184,7 @@ describeEachServer(
     });
 
     test("a mirror of small values loads ten times the keys with only a few more requests", async () => {
-      const writer = await clients.connect();
+      const writer = await clients.connect(PATIENT);
       const fill = (from: number, to: number) =>
         each((to - from) / 100, (page) => {
           const keys = Array.from({ length: 100 }, (_, at) => `m/${from + 100 * page + at}`);

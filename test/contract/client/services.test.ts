@@ -90,9 +90,10 @@ describeEachServer(
     });
 
     test("other clients see an instance drain before it is removed, and pick another", async () => {
-      const [client, other] = await Promise.all([clients.connect(), clients.connect()]);
+      const { client, clock } = await clients.connectSkipping();
+      const other = await clients.connect();
       await using catalog = await other.services.use("catalog");
-      const leaving = await client.services.register("catalog", { addr: ADDR }, { drain: 400 });
+      const leaving = await client.services.register("catalog", { addr: ADDR }, { drain: "1m" });
       await using _staying = await other.services.register(
         "catalog",
         { addr: "b:1" },
@@ -103,6 +104,7 @@ describeEachServer(
         expect(catalog.endpoints.map(({ status }) => status)).toEqual(["draining", "up"]);
       });
       for (let n = 0; n < 10; n += 1) expect(catalog.pick().addr).toBe("b:1");
+      clock.advance(60_000);
       await closing;
       await eventually(() => expect(addresses(catalog)).toEqual(["b:1"]));
     });
@@ -292,7 +294,7 @@ describeEachServer(
     });
 
     test("fetch avoids a dead endpoint, and one that responds with 503", async () => {
-      const client = await clients.connect();
+      const { client } = await clients.connectTimeless({ session: { ttl: "10m" } });
       const ill = await serve("ill", 503);
       const well = await serve("well");
       for (const addr of ["127.0.0.1:1", ill, `http://${well}`]) {

@@ -152,7 +152,10 @@ describeEachServer(
     });
 
     test("is freed if its client closes before the response to the acquisition arrives", async () => {
-      const [other, { client, faults }] = [await clients.connect(), await clients.connectFaulty()];
+      const [other, { client, faults }] = [
+        await clients.connect(),
+        await clients.connectTimeless(),
+      ];
       faults.failNext(TXN, "hang-after");
       const failure = client.locks.acquireFor("job", "1h").catch((error: unknown) => error);
       await eventually(async () => expect(await other.kv.count("job/")).toBe(1));

@@ -7,7 +7,7 @@ import { grpcTransport } from "@conclave/client/grpc-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { issueCertificate } from "../../../packages/server/src/tls/issue-certificate.ts";
 import { CertificateAuthority, pemOf } from "../../support/certificates.ts";
-import { renewals } from "../../support/client-support.ts";
+import { renewals, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { CuttingProxy } from "../../support/cutting-proxy.ts";
 import { describeEachServer, serverKinds } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -180,7 +180,7 @@ function suite(kind: ServerKind): void {
   });
 
   test("a keep-alive worker connects with the same certificates", async () => {
-    const session = { ttl: "6s", keepalive: "worker", stallLimit: "10s" } as const;
+    const session = { ...SHORTEST_SESSION, keepalive: "worker", stallLimit: "10s" } as const;
     await using client = await connect(endpoint, { tls, session });
     const lock = await client.locks.acquire("worker");
     await renewals(client, 1);

@@ -23,11 +23,11 @@ describeEachServer(
       const order: string[] = [];
       lock.signal.addEventListener("abort", () => order.push("aborted"));
       const goesOn = Promise.resolve().then(() => order.push("goes on"));
-      blockThread(6_500);
+      blockThread(7_000);
       await goesOn;
       expect(order).toEqual(["aborted", "goes on"]);
       expect(lock.signal.reason).toMatchObject({ code: "LOCK_LOST", reason: "stalled" });
-      // The last renewal was 3.5 s ago or earlier. A lease that is still renewed has about 4 s or more left.
+      // The last renewal was sent 4 s ago or earlier. A lease that is still renewed has about 4 s or more left.
       expect((await other.leases.timeToLive(leaseId))?.remaining ?? 0).toBeLessThan(3_000);
     });
 
