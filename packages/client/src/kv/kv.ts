@@ -32,7 +32,7 @@ import type { TypedKey, TypedPair, WrittenTo } from "./typed-key.ts";
  * @example
  * ```ts
  * await client.kv.put("stock/42", "7");
- * console.log((await client.kv.get("stock/42", { timeout: "1s" }))?.text); // "7"
+ * console.log((await client.kv.get("stock/42", { timeout: "10s" }))?.text); // "7"
  * const { items, revision } = await client.kv.getAll("stock/", { limit: 100 });
  * console.log(items.length, revision);
  * await client.kv.delete("stock/42");
