@@ -25,11 +25,17 @@ import {
 const MIB = 2 ** 20;
 const TEST_TIMEOUT_MS = isFull ? 600_000 : 90_000;
 
-/** Latencies are reported, not asserted. Every run checks that the probe's lease does not expire. */
+/**
+ * A renewal is late if it takes more than a third of a default lease. Only a run at full size, which is a benchmark and has the machine to
+ * itself, checks this. Every run checks that the probe's lease does not expire.
+ */
+const KEEP_ALIVE_MS_MAX = 3_000;
+
 function expectBounded(figures: Figures, grownBytesMax: number): void {
   const { residentBytesBefore, residentBytesMax, during } = figures;
   expect(residentBytesMax - residentBytesBefore).toBeLessThan(grownBytesMax);
   expect(during.keepAlive.count).toBeGreaterThan(0);
+  if (isFull) expect(during.keepAlive.max).toBeLessThan(KEEP_ALIVE_MS_MAX);
   expect(Object.keys(during.refusals).filter((text) => text !== TOO_MANY)).toEqual([]);
 }
 
