@@ -225,10 +225,9 @@ export class Client implements AsyncDisposable {
     job: (run: ScheduledRun) => Result | Promise<Result>,
     options: ScheduleOptions<Result> = {},
   ): Schedule {
-    const { closed, runtime } = this.#context;
-    if (closed.aborted) throw closedError();
-    const given = resolveSchedule(runtime, name, cron, job, options as ScheduleOptions<unknown>);
-    return new Schedule(this.#context, given, Client.prototype.schedule as () => never);
+    if (this.#context.closed.aborted) throw closedError();
+    const resolve = () => resolveSchedule(name, cron, job, options as ScheduleOptions<unknown>);
+    return new Schedule(this.#context, resolve, Client.prototype.schedule as () => never);
   }
 
   /**

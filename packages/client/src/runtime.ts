@@ -1,7 +1,6 @@
 import { hostname } from "node:os";
 import { type Clock, nextUint64, type Prng, seededPrng, systemClock } from "@conclave/base";
 import type { ChannelOptions, Dial } from "@conclave/rpc";
-import type { Cron } from "croner";
 import { beforeContinuations } from "./stall-guard.ts";
 
 /** The part of a hold that a simulation records. */
@@ -40,8 +39,6 @@ export interface Runtime {
   readonly backgroundClock?: Clock;
   /** Receives the warning about an outage. Default: it becomes a process warning. @internal */
   readonly onOutage?: (message: string) => void;
-  /** Default: loaded by the first schedule. That takes real time, so a simulation supplies it. @internal */
-  readonly Cron?: typeof Cron;
   /** Default: sockets to the client's endpoints. @internal */
   readonly bindingNetwork?: BindingNetwork;
   /** The value of the header `conclave-process`. Default: no header is sent. @internal */

@@ -1,5 +1,4 @@
 /** The parts from which `conclave/testing` builds a client on a simulated clock and network. No semver. */
-export { Cron } from "croner";
 export { checkOptions, mustCount, type Rules } from "./arguments.ts";
 export { Client } from "./client.ts";
 export { Namespace } from "./kv/keys.ts";

@@ -22,12 +22,8 @@ test.each([
   { what: "a use of p-retry", pattern: /from "p-retry"/, only: ["retry.ts"] },
   { what: "a grant of a lock", pattern: /unit: "Grant"|as Grant\b/, only: ["ownership/mutex.ts"] },
   { what: "per-client state in a module", pattern: /WeakMap<ClientContext\b/, only: [] },
-  // NestJS is an optional peer dependency, and only schedules need the cron parser.
-  {
-    what: "a dynamic import",
-    pattern: /await import\(/,
-    only: ["adapters/nestjs.ts", "jobs/cron-times.ts"],
-  },
+  // NestJS is an optional peer dependency.
+  { what: "a dynamic import", pattern: /await import\(/, only: ["adapters/nestjs.ts"] },
 ])("$what is found only in $only", ({ pattern, only }) => {
   expect(sources.length).toBeGreaterThan(50);
   expect(sources.filter(({ code }) => pattern.test(code)).map(({ path }) => path)).toEqual(only);

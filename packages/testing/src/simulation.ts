@@ -2,7 +2,6 @@ import { type Prng, seededPrng } from "@conclave/base";
 import type { Client, ConnectOptions, Duration } from "@conclave/client";
 import {
   type BegunHold,
-  Cron,
   checkOptions,
   clientTerms,
   durationMs,
@@ -626,7 +625,7 @@ export class Simulation implements AsyncDisposable {
     const wallMs = () => process.wallMs;
     const onOutage = (message: string) => this.history.note(`${name} warns: ${message}`);
     const hooks = { beforeContinuations, onHold, onOutage };
-    const runtime = { clock: process, wallMs, prng, bindingNetwork, Cron, ...hooks };
+    const runtime = { clock: process, wallMs, prng, bindingNetwork, ...hooks };
     const parts = [
       channel,
       clientTerms(options, null, front && endpoints),

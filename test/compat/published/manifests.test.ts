@@ -66,7 +66,7 @@ test("no private field in a CommonJS chunk overwrites an export of the same name
 });
 
 describe("the main entry of the SDK, with every recipe", () => {
-  test("loads at most 170 kB minified and gzipped on import, including dependencies but not the protobuf tables", async () => {
+  test("is at most 170 kB minified and gzipped, including all dependencies except the protobuf tables", async () => {
     const { outputFiles } = await build({
       absWorkingDir: root,
       entryPoints: ["packages/client/src/index.ts"],
@@ -76,7 +76,7 @@ describe("the main entry of the SDK, with every recipe", () => {
       platform: "node",
       format: "esm",
       conditions: ["conclave-source"],
-      plugins: [withoutProtobufTables, withoutWorkerScript, withoutUnloadedCronParser],
+      plugins: [withoutProtobufTables, withoutWorkerScript],
     });
     const [core] = outputFiles;
     expect(gzipSync(core?.text ?? "", { level: 9 }).length).toBeLessThanOrEqual(170_000);
@@ -97,16 +97,6 @@ describe("the fencing entry of the SDK", () => {
     expect(imports.filter(({ external }) => external).map(({ path }) => path)).toEqual([]);
   });
 });
-
-/** The first schedule loads it. Any static import of it counts. */
-const withoutUnloadedCronParser: Plugin = {
-  name: "without-unloaded-cron-parser",
-  setup({ onResolve }) {
-    onResolve({ filter: /^croner$/ }, ({ path, kind }) =>
-      kind === "dynamic-import" ? { path, external: true } : null,
-    );
-  },
-};
 
 /** The keep-alive thread's script is a second copy of the transport, stored as text and compiled only when a thread starts. */
 const withoutWorkerScript: Plugin = {

@@ -1,9 +1,8 @@
 import { checkOptions, must, mustCount, type Rules } from "../arguments.ts";
 import type { KeyCodec } from "../kv/typed-key.ts";
 import { type Duration, timeoutMsOf } from "../limits.ts";
-import type { Runtime } from "../runtime.ts";
 import { type JobRetries, jobRetries } from "./attempt.ts";
-import { type CronTimes, cronTimes } from "./cron-times.ts";
+import { CronTimes } from "./cron-times.ts";
 import { type ScheduleKeys, scheduleKeys } from "./format.ts";
 import type { ScheduledRun } from "./job-run.ts";
 import { ResultCodec } from "./result-codec.ts";
@@ -110,14 +109,13 @@ export interface ResolvedSchedule<Result> extends JobRetries {
   readonly cancel: AbortSignal | undefined;
 }
 
-/** Reads all options before it waits for the cron parser. @throws TypeError, RangeError */
-export async function resolveSchedule<Result>(
-  runtime: Runtime,
+/** @throws TypeError, RangeError */
+export function resolveSchedule<Result>(
   name: string,
   cron: string,
   job: Job<Result>,
   options: ScheduleOptions<Result>,
-): Promise<ResolvedSchedule<Result>> {
+): ResolvedSchedule<Result> {
   must(typeof job === "function", "job", "a function (the argument after the cron pattern)", job);
   checkOptions(options, RULES);
   const { missed = "latest", overlap = false, history = 100, timeout, onError } = options;
@@ -127,11 +125,11 @@ export async function resolveSchedule<Result>(
   return {
     ...{ name, job, missed, overlap, history, ...jobRetries(options) },
     timeoutMs: timeout === undefined ? undefined : timeoutMsOf(timeout),
+    times: new CronTimes(cron, options.timezone),
     codec: new ResultCodec(options.codec, RESULT_BYTES_MAX),
     keys: scheduleKeys(name),
     isRestartable: options.crashed !== "leave",
     onError: onError ?? undefined,
     cancel: options.signal,
-    times: await cronTimes(runtime, cron, options.timezone),
   };
 }

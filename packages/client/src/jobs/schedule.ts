@@ -32,21 +32,14 @@ export class Schedule implements AsyncDisposable {
   readonly #runner: Promise<Runner<unknown>>;
 
   /** @internal @param entry the function that the user called; the stack trace of an invalid argument starts at its caller */
-  constructor(
-    context: ClientContext,
-    given: Promise<ResolvedSchedule<unknown>>,
-    entry: () => void,
-  ) {
+  constructor(context: ClientContext, resolve: () => ResolvedSchedule<unknown>, entry: () => void) {
     this.#context = context;
-    const site = new Error();
-    Error.captureStackTrace(site, entry);
-    this.#runner = given.then(
-      (schedule) => new Runner(context, schedule),
-      (error: Error) => {
-        error.stack = String(site.stack).replace(/^.*/, () => String(error));
-        throw error;
-      },
-    );
+    try {
+      this.#runner = Promise.resolve(new Runner(context, resolve()));
+    } catch (error) {
+      Error.captureStackTrace(error as Error, entry);
+      this.#runner = Promise.reject(error);
+    }
   }
 
   /**
