@@ -146,8 +146,8 @@ describe("a retained lock", () => {
     inSimulation(async (sim, client) => {
       const fence = await use(client);
       const sinceMs = sim.nowMs;
-      while ((await use(client)) === fence) await sim.sleep("5s");
-      expect((sim.nowMs - sinceMs) / 1_000).toBeCloseTo(65, -1);
+      while ((await use(client)) === fence) await sim.sleep("7s");
+      expect((sim.nowMs - sinceMs) / 1_000).toBeCloseTo(70, 0); // The use at 63 s has released it.
     }));
 
   test("is released for the client's own requests without the option, which get a new fence", () =>
@@ -281,10 +281,11 @@ describe("a guarded write of one use cannot land during the next", () => {
 });
 
 test("a name that keeps moving stops being retained, and is retained again when it stays", () =>
-  inSimulation(async (_sim, client, other) => {
+  inSimulation(async (sim, client, other) => {
     let retainedCount = 0;
     for (let round = 0; round < 100; round += 1) {
       await use(round % 2 === 0 ? client : other);
+      await sim.sleep(20); // A lock that is not retained is released in the background.
       if (round >= 20) retainedCount += await entries(client);
     }
     expect(retainedCount).toBeLessThanOrEqual(6);
