@@ -6,6 +6,7 @@ import type { Op } from "./kv/op.ts";
 import { type Results, Txn } from "./kv/txn.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import type { ClientTerms } from "./options.ts";
+import { isCertificateFailure, isOutage, retryAfter } from "./retry.ts";
 import type { Runtime } from "./runtime.ts";
 import { Leases } from "./session/leases.ts";
 import type { Session } from "./session/session.ts";
@@ -30,6 +31,8 @@ export class ClientContext {
   readonly hub: WatchHub;
   readonly sessions: Sessions;
   readonly lifecycle: Lifecycle = new Lifecycle();
+  /** Whether the client was created without waiting for the cluster. */
+  isLazy = false;
   readonly #caller: ClosableCaller;
   readonly #leaderHub: WatchHub;
   readonly #closed = new AbortController();
@@ -85,6 +88,23 @@ export class ClientContext {
   /** Starts the limits of an operation of several steps. `what` names it in the message of a timeout. */
   limit(what: string, limits: CallLimits): OperationLimit {
     return new OperationLimit(this.runtime.clock, what, limits);
+  }
+
+  /** Starts work that keeps running. On a lazy client, a start that fails before the cluster has ever answered is repeated. */
+  async onceReachable<Work>(limits: CallLimits, start: () => Promise<Work>): Promise<Work> {
+    let isEarly = false;
+    const attempt = (): Promise<Work> => {
+      isEarly = this.isLazy && this.transport.revision === 0;
+      return start();
+    };
+    const retryIf = (error: unknown) => isEarly && isOutage(error) && !isCertificateFailure(error);
+    return attempt().catch(async (error: unknown) => {
+      if (!retryIf(error)) throw error;
+      using limit = this.limit(`waiting for ${this.transport.where}`, limits);
+      limit.alsoEndWith(this.closed);
+      limit.signal.throwIfAborted();
+      return await retryAfter(error, this.runtime, { signal: limit.signal, retryIf }, attempt);
+    });
   }
 
   /** Ends the sessions, the watches and the connections. Never rejects. */

@@ -1,3 +1,4 @@
+import { withoutCredentials } from "@conclave/rpc";
 import { checkOptions, mustCount, type Rules } from "./arguments.ts";
 import { type Bytes, checkBytes } from "./kv/keys.ts";
 import { type Duration, durationMs, FOREVER } from "./limits.ts";
@@ -107,7 +108,7 @@ export function clientTerms(
     worker,
     transport: {
       timeoutMs: durationMs(timeout, "timeout"),
-      endpoints,
+      endpoints: endpoints.map(withoutCredentials),
       tls: options.tls,
       hasNamespace: namespace.length > 0,
       isSignedIn: options.auth !== undefined,

@@ -11,6 +11,7 @@ export {
   socketDial,
   type Target,
   type TlsClientOptions,
+  withoutCredentials,
 } from "./client/dial.ts";
 export type { BackoffOptions } from "./client/member-table.ts";
 export { type Resolve, systemResolve } from "./client/names.ts";

@@ -2,19 +2,23 @@ import { Status } from "@conclave/base";
 import { Channel, clockTurn, createRpcServer, type StreamOpener } from "@conclave/rpc";
 import type { Simulation } from "@conclave/testing";
 import { Cluster, KV, Lease, Maintenance, Watch } from "@conclave/wire";
+import { permissionDenied } from "@conclave/wire/etcd-errors";
 
 export interface ProxyOptions {
   /** The member that serves the next call. */
   readonly choose: () => number;
   /** A stream that is silent for this long is ended. Default: never. ms */
   readonly idleMs?: number;
+  /** Refuses `Status`, as etcd 3.5.30 does for every user but root (`authMaintenanceServer` in api/v3rpc/maintenance.go). */
+  readonly refusesStatus?: boolean;
 }
 
 /**
  * Starts a proxy that, like nginx or HAProxy, answers PINGs itself and chooses a member for each call. It never ends a call because its
  * member hangs. @returns the argument for `sim.clientBehind`
  */
-export function startProxy(sim: Simulation, { choose, idleMs }: ProxyOptions): { proxy: string } {
+export function startProxy(sim: Simulation, options: ProxyOptions): { proxy: string } {
+  const { choose, idleMs, refusesStatus } = options;
   const { network } = sim;
   const { clock } = network;
   const atTurnEnd = clockTurn(clock);
@@ -63,7 +67,11 @@ export function startProxy(sim: Simulation, { choose, idleMs }: ProxyOptions): {
   };
   const server = createRpcServer({ clock, atTurnEnd });
   for (const service of [KV, Lease, Watch, Cluster, Maintenance])
-    for (const { path } of Object.values(service)) server.stream(path, relay);
+    for (const { path } of Object.values(service)) {
+      const isRefused = refusesStatus && path === Maintenance.Status.path;
+      if (!isRefused) server.stream(path, relay);
+      else server.unary(path, (call) => call.fail(permissionDenied.code, permissionDenied.message));
+    }
   network.listen("proxy/client", server);
   return { proxy: "proxy" };
 }

@@ -115,6 +115,7 @@ test("behind a proxy, no write fails while a member has no leader", () =>
 test.each([
   { members: "each member in turn", choose: inTurn() },
   { members: "one member", choose: () => 0 },
+  { members: "members that refuse Status", choose: inTurn(), refusesStatus: true },
 ])(
   "an idle watch survives compaction behind a proxy that ends silent streams and uses $members",
   (row) =>

@@ -4,7 +4,6 @@ import { Status, type StatusCode } from "@conclave/base";
 import type {
   CallOptions,
   CallStatus,
-  ClientStream,
   ClientStreamHandler,
   Metadata as Headers,
   Target,
@@ -22,6 +21,7 @@ import {
   type StatusObject,
   status,
 } from "@grpc/grpc-js";
+import { DeferredStream } from "../transport/deferred-stream.ts";
 import { LIMITS, type TlsOptions } from "../transport/h2.ts";
 
 /** Converts TLS options to grpc-js credentials. */
@@ -182,6 +182,10 @@ const REFUSED = "Stream refused by server";
 const NOT_CONNECTED =
   /^No connection established\. Last error: (?:Error(?: \[\w+\])?: )?([\s\S]*?)\s*(?:\([-\d:.TZ]+\))?\. Resolution note:/;
 
+/** grpc-js discards the socket's error, and passes on only OpenSSL's text. No host name can contain one of these phrases. */
+const CERTIFICATE_REJECTED =
+  /self.signed certificate|unable to (get|verify) [^;]*certificate|certificate has expired|certificate's altnames| alert \w+ |https:\S+: (connection closed|(read|write) E)/;
+
 /** A call that may first wait for a connection, and then runs on grpc-js. It ends exactly once. */
 export abstract class GrpcCall {
   readonly path: string;
@@ -231,10 +235,13 @@ export abstract class GrpcCall {
   protected onStatus({ code, details, metadata }: StatusObject): void {
     // `getPeer` returns the target only if the call never got a stream; otherwise it returns the peer's address.
     const neverSent = this.call?.getPeer() === this.endpointCalled?.target || details === REFUSED;
+    const message = this.#reasonIn(details);
+    const isRejected = code === status.UNAVAILABLE && CERTIFICATE_REJECTED.test(message);
     this.finish({
       code: code as StatusCode,
-      message: this.#reasonIn(details),
+      message,
       trailers: headersOf(metadata),
+      ...(isRejected && { cause: "certificate" }),
       ...this.#sending(!neverSent),
     });
   }
@@ -281,17 +288,13 @@ function headersOf(metadata: Metadata): Headers {
   return { get: (name) => byName.get(name), entries: () => byName.entries() };
 }
 
-/** Bytes that may be buffered while there is no connection, before `send` signals backpressure. */
-const WAITING_HIGH_WATER_BYTES = 128 * 1024;
-
 /** A stream over grpc-js. Messages are buffered until there is a connection. */
-export class GrpcStreamCall extends GrpcCall implements ClientStream {
+export class GrpcStreamCall extends GrpcCall {
+  /** The caller's end. After `cancel`, `onEnd` is called asynchronously. */
+  readonly stream: DeferredStream = new DeferredStream(() =>
+    queueMicrotask(() => this.onAborted()),
+  );
   readonly #handler: ClientStreamHandler;
-  #stream: ClientDuplexStream<Buffer, Buffer> | null = null;
-  readonly #waiting: Buffer[] = [];
-  #waitingBytes = 0;
-  #halfClosed = false;
-  #isPaused = false;
 
   constructor(
     path: string,
@@ -315,7 +318,6 @@ export class GrpcStreamCall extends GrpcCall implements ClientStream {
       remainingMs === Number.POSITIVE_INFINITY ? {} : { deadline: Date.now() + remainingMs },
     );
     this.call = stream;
-    this.#stream = stream;
     stream.on("metadata", (metadata) => {
       if (!this.ended) this.#handler.onOpen?.(headersOf(metadata));
     });
@@ -327,9 +329,16 @@ export class GrpcStreamCall extends GrpcCall implements ClientStream {
     });
     stream.on("error", () => {}); // "status" always follows, with the same error.
     stream.on("status", (status) => this.#onStreamStatus(stream, status));
-    if (this.#isPaused) stream.pause();
-    for (const message of this.#waiting.splice(0)) stream.write(message);
-    if (this.#halfClosed) stream.end();
+    this.stream.open({
+      endpoint: endpoint.endpoint,
+      send: (message) => stream.write(Buffer.from(message)), // The caller may reuse its buffer.
+      get writable() {
+        return !stream.writableNeedDrain;
+      },
+      halfClose: () => stream.end(),
+      pause: () => stream.pause(),
+      resume: () => stream.resume(),
+    });
   }
 
   /** Delivers buffered messages before the status. */
@@ -338,44 +347,8 @@ export class GrpcStreamCall extends GrpcCall implements ClientStream {
     else stream.once("end", () => this.onStatus(status));
   }
 
-  send(message: Uint8Array): boolean {
-    if (this.ended || this.#halfClosed) return false;
-    // Copy the message, because the caller may reuse its buffer once this returns.
-    const copy = Buffer.from(message);
-    if (this.#stream !== null) return this.#stream.write(copy);
-    this.#waiting.push(copy);
-    this.#waitingBytes += copy.length;
-    return this.writable;
-  }
-
-  get writable(): boolean {
-    if (this.ended || this.#halfClosed) return false;
-    if (this.#stream !== null) return !this.#stream.writableNeedDrain;
-    return this.#waitingBytes <= WAITING_HIGH_WATER_BYTES;
-  }
-
-  halfClose(): void {
-    if (this.ended || this.#halfClosed) return;
-    this.#halfClosed = true;
-    this.#stream?.end();
-  }
-
-  /** `onEnd` is called asynchronously. */
-  cancel(): void {
-    queueMicrotask(() => this.abort(Status.CANCELLED, "cancelled by the caller"));
-  }
-
-  pause(): void {
-    this.#isPaused = true;
-    this.#stream?.pause();
-  }
-
-  resume(): void {
-    this.#isPaused = false;
-    this.#stream?.resume();
-  }
-
   protected onFinished(status: CallStatus): void {
+    this.stream.onEnded();
     this.#handler.onEnd(status);
   }
 }

@@ -96,7 +96,7 @@ export class GrpcCaller implements ClosableCaller {
   stream(path: string, options: CallOptions, handler: ClientStreamHandler): ClientStream {
     const call = new GrpcStreamCall(path, options, handler, this.#deadlineOf(options), this);
     this.#begin(call);
-    return call;
+    return call.stream;
   }
 
   #deadlineOf({ timeoutMs }: CallOptions): number {

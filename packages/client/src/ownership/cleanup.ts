@@ -10,7 +10,6 @@ import { compare } from "../kv/compare.ts";
 import { type DeleteResult, op } from "../kv/op.ts";
 import { BACKGROUND_DELAY, FOREGROUND_DELAY, isKind, isUncertain, retry } from "../retry.ts";
 import type { Session } from "../session/session.ts";
-import { OutageGate } from "../transport/outage-gate.ts";
 import { untilFirst } from "../watch/until-event.ts";
 
 /**
@@ -197,9 +196,8 @@ export function discardEntry(
     context.txn().if(compare({ key }).leaseId.eq(leaseId)).then(op.delete(key)).commit({ signal });
   const onLost = (): void => {
     const deadlineMs = runtime.clock.nowMs() + LOST_FOR_MS;
-    const gate = new OutageGate(context.transport, runtime);
     const plan = { signal, retryIf: () => true, deadlineMs };
-    retry(runtime, plan, () => gate.pass(signal, remove)).catch(() => {});
+    retry(runtime, plan, remove).catch(() => {});
   };
   context.shared(PendingReleases).add(session, key, { ...options, onLost });
 }

@@ -6,7 +6,7 @@ import { ConclaveError } from "../errors.ts";
 import { waitAtMost } from "../lifecycle.ts";
 import type { BindingNetwork, Runtime } from "../runtime.ts";
 import { ErrorReporter, type NextStep, supervise } from "../supervisor.ts";
-import { isTokenRefusal } from "../transport/tokens.ts";
+import { isTokenRefusal } from "../transport/status-errors.ts";
 import type { Transport } from "../transport/transport.ts";
 import { BindingConnection, type BindingTarget, systemNetwork } from "./binding-connection.ts";
 import type { WorkerConnection } from "./shared-cells.ts";
@@ -145,7 +145,8 @@ export class Bindings {
 
   async #attempt(network: BindingNetwork, attempts: Attempts): Promise<NextStep | "next-endpoint"> {
     const { target, signal, failed, report } = attempts;
-    const endpoints = this.#transport.members ?? network.endpoints;
+    const endpoints =
+      this.#transport.members?.table.paths.map((path) => path.endpoint) ?? network.endpoints;
     if (endpoints.every((each) => this.#proxies.has(each))) {
       report("proxy");
       return REFUSED_RETRY_MS;

@@ -1,5 +1,6 @@
-import { Lease, type LeaseKeepAliveResponse } from "@conclave/wire";
-import { OperationLimit, onAbort } from "../abort.ts";
+import { deferred } from "@conclave/base";
+import { Lease } from "@conclave/wire";
+import { OperationLimit, orAborted } from "../abort.ts";
 import { must, type Rules } from "../arguments.ts";
 import { ConclaveError } from "../errors.ts";
 import type { Namespace } from "../kv/keys.ts";
@@ -9,6 +10,7 @@ import { isOutage, retry } from "../retry.ts";
 import { drawLeaseId, type Runtime } from "../runtime.ts";
 import type { CallLimits, Transport } from "../transport/transport.ts";
 import { assertHadSpace } from "./full-store.ts";
+import { KeepAliveStream, type KeepAliveStreamListener } from "./keep-alive.ts";
 
 /** A newly granted lease. */
 export interface GrantedLease {
@@ -157,53 +159,20 @@ export async function renewOnce(
   let avoidEndpoint: string | null = null;
   const retryIf = (error: unknown) => avoidEndpoint !== null && isOutage(error);
   return await retry(runtime, { ...RENEW_RETRIES, signal, retryIf }, async () => {
-    const { ttlSeconds, error, endpoint } = await renew(transport, leaseId, signal, avoidEndpoint);
-    avoidEndpoint = endpoint;
-    if (ttlSeconds > 0) return ttlSeconds * 1_000;
-    throw (
-      error ??
-      new ConclaveError(
-        "LEASE_NOT_FOUND",
-        "not-applied",
-        "keep-alive: the lease has expired or was revoked",
-      )
-    );
-  });
-}
-
-interface Answer {
-  /** 0 if the lease has expired or was revoked, or there is an error. */
-  readonly ttlSeconds: number;
-  readonly error: ConclaveError | null;
-  /** The endpoint that responded, or null if no request was sent. */
-  readonly endpoint: string | null;
-}
-
-/** Rejects only with the signal's reason. */
-function renew(
-  transport: Transport,
-  leaseId: bigint,
-  signal: AbortSignal,
-  avoidEndpoint: string | null,
-): Promise<Answer> {
-  return new Promise((resolve, reject) => {
-    const end = (ttlSeconds: number, error: ConclaveError | null): void => {
-      stopListening();
-      resolve({ ttlSeconds, error, endpoint: stream.endpoint });
+    const answer = deferred<number>();
+    const listener: KeepAliveStreamListener = {
+      onResponse: (_stream, _sentAtMs, ttlSeconds) => answer.resolve(ttlSeconds),
+      onBroken: (_stream, error) => answer.reject(error),
     };
-    const handler = {
-      onMessage: ({ TTL }: LeaseKeepAliveResponse): void => {
-        stream.cancel();
-        end(TTL, null);
-      },
-      onEnd: (error: ConclaveError): void => end(0, error),
-    };
-    const stream = transport.stream(Lease.LeaseKeepAlive, handler, { avoidEndpoint, failover: {} });
-    const stopListening = onAbort(signal, () => {
-      stream.cancel();
-      reject(signal.reason);
+    const stream = new KeepAliveStream(transport, leaseId, listener, { avoidEndpoint });
+    stream.renew(runtime.clock.nowMs());
+    const ttlSeconds = await orAborted(answer.promise, signal).finally(() => {
+      avoidEndpoint = stream.endpoint;
+      stream.close();
     });
-    stream.send({ ID: leaseId });
+    if (ttlSeconds > 0) return ttlSeconds * 1_000;
+    const message = "keep-alive: the lease has expired or was revoked";
+    throw new ConclaveError("LEASE_NOT_FOUND", "not-applied", message);
   });
 }
 

@@ -1,4 +1,4 @@
-import { lenientClock, type Timer } from "@conclave/base";
+import { type Clock, lenientClock, type Timer } from "@conclave/base";
 import type { ConclaveError } from "../errors.ts";
 import { Backoff } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
@@ -7,28 +7,26 @@ import {
   type KeepAlive,
   type KeepAliveListener,
   KeepAliveStream,
-  type KeepAliveStreamListener,
   type LeaseToKeep,
   type Renewal,
 } from "./keep-alive.ts";
 
 /** A lease is renewed when this fraction of its TTL has passed since the last acknowledged renewal. */
 const RENEW_AFTER_TTL_PART = 1 / 3;
-/** A renewal without a response after this fraction of the margin is late, and is resent on another stream. */
+/** A renewal without a response after this fraction of the margin is late. */
 const LATE_AFTER_MARGIN_PART = 1 / 2;
 /**
- * A renewal is resent at intervals of this fraction of that time: on a new stream once it is late, and before that on the same one.
- * `etcd grpc-proxy` renews on its own schedule, and then answers all pending requests; the most recent one extends the deadline furthest.
+ * A renewal is repeated at intervals of this fraction of the margin. `etcd grpc-proxy` renews on its own schedule, and then answers all
+ * pending requests; the most recent one extends the deadline furthest.
  */
-const RESEND_AFTER_LATE_PART = 1 / 4;
+const REPEAT_MARGIN_PART = 1 / 8;
 /** The maximum number of streams with an outstanding renewal. At the limit, the oldest is closed. */
 const STREAMS_MAX = 8;
 /**
- * Delays between attempts to open a stream: from this many ms up to this fraction of the margin. After an outage one attempt
- * reconnects and the next renews, so the longest delay decides how close to the deadline an outage may end.
+ * Delays after a stream has broken: from `minMs` up to this fraction of the margin. After an outage one attempt reconnects and the next
+ * renews, so the longest delay decides how close to the deadline an outage may end.
  */
-const REOPEN_MIN_MS = 20;
-const REOPEN_MAX_MARGIN_PART = 1 / 12;
+const REOPEN = { minMs: 20, marginPart: 1 / 12 } as const;
 /**
  * Within this fraction of the TTL before the deadline, each attempt dials again, without waiting for the connection backoff.
  * Doing so earlier saves no session, and a fleet would slow down the member that it waits for.
@@ -36,47 +34,42 @@ const REOPEN_MAX_MARGIN_PART = 1 / 12;
 const URGENT_TTL_PART = 0.2;
 
 /**
- * Keeps one lease alive by renewing it every third of its TTL on one stream. A late renewal is resent on a second stream,
- * which the channel opens on another member if there is one (failure mode 3: a renewal that hangs). The first response wins.
+ * Keeps one lease alive. A renewal is repeated until it is answered: on the same stream at first, and on a new one once it is late, which
+ * the channel opens on another member if there is one (failure mode 3: a renewal that hangs). The first response wins.
  */
-export class Renewer implements KeepAlive, KeepAliveStreamListener {
+export class Renewer implements KeepAlive {
   readonly #transport: Transport;
-  readonly #runtime: Runtime;
+  readonly #clock: Clock;
   readonly #lease: LeaseToKeep;
-  readonly #lateAfterMs: number;
   readonly #mayRenew: () => boolean;
   readonly #listener: KeepAliveListener;
   readonly #backoff: Backoff;
-  readonly #streams: KeepAliveStream[] = [];
-  #nextRound: Timer | null = null;
-  #late: Timer | null = null;
-  #resend: Timer | null = null;
-  #reopening: Timer | null = null;
-  /** The endpoint on which a renewal was last late or lost. */
+  #streams: KeepAliveStream[] = [];
+  /** The endpoint of the stream that broke last in this round. */
   #failedEndpoint: string | null = null;
-  #roundBeganMs = 0;
-  /** See {@link URGENT_TTL_PART}. Monotonic ms. */
+  /** Makes the next attempt; null once stopped. */
+  #timer: Timer | null = null;
+  /** When the unanswered renewal was first due; null if there is none. Monotonic ms. */
+  #roundBeganMs: number | null = null;
   #urgentFromMs = 0;
   #update: Renewal | null = null;
-  #stopped = false;
 
   /** `mayRenew` is called before each renewal. While it returns false, the renewal counts as late and is retried. */
   constructor(
     transport: Transport,
-    runtime: Runtime,
+    { clock, prng }: Runtime,
     lease: LeaseToKeep,
     listener: KeepAliveListener,
     mayRenew: () => boolean,
   ) {
     this.#transport = transport;
-    this.#runtime = runtime;
+    this.#clock = clock;
     this.#lease = lease;
-    this.#lateAfterMs = lease.marginMs * LATE_AFTER_MARGIN_PART;
     this.#mayRenew = mayRenew;
     this.#listener = listener;
-    const reopenMaxMs = Math.max(REOPEN_MIN_MS, lease.marginMs * REOPEN_MAX_MARGIN_PART);
-    this.#backoff = new Backoff(runtime.prng, REOPEN_MIN_MS, reopenMaxMs);
-    this.#scheduleAfter(lease.sentAtMs, lease.ttlMs);
+    const reopenMaxMs = Math.max(REOPEN.minMs, lease.marginMs * REOPEN.marginPart);
+    this.#backoff = new Backoff(prng, REOPEN.minMs, reopenMaxMs);
+    this.#scheduleAfter(lease);
     // An open stream outlives its token, so a password change before the first renewal does not cost the session its locks.
     if (transport.isSignedIn) this.#openStream();
   }
@@ -88,122 +81,75 @@ export class Renewer implements KeepAlive, KeepAliveStreamListener {
   }
 
   renewNow(): void {
-    if (this.#nextRound === null) return;
-    this.#nextRound.cancel();
-    this.#beginRound();
+    if (this.#timer !== null && this.#roundBeganMs === null) this.#attempt();
   }
 
   stop(): void {
-    this.#stopped = true;
-    this.#cancelTimers();
+    this.#timer?.cancel();
+    this.#timer = null;
     for (const stream of this.#streams.splice(0)) stream.close();
   }
 
   /** @internal */
   onResponse(answering: KeepAliveStream, sentAtMs: number, ttlSeconds: number): void {
-    if (this.#stopped) return;
     if (ttlSeconds <= 0) {
       this.stop();
       this.#listener.onGone();
       return;
     }
-    const ttlMs = ttlSeconds * 1_000;
-    this.#endRound(answering);
-    this.#scheduleAfter(sentAtMs, ttlMs);
-    const tookMs = this.#runtime.clock.nowMs() - this.#roundBeganMs;
-    this.#update = { sentAtMs, ttlMs, tookMs };
+    for (const stream of this.#streams) if (stream !== answering) stream.close();
+    this.#streams = [answering];
+    const tookMs = this.#clock.nowMs() - (this.#roundBeganMs ?? sentAtMs);
+    this.#update = { sentAtMs, ttlMs: ttlSeconds * 1_000, tookMs };
+    this.#scheduleAfter(this.#update);
     this.#listener.onUpdate();
   }
 
   /** @internal */
   onBroken(broken: KeepAliveStream, error: ConclaveError): void {
-    const at = this.#streams.indexOf(broken);
-    if (at === -1) return;
     if (!broken.isIdle) this.#listener.onFailed(error);
-    this.#streams.splice(at, 1);
+    this.#streams = this.#streams.filter((stream) => stream !== broken);
     this.#failedEndpoint = broken.endpoint;
-    const roundIsOpen = this.#late !== null;
-    if (this.#stopped || !roundIsOpen || this.#streams.some((stream) => !stream.isIdle)) return;
-    this.#reopening ??= this.#runtime.clock.setTimer(this.#backoff.nextDelayMs(), () => {
-      this.#reopening = null;
-      this.#send();
-    });
+    if (this.#roundBeganMs !== null && this.#streams.length === 0)
+      this.#attemptAfter(this.#backoff.nextDelayMs(), this.#clock);
   }
 
-  /** Schedules the next renewal of a lease that is known to have been alive at `provenAtMs`. */
-  #scheduleAfter(provenAtMs: number, ttlMs: number): void {
-    const { clock } = this.#runtime;
-    const dueMs = provenAtMs + ttlMs * RENEW_AFTER_TTL_PART;
-    this.#urgentFromMs = provenAtMs + ttlMs * (1 - URGENT_TTL_PART) - this.#lease.marginMs;
-    this.#nextRound = clock.setTimer(dueMs - clock.nowMs(), () => this.#beginRound());
-  }
-
-  #beginRound(): void {
-    this.#nextRound = null;
-    this.#roundBeganMs = this.#runtime.clock.nowMs();
-    this.#send();
-    this.#resendUntilLate();
-    this.#watchForLateness(this.#lateAfterMs);
-  }
-
-  #endRound(answering: KeepAliveStream): void {
-    this.#cancelTimers();
+  #scheduleAfter({ sentAtMs, ttlMs }: Pick<Renewal, "sentAtMs" | "ttlMs">): void {
+    this.#roundBeganMs = this.#failedEndpoint = null;
     this.#backoff.reset();
-    this.#failedEndpoint = null;
-    for (const stream of this.#streams.splice(0)) {
-      if (stream === answering) this.#streams.push(stream);
-      else stream.close();
+    this.#urgentFromMs = sentAtMs + ttlMs * (1 - URGENT_TTL_PART) - this.#lease.marginMs;
+    this.#attemptAfter(sentAtMs + ttlMs * RENEW_AFTER_TTL_PART - this.#clock.nowMs(), this.#clock);
+  }
+
+  #attemptAfter(delayMs: number, clock: Clock): void {
+    this.#timer?.cancel();
+    this.#timer = clock.setTimer(delayMs, () => this.#attempt());
+  }
+
+  #attempt(): void {
+    const nowMs = this.#clock.nowMs();
+    const lateAfterMs = this.#lease.marginMs * LATE_AFTER_MARGIN_PART;
+    this.#roundBeganMs ??= nowMs;
+    const untilLateMs = this.#roundBeganMs + lateAfterMs - nowMs;
+    const isLate = untilLateMs < 1; // A timer can be that early.
+    // Only a member itself reports a large fleet, so there is no proxy, and repeating the request would add to its load.
+    const isFleet = this.#transport.fleetSpreadMs > 0;
+    const repeatMs = isFleet ? lateAfterMs : this.#lease.marginMs * REPEAT_MARGIN_PART;
+    const delayMs = isLate ? repeatMs : Math.min(repeatMs, untilLateMs);
+    this.#attemptAfter(delayMs, lenientClock(this.#clock));
+    if (this.#mayRenew() && this.#timer !== null) {
+      const last = this.#streams.at(-1);
+      (last === undefined || (isLate && !last.isIdle) ? this.#openStream() : last).renew(nowMs);
     }
-  }
-
-  #resendUntilLate(): void {
-    const afterMs = this.#lateAfterMs * RESEND_AFTER_LATE_PART;
-    this.#resend = lenientClock(this.#runtime.clock).setTimer(afterMs, () => {
-      this.#resendUntilLate();
-      // Only a member itself reports a large fleet, so there is no proxy, and repeating the request would add to its load.
-      if (this.#transport.fleetSpreadMs > 0 || !this.#mayRenew()) return;
-      for (const stream of this.#streams) stream.renew(this.#runtime.clock.nowMs());
-    });
-  }
-
-  #watchForLateness(afterMs: number): void {
-    this.#late = lenientClock(this.#runtime.clock).setTimer(afterMs, () => {
-      this.#resend?.cancel();
-      const isFleet = this.#transport.fleetSpreadMs > 0;
-      this.#watchForLateness(this.#lateAfterMs * (isFleet ? 1 : RESEND_AFTER_LATE_PART));
-      this.#failedEndpoint = this.#streams.at(-1)?.endpoint ?? null;
-      this.#send();
-      this.#listener.onLate();
-    });
-  }
-
-  #send(): void {
-    if (this.#stopped || !this.#mayRenew()) return;
-    let stream = this.#streams.find((each) => each.isIdle);
-    if (stream === undefined) {
-      if (this.#streams.length === STREAMS_MAX) this.#streams.shift()?.close();
-      stream = this.#openStream();
-    }
-    stream.renew(this.#runtime.clock.nowMs());
+    if (isLate) this.#listener.onLate();
   }
 
   #openStream(): KeepAliveStream {
     const stream = new KeepAliveStream(this.#transport, this.#lease.leaseId, this, {
-      avoidEndpoint: this.#failedEndpoint,
-      isUrgent: this.#runtime.clock.nowMs() >= this.#urgentFromMs,
+      avoidEndpoint: this.#streams.at(-1)?.endpoint ?? this.#failedEndpoint,
+      isUrgent: this.#clock.nowMs() >= this.#urgentFromMs,
     });
-    this.#streams.push(stream);
+    if (this.#streams.push(stream) > STREAMS_MAX) this.#streams.shift()?.close();
     return stream;
-  }
-
-  #cancelTimers(): void {
-    this.#nextRound?.cancel();
-    this.#late?.cancel();
-    this.#resend?.cancel();
-    this.#reopening?.cancel();
-    this.#nextRound = null;
-    this.#late = null;
-    this.#resend = null;
-    this.#reopening = null;
   }
 }

@@ -274,20 +274,16 @@ test("if the grant fails the session stays idle, and the next use retries", asyn
   expect(caller.unaryCalls).toHaveLength(1);
 });
 
-test("during an outage a session waits for a connection with one call, which does not shorten its lease", async () => {
+test("after an outage a session waits for a prompt response, which does not shorten its lease", async () => {
   const { clock, caller, session } = newSession();
-  const down = { code: "UNAVAILABLE", message: expect.stringContaining("down") };
   const first = session.open();
-  clock.advance(2_000);
   caller.takeUnary().fail(Status.UNAVAILABLE, "down", false);
-  await expect(first).rejects.toMatchObject(down);
+  await expect(first).rejects.toMatchObject({ code: "UNAVAILABLE" });
 
   const second = session.open();
-  const wait = caller.takeUnary();
-  expect(wait.options).toMatchObject({ waitForReady: true, timeoutMs: 5_000 });
   clock.advance(5_000);
-  wait.fail(Status.DEADLINE_EXCEEDED, "", false);
-  await expect(second).rejects.toMatchObject(down);
+  caller.takeUnary().fail(Status.DEADLINE_EXCEEDED, "", true);
+  await expect(second).rejects.toMatchObject({ code: "UNAVAILABLE", outcome: "not-applied" });
 
   const third = session.open();
   clock.advance(4_000);

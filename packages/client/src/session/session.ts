@@ -1,15 +1,21 @@
 import type { Timer } from "@conclave/base";
 import { keepListening } from "@conclave/rpc";
 import { orAborted } from "../abort.ts";
-import { ConclaveError, type LossReason, MainThreadStall, SessionLostError } from "../errors.ts";
+import {
+  ConclaveError,
+  hasCode,
+  type LossReason,
+  MainThreadStall,
+  SessionLostError,
+} from "../errors.ts";
 import { OwnershipSignal } from "../ownership-signal.ts";
 import { printed } from "../printed.ts";
 import { drawLeaseId, type Runtime } from "../runtime.ts";
-import { OutageGate } from "../transport/outage-gate.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type Binding, type Bindings, type FailoverStatus, failoverStatus } from "./bindings.ts";
 import type { KeepAlive, StartKeepAlive } from "./keep-alive.ts";
 import { grantLease, revokeLease } from "./leases.ts";
+import { untilResponsive } from "./recovery.ts";
 import { RenewalTimes, type SessionTiming } from "./renewal-times.ts";
 import {
   type ResolvedSessionOptions,
@@ -80,7 +86,6 @@ export class Session implements AsyncDisposable {
   readonly #options: ResolvedSessionOptions;
   readonly #lost = new OwnershipSignal(() => this.#loseIfOverdue());
   readonly #renewalTimes: RenewalTimes;
-  readonly #gate: OutageGate;
   #phase: Phase = { kind: "idle" };
   #binding: Binding | null = null;
 
@@ -89,7 +94,6 @@ export class Session implements AsyncDisposable {
     this.#parts = parts;
     this.#options = options;
     this.#renewalTimes = new RenewalTimes(options.marginMs);
-    this.#gate = new OutageGate(parts.transport, parts.runtime);
     keepListening(this.#lost.internalSignal);
   }
 
@@ -245,14 +249,14 @@ export class Session implements AsyncDisposable {
     let sentAtMs = 0;
     let granted: [ttlMs: number, start: StartKeepAlive];
     try {
-      granted = await this.#gate.pass(this.#lost.internalSignal, () => {
-        sentAtMs = clock.nowMs();
-        return Promise.all([
-          grantLease(transport, leaseId, this.#options.ttlMs),
-          this.#parts.prepareKeepAlive(this.#options),
-        ]);
-      });
+      if (transport.isRecovering) await untilResponsive(transport, runtime, this.signal);
+      sentAtMs = clock.nowMs();
+      granted = await Promise.all([
+        grantLease(transport, leaseId, this.#options.ttlMs),
+        this.#parts.prepareKeepAlive(this.#options),
+      ]);
     } catch (error) {
+      transport.isRecovering ||= hasCode(error, "UNAVAILABLE");
       if (this.#phase.kind === "opening") this.#phase = { kind: "idle" };
       throw error;
     }
@@ -391,8 +395,10 @@ export class Session implements AsyncDisposable {
       phase.timer.cancel();
       phase.keepAlive.stop();
       phase.stopGuarding();
-      const nowMs = this.#parts.runtime.clock.nowMs();
-      if (!phase.validity.isProvenAt(nowMs)) this.#parts.transport.sessionExpiredAtMs = nowMs;
+      const { transport, runtime } = this.#parts;
+      const hasExpired = !phase.validity.isProvenAt(runtime.clock.nowMs());
+      const isOutage = transport.members?.table.reachability === "disconnected";
+      transport.isRecovering ||= hasExpired && (isOutage || transport.fleetSpreadMs > 0);
     }
     const { keepalive, stallLimitMs } = this.#options;
     const isWorkerStall = reason === "stalled" && keepalive === "worker";

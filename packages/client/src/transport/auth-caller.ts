@@ -2,15 +2,15 @@ import type { Clock } from "@conclave/base";
 import { Status } from "@conclave/base";
 import type { CallOptions, CallStatus, ClientStream, Members, UnaryCallback } from "@conclave/rpc";
 import { Auth, Lease } from "@conclave/wire";
-import * as EtcdErrors from "@conclave/wire/etcd-errors";
-import { OperationLimit, orAborted } from "../abort.ts";
+import { OperationLimit, onAbort, orAborted } from "../abort.ts";
 import { ConclaveError } from "../errors.ts";
 import { durationMs } from "../limits.ts";
 import type { Runtime } from "../runtime.ts";
+import { DeferredStream } from "./deferred-stream.ts";
 import type { TokenStreamHandler } from "./message-stream.ts";
+import { AuthDisabledError, isTokenRefusal } from "./status-errors.ts";
 import {
   type AuthOptions,
-  isTokenRefusal,
   type PasswordAuth,
   statusOfFailedSignIn,
   TokenRefresher,
@@ -22,99 +22,6 @@ import {
   Transport,
   type TransportDefaults,
 } from "./transport.ts";
-
-/** Bytes that may be queued while waiting for a token before `send` returns false. */
-const WAITING_HIGH_WATER_BYTES = 128 * 1024;
-
-/** A stream that may have to wait for a token, and may be ended when the token changes. */
-export class AuthStream implements ClientStream {
-  readonly #handler: TokenStreamHandler;
-  #inner: ClientStream | null = null;
-  readonly #waiting: Uint8Array[] = [];
-  #waitingBytes = 0;
-  #halfClosed = false;
-  #isPaused = false;
-  #isOver = false;
-
-  constructor(handler: TokenStreamHandler) {
-    this.#handler = handler;
-  }
-
-  get isOver(): boolean {
-    return this.#isOver;
-  }
-
-  /** Whether the stream has been opened with a token. */
-  get isOpen(): boolean {
-    return this.#inner !== null;
-  }
-
-  get endpoint(): string | null {
-    return this.#inner?.endpoint ?? null;
-  }
-
-  open(inner: ClientStream): void {
-    this.#inner = inner;
-    if (this.#isPaused) inner.pause();
-    for (const message of this.#waiting.splice(0)) inner.send(message);
-    if (this.#halfClosed) inner.halfClose();
-  }
-
-  /** Notifies the handler, at most once. */
-  end(status: CallStatus): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
-    this.#handler.onEnd(status);
-  }
-
-  /** The token has changed. A stream that cannot continue with the old one is cancelled, and ends with `status`. */
-  onNewToken(status: CallStatus): void {
-    if (this.#handler.onNewToken !== undefined) {
-      this.#handler.onNewToken();
-      return;
-    }
-    const inner = this.#inner;
-    this.end(status);
-    inner?.cancel();
-  }
-
-  send(message: Uint8Array): boolean {
-    if (this.#isOver || this.#halfClosed) return false;
-    if (this.#inner !== null) return this.#inner.send(message);
-    this.#waiting.push(message);
-    this.#waitingBytes += message.length;
-    return this.writable;
-  }
-
-  get writable(): boolean {
-    if (this.#isOver || this.#halfClosed) return false;
-    return this.#inner?.writable ?? this.#waitingBytes <= WAITING_HIGH_WATER_BYTES;
-  }
-
-  halfClose(): void {
-    this.#halfClosed = true;
-    this.#inner?.halfClose();
-  }
-
-  /** A stream that is not open yet is ended by the {@link AuthCaller}. */
-  cancel(): void {
-    if (this.#inner !== null) this.#inner.cancel();
-    else this.onCancelledEarly();
-  }
-
-  /** Set by the {@link AuthCaller}. */
-  onCancelledEarly: () => void = () => {};
-
-  pause(): void {
-    this.#isPaused = true;
-    this.#inner?.pause();
-  }
-
-  resume(): void {
-    this.#isPaused = false;
-    this.#inner?.resume();
-  }
-}
 
 /**
  * Sends a token with every call (failure mode 23). A unary call whose token is rejected is retried once with a new
@@ -129,7 +36,8 @@ export class AuthCaller implements ClosableCaller {
   readonly #inner: ClosableCaller;
   readonly #tokens: Tokens;
   readonly #clock: Clock;
-  readonly #streams = new Set<AuthStream>();
+  /** For each open stream, what it does when the token changes. */
+  readonly #streams = new Set<() => void>();
   /** Whether a stream broke since the token was issued. */
   #isTokenSuspect = false;
   /** Consecutive streams whose token was rejected. */
@@ -178,33 +86,49 @@ export class AuthCaller implements ClosableCaller {
   }
 
   stream(path: string, options: CallOptions, handler: TokenStreamHandler): ClientStream {
-    const stream = new AuthStream(handler);
-    this.#streams.add(stream);
     const { isPending, token } = this.#tokens;
-    if (isPending || (mayWait(path) && this.#isTokenSuspect && token !== "")) {
-      void this.#openLater(stream, path, options, handler);
-    } else {
-      this.#open(stream, path, options, handler);
-    }
+    const isSuspect = mayWait(path) && this.#isTokenSuspect && token !== "";
+    if (!isPending && !isSuspect) return this.#open(path, options, handler);
+    const cancelled = new AbortController();
+    const signal = AbortSignal.any([cancelled.signal, ...(options.signal ? [options.signal] : [])]);
+    const stream = new DeferredStream(() => cancelled.abort());
+    this.#replace(token, { ...options, signal }).then(
+      () => {
+        const inner = this.#open(path, options, handler);
+        stream.open(inner);
+        onAbort(cancelled.signal, () => inner.cancel());
+      },
+      (error: unknown) => {
+        stream.onEnded();
+        handler.onEnd(signal.aborted ? CANCELLED : statusOfFailedSignIn(error, CANCELLED));
+      },
+    );
     return stream;
   }
 
-  #open(stream: AuthStream, path: string, options: CallOptions, handler: TokenStreamHandler): void {
+  #open(path: string, options: CallOptions, handler: TokenStreamHandler): ClientStream {
     const { token } = this.#tokens;
-    const inner = this.#inner.stream(path, withToken(options, token), {
+    const onNewToken = (): void => {
+      if (handler.onNewToken !== undefined) handler.onNewToken();
+      else if (this.#streams.delete(onNewToken)) {
+        handler.onEnd({ ...CANCELLED, ...REOPEN, endpoint: stream.endpoint });
+        stream.cancel();
+      }
+    };
+    this.#streams.add(onNewToken);
+    const stream: ClientStream = this.#inner.stream(path, withToken(options, token), {
       ...handler,
       onMessage: (message) => {
         this.#refusedStreams = 0;
-        if (!stream.isOver) handler.onMessage(message);
+        if (this.#streams.has(onNewToken)) handler.onMessage(message);
       },
       onEnd: (status) => {
-        this.#streams.delete(stream);
-        if (stream.isOver) return;
+        if (!this.#streams.delete(onNewToken)) return;
         if (isTokenRefusal(status)) this.#tokens.replace(token).catch(() => {}); // The next call reports why.
-        stream.end(this.#onStreamEnd(path, status));
+        handler.onEnd(this.#onStreamEnd(path, status));
       },
     });
-    stream.open(inner);
+    return stream;
   }
 
   #onStreamEnd(path: string, status: CallStatus): CallStatus {
@@ -215,34 +139,10 @@ export class AuthCaller implements ClosableCaller {
     return this.#refusedStreams > 1 ? status : { ...status, ...REOPEN };
   }
 
-  async #openLater(
-    stream: AuthStream,
-    path: string,
-    options: CallOptions,
-    handler: TokenStreamHandler,
-  ): Promise<void> {
-    const controller = new AbortController();
-    stream.onCancelledEarly = () => controller.abort();
-    const signals = [controller.signal, ...(options.signal ? [options.signal] : [])];
-    try {
-      const signal = AbortSignal.any(signals);
-      await this.#replace(this.#tokens.token, { ...options, signal });
-    } catch (error) {
-      this.#streams.delete(stream);
-      const isCancelled = signals.some(({ aborted }) => aborted);
-      stream.end(isCancelled ? CANCELLED : statusOfFailedSignIn(error, CANCELLED));
-      return;
-    }
-    if (stream.isOver) return;
-    this.#open(stream, path, options, handler);
-  }
-
   /** Called when the token changes. Ends the streams that need the new token, and notifies the others. */
   reopenStreams(): void {
     this.#isTokenSuspect = false;
-    for (const stream of [...this.#streams]) {
-      if (stream.isOpen) stream.onNewToken({ ...CANCELLED, ...REOPEN, endpoint: stream.endpoint });
-    }
+    for (const onNewToken of [...this.#streams]) onNewToken();
   }
 
   close(): void {
@@ -303,8 +203,7 @@ async function authenticate(
   try {
     return (await transport.call(Auth.Authenticate, { name, password }, "read", limits)).token;
   } catch (error) {
-    if (error instanceof ConclaveError && error.message.endsWith(EtcdErrors.authNotEnabled.message))
-      return "";
+    if (error instanceof AuthDisabledError) return "";
     throw error;
   }
 }

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "@conclave/base";
 import { Latest } from "../async-reader.ts";
-import type { ConclaveError } from "../errors.ts";
+import { ConclaveError } from "../errors.ts";
 import { printed } from "../printed.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Transport } from "./transport.ts";
@@ -34,7 +34,8 @@ export class Connection {
   readonly #warn: () => void;
   readonly #ttlMs: number;
   #changedAtMs: number;
-  #cause: ConclaveError | null = null;
+  /** The endpoints with their problems. During a new attempt, the last failure remains the cause. */
+  #failure = "";
   /** The grace and the warning of the current outage. Empty if there is none. */
   #timers: Timer[] = [];
   /** A custom transport does not notice the end of an outage by itself, so its warning waits for another failure. */
@@ -50,9 +51,18 @@ export class Connection {
       runtime;
     this.#warn = () =>
       onOutage(
-        `${transport.where} has been unavailable for ${ttlMs / 1_000} s, the session's TTL; the client keeps trying: ${this.#currentCause()?.message}`,
+        `${transport.where} has been unavailable for ${ttlMs / 1_000} s, the session's TTL; the client keeps trying: ${this.#currentCause().message}`,
       );
-    transport.followReachability((state) => this.onChange(state));
+    const { members } = transport;
+    if (members === undefined) {
+      transport.onReachability = (failure) => {
+        this.#failure = failure?.message ?? "";
+        this.onChange(failure === null ? "connected" : "disconnected");
+      };
+    } else {
+      members.onReachability = () => this.onChange(members.table.reachability);
+      members.onReachability();
+    }
   }
 
   /** The current state. */
@@ -94,7 +104,7 @@ export class Connection {
     for (const timer of this.#timers.splice(0)) timer.cancel();
     if (state === "disconnected") {
       this.#currentCause();
-      const { silentMs } = this.#transport;
+      const silentMs = this.#transport.members?.failure().waitedMs;
       this.#timers = [
         this.#clock.setTimer(GRACE_MS, () => this.#set(state)),
         this.#clock.setTimer(Math.max(GRACE_MS, this.#ttlMs - (silentMs ?? 0)), () => {
@@ -112,10 +122,10 @@ export class Connection {
     this.#state.set(state);
   }
 
-  /** During a new attempt, the last failure remains the cause. */
-  #currentCause(): ConclaveError | null {
-    this.#cause = this.#transport.failure ?? this.#cause;
-    return this.#cause;
+  #currentCause(): ConclaveError {
+    this.#failure = this.#transport.members?.failure().message || this.#failure;
+    const error = new ConclaveError("UNAVAILABLE", "not-applied", this.#failure);
+    return this.#transport.explained(error, "", {});
   }
 }
 

@@ -22,7 +22,7 @@ test.each([
   { cause: undefined, text: "certificate.test:2379: connect ECONNREFUSED", is: false },
   { cause: "connection", text: "https://a:1: read ECONNRESET", is: false },
   { cause: "certificate", text: "https://a:1: read ECONNRESET", is: true },
-  { cause: undefined, text: "https://a:1: certificate has expired", is: true },
+  { cause: undefined, text: "https://a:1: certificate has expired", is: false },
 ] as const)("$text with the cause $cause is a certificate failure: $is", ({ cause, text, is }) => {
   const status = { ...statusOf(Status.UNAVAILABLE, text, false), ...(cause && { cause }) };
   const error = explained(errorOfStatus(status, "read", "/KV/Range"), null, CALL);

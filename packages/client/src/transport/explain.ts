@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
-import type { TlsClientOptions as TlsOptions } from "@conclave/rpc";
 import { ConclaveError } from "../errors.ts";
 import { NAMESPACE_REMEDY } from "./status-errors.ts";
+import type { TlsOptions } from "./tls-files.ts";
 
 /** The context of a failed call, for its error message. */
 export interface FailedCall {
@@ -11,11 +11,11 @@ export interface FailedCall {
   /** The endpoint of the last attempt, or null if it was not sent. */
   readonly endpoint: string | null;
   /** All configured endpoints. */
-  readonly endpoints: readonly string[];
-  readonly tls: TlsOptions | undefined;
-  readonly hasNamespace: boolean;
+  readonly endpoints?: readonly string[];
+  readonly tls?: TlsOptions | undefined;
+  readonly hasNamespace?: boolean;
   /** The authenticated user, or null if unknown. */
-  readonly user: string | null;
+  readonly user?: string | null;
   readonly request: unknown;
 }
 
@@ -55,7 +55,7 @@ function messageOf(
 
 /** The deadline messages of the channel and of grpc-js name neither the endpoint nor the timeout. */
 function timeoutText(message: string, before: ConclaveError | null, call: FailedCall): string {
-  const { method, endpoint, endpoints, timeoutMs } = call;
+  const { method, endpoint, endpoints = [], timeoutMs } = call;
   const where = endpoint ?? endpoints.join(", ");
   const isPlain = /deadline exceeded/i.test(message);
   const text = isPlain ? `${method}: no response from ${where} within ${timeoutMs} ms` : message;
@@ -66,7 +66,7 @@ function timeoutText(message: string, before: ConclaveError | null, call: Failed
 const KEYS_SHOWN_MAX = 3;
 
 /** Names the user and the keys: ` to user "shop" for "bank/1"`. */
-function deniedText({ user, request }: FailedCall): string {
+function deniedText({ user = null, request }: FailedCall): string {
   const keys = [...new Set(keysIn(request as KeyedRequest).map(nameOf))];
   // The server does not say which key it refused. Permissions usually cover prefixes, so the keys that differ earliest come first.
   const sorted = keys.toSorted();
@@ -164,9 +164,9 @@ function connectionText(message: string, call: FailedCall): string {
 }
 
 function refusedCertificate({ tls = {} }: FailedCall): string {
-  const { cert, key, pfx, secureContext } = tls;
+  const { cert, key, pfx, secureContext, certFile } = tls;
   const refused = "the server closed the connection: ";
-  if (pfx !== undefined || secureContext !== undefined)
+  if (pfx !== undefined || secureContext !== undefined || (certFile && !cert))
     return `${refused}it may have rejected the client certificate`;
   if (!cert || !key) return `${refused}it may require a client certificate, tls.cert with tls.key`;
   const ended = new X509Certificate(String(cert)).validTo;

@@ -16,14 +16,21 @@ export type Effect = "read" | "idempotent" | "once";
 interface Meaning {
   readonly code: ErrorCode;
   readonly outcome: Outcome;
+  /** What distinguishes it from other errors with its code. */
+  readonly reason?: "token" | "auth-disabled";
 }
+
+/** The cluster has no authentication, so calls need no token. */
+export class AuthDisabledError extends ConclaveError {}
 
 const refused = (code: ErrorCode): Meaning => ({ code, outcome: "not-applied" });
 
 const inDoubt = (code: ErrorCode): Meaning => ({ code, outcome: "unknown" });
 
+const TOKEN_REFUSED: Meaning = { ...refused("UNAUTHENTICATED"), reason: "token" };
+
 /**
- * Errors whose text is more specific than their gRPC code. Most occur before the server proposes the request, so nothing
+ * Errors that etcd's API identifies only by their exact text. Most occur before the server proposes the request, so nothing
  * was applied. The space quota is checked again when the request is applied, and a member that exceeds it may raise the
  * alarm after it has applied the write.
  */
@@ -55,9 +62,19 @@ const ERROR_BY_TEXT: ReadonlyMap<string, Meaning> = new Map([
   [EtcdErrors.permissionDenied.message, refused("PERMISSION_DENIED")],
   [EtcdErrors.noPasswordUser.message, refused("UNAUTHENTICATED")],
   [EtcdErrors.authFailed.message, refused("UNAUTHENTICATED")],
-  [EtcdErrors.userEmpty.message, refused("UNAUTHENTICATED")],
-  [EtcdErrors.authOldRevision.message, refused("UNAUTHENTICATED")],
+  [
+    EtcdErrors.authNotEnabled.message,
+    { ...refused("FAILED_PRECONDITION"), reason: "auth-disabled" },
+  ],
+  // The token is unknown, missing, or older than the last change to users and roles.
+  [EtcdErrors.invalidAuthToken.message, TOKEN_REFUSED],
+  [EtcdErrors.userEmpty.message, TOKEN_REFUSED],
+  [EtcdErrors.authOldRevision.message, TOKEN_REFUSED],
 ]);
+
+/** Whether a new token may help. The server checks the token first, so the call was not applied. */
+export const isTokenRefusal = ({ message }: Pick<CallStatus, "message">): boolean =>
+  ERROR_BY_TEXT.get(message)?.reason === "token";
 
 /** Per-user limits. Their text continues with details after a colon. */
 const ERROR_BY_LIMIT: ReadonlyMap<string | undefined, Meaning> = new Map([
@@ -147,16 +164,9 @@ export function errorOfStatus(
   const remedy = status.message === EtcdErrors.userEmpty.message ? `; ${SIGN_IN_REMEDY}` : "";
   const message = `${methodOf(path)}: ${status.message || code}${remedy}`;
   if (code === "COMPACTED") return new CompactedError(message, null);
-  return new (isCertificate(status) ? CertificateError : ConclaveError)(code, outcome, message);
-}
-
-/** Other transports, such as grpc-js, pass on only OpenSSL's text. No host name can contain one of these phrases. */
-const OPENSSL_REJECTION =
-  /self.signed certificate|unable to (get|verify) [^;]*certificate|certificate has expired|certificate's altnames| alert \w+ |https:\S+: (connection closed|(read|write) E)/;
-
-function isCertificate({ code, cause, message }: CallStatus): boolean {
-  if (code !== Status.UNAVAILABLE) return false;
-  return cause === undefined ? OPENSSL_REJECTION.test(message) : cause === "certificate";
+  if (meaning?.reason === "auth-disabled") return new AuthDisabledError(code, outcome, message);
+  const type = status.cause === "certificate" ? CertificateError : ConclaveError;
+  return new type(code, outcome, message);
 }
 
 export function protocolError(path: string, effect: Effect, cause: unknown): ConclaveError {

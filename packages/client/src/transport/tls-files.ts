@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { type Dial, socketDial, type TlsClientOptions } from "@conclave/rpc";
 import { must } from "../arguments.ts";
+import { messageOf } from "../errors.ts";
 import { ErrorReporter } from "../supervisor.ts";
 import { checkedTls } from "./check-tls.ts";
 
@@ -43,24 +44,33 @@ export function loadedTls(given: TlsOptions): TlsOptions {
   return checkedTls(tls);
 }
 
+/** Whether a file is named that has not been read yet. */
+export const hasUnreadFile = (tls: TlsOptions): boolean =>
+  NAMES.some((name) => typeof tls[`${name}File`] === "string" && tls[name] === undefined);
+
 /**
  * Connects with the current contents of the files. While they cannot be used, for example in the middle of a renewal, the previous
- * contents are.
- * @param loaded a result of {@link loadedTls}
+ * contents are; without any, the attempt fails.
  */
 export function tlsDial(
-  loaded: TlsOptions | undefined,
+  given: TlsOptions | undefined,
   options?: Parameters<typeof socketDial>[1],
 ): Dial {
-  if (!NAMES.some((name) => loaded?.[`${name}File`])) return socketDial(loaded, options);
+  if (!NAMES.some((name) => given?.[`${name}File`])) return socketDial(given, options);
   const reporter = new ErrorReporter("reloading the TLS files", "CONCLAVE_TLS");
-  let current = loaded!;
+  let current = given!;
+  let dial = hasUnreadFile(current) ? null : socketDial(current, options);
   return (target, result) => {
     try {
       current = loadedTls(current);
+      dial = socketDial(current, options);
     } catch (error) {
+      if (dial === null) {
+        const failing = setImmediate(() => result.onFailed(messageOf(error), false, true));
+        return () => clearImmediate(failing);
+      }
       reporter.report(error);
     }
-    return socketDial(current, options)(target, result);
+    return dial(target, result);
   };
 }

@@ -1,7 +1,6 @@
 import type { Timer } from "@conclave/base";
 import { Status, type StatusCode } from "@conclave/base";
 import type { CallStatus } from "@conclave/rpc";
-import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { ConclaveError, type ErrorCode } from "../errors.ts";
 import type { Duration } from "../limits.ts";
 import { Backoff, isCertificateFailure } from "../retry.ts";
@@ -166,17 +165,6 @@ export function checkAuthOptions(auth: AuthOptions): void {
 
 const isPassword = (password: unknown): boolean =>
   typeof password === "string" || typeof password === "function";
-
-/** The errors for a token that is unknown, missing, or older than the last change to users and roles. */
-const REFUSALS: ReadonlySet<string> = new Set([
-  EtcdErrors.invalidAuthToken.message,
-  EtcdErrors.userEmpty.message,
-  EtcdErrors.authOldRevision.message,
-]);
-
-/** Whether a new token may help. The server checks the token first, so the call was not applied. */
-export const isTokenRefusal = ({ message }: Pick<CallStatus, "message">): boolean =>
-  REFUSALS.has(message);
 
 const STATUS_BY_CODE: Partial<Record<ErrorCode, StatusCode>> = {
   UNAUTHENTICATED: Status.UNAUTHENTICATED,

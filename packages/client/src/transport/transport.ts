@@ -1,11 +1,11 @@
-import type {
-  Caller,
-  CallOptions,
-  CallStatus,
-  Failover,
-  Reachability,
-  Report,
-  TlsClientOptions as TlsOptions,
+import {
+  type Caller,
+  type CallOptions,
+  type CallStatus,
+  type Failover,
+  type Members,
+  type TlsClientOptions as TlsOptions,
+  withoutCredentials,
 } from "@conclave/rpc";
 import {
   Auth,
@@ -21,10 +21,9 @@ import {
 } from "@conclave/wire";
 import { endedBy } from "../abort.ts";
 import { ConclaveError } from "../errors.ts";
-import { isOutage, type RetryPlan, retryAfter } from "../retry.ts";
+import { isOutage, retryAfter } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
-import { explained, type FailedCall } from "./explain.ts";
-import { FailedAttempts } from "./failed-attempts.ts";
+import { explained } from "./explain.ts";
 import { memberProbes } from "./member-probe.ts";
 import {
   type MessageHandler,
@@ -89,8 +88,6 @@ export interface CallLimits {
   readonly signal?: AbortSignal | undefined;
   /** Only this endpoint may serve it. Default: any. */
   readonly endpoint?: string | undefined;
-  /** Whether to wait for a connection instead of failing while no member is reachable. Default false. */
-  readonly waitForReady?: boolean;
   /**
    * Lets a `once` call leave a slow member early, by failing with an unknown outcome. Requires: the caller repeats it, and is
    * not harmed if the abandoned request is applied later. Default false: it waits for its timeout.
@@ -115,22 +112,21 @@ export interface StreamOptions {
   readonly failover?: Pick<Failover, "isSubscribed" | "heartbeat">;
 }
 
-/** The endpoint of a call's last attempt, which the next attempt avoids. */
-interface Sent {
-  endpoint: string | null;
-  /** Whether it has left a member that did not respond. It does so only once: the request itself may be what blocks members. */
-  hasMoved: boolean;
-  cause?: CallStatus["cause"];
-}
-
+type Headed = { readonly header?: ResponseHeader | null };
 type MutableOptions = { -readonly [Name in keyof CallOptions]: CallOptions[Name] };
 
-interface Attempt {
+/** A unary call, across its attempts. */
+interface Call {
+  readonly method: MethodDescriptor<unknown, unknown, never, never>;
   readonly request: unknown;
+  readonly bytes: Uint8Array;
   readonly effect: Effect;
   readonly deadlineMs: number;
   readonly limits: CallLimits;
-  readonly sent: Sent;
+  /** How the last attempt ended. The next one avoids its endpoint. */
+  status: CallStatus | null;
+  /** Attempts that were moved. Infinite once it has left a member that did not respond: the request itself may be what blocks members. */
+  moves: number;
 }
 
 export interface TransportDefaults {
@@ -157,6 +153,7 @@ const REQUIRE_LEADER = { hasleader: "true" } as const;
  * Each attempt of a retryable call gets this fraction of the remaining time, so that a hung member leaves time to try another.
  */
 const ATTEMPT_PART = 1 / 2;
+const UNLIMITED = Number.POSITIVE_INFINITY;
 
 /** Services whose calls a member without a leader can only hold until they time out. */
 const NEEDS_LEADER = /^\/etcdserverpb\.(KV|Lease)\//;
@@ -167,8 +164,10 @@ export class Transport {
   readonly restores: RestoreDetector = new RestoreDetector(
     async () => (await this.call(KV.Txn, { success: [{ requestTxn: {} }] }, "idempotent")).header,
   );
-  /** When a session of this client last ended for lack of a renewal. Monotonic ms. */
-  sessionExpiredAtMs: number = Number.NEGATIVE_INFINITY;
+  /** Whether the next session waits for a prompt response, because one could not be opened, or has expired in an outage or a fleet. */
+  isRecovering = false;
+  /** For a custom transport, which has no table of members: called with null when a member serves a call, or with the reason why none does. */
+  onReachability: (failure: ConclaveError | null) => void = () => {};
   readonly #caller: Caller;
   readonly #runtime: Runtime;
   readonly #defaults: TransportDefaults;
@@ -180,9 +179,6 @@ export class Transport {
   /** A member's wall clock minus the local monotonic clock, ms. */
   #memberClockOffsetMs = Number.POSITIVE_INFINITY;
   #revision = 0;
-  /** A custom transport has no table of members, so the results of its calls stand in for one. */
-  #onReachability: ((reachability: Reachability) => void) | null = null;
-  #lastFailure: ConclaveError | null = null;
 
   constructor(caller: Caller, runtime: Runtime, defaults: TransportDefaults) {
     this.#caller = caller;
@@ -203,45 +199,20 @@ export class Transport {
     return this.#defaults.endpoints?.join(", ") || "the cluster";
   }
 
-  /** The current endpoints, with one for each address of a name; undefined for a custom transport. */
-  get members(): readonly string[] | undefined {
-    return this.#caller.members?.table.paths.map(({ endpoint }) => endpoint);
+  /** The table of members; undefined for a custom transport. */
+  get members(): Members | undefined {
+    return this.#caller.members;
   }
 
   /** The endpoint of the Raft leader, if known, and the path of the latest subscription. */
-  get routes(): {
-    readonly leader: string | undefined;
-    readonly subscription: { readonly endpoint: string } | null;
-  } {
-    const { leader, subscription = null } = this.#caller.members?.table ?? {};
+  get routes(): { leader: string | undefined; subscription: Members["table"]["subscription"] } {
+    const { leader, subscription = null } = this.members?.table ?? {};
     return { leader: leader?.path.endpoint, subscription };
-  }
-
-  /** Why endpoints do not serve; null if none has failed. */
-  get failure(): ConclaveError | null {
-    const message = this.#caller.members?.failure().message ?? this.#lastFailure?.message;
-    if (!message) return null;
-    return this.explained(new ConclaveError("UNAVAILABLE", "not-applied", message), "", {});
-  }
-
-  /** How long all endpoints had been silent when their failure was noticed; undefined for a custom transport. ms */
-  get silentMs(): number | undefined {
-    return this.#caller.members?.failure().waitedMs;
-  }
-
-  /** Calls `listener` with each change. It must not make calls. */
-  followReachability(listener: (reachability: Reachability) => void): void {
-    const { members } = this.#caller;
-    if (members === undefined) this.#onReachability = listener;
-    else {
-      members.onReachability = () => listener(members.table.reachability);
-      members.onReachability();
-    }
   }
 
   /** If the members have many clients, the time over which those spread work that can wait; otherwise 0. ms */
   get fleetSpreadMs(): number {
-    return this.#caller.members?.table.fleetMs ?? 0;
+    return this.members?.table.fleetMs ?? 0;
   }
 
   /** The leader's endpoint, if it is known and the members do not have so many clients that all must share the watches. */
@@ -262,10 +233,6 @@ export class Transport {
   /** The time by the wall clock of the member that last sent it, ms. Infinity if none has. */
   get memberTimeMs(): number {
     return this.#runtime.clock.nowMs() + this.#memberClockOffsetMs;
-  }
-
-  get usesTls(): boolean {
-    return this.#defaults.tls !== undefined || /(https|unixs):/.test(this.where);
   }
 
   get isSignedIn(): boolean {
@@ -290,130 +257,125 @@ export class Transport {
     const timeoutMs = limits.timeoutMs ?? this.#defaults.timeoutMs;
     const deadlineMs = this.#runtime.clock.nowMs() + timeoutMs;
     const bytes = method.request.encode(request);
-    const sent: Sent = { endpoint: null, hasMoved: false };
-    const attempt = () =>
-      this.#attempt(method, bytes, { effect, deadlineMs, limits, sent, request });
+    const call: Call = {
+      method,
+      request,
+      bytes,
+      effect,
+      deadlineMs,
+      limits,
+      status: null,
+      moves: 0,
+    };
     try {
-      return await attempt();
+      return (await this.#attempt(call)) as Response;
     } catch (error) {
       if (!(error instanceof ConclaveError)) throw error;
-      const failed = new FailedAttempts(error);
-      try {
-        return await retryAfter(
-          error,
-          this.#runtime,
-          this.#plan(effect, deadlineMs, limits, sent),
-          () => attempt().catch((next: ConclaveError) => Promise.reject(failed.add(next))),
-        );
-      } catch (last) {
-        const { signal } = limits;
-        // The signal aborted before or during a delay.
-        if (signal?.aborted && (last !== failed.last || mayRetry(last, effect))) {
-          failed.add(endedBy(signal, failed.outcome));
-        }
-        const call = { method: methodOf(method.path), timeoutMs, endpoint: sent.endpoint, request };
-        throw failed.summary(this.#failedCall(call));
-      }
+      return (await this.#retry(call, error, timeoutMs)) as Response;
     }
   }
 
-  #plan(
-    effect: Effect,
-    deadlineMs: number,
-    { signal, timeoutMs }: CallLimits,
-    sent: Sent,
-  ): RetryPlan {
+  /** @throws the last error, with the cause and the outcome of the earlier attempts: one of them may have taken effect */
+  async #retry(call: Call, first: ConclaveError, timeoutMs: number): Promise<unknown> {
+    const { effect, deadlineMs, limits, request } = call;
+    const { signal } = limits;
     const { retriesMax, delayMinMs, delayMaxMs, isUntilTimeout } = this.#defaults.retry;
-    return {
+    let [last, cause, outcome] = [first, first, first.outcome];
+    const onError = (error: ConclaveError): never => {
+      last = error;
+      if (error.code !== "TIMEOUT") cause = error;
+      if (error.outcome === "unknown") outcome = "unknown";
+      throw error;
+    };
+    const plan = {
       signal,
       deadlineMs,
-      retryIf: (error) => mayRetry(error, effect),
-      retries: isUntilTimeout && timeoutMs !== undefined ? Number.POSITIVE_INFINITY : retriesMax,
+      retryIf: (error: unknown) => mayRetry(error, effect),
+      retries: isUntilTimeout && limits.timeoutMs !== undefined ? UNLIMITED : retriesMax,
       delay: { minMs: delayMinMs * 2, maxMs: delayMaxMs },
       // A proxy can send a call to its hung member several times, and each time the call has already waited.
-      skipsDelay: () => sent.cause === "moved",
+      skipsDelay: () => call.status?.cause === "moved",
     };
+    try {
+      return await retryAfter(first, this.#runtime, plan, () => this.#attempt(call).catch(onError));
+    } catch (thrown) {
+      // The signal aborted before or during a delay.
+      if (signal?.aborted && (thrown !== last || mayRetry(last, effect)))
+        last = endedBy(signal, outcome);
+      const [method, endpoint] = [methodOf(call.method.path), call.status?.endpoint ?? null];
+      // A timeout alone explains little, so the error of an earlier attempt is added.
+      const before = last.code === "TIMEOUT" && cause.code !== "TIMEOUT" ? cause : null;
+      const failed = { ...this.#defaults, method, timeoutMs, endpoint, request };
+      const error = explained(last, before, failed);
+      if (error.outcome === outcome) throw error;
+      throw new ConclaveError(error.code, outcome, error.message, { cause: error.cause ?? last });
+    }
   }
 
   /** Adds the cause and a remedy to an error that was received on a stream. */
   explained(error: ConclaveError, method: string, request: unknown): ConclaveError {
-    const call = { method, timeoutMs: this.timeoutMs, endpoint: null, request };
-    return explained(error, null, this.#failedCall(call));
+    return explained(error, null, { ...this.#defaults, method, endpoint: null, request });
   }
 
-  #failedCall(call: Pick<FailedCall, "method" | "timeoutMs" | "endpoint" | "request">): FailedCall {
-    const { endpoints = [], hasNamespace = false, user = null, tls } = this.#defaults;
-    return { ...call, endpoints, hasNamespace, user, tls };
-  }
-
-  #attempt<Request, Response, RequestInit, ResponseInit>(
-    method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
-    bytes: Uint8Array,
-    attempt: Attempt,
-  ): Promise<Response> {
-    const { effect, deadlineMs, limits, sent } = attempt;
+  /** What an attempt declares to the channel: its deadline, its destination, and whether it can be repeated. */
+  #optionsOf({ method: { path }, request, effect, deadlineMs, limits, status, moves }: Call) {
     const { signal, endpoint } = limits;
+    const { retry, endpoints } = this.#defaults;
+    const paths = this.members?.table.paths;
+    const isSingle = endpoints?.length === 1 && (paths ?? endpoints).length === 1;
+    // A channel can reach another member even through a single endpoint, by dialling again.
+    const canMove = retry.retriesMax > 0 && (!isSingle || paths !== undefined);
+    const part = effect === "once" || isSingle || !canMove ? 1 : ATTEMPT_PART;
+    const timeoutMs = Math.max(1, deadlineMs - this.#runtime.clock.nowMs()) * part;
+    const options: MutableOptions = { timeoutMs, moves, isWrite: effect !== "read" };
+    const isRouted = !endpoint && NEEDS_LEADER.test(path);
+    if (isRouted)
+      options.destination = (request as RangeRequestInit).serializable ? "near" : "leader";
+    // A member that is cut off from its peers refuses the first attempt, so the second goes to another member. That one does not ask
+    // for a leader, unless a proxy chooses the member: during an election it waits at the server, and is served as soon as there is one.
+    const mayWait = status?.endpoint && !paths?.some(({ isShared }) => isShared);
+    if (canMove && isRouted && !mayWait) options.metadata = REQUIRE_LEADER;
+    if (limits.metadata) options.metadata = { ...options.metadata, ...limits.metadata };
+    if (path === Lease.LeaseGrant.path) this.#nameProcess(options);
+    if (path === Auth.Authenticate.path) options.isSignIn = true;
+    if (signal) options.signal = signal;
+    if (status?.endpoint) options.avoidEndpoint = status.endpoint;
+    // An administrative change does not leave a slow member: applied late, it would undo a later one.
+    const isRepeatable = effect === "once" ? limits.isMovable : effect === "read" || isRouted;
+    const isMovable = canMove && isRepeatable && moves < UNLIMITED;
+    if (endpoint) options.endpoint = withoutCredentials(endpoint);
+    else options.failover = isMovable ? this.#movable : this.#patient;
+    return options;
+  }
+
+  #attempt(call: Call): Promise<unknown> {
+    const { method, bytes, effect, limits } = call;
+    const { signal } = limits;
+    if (this.#closed) return Promise.reject(closedError());
+    if (signal?.aborted) return Promise.reject(endedBy(signal, "not-applied"));
     return new Promise((resolve, reject) => {
-      if (this.#closed) {
-        reject(closedError());
-        return;
-      }
-      if (signal?.aborted) {
-        reject(endedBy(signal, "not-applied"));
-        return;
-      }
-      const { clock } = this.#runtime;
-      const nowMs = clock.nowMs();
-      const remainingMs = Math.max(1, deadlineMs - nowMs);
-      const { retry, endpoints } = this.#defaults;
-      const paths = this.#caller.members?.table.paths;
-      const isSingle = endpoints?.length === 1 && (paths ?? endpoints).length === 1;
-      // A channel can reach another member even through a single endpoint, by dialling again.
-      const canMove = retry.retriesMax > 0 && (!isSingle || paths !== undefined);
-      const isOnly = effect === "once" || isSingle || !canMove;
-      // A member that is cut off from its peers refuses the first attempt, so the second goes to another member. That one does not ask
-      // for a leader, unless a proxy chooses the member: during an election it waits at the server, and is served as soon as there is one.
-      const isRouted = !endpoint && NEEDS_LEADER.test(method.path);
-      const mayWait = sent.endpoint !== null && !paths?.some(({ isShared }) => isShared);
-      const needsLeader = canMove && isRouted && !mayWait;
-      const isForLeader = isRouted && !(attempt.request as RangeRequestInit).serializable;
-      const timeoutMs = isOnly ? remainingMs : remainingMs * ATTEMPT_PART;
-      const options: MutableOptions = { timeoutMs };
-      if (signal) options.signal = signal;
-      if (limits.waitForReady) options.waitForReady = true;
-      if (endpoint) options.endpoint = endpoint;
-      if (sent.endpoint) options.avoidEndpoint = sent.endpoint;
-      if (isRouted) options.destination = isForLeader ? "leader" : "near";
-      if (effect !== "read") options.isWrite = true;
-      if (method.path === Auth.Authenticate.path) options.isSignIn = true;
-      if (needsLeader) options.metadata = REQUIRE_LEADER;
-      if (limits.metadata) options.metadata = { ...options.metadata, ...limits.metadata };
-      if (method.path === Lease.LeaseGrant.path) this.#nameProcess(options);
-      const moves = canMove && isMovable(method.path, attempt);
-      if (!endpoint) options.failover = moves ? this.#movable : this.#patient;
+      const options = this.#optionsOf(call);
       this.#caller.unary(method.path, bytes, options, (status, response) => {
         // A proxy can recycle many connections before a call gets its turn, so this is not counted as a retry.
-        if (status.cause === "goaway" && retry.retriesMax > 0 && clock.nowMs() < deadlineMs) {
-          resolve(this.#attempt(method, bytes, attempt));
-          return;
-        }
-        sent.endpoint = status.endpoint;
+        const isResent = status.cause === "goaway" && this.#defaults.retry.retriesMax > 0;
+        if (isResent && this.#runtime.clock.nowMs() < call.deadlineMs)
+          return resolve(this.#attempt(call));
+        call.status = status;
         if (response === null) {
-          sent.cause = status.cause;
-          sent.hasMoved ||= status.cause === "unresponsive";
+          if (status.cause === "moved") call.moves += 1;
+          if (status.cause === "unresponsive") call.moves = UNLIMITED;
           const error = errorOfStatus(status, effect, method.path, bytes.length);
-          if (!endpoint) this.#onFailed(error, status);
-          reject(signal?.aborted ? endedBy(signal, error.outcome) : error);
-          return;
+          if (!limits.endpoint) this.#onFailed(error, status);
+          return reject(signal?.aborted ? endedBy(signal, error.outcome) : error);
         }
         try {
           const message = method.response.decode(response);
-          const { header = null } = message as { readonly header?: ResponseHeader | null };
-          this.#learn(method.path, status, header);
+          this.#learn(method.path, status, message as Headed);
           limits.onTrailers?.(status.trailers);
-          this.#onAnswered(status.endpoint, header, needsLeader || isForLeader, options);
+          const hasLeader = options.destination === "leader" || !!options.metadata?.hasleader;
+          this.#onAnswered(status.endpoint, message as Headed, hasLeader, options);
           if (effect !== "read") this.restores.observe(message);
-          else this.restores.observeRead(message, method.path, attempt.request);
+          else this.restores.observeRead(message, method.path, call.request);
           resolve(message);
         } catch (cause) {
           reject(protocolError(method.path, effect, cause));
@@ -422,31 +384,23 @@ export class Transport {
     });
   }
 
-  #onAnswered(
-    endpoint: string | null,
-    header: ResponseHeader | null,
-    hasLeader: boolean,
-    options?: CallOptions,
-  ): void {
+  #onAnswered(from: string | null, { header }: Headed, hasLeader: boolean, options?: CallOptions) {
     const { memberId = 0n, raftTerm = 0 } = header ?? {};
-    const report: Report = { kind: "answered", memberId, raftTerm, hasLeader, options };
-    this.#caller.members?.report(endpoint, report);
-    if (hasLeader) this.#onReachability?.("connected");
+    this.members?.report(from, { kind: "answered", memberId, raftTerm, hasLeader, options });
+    if (hasLeader) this.onReachability(null);
   }
 
-  #onFailed(error: ConclaveError, status: CallStatus): void {
-    const { endpoint, message, cause, mayHaveReachedServer } = status;
-    const { members } = this.#caller;
-    const isUnavailable = error.code === "UNAVAILABLE" && (cause === undefined || !members);
-    if (error.code === "NO_LEADER")
-      members?.report(endpoint, { kind: "leaderless", failure: { message } });
-    else if (isUnavailable) members?.report(endpoint, { kind: "unavailable" });
-    if (error.code !== "NO_LEADER" && (!isUnavailable || mayHaveReachedServer)) return;
-    this.#lastFailure = error;
-    this.#onReachability?.("disconnected");
+  #onFailed(error: ConclaveError, { endpoint, message, cause, mayHaveReachedServer }: CallStatus) {
+    const [isLeaderless, isUnavailable] = [
+      error.code === "NO_LEADER",
+      error.code === "UNAVAILABLE",
+    ];
+    if (isLeaderless) this.members?.report(endpoint, { kind: "leaderless", failure: { message } });
+    if (isUnavailable && !cause) this.members?.report(endpoint, { kind: "unavailable" });
+    if (isLeaderless || (isUnavailable && !mayHaveReachedServer)) this.onReachability(error);
   }
 
-  #learn(path: string, { trailers }: CallStatus, header: ResponseHeader | null): void {
+  #learn(path: string, { trailers }: CallStatus, { header }: Headed): void {
     // Every session starts again, because the cluster behind an address can be replaced.
     if (path === Lease.LeaseGrant.path) [this.#isConclave, this.#revision] = [false, 0];
     this.#isConclave ||= trailers.get(SERVER_TRAILER) !== undefined;
@@ -458,30 +412,23 @@ export class Transport {
   stream<Request, Response, RequestInit, ResponseInit>(
     method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
     handler: MessageHandler<Response>,
-    {
-      endpoint,
-      preferredEndpoint,
-      avoidEndpoint = null,
-      needsLeader = true,
-      isUrgent = false,
-      failover,
-    }: StreamOptions = {},
+    { endpoint, preferredEndpoint, avoidEndpoint, failover, ...more }: StreamOptions = {},
   ): MessageStream<RequestInit> {
+    const { needsLeader = true, isUrgent } = more;
     if (this.#closed) return refusedStream(handler, closedError());
     const options: MutableOptions = {
       preferredEndpoint,
       destination: method.path === Watch.Watch.path ? "near" : "any",
-      ...(endpoint && { endpoint, waitForReady: true }),
+      ...(endpoint && { endpoint: withoutCredentials(endpoint), waitForReady: true }),
       ...(needsLeader && { metadata: REQUIRE_LEADER }),
-      ...(avoidEndpoint !== null && { avoidEndpoint }),
+      ...(avoidEndpoint && { avoidEndpoint }),
       ...(isUrgent && { isUrgent }),
       ...(failover && { failover: { ...this.#movable, ...failover } }),
     };
     if (method.path === Lease.LeaseKeepAlive.path) this.#nameProcess(options);
     return openMessageStream(this.#caller, method, options, handler, {
       onMessage: (message, from) => {
-        const { header = null } = message as { readonly header?: ResponseHeader | null };
-        this.#onAnswered(from, header, needsLeader);
+        this.#onAnswered(from, message as Headed, needsLeader);
         this.restores.observe(message);
       },
       onFailed: (error, status) => failover && this.#onFailed(error, status),
@@ -493,13 +440,6 @@ export class Transport {
     const { process: name } = this.#runtime;
     if (name !== undefined) options.metadata = { ...options.metadata, [PROCESS_HEADER]: name };
   }
-}
-
-/** Whether an attempt may leave a slow member. An administrative change may not: applied late, it would undo a later one. */
-function isMovable(path: string, { effect, limits, sent }: Attempt): boolean {
-  if (sent.hasMoved) return false;
-  if (effect === "once") return limits.isMovable === true;
-  return effect === "read" || NEEDS_LEADER.test(path);
 }
 
 export function closedError(): ConclaveError {

@@ -4,7 +4,7 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { CompactedError, ConclaveError, type ErrorCode } from "../errors.ts";
 import { Backoff, isKind } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
-import { isTokenRefusal } from "../transport/tokens.ts";
+import { isTokenRefusal } from "../transport/status-errors.ts";
 import type { Transport } from "../transport/transport.ts";
 import { ProgressPoller, readFirstKey } from "./progress-poller.ts";
 import { Subscription, type WatchSink, type WatchSpec } from "./subscription.ts";

@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { Status, seededPrng, VirtualClock } from "@conclave/base";
 import { describe, expect, test } from "vitest";
 import type { CallOptions, CallStatus } from "../grpc/call.ts";
@@ -333,6 +334,21 @@ describe("endpoints", () => {
 test("a password in an endpoint is omitted from the error", () => {
   expect(() => parseTarget("http://ada:secret@h:1")).toThrow(
     /^not an endpoint: "http:\/\/…@h:1"; expected http/,
+  );
+});
+
+test.each(["http://:secret@a:1", ":secret@a:1", "dns:///:se@cret@a:1"])(
+  "the password in %s appears in no endpoint and no failure",
+  (endpoint) => {
+    const cluster = new Cluster([], { endpoints: [endpoint] });
+    expect(cluster.who().status?.message).toMatch(/^(\w+:\/+)?a:1: connection refused$/);
+    expect(JSON.stringify(cluster.channel.endpoints)).not.toContain("cret");
+  },
+);
+
+test.each(["ada:secret@h:1", "http://ada:secret@h:99999"])("%s is rejected without it", (text) => {
+  expect(() => parseTarget(text)).toThrow(
+    expect.toSatisfy((error) => !inspect(error).includes("secret")),
   );
 });
 

@@ -16,7 +16,6 @@ import type {
   Cause,
   ClientStream,
   ClientStreamHandler,
-  Failover,
   Members,
   UnaryCallback,
 } from "../grpc/call.ts";
@@ -35,7 +34,7 @@ import type { ClientConnection } from "./client-connection.ts";
 import { type Dial, parseTarget, socketDial, type TlsClientOptions } from "./dial.ts";
 import { type BackoffOptions, failureOf, MemberTable, type Path } from "./member-table.ts";
 import { FollowedName, type Resolve } from "./names.ts";
-import { pick, rankOf } from "./pick.ts";
+import { pick } from "./pick.ts";
 import { type Action, type Event, type PathEvent, step } from "./step.ts";
 import { Subchannel, type SubchannelContext } from "./subchannel.ts";
 
@@ -70,7 +69,7 @@ export interface ChannelOptions {
 
 export interface EndpointState {
   readonly endpoint: string;
-  readonly state: Path["state"]["kind"];
+  readonly state: Path["state"];
   /** Why the endpoint does not serve; null if it does, or if nothing has failed yet. */
   readonly failure: string | null;
 }
@@ -92,8 +91,6 @@ export class Channel implements Caller, CallOwner {
   readonly #actions: Action[] = [];
   #isActing = false;
   #tick: Timer | null = null;
-  /** Supplies the probes. That of a subscription is kept, because the latest call may be a sign-in, whose probes have no token. */
-  #failover: Failover | undefined;
   readonly #pendingCallsMax: number;
   /** Calls waiting for a connection or a stream slot, in order. Invariant: at most `#pendingCallsMax`. */
   readonly #pending = new Set<ClientCall>();
@@ -129,21 +126,18 @@ export class Channel implements Caller, CallOwner {
     };
     this.#pendingCallsMax = options.pendingCallsMax ?? 10_000;
     this.setEndpoints(options.endpoints);
-    if (options.resolve) this.#followNames([...new Set(options.endpoints)], options.resolve);
+    if (options.resolve) this.#followNames(options.resolve);
   }
 
-  #followNames(endpoints: readonly string[], resolve: Resolve): void {
+  #followNames(resolve: Resolve): void {
+    const { clock } = this.#context;
+    const endpoints = this.#table.paths.map(({ endpoint }) => endpoint);
     const update = () =>
       this.setEndpoints(endpoints.flatMap((each) => this.#names.get(each)?.endpoints ?? each));
     for (const { endpoint, address } of endpoints.map(parseTarget)) {
       if (address.kind !== "tcp" || isIP(address.host)) continue;
-      const name = new FollowedName(
-        endpoint,
-        () => resolve(address.host),
-        this.#context.clock,
-        update,
-      );
-      this.#names.set(endpoint, name);
+      const lookUp = () => resolve(address.host);
+      this.#names.set(endpoint, new FollowedName(endpoint, lookUp, clock, update));
     }
   }
 
@@ -152,7 +146,7 @@ export class Channel implements Caller, CallOwner {
   get endpoints(): readonly EndpointState[] {
     return this.#table.paths.map(({ endpoint, state, failure }) => ({
       endpoint,
-      state: state.kind,
+      state,
       failure: failure?.message ?? null,
     }));
   }
@@ -160,8 +154,9 @@ export class Channel implements Caller, CallOwner {
   /** Replaces the endpoints. Connections to remaining endpoints are kept, and the others are drained. */
   setEndpoints(endpoints: readonly string[]): void {
     if (endpoints.length === 0) throw new TypeError("a channel requires at least one endpoint");
-    const paths = [...new Set(endpoints)].map(
-      (each) => this.#table.find(each) ?? new Subchannel(parseTarget(each), this.#context).path,
+    const targets = new Map(endpoints.map(parseTarget).map((each) => [each.endpoint, each]));
+    const paths = [...targets.values()].map(
+      (each) => this.#table.find(each.endpoint) ?? new Subchannel(each, this.#context).path,
     );
     this.#step({ kind: "paths", paths });
     this.#failWaiting();
@@ -224,10 +219,14 @@ export class Channel implements Caller, CallOwner {
     else if (action.kind === "wait") subchannel.wait(action.delayMs);
     else if (action.kind === "ping") subchannel.connection?.ping();
     else if (action.kind === "survey")
-      this.#failover?.survey?.(path.endpoint, (survey) => report({ kind: "surveyed", survey }));
+      this.#table.failover?.survey?.(path.endpoint, (survey) =>
+        report({ kind: "surveyed", survey }),
+      );
     else if (action.kind === "probe") {
       const { probe } = action;
-      this.#failover?.probe(path.endpoint, (result) => report({ kind: "probed", probe, result }));
+      this.#table.failover?.probe(path.endpoint, (result) =>
+        report({ kind: "probed", probe, result }),
+      );
     }
   }
 
@@ -267,8 +266,6 @@ export class Channel implements Caller, CallOwner {
     }
     if (signal !== undefined) this.aborts.add(signal, call);
     if (this.#table.reachability === "idle") this.connect();
-    if (call.options.failover?.isSubscribed || !this.#failover?.isSubscribed)
-      this.#failover = call.options.failover ?? this.#failover;
     this.#step({ kind: "called", call });
     return true;
   }
@@ -282,7 +279,6 @@ export class Channel implements Caller, CallOwner {
   #pick(call: ClientCall): ClientConnection | null {
     const path = pick(this.#table, call, this.#context.clock.nowMs());
     if (path === null) this.#step({ kind: "waiting", call });
-    else if (rankOf(this.#table, path, call) > 0) this.#step({ kind: "diverted", call });
     return path && (path.link as Subchannel).connection;
   }
 

@@ -60,7 +60,6 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
   abstract readonly requestBytes: number;
   isAwaited = true;
   seenAtMs: number | null = null;
-  lostRounds = 0;
   checkedAtMs: number | null = null;
   protected readonly owner: CallOwner;
   #sent = false;
@@ -348,7 +347,6 @@ export class StreamClientCall extends ClientCall implements ClientStream {
   onMessage(message: Buffer): void {
     this.isAwaited = false;
     this.seenAtMs = null;
-    this.lostRounds = 0;
     if (!this.ended) this.#handler.onMessage(message);
   }
 

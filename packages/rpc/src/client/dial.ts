@@ -12,7 +12,7 @@ import { systemResolve } from "./names.ts";
 
 /** A parsed endpoint. */
 export interface Target {
-  /** As the caller wrote it. Identifies the endpoint in errors, call options and statuses. */
+  /** As the caller wrote it, without a password. Identifies the endpoint in errors, call options and statuses. */
   readonly endpoint: string;
   readonly address:
     | { readonly kind: "tcp"; readonly host: string; readonly port: number }
@@ -55,19 +55,24 @@ export function parseTarget(endpoint: string): Target {
   }
   const host = url.hostname.replace(/^\[|\]$/g, "");
   return {
-    endpoint,
+    endpoint: withoutCredentials(endpoint),
     address: { kind: "tcp", host, port },
     tls: hasScheme ? url.protocol === "https:" : null,
     authority: `${url.hostname}:${port}`,
   };
 }
 
-/** Omits any credentials in the URL, because messages end up in logs. */
+const CREDENTIALS = /^(?!unixs?:)(\w+:\/+)?.*@/s;
+
+/** Endpoints appear in errors and warnings, which end up in logs. */
+export const withoutCredentials = (endpoint: string): string => endpoint.replace(CREDENTIALS, "$1");
+
 function notAnEndpoint(endpoint: string, cause?: unknown): TypeError {
-  const shown = endpoint.replace(/\/\/[^/]*@/, "//…@");
+  const shown = endpoint.replace(CREDENTIALS, "$1…@");
   const form =
     "expected http://host:port, https://host:port, host:port or unix:path; pass several endpoints as an array";
-  return new TypeError(`not an endpoint: ${JSON.stringify(shown)}; ${form}`, { cause });
+  const options = shown === endpoint ? { cause } : {}; // The cause repeats the input.
+  return new TypeError(`not an endpoint: ${JSON.stringify(shown)}; ${form}`, options);
 }
 
 /** The result of a connection attempt. Either `onLink` or `onFailed` is called, once and asynchronously. */

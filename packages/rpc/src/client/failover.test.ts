@@ -153,7 +153,7 @@ test("a single endpoint is probed only while a call is late, with growing pauses
   rig.probed.length = 0;
   rig.clock.advance(10_000);
   expect(rig.call("repeatable").code).toBe(Status.OK);
-  expect(rig.probed).toHaveLength(3);
+  expect(rig.probed).toHaveLength(1);
 });
 
 test("quick calls and a stream without subscriptions cause no probe", () => {
@@ -286,18 +286,22 @@ describe("a lost connection to a server that asks for 8 s between probes", () =>
     expect(rig.call("repeatable")).toMatchObject({ code: Status.OK, tookMs: 151 });
   });
 
-  test.each([{ endpoint: "b:1" }, { avoidEndpoint: "a:1" }])(
-    "is reopened for a call with %o, but no faster than the backoff allows",
-    (options) => {
-      const rig = afterProbes();
-      rig.stop("b:1");
-      rig.stop("c:1");
-      for (let ms = 0; ms < 1_000; ms += 10) {
-        rig.clock.advance(10);
-        rig.channel.unary("/t.S/Who", Buffer.alloc(0), options, () => {});
-      }
-      const count = rig.dialed.filter((endpoint) => endpoint === "b:1").length;
-      expect([4, 5]).toContain(count);
-    },
-  );
+  test("is reopened when the member of the last connection has no leader", () => {
+    const rig = afterTwoRestarts();
+    rig.channel.members.report("a:1", { kind: "leaderless", failure: { message: "no leader" } });
+    rig.clock.advance(1);
+    expect(rig.dialed).toEqual(["b:1", "c:1"]);
+  });
+
+  test("is reopened for a call that requires it, but no faster than the backoff allows", () => {
+    const rig = afterProbes();
+    rig.stop("b:1");
+    rig.stop("c:1");
+    for (let ms = 0; ms < 1_000; ms += 10) {
+      rig.clock.advance(10);
+      rig.channel.unary("/t.S/Who", Buffer.alloc(0), { endpoint: "b:1" }, () => {});
+    }
+    const count = rig.dialed.filter((endpoint) => endpoint === "b:1").length;
+    expect([4, 5]).toContain(count);
+  });
 });

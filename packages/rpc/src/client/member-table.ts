@@ -1,6 +1,9 @@
 /** What a channel knows about the members. `step.ts` changes the table, and `pick.ts` chooses a path from it. Times are monotonic ms. */
 import type { Prng } from "@conclave/base";
-import type { CallOptions, Failure, Reachability } from "../grpc/call.ts";
+import type { CallOptions, Failover, Failure, Reachability } from "../grpc/call.ts";
+
+export const NEVER: number = Number.POSITIVE_INFINITY;
+const LONG_AGO: number = Number.NEGATIVE_INFINITY;
 
 export interface BackoffOptions {
   /** Delay after the first failure. ms */
@@ -13,12 +16,12 @@ export interface BackoffOptions {
   readonly jitter: number;
 }
 
-export type PathState =
-  | { readonly kind: "idle" | "connecting" | "ready" }
-  /** Connected, but a probe is overdue or the member cannot serve. Unresponsive: other members have answered three probes meanwhile. */
-  | { readonly kind: "doubted"; readonly isUnresponsive: boolean }
-  /** Waits for its next attempt. `backoffEndsMs` is set if that is postponed beyond the backoff. */
-  | { readonly kind: "down"; readonly sinceMs: number; readonly backoffEndsMs: number | null };
+/**
+ * - `doubted`: connected, but a probe or a PING is overdue, or the member cannot serve
+ * - `unresponsive`: connected, but other members have answered three probes while its own was unanswered
+ * - `down`: waits for its next attempt to connect
+ */
+export type PathState = "idle" | "connecting" | "ready" | "doubted" | "unresponsive" | "down";
 
 /** A call, as the table sees it. */
 export interface WatchedCall {
@@ -31,8 +34,6 @@ export interface WatchedCall {
   readonly requestBytes: number;
   /** When a tick first found the response outstanding; null until then. */
   seenAtMs: number | null;
-  /** Probes of its own path that were answered since then. Count. */
-  lostRounds: number;
   /** When the stream was last asked for a heartbeat, or first seen. */
   checkedAtMs: number | null;
 }
@@ -70,62 +71,59 @@ export interface Probe {
 export class Path {
   readonly endpoint: string;
   readonly link: Link;
-  state: PathState = { kind: "idle" };
-  /** The latest evidence that the path does not serve. Cleared by a member's answer, or by a connection after none. */
+  state: PathState = "idle";
+  /** The latest evidence that the path does not serve. A member's answer clears it, and so does a new connection, except in an outage. */
   failure: Failure | null = null;
 
   /** Bounded by the connect timeout divided by the time between two dials. */
   attempts: Attempt[] = [];
-  dialledAtMs = Number.NEGATIVE_INFINITY;
+  dialledAtMs: number = LONG_AGO;
   connectedAtMs = 0;
-  /** Attempts that have failed since a connection last served. Count. */
+  /** Connections that have failed, or have reached a member that cannot serve, since one last served. Count. */
   failedDials = 0;
-  /** The backoff of the connections that replace one whose member cannot serve. Null while it serves. */
-  replacement: { readonly count: number; readonly fromMs: number } | null = null;
+  /** While `down`, if the next attempt is postponed beyond the backoff: when the backoff ends. */
+  backoffEndsMs: number | null = null;
+  /** While its member cannot serve: when the connection may be replaced. */
+  replaceFromMs: number | null = null;
 
   /** The member that last answered on the current connection; 0 if none has. */
   memberId = 0n;
   /** Answers on the current connection. Count. */
   answers = 0;
-  answeredAtMs = Number.NEGATIVE_INFINITY;
+  answeredAtMs: number = LONG_AGO;
   /** One connection has carried answers of two members, so a proxy chooses the member for each call. Never reset. */
   isShared = false;
   /** Times that writes were moved within a shared path since one was answered. Count. */
   movedWrites = 0;
-  /** A unary call on a shared path gets `waitMs` more, because an earlier one was moved at `sinceMs` without proof of a hung member. */
-  leniency = { waitMs: 0, sinceMs: Number.NEGATIVE_INFINITY };
+  /** When a unary call was last moved within a shared path without proof of a hung member. */
+  guessedAtMs: number = LONG_AGO;
 
   /** The outstanding probes, oldest first. Bounded by their timeout. */
   probes: Probe[] = [];
-  probedAtMs = Number.NEGATIVE_INFINITY;
-  /** The newest round of probes that was answered, and its first answer. */
-  lastAnswer = { sentAtMs: Number.NEGATIVE_INFINITY, atMs: Number.NEGATIVE_INFINITY };
+  probedAtMs: number = LONG_AGO;
+  /** When the newest probe that got a response was sent. */
+  respondedToMs: number = LONG_AGO;
   /** Of the last probe, which includes a quorum; null if it failed or there was none. ms */
   roundTripMs: number | null = null;
-  /** Set while a probe is unanswered. From `compareFromMs`, the other paths are probed too, and each answer is a lost round. */
-  inquiry: { lostRounds: number; roundBeganMs: number; readonly compareFromMs: number } | null =
-    null;
+  /** Set while its calls depend on an unanswered probe. Each later probe that another path answers is a lost round. */
+  inquiry: { readonly sinceMs: number; roundBeganMs: number; lostRounds: number } | null = null;
 
   /** When the outstanding survey was sent. */
   surveyedAtMs: number | null = null;
   /** The round trip of the last survey, which the member answers by itself. ms */
-  distanceMs = Number.POSITIVE_INFINITY;
+  distanceMs: number = NEVER;
 
   constructor(endpoint: string, link: Link) {
     this.endpoint = endpoint;
     this.link = link;
   }
 
-  get isConnected(): boolean {
-    return this.state.kind === "ready" || this.state.kind === "doubted";
-  }
-
-  get isUnresponsive(): boolean {
-    return this.state.kind === "doubted" && this.state.isUnresponsive;
-  }
-
   get isResponsive(): boolean {
-    return this.isConnected && !this.isUnresponsive;
+    return this.state === "ready" || this.state === "doubted";
+  }
+
+  get isConnected(): boolean {
+    return this.isResponsive || this.state === "unresponsive";
   }
 }
 
@@ -137,8 +135,8 @@ export class MemberTable {
   readonly backoff: BackoffOptions;
   paths: readonly Path[] = [];
   reachability: Reachability = "idle";
-  /** A call has supplied probes. Channels between members have none. */
-  canProbe = false;
+  /** Supplies the probes; null between members. That of a subscription is kept, because the probes of a sign-in have no token. */
+  failover: Failover | null = null;
   /** Two paths have led to one member, so the endpoints are load balancers. Never reset. */
   hasBalancers = false;
 
@@ -149,18 +147,18 @@ export class MemberTable {
   /** Consecutive successful probes, of any path, that took longer than a tick. Count. */
   slowProbes = 0;
   /** The delay with which the next tick was requested; infinite without one. ms */
-  tickDelayMs = Number.POSITIVE_INFINITY;
+  tickDelayMs: number = NEVER;
 
   leader: { readonly path: Path; readonly memberId: bigint } | null = null;
   /** The Raft term of {@link leader}. It decreases if the cluster is replaced. */
   term = 0;
   /** When a later term was last seen. */
-  electedAtMs = Number.NEGATIVE_INFINITY;
+  electedAtMs: number = LONG_AGO;
   /** Calls that should have gone to the leader, and did not. Count. */
   misses = 0;
   /** Surveys in this term. Count. */
   surveys = 0;
-  surveyedAtMs = Number.NEGATIVE_INFINITY;
+  surveyedAtMs: number = LONG_AGO;
 
   /** The path of the latest subscription. It is probed regularly, so the client's other streams join it. */
   subscription: Path | null = null;

@@ -5,10 +5,10 @@ import type { MemberTable, Path, WatchedCall } from "./member-table.ts";
 const NEAR_MS = 10;
 
 /** 0 for a ready path that the call does not avoid. A doubted leader is worse than its followers, whose probes it delays. */
-export function rankOf({ leader }: MemberTable, path: Path, { options }: WatchedCall): number {
+function rankOf({ leader }: MemberTable, path: Path, { options }: WatchedCall): number {
   const avoided = path.endpoint === options.avoidEndpoint ? 1 : 0;
-  if (path.state.kind === "ready") return avoided;
-  return avoided + (path.isUnresponsive ? 6 : path === leader?.path ? 4 : 2);
+  if (path.state === "ready") return avoided;
+  return avoided + (path.state === "unresponsive" ? 6 : path === leader?.path ? 4 : 2);
 }
 
 /**

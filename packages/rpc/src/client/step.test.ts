@@ -25,6 +25,7 @@ class Script {
     const link = () => ({ calls: [], isDraining: false, connection: null });
     this.#step({ kind: "paths", paths: Object.keys(members).map((at) => new Path(at, link())) });
     this.#step({ kind: "start" });
+    this.table.failover = { kind: "patient", probe() {} };
     this.run(1_000);
     this.#nowMs = 0;
     for (const path of this.table.paths) path.dialledAtMs = path.connectedAtMs = -1_000;
@@ -40,11 +41,15 @@ class Script {
     const subscribed = { kind: "repeatable", isSubscribed: () => true, heartbeat() {} } as const;
     const failover = { probe() {}, ...(isUnary ? { kind } : subscribed) };
     const options: CallOptions = { failover, ...more };
-    const unseen = { seenAtMs: null, lostRounds: 0, checkedAtMs: null };
+    const unseen = { seenAtMs: null, checkedAtMs: null };
     const call = { options, isUnary, isAwaited: isUnary, isReceiving: false, requestBytes: 0 };
     const { calls } = this.table.find(endpoint)!.link;
     (calls as WatchedCall[]).push({ ...call, ...unseen });
     this.#step({ kind: "called", call: calls.at(-1)! });
+  }
+
+  dropCalls(endpoint: string): void {
+    Object.assign(this.table.find(endpoint)!.link, { calls: [] });
   }
 
   report(endpoint: string, event: PathEvent): void {
@@ -58,7 +63,7 @@ class Script {
   }
 
   get states(): string {
-    return `${this.table.paths.map(({ state }) => state.kind).join(" ")}: ${this.table.reachability}`;
+    return `${this.table.paths.map(({ state }) => state).join(" ")}: ${this.table.reachability}`;
   }
 
   /** @returns the actions since the last run. A burst of probes is listed once. */
@@ -134,7 +139,7 @@ describe("with a path to each member", () => {
     expect(script.run(2_000)).toBe(
       "300 probe a, 450 probe b, 600 probe b, 750 probe b, 751 move a",
     );
-    expect(script.states).toBe("doubted ready: connected");
+    expect(script.states).toBe("unresponsive ready: connected");
   });
 
   test.each([
@@ -180,7 +185,7 @@ describe("behind a TCP balancer", () => {
     script.answersPings = false;
     script.call("a", "repeatable");
     expect(script.run(1_300)).toBe(
-      "300 probe a, 1050 ping a, 1050 probe a, 1200 dial a, 1221 adopt a, 1221 move a, 1221 probe a",
+      "300 probe a, 1050 ping a, 1200 dial a, 1221 adopt a, 1221 move a, 1221 probe a",
     );
   });
 
@@ -241,23 +246,37 @@ describe("behind an HTTP/2 proxy", () => {
     );
   });
 
-  test("each move without proof of a hung member makes the next call wait longer", () => {
+  test("without proof of a hung member, calls move at most every 30 s", () => {
     const script = new Script({ a: [1, 2, 3] });
     script.answered("a", 1, 2);
-    const movedAtMs = [0, 1, 2].map(() => {
+    const moves = [5_000, 25_500, 5_000].map((durationMs) => {
+      script.dropCalls("a");
       script.call("a", "repeatable");
-      return Number(/(\d+) move/.exec(script.run(5_000))?.[1]) % 5_000;
+      return /\d+ move/.exec(script.run(durationMs))?.[0];
     });
-    expect(movedAtMs).toEqual([601, 1_051, 1_951]);
+    expect(moves).toEqual(["601 move", undefined, "31101 move"]);
+  });
+
+  test.each([
+    { moves: 3, afterMs: 101 },
+    { moves: 7, afterMs: 701 },
+  ])("after $moves moves, a call gets $afterMs ms while a member hangs", ({ moves, afterMs }) => {
+    const script = new Script({ a: [0, 1, 1, 1, 1, 1] });
+    script.answered("a", 1, 2);
+    script.call("a", "repeatable");
+    script.run(1_000);
+    script.members.a = [1];
+    script.call("a", "repeatable", { moves });
+    expect(script.run(2_000)).toMatch(new RegExp(` ${1_000 + afterMs} move a$`));
   });
 
   test("a call that has been repeated moves only with proof of a hung member", () => {
     const script = new Script({ a: [1, 2, 3] });
     script.answered("a", 1, 2);
-    script.call("a", "repeatable", { avoidEndpoint: "a" });
+    script.call("a", "repeatable", { moves: 1 });
     expect(script.run(4_000)).not.toMatch(/move/);
     script.members.a = [0, 1, 2];
-    expect(script.run(1_000)).toMatch(/move/);
+    expect(script.run(2_000)).toMatch(/move/);
   });
 
   test("a call moves at the first answer while an earlier probe hangs", () => {

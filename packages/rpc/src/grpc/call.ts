@@ -152,6 +152,8 @@ export interface CallOptions {
   readonly destination?: "leader" | "near" | "any";
   /** @internal The call waits for the members' disks, which probes do not. */
   readonly isWrite?: boolean;
+  /** @internal Earlier attempts that were moved. Count. */
+  readonly moves?: number;
   /** @internal Checking a password is slow, and a member logs each probe that has no token yet as a refusal. */
   readonly isSignIn?: boolean;
   /** Lets the channel end the call when its endpoint stops responding while another one responds. Default: it never does. */
