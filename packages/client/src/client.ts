@@ -278,7 +278,8 @@ export class Client implements AsyncDisposable {
     codec: ValueCodec<T> = (pair) => pair as T,
     options: MirrorOptions = {},
   ): Promise<Mirror<T>> {
-    return openMirror(this.#context, target, codec, options);
+    const open = () => openMirror(this.#context, target, codec, options);
+    return this.#context.onceReachable(options, open);
   }
 
   /**
@@ -287,7 +288,7 @@ export class Client implements AsyncDisposable {
    * @throws ConclaveError KEY_NOT_FOUND, INVALID_VALUE or the error of the initial read, unless `fallback` is set
    */
   async live<T>(key: Bytes, codec: ValueCodec<T>, options: LiveOptions<T> = {}): Promise<Live<T>> {
-    return openLive(this.#context, key, codec, options);
+    return this.#context.onceReachable(options, () => openLive(this.#context, key, codec, options));
   }
 
   /**

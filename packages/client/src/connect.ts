@@ -11,7 +11,7 @@ import { type Runtime, systemRuntime } from "./runtime.ts";
 import type { WorkerConnection } from "./session/shared-cells.ts";
 import { withAuth } from "./transport/auth-caller.ts";
 import { openChannel } from "./transport/h2.ts";
-import { loadedTls } from "./transport/tls-files.ts";
+import { hasUnreadFile, loadedTls } from "./transport/tls-files.ts";
 import type { Tokens } from "./transport/tokens.ts";
 import type { CallLimits, ClosableCaller } from "./transport/transport.ts";
 
@@ -39,11 +39,12 @@ export async function connect(
 }
 
 /**
- * Creates a client without waiting for the cluster, for example at the top of a module. It opens no connection and does not keep the
- * process running until its first use. While no member responds, calls fail after their timeout, and leaders, shard and queue workers
- * and schedules wait. The arguments are those of {@link connect}.
+ * Creates a client without waiting for the cluster, for example at the top of a module. Until its first use, it opens no connection, reads no
+ * TLS file unless it has a custom transport, and does not keep the process running. Until the cluster first answers, single calls fail after their
+ * timeout, and everything that keeps running waits: leaders, workers, schedules, watches, mirrors, service views and registrations. The arguments
+ * are those of {@link connect}.
  *
- * @throws TypeError or RangeError for an invalid argument, such as a TLS file that cannot be read
+ * @throws TypeError or RangeError for an invalid argument
  * @example
  * ```ts
  * import { createClient } from "conclave/client";
@@ -56,7 +57,9 @@ export function createClient(
   endpoints: string | readonly string[],
   options: ConnectOptions = {},
 ): Client {
-  return prepareFor(endpoints, options).client;
+  const { client } = prepareFor(endpoints, options, true);
+  client.context.isLazy = true;
+  return client;
 }
 
 /** A client that has not been used, and what {@link connected} needs to try it. */
@@ -66,7 +69,11 @@ interface Prepared {
   readonly limits: CallLimits;
 }
 
-function prepareFor(endpoints: string | readonly string[], options: ConnectOptions): Prepared {
+function prepareFor(
+  endpoints: string | readonly string[],
+  options: ConnectOptions,
+  isLazy = false,
+): Prepared {
   const list = typeof endpoints === "string" ? [endpoints] : endpoints;
   const isList =
     Array.isArray(list) && list.length > 0 && list.every((each) => typeof each === "string");
@@ -74,7 +81,8 @@ function prepareFor(endpoints: string | readonly string[], options: ConnectOptio
   must(isList, "endpoints", expected, endpoints);
   checkOptions(options, CONNECT_RULES);
   const open = options.transport ?? openChannel;
-  const tls = options.tls && loadedTls(options.tls);
+  const readsLater = isLazy && !options.transport && options.tls && hasUnreadFile(options.tls);
+  const tls = readsLater ? options.tls : options.tls && loadedTls(options.tls);
   const worker = options.transport === undefined ? { endpoints: list, tls } : null;
   const checked = { ...options, ...(tls && { tls }) };
   const { CONCLAVE_CHAOS: chaos } = process.env;

@@ -1,8 +1,10 @@
+import { inspect } from "node:util";
 import { Status } from "@conclave/base";
 import { connect, createClient, FOREVER, type OpenTransport } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";
 import { expect, test } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";
+import { freePorts } from "../../support/free-ports.ts";
 
 /** A transport that refuses every call until `isUp` is set, as while no member runs. */
 function absentCluster() {
@@ -34,6 +36,51 @@ test("createClient throws at once for an invalid argument", () => {
   expect(() => createClient(undefined as never)).toThrow(/endpoints must be/);
   expect(() => createClient("not an endpoint")).toThrow(TypeError);
   expect(() => createClient("127.0.0.1:1", { timeout: FOREVER })).toThrow(RangeError);
+});
+
+const [port] = await freePorts(1);
+
+test("a TLS file is read at the first use, which names a missing one", async () => {
+  const options = { tls: { caFile: "missing/ca.crt" }, retry: { retries: 0 } };
+  await using client = createClient(`https://127.0.0.1:${port}`, options);
+  const cause = "tls.caFile cannot be read: ENOENT";
+  await expect(client.kv.get("key")).rejects.toThrow(cause);
+  await expect(client.mirror("flags/")).rejects.toThrow(cause);
+  await expect(connect(`https://127.0.0.1:${port}`, options)).rejects.toThrow(TypeError);
+});
+
+test("a wait for the cluster ends with its limit, its signal or the client", async () => {
+  const client = createClient(`127.0.0.1:${port}`, absentCluster().options);
+  const codeOf = (work: Promise<unknown>) => work.catch(({ code }) => code);
+  const stop = new AbortController();
+  const cancelled = codeOf(client.mirror("a", undefined, { signal: stop.signal }));
+  const closed = codeOf(client.services.use("web"));
+  expect((await client.live("a", String, { fallback: "none" })).value).toBe("none");
+  expect(await codeOf(client.services.use("web", { wait: 50 }))).toMatch(/TIMEOUT|UNAVAILABLE/);
+  expect(await codeOf(client.services.register("web", { addr: "a:1" }, { timeout: 50 }))).toBe(
+    "TIMEOUT",
+  );
+  stop.abort();
+  expect(await cancelled).toBe("CANCELLED");
+  await client.close();
+  expect(await closed).toBe("CLOSED");
+});
+
+test("the password of an endpoint appears in no error, state or warning", async () => {
+  const options = { retry: { retries: 0 }, session: { ttl: "1s" } } as const;
+  await using client = createClient(`http://:secret@127.0.0.1:${port}`, options);
+  const warned = new Promise<Error>((resolve) => {
+    process.on("warning", function onWarning(warning) {
+      if (!warning.message.includes(`:${port}`)) return;
+      process.off("warning", onWarning);
+      resolve(warning);
+    });
+  });
+  const error = await client.kv.get("key").catch((thrown) => thrown);
+  for (const shown of [error, await warned, client.connection.cause]) {
+    expect(shown.message).toContain(`http://127.0.0.1:${port}`);
+    expect(inspect(shown)).not.toContain("secret");
+  }
 });
 
 describeEachServer(
@@ -78,15 +125,26 @@ describeEachServer(
           .next()
           .then(() => started.add("watch"));
         void client.services
-          .register("web", { addr: "127.0.0.1:80" }, { timeout: FOREVER, drain: 0 })
+          .register("web", { addr: "127.0.0.1:80" }, { drain: 0 })
           .then(() => started.add("registration"));
+        void client.mirror("greeting").then(() => started.add("mirror"));
+        void client.services.use("web").then(() => started.add("view"));
         await expect(client.kv.get("greeting")).rejects.toMatchObject({ code: "UNAVAILABLE" });
         expect(started.size).toBe(0);
 
         cluster.isUp = true;
         await expect
           .poll(() => [...started].sort(), { timeout: 50_000 })
-          .toEqual(["leader", "registration", "schedule", "shard", "watch", "worker"]);
+          .toEqual([
+            "leader",
+            "mirror",
+            "registration",
+            "schedule",
+            "shard",
+            "view",
+            "watch",
+            "worker",
+          ]);
       },
       60_000,
     );

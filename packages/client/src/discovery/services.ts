@@ -39,6 +39,11 @@ export class Services {
     instance: Instance,
     options: RegisterOptions = {},
   ): Promise<Registration> {
+    const start = () => this.#register(service, instance, options);
+    return options?.timeout == null ? this.#context.onceReachable(options, start) : start();
+  }
+
+  async #register(service: string, instance: Instance, options: RegisterOptions) {
     const context = this.#context;
     const terms = resolveRegisterOptions(options);
     const { signal } = options;
@@ -68,9 +73,15 @@ export class Services {
   async use(service: string, options: UseOptions = {}): Promise<Service> {
     const { wait, signal } = options;
     const timeout = wait === undefined ? null : timeoutMsOf(wait, "wait");
-    return opened(new Service(this.#context, service, options), async (view) => {
-      await view.start();
+    const limits = { signal, timeoutMs: timeout ?? undefined };
+    const open = () => this.load(service, options);
+    return opened(await this.#context.onceReachable(limits, open), async (view) => {
       if (timeout !== null) await view.ready({ timeout, ...(signal && { signal }) });
     });
+  }
+
+  /** Loads a view without waiting for the cluster to appear. @internal */
+  async load(service: string, options: UseOptions): Promise<Service> {
+    return opened(new Service(this.#context, service, options), (view) => view.start());
   }
 }

@@ -145,7 +145,7 @@ class ServiceResolver implements experimental.Resolver {
 
   async #follow(signal: AbortSignal): Promise<void> {
     const options = { signal, ...(this.#where && { where: this.#where }) };
-    const service = await this.#client.services.use(this.#service, options);
+    const service = await this.#client.services.load(this.#service, options);
     for await (const endpoints of service) {
       if (signal.aborted) return;
       this.#update(endpoints);
