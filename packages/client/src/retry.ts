@@ -63,6 +63,9 @@ export const isOutage = (error: unknown): boolean => isKind(error, "outage");
 /** Connections fail because of a certificate. The code is that of an outage, but the failure lasts until someone acts. */
 export class CertificateError extends ConclaveError {}
 
+/** A call was ended so that it can be repeated. It has waited already, and a proxy may send it to a hung member again, so no delay follows. */
+export class MovedError extends ConclaveError {}
+
 export function isCertificateFailure(error: unknown): boolean {
   if (!isOutage(error)) return false;
   return error instanceof CertificateError || isCertificateFailure((error as Error).cause);
@@ -116,8 +119,6 @@ export interface RetryPlan {
   readonly retryIf?: (error: unknown) => boolean;
   /** Default: {@link FOREGROUND_DELAY}. */
   readonly delay?: DelayRange;
-  /** Whether the next attempt follows at once. Default: never. */
-  readonly skipsDelay?: () => boolean;
   /** Attempts after the first. Default: unlimited. */
   readonly retries?: number;
   /** The last attempt starts at this time of the runtime's clock. Default: none. */
@@ -157,7 +158,7 @@ export async function retryAfter<Result>(
   const backoff = new Backoff(prng, delay.minMs, delay.maxMs);
   const delayedAttempt = async (): Promise<Result> => {
     try {
-      const delayMs = plan.skipsDelay?.() ? 0 : backoff.nextDelayMs();
+      const delayMs = lastError instanceof MovedError ? 0 : backoff.nextDelayMs();
       await pause(clock, Math.min(delayMs, deadlineMs - clock.nowMs()), signal);
       return await attempt();
     } catch (error) {

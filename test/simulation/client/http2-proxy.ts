@@ -6,7 +6,7 @@ import { permissionDenied } from "@conclave/wire/etcd-errors";
 
 export interface ProxyOptions {
   /** The member that serves the next call. */
-  readonly choose: () => number;
+  readonly choose: (path: string) => number;
   /** A stream that is silent for this long is ended. Default: never. ms */
   readonly idleMs?: number;
   /** Refuses `Status`, as etcd 3.5.30 does for every user but root (`authMaintenanceServer` in api/v3rpc/maintenance.go). */
@@ -35,7 +35,7 @@ export function startProxy(sim: Simulation, options: ProxyOptions): { proxy: str
   });
   const relay: StreamOpener = (front) => {
     const metadata = front.metadata.get("hasleader") ? { hasleader: "true" } : {};
-    const endpoint = `${sim.member(choose()).name}:2379`;
+    const endpoint = `${sim.member(choose(front.path)).name}:2379`;
     let idle = { cancel: () => {} };
     const onTraffic = (): void => {
       idle.cancel();
@@ -70,7 +70,8 @@ export function startProxy(sim: Simulation, options: ProxyOptions): { proxy: str
     for (const { path } of Object.values(service)) {
       const isRefused = refusesStatus && path === Maintenance.Status.path;
       if (!isRefused) server.stream(path, relay);
-      else server.unary(path, (call) => call.fail(permissionDenied.code, permissionDenied.message));
+      else
+        server.unary(path, (call) => call.fail(Status.PERMISSION_DENIED, permissionDenied.message));
     }
   network.listen("proxy/client", server);
   return { proxy: "proxy" };

@@ -3,6 +3,7 @@ import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeeds } from "@conclave/base/testing";
 import type { Client } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
+import { KV } from "@conclave/wire";
 import { describe, expect, test, vi } from "vitest";
 import { startProxy } from "./http2-proxy.ts";
 
@@ -101,6 +102,19 @@ test.each([false, true])(
         await client.locks.request("job", { timeout: hangs ? "30s" : "10s" }, () => {});
     }),
 );
+
+test("a lock request takes less than 3 s although the proxy sends it to a hung member ten times", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    const [bad, next] = [(sim.leader! + 1) % 3, inTurn()];
+    let hits = Number.POSITIVE_INFINITY;
+    const choose = (path: string) => (path === KV.Txn.path && hits++ < 10 ? bad : next());
+    const client = sim.clientBehind(startProxy(sim, { choose }));
+    await client.locks.request("warm", () => {});
+    sim.member(bad).pause(60_000);
+    hits = 0;
+    expect(await tookMs(sim, () => client.locks.request("job", () => {}))).toBeLessThan(3_000);
+    expect(hits).toBeGreaterThan(10);
+  }));
 
 test("behind a proxy, no write fails while a member has no leader", () =>
   simulate({ seed: 1 }, async (sim) => {

@@ -3,7 +3,7 @@ import type { CallStatus } from "@conclave/rpc";
 import { LIMIT_EXCEEDED, quarantined } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { CompactedError, ConclaveError, type ErrorCode, type Outcome } from "../errors.ts";
-import { CertificateError } from "../retry.ts";
+import { CertificateError, MovedError } from "../retry.ts";
 
 /**
  * The effect of retrying a request.
@@ -165,8 +165,8 @@ export function errorOfStatus(
   const message = `${methodOf(path)}: ${status.message || code}${remedy}`;
   if (code === "COMPACTED") return new CompactedError(message, null);
   if (meaning?.reason === "auth-disabled") return new AuthDisabledError(code, outcome, message);
-  const type = status.cause === "certificate" ? CertificateError : ConclaveError;
-  return new type(code, outcome, message);
+  if (status.cause === "certificate") return new CertificateError(code, outcome, message);
+  return new (status.cause === "moved" ? MovedError : ConclaveError)(code, outcome, message);
 }
 
 export function protocolError(path: string, effect: Effect, cause: unknown): ConclaveError {

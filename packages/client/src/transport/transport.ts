@@ -293,8 +293,6 @@ export class Transport {
       retryIf: (error: unknown) => mayRetry(error, effect),
       retries: isUntilTimeout && limits.timeoutMs !== undefined ? UNLIMITED : retriesMax,
       delay: { minMs: delayMinMs * 2, maxMs: delayMaxMs },
-      // A proxy can send a call to its hung member several times, and each time the call has already waited.
-      skipsDelay: () => call.status?.cause === "moved",
     };
     try {
       return await retryAfter(first, this.#runtime, plan, () => this.#attempt(call).catch(onError));
@@ -342,7 +340,7 @@ export class Transport {
     if (status?.endpoint) options.avoidEndpoint = status.endpoint;
     // An administrative change does not leave a slow member: applied late, it would undo a later one.
     const isRepeatable = effect === "once" ? limits.isMovable : effect === "read" || isRouted;
-    const isMovable = canMove && isRepeatable && moves < UNLIMITED;
+    const isMovable = canMove && isRepeatable && moves < retry.retriesMax;
     if (endpoint) options.endpoint = withoutCredentials(endpoint);
     else options.failover = isMovable ? this.#movable : this.#patient;
     return options;

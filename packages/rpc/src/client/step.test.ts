@@ -258,8 +258,8 @@ describe("behind an HTTP/2 proxy", () => {
   });
 
   test.each([
-    { moves: 3, afterMs: 101 },
-    { moves: 7, afterMs: 701 },
+    { moves: 7, afterMs: 101 },
+    { moves: 11, afterMs: 701 },
   ])("after $moves moves, a call gets $afterMs ms while a member hangs", ({ moves, afterMs }) => {
     const script = new Script({ a: [0, 1, 1, 1, 1, 1] });
     script.answered("a", 1, 2);

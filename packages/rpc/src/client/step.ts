@@ -76,7 +76,7 @@ const HEARTBEAT_MS = 6_800;
 /** After this many answers of one member on a connection, no proxy is assumed to choose the member for each call. Count. */
 const PINNED_ANSWERS = 8;
 /** While a proxy uses a hung member: the tick, a call's time, and the moves after which that doubles, because the call may be slow. */
-const HUNG = { tickMs: 50, afterMs: 40, moves: 3 } as const;
+const HUNG = { tickMs: 50, afterMs: 40, moves: 7 } as const;
 /** Without proof of a hung member behind a proxy: a call's time, and how rarely unary calls are moved. ms */
 const GUESS = { afterMs: 400, everyMs: 30_000 } as const;
 /** Time between two concurrent attempts to connect. TCP repeats a lost SYN only after a second. ms */
