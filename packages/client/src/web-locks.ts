@@ -84,6 +84,7 @@ export interface WebLockManager {
   query(): Promise<WebLockManagerSnapshot>;
 }
 
+/** The validated options of a request. */
 type WebLockRequest = Required<Omit<WebLockOptions, "signal">> & {
   signal: AbortSignal | undefined;
 };
@@ -152,9 +153,9 @@ export function webLocks(client: Client, options: WebLocksOptions = {}): WebLock
   const prefix = options.prefix ?? "web-locks/";
   return {
     async request<Result>(given: string, ...rest: readonly unknown[]): Promise<Result> {
-      const [options, body] = rest.length === 1 ? [{}, rest[0]] : rest;
+      const [settings, body] = rest.length === 1 ? [{}, rest[0]] : rest;
       const name = `${given}`; // Unlike String(), this refuses a symbol, as Web IDL does.
-      const request = checkedRequest(name, options as WebLockOptions | undefined, body);
+      const request = checkedRequest(name, settings as WebLockOptions | undefined, body);
       const callback = body as (lock: WebLock | null) => Result | Promise<Result>;
       const lock = await take(client, `${prefix}${encodedName(name)}`, request);
       if (lock === null) return await callback(null);

@@ -252,7 +252,11 @@ export class Redlock extends EventEmitter {
     settings: Partial<Settings>,
     routine: (signal: RedlockAbortSignal) => Promise<Result>,
   ): Promise<Result>;
-  using<Result>(resources: string[], duration: number, routine: Routine<Result>): Promise<Result>;
+  using<Result>(
+    resources: string[],
+    duration: number,
+    routine: (signal: RedlockAbortSignal) => Promise<Result>,
+  ): Promise<Result>;
   async using<Result>(
     resources: string[],
     duration: number,

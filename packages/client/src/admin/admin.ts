@@ -99,7 +99,8 @@ export class Admin {
    */
   async members(options: CallOptions = {}): Promise<readonly ClusterMember[]> {
     const request = { linearizable: true };
-    return (await this.#call(Cluster.MemberList, request, "read", options)).members.map(memberFrom);
+    const { members } = await this.#call(Cluster.MemberList, request, "read", options);
+    return members.map(memberFrom);
   }
 
   /**

@@ -52,6 +52,7 @@ export async function maybeExpire(
   return true;
 }
 
+/** When a client last started a sweep. */
 class LastSweep {
   atMs = Number.NEGATIVE_INFINITY;
 }
@@ -60,7 +61,7 @@ class LastSweep {
  * Deletes the overdue records of names that are never used again, such as `digest/2026-12-24`, at most once in `keepMs`.
  * @throws ConclaveError, and leaves the records to the next sweep
  */
-export async function maybeSweep(context: ClientContext, keepMs: number): Promise<void> {
+export async function sweepIfDue(context: ClientContext, keepMs: number): Promise<void> {
   const { kv, closed: signal, runtime } = context;
   const last = context.shared(LastSweep);
   if (runtime.clock.nowMs() - last.atMs < Math.max(keepMs, SWEEP_INTERVAL_MIN_MS)) return;

@@ -9,7 +9,7 @@ import { retry } from "../retry.ts";
 import { AgreedClock } from "../session/agreed-clock.ts";
 import { revokeKeptLease } from "../session/kept-lease.ts";
 import { acquireRunLock, CRASHES_MAX, jobRetries, runAttempt, waitBeforeRetry } from "./attempt.ts";
-import { maybeExpire, maybeSweep } from "./expiry.ts";
+import { maybeExpire, sweepIfDue } from "./expiry.ts";
 import { onceKeys } from "./format.ts";
 import type { JobRun } from "./job-run.ts";
 import { ResultCodec } from "./result-codec.ts";
@@ -93,7 +93,7 @@ export async function once<Result>(
     await using lock = free ?? (await waitForRunner(context, name, run, signal));
     if (free === null) await run.read(signal);
     if (lock === null || isSettled()) continue;
-    if (keepMs !== undefined) maybeSweep(context, keepMs).catch(() => {});
+    if (keepMs !== undefined) sweepIfDue(context, keepMs).catch(() => {});
     const outcome = await runAttempt(context, lock, run, {
       ...{ kind: "once", name, moment: new Date(0), job, codec, retries: retries.retries },
       timeoutMs: deadlineMs === null ? undefined : Math.max(0, deadlineMs - clock.nowMs()),

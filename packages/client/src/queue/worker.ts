@@ -170,8 +170,9 @@ export class WorkerLoop<T> {
         if (end.kind === "threw") throw end.error;
         return end.kind === "returned" ? end.value : undefined;
       };
-      const facts = { name: owner.queue.keys.name, attempt: job.attempt };
-      await runObserved({ ...facts, kind: "queue", traceparent: header.traceparent }, handle);
+      const { name } = owner.queue.keys;
+      const { traceparent } = header;
+      await runObserved({ kind: "queue", name, attempt: job.attempt, traceparent }, handle);
     } catch (error) {
       // A value that cannot be decoded now will not be decoded in a retry either.
       result = this.#resultOfError(error, header, job?.isAbortError(error) ?? true, owner);

@@ -286,3 +286,14 @@ test("a watch whose endpoint now belongs to another cluster ends with REVISION_R
   answer(2n);
   await expect(watch.next()).rejects.toMatchObject({ code: "REVISION_REGRESSED" });
 });
+
+test("started() resolves before an event that arrives together with the confirmation", async () => {
+  const rig = new Rig();
+  const watch = rig.watch({ from: 5 });
+  const order: string[] = [];
+  const started = watch.started().then(() => order.push("started"));
+  const event = watch.next().then(() => order.push("event"));
+  rig.events(rig.answerCreate(9).watchId, 9, 5);
+  await Promise.all([started, event]);
+  expect(order).toEqual(["started", "event"]);
+});

@@ -1,4 +1,4 @@
-import { deferred } from "@conclave/base";
+import { type Deferred, deferred } from "@conclave/base";
 import { EventType, FilterType, type Event as WireEvent } from "@conclave/wire";
 import { endedBy, onAbort } from "../abort.ts";
 import { checkOptions, mustCount, type Rules } from "../arguments.ts";
@@ -179,8 +179,9 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     () => this.#takeBuffered(),
     () => this.#leave(null),
   );
-  readonly #started = deferred<number>();
-  #isOver = false;
+  readonly #starters: Deferred<number>[] = [];
+  #startedAt: number | null = null;
+  #over: { readonly error: ConclaveError | null } | null = null;
 
   /** @internal `finished` ends it without an error. */
   constructor(
@@ -200,7 +201,6 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     this.#bufferedBytesMax = bytesMax;
     const isRevision = from === undefined || (Number.isSafeInteger(from) && from >= 1);
     mustCount(isRevision, "from", "a revision (a positive integer)", from);
-    this.#started.promise.catch(() => {}); // It may never be awaited.
     const left = only === "put" ? [FilterType.NODELETE] : [FilterType.NOPUT];
     this.#subscription = hub.open(
       {
@@ -211,7 +211,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
         prevKv: options.previous ?? false,
       },
       {
-        onCreated: this.#started.resolve,
+        onCreated: (storeRevision) => this.#onCreated(storeRevision),
         onEvents: (events) => this.#onEvents(watchEvents(namespace, events)),
         onFailed: (error) => this.#end(error),
       },
@@ -222,15 +222,19 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
       this.#end(finished!.reason);
     };
     this.#stops.push(onAbort(finished, finish));
-    if (!this.#isOver) this.#stops.push(onAbort(signal, cancel));
+    if (this.#over === null) this.#stops.push(onAbort(signal, cancel));
   }
 
   /**
    * Resolves with the store revision at which the server first confirmed the watch. Every later change will be delivered.
    * @throws TypeError if the watch is closed before it starts; otherwise the errors listed for the class
    */
-  async started(): Promise<number> {
-    return this.#started.promise;
+  started(): Promise<number> {
+    if (this.#startedAt !== null) return Promise.resolve(this.#startedAt);
+    if (this.#over !== null) return Promise.reject(this.#over.error ?? endedEarly());
+    const starter = deferred<number>();
+    this.#starters.push(starter);
+    return starter.promise;
   }
 
   /** Returns the next event. Called by `for await`. @throws the errors listed for the class */
@@ -257,6 +261,11 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.return();
+  }
+
+  #onCreated(storeRevision: number): void {
+    this.#startedAt ??= storeRevision;
+    for (const starter of this.#starters.splice(0)) starter.resolve(this.#startedAt);
   }
 
   #onEvents(events: readonly WatchEvent[]): void {
@@ -297,11 +306,15 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   }
 
   #end(error: ConclaveError | null): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
+    if (this.#over !== null) return;
+    this.#over = { error };
     this.#subscription.close();
     for (const stop of this.#stops.splice(0)) stop();
-    this.#started.reject(error ?? new TypeError("the watch was closed before it started"));
+    for (const starter of this.#starters.splice(0)) starter.reject(error ?? endedEarly());
     this.#reader.end(error);
   }
+}
+
+function endedEarly(): TypeError {
+  return new TypeError("the watch was closed before it started");
 }
