@@ -109,7 +109,7 @@ export interface StreamOptions {
   /** Whether to dial again, without waiting for the connection backoff. Default false. */
   readonly isUrgent?: boolean;
   /** Ends the stream when its member stops responding, so that its owner can reopen it. Default: it stays open. */
-  readonly failover?: Pick<Failover, "isSubscribed" | "heartbeat">;
+  readonly failover?: Omit<Failover, "kind" | "probe" | "survey">;
 }
 
 type Headed = { readonly header?: ResponseHeader | null };
