@@ -55,7 +55,7 @@ export interface ConnectOptions {
   readonly retry?: RetryOptions;
   /**
    * The default time limit for a call, including retries. With several endpoints, each attempt of a read is limited to half of the remaining
-   * time. {@link connect} also waits this long for a member. Default `"5s"`.
+   * time. `connect` also waits this long for a member. Default `"5s"`.
    */
   readonly timeout?: Duration;
 }

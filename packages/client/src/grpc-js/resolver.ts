@@ -29,7 +29,7 @@ export interface GrpcResolverOptions {
   /** The scheme of targets, `<scheme>:///<service>`. Default `"etcd"`, as in Go. */
   readonly scheme?: string;
   /**
-   * How a channel spreads its calls. `"round_robin"` follows the rules of {@link Service.pick}: it respects weights and
+   * How a channel spreads its calls. `"round_robin"` follows the rules of `Service.pick`: it respects weights and
    * `prefer`, and avoids an instance after a call ends with UNAVAILABLE or DEADLINE_EXCEEDED. `"pick_first"` stays with one
    * instance. Null leaves the choice to the channel's `grpc.service_config`. Default: the policy in that configuration, or
    * else `"round_robin"`. The channel's retry policies and timeouts always apply.
