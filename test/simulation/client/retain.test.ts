@@ -3,6 +3,7 @@ import { type Client, ConclaveError, type Lock, op, type RequestOptions } from "
 import { monotonicFences, mutualExclusion, type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
 import { RETAINED_MAX } from "../../../packages/client/src/locks/retain.ts";
+import { SAVED_EVENTS_MAX } from "../../../packages/client/src/ownership/queue-watch.ts";
 import { isFullSuite } from "../../support/full.ts";
 
 const RETAIN = { retain: "10s" } as const;
@@ -140,6 +141,28 @@ describe("a retained lock", () => {
       await use(other, { timeout: 100 }, "a/1/b");
       await sim.sleep(20);
       expect(await other.kv.count("a/1/")).toBe(0);
+    }));
+
+  test("is kept beside busy siblings only while it is in use", () =>
+    inSimulation(async (sim, client, other) => {
+      const write = async (count: number) => {
+        await Promise.all(Array.from({ length: count }, (_, at) => other.kv.put(`a/2/${at}`, "")));
+        await sim.sleep(20);
+      };
+      const fence = await use(client, RETAIN, "a/1");
+      for (let count = 0; count <= SAVED_EVENTS_MAX; count += 50) {
+        await write(50);
+        for (const _ of [1, 2]) expect(await use(client, RETAIN, "a/1")).toBe(fence);
+      }
+      await write(SAVED_EVENTS_MAX - 1);
+      expect(await other.kv.count("a/1/")).toBe(1);
+      await write(1);
+      expect(await other.kv.count("a/1/")).toBe(0);
+      // The next request retains it again, and still sees a waiter.
+      const next = await use(client, RETAIN, "a/1");
+      await write(10);
+      expect(await use(client, RETAIN, "a/1")).toBe(next);
+      await use(other, { timeout: 100 }, "a");
     }));
 
   test("in constant use is acquired again after a minute", () =>

@@ -73,8 +73,8 @@ export async function runInside<Result>(
       using _wait = lock.context.shared(Deadlocks).suspect(section.names, [lock]);
       for (; rival !== null; rival = rivalOf(section, outer)) {
         await orAborted(rival.closed.promise, limit.signal);
+        lock.assert(); // The sections of a lost lock no longer count as enclosing this one.
       }
-      lock.assert();
     } else if (rival !== null) lock.context.shared(OverlapWarnings).warn(lock.name);
     const result = await runIn(section, () => body(lock));
     lock.assert();

@@ -30,6 +30,7 @@ const RELEASED: Promise<ReleaseResult> = Promise.resolve("released");
 /** The retained locks of one client. */
 export class RetainedLocks {
   readonly #context: ClientContext;
+  readonly #watches: QueueWatches;
   readonly #locks = new Map<string, RetainedLock>();
   /** How often in a row retaining a name was of no use, and how many requests will not retain it. */
   readonly #misses = new Map<string, { readonly count: number; skips: number }>();
@@ -37,10 +38,12 @@ export class RetainedLocks {
 
   constructor(context: ClientContext) {
     this.#context = context;
+    this.#watches = context.shared(QueueWatches);
   }
 
   /** Whether a new request should retain the name. Call it once for each. */
   shouldRetain(name: string): boolean {
+    this.#watches.onRetainRequest();
     const misses = this.#misses.get(name);
     return misses === undefined || misses.skips-- <= 0;
   }
@@ -102,7 +105,7 @@ export class RetainedLock {
   readonly grant: Grant;
   /** Null before the first use. */
   state:
-    | { readonly kind: "idle"; readonly expiry: Timer }
+    | { readonly kind: "idle"; readonly untilMs: number }
     | { readonly kind: "in-use"; readonly hold: Hold }
     | { readonly kind: "over"; readonly released: Promise<ReleaseResult> | null }
     | null = null;
@@ -111,6 +114,8 @@ export class RetainedLock {
   readonly #watches: { close(): void }[];
   #isWanted = false;
   #useCount = 0;
+  /** Not set again for every use, which would cost more than the use. */
+  #expiry: { readonly atMs: number; readonly timer: Timer } | null = null;
 
   constructor(grant: Grant, forget: () => void) {
     const { context, names, session, createRevision: after } = grant.entry;
@@ -144,7 +149,6 @@ export class RetainedLock {
   /** Starts a use. After it, the lock is kept for `retainMs`. */
   use(terms: ResolvedLockOptions, onOver: HoldSettings["onOver"]): Hold {
     const { retainMs, maxHoldMs, releasesInBackground } = terms;
-    if (this.state?.kind === "idle") this.state.expiry.cancel();
     this.#useCount += 1;
     const hold: Hold = new Hold(this.grant, {
       maxHoldMs,
@@ -169,15 +173,29 @@ export class RetainedLock {
   };
 
   #endUse(isQuiet: boolean, retainMs: number): Promise<ReleaseResult> {
-    const { clock } = this.grant.entry.context.runtime;
-    const isOld = this.#useCount > 1 && clock.nowMs() - this.#sinceMs > AGE_MAX_MS;
+    const nowMs = this.grant.entry.context.runtime.clock.nowMs();
+    const isOld = this.#useCount > 1 && nowMs - this.#sinceMs > AGE_MAX_MS;
     if (!isQuiet || isOld || this.#isWanted) return this.#end(this.grant.entry.release());
-    this.state = { kind: "idle", expiry: clock.setTimer(retainMs, this.giveUp) };
+    this.state = { kind: "idle", untilMs: nowMs + retainMs };
+    this.#expireAt(nowMs + retainMs, nowMs);
     return RELEASED;
   }
 
+  #expireAt(atMs: number, nowMs: number): void {
+    if (this.#expiry !== null && this.#expiry.atMs <= atMs) return;
+    const { clock } = this.grant.entry.context.runtime;
+    this.#expiry?.timer.cancel();
+    const timer = clock.setTimer(atMs - nowMs, () => {
+      this.#expiry = null;
+      if (this.state?.kind !== "idle") return;
+      if (this.state.untilMs <= atMs) this.giveUp();
+      else this.#expireAt(this.state.untilMs, clock.nowMs());
+    });
+    this.#expiry = { atMs, timer };
+  }
+
   #end<Released extends Promise<ReleaseResult> | null>(released: Released): Released {
-    if (this.state?.kind === "idle") this.state.expiry.cancel();
+    this.#expiry?.timer.cancel();
     this.state = { kind: "over", released };
     for (const watch of this.#watches) watch.close();
     void (released ?? RELEASED).then(this.#forget);

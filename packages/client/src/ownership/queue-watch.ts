@@ -10,6 +10,12 @@ import { isEntry, queuePrefix } from "./order.ts";
 const LINGER_MS = 150;
 /** Changes that a watch remembers for the next listener. A watch that receives this many events without a listener is closed. */
 const RECENT_MAX = 16;
+/**
+ * A `requested` watch also receives the puts of nested names, which may be the locks of every other client. These watches of a client
+ * may receive this many events for each of its requests with `retain`, and save up to the maximum. One that exceeds that is closed.
+ */
+const EVENTS_PER_REQUEST = 32;
+export const SAVED_EVENTS_MAX = 1_000;
 
 /**
  * - `deleted`: a key below the name is deleted
@@ -42,9 +48,14 @@ interface QueueWatch {
 export class QueueWatches {
   readonly #context: ClientContext;
   readonly #watches = new Map<string, QueueWatch>();
+  #savedEvents = SAVED_EVENTS_MAX;
 
   constructor(context: ClientContext) {
     this.#context = context;
+  }
+
+  onRetainRequest(): void {
+    this.#savedEvents = Math.min(this.#savedEvents + EVENTS_PER_REQUEST, SAVED_EVENTS_MAX);
   }
 
   open(change: Change, name: string, listener: Listener): { close(): void } {
@@ -75,7 +86,7 @@ export class QueueWatches {
     const leader = transport.leaderForWatches;
     const watch: QueueWatch = { completeAfter, leader, listeners, recent: [], idle: null, close };
     this.#watches.set(id, watch);
-    // The key of an entry continues with a lease id in hexadecimal, so most nested names are outside this range.
+    // The key of an entry continues with a lease id in hexadecimal, so nested names that start otherwise are outside this range.
     const target = change === "requested" ? { from: `${prefix}-`, to: `${prefix}g` } : { prefix };
     const filters = [change === "deleted" ? FilterType.NOPUT : FilterType.NODELETE];
     const isWanted = (pair: KeyValue): boolean => {
@@ -83,6 +94,9 @@ export class QueueWatches {
       return change === "deleted" || (pair.createRevision === pair.modRevision && isEntry(pair));
     };
     const spec = { ...namespace.rangeOf(target), startRevision: completeAfter + 1, filters };
+    const onInterrupted = (): void => {
+      for (const listener of listeners) listener.onInterrupted?.();
+    };
     const subscription = handoverHub.open(spec, {
       onEvents: (events) => {
         if (watch.idle !== null) watch.idle.eventCount += events.length;
@@ -92,10 +106,13 @@ export class QueueWatches {
         const forgotten = watch.recent.splice(0, watch.recent.length - RECENT_MAX);
         watch.completeAfter = forgotten.at(-1)?.modRevision ?? watch.completeAfter;
         if (pairs.length > 0) for (const listener of listeners) notify(listener, pairs);
+        if (change !== "requested") return;
+        this.#savedEvents = Math.max(this.#savedEvents - events.length, 0);
+        if (this.#savedEvents > 0) return;
+        close();
+        onInterrupted();
       },
-      onInterrupted: () => {
-        for (const listener of listeners) listener.onInterrupted?.();
-      },
+      onInterrupted,
       onFailed: (error) => {
         close();
         for (const listener of listeners) listener.onFailed(error);
