@@ -160,17 +160,17 @@ export const REDLOCK_4_EXAMPLES: Readonly<
   >
 > = {
   promises: async (redlock, print) => {
-    const lock = await redlock.lock("locks:account:322456", 1_000);
+    const lock = await redlock.lock("locks:account:322456", 30_000);
     print(lock.resource, lock.attempts);
-    const extended = await lock.extend(1_000);
+    const extended = await lock.extend(30_000);
     print(extended === lock);
     await lock.unlock();
-    await redlock.unlock(await redlock.extend(await redlock.lock(["a", "b"], 1_000), 1_000));
+    await redlock.unlock(await redlock.extend(await redlock.lock(["a", "b"], 30_000), 30_000));
   },
 
   callbacks: async (redlock, print) => {
     const lock = await new Promise<AnyLockV4>((resolve) => {
-      redlock.lock("a", 1_000, (error, held) => {
+      redlock.lock("a", 30_000, (error, held) => {
         print(error);
         if (held !== undefined) resolve(held);
       });
