@@ -10,6 +10,7 @@ import { isKind } from "./retry.ts";
 import { type Runtime, systemRuntime } from "./runtime.ts";
 import type { WorkerConnection } from "./session/shared-cells.ts";
 import { withAuth } from "./transport/auth-caller.ts";
+import { withCauses } from "./transport/custom-caller.ts";
 import { openChannel } from "./transport/h2.ts";
 import { hasUnreadFile, loadedTls } from "./transport/tls-files.ts";
 import type { Tokens } from "./transport/tokens.ts";
@@ -80,15 +81,16 @@ function prepareFor(
   const expected = 'a string such as "http://127.0.0.1:2379", or an array of strings';
   must(isList, "endpoints", expected, endpoints);
   checkOptions(options, CONNECT_RULES);
-  const open = options.transport ?? openChannel;
-  const readsLater = isLazy && !options.transport && options.tls && hasUnreadFile(options.tls);
+  const { transport } = options;
+  const readsLater = isLazy && !transport && options.tls && hasUnreadFile(options.tls);
   const tls = readsLater ? options.tls : options.tls && loadedTls(options.tls);
-  const worker = options.transport === undefined ? { endpoints: list, tls } : null;
+  const open = () => (transport ? withCauses(transport(list, tls)) : openChannel(list, tls));
+  const worker = transport === undefined ? { endpoints: list, tls } : null;
   const checked = { ...options, ...(tls && { tls }) };
   const { CONCLAVE_CHAOS: chaos } = process.env;
   const system = systemRuntime();
   const runtime = chaos ? withChaos(system, chaos) : system;
-  return prepare(() => open(list, tls), checked, runtime, worker, [...new Set(list)]);
+  return prepare(open, checked, runtime, worker, [...new Set(list)]);
 }
 
 /** {@link connect} over another channel. @internal */

@@ -182,10 +182,6 @@ const REFUSED = "Stream refused by server";
 const NOT_CONNECTED =
   /^No connection established\. Last error: (?:Error(?: \[\w+\])?: )?([\s\S]*?)\s*(?:\([-\d:.TZ]+\))?\. Resolution note:/;
 
-/** grpc-js discards the socket's error, and passes on only OpenSSL's text. No host name can contain one of these phrases. */
-const CERTIFICATE_REJECTED =
-  /self.signed certificate|unable to (get|verify) [^;]*certificate|certificate has expired|certificate's altnames| alert \w+ |https:\S+: (connection closed|(read|write) E)/;
-
 /** A call that may first wait for a connection, and then runs on grpc-js. It ends exactly once. */
 export abstract class GrpcCall {
   readonly path: string;
@@ -235,13 +231,10 @@ export abstract class GrpcCall {
   protected onStatus({ code, details, metadata }: StatusObject): void {
     // `getPeer` returns the target only if the call never got a stream; otherwise it returns the peer's address.
     const neverSent = this.call?.getPeer() === this.endpointCalled?.target || details === REFUSED;
-    const message = this.#reasonIn(details);
-    const isRejected = code === status.UNAVAILABLE && CERTIFICATE_REJECTED.test(message);
     this.finish({
       code: code as StatusCode,
-      message,
+      message: this.#reasonIn(details),
       trailers: headersOf(metadata),
-      ...(isRejected && { cause: "certificate" }),
       ...this.#sending(!neverSent),
     });
   }
