@@ -1,5 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "@conclave/base";
 import { dayAndMachine } from "../../support/page-section.ts";
 import type { Effort, Section } from "../section.ts";
 import { PROXIES, type ProxyName } from "./http2-proxy.ts";
@@ -7,8 +5,6 @@ import { CLIENTS, OBSERVATION_MS, type ProxyOutcome, proxyTrial, WORK } from "./
 
 const TITLE = "A hung member behind an HTTP/2 proxy";
 const ROW = { name: "hung-member", title: "Longest delay, and sessions lost" };
-/** The trials of one round run together, because they mostly wait. Their faults are spaced, so that they do not compete for CPU. */
-const FAULT_SPACING_MS = 1_000;
 
 async function tableOf({ rounds, isQuick }: Effort): Promise<string[]> {
   const cases = (Object.keys(PROXIES) as ProxyName[])
@@ -18,15 +14,10 @@ async function tableOf({ rounds, isQuick }: Effort): Promise<string[]> {
   if (cases.length === 0) return ["Not measured: neither nginx nor HAProxy is installed."];
   const outcomes: ProxyOutcome[][] = [];
   for (let round = 0; round < rounds; round += 1) {
-    const ready = cases.map(() => deferred<void>());
-    const trials = cases.map(({ name, role }, at) =>
-      proxyTrial(name, role, isQuick, async () => {
-        ready[at]!.resolve();
-        await Promise.all(ready.map(({ promise }) => promise));
-        await sleep((at + 1) * FAULT_SPACING_MS);
-      }),
-    );
-    outcomes.push(await Promise.all(trials));
+    // One trial at a time: several clusters would saturate a small machine, and the times would be the machine's.
+    const trials: ProxyOutcome[] = [];
+    for (const { name, role } of cases) trials.push(await proxyTrial(name, role, isQuick));
+    outcomes.push(trials);
   }
   const text = (ms: number): string => (Number.isFinite(ms) ? (ms / 1_000).toFixed(1) : "failed");
   return [

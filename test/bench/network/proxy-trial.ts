@@ -61,12 +61,11 @@ async function callUntil(endMs: number, client: Client, at: number) {
   return { read: Math.max(...reads), request: Math.max(...requests) };
 }
 
-/** Stops one of three members behind a proxy. `whenReady` resolves at the moment for that. */
+/** Stops one of three members behind a proxy. */
 export async function proxyTrial(
   name: ProxyName,
   role: "follower" | "leader",
   isQuick: boolean,
-  whenReady: () => Promise<void>,
 ): Promise<ProxyOutcome> {
   await using cluster = await ProcessCluster.start({ members: 3 });
   await using proxy = await startProxy(name, cluster);
@@ -80,7 +79,6 @@ export async function proxyTrial(
     await clients[CLIENTS + at]!.session.open();
     await sleep(isQuick ? 0 : CLIENT_SPACING_MS);
   }
-  await whenReady();
   const sessions = clients.map(({ session }) => session);
   process.kill(hung.pid, "SIGSTOP");
   try {
