@@ -115,3 +115,39 @@ test.each([1, 2, 3])(
       expect(lost()).toEqual([]);
     }),
 );
+
+describe("a single client whose round trip is 1.2 s after an outage", () => {
+  /** The time that it takes to replace the expired session, `idleMs` after the outage. */
+  const replacementMs = (seed: number, idleMs: number) =>
+    simulate({ seed, members: 1 }, async (sim) => {
+      const client = sim.client();
+      await client.session.open();
+      sim.kill(0);
+      await sim.sleep("8s");
+      expect(client.session.state).toBe("lost");
+      await sim.restart(0);
+      await client.kv.get("connect", { timeout: "20s" });
+      sim.delay(client, "600ms");
+      await sim.sleep(idleMs);
+      const startedMs = sim.nowMs;
+      await client.context.sessions.usable().open();
+      return sim.nowMs - startedMs;
+    });
+
+  test.each([1, 2, 3])("pauses for at most 3 s before its next session (seed %i)", async (seed) => {
+    expect(await replacementMs(seed, 0)).toBeLessThan(3_000 + 3 * 1_300);
+  });
+
+  test("does not pause if it needs that session only later", async () => {
+    expect(await replacementMs(1, 20_000)).toBeLessThan(2 * 1_300);
+  });
+});
+
+test("a second attempt to open a session waits for the cluster for the client's whole timeout", () =>
+  simulate({ seed: 1, members: 1 }, async (sim) => {
+    const { session } = sim.client({ timeout: "30s" });
+    sim.kill(0);
+    await expect(session.open()).rejects.toMatchObject({ code: "UNAVAILABLE" });
+    await Promise.all([session.open(), sim.sleep("15s").then(() => sim.restart(0))]);
+    expect(session.state).toBe("held");
+  }));

@@ -6,6 +6,7 @@ import type { Runtime } from "../runtime.ts";
 import { ScriptedCaller, StoppableClock, settle } from "../testing/scripted-caller.ts";
 import { Transport } from "../transport/transport.ts";
 import { Bindings } from "./bindings.ts";
+import { Recovery } from "./recovery.ts";
 import { Renewer } from "./renewer.ts";
 import { Session, type SessionParts } from "./session.ts";
 import {
@@ -31,6 +32,7 @@ function partsOf(transport: Transport, runtime: Runtime): SessionParts {
     transport,
     runtime,
     bindings: new Bindings(runtime, null, transport),
+    recovery: new Recovery(transport, runtime),
     prepareKeepAlive:
       async ({ renewWhile }) =>
       (lease, listener) =>
@@ -277,6 +279,7 @@ test("if the grant fails the session stays idle, and the next use retries", asyn
 test("after an outage a session waits for a prompt response, which does not shorten its lease", async () => {
   const { clock, caller, session } = newSession();
   const first = session.open();
+  clock.advance(2_000);
   caller.takeUnary().fail(Status.UNAVAILABLE, "down", false);
   await expect(first).rejects.toMatchObject({ code: "UNAVAILABLE" });
 

@@ -1,13 +1,7 @@
 import type { Timer } from "@conclave/base";
 import { keepListening } from "@conclave/rpc";
 import { orAborted } from "../abort.ts";
-import {
-  ConclaveError,
-  hasCode,
-  type LossReason,
-  MainThreadStall,
-  SessionLostError,
-} from "../errors.ts";
+import { ConclaveError, type LossReason, MainThreadStall, SessionLostError } from "../errors.ts";
 import { OwnershipSignal } from "../ownership-signal.ts";
 import { printed } from "../printed.ts";
 import { drawLeaseId, type Runtime } from "../runtime.ts";
@@ -15,7 +9,7 @@ import type { Transport } from "../transport/transport.ts";
 import { type Binding, type Bindings, type FailoverStatus, failoverStatus } from "./bindings.ts";
 import type { KeepAlive, StartKeepAlive } from "./keep-alive.ts";
 import { grantLease, revokeLease } from "./leases.ts";
-import { untilResponsive } from "./recovery.ts";
+import type { Recovery } from "./recovery.ts";
 import { RenewalTimes, type SessionTiming } from "./renewal-times.ts";
 import {
   type ResolvedSessionOptions,
@@ -57,6 +51,7 @@ export interface SessionParts {
   readonly transport: Transport;
   readonly runtime: Runtime;
   readonly bindings: Pick<Bindings, "bind">;
+  readonly recovery: Recovery;
   /** Resolves, once the renewal mechanism is ready, to a function that starts renewing a lease. */
   prepareKeepAlive(options: ResolvedSessionOptions): Promise<StartKeepAlive>;
   makeFork(options: ResolvedSessionOptions): Session;
@@ -249,14 +244,14 @@ export class Session implements AsyncDisposable {
     let sentAtMs = 0;
     let granted: [ttlMs: number, start: StartKeepAlive];
     try {
-      if (transport.isRecovering) await untilResponsive(transport, runtime, this.signal);
-      sentAtMs = clock.nowMs();
-      granted = await Promise.all([
-        grantLease(transport, leaseId, this.#options.ttlMs),
-        this.#parts.prepareKeepAlive(this.#options),
-      ]);
+      granted = await this.#parts.recovery.pass(this.#lost.internalSignal, () => {
+        sentAtMs = clock.nowMs();
+        return Promise.all([
+          grantLease(transport, leaseId, this.#options.ttlMs),
+          this.#parts.prepareKeepAlive(this.#options),
+        ]);
+      });
     } catch (error) {
-      transport.isRecovering ||= hasCode(error, "UNAVAILABLE");
       if (this.#phase.kind === "opening") this.#phase = { kind: "idle" };
       throw error;
     }
@@ -395,10 +390,8 @@ export class Session implements AsyncDisposable {
       phase.timer.cancel();
       phase.keepAlive.stop();
       phase.stopGuarding();
-      const { transport, runtime } = this.#parts;
-      const hasExpired = !phase.validity.isProvenAt(runtime.clock.nowMs());
-      const isOutage = transport.members?.table.reachability === "disconnected";
-      transport.isRecovering ||= hasExpired && (isOutage || transport.fleetSpreadMs > 0);
+      const { recovery, runtime } = this.#parts;
+      if (!phase.validity.isProvenAt(runtime.clock.nowMs())) recovery.onExpired();
     }
     const { keepalive, stallLimitMs } = this.#options;
     const isWorkerStall = reason === "stalled" && keepalive === "worker";

@@ -7,6 +7,7 @@ import { Bindings } from "./bindings.ts";
 import type { StartKeepAlive } from "./keep-alive.ts";
 import { KeepAliveWorker } from "./keep-alive-worker.ts";
 import { revokeLease } from "./leases.ts";
+import { Recovery } from "./recovery.ts";
 import { Renewer } from "./renewer.ts";
 import { Session, type SessionParts } from "./session.ts";
 import type { ResolvedSessionOptions } from "./session-options.ts";
@@ -91,6 +92,7 @@ export class Sessions {
       transport,
       runtime,
       bindings: new Bindings(runtime, connection, transport),
+      recovery: new Recovery(transport, runtime),
       prepareKeepAlive: (options) => this.#keepAlives.prepare(options),
       makeFork: (forked) => this.#make(forked),
       revokeLater: (leaseId, delayMs) => this.revokeLater(leaseId, delayMs),

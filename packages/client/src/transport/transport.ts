@@ -164,8 +164,6 @@ export class Transport {
   readonly restores: RestoreDetector = new RestoreDetector(
     async () => (await this.call(KV.Txn, { success: [{ requestTxn: {} }] }, "idempotent")).header,
   );
-  /** Whether the next session waits for a prompt response, because one could not be opened, or has expired in an outage or a fleet. */
-  isRecovering = false;
   /** For a custom transport, which has no table of members: called with null when a member serves a call, or with the reason why none does. */
   onReachability: (failure: ConclaveError | null) => void = () => {};
   readonly #caller: Caller;
