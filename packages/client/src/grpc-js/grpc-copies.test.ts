@@ -2,6 +2,7 @@ import { cp, mkdtemp, readdir, realpath, rm, symlink } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import * as own from "@grpc/grpc-js";
 import { expect, test } from "vitest";
 import type { Client } from "../client.ts";
 import { registerGrpcResolver } from "./resolver.ts";
@@ -27,9 +28,9 @@ test("the resolver is also registered in the program's own copy of grpc-js", asy
   try {
     process.argv[1] = await programWithItsOwnGrpc(directory);
     const theirs = createRequire(process.argv[1])("@grpc/grpc-js");
-    expect(theirs.experimental).not.toBe(require("@grpc/grpc-js").experimental);
+    expect(theirs.experimental).not.toBe(own.experimental);
     registerGrpcResolver({} as Client, { scheme: "linked" });
-    for (const grpc of [theirs, require("@grpc/grpc-js")]) {
+    for (const grpc of [theirs, own]) {
       const client = new grpc.Client("linked:///catalog", grpc.credentials.createInsecure());
       expect(client.getChannel().getTarget()).toBe("linked:///catalog"); // else "dns:linked:///catalog"
       client.close();
