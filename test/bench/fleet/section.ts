@@ -28,7 +28,9 @@ class Fleet implements Disposable {
   async join(endpoints: readonly string[], size: number): Promise<void> {
     for (let at = 0; at < size; at += CLIENTS_PER_PROCESS) {
       const args = [endpoints.join(), `host${at}`, `${Math.min(CLIENTS_PER_PROCESS, size - at)}`];
-      this.#children.push(fork(PROGRAM, args, { execArgv: ["--expose-gc"] }));
+      // Every client would warn about the outage that the benchmark causes.
+      const execArgv = ["--expose-gc", "--disable-warning=CONCLAVE_OUTAGE"];
+      this.#children.push(fork(PROGRAM, args, { execArgv }));
     }
     await Promise.all(this.#children.map(responseOf));
   }
