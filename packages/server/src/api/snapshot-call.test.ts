@@ -82,10 +82,16 @@ test("a client that does not read blocks no other client, and is sent only what 
 
 test("a fifth concurrent snapshot is rejected until another has ended", async () => {
   const member = await filledMember();
-  const held = Array.from({ length: 4 }, () => {
-    const { stream } = askForSnapshot(member, () => stream.pause());
+  const begun = new Set<number>();
+  const held = Array.from({ length: 4 }, (_, nth) => {
+    const { stream } = askForSnapshot(member, () => {
+      begun.add(nth);
+      stream.pause();
+    });
     return stream;
   });
+  // Each call has its own connection, so they may arrive in any order.
+  await expect.poll(() => begun.size).toBe(4);
   const fifth = await askForSnapshot(member, () => {}).ended;
   expect(fifth).toMatchObject({ code: Status.RESOURCE_EXHAUSTED });
   held[0]!.cancel();

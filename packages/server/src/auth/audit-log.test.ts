@@ -71,6 +71,6 @@ test("lines are buffered while the audit log cannot be written", async () => {
   log.write(entryOf("second"));
   await rmdir(path);
   await expect.poll(() => usersIn(path), { timeout: 10_000 }).toEqual(["first", "second"]);
+  await log.close(); // The lines can be read before their write has completed.
   expect(log.isFailing).toBe(false);
-  await log.close();
 });

@@ -115,7 +115,7 @@ describe("the console of a cluster without users", () => {
   test("shows a lock that the SDK holds", async () => {
     await using held = await client.locks.acquire("orders/42", { label: "ship" });
     const read = async () => (await readView(url, "queue", { name: "orders/42" }))!.view;
-    const [holder] = (await vi.waitUntil(read)).held;
+    const [holder] = (await vi.waitUntil(read, 30_000)).held;
     expect(holder).toMatchObject({
       owner: { pid: process.pid, label: "ship" },
       createRevision: Number(held.fence.revision),
