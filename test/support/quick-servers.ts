@@ -58,7 +58,12 @@ export async function quickServer(): Promise<ProcessCluster> {
   const { RawClient } = await import("./raw-client.ts"); // not loaded by the global setup
   using client = new RawClient(server.endpoints[0]!);
   const { leases = [] } = await client.call("Lease.LeaseLeases", {});
-  await Promise.all(leases.map(({ ID }) => client.call("Lease.LeaseRevoke", { ID })));
+  const unlessExpired = (error: { readonly code?: string }): void => {
+    if (error.code !== "NOT_FOUND") throw error;
+  };
+  await Promise.all(
+    leases.map(({ ID }) => client.call("Lease.LeaseRevoke", { ID }).catch(unlessExpired)),
+  );
   await client.call("KV.DeleteRange", { key: "\0", range_end: "\0" });
   return server;
 }

@@ -1,6 +1,6 @@
 import { type Client, DeadlockError, op } from "@conclave/client";
 import { describe, expect, test, vi } from "vitest";
-import { clientsOf } from "../../support/client-support.ts";
+import { clientsOf, idle } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -138,17 +138,14 @@ describeEachServer(
             await eventually(async () => {
               expect((await observer.locks.query()).pending.length).toBe(count + 1);
             });
+            await idle(client, faults);
             const before = faults.bytesReceived;
             const ended = Promise.race(waits).catch((error: unknown) => error);
-            let error: unknown = null;
-            void ended.then((reason) => {
-              error = reason;
-            });
+            // All waits become due between two checks, so they share one search.
             clock.advance(1_000);
-            await eventually(async () => {
-              clock.advance(250);
-              expect(error).toBeInstanceOf(DeadlockError);
-            });
+            await idle(client, faults);
+            clock.advance(250);
+            expect(await ended).toBeInstanceOf(DeadlockError);
             const spent = faults.bytesReceived - before;
             for (const wait of waits) wait.catch(() => {});
             await Promise.all([client.close(), observer.close()]);

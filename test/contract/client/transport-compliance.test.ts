@@ -184,13 +184,17 @@ function onServer(server: ServerUnderTest, tools: ReturnType<typeof toolsOf>): v
     const proxy = await tools.proxy(endpoint());
     const caller = tools.caller(proxy.endpoint);
     await unary(caller, KV.Put, put());
-    proxy.arm({ direction: "down", afterBytes: 0, kind: "reset" });
+    proxy.arm({ direction: "down", afterBytes: 0, kind: "black-hole" });
     const request = put();
-    const { status } = await unary(caller, KV.Put, request, { timeoutMs: 5_000 });
+    const writing = unary(caller, KV.Put, request, { timeoutMs: 60_000 });
+    const observer = tools.caller(endpoint());
+    await eventually(async () => {
+      const { response } = await unary(observer, KV.Range, { key: request.key });
+      expect(response?.count).toBe(1);
+    });
+    proxy.resetAll();
+    const { status } = await writing;
     expect(status).toMatchObject({ code: Status.UNAVAILABLE, mayHaveReachedServer: true });
-    // It was in fact applied.
-    const { response } = await unary(tools.caller(endpoint()), KV.Range, { key: request.key });
-    expect(response?.count).toBe(1);
   });
 
   test("calls use the members that respond, including one that has come back", async () => {
