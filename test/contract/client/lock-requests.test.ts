@@ -61,6 +61,20 @@ describeEachServer(
       expect(results).toEqual(["released", "already-lost", "released"]);
     });
 
+    test("a lock is retained again after one wait, although its release ran in the background", async () => {
+      const [client, other] = [await clients.connect(), await clients.connect()];
+      const use = () =>
+        client.locks.request("job", { retain: "1h" }, ({ fence }) => fence.revision);
+      for (let round = 1; round <= 10; round++) {
+        const held = await other.locks.acquire("job");
+        const waiting = use();
+        await eventually(async () => expect(await other.kv.count("job/")).toBe(2));
+        await held.release();
+        await waiting;
+        expect(await use()).toBe(await use());
+      }
+    });
+
     test("a waiter near the front sends one request to acquire, and reads only on etcd", async () => {
       const holder = await clients.connect();
       const { client, faults } = await clients.connectFaulty();

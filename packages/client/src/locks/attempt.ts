@@ -182,8 +182,8 @@ export class LockAttempt {
         const released = grant.entry.release();
         // Otherwise a write of this holder could still be applied after one of the next.
         if (isQuiet) this.#place?.moveTo("handed-over");
-        // The next task's request is sent along with the release; the server's queue orders them.
-        this.#leaveTurns();
+        // The next task's request is sent along with the release, and may overtake it. With `retain`, that would count as contention.
+        if (retainMs === 0) this.#leaveTurns();
         return released;
       },
       onOver: (isClean) => {
