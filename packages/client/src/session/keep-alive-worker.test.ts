@@ -61,6 +61,16 @@ test("a renewal is read once from shared memory, and converted to the session's 
   expect(keepAlive.takeUpdate()).toBeNull();
 });
 
+test("a renewal that the session has not read is reported with the next heartbeat", () => {
+  const { keepAlive, told, worker } = kept();
+  keepAlive.onBeat();
+  worker.onRenewed({ sentAtMs: 3_600, ttlMs: 9_000, tookMs: 5 });
+  keepAlive.onBeat();
+  keepAlive.takeUpdate();
+  keepAlive.onBeat();
+  expect(told).toEqual(["news"]);
+});
+
 test("a main thread that exceeded the stall limit detects the stall before its next heartbeat", () => {
   const { keepAlive, state, told } = kept();
   state.silentForMs = 5_000;

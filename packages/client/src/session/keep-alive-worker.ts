@@ -89,7 +89,7 @@ export class WorkerKeepAlive implements KeepAlive {
   /** Called just before the main thread sends a heartbeat. */
   onBeat(): void {
     this.#shared.withhold(!this.#link.renewWhile());
-    if (this.#isStalled()) this.listener.onUpdate();
+    if (this.#isStalled() || this.#shared.renewals !== this.#renewalsSeen) this.listener.onUpdate();
   }
 
   /** Ignores the report if a renewal was acknowledged while the report was queued. */
