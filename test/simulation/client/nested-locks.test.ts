@@ -185,6 +185,20 @@ describe("reentrant requests side by side", () => {
       expect(order).toEqual(["first", "last"]);
     }));
 
+  test("that wait for their turn do not start once the lock is lost", () =>
+    simulate({ members: 1 }, async (sim) => {
+      const { locks, kv } = sim.client();
+      let hasStarted = false;
+      const outer = locks.request("a", serial, async (lock) => {
+        const first = locks.request("a", reentrant, () => sim.sleep("2s")).catch(nothing);
+        const second = locks.request("a", reentrant, () => (hasStarted = true));
+        await kv.delete(lock.key);
+        await Promise.all([first, second]);
+      });
+      await expect(outer).rejects.toMatchObject({ code: "LOCK_LOST" });
+      expect(hasStarted).toBe(false);
+    }));
+
   test("that take turns and wait for each other are reported as a possible deadlock", async () => {
     const seen = await warningsOf("CONCLAVE_DEADLOCK", async (sim) => {
       const { locks } = sim.client();

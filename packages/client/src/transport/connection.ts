@@ -51,7 +51,7 @@ export class Connection {
       runtime;
     this.#warn = () =>
       onOutage(
-        `${transport.where} has been unavailable for ${ttlMs / 1_000} s, the session's TTL; the client keeps trying: ${this.#currentCause().message}`,
+        `the cluster at ${transport.where} has been unavailable for ${ttlMs / 1_000} s, the session's TTL; the client keeps trying: ${this.#currentCause().message}`,
       );
     const { members } = transport;
     if (members === undefined) {
