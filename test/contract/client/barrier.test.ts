@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import type { CyclicBarrier } from "@conclave/client";
 import { expect, test } from "vitest";
-import { clientsOf } from "../../support/client-support.ts";
+import { clientsOf, idle } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -73,12 +73,13 @@ describeEachServer(
     };
 
     test("a party that gives up breaks the generation for all waiters, and the next generation works", async () => {
-      const { client: impatient, clock } = await clients.connectSkipping();
+      const { client: impatient, faults, clock } = await clients.connectSkipping();
       const all = [...(await fleet(3)), impatient];
       const barrier = (at: number) => all[at]!.barrier("job", { parties: 4 });
       const { told } = await letTwoWait(barrier);
       const giving = barrier(3).arriveAndWait({ timeout: "1m" });
       await eventually(async () => expect(await barrier(0).waiting()).toBe(3));
+      await idle(impatient, faults); // Until its arrival has a response, the outcome is unknown.
       clock.advance(60_000);
       await expect(giving).rejects.toMatchObject({ code: "TIMEOUT", outcome: "not-applied" });
       await told;
@@ -97,9 +98,10 @@ describeEachServer(
     });
 
     test("a party that died breaks the generation as soon as its lease is gone", async () => {
-      const [client, dead, observer] = await fleet(3);
+      const { client, faults } = await clients.connectFaulty();
+      const [dead, observer] = await fleet(2);
       const refused = expect(
-        client!.barrier("job", { parties: 3 }).arriveAndWait(),
+        client.barrier("job", { parties: 3 }).arriveAndWait(),
       ).rejects.toMatchObject({ code: "BARRIER_BROKEN" });
       dead!
         .barrier("job", { parties: 3 })
@@ -108,6 +110,7 @@ describeEachServer(
       await eventually(async () =>
         expect(await observer!.barrier("job", { parties: 3 }).waiting()).toBe(2),
       );
+      await idle(client, faults); // It would not miss a party that left before it read the others.
       await observer!.leases.revoke(await dead!.session.open());
       await refused;
     });
@@ -230,18 +233,19 @@ describeEachServer(
     });
 
     test("a barrier outlives its holder unless it is tied to the holder's session, in which case waiters are notified", async () => {
-      const [holder, waiter] = await fleet(2);
+      const [holder] = await fleet(1);
+      const { client: waiter, faults } = await clients.connectFaulty();
       await holder!.barrier("tied").hold({ session: "shared" });
       await holder!.barrier("firm").hold();
-      const tied = expect(waiter!.barrier("tied").wait()).rejects.toMatchObject({
+      const tied = expect(waiter.barrier("tied").wait()).rejects.toMatchObject({
         code: "BARRIER_BROKEN",
       });
-      const firm = waiter!.barrier("firm").wait();
-      for (let trips = 0; trips < 3; trips += 1) await waiter!.kv.get("tied");
+      const firm = waiter.barrier("firm").wait();
+      await idle(waiter, faults);
       await holder!.close();
       await tied;
-      expect(await waiter!.barrier("firm").isHeld()).toBe(true);
-      await waiter!.barrier("firm").release();
+      expect(await waiter.barrier("firm").isHeld()).toBe(true);
+      await waiter.barrier("firm").release();
       await firm;
     });
 

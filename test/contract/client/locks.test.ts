@@ -12,7 +12,7 @@ import {
 import { simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
 import type { UnaryFault } from "../../../packages/client/src/testing/faulty-caller.ts";
-import { aborted, clientsOf, HAS_SHORTCUTS } from "../../support/client-support.ts";
+import { aborted, clientsOf, HAS_SHORTCUTS, idle } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -196,11 +196,12 @@ describeEachServer(
       test.runIf(HAS_SHORTCUTS)(
         "hand the lock over on release, before any response, with increasing fences",
         async () => {
-          const { client } = await clients.connectTimeless();
+          const { client, faults } = await clients.connectTimeless();
           const warmUp = await asking(client, 2); // The first waiter loads the waiting code.
           for (const each of warmUp) await (await each).release();
           const first = await client.locks.acquire("l");
           const [waiting] = await asking(client, 1);
+          await idle(client, faults); // A read can show the entry before its creation has a response.
           const releasing = first.release();
           let second: Lock | null = null;
           void waiting!.then((lock) => {

@@ -1,3 +1,4 @@
+import { deferred } from "@conclave/base";
 import { webLocks } from "@conclave/client/web-locks";
 import { describe, expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
@@ -75,8 +76,12 @@ describeEachServer(
     test("a lock that is stolen while its client is about to close rejects its request, too", async () => {
       const client = await clients.connect();
       const two = await manager();
-      const held = webLocks(client).request("a", never);
-      await eventually(async () => expect((await two.query()).held).toEqual([named("a")]));
+      const granted = deferred<void>();
+      const held = webLocks(client).request("a", () => {
+        granted.resolve();
+        return never();
+      });
+      await granted.promise;
       const closing = client.close({ grace: "10s" });
       const rejected = expect(held).rejects.toMatchObject({ name: "AbortError" });
       await two.request("a", { steal: true }, () => {});
