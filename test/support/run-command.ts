@@ -26,6 +26,8 @@ const COMMAND_TIMEOUT_MS = 15_000;
 export class RunningCommand implements AsyncDisposable {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #closed: Promise<unknown>;
+  /** Whether all output has been read, which can be later than the exit. */
+  #isClosed = false;
   #stdout = "";
   #stderr = "";
   #changed: (() => void)[] = [];
@@ -42,7 +44,10 @@ export class RunningCommand implements AsyncDisposable {
       this.#wake();
     });
     this.#child.stdin.on("error", () => {}); // the command may exit before reading all input
-    this.#closed = once(this.#child, "close").then(() => this.#wake());
+    this.#closed = once(this.#child, "close").then(() => {
+      this.#isClosed = true;
+      this.#wake();
+    });
     if (options.input !== undefined) this.#child.stdin.end(options.input);
   }
 
@@ -85,7 +90,7 @@ export class RunningCommand implements AsyncDisposable {
     const deadline = performance.now() + timeoutMs;
     while (!accepted()) {
       const left = deadline - performance.now();
-      if (left <= 0 || !this.running) {
+      if (left <= 0 || this.#isClosed) {
         throw new Error(
           `${this.#child.spawnargs.join(" ")}: ${this.running ? "no" : "ended without"} output ` +
             `matching ${accept}\nstdout: ${this.#stdout}\nstderr: ${this.#stderr}`,
