@@ -9,7 +9,7 @@ import {
   type TypedKey,
 } from "@conclave/client";
 import { closeOnSignals } from "@conclave/client/shutdown";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 
@@ -341,10 +341,15 @@ describeEachServer(
     });
 
     test("an unknown option causes one warning, and has no effect", async () => {
+      vi.resetModules(); // Each warning is emitted once per process.
+      const { connect } = await import("@conclave/client");
       const warnings: string[] = [];
-      const onWarning = ({ message }: Error) => warnings.push(message);
+      const onWarning = ({ code, message }: NodeJS.ErrnoException) =>
+        code === "CONCLAVE_OPTION" && warnings.push(message);
       process.on("warning", onWarning);
-      const { kv } = await clients.connect(wrong({ sesion: {}, unlike: 1 }));
+      const options = { namespace: server.prefix("warn"), timeout: "1m", sesion: {}, unlike: 1 };
+      await using client = await connect(server.deployment.endpoints, wrong(options));
+      const { kv } = client;
       await kv.put("a", "1", wrong({ tiemout: "1s" }));
       await kv.put("a", "2", wrong({ tiemout: "1s" }));
       await kv.get("a", wrong("1s"));

@@ -1,6 +1,6 @@
 import type { Worker } from "node:worker_threads";
 import { connect, type SessionOptions } from "@conclave/client";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { ScriptedCaller } from "../../../packages/client/src/testing/scripted-caller.ts";
 import { aborted, clientsOf, renewals, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
@@ -46,9 +46,11 @@ describeEachServer(
       const started = nextThread();
       const client = await connectKept();
       const leaseId = await client.session.open();
-      const warned = new Promise((resolve) => process.once("warning", resolve));
+      using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
       await (await started).terminate();
-      expect(await warned).toMatchObject({ code: "CONCLAVE_KEEPALIVE_WORKER" });
+      await expect
+        .poll(() => warn)
+        .toHaveBeenCalledWith(expect.any(String), { code: "CONCLAVE_KEEPALIVE_WORKER" });
       await renewals(client, 1);
       expect(client.session.state).toBe("held");
       expect(await client.leases.timeToLive(leaseId)).not.toBeNull();

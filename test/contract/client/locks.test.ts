@@ -83,7 +83,8 @@ describeEachServer(
         ),
       );
       expect(order).toEqual([...Array(20).keys()]);
-      expect(entriesMax).toBeLessThanOrEqual(8);
+      // etcd can apply a release after the creation that was sent along with it.
+      expect(entriesMax).toBeLessThanOrEqual(server.kind === "etcd" ? 9 : 8);
     });
 
     test("try acquires a free lock, and returns null for a held one without leaving anything behind", async () => {

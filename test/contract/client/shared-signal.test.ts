@@ -34,7 +34,8 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
     const warnings: string[] = [];
-    const onWarning = (warning: Error) => warnings.push(`${warning.name}: ${warning.stack}`);
+    const onWarning = ({ name, stack }: Error) =>
+      name === "MaxListenersExceededWarning" && warnings.push(`${stack}`);
     beforeEach(() => {
       warnings.length = 0;
       process.on("warning", onWarning);

@@ -50,7 +50,8 @@ describeEachServer(
           }),
         ),
       );
-      expect(entriesMost).toBeLessThanOrEqual(8);
+      // etcd can apply a release after the creation that was sent along with it.
+      expect(entriesMost).toBeLessThanOrEqual(server.kind === "etcd" ? 9 : 8);
       expect((await client.leases.list()).length).toBeLessThanOrEqual(leasesBefore + 1);
     });
   },
