@@ -115,6 +115,9 @@ describeEachServer(
     });
 
     describe("endpoint hashkv", () => {
+      /** A member hashes its local state. The health check is a linearizable read on each member. */
+      const untilAllHaveApplied = () => server.deployment.healthy();
+
       test("members with the same history have the same hash", async () => {
         await ctl.ok("put", `${server.prefix("hash")}k`, "v");
         await expect
@@ -134,11 +137,12 @@ describeEachServer(
           const [answer] = await ctl.json<JsonHashKv[]>("endpoint", "hashkv", `--rev=${at}`);
           return answer?.HashKV.hash;
         };
+        await untilAllHaveApplied();
         const before = await hashAt(revision);
         await ctl.ok("put", key, "2");
         expect(await ctl.revision()).toBe(revision + 1);
-        // On any member: a lagging one would reject it as a future revision.
-        await expect.poll(() => hashAt(revision + 1)).not.toBe(before);
+        await untilAllHaveApplied();
+        expect(await hashAt(revision + 1)).not.toBe(before);
         expect(await hashAt(revision)).toBe(before);
       });
 
@@ -147,6 +151,7 @@ describeEachServer(
         for (const value of ["1", "2", "3"]) await ctl.ok("put", key, value);
         const revision = await ctl.revision();
         await ctl.ok("compaction", `${revision}`, "--physical");
+        await untilAllHaveApplied();
         const future = await ctl.run(["endpoint", "hashkv", `--rev=${revision + 1000}`]);
         expect(future.code).toBe(1);
         expect(future.stderr).toMatch(/mvcc: required revision is a future revision/);

@@ -123,7 +123,6 @@ describeEachServer(
       const line = `lease ${renewed} keepalived with TTL(6)\n`;
       await keepAlive.waitForOutput((output) => output.startsWith(line.repeat(3)));
       await ctl.ok("lease", "revoke", renewed);
-      await keepAlive.waitForOutput(/expired or revoked/);
       const ended = await keepAlive.result();
       expect(ended.code).toBe(0);
       expect(ended.stdout.split("\n").at(-2)).toBe(`lease ${renewed} expired or revoked.`);

@@ -131,6 +131,7 @@ describeEachServer(
     test("a watch from a compacted revision is cancelled by the server", async () => {
       const { at, first } = await history();
       await ctl.ok("compaction", `${first + 2}`);
+      await server.deployment.healthy(); // a linearizable read on each member, which then has applied the compaction
       const result = await ctl.run(["watch", at, "--prefix", `--rev=${first + 1}`]);
       expect(result).toMatchObject({
         code: 5,

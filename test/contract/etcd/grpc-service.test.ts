@@ -61,6 +61,8 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
     const client = clients.next();
     const before = await client.call("Maintenance.Status", {});
     await client.call("KV.Put", { key: server.prefix("status") });
+    // etcd responds to a write before it advances the index. A linearizable read waits for the index.
+    await client.call("KV.Range", { key: "k" });
     const after = await client.call("Maintenance.Status", {});
     expect(after.raftAppliedIndex).toBeGreaterThan(before.raftAppliedIndex);
     expect(after.header.revision).toBe(before.header.revision + 1);

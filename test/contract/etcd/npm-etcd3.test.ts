@@ -200,8 +200,8 @@ describeEachServer("npm etcd3", (server) => {
       await once(bob, "_isWaiting");
       await (await client.watch().key("barrier").create()).cancel();
       expect(await election.leader()).toBe("alice again");
-      await alice.resign();
-      await bob.wait();
+      // `wait` only listens for an event, which may come before the response to the resignation.
+      await Promise.all([bob.wait(), alice.resign()]);
       await expect.poll(() => leaders.at(-1)).toBe("bob");
       expect(await election.leader()).toBe("bob");
       await bob.resign();

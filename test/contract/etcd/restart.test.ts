@@ -21,8 +21,10 @@ describeEachServer(
         await clients.call("KV.Compact", { revision: compacted.revision, physical: true });
         const { ID: lease } = await clients.call("Lease.LeaseGrant", { TTL: 600 });
         const last = (await clients.call("KV.Put", { key: `${at}c`, value: "4", lease })).header;
-        const before = await clients.call("KV.Range", range);
-        const { hash } = await clients.call("Maintenance.HashKV", { revision: last.revision });
+        // HashKV reads local state, so it goes to the member that the linearizable read has brought up to date.
+        const reader = clients.next();
+        const before = await reader.call("KV.Range", range);
+        const { hash } = await reader.call("Maintenance.HashKV", { revision: last.revision });
 
         await Promise.all(server.deployment.members.map((member) => member.signal(signal)));
         for (const member of server.deployment.members) member.start();
