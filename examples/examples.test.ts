@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { freePorts } from "../test/support/free-ports.ts";
 import { ProcessCluster } from "../test/support/process-cluster.ts";
 import { isQuick } from "../test/support/quick.ts";
 import { runCommand } from "../test/support/run-command.ts";
@@ -34,8 +35,9 @@ async function run(
   endpoints: readonly string[] | null,
   { tool, args }: Runtime = node,
   warnings = /^$/,
+  variables: NodeJS.ProcessEnv = {},
 ): Promise<string[]> {
-  const env = { ...process.env, CONCLAVE_ENDPOINTS: endpoints?.join(",") ?? "" };
+  const env = { ...process.env, ...variables, CONCLAVE_ENDPOINTS: endpoints?.join(",") ?? "" };
   const { code, stdout, stderr } = await runCommand(
     tool.path,
     [...args, fileOf(`${example}/main.mjs`)],
@@ -78,7 +80,8 @@ describe.skipIf(missing !== "")(`examples with an embedded server${missing}`, ()
 test.skipIf(isQuick || missing !== "")(
   `workers that form their own cluster replace a leader that lost its data${missing}`,
   async () => {
-    const lines = await run("worker-cluster", null, node, /"this member lost its data;/);
+    const ports = { PEER_PORTS: (await freePorts(3)).join() };
+    const lines = await run("worker-cluster", null, node, /"this member lost its data;/, ports);
     const leaders = lines.flatMap((line) => /^(.*) leads/.exec(line)?.[1] ?? []);
     expect(new Set(leaders).size).toBeGreaterThan(1);
     expect(lines.filter((line) => line === `${leaders[0]} has joined`)).toHaveLength(2);

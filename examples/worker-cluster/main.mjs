@@ -7,14 +7,14 @@ import { fileURLToPath } from "node:url";
 
 const workerFile = fileURLToPath(new URL("worker.mjs", import.meta.url));
 const names = ["worker-0", "worker-1", "worker-2"];
-const addresses = await Promise.all(names.map(freeAddress));
-const CLUSTER = names.map((name, at) => `${name}=http://${addresses[at]}`).join();
+const ports = process.env.PEER_PORTS?.split(",") ?? (await Promise.all(names.map(freePort)));
+const CLUSTER = names.map((name, at) => `${name}=http://127.0.0.1:${ports[at]}`).join();
 const workers = new Map(names.map((name) => [name, start(name)]));
 
 const first = await leader();
 const [second] = await Promise.all([leader(), stop(first, "SIGKILL")]);
-workers.set(first, start(first)); // its data was in memory
-await nextMatch(new RegExp(`^(${first}) has joined`));
+// Its data was in memory. It may exit once, if a peer has not seen its earlier start; a supervisor then starts it again.
+await rejoin(first).catch(() => rejoin(first));
 // The remaining two form a majority, because the worker that rejoined is a voter again.
 await Promise.all([leader(), stop(second, "SIGTERM")]);
 await Promise.all(names.map((name) => stop(name, "SIGTERM")));
@@ -25,6 +25,16 @@ function start(name) {
   const lines = createInterface(worker.stdout);
   lines.on("line", (line) => console.log(line));
   return { process: worker, lines };
+}
+
+/** Starts a worker again. Resolves when it has joined, and rejects if it exits before that. */
+function rejoin(name) {
+  const worker = start(name);
+  workers.set(name, worker);
+  return new Promise((resolve, reject) => {
+    nextMatch(new RegExp(`^(${name}) has joined`)).then(resolve);
+    worker.process.once("exit", () => reject(new Error(`${name} exited before it joined`)));
+  });
 }
 
 function leader() {
@@ -49,10 +59,10 @@ async function stop(name, signal) {
   console.log(`${name} exited`);
 }
 
-async function freeAddress() {
+async function freePort() {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address();
   server.close();
-  return `127.0.0.1:${port}`;
+  return port;
 }
