@@ -95,6 +95,25 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
       expect(await hashes(header.revision + 1)).not.toEqual(first);
     });
 
+    // etcd names the revision that it has hashed only since 3.6.
+    test.runIf(server.kind === "conclave")(
+      "covers the revision that it names, during writes",
+      async () => {
+        const [client, key] = [clients.next(), server.prefix("hash")];
+        let isWriting = true;
+        const write = async () => {
+          while (isWriting) await client.call("KV.Put", { key });
+        };
+        const writing = Promise.all([write(), write(), write()]);
+        const answers = [];
+        while (answers.length < 30) answers.push(await client.call("Maintenance.HashKV", {}));
+        isWriting = false;
+        await writing;
+        for (const { hash, hash_revision: revision } of answers)
+          expect(await client.call("Maintenance.HashKV", { revision })).toMatchObject({ hash });
+      },
+    );
+
     test("of a future revision is refused", async () => {
       const refused = clients.call("Maintenance.HashKV", { revision: 1_000_000 });
       expect(await refusalOf(refused)).toEqual({

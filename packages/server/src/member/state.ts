@@ -218,11 +218,12 @@ export class MemberState {
   /** Hashes all revisions up to `revision` in a consistent view of the store. The compaction sweep waits meanwhile. */
   async hashKv(revision: number): Promise<KeyValueHash | RefusedResult> {
     await new Promise<void>((resolve) => this.whenLoaded(resolve));
+    // Before the snapshot, which may lack the revisions that are applied while it is awaited.
+    const hash = this.machine.hashKv(revision);
+    if (!(hash instanceof KeyValueHash)) return hash;
     const release = this.sweeper.hold();
     const snapshot = await this.store.snapshot();
     try {
-      const hash = this.machine.hashKv(revision);
-      if (!(hash instanceof KeyValueHash)) return hash;
       const end = String.fromCharCode(TABLE.revision.charCodeAt(0) + 1);
       for await (const chunk of snapshot.scan(TABLE.revision, end)) {
         for (const [key, pair] of chunk) if (!hash.add(key, pair)) break;
