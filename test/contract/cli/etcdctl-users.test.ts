@@ -53,9 +53,12 @@ describe.each(serverKinds)("etcdctl's auth, user and role, against %s", (kind) =
   test.skipIf(missing !== "")(
     `a service is granted access to its keys, and loses it${missing}`,
     async () => {
-      for (const [args, printed] of SESSION) {
-        // Each command goes to a different member, because users and tokens are cluster-wide.
-        const all = [...LONG_TIMEOUTS, "--endpoints", server.nextMember().endpoint, ...args];
+      let endpoint = "";
+      for (const [at, [args, printed]] of SESSION.entries()) {
+        // Each command goes to a different member, because users and tokens are cluster-wide. The last one stays: another member refuses
+        // anonymous calls until it has applied `auth disable`.
+        if (at < SESSION.length - 1) endpoint = server.nextMember().endpoint;
+        const all = [...LONG_TIMEOUTS, "--endpoints", endpoint, ...args];
         const env = { PATH: process.env.PATH, ETCDCTL_API: "3" };
         const { stdout, stderr } = await runCommand(etcdctl.path, all, { env });
         expect([args.join(" "), stdout + stderr]).toEqual([

@@ -101,6 +101,15 @@ describeEachServer("gRPC Lease", (server) => {
       expect((await timeToLive(lease, true)).keys).toEqual([`${at}c`]);
     });
 
+    test("lists the key of the latest write, whichever member has acknowledged it", async () => {
+      const at = server.prefix("lease");
+      const { ID: lease } = await grant(600);
+      for (let count = 1; count <= 60; count += 1) {
+        await clients.call("KV.Put", { key: at + count, lease });
+        expect((await timeToLive(lease, true)).keys).toHaveLength(count);
+      }
+    });
+
     test("of an unknown lease is -1, without an error", async () => {
       const answer = await timeToLive(0x7abcn, true);
       expect(answer).toMatchObject({ ID: 0x7abcn, TTL: -1, grantedTTL: 0, keys: [] });

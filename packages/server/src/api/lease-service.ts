@@ -26,7 +26,7 @@ import {
 } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Member } from "../member/member.ts";
-import { answerIfForbidden, CommandCall, decoding, failWith } from "./answers.ts";
+import { answerIfForbidden, CommandCall, decoding, failWith, ReadCall } from "./answers.ts";
 import type { CallGuard } from "./call-guard.ts";
 import { answerInTurn } from "./long-response.ts";
 import { CHEAP_COST_MAX, LEASE_REVOKE, type WriteQueue } from "./write-queue.ts";
@@ -93,24 +93,28 @@ function answerListing(
 }
 
 function registerQueries(register: Register, member: Member): void {
+  const timeToLive = (call: UnaryCall, { ID, keys: wantsKeys }: LeaseTimeToLiveRequest): void => {
+    member.leases.remaining(ID, (time, error) => {
+      if (time === null) return failWith(call, error ?? EtcdErrors.timeout);
+      const { remaining: TTL, granted: grantedTTL } = time;
+      const keyCount = wantsKeys ? member.state.machine.costs.ofRevoke(ID) : 0;
+      answerListing(member, call, keyCount, () => {
+        const { machine } = member.state;
+        const mayList = (rights: Rights) => rights.mayReadAll(machine.keysOnLease(ID));
+        if (wantsKeys && answerIfForbidden(call, machine.users, mayList)) return;
+        const lease = machine.lease(ID);
+        const keys = wantsKeys && lease !== null ? lease.keys() : [];
+        const header = member.state.header(member.state.machine.revision);
+        call.reply(LeaseTimeToLiveResponse.encode({ header, ID, TTL, grantedTTL, keys }));
+      });
+    });
+  };
   register(
     Lease.LeaseTimeToLive,
     decoding(LeaseTimeToLiveRequest, (call, request) => {
-      const { ID, keys: wantsKeys } = request;
-      member.leases.remaining(ID, (time, error) => {
-        if (time === null) return failWith(call, error ?? EtcdErrors.timeout);
-        const { remaining: TTL, granted: grantedTTL } = time;
-        const keyCount = wantsKeys ? member.state.machine.costs.ofRevoke(ID) : 0;
-        answerListing(member, call, keyCount, () => {
-          const { machine } = member.state;
-          const mayList = (rights: Rights) => rights.mayReadAll(machine.keysOnLease(ID));
-          if (wantsKeys && answerIfForbidden(call, machine.users, mayList)) return;
-          const lease = machine.lease(ID);
-          const keys = wantsKeys && lease !== null ? lease.keys() : [];
-          const header = member.state.header(member.state.machine.revision);
-          call.reply(LeaseTimeToLiveResponse.encode({ header, ID, TTL, grantedTTL, keys }));
-        });
-      });
+      // The leader reports the time, but the keys come from this member's state.
+      if (request.keys) member.consensus.readLinearizable(new ReadCall(call, request, timeToLive));
+      else timeToLive(call, request);
     }),
   );
   register(
