@@ -1,6 +1,7 @@
 import { promiseHooks } from "node:v8";
 import { connect } from "@conclave/client";
 import { expect, test } from "vitest";
+import { systemRuntime } from "../../../packages/client/src/runtime.ts";
 import { clientsOf, HAS_SHORTCUTS } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -73,6 +74,40 @@ describeEachServer(
         await waiting;
         expect(await use()).toBe(await use());
       }
+    });
+
+    test("a try follows the client's own release in the background, also of a nested name", async () => {
+      const { locks } = await clients.connect();
+      for (let round = 1; round <= 5; round++) {
+        for (const name of ["job", "job/1"]) {
+          for (const take of [() => locks.try("job"), () => locks.tryFor("job", "1m")]) {
+            await locks.request(name, { releaseInBackground: true }, () => {});
+            const lock = await take();
+            expect(lock).not.toBeNull();
+            await lock!.release();
+          }
+        }
+      }
+    });
+
+    test("the watch of a waiter leaves no timer that delays the exit after close", async () => {
+      const holder = await clients.connect();
+      const system = systemRuntime();
+      const pending = new Set<{ readonly delayMs: number }>();
+      const setTimer = (delayMs: number, callback: () => void) => {
+        const own = { delayMs };
+        pending.add(own);
+        const timer = system.clock.setTimer(delayMs, () => pending.delete(own) && callback());
+        return { cancel: () => pending.delete(own) && timer.cancel() };
+      };
+      const runtime = { ...system, clock: { ...system.clock, setTimer } };
+      const { client } = await clients.connectThrough((channel) => channel, {}, runtime);
+      await holder.locks.acquire("job");
+      const waiting = expect(client.locks.acquire("job")).rejects.toMatchObject({ code: "CLOSED" });
+      await eventually(async () => expect(await holder.kv.count("job/")).toBe(2));
+      await client.locks.request("other", { retain: "1h" }, () => {});
+      await Promise.all([client.close(), waiting]);
+      expect([...pending]).toEqual([]);
     });
 
     test("a waiter near the front sends one request to acquire, and reads only on etcd", async () => {

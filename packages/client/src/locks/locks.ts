@@ -6,6 +6,7 @@ import { checkBytes } from "../kv/keys.ts";
 import { type Duration, limitsOf } from "../limits.ts";
 import type { ReleaseResult } from "../ownership/entry.ts";
 import { Hold } from "../ownership/hold.ts";
+import { queuePrefix } from "../ownership/order.ts";
 import { Acquisition } from "./acquisition.ts";
 import { LockAttempt } from "./attempt.ts";
 import {
@@ -120,9 +121,7 @@ export class Locks {
   async try(name: LockName, options: LockOptions = {}): Promise<Lock | null> {
     const terms = resolveLockOptions(name, options);
     using acquisition = this.#begin(terms, options);
-    // The attempt could overtake this client's own release, and find the lock taken.
-    const isOwn = (lock: Lock) => lock.names.some((each) => terms.names.includes(each));
-    const releases = [...this.#releasing].filter(isOwn).map((lock) => lock.release());
+    const releases = this.#releasesBelow(terms.names);
     if (releases.length > 0) await orAborted(Promise.all(releases), acquisition.signal);
     try {
       return await new LockAttempt(acquisition, terms, "try").run();
@@ -155,6 +154,7 @@ export class Locks {
     options: TimedLockOptions = {},
   ): Promise<TimedLock | null> {
     using acquisition = new TimedAcquisition(this.#context, name, ttl, options);
+    await orAborted(Promise.all(this.#releasesBelow([nameOf(name)])), acquisition.signal);
     return await acquisition.try();
   }
 
@@ -215,6 +215,12 @@ export class Locks {
     this.#releasing.add(lock);
     void lock.release().then(() => this.#releasing.delete(lock));
     return null;
+  }
+
+  /** The releases in the background that a `try` could overtake, and then find the lock taken. */
+  #releasesBelow(names: readonly string[]): readonly Promise<ReleaseResult>[] {
+    const isBelow = (key: string) => names.some((name) => key.startsWith(queuePrefix(name)));
+    return [...this.#releasing].filter(({ keys }) => keys.some(isBelow)).map((it) => it.release());
   }
 
   async #reenter<Result>(

@@ -71,7 +71,8 @@ export class QueueWatches {
     notify(listener, watch.recent);
     const close = (): void => {
       if (!watch.listeners.delete(listener) || watch.listeners.size > 0) return;
-      watch.idle = { timer: runtime.clock.setTimer(LINGER_MS, watch.close), eventCount: 0 };
+      if (this.#watches.get(`${change} ${name}`) !== watch) watch.close();
+      else watch.idle = { timer: runtime.clock.setTimer(LINGER_MS, watch.close), eventCount: 0 };
     };
     return { close };
   }
@@ -81,6 +82,7 @@ export class QueueWatches {
     const [id, prefix, listeners] = [`${change} ${name}`, queuePrefix(name), new Set<Listener>()];
     const close = (): void => {
       subscription.close();
+      watch.idle?.timer.cancel(); // It would keep the process alive after the client has closed.
       if (this.#watches.get(id) === watch) this.#watches.delete(id);
     };
     const leader = transport.leaderForWatches;
