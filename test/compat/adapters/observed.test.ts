@@ -221,8 +221,8 @@ describeEachServer(
       const lock = await client.locks.acquire("a");
       const waiting = client.locks.acquire("a");
       const text = await register.metrics();
-      expect(text).toContain('conclave_client_connections{state="connected"} 1');
-      expect(text).toContain('conclave_client_connections{state="disconnected"} 0');
+      expect(text).toContain('conclave_client_connection_state{state="connected"} 1');
+      expect(text).toContain('conclave_client_connection_state{state="disconnected"} 0');
       expect(text).toContain('conclave_client_held{kind="lock"} 1');
       expect(text).toContain('conclave_client_waiting{kind="lock"} 1');
       expect(text).toMatch(/conclave_client_queue_jobs\{queue="mails",state="waiting"\} 1/);

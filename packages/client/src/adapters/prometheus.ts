@@ -52,7 +52,7 @@ const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
  * | `conclave_client_waiting`, `conclave_client_held`: the current number | `kind`: `lock`, `election` or `shard` |
  * | `conclave_client_wait_seconds` | `kind`; `result`: `granted` or `failed` |
  * | `conclave_client_hold_seconds` | `kind`; `end`: `released`, or why it was lost |
- * | `conclave_client_connections`: the number of `clients` | `state`: `idle`, `connecting`, `connected`, `disconnected` or `closed` |
+ * | `conclave_client_connection_state`: the number of `clients` | `state`: `idle`, `connecting`, `connected`, `disconnected` or `closed` |
  * | `conclave_client_queue_jobs` | `queue`; `state` |
  * | `conclave_client_shards` | `group`; `state`: `owned`, `unowned`, or `failing`, which overlaps with both |
  *
@@ -121,7 +121,7 @@ export function meterConclave<Registry>(
       }
     };
     const help = "Number of clients, by the state of their connection.";
-    const connections = gauge("connections", help, ["state"], { collect });
+    const connections = gauge("connection_state", help, ["state"], { collect });
   }
   const timeout = COUNT_TIMEOUT;
   const jobs = { name: "queue_jobs", help: "Number of queue jobs, by state.", label: "queue" };
