@@ -92,6 +92,7 @@ export class ClientContext {
 
   /** Starts work that keeps running. On a lazy client, a start that fails before the cluster has ever answered is repeated. */
   async onceReachable<Work>(limits: CallLimits, start: () => Promise<Work>): Promise<Work> {
+    const deadlineMs = this.runtime.clock.nowMs() + (limits.timeoutMs ?? Number.POSITIVE_INFINITY);
     let isEarly = false;
     const attempt = (): Promise<Work> => {
       isEarly = this.isLazy && this.transport.revision === 0;
@@ -100,10 +101,11 @@ export class ClientContext {
     const retryIf = (error: unknown) => isEarly && isOutage(error) && !isCertificateFailure(error);
     return attempt().catch(async (error: unknown) => {
       if (!retryIf(error)) throw error;
-      using limit = this.limit(`waiting for ${this.transport.where}`, limits);
+      using limit = this.limit("waiting for the cluster", { signal: limits.signal });
       limit.alsoEndWith(this.closed);
       limit.signal.throwIfAborted();
-      return await retryAfter(error, this.runtime, { signal: limit.signal, retryIf }, attempt);
+      const plan = { signal: limit.signal, retryIf, deadlineMs };
+      return await retryAfter(error, this.runtime, plan, attempt);
     });
   }
 

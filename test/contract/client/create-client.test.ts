@@ -56,7 +56,7 @@ test("a wait for the cluster ends with its limit, its signal or the client", asy
   const cancelled = codeOf(client.mirror("a", undefined, { signal: stop.signal }));
   const closed = codeOf(client.services.use("web"));
   expect((await client.live("a", String, { fallback: "none" })).value).toBe("none");
-  expect(await codeOf(client.services.use("web", { wait: 50 }))).toMatch(/TIMEOUT|UNAVAILABLE/);
+  expect(await codeOf(client.services.use("web", { wait: 50 }))).toBe("UNAVAILABLE");
   expect(await codeOf(client.services.register("web", { addr: "a:1" }, { timeout: 50 }))).toBe(
     "TIMEOUT",
   );
@@ -64,6 +64,13 @@ test("a wait for the cluster ends with its limit, its signal or the client", asy
   expect(await cancelled).toBe("CANCELLED");
   await client.close();
   expect(await closed).toBe("CLOSED");
+});
+
+test("the first attempt to load a view counts towards its wait", async () => {
+  const { cluster, options } = absentCluster();
+  await using client = createClient(`127.0.0.1:${port}`, { ...options, retry: { retries: 0 } });
+  await expect(client.services.use("web", { wait: 0 })).rejects.toThrow("ECONNREFUSED");
+  expect(cluster.refused).toBe(1);
 });
 
 test("the password of an endpoint appears in no error, state or warning", async () => {
