@@ -112,7 +112,7 @@ export class OperationLimit extends JointSignal {
     super();
     const { signal, timeoutMs } = limits;
     if (timeoutMs !== undefined) {
-      const message = `${what} took longer than ${timeoutMs} ms`;
+      const message = `${what} took longer than ${Math.ceil(timeoutMs)} ms`;
       const expire = () => this.end(new ConclaveError("TIMEOUT", "not-applied", message));
       const timer = clock.setTimer(timeoutMs, expire, true);
       this.stopWith(() => timer.cancel());

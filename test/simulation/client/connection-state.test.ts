@@ -17,7 +17,7 @@ function statesOf({ connection }: Client): ConnectionState[] {
 }
 
 const warningsOf = (sim: Simulation): string[] =>
-  sim.history.lines.filter((line) => line.includes("has been unavailable"));
+  sim.history.lines.filter((line) => line.includes("has been disconnected"));
 
 const OUTAGES = {
   "all members are killed": {
@@ -152,3 +152,34 @@ test.each([
     expect(warningsOf(sim)).toHaveLength(row.warnings);
   }),
 );
+
+test.each([
+  ["hangs", (sim) => sim.member(0).pause(60_000)],
+  ["is cut off", (sim, client) => sim.partition(client, "all")],
+] satisfies [string, (sim: Simulation, client: Client) => unknown][])(
+  "a client that only watches reports that its single member %s",
+  (_, begin) =>
+    simulate({ seed: 1, members: 1 }, async (sim) => {
+      const client = sim.client();
+      await client.mirror("flags/");
+      await sim.sleep("1s");
+      begin(sim, client);
+      await sim.sleep("12s");
+      expect([client.connection.state, warningsOf(sim)]).toEqual(["disconnected", []]);
+      await sim.sleep("6s");
+      expect(warningsOf(sim)).toHaveLength(1);
+      await sim.sleep("10s");
+      expect(client.connection.cause?.message).toMatch(/^m1:2379: no.* within \d+ ms$/);
+    }),
+);
+
+test("a client that only watches stays connected if a firewall drops its connection", () =>
+  simulate({ seed: 1, members: 1 }, async (sim) => {
+    const client = sim.client();
+    await client.mirror("flags/");
+    await sim.sleep("1s");
+    const states = statesOf(client);
+    sim.network.silence("client 1");
+    await sim.sleep("30s");
+    expect([states, warningsOf(sim)]).toEqual([["connected"], []]);
+  }));

@@ -29,6 +29,18 @@ test("with a custom transport, only a call that fails after the TTL causes the w
   expect(connection.state).toBe("disconnected");
 });
 
+test("with a custom transport, a call that times out before it is sent shows an outage", async () => {
+  const { caller, runtime } = rig();
+  const transport = new Transport(caller, runtime, { ...DEFAULTS, endpoints: ["a:1"] });
+  const connection = new Connection(transport, runtime, 10_000);
+  for (const wasSent of [true, false]) {
+    const reading = transport.call(KV.Range, {}, "read");
+    caller.takeUnary().fail(Status.DEADLINE_EXCEEDED, "context deadline exceeded", wasSent);
+    await expect(reading).rejects.toMatchObject({ code: "TIMEOUT" });
+    expect(connection.cause?.message).toBe(wasSent ? undefined : "no response from a:1");
+  }
+});
+
 test("a certificate that is rejected during authentication is not taken for an outage", async () => {
   const { caller, runtime } = rig();
   const auth = { username: "alice", password: "secret" };

@@ -51,12 +51,13 @@ export class Connection {
       runtime;
     this.#warn = () =>
       onOutage(
-        `the cluster at ${transport.where} has been unavailable for ${ttlMs / 1_000} s, the session's TTL; the client keeps trying: ${this.#currentCause().message}`,
+        `the client has been disconnected from ${transport.where} for ${ttlMs / 1_000} s, the session's TTL, and keeps trying: ${this.#currentCause().message}`,
       );
     const { members } = transport;
     if (members === undefined) {
       transport.onReachability = (failure) => {
-        this.#failure = failure?.message ?? "";
+        const isSilent = failure?.code === "TIMEOUT";
+        this.#failure = isSilent ? `no response from ${transport.where}` : (failure?.message ?? "");
         this.onChange(failure === null ? "connected" : "disconnected");
       };
     } else {

@@ -393,7 +393,8 @@ export class Transport {
     ];
     if (isLeaderless) this.members?.report(endpoint, { kind: "leaderless", failure: { message } });
     if (isUnavailable && !cause) this.members?.report(endpoint, { kind: "unavailable" });
-    if (isLeaderless || (isUnavailable && !mayHaveReachedServer)) this.onReachability(error);
+    const isUnsent = !mayHaveReachedServer && (isUnavailable || error.code === "TIMEOUT");
+    if (isLeaderless || isUnsent) this.onReachability(error);
   }
 
   #learn(path: string, { trailers }: CallStatus, { header }: Headed): void {

@@ -297,7 +297,7 @@ export class Channel implements Caller, CallOwner {
   /** Why a call cannot wait any longer. Null while one of its endpoints is connected or on its first attempt. */
   #failureOf({ options }: ClientCall): [message: string, cause: Cause] | null {
     const paths = this.#table.eligible(options);
-    if (options.waitForReady || paths.some((path) => path.isConnected || !path.failure))
+    if (options.waitForReady || paths.some((path) => path.isConnected || path.failedDials === 0))
       return null;
     const { message, isCertificate } = failureOf(paths);
     return [

@@ -590,6 +590,8 @@ function onLost(s: Step, path: Path, failure: Failure, wasRecycled: boolean): vo
   forgetMember(path);
   const hasServed = wasRecycled || s.nowMs - path.connectedAtMs >= s.table.backoff.initialMs;
   goDown(s, path, hasServed ? null : failure);
+  // Silence already shows a failure. The next attempt would take much longer to show it, because a hung member's host accepts it.
+  if (failure.waitedMs !== undefined) path.failure = failure;
 }
 
 function goDown(s: Step, path: Path, failure: Failure | null): void {

@@ -19,6 +19,11 @@ export interface SubchannelContext extends ConnectionContext {
   onRoom(): void;
 }
 
+const silence = (waitedMs: number): Failure => ({
+  message: `no response within ${waitedMs} ms`,
+  waitedMs,
+});
+
 /** The sockets and the timer of one path. It reports what happens to them, and decides nothing. */
 export class Subchannel implements Link {
   readonly path: Path;
@@ -78,16 +83,20 @@ export class Subchannel implements Link {
   #onLink(attempt: Attempt, link: ByteLink): void {
     const { endpoint, authority } = this.#target;
     const { clock } = this.#context;
-    const timeoutAtMs = clock.nowMs() + this.#limits.handshakeTimeoutMs / 2;
+    const { handshakeTimeoutMs, keepaliveTimeoutMs } = this.#limits;
+    const linkedAtMs = clock.nowMs();
     const onGone = (message: string): void => {
       if (this.connection === connection) {
         this.connection = null;
-        this.#report({ kind: "lost", failure: { message }, wasRecycled: connection.wasRecycled });
+        const failure = connection.wasSilent ? silence(keepaliveTimeoutMs) : { message };
+        this.#report({ kind: "lost", failure, wasRecycled: connection.wasRecycled });
       } else if (this.#attempts.has(attempt)) {
+        const [isOpening, ageMs] = [attempt.stage !== "established", clock.nowMs() - linkedAtMs];
         // In TLS 1.3, a server rejects a client's certificate by closing the connection soon after the handshake.
-        const isCertificate =
-          link.encrypted && attempt.stage !== "established" && clock.nowMs() < timeoutAtMs;
-        this.#report({ kind: "dialFailed", attempt, failure: { message, isCertificate } });
+        const isCertificate = link.encrypted && isOpening && ageMs < handshakeTimeoutMs / 2;
+        const isSilent = isOpening && ageMs >= handshakeTimeoutMs;
+        const failure = isSilent ? silence(handshakeTimeoutMs) : { message, isCertificate };
+        this.#report({ kind: "dialFailed", attempt, failure });
       }
     };
     const connection: ClientConnection = new ClientConnection(

@@ -60,6 +60,8 @@ export abstract class Connection implements LinkReceiver {
   /** Number of chunks read so far. */
   protected reads = 0;
   protected settingsReceived = false;
+  /** Whether it was closed because the peer did not answer a PING. */
+  wasSilent = false;
 
   readonly #atTurnEnd: AtTurnEnd;
   readonly #keepalive: Keepalive;
@@ -125,6 +127,7 @@ export abstract class Connection implements LinkReceiver {
         connection.askFlush();
       },
       onSilence() {
+        connection.wasSilent = true;
         connection.destroy("keepalive: no response to PING");
       },
     };
