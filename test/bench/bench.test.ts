@@ -9,8 +9,9 @@ import { selectRows } from "./selection.ts";
 
 const program = fileURLToPath(new URL("../../scripts/run.mjs", import.meta.url));
 const TIMEOUT_MS = 900_000;
-/** A median followed by its range. */
-const FIGURE = /\| \*\*[\d.,]+\*\* \(|Not measured: \w+ is not installed/;
+/** A median followed by its range, or the times of a hung member. */
+const FIGURE =
+  /\| \*\*[\d.,]+\*\* \(|\| follower( \| [\d.]+){5} \||Not measured: \w+ is not installed/;
 const missing = [conclaveServer, goWithEtcd].filter((tool) => !tool.present);
 const reason = missing.map(({ name }) => ` (${name}: not installed)`).join("");
 

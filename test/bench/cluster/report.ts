@@ -54,6 +54,15 @@ function verdictOf({ target, figures }: Line, ours: string): readonly [string, s
   return [text, `${ratio.toFixed(2)}${of === undefined ? "" : " ×"}, ${isMet ? "met" : "missed"}`];
 }
 
+/** The median of the rounds' ratios between two columns, for each line that has both. For the terminal. */
+export function ratiosOf(ours: string, theirs: string, lines: readonly Line[]): string {
+  const rows = lines.flatMap(({ title, figures }) => {
+    const ratios = figures.get(theirs)?.map((figure, at) => figures.get(ours)![at]! / figure);
+    return ratios === undefined ? [] : [[title, `${median(ratios).toFixed(2)} ×`]];
+  });
+  return table([["", `${ours} / ${theirs}`], ["---", "--:"], ...rows]);
+}
+
 /** The median and the range of each column. */
 export function rangesOf({ title, figures, needs }: Line): string {
   if (figures.size === 0) return `### ${title}\n\nNot measured: ${needs} is not installed.\n`;

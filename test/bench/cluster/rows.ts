@@ -8,8 +8,8 @@ import { conclave, loadOf, redlock, uniqueName } from "../sdk/libraries.ts";
 import type { Load, Row } from "../sdk/row.ts";
 import type { Target } from "./report.ts";
 
-/** The release with which handovers are compared. */
-export const RELEASE = "384c1d0a";
+/** The release with which the rows are compared. Not imported from `test/compat`, whose recordings each worker would load. */
+export const RELEASE = "6dfbb143";
 const HANDOVER_NAME = "bench/handover";
 
 export type ClusterRow = Row & { readonly target?: Target };
@@ -21,12 +21,28 @@ const noteGrant = async (): Promise<void> => {
 /** 25 locks per second, each timed until its body starts. */
 const paced = { tasks: 1, intervalMs: 40, timedUntilMs: () => grantedAtMs };
 
-async function releasedSdk(address: string): Promise<Load> {
-  const entry = join(releaseFolder(RELEASE), "packages/client/dist/index.js");
-  const sdk: typeof Sdk = await import(pathToFileURL(entry).href);
-  const client = await sdk.connect(address.split(","));
-  const operate = () => client.locks.request(HANDOVER_NAME, async () => void (await null));
-  return loadOf(operate, () => client.close());
+const yieldOnce = async (): Promise<void> => {
+  await null;
+};
+
+/** A row that also runs on the last release, with that release's SDK. */
+function releasedRow(
+  shape: Omit<Row, "libraries">,
+  nextName: () => string,
+  body: () => Promise<void> = yieldOnce,
+  options?: Sdk.RequestOptions,
+): Row {
+  const prepare = (client: Sdk.Client) => () =>
+    client.locks.request(nextName(), options ?? {}, body);
+  const release = async (address: string): Promise<Load> => {
+    const entry = join(releaseFolder(RELEASE), "packages/client/dist/index.js");
+    const sdk: typeof Sdk = await import(pathToFileURL(entry).href);
+    const client = await sdk.connect(address.split(","));
+    return loadOf(prepare(client), () => client.close());
+  };
+  // The other libraries have no such options.
+  const others = options === undefined ? lockRow(shape, nextName, body).libraries : {};
+  return { ...shape, libraries: { ...others, conclave: conclave(prepare), release } };
 }
 
 /**
@@ -48,14 +64,10 @@ const contendingRedlock = redlock(
   10,
 );
 
-const handover = lockRow(
+const handover = releasedRow(
   { name: "handovers", title: "Handovers per second among four processes", tasks: 1, processes: 4 },
   () => HANDOVER_NAME,
 );
-
-const yieldOnce = async (): Promise<void> => {
-  await null;
-};
 
 /** One request at a time for one name. Each of four clients has its own connections and session, like a process. */
 function sharing(name: string, options: Sdk.RequestOptions, clientAt: (count: number) => number) {
@@ -85,7 +97,7 @@ function retainRow(name: string, title: string, clientAt: (count: number) => num
 /** The first row needs servers that have not run another. */
 export const clusterRows: readonly ClusterRow[] = [
   {
-    ...lockRow(
+    ...releasedRow(
       { name: "acquire-new", title: "Median ms to acquire at 25 locks/s, new cluster", ...paced },
       newName,
       noteGrant,
@@ -94,24 +106,24 @@ export const clusterRows: readonly ClusterRow[] = [
     target: { is: "≤", bound: 1, of: "etcd" },
   },
   {
-    ...lockRow({ name: "cycles", title: "Lock cycles per second, one task", tasks: 1 }, newName),
+    ...releasedRow(
+      { name: "cycles", title: "Lock cycles per second, one task", tasks: 1 },
+      newName,
+    ),
     target: { is: "≥", bound: 0.5, of: "redlock" },
   },
-  {
-    name: "cycles-background",
-    title: "Lock cycles per second, one task, `releaseInBackground`",
-    tasks: 1,
-    libraries: {
-      conclave: conclave(
-        (client) => () =>
-          client.locks.request(newName(), { releaseInBackground: true }, async () => {
-            await null;
-          }),
-      ),
+  releasedRow(
+    {
+      name: "cycles-background",
+      title: "Lock cycles per second, one task, `releaseInBackground`",
+      tasks: 1,
     },
-  },
+    newName,
+    yieldOnce,
+    { releaseInBackground: true },
+  ),
   {
-    ...lockRow(
+    ...releasedRow(
       { name: "cycles-64", title: "Lock cycles per second, 64 tasks", tasks: 64 },
       newName,
     ),
@@ -119,11 +131,20 @@ export const clusterRows: readonly ClusterRow[] = [
   },
   {
     ...handover,
-    libraries: { ...handover.libraries, redlock: contendingRedlock, release: releasedSdk },
-    target: { is: "≥", bound: 2, of: RELEASE },
+    libraries: { ...handover.libraries, redlock: contendingRedlock },
   },
+  releasedRow(
+    {
+      name: "local-handovers",
+      title: "Handovers per second among eight tasks of one process",
+      tasks: 8,
+    },
+    () => HANDOVER_NAME,
+    yieldOnce,
+    {},
+  ),
   {
-    ...lockRow(
+    ...releasedRow(
       {
         name: "acquire-warm",
         title: "Median ms to acquire at 25 locks/s, after a warm-up",

@@ -16,7 +16,7 @@ import {
 import { floor, member, redis } from "../sdk/servers.ts";
 import type { Effort, Section } from "../section.ts";
 import { goPuts, ROUND_TRIP_MS, roundTrips } from "./measurements.ts";
-import { type Figures, type Line, rangesOf, summaryOf, targetsOf } from "./report.ts";
+import { type Figures, type Line, rangesOf, ratiosOf, summaryOf, targetsOf } from "./report.ts";
 import { type ClusterRow, clusterRows, RELEASE } from "./rows.ts";
 
 const KINDS = [
@@ -101,7 +101,7 @@ async function goFigures(
   effort: Effort,
 ): Promise<Figures> {
   const figures = new Map<string, number[]>();
-  const servers = KINDS.flatMap(([title, kind]) => {
+  const servers = [...KINDS, [RELEASE, "release"] as const].flatMap(([title, kind]) => {
     const server = running.get(kind);
     return server && goWithEtcd.present ? [{ title, server }] : [];
   });
@@ -169,6 +169,7 @@ export const clusterSection: Section = {
     const details = [
       page,
       targetsOf(columns[0]!, lines),
+      ratiosOf(columns[0]!, RELEASE, lines),
       ...rowTables(ordered, results),
       ...others.map(rangesOf),
     ].join("\n");

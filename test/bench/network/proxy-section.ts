@@ -37,7 +37,8 @@ export const proxySection: Section = {
   title: TITLE,
   rows: [ROW],
   async run({ effort, remark }) {
-    const page = [
+    const table = await tableOf(effort);
+    const begin = [
       `## ${TITLE}`,
       "",
       `One of three members is stopped behind nginx or HAProxy with default timeouts. For ${OBSERVATION_MS / 1_000} s, ${CLIENTS} clients read and take free locks. Another ${CLIENTS} wait for a`,
@@ -45,9 +46,11 @@ export const proxySection: Section = {
       "",
       `${dayAndMachine()}${remark && `, ${remark}`}: \`npm run bench -- proxies\`. The longest time in ${effort.rounds} trials.`,
       "",
-      ...(await tableOf(effort)),
-      "",
-    ].join("\n");
-    return { page, details: page, drawings: new Map() };
+    ];
+    return {
+      page: [...begin, ...table, ""].join("\n"),
+      details: [...begin, `### ${ROW.title}`, "", ...table, ""].join("\n"),
+      drawings: new Map(),
+    };
   },
 };
