@@ -172,7 +172,7 @@ export class Channel implements Caller, CallOwner {
 
   #onPathEvent(path: Path, event: PathEvent): void {
     const { state } = path;
-    this.#step({ ...event, path });
+    this.#step(Object.assign(event, { path })); // Every response passes here, and a spread costs several times as much.
     const isDisconnected = event.kind === "lost" || event.kind === "dialFailed";
     if (isDisconnected && !path.isConnected) {
       for (const name of this.#names.values())
