@@ -44,7 +44,8 @@ async function holdConclave(): Promise<void> {
     for (; !hasFired; goesOn("a timer")) await sleep(5);
   };
   const calls = async () => {
-    for (; !hasFired; goesOn("a call")) await client.kv.get("anything");
+    // The pause is longer than the default timeout, and may begin before the request is sent.
+    for (; !hasFired; goesOn("a call")) await client.kv.get("anything", { timeout: "2m" });
   };
   const events = async () => {
     for await (const _ of client.watch("poke")) goesOn("an event");

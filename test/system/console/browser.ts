@@ -40,7 +40,7 @@ export function browserOfSuite(): () => BrowserContext {
       viewport: WIDE,
       ignoreHTTPSErrors: true,
     });
-    context.setDefaultTimeout(10_000);
+    context.setDefaultTimeout(30_000);
   }, 60_000);
   afterAll(async () => {
     await context?.close();

@@ -69,7 +69,8 @@ export class Recording {
         if (!metrics.has(metric)) continue;
         if (isBusyOnly && scraped === 0 && metric.startsWith("grpc_server_")) continue;
         if (given.has(metric)) continue;
-        const isGrowing = GROWING.test(metric);
+        // Other programs fill and free the same volume.
+        const isGrowing = GROWING.test(metric) && metric !== "conclave_disk_available_bytes";
         const perMinute = isGrowing ? ((scraped - (before?.get(name) ?? 0)) * 60) / seconds : 0;
         const all = labels === "" ? place : `${labels},${place}`;
         series.push({
