@@ -3,6 +3,7 @@ import type { Client } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { KV, Lease, Watch } from "@conclave/wire";
 import { describe, expect, test, vi } from "vitest";
+import { HAS_SHORTCUTS } from "../../support/client-support.ts";
 
 // The bounds are in virtual time. Simulating them can take long on a busy machine.
 vi.setConfig({ testTimeout: 120_000 });
@@ -136,28 +137,34 @@ test("a client beside the leader acquires a free lock in one round trip between 
     }
   }));
 
-test("a lock is handed over without waiting for a slow follower, also after a leader change", () =>
-  simulate({ seed: 1 }, async (sim) => {
-    const clients = await Promise.all(Array.from({ length: 4 }, () => settled(sim)));
-    let grantsMs: number[] = [];
-    let isOver = false;
-    const contend = async (client: Client) => {
-      while (!isOver) await client.locks.request("lock", () => void grantsMs.push(sim.nowMs));
-    };
-    const contending = Promise.all(clients.map(contend));
-    for (const _ of MEMBERS) {
-      await sim.sleep(300);
-      sim.member(followerOf(sim)).pause(500);
-      grantsMs = [sim.nowMs];
-      await sim.sleep(500);
-      grantsMs.push(sim.nowMs);
-      expect(Math.max(...grantsMs.slice(1).map((ms, at) => ms - grantsMs[at]!))).toBeLessThan(100);
-      await sim.sleep(200);
-      await sim.changeLeader();
-    }
-    isOver = true;
-    await contending;
-  }));
+// Only the watch of a shortcut goes to the leader.
+test.runIf(HAS_SHORTCUTS)(
+  "a lock is handed over without waiting for a slow follower, also after a leader change",
+  () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const clients = await Promise.all(Array.from({ length: 4 }, () => settled(sim)));
+      let grantsMs: number[] = [];
+      let isOver = false;
+      const contend = async (client: Client) => {
+        while (!isOver) await client.locks.request("lock", () => void grantsMs.push(sim.nowMs));
+      };
+      const contending = Promise.all(clients.map(contend));
+      for (const _ of MEMBERS) {
+        await sim.sleep(300);
+        sim.member(followerOf(sim)).pause(500);
+        grantsMs = [sim.nowMs];
+        await sim.sleep(500);
+        grantsMs.push(sim.nowMs);
+        expect(Math.max(...grantsMs.slice(1).map((ms, at) => ms - grantsMs[at]!))).toBeLessThan(
+          100,
+        );
+        await sim.sleep(200);
+        await sim.changeLeader();
+      }
+      isOver = true;
+      await contending;
+    }),
+);
 
 test("serializable reads and watches go to a near member", () =>
   simulate({ seed: 1 }, async (sim) => {

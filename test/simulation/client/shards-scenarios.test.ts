@@ -5,6 +5,7 @@
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { exclusiveShards, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
+import { HAS_SHORTCUTS } from "../../support/client-support.ts";
 import { type Deploy, deploy, Fleet, type Pod } from "./shards-fleet.ts";
 
 const [WORKERS, COUNT] = [6, 60];
@@ -269,6 +270,7 @@ describe.each(SCENARIOS.filter(({ isVariant }) => hasVariants || !isVariant))(
         const figures = `${title}: ${run} % run, peak ${peak}, ${moves} moves${balance}`;
         if (process.env.CONCLAVE_REPORT) process.stdout.write(`${figures}\n`);
         sim.history.check(exclusiveShards("feeds"));
+        if (!HAS_SHORTCUTS) return; // The targets are those of the SDK that users run.
         expect(run, figures).toBeGreaterThanOrEqual(target.run ?? 0);
         expect(peak, figures).toBeLessThanOrEqual(target.peak ?? COUNT);
         expect(moves, figures).toBeLessThanOrEqual(target.moves ?? Number.POSITIVE_INFINITY);
