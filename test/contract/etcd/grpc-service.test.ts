@@ -109,8 +109,10 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
         while (answers.length < 30) answers.push(await client.call("Maintenance.HashKV", {}));
         isWriting = false;
         await writing;
-        for (const { hash, hash_revision: revision } of answers)
+        for (const { header, hash, hash_revision: revision } of answers) {
+          expect(header.revision).toBe(revision);
           expect(await client.call("Maintenance.HashKV", { revision })).toMatchObject({ hash });
+        }
       },
     );
 

@@ -1,6 +1,6 @@
 import { crc32c, Status } from "@conclave/base";
 import type { RpcServer, UnaryCall, UnaryHandler } from "@conclave/rpc";
-import { CommandKind, errorOfRefusal } from "@conclave/state-machine";
+import { CommandKind, countAt, errorOfRefusal, META } from "@conclave/state-machine";
 import {
   AlarmAction,
   AlarmRequest,
@@ -129,10 +129,9 @@ async function hash(member: Member): Promise<Uint8Array> {
       for (const [key, value] of chunk)
         crc = crc32c(value, crc32c(Buffer.from(key, "latin1"), crc));
     }
-    return HashResponse.encode({
-      header: member.state.header(member.state.machine.revision),
-      hash: crc,
-    });
+    const applied = snapshot.get(META.applied);
+    const revision = applied === undefined ? 1 : countAt(applied, 2);
+    return HashResponse.encode({ header: member.state.header(revision), hash: crc });
   } finally {
     await snapshot.close();
   }
@@ -149,7 +148,8 @@ async function hashKv(
     return null;
   }
   return HashKVResponse.encode({
-    header: member.state.header(member.state.machine.revision),
+    // Before etcd 3.6, only the header said which revision was the latest.
+    header: member.state.header(revision > 0 ? member.state.machine.revision : result.revision),
     hash: result.digest(),
     compactRevision: result.compactRevision,
     hashRevision: result.revision,
