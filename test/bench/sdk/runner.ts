@@ -4,6 +4,8 @@ import type { BenchServer, Contestant, Measurement, Plan, Row } from "./row.ts";
 
 /** Limits the time that a slow contestant spends on `warmUpOperations`. Count. */
 export const WARM_UPS_MAX = 6;
+/** The parts into which one warm-up is divided. Count. */
+const WARM_UP_TURNS = 3;
 
 /** The rounds of one contestant in one row, in run order. */
 export interface Result {
@@ -62,7 +64,7 @@ export async function runRows(
     });
     try {
       await Promise.all(fields.map(({ workers }) => workers.connected));
-      for (const { workers } of row.isCold ? [] : fields) await warmUp(workers, effort);
+      await warmUp(row.isCold ? [] : fields.map(({ workers }) => workers), effort);
       const shift = { forMs: effort.durationMs, intervalMs: row.intervalMs ?? 0 };
       for (let round = 1; round <= effort.rounds; round++) {
         for (const { contestant, workers, rounds } of fields) {
@@ -79,11 +81,16 @@ export async function runRows(
   return results;
 }
 
-async function warmUp(workers: Workers, { warmUpMs, warmUpOperations = 0 }: Effort): Promise<void> {
-  let operations = 0;
-  for (let count = 0; count < WARM_UPS_MAX; count += 1) {
-    const { operationsPerSecond } = await workers.work({ forMs: warmUpMs, intervalMs: 0 });
-    operations += (operationsPerSecond * warmUpMs) / 1000;
-    if (operations >= warmUpOperations) return;
+/** The contestants take turns here too. Otherwise the first would be idle for much longer than the last before it is measured. */
+async function warmUp(contestants: readonly Workers[], effort: Effort): Promise<void> {
+  const { warmUpOperations = 0 } = effort;
+  const forMs = effort.warmUpMs / WARM_UP_TURNS;
+  const done = new Map(contestants.map((workers) => [workers, 0]));
+  for (let turn = 0; turn < WARM_UPS_MAX * WARM_UP_TURNS; turn += 1) {
+    for (const [workers, operations] of done) {
+      if (turn >= WARM_UP_TURNS && operations >= warmUpOperations) continue;
+      const { operationsPerSecond } = await workers.work({ forMs, intervalMs: 0 });
+      done.set(workers, operations + (operationsPerSecond * forMs) / 1000);
+    }
   }
 }
