@@ -43,6 +43,11 @@ export const RECIPES: Readonly<Record<string, (client: Client, open: Open) => Pr
     leaveWaiting((await open()).locks.acquire("plain", { mode: "shared" }));
     await until(async () => (await client.locks.query("plain")).pending.length === 1);
   },
+  async timedLocks(client, open) {
+    await client.locks.acquireFor("export", "1h");
+    leaveWaiting((await open()).locks.acquireFor("export", "1h"));
+    await until(async () => (await client.locks.query("export")).pending.length === 1);
+  },
   async elections(client) {
     await client.election("text").campaign({ value: "10.0.0.1:80" });
     await client.election("json").campaign({ value: { zone: "a" } });

@@ -162,3 +162,31 @@ test("a graceful stop stores the documented keys", () =>
       /^{"settleFactor":1,"cause":"deploy","until":"2026-01-01T\d\d:01:40\.\d{3}Z"}$/,
     );
   }));
+
+test.each([
+  { cause: "crash", settleFactor: 16, until: "2026-01-01T00:02:40.000Z" },
+  { cause: "deploy", settleFactor: 1, until: "2026-01-01T00:00:40.000Z" },
+])("the stored ages and a stored $cause decide when a worker settles", (plan) =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const client = sim.client();
+    const { kv } = client;
+    const { leaseId } = await client.leases.grant("1h");
+    await kv.put(`${FEEDS}group/config`, '{"count":null}');
+    await kv.put(`${FEEDS}group/ids`, '{"ids":["1","2"]}');
+    await kv.put(
+      `${FEEDS}group/plan`,
+      `{"settleFactor":${plan.settleFactor},"cause":"${plan.cause}","until":"2026-01-01T00:05:00.000Z"}`,
+    );
+    for (const [name, report] of Object.entries({
+      old: '"age":16,"since":"2025-12-31T00:00:00.000Z","settleMs":10000',
+      young: '"age":0.25,"since":"2026-01-01T00:00:00.000Z","settleMs":10000',
+    })) {
+      const value = `${REGISTRATION.slice(0, -1)},${report},"trialSize":0,"stage":"proven"}`;
+      await kv.put(`${FEEDS}group/worker/${name}/1a-0123456789abcdefc`, value, { leaseId });
+    }
+    expect((await client.shards("eu/feeds").status()).workers).toMatchObject([
+      { name: "old", shortfall: null },
+      { name: "young", shortfall: { reason: plan.cause, until: new Date(plan.until) } },
+    ]);
+  }),
+);
