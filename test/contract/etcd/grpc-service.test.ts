@@ -116,6 +116,11 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
       },
     );
 
+    test("of a negative revision has the current one in its header", async () => {
+      const { header } = await clients.call("Maintenance.HashKV", { revision: -1 });
+      expect(header.revision).toBeGreaterThan(0);
+    });
+
     test("of a future revision is refused", async () => {
       const refused = clients.call("Maintenance.HashKV", { revision: 1_000_000 });
       expect(await refusalOf(refused)).toEqual({

@@ -149,7 +149,7 @@ async function hashKv(
   }
   return HashKVResponse.encode({
     // Before etcd 3.6, only the header said which revision was the latest.
-    header: member.state.header(revision > 0 ? member.state.machine.revision : result.revision),
+    header: member.state.header(revision === 0 ? result.revision : member.state.machine.revision),
     hash: result.digest(),
     compactRevision: result.compactRevision,
     hashRevision: result.revision,
