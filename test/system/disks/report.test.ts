@@ -4,7 +4,7 @@ import { dayAndMachine } from "../../support/page-section.ts";
 
 const STORAGE = "packages/server/src/storage";
 const RUNS = [
-  ...["directory-crash", "wal-crash", "directory-flips", "repair-flips", "level-files"],
+  ...["directory-crash", "log/wal-crash", "directory-flips", "repair-flips", "level-files"],
   "boot-failure",
 ];
 const ON_FILE_SYSTEMS = ["full-disk", "failing-disk", "directories"];
@@ -70,6 +70,8 @@ test.skipIf(process.env.CONCLAVE_REPORT === undefined)(
     const env = { CONCLAVE_SEEDS: "5", CONCLAVE_FLIPS: "3000", ...process.env };
     const run = spawnSync("npx", ["vitest", "run", ...paths], { encoding: "utf8", env });
     expect(run.status, problemsIn(run.stdout)).toBe(0);
+    // Vitest ignores a filter that matches no file.
+    expect(paths.filter((path) => !run.stdout.includes(path))).toEqual([]);
     const found = run.stdout.matchAll(/DISK-FIGURES (\{.*\})/g);
     const sums = sum([...found].map(([, text = ""]) => JSON.parse(text) as Figures));
     expect(sums.size).toBeGreaterThan(0);
