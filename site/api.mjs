@@ -23,7 +23,7 @@ Most programs import only [\`connect()\`](/functions/conclave_client.connect.md)
 [entry points](/modules.md), and each page names the one to import from.
 
 A duration is a number of milliseconds, or a string such as \`"10s"\`. Calls that wait take the options \`timeout\` and \`signal\`.
-Each topic lists its classes and functions first, and then its types.
+Each topic lists its classes and functions first, and then its types. Examples with \`await using\` need Node 24 or TypeScript.
 `;
 
 /** The names that users import, by source file. @returns {Map<string, string>} */

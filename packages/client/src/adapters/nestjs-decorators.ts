@@ -24,7 +24,7 @@ import {
  * @example
  * ```typescript
  * class Orders {
- *   @Lock((id) => `order/${id}`, { timeout: "5s" })
+ *   @Lock((id) => `order/${encodeURIComponent(id)}`, { timeout: "5s" })
  *   async ship(id: string) {}
  * }
  * ```

@@ -1,5 +1,5 @@
 /**
- * Decides when a channel probes, dials and moves calls. It does no I/O and reads no clock; docs/reference/connections.md has the diagram.
+ * Decides when a channel probes, dials and moves calls. It does no I/O and reads no clock; docs/inside/sdk.md has the diagram.
  *
  * 1. Only an answer from a member proves that it is alive, and only an answer on a stream proves that the stream is. A PING proves
  *    the next hop.
