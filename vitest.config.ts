@@ -47,8 +47,6 @@ function optionsOf({ name, workers, isIsolated, env }: Suite): TestUserConfig {
     maxWorkers: workers,
     isolate: isIsolated,
     execArgv: isIsolated ? [] : ["--min-semi-space-size=32", "--max-semi-space-size=32"], // fewer garbage collections
-    // Nothing is retried, so the time limits only detect hangs, and leave room for a busy machine.
-    testTimeout: 60_000,
     hookTimeout: 60_000,
     expect: { poll: { timeout: 30_000 } },
     reporters: [
@@ -128,7 +126,8 @@ export default defineConfig(({ mode }) => {
       sequence: { sequencer: LongFirstSequencer },
       pool: "forks",
       maxWorkers: 2,
-      testTimeout: 20_000,
+      // Nothing is retried, so time limits only detect hangs, and leave room for a busy machine.
+      testTimeout: 60_000,
       ...(suite !== undefined && optionsOf(suite)),
     },
   };
