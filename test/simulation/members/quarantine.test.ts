@@ -72,7 +72,7 @@ describe.each(testSeeds(1, 2))("a member whose stored state was corrupted (seed 
     const victim = follower(small);
     await small.damage(victim);
     await small.until("a repair under way", () => small.hasLogged("receiving a snapshot"));
-    await small.pass(seed * 2);
+    await small.pass((seed % 10) * 2);
     victim.crash();
     victim.start();
     await small.until("the victim is back", () => victim.node !== null);
