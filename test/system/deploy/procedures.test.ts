@@ -42,6 +42,7 @@ const TIMEOUT_MS = 10 * PATIENCE_MS;
 const INSTALL =
   "helm install conclave examples/deploy/chart --set image.repository=conclave,image.tag=v1,readinessDelaySeconds=0";
 const UPGRADE = "helm upgrade conclave examples/deploy/chart --reset-then-reuse-values --set";
+/** 0.3.0, whose chart lacks most of the current values. */
 const RELEASE = "6dfbb143";
 const missing = missingOf([separateHosts, kubeApiserver, helm, kubectl, openssl, builtClient]);
 
