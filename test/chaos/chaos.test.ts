@@ -35,8 +35,8 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
   test(
     `no acknowledged write is lost in ${seeds.length} runs of ${faults} faults, and the cluster recovers after each`,
     async () => {
-      const terms = { faults, holdMsMax, hasFaketime: hasFaketime() };
-      const series = await runSeries(launcher, seeds, terms, printed);
+      const options = { faults, holdMsMax, hasFaketime: hasFaketime() };
+      const series = await runSeries(launcher, seeds, options, printed);
       if (isReporting) console.log(runsSection(series));
       const { reports, failed } = series;
       // A seed reproduces the cluster and the faults, but not the timing.

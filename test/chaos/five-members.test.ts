@@ -20,8 +20,8 @@ test.skipIf(missing !== null)(
   async () => {
     await using launcher = await Launcher.create();
     const { faults, holdMsMax } = settings;
-    const terms = { faults, holdMsMax, hasFaketime: hasFaketime() };
-    const { reports, failed } = await runSeries(launcher, seeds, terms, () => {});
+    const options = { faults, holdMsMax, hasFaketime: hasFaketime() };
+    const { reports, failed } = await runSeries(launcher, seeds, options, () => {});
     expect(failed).toEqual([]);
     expect(reports.map(({ members }) => members)).toEqual(Array(RUNS).fill(5));
   },

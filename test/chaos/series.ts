@@ -22,7 +22,7 @@ export interface Series {
 export async function runSeries(
   launcher: Launcher,
   seeds: readonly number[],
-  terms: Pick<RunOptions, "faults" | "holdMsMax" | "hasFaketime">,
+  options: Pick<RunOptions, "faults" | "holdMsMax" | "hasFaketime">,
   progress: (line: string) => void,
 ): Promise<Series> {
   const begunMs = performance.now();
@@ -32,7 +32,7 @@ export async function runSeries(
   const work = async () => {
     for (let seed = waiting.shift(); seed !== undefined; seed = waiting.shift()) {
       try {
-        const report = await launcher.launch("run", { ...terms, seed }, RUN_TIMEOUT_MS);
+        const report = await launcher.launch("run", { ...options, seed }, RUN_TIMEOUT_MS);
         reports.push(report);
         progress(JSON.stringify(report));
       } catch (error) {

@@ -23,7 +23,7 @@ import type { ValueCodec } from "./kv/value-codec.ts";
 import { Locks } from "./locks/locks.ts";
 import { type Live, type LiveOptions, openLive } from "./mirror/live.ts";
 import { type Mirror, type MirrorOptions, openMirror } from "./mirror/mirror.ts";
-import type { ClientTerms } from "./options.ts";
+import type { ClientSettings } from "./options.ts";
 import type { QueueOptions } from "./queue/options.ts";
 import { Queue } from "./queue/queue.ts";
 import { type Limiter, type LimiterOptions, limiterOf } from "./rate-limits/limiter.ts";
@@ -81,7 +81,7 @@ export class Client implements AsyncDisposable {
   /** @internal */
   constructor(
     caller: ClosableCaller,
-    settings: ClientTerms,
+    settings: ClientSettings,
     runtime: Runtime,
     signal: AbortSignal | undefined,
   ) {

@@ -6,7 +6,7 @@ import { orAborted } from "./async/abort.ts";
 import { Client } from "./client.ts";
 import { hasCode } from "./errors/errors.ts";
 import type { Wording } from "./errors/wording.ts";
-import { CONNECT_RULES, type ConnectOptions, clientTerms } from "./options.ts";
+import { CONNECT_RULES, type ConnectOptions, clientSettings } from "./options.ts";
 import { withChaos } from "./ownership/holds/chaos.ts";
 import { isKind } from "./runtime/retry.ts";
 import { type Runtime, systemRuntime } from "./runtime/runtime.ts";
@@ -128,7 +128,7 @@ function prepare(
   worker: WorkerConnection | null,
   endpoints: readonly string[],
 ): Prepared {
-  const settings = clientTerms(options, worker, endpoints);
+  const settings = clientSettings(options, worker, endpoints);
   const { auth, signal, timeout } = options;
   // A call with a timeout of its own is retried until that timeout.
   const limits = timeout === undefined ? {} : { timeoutMs: settings.transport.timeoutMs };
@@ -143,9 +143,9 @@ function prepare(
 /** Waits until a member responds, or until waiting is of no use. Closes the client if none does. */
 async function connected(prepared: Prepared, signal: AbortSignal | undefined): Promise<Client> {
   const { client, detector } = prepared;
-  const hopeless = detector?.found.then(({ path, status }) => {
-    const error = errorOfStatus(status, "read", path);
-    throw client.context.transport.explained(error, methodOf(path), {});
+  const hopeless = detector?.found.then(({ methodPath, status }) => {
+    const error = errorOfStatus(status, "read", methodPath);
+    throw client.context.transport.explained(error, methodOf(methodPath), {});
   });
   try {
     const reached = reachMember(prepared, signal);

@@ -5,7 +5,7 @@ import { Kv } from "./kv/kv.ts";
 import type { Op } from "./kv/op.ts";
 import { type Results, Txn } from "./kv/txn.ts";
 import { Lifecycle } from "./lifecycle/lifecycle.ts";
-import type { ClientTerms } from "./options.ts";
+import type { ClientSettings } from "./options.ts";
 import { isCertificateFailure, isOutage, retryAfter } from "./runtime/retry.ts";
 import type { Runtime } from "./runtime/runtime.ts";
 import { Leases } from "./session/leases.ts";
@@ -43,7 +43,7 @@ export class ClientContext {
   readonly #closed = new AbortController();
   readonly #state = new Map<unknown, unknown>();
 
-  constructor(caller: ClosableCaller, settings: ClientTerms, runtime: Runtime) {
+  constructor(caller: ClosableCaller, settings: ClientSettings, runtime: Runtime) {
     this.#caller = caller;
     this.runtime = runtime;
     this.transport = new Transport(caller, runtime, settings.transport);
@@ -68,7 +68,7 @@ export class ClientContext {
   }
 
   /** This client's only instance of `type`, created on first use. Recipes keep their per-client state in such classes. */
-  shared<State>(type: new (context: ClientContext) => State): State {
+  singleton<State>(type: new (context: ClientContext) => State): State {
     const known = this.#state.get(type);
     if (known !== undefined) return known as State;
     const state = new type(this);
@@ -95,7 +95,10 @@ export class ClientContext {
     return new OperationLimit(this.runtime.clock, what, limits);
   }
 
-  /** Starts work that keeps running. On a lazy client, a start that fails before the cluster has ever served a call is repeated. */
+  /**
+   * Starts work that keeps running. On a lazy client, a start that fails before the cluster has
+   * ever served a call is repeated.
+   */
   async onceReachable<Work>(limits: CallLimits, start: () => Promise<Work>): Promise<Work> {
     const deadlineMs = this.runtime.clock.nowMs() + (limits.timeoutMs ?? Number.POSITIVE_INFINITY);
     let isEarly = false;

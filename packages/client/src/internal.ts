@@ -18,7 +18,7 @@ export {
   type QueuedEntry,
   queuedIn,
 } from "./locks/query.ts";
-export { clientTerms } from "./options.ts";
+export { clientSettings } from "./options.ts";
 export {
   claimedKeys,
   countsOf,

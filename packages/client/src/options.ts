@@ -74,7 +74,7 @@ export const CONNECT_RULES: Rules<ConnectOptions> = {
 };
 
 /** The validated options, with durations in milliseconds. */
-export interface ClientTerms {
+export interface ClientSettings {
   readonly namespace: Bytes;
   readonly session: ResolvedSessionOptions;
   /** The connection settings for a keep-alive worker, or null if a worker cannot be used. */
@@ -87,11 +87,11 @@ export interface ClientTerms {
  * @param endpoints the client's endpoints, if known
  * @throws RangeError or TypeError that names the invalid option
  */
-export function clientTerms(
+export function clientSettings(
   options: ConnectOptions,
   worker: WorkerConnection | null = null,
   endpoints: readonly string[] = [],
-): ClientTerms {
+): ClientSettings {
   checkOptions(options, CONNECT_RULES);
   const { retry = {}, timeout = "5s" } = options;
   // It also limits the calls that release locks and close the client.

@@ -3,6 +3,6 @@ export { checkOptions, mustCount, type Rules } from "./arguments/arguments.ts";
 export { durationMs } from "./arguments/limits.ts";
 export { Client } from "./client.ts";
 export { Namespace } from "./kv/keys.ts";
-export { clientTerms } from "./options.ts";
+export { clientSettings } from "./options.ts";
 export type { BegunHold, Checkable, TimedLockChange } from "./runtime/runtime.ts";
 export { ShardKeys } from "./shards/group/format.ts";

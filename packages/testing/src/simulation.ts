@@ -3,7 +3,7 @@ import type { Client, ConnectOptions, Duration } from "@conclave/client";
 import {
   type BegunHold,
   checkOptions,
-  clientTerms,
+  clientSettings,
   durationMs,
   mustCount,
   type Rules,
@@ -633,7 +633,7 @@ export class Simulation implements AsyncDisposable {
     const runtime = { clock: process, wallMs, prng, atTurnEnd, bindingNetwork, ...hooks };
     const parts = [
       channel,
-      clientTerms(options, null, front && endpoints),
+      clientSettings(options, null, front && endpoints),
       runtime,
       options.signal,
     ] as const;

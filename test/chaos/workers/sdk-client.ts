@@ -1,5 +1,5 @@
 import { nextUint64, type Prng, seededPrng, systemClock } from "@conclave/base";
-import { clientTerms } from "@conclave/client/simulation";
+import { clientSettings } from "@conclave/client/simulation";
 import { Channel } from "@conclave/rpc";
 import { beforeContinuations } from "../../../packages/client/src/runtime/stall-guard.ts";
 import { LIMITS } from "../../../packages/client/src/transport/h2.ts";
@@ -32,8 +32,8 @@ export function openClient(
     beforeContinuations,
     onHold: (hold: Parameters<typeof recordHold>[2]) => recordHold(holds, name, hold),
   };
-  const terms = clientTerms({ session: SESSION, timeout: TIMEOUT });
-  return new RecordedClient(name, holds, [channel, terms, runtime, undefined]);
+  const settings = clientSettings({ session: SESSION, timeout: TIMEOUT });
+  return new RecordedClient(name, holds, [channel, settings, runtime, undefined]);
 }
 
 function forked(prng: Prng): Prng {

@@ -83,8 +83,8 @@ describeEachServer(
       const all = Array.from({ length: 250 }, (_, at) => ({
         to: "x".repeat((at % 7) * 1_000) + at,
       }));
-      const terms = ({ to }: Mail) => ({ id: to, priority: 1 + (to.length % 9) });
-      expect(await mails.addAll([...all, ...all], terms)).toBe(250);
+      const settings = ({ to }: Mail) => ({ id: to, priority: 1 + (to.length % 9) });
+      expect(await mails.addAll([...all, ...all], settings)).toBe(250);
       expect(await mails.addAll(all)).toBe(250);
       const large = { to: "y".repeat(2 ** 20 - 100) };
       expect(await mails.addAll([large, large])).toBe(2);

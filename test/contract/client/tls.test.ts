@@ -218,8 +218,8 @@ function suite(kind: ServerKind): void {
         "with an expired certificate",
         async () => {
           const { cert, key } = await pemOf(authority.ca);
-          const terms = { commonName: "late", hosts: [], days: -1 };
-          return issueCertificate({ cert: String(cert), key: String(key) }, terms);
+          const settings = { commonName: "late", hosts: [], days: -1 };
+          return issueCertificate({ cert: String(cert), key: String(key) }, settings);
         },
         "the client certificate, tls.cert, expired on ",
       ],

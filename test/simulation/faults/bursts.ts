@@ -5,7 +5,9 @@ import { History } from "../history.ts";
 import { bytesOfText, WorkClient } from "../workload/client.ts";
 import type { Fault } from "./world.ts";
 
-/** A burst has between this many requests and twice as many. A member starts about 1,000 at once. */
+/**
+ * A burst has between this many requests and twice as many. A member starts about 1,000 at once.
+ */
 const REQUESTS_MIN = 1_100;
 /** Longer than any call of a client may take. Milliseconds. */
 const END_MS = 5_000;

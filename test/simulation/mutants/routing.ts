@@ -7,13 +7,13 @@ const FAILOVER_TESTS = "packages/rpc/src/client/failover.test.ts";
 /** A client stays with a bad member, or leaves a good one. */
 export const ROUTING_MUTANTS: readonly Mutant[] = [
   {
-    id: "unrepeatable-call-moved",
-    bug: "only repeatable calls are moved",
+    id: "unrepeatable-call-rerouted",
+    bug: "only repeatable calls are rerouted",
     title: "A write that must not be repeated is ended when its member hangs",
     simulator: "cluster",
     edits: [
       {
-        file: `${FOLDER}/moving.ts`,
+        file: `${FOLDER}/rerouting.ts`,
         find: "isRepeatable(call) && applies(call)",
         replace: "applies(call)",
       },
@@ -42,7 +42,7 @@ export const ROUTING_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: `${FOLDER}/proxy.ts`,
-        find: "if (state.memberId !== 0n) path.proxy ??= { ...NO_MOVES };",
+        find: "if (state.memberId !== 0n) path.proxy ??= { ...NO_REROUTES };",
         replace: "",
       },
     ],

@@ -1,5 +1,5 @@
 import { nextChance } from "@conclave/base";
-import { type BegunHold, Client, clientTerms } from "@conclave/client/simulation";
+import { type BegunHold, Client, clientSettings } from "@conclave/client/simulation";
 import { Channel, clockTurn } from "@conclave/rpc";
 import { forkPrng } from "@conclave/testing/cluster";
 import type { SdkHold } from "../history.ts";
@@ -90,7 +90,7 @@ function sdkClientOf(client: WorkClient): Client {
   };
   return new Client(
     channel,
-    clientTerms({ session: { ttl: "3s" } }),
+    clientSettings({ session: { ttl: "3s" } }),
     {
       clock,
       prng,

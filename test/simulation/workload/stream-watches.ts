@@ -3,7 +3,7 @@ import { EventType, type KeyValue, type WatchResponse } from "@conclave/wire";
 import type { Watched, WatchedEvent, WatchedPair, WatchedResponse } from "../history.ts";
 import type { WorkClient } from "./client.ts";
 
-export type WatchTerms = Omit<Watched, "client" | "responses">;
+export type WatchSettings = Omit<Watched, "client" | "responses">;
 
 /** Of an answer about progress: it is about every watch of the stream. */
 const ALL_WATCHES = -1;
@@ -17,8 +17,8 @@ export class StreamWatches {
     this.#client = client;
   }
 
-  begin(id: number, terms: WatchTerms): Watched {
-    const watched: Watched = { ...terms, client: this.#client.name, responses: [] };
+  begin(id: number, settings: WatchSettings): Watched {
+    const watched: Watched = { ...settings, client: this.#client.name, responses: [] };
     this.#client.history.watches.push(watched);
     this.#watches.set(id, watched);
     return watched;

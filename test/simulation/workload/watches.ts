@@ -3,7 +3,7 @@ import type { Channel } from "@conclave/rpc";
 import { Watch, WatchRequest, WatchResponse } from "@conclave/wire";
 import type { Watched } from "../history.ts";
 import { bytesOfText, type WorkClient } from "./client.ts";
-import { isCanceled, StreamWatches, type WatchTerms } from "./stream-watches.ts";
+import { isCanceled, StreamWatches, type WatchSettings } from "./stream-watches.ts";
 
 /** Between two asks for progress. Milliseconds. */
 const PROGRESS_MS_MAX = 1_500;
@@ -28,7 +28,7 @@ const RANGES = [
 export async function workOnWatches(client: WorkClient): Promise<void> {
   const slowly = client.openChannels({ streamWindowBytes: NARROW_WINDOW_BYTES });
   let next = 1;
-  let terms = drawTerms(client, next);
+  let settings = drawSettings(client, next);
   while (!client.isStopping) {
     const lifeMs = 300 + client.below(WATCH_MS_MAX);
     const isSlow = nextChance(client.prng, 0.5);
@@ -36,7 +36,7 @@ export async function workOnWatches(client: WorkClient): Promise<void> {
     const staysWithoutLeader = nextChance(client.prng, 0.5);
     const from = next;
     const joiners = Array.from({ length: client.below(JOINERS_MAX + 1) }, () =>
-      drawTerms(client, from),
+      drawSettings(client, from),
     );
     const life = {
       lifeMs,
@@ -45,11 +45,11 @@ export async function workOnWatches(client: WorkClient): Promise<void> {
       joiners,
       ...(channel === undefined ? {} : { channel }),
     };
-    const watched = await watchOnce(client, { ...terms, from: next }, life);
+    const watched = await watchOnce(client, { ...settings, from: next }, life);
     next = nextRevision(watched, next);
     if (nextChance(client.prng, 0.3)) {
-      terms = drawTerms(client, next);
-      next = terms.from;
+      settings = drawSettings(client, next);
+      next = settings.from;
     }
     await client.think();
   }
@@ -67,7 +67,7 @@ function nextRevision({ responses, from }: Watched, wanted: number): number {
   return next;
 }
 
-function drawTerms(client: WorkClient, next: number): WatchTerms {
+function drawSettings(client: WorkClient, next: number): WatchSettings {
   const { prng } = client;
   const [key, rangeEnd] = RANGES[client.below(RANGES.length)] ?? RANGES[0];
   const isFiltered = nextChance(prng, 0.3);
@@ -91,8 +91,8 @@ export function followFrom(
   from: number,
   isDone: (watched: Watched) => boolean,
 ): Promise<Watched> {
-  const terms = { key: "\0", rangeEnd: "\0", from, takesFragments: false, wantsBefore: false };
-  const all = { ...terms, wantsPuts: true, wantsDeletes: true };
+  const settings = { key: "\0", rangeEnd: "\0", from, takesFragments: false, wantsBefore: false };
+  const all = { ...settings, wantsPuts: true, wantsDeletes: true };
   return watchOnce(client, all, { lifeMs: 5_000, channel: client.channel(member), isDone });
 }
 
@@ -106,13 +106,13 @@ interface WatchLife {
   /** It stops reading now and then: the server has to keep what it missed, and no more. */
   readonly isSlow?: boolean;
   /** They begin while it goes on: one buffer holds what all of them are sent. */
-  readonly joiners?: readonly WatchTerms[];
+  readonly joiners?: readonly WatchSettings[];
   readonly isDone?: (watched: Watched) => boolean;
 }
 
-function watchOnce(client: WorkClient, terms: WatchTerms, life: WatchLife): Promise<Watched> {
+function watchOnce(client: WorkClient, settings: WatchSettings, life: WatchLife): Promise<Watched> {
   const watches = new StreamWatches(client);
-  const watched = watches.begin(0, terms);
+  const watched = watches.begin(0, settings);
   return new Promise((resolve) => {
     let isOver = false;
     const stream = client.stream(
@@ -136,7 +136,7 @@ function watchOnce(client: WorkClient, terms: WatchTerms, life: WatchLife): Prom
     const end = (): void => {
       if (!isOver) stream.cancel();
     };
-    stream.send(WatchRequest.encode({ createRequest: createRequestOf(terms) }));
+    stream.send(WatchRequest.encode({ createRequest: createRequestOf(settings) }));
     for (const [at, joiner] of (life.joiners ?? []).entries()) {
       client.clock.setTimer(client.below(life.lifeMs), () => {
         if (isOver) return;
@@ -169,18 +169,18 @@ function watchOnce(client: WorkClient, terms: WatchTerms, life: WatchLife): Prom
   });
 }
 
-function createRequestOf(terms: WatchTerms) {
+function createRequestOf(settings: WatchSettings) {
   const filters = [
-    ...(terms.wantsPuts ? [] : [0 as const]),
-    ...(terms.wantsDeletes ? [] : [1 as const]),
+    ...(settings.wantsPuts ? [] : [0 as const]),
+    ...(settings.wantsDeletes ? [] : [1 as const]),
   ];
   return {
-    key: bytesOfText(terms.key),
-    rangeEnd: bytesOfText(terms.rangeEnd),
-    startRevision: terms.from,
+    key: bytesOfText(settings.key),
+    rangeEnd: bytesOfText(settings.rangeEnd),
+    startRevision: settings.from,
     filters,
-    prevKv: terms.wantsBefore,
-    fragment: terms.takesFragments,
+    prevKv: settings.wantsBefore,
+    fragment: settings.takesFragments,
     progressNotify: true,
   };
 }

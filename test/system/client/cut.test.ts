@@ -45,8 +45,8 @@ describeEachServer(
       const networks = [network, other].slice(0, operation.networks);
       const endpoints = networks.map(({ endpoint }) => endpoint);
       const { session } = operation;
-      const terms = { ...transport, namespace: "cut/", timeout: CALL_TIMEOUT_MS, session };
-      await using client = await eventually(() => connect(endpoints, terms), STALL_MS);
+      const settings = { ...transport, namespace: "cut/", timeout: CALL_TIMEOUT_MS, session };
+      await using client = await eventually(() => connect(endpoints, settings), STALL_MS);
       runs += 1;
       const scene = { client, observer, name: `run${runs}` };
       const { exchange, check } = await eventually(() => operation.prepare(scene), STALL_MS);

@@ -106,8 +106,12 @@ for (const name of PROXY_NAMES) {
       test.each(Object.entries(WRITES))(
         "%s whose response is lost is applied once",
         async (what, { prepare, count = versionOfKey, result }) => {
-          const terms = { namespace: `${transport}/${what}/`, session: { ttl: "60s" } } as const;
-          await using client = await connect(proxy.url, { ...options, ...terms, timeout: "20s" });
+          const settings = { namespace: `${transport}/${what}/`, session: { ttl: "60s" } } as const;
+          await using client = await connect(proxy.url, {
+            ...options,
+            ...settings,
+            timeout: "20s",
+          });
           const write = await prepare(client);
           relay.isArmed = true;
           const seen = await write().then(

@@ -198,8 +198,8 @@ describe("a registration with replace", () => {
         const [old, client] = [sim.client(), sim.client()];
         let isHealthy = true;
         await old.services.register("web", { addr, zone: "old" });
-        const terms = { replace: true, health: () => isHealthy, healthInterval: "1s" } as const;
-        await client.services.register("web", { addr, zone: "new" }, terms);
+        const settings = { replace: true, health: () => isHealthy, healthInterval: "1s" } as const;
+        await client.services.register("web", { addr, zone: "new" }, settings);
         await sim.advance("10s");
         if (fault === "deleted key") await old.kv.delete(KEY);
         else if (fault === "lost lease") await old.leases.revoke((await old.kv.get(KEY))!.leaseId);

@@ -116,7 +116,7 @@ export class RedlockStore {
   /** Moves a lock to a lease that ends after `durationMs`. @returns false if the lock has ended */
   async extend(names: string[], fence: number, durationMs: number): Promise<boolean> {
     // One at a time: each revokes the previous lease, and with reordered responses that would be the lock's current one.
-    const queue = this.#context.shared(LocalQueues).of(`conclave.redlock/${fence}`);
+    const queue = this.#context.singleton(LocalQueues).of(`conclave.redlock/${fence}`);
     const turn = await queue.enter(this.#context.closed);
     try {
       const endMs = this.#context.runtime.clock.nowMs() + durationMs;

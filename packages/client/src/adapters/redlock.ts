@@ -196,7 +196,7 @@ export class Redlock extends EventEmitter {
     }
     this.on("error", () => {}); // Without a listener, an "error" event would end the process.
     this.#client = client;
-    this.#store = client.context.shared(RedlockStore);
+    this.#store = client.context.singleton(RedlockStore);
     checkOptions(settings, RULES);
     const given = Object.entries(settings).filter(([, value]) => typeof value === "number");
     this.settings = { ...DEFAULTS, ...Object.fromEntries(given) };

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { clientTerms } from "../options.ts";
+import { clientSettings } from "../options.ts";
 import { type Duration, durationMs, FOREVER } from "./limits.ts";
 
 test.each<[Duration, number]>([
@@ -21,5 +21,5 @@ test.each([-1, Number.NaN, Number.POSITIVE_INFINITY, "10", "s", "10 s", "-1s"])(
 );
 
 test("the timeout of a client cannot be FOREVER, and the error says where to pass it", () => {
-  expect(() => clientTerms({ timeout: FOREVER })).toThrow(/pass FOREVER to individual calls/);
+  expect(() => clientSettings({ timeout: FOREVER })).toThrow(/pass FOREVER to individual calls/);
 });

@@ -101,7 +101,7 @@ export class KeyLatch implements Latch {
     const { by } = options;
     const isName = by === undefined || typeof by === "string" || Number.isSafeInteger(by);
     must(isName, "by", "a string", by);
-    const batcher = this.#context.shared(LatchBatcher);
+    const batcher = this.#context.singleton(LatchBatcher);
     const write = (counts: readonly Count[]) => this.#apply(counts);
     return await batcher.add(`${this.#count} ${this.#key}`, by, write, limit.signal);
   }

@@ -36,7 +36,7 @@ const GIVE_UP_MS = 1_000;
 const SCAN_KEYS = 8;
 
 /** What a party knows of its barrier. Its size does not depend on the number of parties. */
-interface View {
+interface BarrierState {
   readonly revision: number;
   readonly rounds: Rounds;
   readonly own: KeyValue | null;
@@ -65,7 +65,7 @@ export class Party {
   #creation!: Creation;
   #own!: Arrival;
   #roster!: Roster;
-  #view!: View;
+  #state!: BarrierState;
   /** The party that this one watches. Null: it watches all, because it is the first or cannot see the first. */
   #first: Arrival | null = null;
 
@@ -77,7 +77,7 @@ export class Party {
   }
 
   get rounds(): Rounds {
-    return this.#view.rounds;
+    return this.#state.rounds;
   }
 
   /** True for exactly one party of a round that tripped. */
@@ -100,7 +100,7 @@ export class Party {
     const rounds = Rounds.read(name, stored);
     const range = { ...oldestAfter(rounds), limit: SCAN_KEYS, signal };
     const oldest = await this.#retry(signal, () => kv.getAll({ prefix: queuePrefix(name) }, range));
-    this.#view = this.#viewOf([null, stored, oldest]);
+    this.#state = this.#stateOf([null, stored, oldest]);
     this.#after = rounds.generation;
     this.#assertAgreement(Number.POSITIVE_INFINITY);
     await this.#createKey(signal);
@@ -114,7 +114,7 @@ export class Party {
     let lastError: unknown = null;
     const create = async (): Promise<number> => {
       for (;;) {
-        const reads = this.#viewReads();
+        const reads = this.#stateReads();
         // Conditional on the rounds, so that a delayed request cannot add a party to a later round.
         const ifCurrent = this.#ifSameRounds(compare({ key }).absent());
         // A full store refuses every transaction that may write.
@@ -123,9 +123,9 @@ export class Party {
           : ifCurrent.then(put, ...reads).else(...reads);
         const effect = isFull(lastError) ? "read" : "once";
         const commit = async (limits: CallLimits) =>
-          (await txn.commitAs(effect, { ...limits, isMovable: true })).results;
-        this.#view = this.#viewOf(await sendCreation(creation, commit, signal));
-        if (this.#view.own !== null) return this.#view.own.createRevision;
+          (await txn.commitAs(effect, { ...limits, isReroutable: true })).results;
+        this.#state = this.#stateOf(await sendCreation(creation, commit, signal));
+        if (this.#state.own !== null) return this.#state.own.createRevision;
         assertHadSpace(lastError); // Otherwise a round ended in the meantime.
       }
     };
@@ -149,14 +149,14 @@ export class Party {
     await this.#readRoster(signal);
     for (;;) {
       const round = this.#ownRound();
-      if (this.#view.own === null) {
+      if (this.#state.own === null) {
         this.session.renewNow(); // The lease may have expired.
         // A round that tripped may not have counted this party.
         if (round?.tripped) throw this.#broken("its key was deleted", "unknown");
         if (round === null) throw this.#broken("its key was deleted", "not-applied");
       }
       if (round !== null) return round;
-      const step = this.#roster.nextStep(this.#view.revision);
+      const step = this.#roster.nextStep(this.#state.revision);
       if (step.kind === "wait") await this.#untilChange(signal);
       else await this.#endRound(step, signal);
       await this.#refresh(signal);
@@ -175,7 +175,7 @@ export class Party {
     let mayHaveTripped: boolean;
     try {
       const round = await this.#breakRound(limit.signal);
-      if (round?.tripped && this.#view.own !== null) return round;
+      if (round?.tripped && this.#state.own !== null) return round;
       mayHaveTripped = round?.tripped === true;
     } catch {
       mayHaveTripped = reason !== this.session.signal.reason;
@@ -211,9 +211,9 @@ export class Party {
       const round = this.#ownRound();
       if (round !== null) return round;
       this.#roster.remove(this.#key);
-      const step = this.#roster.nextStep(this.#view.revision);
+      const step = this.#roster.nextStep(this.#state.revision);
       if (step.kind === "break") await this.#endRound(step, signal);
-      else if (this.#view.own === null) return null;
+      else if (this.#state.own === null) return null;
       // It was waiting for a later round, so it can leave without breaking this one.
       else await ignoreOutage(this.#ifSameRounds().then(op.delete(this.#key)).commit({ signal }));
     }
@@ -233,7 +233,7 @@ export class Party {
   }
 
   #assertAgreement(revision: number): void {
-    const { first } = this.#view;
+    const { first } = this.#state;
     if (first === null || first.revision > revision || first.parties === this.#parties) return;
     const difference = `it is for ${first.parties} parties, not for ${this.#parties}`;
     throw disagreementError(this.#name, difference);
@@ -249,7 +249,7 @@ export class Party {
     const { hub, namespace } = this.#context;
     const rounds = roundsKey(this.#name);
     const first = this.#first;
-    const startRevision = this.#view.revision + 1;
+    const startRevision = this.#state.revision + 1;
     const range = namespace.rangeOf(first ? { key: rounds } : { prefix: queuePrefix(this.#name) });
     const apply = ({ type, kv }: WireEvent): boolean => {
       const { createRevision, lease: leaseId, value } = kv!;
@@ -272,20 +272,20 @@ export class Party {
 
   async #refresh(signal: AbortSignal): Promise<void> {
     const { modRevision } = this.rounds;
-    this.#view = this.#viewOf(await this.#read(signal, ...this.#viewReads()));
+    this.#state = this.#stateOf(await this.#read(signal, ...this.#stateReads()));
     if (this.rounds.modRevision !== modRevision) {
       if (this.#ownRound() !== null) return;
       // It waits for a later round, whose first party is found by reading from the end of the last one.
-      this.#view = this.#viewOf(await this.#read(signal, ...this.#viewReads()));
+      this.#state = this.#stateOf(await this.#read(signal, ...this.#stateReads()));
       this.#beginRound();
-    } else if (this.#first !== null && this.#first.key !== this.#view.first?.key) {
+    } else if (this.#first !== null && this.#first.key !== this.#state.first?.key) {
       this.#roster.remove(this.#first.key);
     }
     await this.#readRoster(signal);
   }
 
   #beginRound(): void {
-    const { first } = this.#view;
+    const { first } = this.#state;
     this.#first = first?.parties === this.#parties && first.key !== this.#key ? first : null;
     this.#roster = new Roster(this.#own);
     this.#roster.add(this.#first);
@@ -293,23 +293,23 @@ export class Party {
 
   /** Reads all parties of the round, if this one is the first or may be the last. */
   async #readRoster(signal: AbortSignal, limit = this.#parties + SCAN_KEYS): Promise<void> {
-    if (this.#first !== null && this.#view.partiesMax < this.#parties) return;
+    if (this.#first !== null && this.#state.partiesMax < this.#parties) return;
     const reads = [op.get(roundsKey(this.#name)), this.#oldest(limit)] as const;
     const [stored, { items, more, revision }] = await this.#read(signal, ...reads);
     if ((stored?.modRevision ?? 0) !== this.rounds.modRevision) return await this.#refresh(signal);
     const arrivals = arrivalsAmong(this.#name, items);
     // Other keys hide some of the parties, so read without a limit.
     if (more && arrivals.length < this.#parties) return await this.#readRoster(signal, 0);
-    this.#view = { ...this.#view, revision };
+    this.#state = { ...this.#state, revision };
     this.#roster.update(arrivals, more ? items.at(-1)!.createRevision : revision);
   }
 
-  #viewReads() {
+  #stateReads() {
     return [op.get(this.#key), op.get(roundsKey(this.#name)), this.#oldest(SCAN_KEYS)] as const;
   }
 
-  /** @param results end with those of {@link #viewReads} */
-  #viewOf(results: readonly unknown[]): View {
+  /** @param results end with those of {@link #stateReads} */
+  #stateOf(results: readonly unknown[]): BarrierState {
     type Reads = [own: KeyValue | null, rounds: KeyValue | null, oldest: RangeResult];
     const [own, stored, oldest] = results.slice(-3) as Reads;
     const rounds = Rounds.read(this.#name, stored);

@@ -184,7 +184,7 @@ export class RegistrationKey {
       return await this.#ifAt(this.#knownModRevision)
         .then(op.put(this.#fullKey, value, lease), ...writes)
         .else(op.get(this.#fullKey))
-        .commitAs("once", { signal, isMovable: true });
+        .commitAs("once", { signal, isReroutable: true });
     } catch (error) {
       if (isUncertain(error)) this.#wasUncertain = true;
       throw error;
@@ -196,7 +196,7 @@ export class RegistrationKey {
     const published = this.#publishedKeys.map((key) => op.delete(key));
     const { succeeded, revision } = await this.#ifAt(found.modRevision)
       .then(op.delete(this.#fullKey), ...published)
-      .commitAs("once", { signal, isMovable: true });
+      .commitAs("once", { signal, isReroutable: true });
     return succeeded ? { revision, deleted: 1 } : null;
   }
 
@@ -212,7 +212,7 @@ export class RegistrationKey {
       await new Txn(this.#context.transport, NO_NAMESPACE)
         .if(compare({ key: pairs[0]!.key }).leaseId.eq(leaseId))
         .then(...pairs.map(({ key }) => op.delete(key)))
-        .commitAs("once", { signal, isMovable: true });
+        .commitAs("once", { signal, isReroutable: true });
     }
   }
 }

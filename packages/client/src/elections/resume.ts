@@ -18,8 +18,9 @@ import { CAMPAIGN_RULES, type ResumeOptions } from "./leader.ts";
 import { Term } from "./term.ts";
 
 /**
- * Moves the key of a term to a session of this client. It keeps its create revision, and so its fence and its place. A
- * previous holder that is still alive sees the key on another lease, and stops.
+ * Reattaches the key of a term to a session of this client. It keeps its create revision, and so
+ * its fence and its place. A previous holder that is still alive sees the key on another lease, and
+ * stops.
  */
 export async function resumeTerm(
   context: ClientContext,
@@ -46,10 +47,10 @@ export async function resumeTerm(
     const entry = new Entry(context, { ...kind, names: [name], value, session }, leaseId, id);
     return new Term(entry.grant(viewOfResumedTerm(revision))!, value, closeOwn);
   } catch (error) {
-    // A key that may have moved to the session, or still may, would have no leader for as long as the session lives. Once it
-    // is gone, a request in flight moves nothing.
+    // A key that may have been reattached to the session, or still may be, would have no leader for
+    // as long as the session lives. Once it is gone, a request in flight reattaches nothing.
     if (takeover.wasUncertain)
-      context.shared(PendingReleases).add(session, id.key, { again: false });
+      context.singleton(PendingReleases).add(session, id.key, { again: false });
     const isLeaseGone = hasCode(error, "LEASE_NOT_FOUND");
     if (isLeaseGone) session.onLeaseNotFound();
     const reason = isLeaseGone ? session.signal.reason : error;
@@ -61,7 +62,7 @@ export async function resumeTerm(
 
 /** A takeover in progress. */
 interface Takeover {
-  /** Whether a request has an unknown outcome: it may have moved the key, or still may. */
+  /** Whether a request has an unknown outcome: it may have reattached the key, or still may. */
   wasUncertain: boolean;
 }
 
@@ -83,7 +84,7 @@ async function takeOver(
       const message = "the term is still held by the session on which it would be resumed";
       throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
     }
-    if (isFull(refusal)) takeover.wasUncertain = wasSilent; // The key has not moved.
+    if (isFull(refusal)) takeover.wasUncertain = wasSilent; // The key is still on its old lease.
     assertHadSpace(refusal);
     try {
       const { succeeded, revision } = await context

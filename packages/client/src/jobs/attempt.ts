@@ -115,7 +115,7 @@ export async function runAttempt<Result>(
 ): Promise<AttemptOutcome> {
   const { kind, name, moment, finalWrite } = attempt;
   const { signal } = finalWrite;
-  const now = () => new Date(context.shared(AgreedClock).nowMs()).toISOString();
+  const now = () => new Date(context.singleton(AgreedClock).nowMs()).toISOString();
   const previous = run.record ?? DUE;
   const started: RunRecord = {
     state: "running",

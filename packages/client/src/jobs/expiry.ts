@@ -34,7 +34,7 @@ export async function maybeExpire(
   if (pair.leaseId === 0n && record.keepMs === undefined) return false;
   // Another caller's record is left to its lease unless that may have been reset, and the member must agree that it is overdue.
   const isForeign = isSwept || record.pid !== process.pid || record.host !== hostname();
-  const agreedMs = await context.shared(AgreedClock).check(pair.keyText, signal);
+  const agreedMs = await context.singleton(AgreedClock).check(pair.keyText, signal);
   const nowMs = isForeign ? Math.min(agreedMs, context.transport.memberTimeMs) : agreedMs;
   const ageMs = nowMs - Date.parse(record.endedAt ?? "");
   const isOlderThan = (ttlMs: number) => ageMs > ttlMs + Math.min(ttlMs, CLOCK_SKEW_MS);
@@ -63,7 +63,7 @@ class LastSweep {
  */
 export async function sweepIfDue(context: ClientContext, keepMs: number): Promise<void> {
   const { kv, closed: signal, runtime } = context;
-  const last = context.shared(LastSweep);
+  const last = context.singleton(LastSweep);
   if (runtime.clock.nowMs() - last.atMs < Math.max(keepMs, SWEEP_INTERVAL_MIN_MS)) return;
   last.atMs = runtime.clock.nowMs();
   const check = { keepMs, signal, isSwept: true };

@@ -85,7 +85,9 @@ export async function once<Result>(
   if (await retry(runtime, { signal }, expire)) await run.read(signal);
   if (keepMs !== undefined && run.record?.state !== "done") {
     // Other callers judge the record's age by the time that this one writes.
-    await retry(runtime, { signal }, () => context.shared(AgreedClock).check(keys.record, signal));
+    await retry(runtime, { signal }, () =>
+      context.singleton(AgreedClock).check(keys.record, signal),
+    );
   }
   const calledAt = run.revision;
   // A failure counts only for the callers that waited for it. A later call tries again.

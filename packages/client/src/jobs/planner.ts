@@ -228,11 +228,11 @@ export class Planner<Result> {
   }
 
   async #checkedNow(signal: AbortSignal): Promise<Date> {
-    const clock = this.#context.shared(AgreedClock);
+    const clock = this.#context.singleton(AgreedClock);
     return new Date(await clock.check(this.#schedule.keys.floor, signal));
   }
 
   #now(): Date {
-    return new Date(this.#context.shared(AgreedClock).nowMs());
+    return new Date(this.#context.singleton(AgreedClock).nowMs());
   }
 }

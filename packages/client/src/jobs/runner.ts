@@ -34,12 +34,12 @@ export class Runner<Result> {
     this.schedule = schedule;
     this.#context = context;
     this.#planner = new Planner(context, schedule);
-    const now = () => new Date(context.shared(AgreedClock).nowMs());
+    const now = () => new Date(context.singleton(AgreedClock).nowMs());
     this.#reporter = this.#reporterFor(onError, now);
     const stops = [this.#close.signal, context.lifecycle.signal, context.closed, cancel];
     this.#stopped = new JointSignal(...stops).signal;
     // Later, because the `close` of a schedule that this one replaces may not have been awaited.
-    queueMicrotask(() => context.shared(ScheduleNames).add(schedule.name, this.#stopped));
+    queueMicrotask(() => context.singleton(ScheduleNames).add(schedule.name, this.#stopped));
     this.#lanes = new Lanes(context, {
       schedule,
       stopped: this.#stopped,
@@ -54,7 +54,7 @@ export class Runner<Result> {
   /** Creates a manual run. @returns its moment */
   async request(signal: AbortSignal): Promise<string> {
     for (;;) {
-      const nowMs = this.#context.shared(AgreedClock).nowMs();
+      const nowMs = this.#context.singleton(AgreedClock).nowMs();
       const moment = await requestRun(this.#context, this.schedule.keys, { nowMs, signal });
       if (moment !== null) {
         this.#lanes.onRecorded(moment);

@@ -49,7 +49,7 @@ export class Schedule implements AsyncDisposable {
    */
   async next(): Promise<Date | null> {
     const { times } = (await this.#runner).schedule;
-    return times.after(new Date(this.#context.shared(AgreedClock).nowMs()));
+    return times.after(new Date(this.#context.singleton(AgreedClock).nowMs()));
   }
 
   /**

@@ -120,7 +120,7 @@ export class Acquisition implements Disposable {
       if (!signal.aborted || !(isTimeout(error) || hasCode(error, "CANCELLED"))) throw error;
       // The caller is promised that nothing is left in the queue. In an outage, the deletion
       // continues in the background.
-      const cleared = context.shared(PendingReleases).untilCleared(this.entry?.keys ?? []);
+      const cleared = context.singleton(PendingReleases).untilCleared(this.entry?.keys ?? []);
       const explaining = this.explained(error);
       await waitAtMost(context.runtime.clock, DIAGNOSIS_TIMEOUT_MS, cleared);
       throw await explaining;

@@ -58,7 +58,7 @@ export class AttemptSteps {
   /** Whether a `try` can fail without a request, because another task of this client is ahead. */
   get isTakenLocally(): boolean {
     if (!this.#isTry || !this.#needsTickets) return false;
-    const queues = this.#context.shared(LocalQueues);
+    const queues = this.#context.singleton(LocalQueues);
     return this.#options.names.some((name) => queues.isInUse(name));
   }
 
@@ -66,7 +66,7 @@ export class AttemptSteps {
   suspectDeadlock(): Disposable | null {
     if (this.#isTry) return null;
     const { names, within } = this.#options;
-    return this.#context.shared(Deadlocks).suspect(names, [...within, ...enclosingHolds()]);
+    return this.#context.singleton(Deadlocks).suspect(names, [...within, ...enclosingHolds()]);
   }
 
   /**
@@ -98,7 +98,7 @@ export class AttemptSteps {
 
   /** Makes the entry, which does not exist at the server yet. */
   prepareEntry(session: Session): Entry | Promise<Entry> {
-    const releases = this.#context.shared(RetainedLocks).giveUp(this.#options.names);
+    const releases = this.#context.singleton(RetainedLocks).giveUp(this.#options.names);
     const leaseId = releases.length === 0 && this.#options.delayMs === 0 ? session.leaseId : null;
     if (leaseId === null) return this.#prepareEntryLater(session, releases);
     return this.#newEntry(session, leaseId);
@@ -175,7 +175,7 @@ export class AttemptSteps {
 
   /** Records that the entry exists. @returns null unless the creation has proved its grant */
   grantAtCreation(entry: Entry): Grant | null {
-    this.#tickets.forHandover?.moveTo("queued");
+    this.#tickets.forHandover?.setState("queued");
     return entry.grant(entry.view);
   }
 
@@ -189,7 +189,7 @@ export class AttemptSteps {
     const shortcut = shortcutOf(entry, this.#tickets.forHandover);
     const waiting = entry.untilGranted(this.signal, shortcut, view);
     const held = within.length > 0 ? within : this.#tickets.awaitedHolds;
-    const grant = await this.#context.shared(Deadlocks).detect(entry, waiting, held);
+    const grant = await this.#context.singleton(Deadlocks).detect(entry, waiting, held);
     if (this.#notifiesWaiters) notifyGranted(entry);
     // The session may have ended during the awaits since the grant.
     entry.session.assert();
@@ -223,14 +223,14 @@ export class AttemptSteps {
       release: (isQuiet) => {
         const released = grant.entry.release();
         // Otherwise a write of this holder could still be applied after one of the next.
-        if (isQuiet) tickets.forHandover?.moveTo("handed-over");
+        if (isQuiet) tickets.forHandover?.setState("handed-over");
         // The next task's request is sent along with the release, and may overtake it. With
         // `retain`, that would count as contention.
         if (retainMs === 0) tickets.leave();
         return released;
       },
       onOver: (isClean) => {
-        if (isClean) tickets.forHandover?.moveTo("handed-over");
+        if (isClean) tickets.forHandover?.setState("handed-over");
         return this.#close(isClean);
       },
     });

@@ -35,7 +35,7 @@ export class AttemptTickets {
    */
   join(slots: number): Promise<void> | null {
     this.#slots = slots;
-    const queues = this.#acquisition.context.shared(LocalQueues);
+    const queues = this.#acquisition.context.singleton(LocalQueues);
     while (this.#tickets.length < this.#names.length) {
       const ticket = queues.of(this.#names[this.#tickets.length]!).join(slots);
       this.#tickets.push(ticket);
@@ -47,13 +47,13 @@ export class AttemptTickets {
   async #joinRestAfter(ticket: Ticket): Promise<void> {
     const { context, signal } = this.#acquisition;
     this.#acquisition.onWaitingForOthers();
-    const admitted = ticket.untilChanged(signal);
-    this.awaitedHolds = await awaitedHolds(context, admitted);
+    const ready = ticket.untilChanged(signal);
+    this.awaitedHolds = await awaitedHolds(context, ready);
     // A wait inside a client is invisible to deadlock detection, so a task that holds other locks
     // gives up its tickets, and waits at the server instead.
     const holdsOthers = this.awaitedHolds.length > 0;
     if (holdsOthers) for (const each of this.#tickets.splice(0)) each.end();
-    await admitted;
+    await ready;
     const rest = holdsOthers ? null : this.join(this.#slots);
     if (rest !== null) await rest;
   }
@@ -84,7 +84,7 @@ export class AttemptTickets {
       this.onSending(entry);
       await entry.create(signal, key === undefined ? [] : [compare({ key }).exists()]);
       if (entry.createRevision > 0) return;
-      ticket.moveTo("admitted");
+      ticket.setState("ready");
     }
   }
 

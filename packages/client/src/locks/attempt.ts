@@ -20,7 +20,7 @@ export function attemptLock(
 ): Promise<Lock | null> {
   const steps = new AttemptSteps(acquisition, options, method);
   if (options.retainMs > 0) {
-    const retained = acquisition.context.shared(RetainedLocks);
+    const retained = acquisition.context.singleton(RetainedLocks);
     if (retained.shouldRetain(options.names[0]!)) return attemptRetained(steps, retained);
   }
   return steps.isConditional ? attemptConditional(steps) : attemptQueued(steps);
@@ -30,8 +30,8 @@ export function attemptLock(
 async function attemptQueued(steps: AttemptSteps): Promise<Lock> {
   using _wait = steps.suspectDeadlock();
   try {
-    const admitted = steps.joinLocalQueues();
-    if (admitted !== null) await admitted;
+    const ready = steps.joinLocalQueues();
+    if (ready !== null) await ready;
     const prepared = steps.prepareEntry(steps.chooseSession());
     const entry = prepared instanceof Entry ? prepared : await prepared;
     await steps.createInOrder(entry);
@@ -64,8 +64,8 @@ async function attemptRetained(steps: AttemptSteps, retained: RetainedLocks): Pr
   using _wait = steps.suspectDeadlock();
   try {
     // Its entry serves the next task too, so that one must not create its own meanwhile.
-    const admitted = steps.joinLocalQueues(LOCAL_SLOTS);
-    if (admitted !== null) await admitted;
+    const ready = steps.joinLocalQueues(LOCAL_SLOTS);
+    if (ready !== null) await ready;
     const session = steps.chooseSession();
     const yielded = retained.untilYielded(steps.name);
     if (yielded !== null) await yielded;

@@ -125,14 +125,14 @@ export class Deadlocks {
   #schedule(delayMs = TICK_MS): void {
     // A check calls this when it ends.
     if (this.#state.kind === "checking") return;
-    if (!this.#hasWork) this.#moveTo(IDLE);
+    if (!this.#hasWork) this.#setState(IDLE);
     else if (this.#state.kind === "idle") {
       const timer = this.#context.runtime.clock.setTimer(delayMs, () => void this.#check());
-      this.#moveTo({ kind: "scheduled", timer });
+      this.#setState({ kind: "scheduled", timer });
     }
   }
 
-  #moveTo(state: State): void {
+  #setState(state: State): void {
     if (this.#state.kind === "scheduled") this.#state.timer.cancel();
     this.#state = state;
     this.#context.runtime.checkAfterStep?.(this);
@@ -145,7 +145,7 @@ export class Deadlocks {
   /** An announcement or a search that fails is repeated later; the waits continue. */
   async #check(): Promise<void> {
     assert(this.#state.kind === "scheduled", "one check runs at a time");
-    this.#moveTo(CHECKING);
+    this.#setState(CHECKING);
     const nowMs = this.#context.runtime.clock.nowMs();
     const long = [...this.#waits].filter(({ announceAtMs }) => announceAtMs <= nowMs);
     const writes = await Promise.allSettled(this.#announcements.update(long));
@@ -161,7 +161,7 @@ export class Deadlocks {
       this.#warnOfCycles(graphs.possible, possible),
     ]);
     for (const wait of due) this.#postponeSearch(wait, graphs[wait.kind].steps);
-    this.#moveTo(IDLE);
+    this.#setState(IDLE);
     const hasFailed = writes.some(({ status }) => status === "rejected");
     this.#schedule(hasFailed ? FIRST_SEARCH_MS : TICK_MS);
   }

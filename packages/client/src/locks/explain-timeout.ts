@@ -55,7 +55,7 @@ function holdersText(name: string, holders: readonly QueuedEntry[]): string {
 }
 
 function adviceOn(context: ClientContext, holder: QueuedEntry, deadlockHint: string): string {
-  const ticket = context.shared(LocalQueues).find(holder.name, entriesIn([holder.kv])[0]!);
+  const ticket = context.singleton(LocalQueues).find(holder.name, entriesIn([holder.kv])[0]!);
   if (ticket !== undefined) return SELF;
   // Only this SDK announces its waits, so a deadlock with another client cannot be detected.
   const isOfThisSdk = ownerOf(entryFacts(holder.kv) ?? {}).host !== null;

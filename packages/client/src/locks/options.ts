@@ -56,8 +56,9 @@ export type Body<Result> = (lock: Lock) => Result | Promise<Result>;
  */
 export interface LockOptions {
   /**
-   * `"exclusive"` (the default) admits one holder. `"shared"` admits any number of shared holders between exclusive ones,
-   * like readers and writers. Requests are granted in order, so neither side starves.
+   * `"exclusive"` (the default) allows one holder. `"shared"` allows any number of shared holders
+   * between exclusive ones, like readers and writers. Requests are granted in order, so neither
+   * side starves.
    *
    * Each shared holder has its own fence, so a resource that refuses smaller fences would refuse the older of two valid
    * holders. Check fences where the exclusive holder writes. The same applies to permits.
@@ -122,9 +123,9 @@ export interface LockOptions {
  *   client.locks.request(`order/${id}`, { reentrant: true }, async (lock) => {
  *     await lock.kv.put(`state/order/${id}`, "paid");
  *   });
- * const settle = (id: number) =>
+ * const checkOut = (id: number) =>
  *   client.locks.request(`order/${id}`, { reentrant: true, serial: true }, () => pay(id)); // under the same lock
- * await settle(42);
+ * await checkOut(42);
  *
  * await client.locks.request("order/43", { releaseInBackground: true }, () => {}); // one round trip
  * ```

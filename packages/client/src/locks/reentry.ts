@@ -107,7 +107,7 @@ export async function runInside<Result>(
 
 function start(section: Section): void {
   const { lock, running } = section;
-  if (rivalOf(section) !== null) lock.context.shared(OverlapWarnings).warn(lock.name);
+  if (rivalOf(section) !== null) lock.context.singleton(OverlapWarnings).warn(lock.name);
   running.add(section);
 }
 
@@ -117,7 +117,7 @@ async function startInTurn(section: Section, limits: CallLimits): Promise<void> 
   using limit = context.limit(`locking ${JSON.stringify(names.join(", "))}`, limits);
   // This is part of the work under a lock that is held, so it continues during a grace period.
   limit.alsoEndWith(context.closed);
-  using _wait = context.shared(Deadlocks).suspect(names, [lock]);
+  using _wait = context.singleton(Deadlocks).suspect(names, [lock]);
   for (let blocker = blockerOf(section); blocker !== null; blocker = blockerOf(section)) {
     // The parent waits for all its children anyway, so a wait for a sibling adds no cycle.
     const isSibling = blocker.parent === section.parent;

@@ -57,7 +57,7 @@ export class RetainedLocks {
 
   constructor(context: ClientContext) {
     this.#context = context;
-    this.#watches = context.shared(QueueWatches);
+    this.#watches = context.singleton(QueueWatches);
     context.freeWatches = () => this.#freeWatches();
   }
 
@@ -208,7 +208,7 @@ export class RetainedLock {
   #watchForWaiters(): void {
     const { names, createRevision: after } = this.grant.entry;
     const name = names[0]!;
-    const watches = this.#context.shared(QueueWatches);
+    const watches = this.#context.singleton(QueueWatches);
     // Without its watch, a waiter would go unnoticed.
     const onChanges = () => this.#onWaiter();
     const own = { after, onChanges, onFailed: this.giveUp, onInterrupted: this.giveUp };
@@ -225,7 +225,7 @@ export class RetainedLock {
 
   #onWaiter(): void {
     const wasOfNoUse = this.#useCount <= 1 && !this.#isWanted;
-    if (wasOfNoUse) this.#context.shared(RetainedLocks).onMiss(this.grant.entry.names[0]!);
+    if (wasOfNoUse) this.#context.singleton(RetainedLocks).onMiss(this.grant.entry.names[0]!);
     this.giveUp();
   }
 
@@ -245,7 +245,7 @@ export class RetainedLock {
         return onOver(isClean);
       },
     });
-    this.#moveTo({ kind: "in-use", hold });
+    this.#setState({ kind: "in-use", hold });
     return hold;
   }
 
@@ -262,7 +262,7 @@ export class RetainedLock {
   #endUse(isQuiet: boolean, retainMs: number): Promise<ReleaseResult> {
     const nowMs = this.#context.runtime.clock.nowMs();
     if (!this.#mayKeep(isQuiet, nowMs)) return this.#end(this.grant.entry.release());
-    this.#moveTo({ kind: "idle", untilMs: nowMs + retainMs });
+    this.#setState({ kind: "idle", untilMs: nowMs + retainMs });
     this.#expireAt(nowMs + retainMs, nowMs);
     return RELEASED;
   }
@@ -292,13 +292,13 @@ export class RetainedLock {
 
   #end<Released extends Promise<ReleaseResult> | null>(released: Released): Released {
     this.#expiry?.timer.cancel();
-    this.#moveTo({ kind: "over", released });
+    this.#setState({ kind: "over", released });
     for (const watch of this.#watches) watch.close();
     void (released ?? RELEASED).then(this.#forget);
     return released;
   }
 
-  #moveTo(state: RetainedState): void {
+  #setState(state: RetainedState): void {
     this.#state = state;
     this.#context.runtime.checkAfterStep?.(this);
   }

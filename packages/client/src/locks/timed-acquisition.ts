@@ -1,4 +1,7 @@
-/** Acquires timed locks. A free lock is created on its own lease. A waiter queues on a session, and its entry moves to that lease when it is granted. */
+/**
+ * Acquires timed locks. A free lock is created on its own lease. A waiter queues on a session, and
+ * its entry is reattached to that lease when it is granted.
+ */
 import { EXCLUSIVE, TIMED_SUFFIX } from "@conclave/wire";
 import { nameOf, type Rules } from "../arguments/arguments.ts";
 import { CALL_RULES, type CallBounds, type Duration, limitsOf } from "../arguments/limits.ts";
@@ -82,7 +85,10 @@ export class TimedAcquisition extends Acquisition {
   async try(): Promise<TimedLock | null> {
     using ending = new JointSignal(this.signal);
     const { signal } = ending;
-    await orAborted(Promise.all(this.context.shared(RetainedLocks).giveUp([this.#name])), signal);
+    await orAborted(
+      Promise.all(this.context.singleton(RetainedLocks).giveUp([this.#name])),
+      signal,
+    );
     const retryIf = (error: unknown) => this.hasTimeout && isOutage(error);
     return await this.#repeatIfLate(() =>
       retry(this.context.runtime, { signal, retryIf }, () => this.#createIfFree(signal)),
@@ -103,7 +109,7 @@ export class TimedAcquisition extends Acquisition {
       if (context.runtime.clock.nowMs() < written.validUntilMs) {
         return TimedLock.acquired(context, this.#name, id, written);
       }
-      context.shared(AbandonedKeys).add(id.key);
+      context.singleton(AbandonedKeys).add(id.key);
       void revokeEventually(context, written.leaseId);
       this.unbind();
       this.entry = null;
@@ -143,13 +149,13 @@ export class TimedAcquisition extends Acquisition {
     const context = this.context;
     const { session, closeOwn } = context.sessions.choose("own");
     try {
-      using _wait = context.shared(Deadlocks).suspect([this.#name], enclosingHolds());
+      using _wait = context.singleton(Deadlocks).suspect([this.#name], enclosingHolds());
       this.bindTo(session);
       const kind = { code: "LOCK_LOST", claim: EXCLUSIVE, suffix: TIMED_SUFFIX } as const;
       const entry = await this.enter({ ...kind, names: [this.#name], value: this.#value, session });
       this.onWaitingForOthers();
       const waiting = entry.untilGranted(this.signal, shortcutOf(entry));
-      const grant = await context.shared(Deadlocks).detect(entry, waiting, []);
+      const grant = await context.singleton(Deadlocks).detect(entry, waiting, []);
       // Retried for as long as the session can survive an outage.
       const written = await this.#put(entry.keys[0]!, entryGuards(entry), session.ttlMs);
       if (written !== null) return { grant, written };
@@ -173,7 +179,7 @@ export class TimedAcquisition extends Acquisition {
       ending.signal.throwIfAborted();
       return written;
     } catch (error) {
-      this.context.shared(AbandonedKeys).add(keyText);
+      this.context.singleton(AbandonedKeys).add(keyText);
       throw error;
     }
   }

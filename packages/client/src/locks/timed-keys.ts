@@ -1,6 +1,7 @@
 /**
- * Keys on a lease that nobody renews, so that they outlive their client: those of timed locks and of the redlock adapter. An
- * extension moves them to a new lease. They never return to a lease that they have left, so it is safe to revoke that lease.
+ * Keys on a lease that nobody renews, so that they outlive their client: those of timed locks and
+ * of the redlock adapter. An extension reattaches them to a new lease. They never return to a lease
+ * that they have left, so it is safe to revoke that lease.
  */
 import { Lease } from "@conclave/wire";
 import { durationMs } from "../arguments/limits.ts";
@@ -91,7 +92,7 @@ export function retryOnNewLease<Result>(
 }
 
 /**
- * Moves the keys that `find` returns to a new lease, so that they expire after `ttlMs`.
+ * Reattaches the keys that `find` returns to a new lease, so that they expire after `ttlMs`.
  * @returns the new lease and the previous one; null if `find` returns no keys
  */
 export async function extendKeys(
@@ -103,7 +104,7 @@ export async function extendKeys(
   for (;;) {
     const pairs = await find();
     if (pairs.length === 0) return null;
-    // A delayed request must not move the keys back after a later extension.
+    // A delayed request must not reattach the keys back after a later extension.
     const write = { conditions: unchanged("modRevision", pairs), pairs };
     const written = await putOnNewLease(context, () => write, ttlMs, limits, "keep");
     if (written !== null) return { ...written, previousLeaseId: pairs[0]!.leaseId };

@@ -37,7 +37,10 @@ let hasWarnedOfFence = false;
  *
  * @example
  * ```ts
- * const { token } = await client.locks.acquireFor("seat/12A", "5m", { timeout: "10s", label: "ada" });
+ * const { token } = await client.locks.acquireFor("seat/12A", "5m", {
+ *   timeout: "10s",
+ *   label: "ada",
+ * });
  *
  * // In another request or process:
  * const lock = await client.locks.resume("seat/12A", token);
@@ -168,13 +171,13 @@ export class TimedLock {
     using limit = this.#limit("extending", options);
     const limits = { ...limitsOf(options), signal: limit.signal, hasPriority: true };
     for (let count = 0; count < LATE_RESPONSES_MAX; count += 1) {
-      await this.#moveToNewLease(ttlMs, limits);
+      await this.#reattach(ttlMs, limits);
       if (this.remaining() > 0) return;
     }
     throw lateError(this.name, "unknown");
   }
 
-  async #moveToNewLease(ttlMs: number, limits: CallLimits): Promise<void> {
+  async #reattach(ttlMs: number, limits: CallLimits): Promise<void> {
     const context = this.#context;
     // An extension that fails may still be applied, and may shorten the time.
     this.#validUntilMs = Math.min(this.#validUntilMs, context.runtime.clock.nowMs() + ttlMs);
@@ -238,7 +241,7 @@ export class TimedLock {
         this.#revision = entry.modRevision;
         return;
       }
-      // Another process may have extended the lock between the two reads, which moves it to
+      // Another process may have extended the lock between the two reads, which reattaches it to
       // another lease.
       endedLeaseId = entry.leaseId;
     }

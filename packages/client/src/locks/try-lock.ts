@@ -52,7 +52,7 @@ type NewEntry = Pick<Entry, "context" | "names" | "claim" | "keys">;
  * one after the release.
  */
 const isAbandoned = ({ context }: NewEntry, { keyText }: KeyValue): boolean =>
-  context.shared(PendingReleases).has(keyText) || context.shared(AbandonedKeys).has(keyText);
+  context.singleton(PendingReleases).has(keyText) || context.singleton(AbandonedKeys).has(keyText);
 
 /**
  * Reads the queues to see whether the claim would have to wait, and deletes this client's abandoned

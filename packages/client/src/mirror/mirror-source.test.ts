@@ -2,7 +2,7 @@ import { seededPrng, VirtualClock } from "@conclave/base";
 import { KV } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { ClientContext } from "../context.ts";
-import { clientTerms } from "../options.ts";
+import { clientSettings } from "../options.ts";
 import { ScriptedCaller, settle, untilCalled } from "../testing/scripted-caller.ts";
 import { Mirror } from "./mirror.ts";
 
@@ -11,7 +11,7 @@ test.each([0, 1, 2, 3])(
   async (microtasks) => {
     const caller = new ScriptedCaller();
     const runtime = { clock: new VirtualClock(), prng: seededPrng(1) };
-    const context = new ClientContext(caller, clientTerms({}, null, []), runtime);
+    const context = new ClientContext(caller, clientSettings({}, null, []), runtime);
     const mirror = new Mirror(context, "a/", (pair) => pair, {});
     await untilCalled(caller);
     caller.takeUnary().reply(KV.Range, { header: { revision: 5 } });

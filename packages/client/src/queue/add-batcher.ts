@@ -96,7 +96,7 @@ export class AddBatcher {
   async #write(batch: Batch): Promise<void> {
     const limits = { signal: this.#context.closed, timeoutMs: BATCH_TIMEOUT_MS };
     using limit = this.#context.limit("adding jobs", limits);
-    const clock = this.#context.shared(AgreedClock);
+    const clock = this.#context.singleton(AgreedClock);
     const isNewDelay = ({ lane, from }: Placement): boolean => lane === null && from === undefined;
     if (batch.some(({ item }) => isNewDelay(item))) {
       await clock.check(this.#keys.of("paused"), limit.signal).catch(() => {}); // The write reports an outage.

@@ -80,7 +80,7 @@ export class JobClaimer {
     this.#context = context;
     this.#keys = keys;
     this.#registration = registration;
-    this.#gate = context.shared(IsolationGate);
+    this.#gate = context.singleton(IsolationGate);
   }
 
   /** Claims up to `count` jobs. `signal` does not cancel a claim that was sent, because its jobs must then run. @throws ConclaveError */

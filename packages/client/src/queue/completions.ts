@@ -121,7 +121,7 @@ export class Completions {
     const { context, keys, finishedIds } = this.#queue;
     // Retries and finished ids are dated. A failed check must not keep a result from being recorded.
     if (batch.some(({ item }) => item.result.kind !== "done" || item.job.header.id !== undefined)) {
-      const clock = context.shared(AgreedClock);
+      const clock = context.singleton(AgreedClock);
       await clock.check(keys.of("paused"), this.#signal).catch(() => {});
     }
     const conditions = this.#guard === undefined ? [] : [this.#guard];
@@ -162,7 +162,7 @@ export class Completions {
 
   #putFailed(job: StoredJob, result: Exclude<AttemptResult, { kind: "done" }>): Op<unknown>[] {
     const { context, keys } = this.#queue;
-    const nowMs = context.shared(AgreedClock).nowMs();
+    const nowMs = context.singleton(AgreedClock).nowMs();
     const isSpared = result.kind === "retry" && result.isSpared === true;
     const spared = (job.header.spared ?? 0) + Number(isSpared);
     const header: Header = {

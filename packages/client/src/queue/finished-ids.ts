@@ -40,7 +40,7 @@ export class FinishedIds {
     const puts = keys.map((key) => op.put(key, "", { leaseId }));
     if (leaseId !== 0n) return puts;
     const { runtime } = this.#context;
-    const dueMs = this.#context.shared(AgreedClock).nowMs() + this.#keepMs;
+    const dueMs = this.#context.singleton(AgreedClock).nowMs() + this.#keepMs;
     const expiryKey = this.#keys.at("expiry", dueMs, drawNonce(runtime.prng));
     return [...puts, op.put(expiryKey, JSON.stringify({ ids } satisfies Expiry))];
   }
@@ -58,7 +58,7 @@ export class FinishedIds {
     const lease = await grantKeptLease(context, Math.max(1_000, this.#keepMs + sharedMs));
     if (lease === null) return 0n;
     const { leaseId, ttlMs, term } = lease;
-    const dueMs = context.shared(AgreedClock).nowMs() + ttlMs;
+    const dueMs = context.singleton(AgreedClock).nowMs() + ttlMs;
     const key = this.#keys.at("expiry", dueMs, leaseId.toString(16));
     const put = op.put(key, JSON.stringify({ term } satisfies Expiry), { leaseId });
     await context.txn().if(withPurpose(key, "finishing")).then(put).commit();
@@ -77,7 +77,7 @@ export async function expireIds(
   let hasFreed = false;
   for (const pair of expiries) {
     const { key, keyText, leaseId } = pair;
-    const nowMs = await context.shared(AgreedClock).check(keyText, signal);
+    const nowMs = await context.singleton(AgreedClock).check(keyText, signal);
     if (Number(parentOf(keyText)) > Math.min(nowMs, context.transport.memberTimeMs)) continue;
     const { term, ids } = jsonIn<Expiry>(pair) ?? {};
     if (leaseId !== 0n) {

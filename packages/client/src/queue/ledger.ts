@@ -75,7 +75,7 @@ export class Ledger {
           .if(this.#isUnchanged(), ...txn.conditions, ...marks)
           .then(this.#put(nonce, counts), ...txn.writes)
           .else(op.get(this.#key), ...(txn.otherwise ?? []))
-          .commitAs("once", { signal, isMovable: true });
+          .commitAs("once", { signal, isReroutable: true });
         const [counter, ...others] = results as readonly unknown[];
         if (succeeded) {
           this.#modRevision = revision;

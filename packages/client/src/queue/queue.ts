@@ -67,7 +67,7 @@ export class Queue<T> {
     const keys = new QueueKeys(this.name);
     const finishedIds = new FinishedIds(context, keys, keepMsOf(options));
     const codec = jobCodec(options.codec);
-    const writers = context.shared(SharedWriters).of(keys);
+    const writers = context.singleton(SharedWriters).of(keys);
     this.#parts = { context, keys, codec, finishedIds, ...writers };
     this.dead = asyncFacade(() => new DeadLetters(this.#parts));
   }
@@ -134,7 +134,7 @@ export class Queue<T> {
   op(value: T, options: AddOptions = {}): Op<unknown> {
     const { context, keys } = this.#parts;
     const job = newJob(this.#parts, value, options);
-    const { uid, header, payload } = corrected(job, context.shared(AgreedClock).correctionMs);
+    const { uid, header, payload } = corrected(job, context.singleton(AgreedClock).correctionMs);
     return op.put(keys.of(`in/${uid}`), encodeJob(header, payload));
   }
 

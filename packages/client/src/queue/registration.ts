@@ -91,7 +91,7 @@ export class WorkerRegistration implements LedgerOwner, AsyncDisposable {
     if (!this.#mayExist || signal.aborted) return;
     await this.#context.kv.delete(this.key, { signal }).catch((error: unknown) => {
       this.report(error);
-      this.#context.shared(PendingReleases).add(this.#session, this.key, { again: false });
+      this.#context.singleton(PendingReleases).add(this.#session, this.key, { again: false });
     });
   }
 }

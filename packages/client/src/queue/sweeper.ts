@@ -88,7 +88,7 @@ export class Sweeper {
   /** Returns whether more work may be ready at once. */
   async #sweep(completions: Completions, signal: AbortSignal): Promise<boolean> {
     const { context, keys } = this.#queue;
-    const nowMs = await context.shared(AgreedClock).check(keys.of("paused"), signal);
+    const nowMs = await context.singleton(AgreedClock).check(keys.of("paused"), signal);
     const isFull = context.runtime.clock.nowMs() - this.#fullSweepAtMs >= FULL_SWEEP_INTERVAL_MS;
     if (isFull) this.#fullSweepAtMs = context.runtime.clock.nowMs();
     const toMs = isFull ? nowMs : Math.min(nowMs, this.#movedUntilMs + this.#spanMs);
@@ -157,7 +157,7 @@ export class Sweeper {
     const { context, keys } = this.#queue;
     if (context.runtime.clock.nowMs() - this.#cleanupAtMs < CLEANUP_INTERVAL_MS) return;
     this.#cleanupAtMs = context.runtime.clock.nowMs();
-    const nowMs = context.shared(AgreedClock).nowMs();
+    const nowMs = context.singleton(AgreedClock).nowMs();
     const oldCheckpoints = keys.upTo("checkpoint", Math.max(0, nowMs - COUNTER_IDLE_MS));
     const { results } = await context.readAll(
       { signal },

@@ -58,7 +58,7 @@ export class WorkerLoop<T> {
     this.#options = options;
     const subject = `a worker of the queue "${queue.keys.name}"`;
     this.#reporter = new ErrorReporter(subject, "CONCLAVE_WORKER", options.onError);
-    this.#gate = queue.context.shared(IsolationGate);
+    this.#gate = queue.context.singleton(IsolationGate);
     this.#ended = this.#run();
   }
 

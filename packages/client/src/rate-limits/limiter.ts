@@ -123,7 +123,7 @@ export function limiterOf(
   mustCount(perMs >= PER_MS_MIN, "per", `at least ${PER_MS_MIN} ms`, options.per);
   const timeoutMs = timeoutMsOf(options.timeout ?? "2s");
   const identity = JSON.stringify([name, rate, perMs, unavailable, timeoutMs, exact]);
-  return remembered(context.shared(Limiters).byOptions, identity, () => {
+  return remembered(context.singleton(Limiters).byOptions, identity, () => {
     const times = new RevisionTimes(2 * perMs);
     const leases = new LimitLeases(context.runtime.clock, context.leases);
     const shared = { context, times, leases, rate, perMs, isExact: exact, timeoutMs };

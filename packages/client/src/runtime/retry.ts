@@ -64,7 +64,7 @@ export const isOutage = (error: unknown): boolean => isKind(error, "outage");
 export class CertificateError extends ConclaveError {}
 
 /** A call was ended so that it can be repeated. It has waited already, and a proxy may send it to a hung member again, so no delay follows. */
-export class MovedError extends ConclaveError {}
+export class ReroutedError extends ConclaveError {}
 
 export function isCertificateFailure(error: unknown): boolean {
   if (!isOutage(error)) return false;
@@ -158,7 +158,7 @@ export async function retryAfter<Result>(
   const backoff = new Backoff(prng, delay.minMs, delay.maxMs);
   const delayedAttempt = async (): Promise<Result> => {
     try {
-      const delayMs = lastError instanceof MovedError ? 0 : backoff.nextDelayMs();
+      const delayMs = lastError instanceof ReroutedError ? 0 : backoff.nextDelayMs();
       await pause(clock, Math.min(delayMs, deadlineMs - clock.nowMs()), signal);
       return await attempt();
     } catch (error) {

@@ -22,8 +22,8 @@ function newSession(options: SessionOptions = {}) {
   const runtime = { clock, prng: seededPrng(1) };
   const retry = { retriesMax: 0, delayMinMs: 1, delayMaxMs: 1 };
   const transport = new Transport(caller, runtime, { timeoutMs: 5_000, retry });
-  const terms = resolveSessionOptions({ ttl: "9s", margin: "3s", ...options });
-  return { clock, caller, transport, session: new Session(partsOf(transport, runtime), terms) };
+  const settings = resolveSessionOptions({ ttl: "9s", margin: "3s", ...options });
+  return { clock, caller, transport, session: new Session(partsOf(transport, runtime), settings) };
 }
 
 /** The lease is renewed by this thread. */
@@ -396,10 +396,15 @@ test("invalid keepalive and renewWhile options are rejected immediately", () => 
 
 test("a fork inherits the options that it does not override", () => {
   const renewWhile = () => true;
-  const terms = resolveSessionOptions({ ttl: "9s", margin: "1s", keepalive: "worker", renewWhile });
-  expect(resolveSessionOptions({}, terms)).toEqual(terms);
+  const settings = resolveSessionOptions({
+    ttl: "9s",
+    margin: "1s",
+    keepalive: "worker",
+    renewWhile,
+  });
+  expect(resolveSessionOptions({}, settings)).toEqual(settings);
   const longer = { ttlMs: 20_000, marginMs: 6_000, stallLimitMs: 20_000 };
-  expect(resolveSessionOptions({ ttl: "20s" }, terms)).toEqual({ ...terms, ...longer });
+  expect(resolveSessionOptions({ ttl: "20s" }, settings)).toEqual({ ...settings, ...longer });
 });
 
 test.each([{ ttl: "9s", margin: "6s" } as const, { ttl: "9s", margin: 0 } as const, { ttl: 500 }])(

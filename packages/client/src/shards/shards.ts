@@ -88,12 +88,12 @@ export class Shards {
     const what = `joining the shards ${JSON.stringify(this.name)}`;
     using limit = this.#context.limit(what, limitsOf(options));
     limit.alsoEndWith(this.#context.lifecycle.signal);
-    await this.#context.shared(LocalGroups).untilJoined(this.name, limit.signal);
+    await this.#context.singleton(LocalGroups).untilJoined(this.name, limit.signal);
   }
 
   /** Whether a worker of this client owns the shard, and its body has not been asked to stop. It sends no request. */
   owns(id: string): boolean {
-    return this.#context.shared(LocalGroups).owns(this.name, nameOf(id, "id"));
+    return this.#context.singleton(LocalGroups).owns(this.name, nameOf(id, "id"));
   }
 
   /**
@@ -194,7 +194,7 @@ export class Shards {
   ): Promise<void> {
     const isChange = typeof ids === "function";
     const initial = isChange ? (this.#declared.ids ?? []) : checkedIds(ids);
-    const { lists } = this.#context.shared(LocalGroups);
+    const { lists } = this.#context.singleton(LocalGroups);
     lists.delete(this.name);
     await replaceIds(this.#context, this.#keys, initial, isChange ? ids : () => initial, options);
     if (!isChange) lists.set(this.name, initial);

@@ -1,6 +1,6 @@
 /** Describes a group to its operators. */
 import type { Json } from "../discovery/endpoint.ts";
-import { AGE, type Registration, type Turnover } from "./group/format.ts";
+import { AGE, type Turnover, type WorkerRegistration } from "./group/format.ts";
 import type { GroupState } from "./group/group.ts";
 import { SHARE_ERROR, sharesOf } from "./placement/shares.ts";
 import { reasonToWait, requiredAge } from "./placement/trust.ts";
@@ -122,7 +122,7 @@ interface Wait {
   readonly untilMs: number;
 }
 
-function waitOf(worker: Registration, turnover: Turnover, required: number): Wait | null {
+function waitOf(worker: WorkerRegistration, turnover: Turnover, required: number): Wait | null {
   const reason = reasonToWait(worker, required);
   if (reason === null) return null;
   if (reason === "stalled") return { reason, untilMs: timeOfAge(worker, AGE.steady) };
@@ -136,6 +136,6 @@ function waitOf(worker: Registration, turnover: Turnover, required: number): Wai
   return { reason: turnover.cause, untilMs: Math.min(requiredMs, forgottenMs) };
 }
 
-function timeOfAge({ since = "", settleMs = 0 }: Registration, age: number): number {
+function timeOfAge({ since = "", settleMs = 0 }: WorkerRegistration, age: number): number {
   return Date.parse(since) + age * settleMs;
 }

@@ -53,7 +53,7 @@ class CommitMarkers {
   giveBack(marker: CommitMarker): void {
     if (this.#idle.length < IDLE_MARKERS_MAX) this.#idle.push(marker);
     else if (!marker.isPinned)
-      this.#context.shared(PendingReleases).add(marker.session, marker.key, { again: false });
+      this.#context.singleton(PendingReleases).add(marker.session, marker.key, { again: false });
   }
 }
 
@@ -89,7 +89,7 @@ export async function commit(
   signal: AbortSignal,
 ): Promise<CommitResult> {
   assertFits(request);
-  const marker = await context.shared(CommitMarkers).take(signal);
+  const marker = await context.singleton(CommitMarkers).take(signal);
   const marked = new MarkedCommit(context, marker, signal);
   try {
     return await marked.send(request);
@@ -144,7 +144,7 @@ class MarkedCommit {
     const refresh = refreshOps(reads, opsMax - 1);
     const { succeeded, revision, results } = await this.#marking(this.#nonce, conditions, writes)
       .else(op.get(marker.key), ...refresh)
-      .commitAs("once", { signal: this.#signal, isMovable: true });
+      .commitAs("once", { signal: this.#signal, isReroutable: true });
     if (succeeded) {
       marker.modRevision = revision;
       this.#giveBack();
@@ -232,7 +232,7 @@ class MarkedCommit {
   }
 
   #giveBack(): void {
-    this.#context.shared(CommitMarkers).giveBack(this.#marker);
+    this.#context.singleton(CommitMarkers).giveBack(this.#marker);
   }
 }
 

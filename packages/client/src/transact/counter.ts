@@ -82,7 +82,7 @@ export class CounterKey implements Counter {
     using limit = this.#context.limit(`updating the counter ${this.#key}`, limitsOf(options));
     const { signal } = limit;
     // The additions of one client take turns, because they would conflict with each other.
-    const queue = this.#context.shared(LocalQueues).of(`conclave.counter/${this.#key}`);
+    const queue = this.#context.singleton(LocalQueues).of(`conclave.counter/${this.#key}`);
     const turn = await queue.enter(signal);
     try {
       const done = await transact(this.#context, body, { signal }, this.#known);

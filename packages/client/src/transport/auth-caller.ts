@@ -54,10 +54,15 @@ export class AuthCaller implements ClosableCaller {
   }
 
   /** Requires: `request` is not modified until the callback runs. */
-  unary(path: string, request: Uint8Array, options: CallOptions, callback: UnaryCallback): void {
+  unary(
+    methodPath: string,
+    request: Uint8Array,
+    options: CallOptions,
+    callback: UnaryCallback,
+  ): void {
     const { token } = this.#tokens;
     if (options.isProbe === true) {
-      this.#inner.unary(path, request, withToken(options, token), callback);
+      this.#inner.unary(methodPath, request, withToken(options, token), callback);
       return;
     }
     const startedMs = this.#clock.nowMs();
@@ -67,12 +72,13 @@ export class AuthCaller implements ClosableCaller {
     };
     const sendWithNewToken = (refused: CallStatus): void =>
       void this.#replace(token, rest()).then(
-        () => this.#inner.unary(path, request, withToken(rest(), this.#tokens.token), callback),
+        () =>
+          this.#inner.unary(methodPath, request, withToken(rest(), this.#tokens.token), callback),
         (error: unknown) => callback(statusOfFailedSignIn(error, refused), null),
       );
     if (this.#tokens.isPending) sendWithNewToken(CANCELLED);
     else {
-      this.#inner.unary(path, request, withToken(options, token), (status, response) =>
+      this.#inner.unary(methodPath, request, withToken(options, token), (status, response) =>
         isTokenRefusal(status) ? sendWithNewToken(status) : callback(status, response),
       );
     }
@@ -85,16 +91,16 @@ export class AuthCaller implements ClosableCaller {
     await orAborted(this.#tokens.replace(token), limit.signal);
   }
 
-  stream(path: string, options: CallOptions, handler: TokenStreamHandler): ClientStream {
+  stream(methodPath: string, options: CallOptions, handler: TokenStreamHandler): ClientStream {
     const { isPending, token } = this.#tokens;
-    const isSuspect = mayWait(path) && this.#isTokenSuspect && token !== "";
-    if (!isPending && !isSuspect) return this.#open(path, options, handler);
+    const isSuspect = mayWait(methodPath) && this.#isTokenSuspect && token !== "";
+    if (!isPending && !isSuspect) return this.#open(methodPath, options, handler);
     const cancelled = new AbortController();
     const signal = AbortSignal.any([cancelled.signal, ...(options.signal ? [options.signal] : [])]);
     const stream = new DeferredStream(() => cancelled.abort());
     this.#replace(token, { ...options, signal }).then(
       () => {
-        const inner = this.#open(path, options, handler);
+        const inner = this.#open(methodPath, options, handler);
         stream.open(inner);
         onAbort(cancelled.signal, () => inner.cancel());
       },
@@ -106,7 +112,7 @@ export class AuthCaller implements ClosableCaller {
     return stream;
   }
 
-  #open(path: string, options: CallOptions, handler: TokenStreamHandler): ClientStream {
+  #open(methodPath: string, options: CallOptions, handler: TokenStreamHandler): ClientStream {
     const { token } = this.#tokens;
     const onNewToken = (): void => {
       if (handler.onNewToken !== undefined) handler.onNewToken();
@@ -116,7 +122,7 @@ export class AuthCaller implements ClosableCaller {
       }
     };
     this.#streams.add(onNewToken);
-    const stream: ClientStream = this.#inner.stream(path, withToken(options, token), {
+    const stream: ClientStream = this.#inner.stream(methodPath, withToken(options, token), {
       ...handler,
       onMessage: (message) => {
         this.#refusedStreams = 0;
@@ -125,15 +131,15 @@ export class AuthCaller implements ClosableCaller {
       onEnd: (status) => {
         if (!this.#streams.delete(onNewToken)) return;
         if (isTokenRefusal(status)) this.#tokens.replace(token).catch(() => {}); // The next call reports why.
-        handler.onEnd(this.#onStreamEnd(path, status));
+        handler.onEnd(this.#onStreamEnd(methodPath, status));
       },
     });
     return stream;
   }
 
-  #onStreamEnd(path: string, status: CallStatus): CallStatus {
+  #onStreamEnd(methodPath: string, status: CallStatus): CallStatus {
     if (status.code !== Status.OK && status.code !== Status.CANCELLED) this.#isTokenSuspect = true;
-    if (!isTokenRefusal(status) || !mayWait(path)) return status;
+    if (!isTokenRefusal(status) || !mayWait(methodPath)) return status;
     this.#refusedStreams += 1;
     // The next stream authenticates first. If that one is rejected too, its owner gets the error.
     return this.#refusedStreams > 1 ? status : { ...status, ...REOPEN };
@@ -151,7 +157,7 @@ export class AuthCaller implements ClosableCaller {
   }
 }
 
-const mayWait = (path: string): boolean => path !== Lease.LeaseKeepAlive.path;
+const mayWait = (methodPath: string): boolean => methodPath !== Lease.LeaseKeepAlive.path;
 
 function withToken(options: CallOptions, token: string): CallOptions {
   return token === "" ? options : { ...options, metadata: { ...options.metadata, token } };

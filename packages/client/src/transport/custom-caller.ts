@@ -17,10 +17,12 @@ function withCause(status: CallStatus): CallStatus {
 export function withCauses(caller: ClosableCaller): ClosableCaller {
   return {
     members: caller.members,
-    unary: (path, request, options, callback) =>
-      caller.unary(path, request, options, (status, bytes) => callback(withCause(status), bytes)),
-    stream: (path, options, handler) =>
-      caller.stream(path, options, {
+    unary: (methodPath, request, options, callback) =>
+      caller.unary(methodPath, request, options, (status, bytes) =>
+        callback(withCause(status), bytes),
+      ),
+    stream: (methodPath, options, handler) =>
+      caller.stream(methodPath, options, {
         ...handler,
         onEnd: (status) => handler.onEnd(withCause(status)),
       }),

@@ -5,8 +5,9 @@ import type { ClosableCaller } from "./transport.ts";
 export type { TlsOptions };
 
 /**
- * The connection to an unresponsive member is dropped after ten seconds, so that its watches move to another member instead of looking idle.
- * etcd disconnects clients that ping more often than every five seconds.
+ * The connection to an unresponsive member is dropped after ten seconds, so that its watches are
+ * rerouted to another member instead of looking idle. etcd disconnects clients that ping more often
+ * than every five seconds.
  */
 export const LIMITS = { keepaliveTimeMs: 7_000, keepaliveTimeoutMs: 3_000 } as const;
 

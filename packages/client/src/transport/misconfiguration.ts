@@ -41,7 +41,7 @@ const CONFIRMATION_MS = 1_000;
 
 /** A failed call. */
 export interface LastingFailure {
-  readonly path: string;
+  readonly methodPath: string;
   readonly status: CallStatus;
 }
 
@@ -74,15 +74,15 @@ export class MisconfigurationDetector {
   observe(caller: ClosableCaller): ClosableCaller {
     return {
       members: caller.members,
-      unary: (path, request, options, callback) => {
-        if (this.#isStopped) return caller.unary(path, request, options, callback);
-        caller.unary(path, request, options, (status, response) => {
+      unary: (methodPath, request, options, callback) => {
+        if (this.#isStopped) return caller.unary(methodPath, request, options, callback);
+        caller.unary(methodPath, request, options, (status, response) => {
           if (status.mayHaveReachedServer) this.#hopelessSinceMs = null;
-          else if (!this.#isStopped) this.#onUnsent({ path, status });
+          else if (!this.#isStopped) this.#onUnsent({ methodPath, status });
           callback(status, response);
         });
       },
-      stream: (path, options, handler) => caller.stream(path, options, handler),
+      stream: (methodPath, options, handler) => caller.stream(methodPath, options, handler),
       close: () => caller.close(),
     };
   }

@@ -74,10 +74,11 @@ export class RestoreDetector {
    * For responses to reads, which can grant a lock: a waiter must not take a revived key for its own. Only linearizable reads count,
    * because a proxy's cache or a former member may answer the others.
    */
-  observeRead(response: unknown, path: string, request: unknown): void {
+  observeRead(response: unknown, methodPath: string, request: unknown): void {
     const { header } = response as { readonly header?: ClusterMark | null };
     if (!header || header.clusterId === 0n || this.#clusterId === 0n) return;
-    if (this.#isOtherCluster(header) && isLinearizable(path, request)) this.#restoredAt(header);
+    if (this.#isOtherCluster(header) && isLinearizable(methodPath, request))
+      this.#restoredAt(header);
   }
 
   /**
@@ -111,9 +112,9 @@ export class RestoreDetector {
   }
 }
 
-function isLinearizable(path: string, request: unknown): boolean {
-  if (path === KV.Range.path) return !(request as RangeRequestInit).serializable;
-  if (path !== KV.Txn.path) return false;
+function isLinearizable(methodPath: string, request: unknown): boolean {
+  if (methodPath === KV.Range.path) return !(request as RangeRequestInit).serializable;
+  if (methodPath !== KV.Txn.path) return false;
   const { success = [], failure = [] } = request as TxnRequestInit;
   return [...success, ...failure].some(
     ({ requestRange }) => requestRange && !requestRange.serializable,

@@ -4,7 +4,7 @@ import { LIMIT_EXCEEDED, quarantined } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { CompactedError, ConclaveError, type ErrorCode, type Outcome } from "../errors/errors.ts";
 import { SDK_WORDING, type Wording } from "../errors/wording.ts";
-import { CertificateError, MovedError } from "../runtime/retry.ts";
+import { CertificateError, ReroutedError } from "../runtime/retry.ts";
 
 /**
  * The effect of retrying a request.
@@ -142,14 +142,15 @@ function outcomeOf(status: CallStatus, requestBytes: number): Outcome {
   return isRefused ? "not-applied" : "unknown";
 }
 
-/** Returns the method name of a path, such as `KV/Range`. */
-export const methodOf = (path: string): string => path.slice(path.lastIndexOf(".") + 1);
+/** Returns the name in a method path, such as `KV/Range`. */
+export const methodOf = (methodPath: string): string =>
+  methodPath.slice(methodPath.lastIndexOf(".") + 1);
 
-/** The error of a call that did not end with OK. `path` names the method in the message. */
+/** The error of a call that did not end with OK. `methodPath` names the method in the message. */
 export function errorOfStatus(
   status: CallStatus,
   effect: Effect,
-  path: string,
+  methodPath: string,
   requestBytes = 0,
   wording: Wording = SDK_WORDING,
 ): ConclaveError {
@@ -160,16 +161,16 @@ export function errorOfStatus(
   const outcome = effect === "read" ? "not-applied" : (known ?? outcomeOf(status, requestBytes));
   const lacksUser = status.message === EtcdErrors.userEmpty.message;
   const remedy = lacksUser ? `; authentication is enabled: connect with ${wording.auth}` : "";
-  const message = `${methodOf(path)}: ${status.message || code}${remedy}`;
+  const message = `${methodOf(methodPath)}: ${status.message || code}${remedy}`;
   if (code === "COMPACTED") return new CompactedError(message, null);
   if (meaning?.reason === "auth-disabled") return new AuthDisabledError(code, outcome, message);
   if (status.cause === "certificate") return new CertificateError(code, outcome, message);
-  return new (status.cause === "moved" ? MovedError : ConclaveError)(code, outcome, message);
+  return new (status.cause === "rerouted" ? ReroutedError : ConclaveError)(code, outcome, message);
 }
 
-export function protocolError(path: string, effect: Effect, cause: unknown): ConclaveError {
+export function protocolError(methodPath: string, effect: Effect, cause: unknown): ConclaveError {
   const outcome = effect === "read" ? "not-applied" : "unknown";
-  return new ConclaveError("PROTOCOL", outcome, `${path}: the response cannot be decoded`, {
+  return new ConclaveError("PROTOCOL", outcome, `${methodPath}: the response cannot be decoded`, {
     cause,
   });
 }

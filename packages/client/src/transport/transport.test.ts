@@ -132,33 +132,33 @@ test("a read leaves an unresponsive member only once, because it may be what blo
 });
 
 test.each([
-  { what: "a plain write", method: KV.Put, effect: "once", limits: {}, isMovable: false },
+  { what: "a plain write", method: KV.Put, effect: "once", limits: {}, isReroutable: false },
   {
     what: "a marked write",
     method: KV.Put,
     effect: "once",
-    limits: { isMovable: true },
-    isMovable: true,
+    limits: { isReroutable: true },
+    isReroutable: true,
   },
   {
     what: "an idempotent write",
     method: KV.Put,
     effect: "idempotent",
     limits: {},
-    isMovable: true,
+    isReroutable: true,
   },
   {
     what: "a password change",
     method: Auth.UserChangePassword,
     effect: "idempotent",
     limits: {},
-    isMovable: false,
+    isReroutable: false,
   },
 ] as const)(
-  "$what may leave a slow member: $isMovable",
-  ({ method, effect, limits, isMovable }) => {
+  "$what may leave a slow member: $isReroutable",
+  ({ method, effect, limits, isReroutable }) => {
     const { caller, transport } = transportWithOneRetry();
     void transport.call(method as typeof KV.Put, {}, effect, limits);
-    expect(caller.takeUnary().options.failover?.kind).toBe(isMovable ? "repeatable" : "patient");
+    expect(caller.takeUnary().options.failover?.kind).toBe(isReroutable ? "repeatable" : "patient");
   },
 );

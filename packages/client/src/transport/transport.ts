@@ -94,8 +94,10 @@ export interface CallLimits extends CallBounds {
    * Lets a `once` call leave a slow member early, by failing with an unknown outcome. Requires: the caller repeats it, and is
    * not harmed if the abandoned request is applied later. Default false: it waits for its timeout.
    */
-  readonly isMovable?: boolean;
-  /** The path that errors name, if the call only prepares for that method. Default: its own. */
+  readonly isReroutable?: boolean;
+  /**
+   * The method path that errors name, if the call only prepares for that method. Default: its own.
+   */
   readonly reportedAs?: string;
   /**
    * Lets the call pass those that wait in a burst. It is for calls that keep a session or a hold
@@ -137,11 +139,14 @@ interface Call {
   readonly limits: CallLimits;
   /** How the last attempt ended. The next one avoids its endpoint. */
   status: CallStatus | null;
-  /** Attempts that were moved. Infinite once it has left a member that did not respond: the request itself may be what blocks members. */
-  moves: number;
+  /**
+   * Attempts that were rerouted. Infinite once it has left a member that did not respond: the
+   * request itself may be what blocks members.
+   */
+  reroutes: number;
 }
 
-const reportedPathOf = ({ method, limits }: Call): string => limits.reportedAs ?? method.path;
+const reportedMethodPathOf = ({ method, limits }: Call): string => limits.reportedAs ?? method.path;
 
 export interface TransportDefaults {
   readonly timeoutMs: number;
@@ -188,7 +193,7 @@ export class Transport {
   readonly #runtime: Runtime;
   readonly #defaults: TransportDefaults;
   /** The options of calls that leave an unresponsive member, and of those that wait for it. */
-  readonly #movable: Failover;
+  readonly #reroutable: Failover;
   readonly #patient: Failover;
   #closed = false;
   #isConclave = false;
@@ -202,7 +207,7 @@ export class Transport {
     this.#defaults = defaults;
     this.admission = new Admission(runtime);
     const probes = memberProbes(caller);
-    this.#movable = { ...probes, kind: "repeatable" };
+    this.#reroutable = { ...probes, kind: "repeatable" };
     this.#patient = { ...probes, kind: "patient" };
   }
 
@@ -292,7 +297,7 @@ export class Transport {
       deadlineMs,
       limits,
       status: null,
-      moves: 0,
+      reroutes: 0,
     };
     try {
       return (await this.#attempt(call)) as Response;
@@ -335,7 +340,10 @@ export class Transport {
       // The signal aborted before or during a delay.
       if (signal?.aborted && (thrown !== last || mayRetry(last, effect)))
         last = endedBy(signal, outcome);
-      const [method, endpoint] = [methodOf(reportedPathOf(call)), call.status?.endpoint ?? null];
+      const [method, endpoint] = [
+        methodOf(reportedMethodPathOf(call)),
+        call.status?.endpoint ?? null,
+      ];
       // A timeout alone explains little, so the error of an earlier attempt is added.
       const before = last.code === "TIMEOUT" && cause.code !== "TIMEOUT" ? cause : null;
       const failed = { ...this.#defaults, method, timeoutMs, endpoint, request };
@@ -352,33 +360,33 @@ export class Transport {
   }
 
   /** What an attempt declares to the channel: its deadline, its destination, and whether it can be repeated. */
-  #optionsOf({ method: { path }, request, effect, deadlineMs, limits, status, moves }: Call) {
+  #optionsOf({ method, request, effect, deadlineMs, limits, status, reroutes }: Call) {
     const { signal, endpoint } = limits;
     const { retry, endpoints } = this.#defaults;
     const paths = this.members?.table.paths;
     const isSingle = endpoints?.length === 1 && (paths ?? endpoints).length === 1;
     // A channel can reach another member even through a single endpoint, by dialling again.
-    const canMove = retry.retriesMax > 0 && (!isSingle || paths !== undefined);
-    const part = effect === "once" || isSingle || !canMove ? 1 : ATTEMPT_PART;
+    const canReroute = retry.retriesMax > 0 && (!isSingle || paths !== undefined);
+    const part = effect === "once" || isSingle || !canReroute ? 1 : ATTEMPT_PART;
     const timeoutMs = Math.max(1, deadlineMs - this.#runtime.clock.nowMs()) * part;
-    const options: MutableOptions = { timeoutMs, moves, isWrite: effect !== "read" };
-    const isRouted = !endpoint && NEEDS_LEADER.test(path);
+    const options: MutableOptions = { timeoutMs, reroutes, isWrite: effect !== "read" };
+    const isRouted = !endpoint && NEEDS_LEADER.test(method.path);
     if (isRouted)
       options.destination = (request as RangeRequestInit).serializable ? "near" : "leader";
     // A member that is cut off from its peers refuses the first attempt, so the second goes to another member. That one does not ask
     // for a leader, unless a proxy chooses the member: during an election it waits at the server, and is served as soon as there is one.
-    const mayWait = status?.endpoint && !paths?.some(({ isShared }) => isShared);
-    if (canMove && isRouted && !mayWait) options.metadata = REQUIRE_LEADER;
+    const mayWait = status?.endpoint && !paths?.some(({ isProxied }) => isProxied);
+    if (canReroute && isRouted && !mayWait) options.metadata = REQUIRE_LEADER;
     if (limits.metadata) options.metadata = { ...options.metadata, ...limits.metadata };
-    if (path === Lease.LeaseGrant.path) this.#nameProcess(options);
-    if (path === Auth.Authenticate.path) options.isSignIn = true;
+    if (method.path === Lease.LeaseGrant.path) this.#nameProcess(options);
+    if (method.path === Auth.Authenticate.path) options.isSignIn = true;
     if (signal) options.signal = signal;
     if (status?.endpoint) options.avoidEndpoint = status.endpoint;
     // An administrative change does not leave a slow member: applied late, it would undo a later one.
-    const isRepeatable = effect === "once" ? limits.isMovable : effect === "read" || isRouted;
-    const isMovable = canMove && isRepeatable && moves < retry.retriesMax;
+    const isRepeatable = effect === "once" ? limits.isReroutable : effect === "read" || isRouted;
+    const isReroutable = canReroute && isRepeatable && reroutes < retry.retriesMax;
     if (endpoint) options.endpoint = withoutCredentials(endpoint);
-    else options.failover = isMovable ? this.#movable : this.#patient;
+    else options.failover = isReroutable ? this.#reroutable : this.#patient;
     return options;
   }
 
@@ -396,12 +404,12 @@ export class Transport {
           return resolve(this.#attempt(call));
         call.status = status;
         if (response === null) {
-          if (status.cause === "moved") call.moves += 1;
-          if (status.cause === "unresponsive") call.moves = UNLIMITED;
+          if (status.cause === "rerouted") call.reroutes += 1;
+          if (status.cause === "unresponsive") call.reroutes = UNLIMITED;
           const error = errorOfStatus(
             status,
             effect,
-            reportedPathOf(call),
+            reportedMethodPathOf(call),
             bytes.length,
             this.wording,
           );
@@ -443,9 +451,9 @@ export class Transport {
     if (isLeaderless || isUnsent) this.onReachability(error);
   }
 
-  #learn(path: string, { trailers }: CallStatus, { header }: Headed): void {
+  #learn(methodPath: string, { trailers }: CallStatus, { header }: Headed): void {
     // Every session starts again, because the cluster behind an address can be replaced.
-    if (path === Lease.LeaseGrant.path) [this.#isConclave, this.#revision] = [false, 0];
+    if (methodPath === Lease.LeaseGrant.path) [this.#isConclave, this.#revision] = [false, 0];
     this.#isConclave ||= trailers.get(SERVER_TRAILER) !== undefined;
     const timeMs = Number(trailers.get(TIME_TRAILER));
     if (timeMs > 0) this.#memberClockOffsetMs = timeMs - this.#runtime.clock.nowMs();
@@ -466,7 +474,7 @@ export class Transport {
       ...(needsLeader && { metadata: REQUIRE_LEADER }),
       ...(avoidEndpoint && { avoidEndpoint }),
       ...(isUrgent && { isUrgent }),
-      ...(failover && { failover: { ...this.#movable, ...failover } }),
+      ...(failover && { failover: { ...this.#reroutable, ...failover } }),
     };
     if (method.path === Lease.LeaseKeepAlive.path) this.#nameProcess(options);
     const observer: StreamObserver<Response> = {

@@ -213,7 +213,7 @@ export class Channel implements Caller, CallOwner {
         this.#step({ kind: "tick", waiting: [...this.#pending] });
         this.#dispatch();
       });
-    } else if (action.kind === "move") {
+    } else if (action.kind === "reroute") {
       (action.call as ClientCall).abort(Status.UNAVAILABLE, action.why, action.cause);
     } else if (action.kind === "heartbeat") action.call.options.failover?.heartbeat?.();
     else this.#performOn(action.path, action.path.link as Subchannel, action);
@@ -243,7 +243,7 @@ export class Channel implements Caller, CallOwner {
 
   unary(method: string, request: Uint8Array, options: CallOptions, callback: UnaryCallback): void {
     const call = new UnaryClientCall(method, request, options, callback, this);
-    if (!this.#admit(call)) return;
+    if (!this.#accept(call)) return;
     const connection = this.#pick(call);
     if (connection !== null) connection.openUnary(call);
     else if (this.#wait(call)) call.request = Buffer.from(request);
@@ -252,7 +252,7 @@ export class Channel implements Caller, CallOwner {
   stream(method: string, options: CallOptions, handler: ClientStreamHandler): ClientStream {
     const highWaterBytes = this.#context.limits.streamHighWaterBytes;
     const call = new StreamClientCall(method, options, handler, this, highWaterBytes);
-    if (!this.#admit(call)) return call;
+    if (!this.#accept(call)) return call;
     const connection = this.#pick(call);
     if (connection !== null) connection.openStream(call);
     else this.#wait(call);
@@ -260,7 +260,7 @@ export class Channel implements Caller, CallOwner {
   }
 
   /** @returns whether the call may proceed: the channel is open, and the call is neither cancelled nor expired. */
-  #admit(call: ClientCall): boolean {
+  #accept(call: ClientCall): boolean {
     const { signal, timeoutMs } = call.options;
     if (this.#closed) return this.#refuse(call, Status.CANCELLED, "channel closed");
     if (signal?.aborted === true) {

@@ -271,7 +271,7 @@ describe("a lost connection to a server that asks for 8 s between probes", () =>
     expect(rig.dialed).toEqual([]);
   });
 
-  test("is reopened when the last connection hangs, so that its calls can move", () => {
+  test("is reopened when the last connection hangs, so that its calls can be rerouted", () => {
     const rig = afterTwoRestarts();
     rig.delaysMs["a:1"] = 60_000;
     const { code, tookMs } = rig.call("repeatable");

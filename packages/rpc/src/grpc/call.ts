@@ -128,9 +128,9 @@ export interface CallStatus {
  * - `certificate`: none could be made, because either side rejected a certificate
  * - `goaway`: the server closed the connection before it accepted the call
  * - `unresponsive`: the call left a member that did not respond, and can be repeated on another
- * - `moved`: the call can be repeated, but may reach the same member again
+ * - `rerouted`: the call can be repeated, but may reach the same member again
  */
-export type Cause = "connection" | "certificate" | "goaway" | "unresponsive" | "moved";
+export type Cause = "connection" | "certificate" | "goaway" | "unresponsive" | "rerouted";
 
 export interface CallOptions {
   /** Names must be lowercase and not reserved by gRPC, and values must be printable ASCII. Otherwise a TypeError is thrown. */
@@ -158,8 +158,8 @@ export interface CallOptions {
   readonly destination?: "leader" | "near" | "any";
   /** @internal The call waits for the members' disks, which probes do not. */
   readonly isWrite?: boolean;
-  /** @internal Earlier attempts that were moved. Count. */
-  readonly moves?: number;
+  /** @internal Earlier attempts that were rerouted. Count. */
+  readonly reroutes?: number;
   /** @internal Checking a password is slow, and a member logs each probe that has no token yet as a refusal. */
   readonly isSignIn?: boolean;
   /** Lets the channel end the call when its endpoint stops responding while another one responds. Default: it never does. */
@@ -257,7 +257,7 @@ export interface ClientStreamHandler {
 export interface Members {
   readonly table: {
     /** A name with several addresses counts once for each. */
-    readonly paths: readonly { readonly endpoint: string; readonly isShared: boolean }[];
+    readonly paths: readonly { readonly endpoint: string; readonly isProxied: boolean }[];
     readonly leader: { readonly path: { readonly endpoint: string } } | null;
     readonly subscription: { readonly endpoint: string } | null;
     readonly fleetMs: number;

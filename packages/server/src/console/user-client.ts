@@ -1,5 +1,5 @@
 import { Status, type StatusCode } from "@conclave/base";
-import { Client, clientTerms, systemRuntime } from "@conclave/client/internal";
+import { Client, clientSettings, systemRuntime } from "@conclave/client/internal";
 import type { CallStatus, Metadata } from "@conclave/rpc";
 import type { MessageCodec, MethodDescriptor } from "@conclave/wire";
 import type { CallFailed } from "../gateway/errors.ts";
@@ -60,7 +60,7 @@ export async function withClient<Result>(
       },
       close() {},
     },
-    clientTerms({ namespace, retry: { retries: 0 } }),
+    clientSettings({ namespace, retry: { retries: 0 } }),
     systemRuntime(),
     AbortSignal.timeout(ACTION_MS),
   );

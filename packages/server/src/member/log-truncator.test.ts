@@ -218,8 +218,8 @@ test("no entries are kept for a lost member", async () => {
 test.each([
   { limit: "their number", limits: { neededEntriesMax: 20 }, kept: 20 },
   { limit: "their bytes", limits: { neededBytesMax: 200, spanBytes: 10 }, kept: 19 },
-])("the entries kept for a lagging member are limited by $limit", async (terms) => {
-  const { raft, write } = await leaderWithSnapshotOnItsWay(terms.limits);
+])("the entries kept for a lagging member are limited by $limit", async (example) => {
+  const { raft, write } = await leaderWithSnapshotOnItsWay(example.limits);
   await write(100);
-  expect(raft.lastIndex - raft.firstIndex + 1).toBe(terms.kept);
+  expect(raft.lastIndex - raft.firstIndex + 1).toBe(example.kept);
 });

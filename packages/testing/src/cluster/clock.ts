@@ -15,7 +15,7 @@ interface OwnTimer {
   shared: Timer;
 }
 
-interface ClockTerms {
+interface ClockSettings {
   /** The speed of this clock relative to the shared one. Default 1. */
   readonly rate?: number;
   /** Runs the callback now or, if the process is paused, when it resumes. Default: now. */
@@ -34,10 +34,10 @@ export class IncarnationClock implements Clock {
   #jumpedMs = 0;
   #isAlive = true;
 
-  constructor(clock: VirtualClock, terms: ClockTerms = {}) {
+  constructor(clock: VirtualClock, settings: ClockSettings = {}) {
     this.#clock = clock;
-    this.#rate = terms.rate ?? 1;
-    this.#whenRunning = terms.whenRunning ?? ((callback) => callback());
+    this.#rate = settings.rate ?? 1;
+    this.#whenRunning = settings.whenRunning ?? ((callback) => callback());
   }
 
   get isAlive(): boolean {

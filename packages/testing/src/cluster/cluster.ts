@@ -3,11 +3,11 @@ import type { Checkable } from "@conclave/client/simulation";
 import type { MemberNode } from "@conclave/server/simulation";
 import { forkPrng, microtasksDone, Trace } from "./clock.ts";
 import { Failpoints } from "./failpoints.ts";
-import { type MemberTerms, SimulatedMember, type Surroundings } from "./member.ts";
+import { type MemberSettings, SimulatedMember, type Surroundings } from "./member.ts";
 import { Network, type NetworkSpeed } from "./network.ts";
 import { MessageTampering } from "./peer-seam.ts";
 
-export interface ClusterOptions extends MemberTerms {
+export interface ClusterOptions extends MemberSettings {
   readonly seed: number;
   /** The number of members, from 1 to 7. */
   readonly size: number;

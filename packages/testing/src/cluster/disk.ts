@@ -21,8 +21,12 @@ import {
   type RotKind,
   rotLog,
 } from "./member-log-disk.ts";
-import { type DatabaseTerms, SimulatedDatabase, type StateRecords } from "./simulated-database.ts";
-import { SteppedStore, type StoreTerms } from "./stepped-store.ts";
+import {
+  type DatabaseSettings,
+  SimulatedDatabase,
+  type StateRecords,
+} from "./simulated-database.ts";
+import { SteppedStore, type StoreSettings } from "./stepped-store.ts";
 
 const LOG_DIRECTORY = "/wal";
 /** The directory of the boot record and the list of known peers. */
@@ -93,11 +97,11 @@ export class MemberDisk {
   async mount(clock: IncarnationClock, options: StorageOptions): Promise<MemberStorage> {
     const { log, state, installed, copiedAt, stateDamage: damage } = this.#medium;
     this.troubles.forget();
-    const terms = this.#storeTerms(clock, options.onFatal);
-    const database = new SimulatedDatabase(terms, state);
+    const settings = this.#storeSettings(clock, options.onFatal);
+    const database = new SimulatedDatabase(settings, state);
     const mounted = { database, installed, copiedAt, damage };
     this.#mountedState = { ...mounted, store: null };
-    let store = damage === null ? await SteppedStore.open(database, terms) : null;
+    let store = damage === null ? await SteppedStore.open(database, settings) : null;
     this.#mountedState = { ...mounted, store };
     const memory = this.troubles.over(log);
     for (const directory of [LOG_DIRECTORY, RECORD_DIRECTORY]) {
@@ -129,13 +133,13 @@ export class MemberDisk {
       assert(!keepsState, "a damaged state must be dropped");
       await store?.close();
       const empty = { installed: null, copiedAt: null, damage: null };
-      const fresh = { database: new SimulatedDatabase(terms, new Map()), ...empty };
+      const fresh = { database: new SimulatedDatabase(settings, new Map()), ...empty };
       this.#mountedState = { ...fresh, store: null };
-      store = await SteppedStore.open(fresh.database, terms);
+      store = await SteppedStore.open(fresh.database, settings);
       this.#mountedState = { ...fresh, store };
     }
     const boot = await recordBoot(disk, RECORD_DIRECTORY, () => nextUint64(this.#prng));
-    return new MemberStorage(wal, store, recovered, this.#place(clock, terms), {
+    return new MemberStorage(wal, store, recovered, this.#place(clock, settings), {
       boot,
       knownPeers: knownPeersFile(disk, RECORD_DIRECTORY),
     });
@@ -236,7 +240,10 @@ export class MemberDisk {
     this.#mountedState = null;
   }
 
-  #storeTerms(clock: IncarnationClock, onFatal: StoreTerms["onFatal"]): StoreTerms & DatabaseTerms {
+  #storeSettings(
+    clock: IncarnationClock,
+    onFatal: StoreSettings["onFatal"],
+  ): StoreSettings & DatabaseSettings {
     return {
       clock,
       onFatal,
@@ -248,7 +255,7 @@ export class MemberDisk {
     };
   }
 
-  #place(clock: IncarnationClock, terms: StoreTerms & DatabaseTerms): StoragePlace {
+  #place(clock: IncarnationClock, settings: StoreSettings & DatabaseSettings): StoragePlace {
     let incoming: { database: SimulatedDatabase; store: SteppedStore } | null = null;
     const copiedAt = (): LogIndex | null => this.#mountedState?.copiedAt ?? null;
     return {
@@ -262,8 +269,8 @@ export class MemberDisk {
       },
       openIncoming: async () => {
         await this.#step(clock, "install open");
-        const database = new SimulatedDatabase(terms, new Map(), true);
-        const store = await SteppedStore.open(database, terms);
+        const database = new SimulatedDatabase(settings, new Map(), true);
+        const store = await SteppedStore.open(database, settings);
         incoming = { database, store };
         return store;
       },

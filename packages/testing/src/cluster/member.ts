@@ -43,7 +43,7 @@ const DELAY_MS_MAX = 2_000;
 export type Forgotten = "starts" | "entries";
 
 /** How the members of a cluster are set up. */
-export interface MemberTerms {
+export interface MemberSettings {
   readonly disk: DiskSpeed;
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;
@@ -64,7 +64,7 @@ export interface MemberTerms {
 
 /** The part of the cluster that a member uses. */
 export interface Surroundings {
-  readonly options: MemberTerms;
+  readonly options: MemberSettings;
   readonly clock: VirtualClock;
   readonly network: Network;
   readonly failpoints: Failpoints;

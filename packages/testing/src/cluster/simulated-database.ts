@@ -15,7 +15,7 @@ const SNAPSHOT_CHUNK_RECORDS = 7;
 
 export type StateRecords = ReadonlyMap<string, Uint8Array>;
 
-export interface DatabaseTerms {
+export interface DatabaseSettings {
   readonly clock: IncarnationClock;
   readonly troubles: DiskTroubles;
   readonly steps: Steps;
@@ -34,7 +34,7 @@ interface SimulatedView extends LevelView {
  * asynchronously, or fails. After a power failure during a write, the batch may or may not be present.
  */
 export class SimulatedDatabase implements LevelDatabase {
-  readonly #o: DatabaseTerms;
+  readonly #o: DatabaseSettings;
   #records: Map<string, Uint8Array>;
   /** The open views of the current records. If there are any, the next write copies the records. */
   readonly #views = new Set<SimulatedView>();
@@ -42,8 +42,8 @@ export class SimulatedDatabase implements LevelDatabase {
   /** Whether it is receiving a snapshot. */
   isIncoming: boolean;
 
-  constructor(terms: DatabaseTerms, records: StateRecords, isIncoming = false) {
-    this.#o = terms;
+  constructor(settings: DatabaseSettings, records: StateRecords, isIncoming = false) {
+    this.#o = settings;
     this.#records = new Map(records);
     this.isIncoming = isIncoming;
   }

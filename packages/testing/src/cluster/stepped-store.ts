@@ -21,7 +21,7 @@ const TABLES: Readonly<Record<string, string>> = {
 const PUTS = pointsOf("apply put");
 const DELETES = pointsOf("apply delete");
 
-export interface StoreTerms {
+export interface StoreSettings {
   readonly clock: IncarnationClock;
   readonly steps: Steps;
   /** How long sealed state waits in memory before it is written. Milliseconds. */
@@ -43,8 +43,8 @@ export class SteppedStore implements DurableStateStore {
     this.#steps = steps;
   }
 
-  static async open(database: SimulatedDatabase, terms: StoreTerms): Promise<SteppedStore> {
-    const { clock, steps, flushAfterMs, overlayBytesMax, onFatal } = terms;
+  static async open(database: SimulatedDatabase, settings: StoreSettings): Promise<SteppedStore> {
+    const { clock, steps, flushAfterMs, overlayBytesMax, onFatal } = settings;
     const store = await LevelStore.open("/state", {
       clock,
       onFatal,

@@ -40,7 +40,7 @@ interface Write {
   /** The limits for another request: the signal, and the time that is left. */
   readonly rest: () => CallLimits;
   /** Whether its results can be recovered, so that it may continue on another member. */
-  readonly isMovable: boolean;
+  readonly isReroutable: boolean;
   /** The last completed write before this one was sent. */
   readonly last: Completed;
   /** Its current request can only be applied after this revision. */
@@ -75,7 +75,7 @@ export class OrderedWrites {
   }
 
   /** Whether no write can still be applied. */
-  get isSettled(): boolean {
+  get haveEnded(): boolean {
     return this.#inProgress.size === 0 && this.#abandoned === 0;
   }
 
@@ -118,14 +118,14 @@ export class OrderedWrites {
     });
     const isDelayed = this.#repeating.size > 0;
     if (isDelayed) await this.#waitFor(this.#repeatsOf(this.#keysOf(ops)), rest());
-    const isMovable = canFindApplied(ops);
+    const isReroutable = canFindApplied(ops);
     const after = this.#latestRevision;
-    const write: Write = { ops, signal, deadlineMs, rest, isMovable, last: this.#last, after };
+    const write: Write = { ops, signal, deadlineMs, rest, isReroutable, last: this.#last, after };
     try {
-      const first = { ...(isDelayed ? rest() : limits), isMovable };
+      const first = { ...(isDelayed ? rest() : limits), isReroutable };
       return this.#complete(write, await this.#send(ops, first, rest));
     } catch (error) {
-      if (!isMovable || !isUncertain(error) || !isOutage(error)) throw error;
+      if (!isReroutable || !isUncertain(error) || !isOutage(error)) throw error;
       return await this.#recover(write, error);
     }
   }
@@ -135,8 +135,8 @@ export class OrderedWrites {
   }
 
   /** Records the revision of a write, so that no identical concurrent one takes it for its own. */
-  #complete({ ops, isMovable }: Write, results: readonly unknown[]): readonly unknown[] {
-    if (!isMovable || this.#inProgress.size <= 1) return results;
+  #complete({ ops, isReroutable }: Write, results: readonly unknown[]): readonly unknown[] {
+    if (!isReroutable || this.#inProgress.size <= 1) return results;
     const changed = (results as DeleteResult[]).find(({ deleted }) => deleted !== 0);
     if (changed !== undefined) {
       this.#last.next = { ops, revision: changed.revision };
@@ -192,8 +192,8 @@ export class OrderedWrites {
     const keys = this.#keysOf(ops);
     const earlier = this.#repeatsOf(keys);
     // A server may apply concurrent writes in any order, so an earlier one can supersede it too.
-    const unshared = keys.filter((key) => !this.#repeating.has(key));
-    const isSuperseded = (): boolean => unshared.every((key) => this.#repeating.get(key) !== over);
+    const ownKeys = keys.filter((key) => !this.#repeating.has(key));
+    const isSuperseded = (): boolean => ownKeys.every((key) => this.#repeating.get(key) !== over);
     const repeated = this.#waitFor(earlier, limits).then(() => repeat(isSuperseded));
     const over: Promise<void> = Promise.allSettled([...earlier, repeated]).then(() => {
       for (const key of keys) if (this.#repeating.get(key) === over) this.#repeating.delete(key);

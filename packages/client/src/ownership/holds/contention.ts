@@ -19,7 +19,7 @@ export function untilContended(entry: Entry, over: AbortSignal): Promise<void> {
     return waitersIn(entriesIn(items)).some((each) => each.createRevision > after);
   };
   const watch = (name: string, resolve: () => void) =>
-    context.shared(QueueWatches).open("queued", name, {
+    context.singleton(QueueWatches).open("queued", name, {
       after,
       onChanges: (pairs) => hasWaiter(name, pairs).then((isSo) => isSo && resolve(), ignore),
       // Compacted events may have hidden a waiter, and a false report is harmless.
@@ -28,7 +28,7 @@ export function untilContended(entry: Entry, over: AbortSignal): Promise<void> {
   // A local task that waits for a slot to request a shared lock may not have to wait for this one.
   const local = claim.kind === "exclusive" ? names : [];
   return untilEvent(over, (resolve) => [
-    ...local.map((name) => context.shared(LocalQueues).of(name).onWaiting(resolve)),
+    ...local.map((name) => context.singleton(LocalQueues).of(name).onWaiting(resolve)),
     ...names.map((name) => watch(name, resolve)),
   ]).catch(() => new Promise(ignore));
 }

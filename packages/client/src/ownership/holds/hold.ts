@@ -258,7 +258,7 @@ export class Hold extends Ownership implements AsyncDisposable {
       if (this.session.signal.aborted) this.#entry.discard(this.keys);
       return Promise.resolve(ALREADY_LOST);
     }
-    const isQuiet = !this.#guardsAreOut && this.kv.writes.isSettled;
+    const isQuiet = !this.#guardsAreOut && this.kv.writes.haveEnded;
     if (!isQuiet) this.#entry.releasesAfter = this.kv.writes.untilPastBurst();
     return this.#endByRelease(() => this.settings.release?.(isQuiet) ?? this.#entry.release());
   }
@@ -284,7 +284,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     }
     const endedByThisCall = this.#state.kind === "released" && this.#state.removed === removed;
     // `onKeyLost` took the deletion for this transaction's, but it was someone else's.
-    if (endedByThisCall) this.#moveTo({ kind: "lost", reason: "deleted" });
+    if (endedByThisCall) this.#setState({ kind: "lost", reason: "deleted" });
     throw this.onGuardFailed();
   }
 
@@ -368,7 +368,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.#stopWatching();
     const removed = remove();
     const over = this.#cleanUpAfter(removed);
-    this.#moveTo({ kind: "released", removed, over });
+    this.#setState({ kind: "released", removed, over });
     this.markEnded();
     this.#observed?.("released");
     return over;
@@ -377,7 +377,7 @@ export class Hold extends Ownership implements AsyncDisposable {
   #endByLoss(lost: Lost): void {
     this.#stopWatching();
     void this.#cleanUpAfter(Promise.resolve(ALREADY_LOST));
-    this.#moveTo(lost);
+    this.#setState(lost);
     this.markEnded();
     this.session.renewNow(); // A missing key may mean that the lease is gone.
     // Keys on a session that is still renewed would block the name. The companions stay, because
@@ -400,7 +400,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     });
   }
 
-  #moveTo(state: Exclude<HoldState, { kind: "held" }>): void {
+  #setState(state: Exclude<HoldState, { kind: "held" }>): void {
     assert(this.#state.kind !== "lost", "a loss is final");
     this.#state = state;
   }

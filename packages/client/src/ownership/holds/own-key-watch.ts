@@ -44,7 +44,7 @@ export function watchOwnKeys(grant: Grant, onLost: (reason: LossReason) => void)
     check(found.items[0]);
     return found.revision;
   };
-  const { reporter } = context.shared(KeyWatchErrors);
+  const { reporter } = context.singleton(KeyWatchErrors);
   for (const key of entry.keys) {
     let steps = 0;
     void supervise(context, { signal, reporter, delay: FOREGROUND_DELAY }, async () => {

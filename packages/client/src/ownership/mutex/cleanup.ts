@@ -137,7 +137,7 @@ export class PendingReleases {
   async #delete(key: string, signal: AbortSignal): Promise<Deleted> {
     const { namespace, transport } = this.#context;
     const request = { key: namespace.keyOf(key) };
-    const limits = { signal, isMovable: true, hasPriority: true };
+    const limits = { signal, isReroutable: true, hasPriority: true };
     const { header, deleted } = await transport.call(KV.DeleteRange, request, "once", limits);
     return { revision: header?.revision ?? 0, deleted };
   }
@@ -205,5 +205,5 @@ export function discardEntry(
     const plan = { signal, retryIf: () => true, deadlineMs };
     retry(runtime, plan, remove).catch(() => {});
   };
-  context.shared(PendingReleases).add(session, key, { ...options, onLost });
+  context.singleton(PendingReleases).add(session, key, { ...options, onLost });
 }

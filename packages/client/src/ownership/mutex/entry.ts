@@ -93,7 +93,7 @@ export function nobodyIn(name: string): Comparison {
 /**
  * One condition for each key: it has its original create revision and lease. Only the lease reveals
  * a term that was resumed elsewhere or a stolen lock, since both keep their key. Entries for
- * several names are never moved, and omit the lease to stay within the limit on conditions.
+ * several names are never reattached, and omit the lease to stay within the limit on conditions.
  */
 export function entryGuards({ keys, createRevision, leaseId }: StoredEntry): readonly Comparison[] {
   return keys.map((key) => {

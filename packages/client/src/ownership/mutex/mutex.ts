@@ -107,10 +107,12 @@ export class Entry implements StoredEntry, Creation {
   /** Whether its claim is known to agree with the earlier ones. */
   #hasAgreed = false;
   #isDiscarded = false;
-  /** Guarded writes that {@link release} waits for, because it would overtake them. Never rejects. */
+  /**
+   * Guarded writes that {@link release} waits for, because it would overtake them. Never rejects.
+   */
   releasesAfter: Promise<unknown> | null = null;
 
-  /** @param existing a key that has been moved to this lease, and need not be created */
+  /** @param existing a key that has been reattached to this lease, and need not be created */
   constructor(context: ClientContext, options: EntryOptions, leaseId: bigint, existing?: EntryId) {
     const { names, session, mark, suffix = "" } = options;
     this.context = context;
@@ -122,13 +124,13 @@ export class Entry implements StoredEntry, Creation {
     this.waitsOutOutages = options.waitsOutOutages ?? true;
     this.session = session;
     this.leaseId = leaseId;
-    this.#requests = context.shared(EntryRequests);
+    this.#requests = context.singleton(EntryRequests);
     if (existing === undefined) {
       const nonce = takeNonce(session, context.runtime.prng);
       this.keys = names.map((name) => entryKey(name, leaseId, nonce, mark) + suffix);
       this.#nonce = nonce;
     } else {
-      assert(names.length === 1, "only an entry for one name is moved to another lease");
+      assert(names.length === 1, "only an entry for one name is reattached to another lease");
       this.keys = [existing.key];
       this.#created = { ...NOT_CREATED, createRevision: existing.createRevision };
     }

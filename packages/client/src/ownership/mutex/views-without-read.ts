@@ -61,10 +61,10 @@ export function viewAfterCreationInEmptyQueue(revision: number): View {
 }
 
 /**
- * The view of a resumed term whose key was moved to this client's lease at `revision`.
+ * The view of a resumed term whose key was reattached to this client's lease at `revision`.
  *
  * Proof: only an entry that was granted has a token, and no entry can get ahead of one that was
- * first. The key still had the token's create revision when it was moved, so it is that entry.
+ * first. The key still had the token's create revision when it was reattached, so it is that entry.
  */
 export function viewOfResumedTerm(revision: number): View {
   return viewOfFirstEntry(revision);

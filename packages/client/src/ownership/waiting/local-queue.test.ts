@@ -9,7 +9,7 @@ import {
   type Ticket,
 } from "./local-queue.ts";
 
-/** Resolves with a ticket that needs one slot, or all, once it is admitted. */
+/** Resolves with a ticket that needs one slot, or all, once it has them. */
 async function enterFor(line: LocalQueue, slots: number, signal = never): Promise<Ticket> {
   if (slots === LOCAL_SLOTS) return await line.enter(signal);
   const ticket = line.join(slots);
@@ -35,7 +35,7 @@ const seen = (key: string, createRevision: number) => ({
   createRevision,
 });
 
-test("tasks that need the whole queue are admitted one at a time, in order", async () => {
+test("tasks that need the whole queue get it one at a time, in order", async () => {
   const line = newLine();
   const order: number[] = [];
   const tickets: Ticket[] = [];
@@ -170,8 +170,8 @@ test("an entry is found by its queue, key and create revision until it is gone",
   const ticket = asked(lines, "l/1-a", 7);
   expect(lines.find("l", seen("l/1-a", 5))).toBeUndefined();
   expect(lines.find("l", seen("l/1-b", 7))).toBeUndefined();
-  ticket.moveTo("queued");
-  ticket.moveTo("handed-over");
+  ticket.setState("queued");
+  ticket.setState("handed-over");
   expect(lines.find("l", seen("l/1-a", 7))).toBe(ticket);
   ticket.end();
   expect(lines.find("l", seen("l/1-a", 7))).toBeUndefined();
@@ -180,8 +180,8 @@ test("an entry is found by its queue, key and create revision until it is gone",
 test("a ticket that has handed over and ended is still found by the next one", () => {
   const lines = newQueues();
   const [ticket] = [asked(lines, "l/1-a", 7), asked(lines, "l/1-b")];
-  ticket.moveTo("queued");
-  ticket.moveTo("handed-over");
+  ticket.setState("queued");
+  ticket.setState("handed-over");
   ticket.end();
   expect(lines.find("l", seen("l/1-a", 7))).toBe(ticket);
 });
@@ -207,7 +207,7 @@ test("a ticket follows the previous one until that is queued, and skips those th
   expect(third.previous).toBe(second);
   second.end();
   expect(third.previous).toBe(first);
-  first.moveTo("queued");
+  first.setState("queued");
   expect(third.previous).toBeNull();
 });
 
@@ -215,9 +215,9 @@ test.each(["handed-over", "ended"] as const)(
   "a waiter learns that a ticket is %s, which is final",
   async (state) => {
     const ticket = asked(newQueues(), "l/1-a", 7);
-    ticket.moveTo("queued");
+    ticket.setState("queued");
     const told = ticket.untilChanged(never).then(() => ticket.state);
-    ticket.moveTo(state);
+    ticket.setState(state);
     ticket.end();
     expect(await told).toBe(state);
     expect(ticket.isOver).toBe(true);

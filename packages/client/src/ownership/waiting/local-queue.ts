@@ -54,15 +54,15 @@ export class LocalQueues {
 
 /**
  * The tasks of one client that want one name. Only a few of them have entries at the server
- * (failure mode 16); the others wait here. A task that releases admits the next, which queues
- * behind the waiters of other clients, so no client monopolises a lock.
+ * (failure mode 16); the others wait here. A task that releases gives its slot to the next, which
+ * queues behind the waiters of other clients, so no client monopolises a lock.
  */
 export class LocalQueue {
   /**
    * The tickets that have not ended, in order. They are arrays, because a queue is created for
    * every uncontended lock, and sets cost more.
    */
-  readonly #admitted: Ticket[] = [];
+  readonly #active: Ticket[] = [];
   readonly #waiting: Ticket[] = [];
   /** The last ticket to hand over. The next task may look for it only after it has ended. */
   #handedOver: Ticket | undefined;
@@ -95,7 +95,7 @@ export class LocalQueue {
     }
     const ticket = new Ticket(this, slots);
     this.#waiting.push(ticket);
-    this.#admit();
+    this.#assignSlots();
     if (ticket.state === "waiting") for (const listener of [...this.#listeners]) listener();
     return ticket;
   }
@@ -117,32 +117,32 @@ export class LocalQueue {
     this.#listeners.push(callback);
     if (this.#waiting.length > 0) callback();
     const close = (): void => {
-      if (remove(this.#listeners, callback)) this.#admit();
+      if (remove(this.#listeners, callback)) this.#assignSlots();
     };
     return { close };
   }
 
   find(seen: Omit<SeenEntry, "claim">): Ticket | undefined {
     if (this.#handedOver?.hasEntry(seen)) return this.#handedOver;
-    return this.#admitted.find((ticket) => ticket.hasEntry(seen));
+    return this.#active.find((ticket) => ticket.hasEntry(seen));
   }
 
-  /** The admitted ticket directly before this one. */
+  /** The active ticket directly before this one. */
   before(ticket: Ticket): Ticket | null {
-    const at = this.#admitted.indexOf(ticket);
-    return at > 0 ? this.#admitted[at - 1]! : null;
+    const at = this.#active.indexOf(ticket);
+    return at > 0 ? this.#active[at - 1]! : null;
   }
 
-  /** Only for {@link Ticket}. Takes back the slots of an admitted ticket. */
+  /** Only for {@link Ticket}. Takes back the slots of an active ticket. */
   returnSlots(slots: number): void {
     this.#freeSlots += slots;
     assert(this.#freeSlots <= LOCAL_SLOTS, "slots are returned once");
-    this.#admit();
+    this.#assignSlots();
   }
 
   /** Only for {@link Ticket}. @returns false if the ticket had been removed before */
   remove(ticket: Ticket): boolean {
-    const wasHere = remove(ticket.state === "waiting" ? this.#waiting : this.#admitted, ticket);
+    const wasHere = remove(ticket.state === "waiting" ? this.#waiting : this.#active, ticket);
     if (wasHere && ticket.state === "handed-over") this.#handedOver = ticket;
     return wasHere;
   }
@@ -151,31 +151,31 @@ export class LocalQueue {
    * Gives free slots to the waiting tickets in order, so that none overtakes one that needs more.
    * Drops the queue if it is idle.
    */
-  #admit(): void {
+  #assignSlots(): void {
     while (this.#waiting.length > 0 && this.#waiting[0]!.slots <= this.#freeSlots) {
       const ticket = this.#waiting.shift()!;
       this.#freeSlots -= ticket.slots;
-      this.#admitted.push(ticket);
-      ticket.moveTo("admitted");
+      this.#active.push(ticket);
+      ticket.setState("ready");
     }
     if (this.#isIdle) this.#table.delete(this.#name);
     this.#runtime.checkAfterStep?.(this);
   }
 
   get #isIdle(): boolean {
-    return this.#admitted.length + this.#listeners.length === 0;
+    return this.#active.length + this.#listeners.length === 0;
   }
 
   assertInvariants(): void {
-    const usedSlots = this.#admitted.reduce((sum, { slots }) => sum + slots, 0);
+    const usedSlots = this.#active.reduce((sum, { slots }) => sum + slots, 0);
     assert(usedSlots + this.#freeSlots === LOCAL_SLOTS, "every slot is free or has one ticket");
-    assert(this.#freeSlots >= 0, "no more tasks are admitted than there are slots");
+    assert(this.#freeSlots >= 0, "no more tickets are active than there are slots");
     const [next] = this.#waiting;
     assert(next === undefined || next.slots > this.#freeSlots, "no task waits for a free slot");
     const isListed = this.#table.get(this.#name) === this;
     assert(isListed !== this.#isIdle, "a queue is in the table exactly while it is in use");
-    for (const { state, entry } of this.#admitted) {
-      assert(state !== "waiting" && state !== "ended", "an admitted ticket is in progress");
+    for (const { state, entry } of this.#active) {
+      assert(state !== "waiting" && state !== "ended", "an active ticket is in progress");
       assert(state !== "queued" || entry!.createRevision > 0, "a queued ticket has an entry");
     }
   }
@@ -183,18 +183,18 @@ export class LocalQueue {
 
 /**
  * - `waiting`: it has no slot
- * - `admitted`: its entry has not been requested, or has to be requested again
+ * - `ready`: it has its slots, and its entry has not been requested, or has to be requested again
  * - `sent`: the request has no response yet
  * - `queued`: its entry is in the server's queue
  * - `handed-over`: it has held the lock, and none of its guarded writes can still be applied
  * - `ended`: it is over in any other way
  */
-type TicketState = "waiting" | "admitted" | "sent" | "queued" | "handed-over" | "ended";
+type TicketState = "waiting" | "ready" | "sent" | "queued" | "handed-over" | "ended";
 
 const NEXT_STATES: Readonly<Record<TicketState, readonly TicketState[]>> = {
-  waiting: ["admitted", "ended"],
-  admitted: ["sent", "ended"],
-  sent: ["queued", "admitted", "ended"],
+  waiting: ["ready", "ended"],
+  ready: ["sent", "ended"],
+  sent: ["queued", "ready", "ended"],
   queued: ["handed-over", "ended"],
   "handed-over": [],
   ended: [],
@@ -247,7 +247,7 @@ export class Ticket {
   get previous(): Ticket | null {
     const ticket = this.#queue.before(this);
     if (ticket === null || ticket.slots === 0) return null;
-    return ticket.state === "admitted" || ticket.state === "sent" ? ticket : null;
+    return ticket.state === "ready" || ticket.state === "sent" ? ticket : null;
   }
 
   /** Keys are reused, but a key and its create revision are unique. */
@@ -260,11 +260,11 @@ export class Ticket {
   send(entry: TicketEntry, sentAtMs: number): void {
     this.#entry = entry;
     this.#sentAtMs = sentAtMs;
-    this.moveTo("sent");
+    this.setState("sent");
   }
 
   /** Every change of state happens here. A ticket that is over stays as it is. */
-  moveTo(state: TicketState): void {
+  setState(state: TicketState): void {
     if (this.isOver) return;
     assert(NEXT_STATES[this.#state].includes(state), "a ticket skips no state");
     this.#state = state;
@@ -281,7 +281,7 @@ export class Ticket {
 
   /** Frees its slots for other tasks. Idempotent. */
   leave(): void {
-    assert(this.#state !== "waiting", "only an admitted ticket has slots to free");
+    assert(this.#state !== "waiting", "only an active ticket has slots to free");
     const slots = this.#slots;
     this.#slots = 0;
     if (slots > 0) this.#queue.returnSlots(slots);
@@ -292,7 +292,7 @@ export class Ticket {
     if (!this.#queue.remove(this)) return;
     const slots = this.#state === "waiting" ? 0 : this.#slots;
     this.#slots = 0;
-    this.moveTo("ended");
+    this.setState("ended");
     // Even without slots to return, the ticket may have kept smaller requests waiting.
     this.#queue.returnSlots(slots);
   }

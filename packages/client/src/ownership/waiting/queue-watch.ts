@@ -43,7 +43,7 @@ interface Listener extends Pick<WatchSink, "onFailed" | "onInterrupted"> {
 }
 
 /** What the watches of one client share. */
-interface SharedState {
+interface WatchTable {
   readonly context: ClientContext;
   /** The newest watch for each change and name. Only that one gets new listeners. */
   readonly current: Map<string, QueueWatch>;
@@ -53,15 +53,15 @@ interface SharedState {
 
 /** The watches of one client. */
 export class QueueWatches {
-  readonly #shared: SharedState;
+  readonly #table: WatchTable;
 
   constructor(context: ClientContext) {
-    this.#shared = { context, current: new Map(), savedEvents: SAVED_EVENTS_MAX };
+    this.#table = { context, current: new Map(), savedEvents: SAVED_EVENTS_MAX };
   }
 
   onRetainRequest(): void {
-    const shared = this.#shared;
-    shared.savedEvents = Math.min(shared.savedEvents + EVENTS_PER_REQUEST, SAVED_EVENTS_MAX);
+    const table = this.#table;
+    table.savedEvents = Math.min(table.savedEvents + EVENTS_PER_REQUEST, SAVED_EVENTS_MAX);
   }
 
   open(change: Change, name: string, listener: Listener): { close(): void } {
@@ -72,10 +72,10 @@ export class QueueWatches {
 
   #watchFor(change: Change, name: string, after: number): QueueWatch {
     const id = idOf(change, name);
-    const known = this.#shared.current.get(id);
+    const known = this.#table.current.get(id);
     if (known?.canServe(after)) return known;
-    const watch = new QueueWatch(this.#shared, change, name, after);
-    this.#shared.current.set(id, watch);
+    const watch = new QueueWatch(this.#table, change, name, after);
+    this.#table.current.set(id, watch);
     return watch;
   }
 }
@@ -90,7 +90,7 @@ const CLOSED: WatchState = { kind: "closed" };
 
 /** One kind of change in one queue. */
 class QueueWatch {
-  readonly #shared: SharedState;
+  readonly #table: WatchTable;
   readonly #change: Change;
   readonly #id: string;
   readonly #prefix: string;
@@ -104,9 +104,9 @@ class QueueWatch {
   #completeAfter: number;
   #state = IN_USE;
 
-  constructor(shared: SharedState, change: Change, name: string, completeAfter: number) {
-    const { namespace, handoverHub, transport } = shared.context;
-    this.#shared = shared;
+  constructor(table: WatchTable, change: Change, name: string, completeAfter: number) {
+    const { namespace, handoverHub, transport } = table.context;
+    this.#table = table;
     this.#change = change;
     this.#id = idOf(change, name);
     this.#prefix = queuePrefix(name);
@@ -125,12 +125,12 @@ class QueueWatch {
   /** Whether a listener that needs every change after this revision can use it. */
   canServe(after: number): boolean {
     // Under constant contention, a watch would otherwise stay with a former leader.
-    if (this.#leader !== this.#shared.context.transport.leaderForWatches) return false;
+    if (this.#leader !== this.#table.context.transport.leaderForWatches) return false;
     return this.#completeAfter <= after;
   }
 
   add(listener: Listener): void {
-    this.#moveTo(IN_USE);
+    this.#setState(IN_USE);
     this.#listeners.add(listener);
     notify(listener, this.#recent);
   }
@@ -142,17 +142,17 @@ class QueueWatch {
       this.#close();
       return;
     }
-    const timer = this.#shared.context.runtime.clock.setTimer(LINGER_MS, () => this.#close());
-    this.#moveTo({ kind: "idle", timer, eventCount: 0 });
+    const timer = this.#table.context.runtime.clock.setTimer(LINGER_MS, () => this.#close());
+    this.#setState({ kind: "idle", timer, eventCount: 0 });
   }
 
   get #isCurrent(): boolean {
-    return this.#shared.current.get(this.#id) === this;
+    return this.#table.current.get(this.#id) === this;
   }
 
   #onEvents(events: Events): void {
     this.#closeIfBusyWhileIdle(events.length);
-    const { namespace } = this.#shared.context;
+    const { namespace } = this.#table.context;
     const all = events.map(({ kv }) => new KeyValue(namespace, kv!));
     const pairs = all.filter((pair) => this.#isWanted(pair));
     this.#remember(pairs);
@@ -177,12 +177,12 @@ class QueueWatch {
     for (const pair of pairs) this.#recent.push(pair);
     const forgotten = this.#recent.splice(0, this.#recent.length - RECENT_MAX);
     this.#completeAfter = forgotten.at(-1)?.modRevision ?? this.#completeAfter;
-    this.#shared.context.runtime.checkAfterStep?.(this);
+    this.#table.context.runtime.checkAfterStep?.(this);
   }
 
   #spendSavedEvents(eventCount: number): void {
-    this.#shared.savedEvents = Math.max(this.#shared.savedEvents - eventCount, 0);
-    if (this.#shared.savedEvents > 0) return;
+    this.#table.savedEvents = Math.max(this.#table.savedEvents - eventCount, 0);
+    if (this.#table.savedEvents > 0) return;
     this.#close();
     this.#onInterrupted();
   }
@@ -198,16 +198,16 @@ class QueueWatch {
 
   #close(): void {
     this.#subscription.close();
-    this.#moveTo(CLOSED);
-    if (this.#isCurrent) this.#shared.current.delete(this.#id);
+    this.#setState(CLOSED);
+    if (this.#isCurrent) this.#table.current.delete(this.#id);
   }
 
-  #moveTo(state: WatchState): void {
+  #setState(state: WatchState): void {
     assert(this.#state !== CLOSED || state === CLOSED, "a closed watch is not used again");
     // The timer would keep the process alive after the client has closed.
     if (this.#state.kind === "idle") this.#state.timer.cancel();
     this.#state = state;
-    this.#shared.context.runtime.checkAfterStep?.(this);
+    this.#table.context.runtime.checkAfterStep?.(this);
   }
 
   assertInvariants(): void {

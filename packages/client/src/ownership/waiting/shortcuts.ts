@@ -63,7 +63,7 @@ class Shortcuts {
       return Promise.resolve(viewAfterHandover(view, this.#handedOverBy));
     }
     const { context, names } = this.#entry;
-    const previous = context.shared(LocalQueues).find(names[0]!, view.queues[0]!.ahead.at(-1)!);
+    const previous = context.singleton(LocalQueues).find(names[0]!, view.queues[0]!.ahead.at(-1)!);
     return previous === undefined ? null : this.#takeOver(previous, view, signal);
   }
 
@@ -114,7 +114,7 @@ async function untilUnblocked(
       if (view === null || obstaclesIn(view, claim) === 0) resolve();
     };
     const listener = { after: first.revision, onChanges, onFailed };
-    return [context.shared(QueueWatches).open("deleted", names[0]!, listener)];
+    return [context.singleton(QueueWatches).open("deleted", names[0]!, listener)];
   });
   if (view === null || obstaclesIn(view, claim) > 0) return null;
   return view.queues[0]!.isWhole ? view : null;

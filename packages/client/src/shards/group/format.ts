@@ -139,7 +139,7 @@ export interface WorkerRecord extends Report {
 }
 
 /** One process's entry under a worker name. */
-export interface Registration extends WorkerRecord {
+export interface WorkerRegistration extends WorkerRecord {
   /** False in a release without stages. */
   readonly answersPings: boolean;
   readonly leaseId: bigint;
@@ -213,7 +213,7 @@ export function encodeWorker(record: WorkerRecord): string {
 }
 
 /** Translates the registrations of earlier releases. @throws ConclaveError INVALID_VALUE */
-export function decodeWorker(pair: KeyValue): Registration {
+export function decodeWorker(pair: KeyValue): WorkerRegistration {
   const record = fieldsOf(pair);
   const { leaseId, createRevision, modRevision } = pair;
   if (leaseId === 0n || !isWorkerRecord(record)) {
@@ -222,7 +222,7 @@ export function decodeWorker(pair: KeyValue): Registration {
   const stored = { answersPings: "stage" in record, leaseId, createRevision, modRevision };
   const { trialSize = 0 } = record;
   const report = { stage: stageIn(record), age: ageIn(record), trialSize };
-  return { ...record, ...stored, ...report } as Registration;
+  return { ...record, ...stored, ...report } as WorkerRegistration;
 }
 
 /** Checks the fields that placement computes with. */

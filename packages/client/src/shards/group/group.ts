@@ -11,11 +11,11 @@ import {
   decodeIds,
   decodePlan,
   decodeWorker,
-  type Registration,
   type ShardCount,
   type ShardKeys,
   type StoredAssignment,
   type Turnover,
+  type WorkerRegistration,
 } from "./format.ts";
 
 /** The current owner of a shard. */
@@ -39,7 +39,7 @@ export class GroupState {
   readonly assignments: Map<string, StoredAssignment> = new Map();
   readonly drained: Set<string> = new Set();
   /** By worker name, then by key. A name has several while a new process waits for its predecessor. */
-  readonly registrations: Map<string, Map<string, Registration>> = new Map();
+  readonly registrations: Map<string, Map<string, WorkerRegistration>> = new Map();
   readonly keys: ShardKeys;
   readonly #owners = new Map<string, KeyValue>();
   #ids: readonly string[] = [];
@@ -80,8 +80,8 @@ export class GroupState {
     else if (kind === "worker") this.#removeRegistration(subject, key);
   }
 
-  #addRegistration(name: string, key: string, registration: Registration): void {
-    const byKey = this.registrations.get(name) ?? new Map<string, Registration>();
+  #addRegistration(name: string, key: string, registration: WorkerRegistration): void {
+    const byKey = this.registrations.get(name) ?? new Map<string, WorkerRegistration>();
     this.registrations.set(name, byKey.set(key, registration));
   }
 
@@ -99,14 +99,14 @@ export class GroupState {
   }
 
   /** The oldest registration of a name. Later ones cannot start a shard until it is gone. */
-  worker(name: string): Registration | undefined {
+  worker(name: string): WorkerRegistration | undefined {
     return [...(this.registrations.get(name)?.values() ?? [])].sort(
       (a, b) => a.createRevision - b.createRevision,
     )[0];
   }
 
   /** The workers that are neither leaving nor drained, by name. */
-  active(): Map<string, Registration> {
+  active(): Map<string, WorkerRegistration> {
     const all = [...this.registrations.keys()].map((name) => [name, this.worker(name)!] as const);
     return new Map(all.filter(([name, { isLeaving }]) => !isLeaving && !this.drained.has(name)));
   }

@@ -42,7 +42,7 @@ export async function changeIds(
   signal: AbortSignal,
 ): Promise<void> {
   await openList(context, keys, initial, { signal });
-  context.shared(LocalGroups).lists.delete(keys.name);
+  context.singleton(LocalGroups).lists.delete(keys.name);
   const key = keys.changes + drawNonce(context.runtime.prng);
   const apply = (ids: Ids) => applied(ids, [change]);
   try {

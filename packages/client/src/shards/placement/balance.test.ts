@@ -129,7 +129,7 @@ test("a join moves shards only to the new worker, and a leave moves only those o
   });
 });
 
-test("an idle shard is not assigned where it fails if it has not failed on another worker", () => {
+test("an unowned shard is not assigned where it fails if it has not failed on another worker", () => {
   holds(
     fleets({ weight: weights, failing: someIds(5).map((ids) => new Set(ids)) }),
     (_, __, after) => {
@@ -143,7 +143,7 @@ test("an idle shard is not assigned where it fails if it has not failed on anoth
 });
 
 test("trust gives no worker more than 1.5 times its share while others respond", () => {
-  const standings = fc.constantFrom("trusted", "settled", "young", "unknown", "silent");
+  const standings = fc.constantFrom("trusted", "older", "young", "unknown", "silent");
   const newcomers = fleets({ shards: fc.constant([]), standing: standings, limit: fc.constant(0) });
   holds(newcomers, (shards, _, after) => {
     const responding = after.filter(({ standing }) => !["unknown", "silent"].includes(standing));

@@ -2,7 +2,7 @@
  * Decides which worker gets which shard, as a pure function. A shard moves for one of three
  * reasons:
  * - It has no worker, because it is new, or its worker has left or is full: `bestWorkerFor`.
- * - It is not running, and another worker is more likely to start it: `moveIdleShards`.
+ * - It is not running, and another worker is more likely to start it: `moveUnownedShards`.
  * - Its worker has more than its share, or is stalled: `evenOut`.
  */
 import {
@@ -74,7 +74,7 @@ function moveUntilStable(loads: readonly Load[], isRunning: IsRunning): void {
   let moves: number;
   do {
     moves = 0;
-    for (const from of loads) moves += moveIdleShards(from, loads, isRunning);
+    for (const from of loads) moves += moveUnownedShards(from, loads, isRunning);
     moves += evenOut("healthy", loads);
     moves += evenOut("troubled", loads);
   } while (moves > 0);
@@ -88,11 +88,11 @@ function bestWorkerFor(id: string, loads: readonly Load[]): Load | undefined {
 }
 
 /** Such a move interrupts nothing, so no limit applies. @returns the number of moves */
-function moveIdleShards(from: Load, loads: readonly Load[], isRunning: IsRunning): number {
+function moveUnownedShards(from: Load, loads: readonly Load[], isRunning: IsRunning): number {
   const before = sizeOf(from);
   for (const kind of ["healthy", "troubled"] as const) {
     for (const id of from[kind].splice(0)) {
-      const to = isRunning(id) ? from : workerForIdle(id, from, loads);
+      const to = isRunning(id) ? from : workerForUnowned(id, from, loads);
       to[kind].push(id);
     }
   }
@@ -100,7 +100,7 @@ function moveIdleShards(from: Load, loads: readonly Load[], isRunning: IsRunning
 }
 
 /** @param from its current worker, which does not count the shard at present */
-function workerForIdle(id: string, from: Load, loads: readonly Load[]): Load {
+function workerForUnowned(id: string, from: Load, loads: readonly Load[]): Load {
   const rank = rankFor(id, from);
   if (rank === rankOf("trusted")) return from;
   // A worker keeps the shards of its trial, or it could never show that it works.

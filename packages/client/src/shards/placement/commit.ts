@@ -36,7 +36,8 @@ export async function commitPlan(
   const endedLeases: bigint[] = [];
   for (const write of writes) {
     const stored = group.assignments.get(write.worker);
-    const leaseId = write.lease === "new" ? await grantFor(context, write, signal) : write.lease;
+    const leaseId =
+      write.lease === "new" ? await grantLeaseFor(context, write, signal) : write.lease;
     if (endsReservation(stored, leaseId)) endedLeases.push(stored.leaseId);
     changes.push(changeFor(keys.assignment(write.worker), write, leaseId));
   }
@@ -52,7 +53,7 @@ export async function commitPlan(
 }
 
 /** Requires: the write is a reservation. */
-async function grantFor(context: ClientContext, { assignment }: Write, signal: AbortSignal) {
+async function grantLeaseFor(context: ClientContext, { assignment }: Write, signal: AbortSignal) {
   const ttlMs = Math.max(1_000, assignment!.rejoinDelayMs);
   return (await context.leases.grant(ttlMs, { signal })).leaseId;
 }

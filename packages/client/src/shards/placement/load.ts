@@ -28,7 +28,7 @@ export const STANDINGS = [
   /** Nothing speaks against it. */
   "trusted",
   /** It may be in a crash loop, but has lived for its `settle`. */
-  "settled",
+  "older",
   /** It may be in a crash loop, but has given a sign of life. */
   "young",
   /** It may be in a crash loop, and has written nothing since it registered. */

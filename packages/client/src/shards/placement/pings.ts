@@ -1,20 +1,20 @@
 /** Finds the workers that are dead, paused or computing, before their sessions expire. */
-import type { Assignment, Registration } from "../group/format.ts";
+import type { Assignment, WorkerRegistration } from "../group/format.ts";
 import type { GroupState } from "../group/group.ts";
 
 /**
- * How long an assigned shard may be idle before its worker is pinged. Longer than the first restart
- * delays of a body.
+ * How long an assigned shard may be unowned before its worker is pinged. Longer than the first
+ * restart delays of a body.
  */
 const PING_AFTER_MS = 1_500;
 /** How long the worker has to respond. */
 const SILENT_AFTER_MS = 1_000;
 
 /**
- * - `idle`: it has left shards idle, and is to be pinged
+ * - `needs-ping`: it has left shards unowned, and is to be pinged
  * - `silent`: it has not responded in time
  */
-export type Contact = "idle" | "silent";
+export type Contact = "needs-ping" | "silent";
 
 /** What the planner expects a worker to do. */
 interface Expectation {
@@ -60,7 +60,7 @@ export class PingTracker {
 
 function expectationOf(
   group: GroupState,
-  worker: Registration | undefined,
+  worker: WorkerRegistration | undefined,
   { shards, ping = 0 }: Assignment,
 ): Expectation | null {
   if (worker === undefined || !worker.answersPings) return null;
@@ -71,14 +71,14 @@ function expectationOf(
       contactWhenLate: "silent",
     };
   }
-  // A worker that reports failures has explained why those shards are idle.
+  // A worker that reports failures has explained why those shards are unowned.
   if (worker.stage === "failing") return null;
   const failing = new Set(worker.failing.map(([id]) => id));
-  const idle = shards.filter((id) => group.ownerName(id) === undefined && !failing.has(id));
-  if (idle.length === 0) return null;
+  const unowned = shards.filter((id) => group.ownerName(id) === undefined && !failing.has(id));
+  if (unowned.length === 0) return null;
   return {
-    progress: `${worker.modRevision} ${idle.length}`,
+    progress: `${worker.modRevision} ${unowned.length}`,
     allowedMs: PING_AFTER_MS,
-    contactWhenLate: "idle",
+    contactWhenLate: "needs-ping",
   };
 }

@@ -2,7 +2,7 @@
  * Computes the next assignments of a group, as a pure function, in four steps:
  * 1. reservations.ts sets aside the shards of workers that are restarting.
  * 2. turnover.ts records recent deploys and crashes, which make new workers wait (trust.ts).
- * 3. candidates.ts says what each worker may be given.
+ * 3. participants.ts says what each worker may be given.
  * 4. balance.ts places the shards within those limits.
  *
  * A new worker takes part once joins have paused (planner.ts). From then on it can get shards that
@@ -13,11 +13,11 @@
  * docs/reference/shard-timing.md lists the rules, and invariants.ts checks every plan in tests.
  */
 import { verify } from "@conclave/base";
-import type { Registration, ShardCount, Turnover } from "../group/format.ts";
+import type { ShardCount, Turnover, WorkerRegistration } from "../group/format.ts";
 import type { GroupState } from "../group/group.ts";
 import { balance } from "./balance.ts";
-import { type Candidate, candidatesIn, type Observations } from "./candidates.ts";
 import { checkPlacement } from "./invariants.ts";
+import { type Observations, type Participant, participantsIn } from "./participants.ts";
 import { reservationsIn } from "./reservations.ts";
 import { departuresIn, turnoverAfter, unlessExpired } from "./turnover.ts";
 import { changesInOrder, type Write } from "./writes.ts";
@@ -38,9 +38,9 @@ export interface Plan {
   readonly sessions: readonly bigint[];
 }
 
-/** A candidate with the shards that it is to own. */
+/** A participant with the shards that it is to own. */
 interface Placed {
-  readonly candidate: Candidate;
+  readonly participant: Participant;
   readonly shards: readonly string[];
 }
 
@@ -59,9 +59,9 @@ export function planFor(group: GroupState, given: Circumstances): Plan {
   // Only a small group leaves workers without a shard, so only small groups avoid each other.
   const isSmall = new Set(group.ids()).size < group.registrations.size;
   const observed = isSmall ? given : { ...given, elsewhere: new Map() };
-  const candidates = candidatesIn(group, observed, turnover);
+  const participants = participantsIn(group, observed, turnover);
 
-  const placed = place(group, reservations.free, candidates);
+  const placed = place(group, reservations.free, participants);
   const assignments = placed.map((each) => assignmentFor(group, count, each, given.revision));
   return {
     turnover,
@@ -82,31 +82,34 @@ function isResizing(group: GroupState): boolean {
 function place(
   group: GroupState,
   free: ReadonlySet<string>,
-  candidates: readonly Candidate[],
+  participants: readonly Participant[],
 ): Placed[] {
   const shards = [...free];
   const isRunning = (id: string) => group.ownerName(id) !== undefined;
-  const placement = balance(shards, candidates, isRunning);
-  verify(() => checkPlacement({ shards, workers: candidates, isRunning, placement }));
-  return candidates.map((candidate) => ({ candidate, shards: placement.get(candidate.name)! }));
+  const placement = balance(shards, participants, isRunning);
+  verify(() => checkPlacement({ shards, workers: participants, isRunning, placement }));
+  return participants.map((participant) => ({
+    participant,
+    shards: placement.get(participant.name)!,
+  }));
 }
 
 function assignmentFor(
   group: GroupState,
   count: ShardCount,
-  { candidate, shards }: Placed,
+  { participant, shards }: Placed,
   revision: number,
 ): Write {
-  const { name, needsPing } = candidate;
-  const { rejoinDelayMs, createRevision: registration, age } = candidate.registration;
+  const { name, needsPing } = participant;
+  const { rejoinDelayMs, createRevision: registration, age } = participant.registration;
   // An earlier ping stays in the assignment, because removing it would cost a write.
   const ping = needsPing ? revision : group.assignments.get(name)?.ping;
   const assignment = { count, rejoinDelayMs, shards, registration, age, ...(ping && { ping }) };
   return { worker: name, assignment, lease: 0n };
 }
 
-function sessionsOf({ candidate, shards }: Placed): bigint[] {
-  return shards.map(() => candidate.registration.leaseId);
+function sessionsOf({ participant, shards }: Placed): bigint[] {
+  return shards.map(() => participant.registration.leaseId);
 }
 
 /** The record of a stop is kept while its registration exists, because it is read after that. */
@@ -115,6 +118,6 @@ function finishedStops(group: GroupState): number[] {
   return [...group.stops].filter((revision) => !registered.has(revision));
 }
 
-function registrationsIn(group: GroupState): Registration[] {
+function registrationsIn(group: GroupState): WorkerRegistration[] {
   return [...group.registrations.values()].flatMap((each) => [...each.values()]);
 }

@@ -60,7 +60,7 @@ export async function runPlanner(
   await mirror.ready();
   const supervision = { signal, reporter, delay: FOREGROUND_DELAY };
   await supervise(context, supervision, () => planner.step(mirror, signal));
-  context.shared(LocalGroups).setPlanned(keys.name, []);
+  context.singleton(LocalGroups).setPlanned(keys.name, []);
 }
 
 class Planner implements Disposable {
@@ -74,8 +74,8 @@ class Planner implements Disposable {
   #requestedAt = 0;
   /** See {@link REST_FACTOR}. */
   #restMs = 0;
-  /** The last series of joins: when it began, and when its workers are admitted. */
-  #joins = { firstMs: 0, admissionMs: Number.NEGATIVE_INFINITY };
+  /** The last series of joins: when it began, and when it ends and its workers take part. */
+  #joins = { firstMs: 0, endMs: Number.NEGATIVE_INFINITY };
 
   constructor(context: ClientContext, group: GroupState, term: Term) {
     this.#context = context;
@@ -89,7 +89,7 @@ class Planner implements Disposable {
     const { keys } = this.#group;
     const changed = [...puts.keys(), ...deletes].filter((key) => key.startsWith(keys.group));
     if (resync || changed.some((key) => needsResponse(keys, key))) this.#requestedAt = revision;
-    if ([...puts.values()].some((pair) => isJoin(keys, pair))) this.#delayAdmission();
+    if ([...puts.values()].some((pair) => isJoin(keys, pair))) this.#extendJoins();
     if (resync || changed.length > 0) this.#changed.raise();
     else this.#changed.raiseAt(this.#clock.nowMs() + OWNERS_DELAY_MS + this.#restMs);
   }
@@ -113,24 +113,24 @@ class Planner implements Disposable {
     this.#changed[Symbol.dispose]();
   }
 
-  #delayAdmission(): void {
+  #extendJoins(): void {
     const nowMs = this.#clock.nowMs();
-    const firstMs = nowMs < this.#joins.admissionMs ? this.#joins.firstMs : nowMs;
-    const admissionMs = Math.min(nowMs + JOIN_QUIET_MS, firstMs + JOIN_DELAY_MAX_MS);
-    this.#joins = { firstMs, admissionMs };
+    const firstMs = nowMs < this.#joins.endMs ? this.#joins.firstMs : nowMs;
+    const endMs = Math.min(nowMs + JOIN_QUIET_MS, firstMs + JOIN_DELAY_MAX_MS);
+    this.#joins = { firstMs, endMs };
   }
 
   /** Computes a plan, and schedules the next one for when the passing of time could change it. */
   #plan(revision: number): Plan {
     const { name } = this.#group.keys;
-    const local = this.#context.shared(LocalGroups);
+    const local = this.#context.singleton(LocalGroups);
     const nowMs = this.#clock.nowMs();
     const wallMs = wallNowMs(this.#context.runtime);
-    const { admissionMs } = this.#joins;
+    const joinsEndMs = this.#joins.endMs;
     const { contacts, dueMs: pingsDueMs } = this.#pings.observe(this.#group, nowMs);
     const plan = planFor(this.#group, {
       contacts,
-      admitsNew: nowMs >= admissionMs,
+      includesNew: nowMs >= joinsEndMs,
       elsewhere: local.plannedBesides(name),
       revision,
       wallMs,
@@ -138,7 +138,7 @@ class Planner implements Disposable {
     local.setPlanned(name, plan.sessions);
     this.#restMs = Math.min(REST_MAX_MS, REST_FACTOR * (this.#clock.nowMs() - nowMs));
     const turnoverEndsMs = nowMs + Date.parse(plan.turnover.until ?? "") - wallMs;
-    for (const atMs of [pingsDueMs + this.#restMs, admissionMs, turnoverEndsMs]) {
+    for (const atMs of [pingsDueMs + this.#restMs, joinsEndMs, turnoverEndsMs]) {
       if (atMs > nowMs) this.#changed.raiseAt(atMs);
     }
     return plan;

@@ -3,9 +3,9 @@
  * a worker that is likely to stay alive. These are pure functions of the stored keys, so every
  * planner and every reader of the status reaches the same result.
  *
- * A shard without an owner needs no age: candidates.ts only ranks the workers for it.
+ * A shard without an owner needs no age: participants.ts only ranks the workers for it.
  */
-import { AGE, type Registration, type Turnover } from "../group/format.ts";
+import { AGE, type Turnover, type WorkerRegistration } from "../group/format.ts";
 import type { GroupState } from "../group/group.ts";
 import { boundsOf } from "./shares.ts";
 import { oldestOf } from "./turnover.ts";
@@ -35,7 +35,7 @@ function hasOverloadedWorker(group: GroupState): boolean {
   return bounds.some(([{ name }, bound]) => sizeOfAssignment(group, name) > bound);
 }
 
-function isSettledAndWell({ age, stage }: Registration): boolean {
+function isSettledAndWell({ age, stage }: WorkerRegistration): boolean {
   return age >= AGE.settled && stage !== "failing" && stage !== "stalled";
 }
 
@@ -44,7 +44,7 @@ function isSettledAndWell({ age, stage }: Registration): boolean {
  * make the shares look small. None of them writes after its successor has registered.
  * @param newest the highest create revision of a settled worker
  */
-function mayBeDeadPredecessor({ stage, modRevision }: Registration, newest: number): boolean {
+function mayBeDeadPredecessor({ stage, modRevision }: WorkerRegistration, newest: number): boolean {
   return stage !== "proven" && modRevision < newest;
 }
 
@@ -55,7 +55,10 @@ function sizeOfAssignment(group: GroupState, name: string): number {
 export type WaitReason = "settling" | "trial" | "failing" | "stalled";
 
 /** Why a worker may not take its share of the running shards; null if it may. */
-export function reasonToWait({ age, stage }: Registration, required: number): WaitReason | null {
+export function reasonToWait(
+  { age, stage }: WorkerRegistration,
+  required: number,
+): WaitReason | null {
   if (stage === "failing") return "failing";
   // A starting group has no proven worker to prefer, so it skips trials and ignores stalls.
   if (required < AGE.settled) return age < required ? "settling" : null;
@@ -65,7 +68,7 @@ export function reasonToWait({ age, stage }: Registration, required: number): Wa
 }
 
 /** The number of shards up to which a worker may take running shards from others. */
-export function limitOf(worker: Registration, required: number): number {
+export function limitOf(worker: WorkerRegistration, required: number): number {
   if (reasonToWait(worker, required) === null) return Number.POSITIVE_INFINITY;
   if (worker.age < required) return 0;
   // It needs a shard to show that its bodies work.
@@ -76,7 +79,11 @@ export function limitOf(worker: Registration, required: number): number {
  * Whether a worker may be the next process of a crash loop. One with a `rejoinDelay` is exempt,
  * because its user has asked that it gets its shards back after a restart.
  */
-export function isSuspect(worker: Registration, turnover: Turnover, required: number): boolean {
+export function isSuspect(
+  worker: WorkerRegistration,
+  turnover: Turnover,
+  required: number,
+): boolean {
   if (turnover.cause !== "crash" || required < AGE.settled) return false;
   return worker.age < required && worker.rejoinDelayMs === 0;
 }

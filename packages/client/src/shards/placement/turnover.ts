@@ -1,5 +1,5 @@
 /** What a group remembers of the workers that have left. It is stored in the plan key. */
-import { AGE, type Registration, type Turnover } from "../group/format.ts";
+import { AGE, type Turnover, type WorkerRegistration } from "../group/format.ts";
 import type { GroupState } from "../group/group.ts";
 
 /** Longer than the delay after which Kubernetes restarts a pod that keeps crashing. */
@@ -47,7 +47,7 @@ function fateOf(group: GroupState, name: string, registration: number) {
 export function turnoverAfter(
   stored: Turnover,
   departures: readonly Departure[],
-  workers: readonly Registration[],
+  workers: readonly WorkerRegistration[],
   wallMs: number,
 ): Turnover {
   let turnover = unlessExpired(stored, wallMs);
@@ -73,7 +73,7 @@ export function turnoverAfter(
  * ends sessions without any crash. Only the oldest workers count as witnesses. A younger one has
  * lost its sessions repeatedly while they kept theirs, so the fault is in its own network.
  */
-function reportedOutageStarts(workers: readonly Registration[]): number[] {
+function reportedOutageStarts(workers: readonly WorkerRegistration[]): number[] {
   const oldest = oldestOf(workers);
   return workers.flatMap(({ age, outageSince }) =>
     outageSince !== undefined && age >= oldest ? [Date.parse(outageSince)] : [],
@@ -90,17 +90,17 @@ export function unlessExpired(stored: Turnover, wallMs: number): Turnover {
  * A process that dies young, or whose successor is already there, may be in a crash loop. The
  * loss of an old worker without a successor looks like the loss of a machine.
  */
-function mayBeCrashLoop(departure: Departure, workers: readonly Registration[]): boolean {
+function mayBeCrashLoop(departure: Departure, workers: readonly WorkerRegistration[]): boolean {
   return departure.isCrash && (departure.age < AGE.steady || isReplaced(departure, workers));
 }
 
 /** Whether a new worker that is younger than the departed one has registered. */
-function isReplaced(departure: Departure, workers: readonly Registration[]): boolean {
+function isReplaced(departure: Departure, workers: readonly WorkerRegistration[]): boolean {
   return workers.some(({ age }) => age < Math.min(departure.age, AGE.steady));
 }
 
 /** The greatest age of a worker. That of a stalled worker is no evidence of health. */
-export function oldestOf(workers: readonly Registration[]): number {
+export function oldestOf(workers: readonly WorkerRegistration[]): number {
   const healthy = workers.filter(({ stage }) => stage !== "stalled");
   return healthy.reduce((oldest, { age }) => Math.max(oldest, age), 0);
 }

@@ -32,12 +32,12 @@ export interface ClaimResponse {
 export class OwnerKeys {
   readonly #context: ClientContext;
   readonly #worker: RegisteredWorker;
-  readonly #limits: { readonly signal: AbortSignal; readonly isMovable: true };
+  readonly #limits: { readonly signal: AbortSignal; readonly isReroutable: true };
 
   constructor(context: ClientContext, worker: RegisteredWorker, signal: AbortSignal) {
     this.#context = context;
     this.#worker = worker;
-    this.#limits = { signal, isMovable: true };
+    this.#limits = { signal, isReroutable: true };
   }
 
   async claim(ids: readonly string[], conditions: readonly Comparison[]): Promise<ClaimResponse> {

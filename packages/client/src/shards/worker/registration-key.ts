@@ -71,7 +71,7 @@ export class RegistrationKey {
       .if(compare({ key: term.key }).leaseId.eq(leaseId), this.isUnchanged)
       .then(...this.#writesFor(status))
       .else(op.get(term.key))
-      .commitAs("once", { signal, isMovable: true });
+      .commitAs("once", { signal, isReroutable: true });
     if (!succeeded && results[0]?.leaseId === leaseId) {
       // A write without a response took effect, or the store was restored.
       this.#modRevision = results[0].modRevision;

@@ -33,7 +33,7 @@ const quietly = ({ reporter }: Worker) => ({
 });
 
 /** Follows the config, the ids and the drain keys. */
-export class DefinitionView {
+export class DefinitionMirror {
   readonly group: GroupState;
   readonly mirror: Mirror<KeyValue>;
   /** Aborts when the config key is no longer the one that the worker has read. */
@@ -63,15 +63,15 @@ export class DefinitionView {
 export async function serve(
   context: ClientContext,
   worker: Worker & Pick<RegisteredWorker, "term" | "record">,
-  view: DefinitionView,
+  definition: DefinitionMirror,
   onStarted: () => void,
 ): Promise<void> {
   const { keys, name, term, record } = worker;
-  const { group } = view;
+  const { group } = definition;
   const session = context.sessions.shared;
   const leaseId = await session.open();
   term.assert(); // So the shared session is still that of the term.
-  const conditions = () => view.conditionsFor(name);
+  const conditions = () => definition.conditionsFor(name);
   const released = new AbortController();
   using watchdog = watchPlanner(context, worker, term.fence.revision);
   const claims = new Claims(context, { ...worker, session, leaseId, conditions, watchdog });
@@ -92,7 +92,7 @@ export async function serve(
     isFirst = false;
   });
   const checkList = () => warnIfListReplaced(context, keys, term.signal).catch(() => {});
-  view.onChange = ({ puts, deletes, resync, revision }) => {
+  definition.onChange = ({ puts, deletes, resync, revision }) => {
     if (!resync) watchdog.expect(revision);
     if (![keys.ids, keys.drain(name)].some((each) => puts.has(each) || deletes.has(each))) return;
     assign();
@@ -102,7 +102,7 @@ export async function serve(
   void checkList();
   onStarted();
 
-  using _ = context.shared(LocalGroups).join(keys.name, worker.runner);
+  using _ = context.singleton(LocalGroups).join(keys.name, worker.runner);
   const planning = campaignAsPlanner(context, worker, term.signal, released.signal);
   await claims.run();
   inheriting?.cancel();
@@ -140,7 +140,7 @@ async function warnIfListReplaced(
   keys: ShardKeys,
   signal: AbortSignal,
 ): Promise<void> {
-  const { lists } = context.shared(LocalGroups);
+  const { lists } = context.singleton(LocalGroups);
   const ids = lists.get(keys.name);
   if (ids === undefined) return;
   const stored = await context.kv.get(keys.ids, { signal });

@@ -13,7 +13,7 @@ import type { ResolvedRunOptions, ShardsOptions } from "../group/options.ts";
 import { Readiness } from "./readiness.ts";
 import type { Worker } from "./registered-worker.ts";
 import { type ShardBody, ShardRunner } from "./runner.ts";
-import { DefinitionView, serve } from "./serve.ts";
+import { DefinitionMirror, serve } from "./serve.ts";
 
 /** One call of `Shards.run`. It registers again after a lost session or a change of the count. */
 export async function runWorker(
@@ -66,9 +66,9 @@ async function join(
   options: ResolvedRunOptions & { readonly signal: AbortSignal },
   onStarted: () => void,
 ): Promise<void> {
-  const view = new DefinitionView(context, worker, config);
-  await using mirror = view.mirror;
-  using stop = new JointSignal(options.signal, view.resized.signal);
+  const definition = new DefinitionMirror(context, worker, config);
+  await using mirror = definition.mirror;
+  using stop = new JointSignal(options.signal, definition.resized.signal);
   await mirror.ready();
   worker.readiness.onRegistering();
   const { weight, capacity, rejoinDelayMs, name, meta, graceMs } = options;
@@ -78,9 +78,9 @@ async function join(
   try {
     await using term = await register(context, worker, record, graceMs, stop.signal);
     term.endWith(stop.signal);
-    await serve(context, { ...worker, term, record }, view, onStarted);
+    await serve(context, { ...worker, term, record }, definition, onStarted);
   } catch (error) {
-    if (!view.resized.signal.aborted) throw error;
+    if (!definition.resized.signal.aborted) throw error;
   }
 }
 

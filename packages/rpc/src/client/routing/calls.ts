@@ -5,11 +5,11 @@ import type { Step } from "./events.ts";
 import { askForHeartbeats } from "./heartbeats.ts";
 import { closeInquiry, isOverdue } from "./hung-member.ts";
 import type { MemberTable } from "./member-table.ts";
-import { moveCallsOfPreviousLeader } from "./moving.ts";
 import { type ConnectedPath, doubt, isConnected } from "./path.ts";
 import { probeIfDue } from "./probing.ts";
 import { HUNG, hasHungMember } from "./proxy.ts";
 import { replaceSilentConnections } from "./replacing.ts";
+import { rerouteCallsOfPreviousLeader } from "./rerouting.ts";
 import { onTickFired, patienceMsOf, TICK_MS, tickWithin } from "./ticks.ts";
 import { isWatched, type WatchedCall } from "./watched-call.ts";
 
@@ -86,6 +86,6 @@ function examinePaths(s: Step, connected: readonly ConnectedPath[]): void {
   for (const path of connected) {
     probeIfDue(s, path, { isAlone: connected.length === 1, overdue });
     askForHeartbeats(s, path);
-    moveCallsOfPreviousLeader(s, path);
+    rerouteCallsOfPreviousLeader(s, path);
   }
 }

@@ -126,7 +126,7 @@ function postponementMsOf({ table }: Step, path: Path): number {
   return spreadMs / 2 + nextBelow(table.prng, spreadMs);
 }
 
-/** Moves postponed dials back to the end of their backoff, because the paths are needed now. */
+/** Brings postponed dials forward to the end of their backoff, because the paths are needed now. */
 export function hastenDials({ nowMs, actions }: Step, paths: readonly Path[]): void {
   for (const path of paths) {
     const { state } = path;

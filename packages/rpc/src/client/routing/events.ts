@@ -37,7 +37,7 @@ export type Action =
   | { readonly kind: "probe"; readonly path: Path; readonly probe: Probe }
   | { readonly kind: "heartbeat"; readonly call: WatchedCall }
   | {
-      readonly kind: "move";
+      readonly kind: "reroute";
       readonly call: WatchedCall;
       readonly cause: Cause;
       readonly why: string;

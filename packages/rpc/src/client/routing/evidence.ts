@@ -17,7 +17,12 @@ import {
   setHealth,
 } from "./path.ts";
 import { maybeProbe } from "./probing.ts";
-import { identifyMember, leadToSameMember, moveOvertakenCalls, onWriteAnswered } from "./proxy.ts";
+import {
+  identifyMember,
+  leadToSameMember,
+  onWriteAnswered,
+  rerouteOvertakenCalls,
+} from "./proxy.ts";
 import { replaceFailedConnections } from "./replacing.ts";
 import { onRaftTerm, onSurveyResult, surveyIfMissed } from "./survey.ts";
 import { TICK_MS } from "./ticks.ts";
@@ -94,7 +99,7 @@ function onProbeFailed(
   failure: Failure | undefined,
 ): void {
   path.roundTripMs = null;
-  // The inquiry continues for as long as it has calls to move.
+  // The inquiry continues for as long as it has calls to reroute.
   if (!path.link.calls.some(isWatched)) closeInquiry(path);
   // An answer or a large message that has arrived meanwhile is newer evidence than the failure.
   const isAlive =
@@ -112,13 +117,13 @@ function onProbeAnswered(s: Step, path: ConnectedPath, probe: Probe, result: Pro
   onServed(s, path);
   identifyMember(s, path, result.answer?.memberId ?? 0n);
   if (result.answer) noticeElection(s, path, result.answer.raftTerm);
-  moveOvertakenCalls(s, path, probe);
+  rerouteOvertakenCalls(s, path, probe);
   for (const other of others) onOvertaken(s, other, probe);
 }
 
 /**
  * Whether a round trip is comparable to that of the fastest other member. A member that answers
- * much later stays unresponsive, or calls would return to it only to be moved again.
+ * much later stays unresponsive, or calls would return to it only to be rerouted again.
  */
 function isPrompt(roundTripMs: number, others: readonly Path[]): boolean {
   const othersMs = others.filter(isResponsive).map((other) => other.roundTripMs ?? NEVER);

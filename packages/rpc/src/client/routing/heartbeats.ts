@@ -32,6 +32,6 @@ function maybeAskForHeartbeat(s: Step, path: ConnectedPath, call: WatchedCall): 
  * answered, or await a response of their own.
  */
 function provenAtMsOf(path: ConnectedPath, call: WatchedCall): number | null {
-  const isAmbiguous = path.isShared || path.link.isDraining || call.isAwaited;
+  const isAmbiguous = path.isProxied || path.link.isDraining || call.isAwaited;
   return isAmbiguous ? null : path.state.answeredAtMs;
 }

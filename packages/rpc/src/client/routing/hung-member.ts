@@ -1,11 +1,12 @@
 /**
  * Tells a member that hangs from a cluster that is slow. While a path's calls depend on an
  * unanswered probe, the path has an inquiry. Each later probe that another path answers is a round
- * that it has lost, and after three its calls move. If all members are slow, no round is lost.
+ * that it has lost, and after three its calls are rerouted. If all members are slow, no round is
+ * lost.
  */
 import type { Step } from "./events.ts";
-import { moveCalls, NOT_RESPONDING, uploadTicks } from "./moving.ts";
 import { type ConnectedPath, isReceivingSince, type Probe, setHealth } from "./path.ts";
+import { NOT_RESPONDING, rerouteCalls, uploadTicks } from "./rerouting.ts";
 import { lateCalls, patienceMsOf, TICK_MS, tickWithin } from "./ticks.ts";
 
 /** Lost rounds after which a path is unresponsive. One or two can be a short pause. Count. */
@@ -53,6 +54,6 @@ export function onOvertaken(s: Step, path: ConnectedPath, probe: Probe): void {
 function leaveMember(s: Step, path: ConnectedPath): void {
   closeInquiry(path);
   // Behind another proxy, the repeated calls may reach the same member again.
-  const cause = path.isShared ? "moved" : NOT_RESPONDING.cause;
-  moveCalls(s, path, { ...NOT_RESPONDING, cause }, () => true);
+  const cause = path.isProxied ? "rerouted" : NOT_RESPONDING.cause;
+  rerouteCalls(s, path, { ...NOT_RESPONDING, cause }, () => true);
 }

@@ -61,9 +61,9 @@ function checkConnection({ state, failure }: ConnectedPath, nowMs: number): void
 }
 
 function checkAction(action: Action): void {
-  if (action.kind === "move") {
+  if (action.kind === "reroute") {
     const { call } = action;
-    assert(isRepeatable(call) || call.options.isProbe === true, "moved an unrepeatable call");
+    assert(isRepeatable(call) || call.options.isProbe === true, "rerouted an unrepeatable call");
   } else if (action.kind === "adopt") {
     assert(action.dial.stage === "established", "adopted a connection that is not established");
   } else if (action.kind === "probe") {

@@ -50,13 +50,13 @@ export class MemberTable {
   // survey.ts
 
   leader: { readonly path: Path; readonly memberId: bigint } | null = null;
-  /** The term of {@link leader}. It decreases if the cluster is replaced. */
+  /** The Raft term of {@link leader}. It decreases if the cluster is replaced. */
   raftTerm = 0;
-  /** When a later term was last seen. */
+  /** When a later Raft term was last seen. */
   electedAtMs: number = LONG_AGO;
   /** Calls that should have gone to the leader, and did not. Count. */
   misses = 0;
-  /** Surveys in this term. Count. */
+  /** Surveys in this Raft term. Count. */
   surveys = 0;
   surveyedAtMs: number = LONG_AGO;
 

@@ -105,11 +105,11 @@ const NEXT_STATES: Readonly<Record<PathState["kind"], readonly PathState["kind"]
   down: ["connecting", "down"],
 };
 
-/** The calls that were moved between the members behind a proxy. */
-export interface ProxyMoves {
-  /** Times that writes were moved since one was answered. Count. */
-  movedWrites: number;
-  /** When a unary call was last moved without proof of a hung member. */
+/** The calls that were rerouted between the members behind a proxy. */
+export interface ProxyReroutes {
+  /** Times that writes were rerouted since one was answered. Count. */
+  reroutedWrites: number;
+  /** When a unary call was last rerouted without proof of a hung member. */
   guessedAtMs: number;
 }
 
@@ -137,7 +137,7 @@ export class Path {
   /** The round trip of the last survey, which the member answers by itself. ms */
   distanceMs: number = NEVER;
   /** Set once a connection has carried answers of two members, and never reset. */
-  proxy: ProxyMoves | null = null;
+  proxy: ProxyReroutes | null = null;
 
   constructor(endpoint: string, link: Link) {
     this.endpoint = endpoint;
@@ -164,7 +164,7 @@ export class Path {
   }
 
   /** Whether a proxy chooses the member for each call. */
-  get isShared(): boolean {
+  get isProxied(): boolean {
     return this.proxy !== null;
   }
 }

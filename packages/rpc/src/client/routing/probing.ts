@@ -2,7 +2,7 @@
 import type { Step } from "./events.ts";
 import { openInquiry, tickForInquiry } from "./hung-member.ts";
 import { type ConnectedPath, needsProof, pendingProbe } from "./path.ts";
-import { burstSize, mayBeShared, needsBurst } from "./proxy.ts";
+import { burstSize, mayBeProxied, needsBurst } from "./proxy.ts";
 import { lateCalls, tickWithin } from "./ticks.ts";
 import { NEVER } from "./time.ts";
 import { isSubscribed, type WatchedCall, waitedMsOf } from "./watched-call.ts";
@@ -53,9 +53,9 @@ export function probeIfDue(s: Step, path: ConnectedPath, findings: Findings): vo
 
 function situationOf(s: Step, path: ConnectedPath, { isAlone, overdue }: Findings): Situation {
   // A sign-in is slow by design, and the member would log each probe without a token as a refusal.
-  // That is worthwhile only if there is another path to move to.
+  // That is worthwhile only if there is another path for its calls.
   const late = lateCalls(s, path).filter(({ options }) => !(isAlone && options.isSignIn));
-  const isBurst = mayBeShared(path, isAlone) && (late.length > 0 || overdue.includes(path));
+  const isBurst = mayBeProxied(path, isAlone) && (late.length > 0 || overdue.includes(path));
   return { path, isAlone, overdue, late, isBurst };
 }
 
@@ -83,7 +83,7 @@ function isUnexplained({ nowMs }: Step, path: ConnectedPath, call: WatchedCall):
 
 /**
  * Silence on a subscription proves nothing, so its member is probed regularly. Without another path
- * to move to, the rarer heartbeats are enough.
+ * for its calls, the rarer heartbeats are enough.
  */
 function periodForSubscriptions({ table }: Step, { path, isAlone }: Situation): number {
   return !isAlone && path.link.calls.some(isSubscribed) ? table.intervalMs : NEVER;

@@ -6,7 +6,6 @@
 import { backoffMs } from "./backoff.ts";
 import { maybeRedial, stopDialing } from "./dialing.ts";
 import type { Step } from "./events.ts";
-import { leaveConnection, uploadTicks } from "./moving.ts";
 import {
   type ConnectedPath,
   doubt,
@@ -20,6 +19,7 @@ import {
 } from "./path.ts";
 import { maybeProbe } from "./probing.ts";
 import { mayBeBalanced } from "./proxy.ts";
+import { leaveConnection, uploadTicks } from "./rerouting.ts";
 import { patienceMsOf, TICK_MS, tickWithin } from "./ticks.ts";
 import { NEVER } from "./time.ts";
 import { type WatchedCall, waitedMsOf } from "./watched-call.ts";
@@ -70,7 +70,7 @@ export function replaceFailedConnections(s: Step, failed: readonly ConnectedPath
   // A whole fleet that reconnected to the same members would only add to their load.
   if (table.isBusy && !mayBeBalanced(table)) return;
   // A proxy chooses the member for each call, so a new connection to it changes nothing.
-  for (const path of failed) if (!path.isShared) replaceAfterBackoff(s, path);
+  for (const path of failed) if (!path.isProxied) replaceAfterBackoff(s, path);
 }
 
 /**

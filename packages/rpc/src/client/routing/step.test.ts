@@ -119,7 +119,7 @@ class Script {
       Object.assign(action.call, { isAwaited: true });
       this.#after(0, () => this.#step({ kind: "sent", call: action.call }));
     }
-    if (action.kind === "move")
+    if (action.kind === "reroute")
       Object.assign(link, { calls: link.calls.filter((call) => call !== action.call) });
     if (action.kind !== "probe") return;
     const members = this.members[endpoint]!;
@@ -134,11 +134,11 @@ const NO_LEADER = { kind: "leaderless", failure: { message: "no leader" } } as c
 const LOST = { kind: "lost", failure: { message: "reset" }, wasRecycled: false } as const;
 
 describe("with a path to each member", () => {
-  test("a repeatable call moves after three probes that another member answers first", () => {
+  test("a repeatable call is rerouted after three probes that another member answers first", () => {
     const script = new Script({ a: [0], b: [2] });
     script.call("a", "repeatable");
     expect(script.run(2_000)).toBe(
-      "300 probe a, 450 probe b, 600 probe b, 750 probe b, 751 move a",
+      "300 probe a, 450 probe b, 600 probe b, 750 probe b, 751 reroute a",
     );
     expect(script.states).toBe("unresponsive ready: connected");
   });
@@ -150,15 +150,15 @@ describe("with a path to each member", () => {
   ] as const)("a call stays when $when", ({ kind, a, b }) => {
     const script = new Script({ a: [...a], b: [...b] });
     script.call("a", kind);
-    expect(script.run(10_000)).not.toMatch(/move|dial/);
+    expect(script.run(10_000)).not.toMatch(/reroute|dial/);
   });
 
-  test("a call that is still unanswered after an election moves", () => {
+  test("a call that is still unanswered after an election is rerouted", () => {
     const script = new Script({ a: [1], b: [2] });
     script.call("a", "repeatable");
     script.run(500);
     script.raftTerm = 2;
-    expect(script.run(2_000)).toMatch(/1200 probe a, 1650 move a$/);
+    expect(script.run(2_000)).toMatch(/1200 probe a, 1650 reroute a$/);
   });
 
   test("the probes of a subscription make heartbeats unnecessary", () => {
@@ -186,7 +186,7 @@ describe("behind a TCP balancer", () => {
     script.answersPings = false;
     script.call("a", "repeatable");
     expect(script.run(1_300)).toBe(
-      "300 probe a, 1050 ping a, 1200 dial a, 1221 adopt a, 1221 move a, 1221 probe a",
+      "300 probe a, 1050 ping a, 1200 dial a, 1221 adopt a, 1221 reroute a, 1221 probe a",
     );
   });
 
@@ -237,53 +237,56 @@ describe("behind a TCP balancer", () => {
 });
 
 describe("behind an HTTP/2 proxy", () => {
-  test("a subscription moves if its heartbeat is overtaken, although other calls are answered", () => {
+  test("a subscription is rerouted if its heartbeat is overtaken, although other calls are answered", () => {
     const script = new Script({ a: [1, 2] });
     script.call("a", "subscription");
     script.run(6_000);
     script.answered("a", 1, 2);
     expect(script.run(2_000)).toMatch(
-      /^6950 heartbeat a, 7250 probe a, 7400 probe a, 7550 probe a, .*7551 move a$/,
+      /^6950 heartbeat a, 7250 probe a, 7400 probe a, 7550 probe a, .*7551 reroute a$/,
     );
   });
 
-  test("without proof of a hung member, calls move at most every 30 s", () => {
+  test("without proof of a hung member, calls are rerouted at most every 30 s", () => {
     const script = new Script({ a: [1, 2, 3] });
     script.answered("a", 1, 2);
-    const moves = [5_000, 25_500, 5_000].map((durationMs) => {
+    const reroutes = [5_000, 25_500, 5_000].map((durationMs) => {
       script.dropCalls("a");
       script.call("a", "repeatable");
-      return /\d+ move/.exec(script.run(durationMs))?.[0];
+      return /\d+ reroute/.exec(script.run(durationMs))?.[0];
     });
-    expect(moves).toEqual(["601 move", undefined, "31101 move"]);
+    expect(reroutes).toEqual(["601 reroute", undefined, "31101 reroute"]);
   });
 
   test.each([
-    { moves: 7, afterMs: 101 },
-    { moves: 11, afterMs: 701 },
-  ])("after $moves moves, a call gets $afterMs ms while a member hangs", ({ moves, afterMs }) => {
-    const script = new Script({ a: [0, 1, 1, 1, 1, 1] });
-    script.answered("a", 1, 2);
-    script.call("a", "repeatable");
-    script.run(1_000);
-    script.members.a = [1];
-    script.call("a", "repeatable", { moves });
-    expect(script.run(2_000)).toMatch(new RegExp(` ${1_000 + afterMs} move a$`));
-  });
+    { reroutes: 7, afterMs: 101 },
+    { reroutes: 11, afterMs: 701 },
+  ])(
+    "after $reroutes reroutes, a call gets $afterMs ms while a member hangs",
+    ({ reroutes, afterMs }) => {
+      const script = new Script({ a: [0, 1, 1, 1, 1, 1] });
+      script.answered("a", 1, 2);
+      script.call("a", "repeatable");
+      script.run(1_000);
+      script.members.a = [1];
+      script.call("a", "repeatable", { reroutes });
+      expect(script.run(2_000)).toMatch(new RegExp(` ${1_000 + afterMs} reroute a$`));
+    },
+  );
 
-  test("a call that has been repeated moves only with proof of a hung member", () => {
+  test("a call that has been repeated is rerouted only with proof of a hung member", () => {
     const script = new Script({ a: [1, 2, 3] });
     script.answered("a", 1, 2);
-    script.call("a", "repeatable", { moves: 1 });
-    expect(script.run(4_000)).not.toMatch(/move/);
+    script.call("a", "repeatable", { reroutes: 1 });
+    expect(script.run(4_000)).not.toMatch(/reroute/);
     script.members.a = [0, 1, 2];
-    expect(script.run(2_000)).toMatch(/move/);
+    expect(script.run(2_000)).toMatch(/reroute/);
   });
 
-  test("a call moves at the first answer while an earlier probe hangs", () => {
+  test("a call is rerouted at the first answer while an earlier probe hangs", () => {
     const script = new Script({ a: [0, 1, 1, 1, 1, 1] });
     script.answered("a", 1, 2);
     script.call("a", "repeatable");
-    expect(script.run(1_000)).toMatch(/^300 probe a, 450 probe a, .*451 move a$/);
+    expect(script.run(1_000)).toMatch(/^300 probe a, 450 probe a, .*451 reroute a$/);
   });
 });

@@ -1,20 +1,21 @@
 /**
- * Decides when a channel dials, probes and moves calls. It does no I/O and reads no clock. This
+ * Decides when a channel dials, probes and reroutes calls. It does no I/O and reads no clock. This
  * file only dispatches the events.
  *
  * When a member hangs, a tick finds a call late (`ticks.ts`), and its path is probed
  * (`probing.ts`). While that probe is unanswered, new calls prefer other paths (`pick.ts`). If
- * those keep answering first (`hung-member.ts`), the repeatable calls move (`moving.ts`), and the
- * others wait for their timeouts. If no other path responds, the client compares the connection
- * with a new one (`replacing.ts`), or a call with later probes through the same proxy (`proxy.ts`).
+ * those keep answering first (`hung-member.ts`), the repeatable calls are rerouted
+ * (`rerouting.ts`), and the others wait for their timeouts. If no other path responds, the client
+ * compares the connection with a new one (`replacing.ts`), or a call with later probes through the
+ * same proxy (`proxy.ts`).
  *
  * All rules follow five principles:
  * 1. Only an answer from a member proves that it is alive, and only an answer on a stream proves
  *    that the stream is. A PING proves the next hop.
- * 2. A call is moved only when something that began later has overtaken it: a probe, a connection
- *    or a leader. So none is moved if the whole cluster is distant, overloaded or electing, or if
- *    this process was blocked.
- * 3. Only repeatable calls are moved, and they end as possibly applied.
+ * 2. A call is rerouted only when something that began later has overtaken it: a probe, a
+ *    connection or a leader. So none is rerouted if the whole cluster is distant, overloaded or
+ *    electing, or if this process was blocked.
+ * 3. Only repeatable calls are rerouted, and they end as possibly applied.
  * 4. A connection is replaced only after its successor is established.
  * 5. Busy members get fewer probes and dials, never more.
  */

@@ -56,7 +56,7 @@ function startSurvey({ table, nowMs, actions }: Step): void {
   }
 }
 
-/** A member has answered with another term, so the leader is unknown. */
+/** A member has answered with another Raft term, so the leader is unknown. */
 export function onRaftTerm({ table, nowMs }: Step, raftTerm: number): void {
   // The first term that a client sees is no election, and a lower one belongs to a new cluster.
   if (table.raftTerm > 0 && raftTerm > table.raftTerm) table.electedAtMs = nowMs;

@@ -26,11 +26,11 @@ test.each([
   { size: "small", valueBytes: 100, records: 5_000 },
   { size: "large", valueBytes: 40 * KIB, records: 100 },
   { size: "larger than the limit", valueBytes: 300 * KIB, records: 5 },
-])("an install of $size records resumes each time its store has been full", async (terms) => {
+])("an install of $size records resumes each time its store has been full", async (example) => {
   const install = await installOnLevel(256 * KIB);
   let waits = 0;
-  for (let at = 0; at < terms.records; at += 1) {
-    install.put(`k${at}`, Buffer.alloc(terms.valueBytes, at));
+  for (let at = 0; at < example.records; at += 1) {
+    install.put(`k${at}`, Buffer.alloc(example.valueBytes, at));
     if (!install.isFull) continue;
     waits += 1;
     await new Promise<void>((resolve) => install.whenBelowLimit(resolve));

@@ -1,6 +1,6 @@
 /**
- * Moves calls: ends them with UNAVAILABLE, so that their callers repeat them. A moved call may have
- * been applied, so only repeatable calls and probes are ever moved.
+ * Reroutes calls: ends them with UNAVAILABLE, so that their callers repeat them. A rerouted call
+ * may have been applied, so only repeatable calls and probes are ever rerouted.
  */
 import type { Cause } from "../../grpc/call.ts";
 import type { Step } from "./events.ts";
@@ -13,37 +13,38 @@ const BYTES_PER_TICK = 16 * 1024;
 /** The time that a new leader gets to answer the calls that were sent before its election. ms */
 const NEW_LEADER_MS = 2 * TICK_MS;
 
-/** The status of a moved call. `why` continues a sentence that starts with the endpoint. */
-export interface MoveReason {
+/** The status of a rerouted call. `why` continues a sentence that starts with the endpoint. */
+export interface RerouteReason {
   readonly cause: Cause;
   readonly why: string;
 }
 
-export const NOT_RESPONDING: MoveReason = {
+export const NOT_RESPONDING: RerouteReason = {
   cause: "unresponsive",
   why: "is not responding, while other endpoints are",
 };
-const REPLACED: MoveReason = { cause: "moved", why: "has been replaced" };
-const LEADER_CHANGED: MoveReason = {
-  cause: "moved",
+const REPLACED: RerouteReason = { cause: "rerouted", why: "has been replaced" };
+const LEADER_CHANGED: RerouteReason = {
+  cause: "rerouted",
   why: "has not responded since the leader changed",
 };
 
-/** Moves the repeatable calls of a path that `applies` to. @returns those calls */
-export function moveCalls(
+/** Reroutes the repeatable calls of a path that `applies` to. @returns those calls */
+export function rerouteCalls(
   { actions }: Step,
   { endpoint, link }: Path,
-  { cause, why }: MoveReason,
+  { cause, why }: RerouteReason,
   applies: (call: WatchedCall) => boolean,
 ): WatchedCall[] {
   const calls = link.calls.filter((call) => isRepeatable(call) && applies(call));
-  for (const call of calls) actions.push({ kind: "move", call, cause, why: `${endpoint} ${why}` });
+  for (const call of calls)
+    actions.push({ kind: "reroute", call, cause, why: `${endpoint} ${why}` });
   return calls;
 }
 
 /**
- * The ticks that it may take to send the requests that would be moved. A probe or a PING can be
- * queued behind them, so every rule that moves calls waits that much longer. Count.
+ * The ticks that it may take to send the requests that would be rerouted. A probe or a PING can be
+ * queued behind them, so every rule that reroutes calls waits that much longer. Count.
  */
 export function uploadTicks({ link }: Path): number {
   const bytes = link.calls.filter(isRepeatable).reduce((sum, call) => sum + call.requestBytes, 0);
@@ -53,19 +54,24 @@ export function uploadTicks({ link }: Path): number {
 /**
  * etcd drops a request that it has forwarded to the previous leader, and reports that after 7 s.
  */
-export function moveCallsOfPreviousLeader(s: Step, path: Path): void {
+export function rerouteCallsOfPreviousLeader(s: Step, path: Path): void {
   const { electedAtMs } = s.table;
   if (s.nowMs < electedAtMs + NEW_LEADER_MS) return;
-  moveCalls(s, path, LEADER_CHANGED, (call) => call.isUnary && waitedMsOf(call, electedAtMs) > 0);
+  rerouteCalls(
+    s,
+    path,
+    LEADER_CHANGED,
+    (call) => call.isUnary && waitedMsOf(call, electedAtMs) > 0,
+  );
 }
 
-/** Moves calls off a connection that the path gives up. */
+/** Reroutes calls off a connection that the path gives up. */
 export function leaveConnection(s: Step, path: Path, wasDead: boolean): void {
   const reason = wasDead ? NOT_RESPONDING : REPLACED;
-  moveCalls(s, path, reason, (call) => wasDead || wouldStayOpen(call));
+  rerouteCalls(s, path, reason, (call) => wasDead || wouldStayOpen(call));
   // The result of a probe would be attributed to the next connection.
   for (const call of path.link.calls) {
-    if (call.options.isProbe) s.actions.push({ kind: "move", call, ...reason });
+    if (call.options.isProbe) s.actions.push({ kind: "reroute", call, ...reason });
   }
 }
 
