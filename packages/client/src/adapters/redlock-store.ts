@@ -113,7 +113,10 @@ export class RedlockStore {
     return { stopWatching: () => stop.abort(), [Symbol.dispose]: () => onEnd(end) };
   }
 
-  /** Moves a lock to a lease that ends after `durationMs`. @returns false if the lock has ended */
+  /**
+   * Reattaches a lock to a lease that ends after `durationMs`.
+   * @returns false if the lock has ended
+   */
   async extend(names: string[], fence: number, durationMs: number): Promise<boolean> {
     // One at a time: each revokes the previous lease, and with reordered responses that would be the lock's current one.
     const queue = this.#context.singleton(LocalQueues).of(`conclave.redlock/${fence}`);

@@ -95,15 +95,16 @@ export class Election {
   }
 
   /**
-   * Continues a term after a crash and restart, as long as its lease has not expired. The term keeps its fence and value and
-   * moves to this client's session, so no other candidate leads in between.
+   * Continues a term after a crash and restart, as long as its lease has not expired. The term
+   * keeps its fence and value, and its key is reattached to this client's session, so no other
+   * candidate leads in between.
    *
    * It is meant for a process that replaces a dead one. If the old process is still alive, its term ends as `stolen`.
    * @param token the saved {@link Term.token}
    * @returns null if that term is over
    * @throws TypeError for an invalid token or one of another election; ConclaveError FAILED_PRECONDITION if the session
    *   already holds the term; TIMEOUT, CANCELLED or another code, after which the term is unchanged or, if the server may
-   *   have moved it, given up; SessionLostError
+   *   have reattached it, given up; SessionLostError
    *
    * @example
    * ```ts

@@ -94,7 +94,7 @@ export async function runInside<Result>(
   const parent = sections().findLast((section) => section.lock === lock)!;
   const section = open(lock, options, parent);
   try {
-    if (section.isSerial && blockerOf(section) !== null) await startInTurn(section, limits);
+    if (section.isSerial && blockerOf(section) !== null) await startWhenUnblocked(section, limits);
     else start(section);
     const result = await runIn(section, () => body(lock));
     lock.assert();
@@ -111,7 +111,7 @@ function start(section: Section): void {
   running.add(section);
 }
 
-async function startInTurn(section: Section, limits: CallLimits): Promise<void> {
+async function startWhenUnblocked(section: Section, limits: CallLimits): Promise<void> {
   const { lock, names } = section;
   const { context } = lock;
   using limit = context.limit(`locking ${JSON.stringify(names.join(", "))}`, limits);

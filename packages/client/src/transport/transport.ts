@@ -398,7 +398,8 @@ export class Transport {
     return new Promise((resolve, reject) => {
       const options = this.#optionsOf(call);
       this.#caller.unary(method.path, bytes, options, (status, response) => {
-        // A proxy can recycle many connections before a call gets its turn, so this is not counted as a retry.
+        // A proxy can recycle many connections before a call is served, so this is not counted as a
+        // retry.
         const isResent = status.cause === "goaway" && this.#defaults.retry.retriesMax > 0;
         if (isResent && this.#runtime.clock.nowMs() < call.deadlineMs)
           return resolve(this.#attempt(call));

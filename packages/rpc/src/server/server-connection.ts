@@ -190,7 +190,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
   ): void {
     const call: UnaryServerCall = this.#core.takeUnaryCall();
     call.handler = method.handler;
-    this.#admit(call, id, endStream, head, method);
+    this.#register(call, id, endStream, head, method);
     if (endStream) this.endRemote(call);
   }
 
@@ -201,14 +201,14 @@ export class ServerConnection extends Connection implements ServerCallConnection
     method: Method & { readonly kind: "stream" },
   ): void {
     const call = new StreamServerCall();
-    this.#admit(call, id, endStream, head, method);
+    this.#register(call, id, endStream, head, method);
     call.attach(method.opener(call));
     if (call.id !== id) return;
     if (!call.headSent && !call.endQueued) this.writeResponseHead(call);
     if (endStream) this.endRemote(call);
   }
 
-  #admit(
+  #register(
     call: ServerCall,
     id: number,
     endStream: boolean,
