@@ -177,9 +177,9 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
     async (client) => void client.txn().then(wrong<Op<unknown>>("put")),
   ],
   [
-    "a number of seconds for a lease",
+    "a number of seconds for a timed lock",
     'ttl must be at least one second (numbers are milliseconds; for ten seconds, pass "10s"); received 10',
-    ({ leases }) => leases.grant(10),
+    ({ locks }) => locks.acquireFor("a", 10),
   ],
   ["no lease", "leaseId must be a bigint", ({ leases }) => leases.revoke(wrong(undefined))],
   ["no name of a lock", "name must be a non-empty string", ({ locks }) => locks.acquire(nothing)],
@@ -249,11 +249,6 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
     "no instance",
     "instance must be an object with addr",
     ({ services }) => services.register("s", wrong(undefined)),
-  ],
-  [
-    "a number of seconds for a lock-delay",
-    "delay must be at least one second",
-    ({ locks }) => locks.acquire("a", { delay: 15 }),
   ],
   [
     "a number of seconds for a margin",
@@ -338,6 +333,27 @@ describeEachServer(
       expect(error).toSatisfy((it) => it instanceof TypeError || it instanceof RangeError);
       expect((error as Error).message).toContain(complaint);
       expect(await client.kv.count({ prefix: "" }), "nothing was stored").toBe(0);
+    });
+
+    test("a lease's TTL and a lock-delay below 1000 are milliseconds, and cause one warning each", async () => {
+      vi.resetModules(); // Each warning is emitted once per process.
+      const { connect } = await import("@conclave/client");
+      const warnings: string[] = [];
+      const onWarning = ({ code, message }: NodeJS.ErrnoException) =>
+        code === "CONCLAVE_OPTION" && warnings.push(message);
+      process.on("warning", onWarning);
+      const namespace = server.prefix("short");
+      await using client = await connect(server.deployment.endpoints, { namespace, timeout: "1m" });
+      const confirmed = await client.leases.grant("700ms");
+      expect((await client.leases.grant(500)).ttl).toBe(confirmed.ttl);
+      await client.leases.grant(600);
+      expect(await client.locks.request("a", { delay: 15 }, () => "held")).toBe("held");
+      await new Promise(setImmediate);
+      process.off("warning", onWarning);
+      expect(warnings).toEqual([
+        'ttl is 500 milliseconds; pass "500s" for seconds, or "500ms" to confirm',
+        'delay is 15 milliseconds; pass "15s" for seconds, or "15ms" to confirm',
+      ]);
     });
 
     test("an unknown option causes one warning, and has no effect", async () => {

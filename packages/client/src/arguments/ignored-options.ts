@@ -1,4 +1,4 @@
-/** Warns about options that have no effect, once for each function and name. */
+/** Warns about options that have no effect, or probably not the intended one, once for each. */
 import { nearestOf } from "@conclave/base";
 import { shown } from "../fencing/must.ts";
 
@@ -31,6 +31,12 @@ export function warnOfUnknown(name: string, known: readonly string[], of: string
 export function warnOfIgnored(given: unknown, known: readonly string[]): void {
   if (!isFirst(`instead of ${known}`, typeof given)) return;
   warn(`options must be an object; ${shown(given)} is ignored`);
+}
+
+/** For a number of milliseconds that was probably meant as seconds. */
+export function warnOfSeconds(name: string, given: number): void {
+  if (!isFirst("seconds", name)) return;
+  warn(`${name} is ${given} milliseconds; pass "${given}s" for seconds, or "${given}ms" to confirm`);
 }
 
 function isFirst(functionId: string, name: string): boolean {

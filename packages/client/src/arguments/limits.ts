@@ -1,4 +1,5 @@
 import { checkOptions, mustCount, type Rules, type RuleTable, shown } from "./arguments.ts";
+import { warnOfSeconds } from "./ignored-options.ts";
 
 /** A duration: a number of milliseconds, or a string with a unit, such as `"10s"` or `"1.5m"`. */
 export type Duration =
@@ -57,11 +58,23 @@ export function timeoutMsOf(timeout: Duration, option = "timeout"): number {
  */
 export function leaseTtlMs(ttl: Duration, option: string): number {
   const ms = durationMs(ttl, option);
-  const isMistaken = typeof ttl === "number" && ttl < 1_000;
   const expected = 'at least one second (numbers are milliseconds; for ten seconds, pass "10s")';
-  mustCount(!isMistaken, option, expected, ttl);
+  mustCount(!looksLikeSeconds(ttl), option, expected, ttl);
   return ms;
 }
+
+/**
+ * Like {@link leaseTtlMs}, but only warns about a number below 1000. For the arguments to which
+ * released programs pass such numbers, and mean milliseconds.
+ * @throws RangeError
+ */
+export function lenientLeaseTtlMs(ttl: Duration, option: string): number {
+  const ms = durationMs(ttl, option);
+  if (looksLikeSeconds(ttl)) warnOfSeconds(option, ms);
+  return ms;
+}
+
+const looksLikeSeconds = (ttl: Duration): boolean => typeof ttl === "number" && ttl < 1_000;
 
 function parsedMs(text: string): number {
   const parts = DURATION_TEXT.exec(text);

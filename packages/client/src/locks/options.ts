@@ -8,7 +8,7 @@ import {
   type Rules,
   representsValue,
 } from "../arguments/arguments.ts";
-import { CALL_RULES, type Duration, durationMs, leaseTtlMs } from "../arguments/limits.ts";
+import { CALL_RULES, type Duration, durationMs, lenientLeaseTtlMs } from "../arguments/limits.ts";
 import { Hold } from "../ownership/holds/hold.ts";
 import { claimFields } from "../ownership/mutex/order.ts";
 import type { Session } from "../session/session.ts";
@@ -254,7 +254,7 @@ function stealsOf({ steal = false }: LockOptions, claim: Claim): boolean {
 }
 
 function delayMsOf({ delay, releaseInBackground }: RequestOptions): number {
-  const delayMs = delay === undefined || delay === 0 ? 0 : leaseTtlMs(delay, "delay");
+  const delayMs = delay === undefined || delay === 0 ? 0 : lenientLeaseTtlMs(delay, "delay");
   // Closing the client would cancel the release, and start the delay.
   if (delayMs > 0 && releaseInBackground) {
     throw new TypeError("releaseInBackground cannot be combined with delay");

@@ -5,7 +5,7 @@ import {
   CALL_RULES,
   type CallOptions,
   type Duration,
-  leaseTtlMs,
+  lenientLeaseTtlMs,
   limitsOf,
 } from "../arguments/limits.ts";
 import { OperationLimit, orAborted } from "../async/abort.ts";
@@ -67,8 +67,9 @@ export class Leases {
   }
 
   /**
-   * Grants a lease. `ttl` is rounded up to whole seconds.
-   * @throws RangeError if `ttl` is not a duration, or is a number below 1000. Numbers are milliseconds; write `"10s"` for ten seconds.
+   * Grants a lease. `ttl` is rounded up to whole seconds. Numbers are milliseconds, so one below
+   * 1000 causes a warning; write `"10s"` for ten seconds.
+   * @throws RangeError if `ttl` is not a duration
    * @throws ConclaveError ALREADY_EXISTS if `leaseId` is already in use
    * @example
    * ```ts
@@ -84,7 +85,7 @@ export class Leases {
     ttl: Duration,
     options: CallOptions & { readonly leaseId?: bigint } = {},
   ): Promise<GrantedLease> {
-    const TTL = Math.ceil(leaseTtlMs(ttl, "ttl") / 1_000);
+    const TTL = Math.ceil(lenientLeaseTtlMs(ttl, "ttl") / 1_000);
     const limits = limitsOf(options, RULES);
     const ID = options.leaseId ?? drawLeaseId(this.#runtime.prng);
     const granted = await this.#transport.call(Lease.LeaseGrant, { TTL, ID }, "once", limits);
