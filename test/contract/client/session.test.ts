@@ -1,7 +1,8 @@
+import { promiseHooks } from "node:v8";
 import { VirtualClock } from "@conclave/base";
 import { type Client, connect } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { connectOver } from "../../../packages/client/src/connect.ts";
 import { systemRuntime } from "../../../packages/client/src/runtime/runtime.ts";
 import { aborted, clientsOf, renewals, SHORTEST_SESSION } from "../../support/client-support.ts";
@@ -44,6 +45,30 @@ describeEachServer(
         { signal: stop.signal },
       );
       expect(wasLost).toEqual([false]);
+    });
+
+    test("after a pause, listeners on the session's signal run before other code resumes", async () => {
+      const { session } = await clients.connect(SHORT);
+      const order: string[] = [];
+      session.signal.addEventListener("abort", () => order.push("lost"));
+      await session.open();
+      blockThread(session.remaining() + 100);
+      await Promise.resolve();
+      order.push("resumed");
+      expect(order).toEqual(["lost", "resumed"]);
+    });
+
+    test("the promise hook is not installed until the program reads a signal", async () => {
+      const install = vi.spyOn(promiseHooks, "onBefore");
+      onTestFinished(() => install.mockRestore());
+      const client = await clients.connect(MINUTE);
+      await client.locks.request("cycle", () => {});
+      await using _lock = await client.locks.acquire("held");
+      await using _term = await client.election("leader").campaign();
+      await client.services.register("web", { addr: "127.0.0.1:8080" });
+      expect(install).not.toHaveBeenCalled();
+      expect(client.session.signal.aborted).toBe(false);
+      expect(install).toHaveBeenCalledOnce();
     });
 
     // Failure mode 25.

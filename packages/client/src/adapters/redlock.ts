@@ -289,10 +289,10 @@ export class Redlock extends EventEmitter {
     let session = sessions.shared.fork();
     try {
       const { fence } = await this.#take(names, settings, async (isFirst) => {
-        if (session.signal.aborted) session = sessions.shared.fork();
+        if (session.internalSignal.aborted) session = sessions.shared.fork();
         return this.#store.create(names, await session.open(), isFirst);
       });
-      using held = OwnershipSignal.following(session.signal, lifecycle.signal);
+      using held = OwnershipSignal.following(session.internalSignal, lifecycle.signal);
       const signal: RedlockAbortSignal = held.signal;
       Object.defineProperty(signal, "error", { get: () => signal.reason });
       using guard = this.#store.guard(client, names, fence, () =>
@@ -302,7 +302,8 @@ export class Redlock extends EventEmitter {
       guard.stopWatching();
       // As in redlock, a lost lock outweighs the result of the routine. In an outage, closing the session releases it.
       const wasHeld =
-        !session.signal.aborted && (await this.#store.release(names, fence).catch(() => true));
+        !session.internalSignal.aborted &&
+        (await this.#store.release(names, fence).catch(() => true));
       if (!wasHeld) throw this.#failure(notApplied(names), signal.error);
       if (outcome.status === "rejected") throw outcome.reason;
       return outcome.value;

@@ -36,7 +36,9 @@ export function warnOfIgnored(given: unknown, known: readonly string[]): void {
 /** For a number of milliseconds that was probably meant as seconds. */
 export function warnOfSeconds(name: string, given: number): void {
   if (!isFirst("seconds", name)) return;
-  warn(`${name} is ${given} milliseconds; pass "${given}s" for seconds, or "${given}ms" to confirm`);
+  warn(
+    `${name} is ${given} milliseconds; pass "${given}s" for seconds, or "${given}ms" to confirm`,
+  );
 }
 
 function isFirst(functionId: string, name: string): boolean {

@@ -97,7 +97,7 @@ class KeyBarrier implements Barrier {
       await orAborted(this.#deleteTicket(), signal).catch(() => {});
       if (hasCode(error, "LEASE_NOT_FOUND") && session !== null) {
         session.onLeaseNotFound();
-        throw session.signal.reason;
+        throw session.internalSignal.reason;
       }
       if (!isUncertain(error) || signal.aborted) throw error;
       if ((await kv.get(this.#key, { signal }))?.text === nonce) return;

@@ -153,8 +153,12 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     return {
       generation: round.generation,
       isLast: party.isLastOf(round),
-      signal: party.session.signal,
-      lost: party.session.signal,
+      get signal() {
+        return party.session.signal;
+      },
+      get lost() {
+        return party.session.signal;
+      },
       leave,
       [Symbol.asyncDispose]: () => leave(),
     };
@@ -184,7 +188,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     const session = sessionFor(sessions, options.session);
     using limit = this.#limit("waiting at", options);
     limit.alsoEndWith(lifecycle.signal);
-    limit.alsoEndWith(session.signal);
+    limit.alsoEndWith(session.internalSignal);
     const party = new Party(this.#context, this.#name, this.#parties, session);
     await party.arrive(limit.signal).catch(async (error: unknown) => {
       throw await this.#explained(error, null);

@@ -171,14 +171,14 @@ export class Party {
    */
   async giveUp(reason: unknown, explained: Promise<unknown>): Promise<Round> {
     using limit = this.#context.limit("giving up", { timeoutMs: GIVE_UP_MS });
-    limit.alsoEndWith(this.session.signal);
+    limit.alsoEndWith(this.session.internalSignal);
     let mayHaveTripped: boolean;
     try {
       const round = await this.#breakRound(limit.signal);
       if (round?.tripped && this.#state.own !== null) return round;
       mayHaveTripped = round?.tripped === true;
     } catch {
-      mayHaveTripped = reason !== this.session.signal.reason;
+      mayHaveTripped = reason !== this.session.internalSignal.reason;
     }
     this.leave();
     throw mayHaveTripped ? inDoubt(await explained, TRIP_UNKNOWN) : await explained;

@@ -75,7 +75,7 @@ export class HealthRecord {
     const value = this.#value;
     const { revision } = await this.#context.kv.put(this.#key, value, { leaseId, signal });
     if (value !== this.#value) return;
-    using ended = new JointSignal(signal, session.signal);
+    using ended = new JointSignal(signal, session.internalSignal);
     await untilEvent(ended.signal, (resolve, onFailed) => {
       this.#onChanged = resolve;
       return [onFirst(this.#context, "delete", this.#key, revision + 1, resolve, onFailed)];

@@ -138,7 +138,7 @@ export class RegistrationWriter {
       dispatch({ kind: "blocked", error });
     }
     let isTaken = isOurs;
-    using ended = new JointSignal(superseded, session.signal);
+    using ended = new JointSignal(superseded, session.internalSignal);
     await untilEvent(ended.signal, (resolve, onFailed) => {
       const wake = (isExpected: boolean): void => {
         isTaken &&= !isExpected;

@@ -53,7 +53,7 @@ export async function resumeTerm(
       context.singleton(PendingReleases).add(session, id.key, { again: false });
     const isLeaseGone = hasCode(error, "LEASE_NOT_FOUND");
     if (isLeaseGone) session.onLeaseNotFound();
-    const reason = isLeaseGone ? session.signal.reason : error;
+    const reason = isLeaseGone ? session.internalSignal.reason : error;
     await closeOwn();
     const thrown = limit.signal.aborted ? limit.signal.reason : reason;
     throw takeover.wasUncertain ? inDoubt(thrown) : thrown;

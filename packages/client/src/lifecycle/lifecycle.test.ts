@@ -51,8 +51,10 @@ test("a hold that has ended is not notified", () => {
 test("a session's combined signal aborts with the session or the client, whichever ends first", () => {
   const lifecycle = new Lifecycle();
   const [lost, other] = [new AbortController(), new AbortController()];
-  const [onLost, onOther] = [lifecycle.orEndOf(lost), lifecycle.orEndOf(other)];
-  expect(lifecycle.orEndOf(lost)).toBe(onLost);
+  const session = { internalSignal: lost.signal };
+  const onLost = lifecycle.orEndOf(session);
+  const onOther = lifecycle.orEndOf({ internalSignal: other.signal });
+  expect(lifecycle.orEndOf(session)).toBe(onLost);
   lost.abort("lost");
   expect(onLost.reason).toBe("lost");
   expect(onOther.aborted).toBe(false);

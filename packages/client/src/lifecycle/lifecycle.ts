@@ -58,10 +58,10 @@ export class Lifecycle {
   }
 
   /** Aborts with {@link signal} or when the session ends. All callers share one signal for each session. */
-  orEndOf(session: { readonly signal: AbortSignal }): AbortSignal {
+  orEndOf(session: { readonly internalSignal: AbortSignal }): AbortSignal {
     const known = this.#sessionSignals.get(session);
     if (known !== undefined) return known;
-    const { signal } = new JointSignal(this.signal, session.signal);
+    const { signal } = new JointSignal(this.signal, session.internalSignal);
     keepListening(signal);
     onAbort(signal, () => {}); // Keeps the event listener between acquisitions.
     this.#sessionSignals.set(session, signal);

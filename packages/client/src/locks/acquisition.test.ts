@@ -11,7 +11,9 @@ function newLimit(limits: CallLimits) {
   const runtime = { clock, prng: seededPrng(1) };
   const context = { runtime, lifecycle } as unknown as ClientContext;
   const limit = new Acquisition(context, "locking", { names: ["a"] }, limits);
-  return { clock, lifecycle, limit, session: new AbortController() };
+  const lost = new AbortController();
+  const session = { internalSignal: lost.signal, abort: (reason: string) => lost.abort(reason) };
+  return { clock, lifecycle, limit, session };
 }
 
 const kinds: readonly (readonly [string, CallLimits])[] = [

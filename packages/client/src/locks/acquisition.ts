@@ -92,8 +92,8 @@ export class Acquisition implements Disposable {
   }
 
   /** Ties the current attempt to its session. */
-  bindTo(session: { readonly signal: AbortSignal }): void {
-    this.#attempt = this.#own && new JointSignal(this.#own.signal, session.signal);
+  bindTo(session: { readonly internalSignal: AbortSignal }): void {
+    this.#attempt = this.#own && new JointSignal(this.#own.signal, session.internalSignal);
     this.signal = this.#attempt?.signal ?? this.context.lifecycle.orEndOf(session);
   }
 

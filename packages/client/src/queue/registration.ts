@@ -34,7 +34,7 @@ export class WorkerRegistration implements LedgerOwner, AsyncDisposable {
     this.#context = queue.context;
     this.#session = session;
     this.#reporter = reporter;
-    this.#lost = OwnershipSignal.following(session.signal);
+    this.#lost = OwnershipSignal.following(session.internalSignal);
     this.leaseId = leaseId;
     this.name = `${leaseId.toString(16)}-${drawNonce(queue.context.runtime.prng)}`;
     this.key = queue.keys.of(`worker/${this.name}`);
@@ -87,7 +87,7 @@ export class WorkerRegistration implements LedgerOwner, AsyncDisposable {
   /** Deletes the key. If that fails it is retried in the background, because the session may outlive the worker. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#lost[Symbol.dispose]();
-    const { signal } = this.#session;
+    const signal = this.#session.internalSignal;
     if (!this.#mayExist || signal.aborted) return;
     await this.#context.kv.delete(this.key, { signal }).catch((error: unknown) => {
       this.report(error);

@@ -130,11 +130,19 @@ export class Session implements AsyncDisposable {
   /** Deletes a key attached to this session's lease when the process exits, unless `signal` has aborted. Never rejects. @internal */
   async bindKey(key: Uint8Array, lease: bigint, signal: AbortSignal): Promise<void> {
     if (this.#options.fastFailover !== undefined) return;
-    await this.#parts.bindings.bind({ lease, key }, this.signal, signal).settled();
+    await this.#parts.bindings.bind({ lease, key }, this.internalSignal, signal).settled();
   }
 
   /** Aborts with a {@link SessionLostError} when the session is lost. */
   get signal(): AbortSignal {
+    return this.#lost.signal;
+  }
+
+  /**
+   * For the SDK's own use, because reading {@link signal} slows down every `await` of the process.
+   * @internal
+   */
+  get internalSignal(): AbortSignal {
     return this.#lost.internalSignal;
   }
 
@@ -173,7 +181,7 @@ export class Session implements AsyncDisposable {
    * ```
    */
   timings(): AsyncIterableIterator<SessionTiming> {
-    return this.#renewalTimes.read(this.signal);
+    return this.#renewalTimes.read(this.internalSignal);
   }
 
   /**
@@ -266,7 +274,7 @@ export class Session implements AsyncDisposable {
     }
     this.#goLive(leaseId, sentAtMs, ...granted);
     if (this.#options.fastFailover) {
-      this.#binding = this.#parts.bindings.bind({ lease: leaseId }, this.signal);
+      this.#binding = this.#parts.bindings.bind({ lease: leaseId }, this.internalSignal);
       await this.#binding.settled();
     }
     this.assert();

@@ -156,7 +156,7 @@ export class Sessions {
     this.assertOpen();
     const session = new Session(this.#parts, options);
     this.#all.add(session);
-    onAbort(session.signal, () => this.#all.delete(session));
+    onAbort(session.internalSignal, () => this.#all.delete(session));
     return session;
   }
 }

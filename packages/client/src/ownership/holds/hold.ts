@@ -133,7 +133,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     const { maxHoldMs = null } = settings;
     this.#after(WATCH_AFTER_MS, () => this.#watchOwnKeys(grant));
     if (maxHoldMs !== null) this.#after(maxHoldMs, () => this.#lose("max-hold"), true);
-    this.#stops.push(onAbort(this.session.signal, () => this.#onSessionLost()));
+    this.#stops.push(onAbort(this.session.internalSignal, () => this.#onSessionLost()));
     context.runtime.onHold?.(this);
     const kind = this.isTerm ? "election" : "lock";
     this.#observed = beginHold(kind, this.names, entry.createRevision);
@@ -255,7 +255,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     if (state.kind === "released") return state.over;
     if (state.kind === "lost") {
       // The work has ended, so others need not wait for the lease to expire. A lock delay still applies.
-      if (this.session.signal.aborted) this.#entry.discard(this.keys);
+      if (this.session.internalSignal.aborted) this.#entry.discard(this.keys);
       return Promise.resolve(ALREADY_LOST);
     }
     const isQuiet = !this.#guardsAreOut && this.kv.writes.haveEnded;
@@ -347,7 +347,7 @@ export class Hold extends Ownership implements AsyncDisposable {
   }
 
   #onSessionLost(): void {
-    const { reason } = this.session.signal;
+    const { reason } = this.session.internalSignal;
     this.#lose(reason instanceof SessionLostError ? reason.reason : "session", reason);
   }
 
@@ -383,7 +383,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     // Keys on a session that is still renewed would block the name. The companions stay, because
     // they are the lock delay.
     const mayHaveKeys = lost.reason === "max-hold" || this.keys.length > 1;
-    if (mayHaveKeys && !this.session.signal.aborted) this.#entry.discard(this.keys);
+    if (mayHaveKeys && !this.session.internalSignal.aborted) this.#entry.discard(this.keys);
     this.#observed?.(lost.reason);
   }
 

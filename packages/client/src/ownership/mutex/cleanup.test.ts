@@ -13,7 +13,12 @@ function rig() {
   const clock = new VirtualClock();
   const controller = new AbortController();
   const abort = () => controller.abort();
-  const lost = { signal: controller.signal, ttlMs: 9_000, abort, stopRenewing: vi.fn(abort) };
+  const lost = {
+    internalSignal: controller.signal,
+    ttlMs: 9_000,
+    abort,
+    stopRenewing: vi.fn(abort),
+  };
   const store: { error: ConclaveError | null } = { error: null };
   const keys = new Set<string>();
   const watches = new Map<string, WatchSink>();

@@ -42,7 +42,7 @@ const REFUSED_PART = 1 / 3;
  */
 const FAILING_FOR_MS = 60_000;
 
-type KeySession = Pick<Session, "signal" | "ttlMs" | "stopRenewing">;
+type KeySession = Pick<Session, "internalSignal" | "ttlMs" | "stopRenewing">;
 type Deleted = Pick<DeleteResult, "revision" | "deleted">;
 const NOTHING: Deleted = { revision: 0, deleted: 0 };
 
@@ -115,13 +115,14 @@ export class PendingReleases {
     const isGoneForGood = ({ deleted }: Deleted): boolean =>
       !again || outcome === "refused" || (inFlight != null && deleted > 0);
     // A user who may not create the key may not delete it either.
-    const attempt = async () => (outcome === "refused" ? NOTHING : await remove(session.signal));
+    const attempt = async () =>
+      outcome === "refused" ? NOTHING : await remove(session.internalSignal);
     let last = await this.#persist(session, attempt);
     if (isGoneForGood(last)) return;
     const [oldest] = this.#watched.add(watching);
     if (this.#watched.size > WATCHED_KEYS_MAX && this.#watched.delete(oldest!)) oldest!.abort();
     try {
-      const limits = { signal: session.signal, timeoutMs: WATCHED_FOR_MS };
+      const limits = { signal: session.internalSignal, timeoutMs: WATCHED_FOR_MS };
       using over = this.#context.limit("watching", limits);
       over.alsoEndWith(watching.signal);
       while (!isGoneForGood(last) && (await this.#mayBeBack(key, last.revision, over.signal))) {
@@ -131,7 +132,7 @@ export class PendingReleases {
       this.#watched.delete(watching);
     }
     if (outcome === "applied" && !isGoneForGood(last)) await this.#persist(session, attempt);
-    session.signal.throwIfAborted();
+    session.internalSignal.throwIfAborted();
   }
 
   async #delete(key: string, signal: AbortSignal): Promise<Deleted> {
@@ -154,7 +155,7 @@ export class PendingReleases {
     // The caller of `release` waits for the first attempts, and a proxy can send several in a row
     // to a hung member.
     const delay = { ...BACKGROUND_DELAY, minMs: FOREGROUND_DELAY.minMs };
-    return retry(runtime, { signal: session.signal, retryIf, delay }, remove);
+    return retry(runtime, { signal: session.internalSignal, retryIf, delay }, remove);
   }
 
   /**

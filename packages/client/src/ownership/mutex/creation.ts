@@ -31,7 +31,7 @@ export function sendCreation<Result>(
   signal: AbortSignal,
 ): Promise<Result> {
   signal.throwIfAborted();
-  const request = commit({ signal: creation.session.signal });
+  const request = commit({ signal: creation.session.internalSignal });
   creation.inFlight = request;
   return orAborted(request, signal);
 }
@@ -95,7 +95,7 @@ export function abandon(
   // No key can exist on a lease that is gone.
   if (hasCode(error, "LEASE_NOT_FOUND")) {
     session.onLeaseNotFound();
-    return session.signal.reason;
+    return session.internalSignal.reason;
   }
   if (inFlight !== null) {
     // The response to the last request says nothing about an earlier one that was lost.

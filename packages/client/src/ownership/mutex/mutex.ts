@@ -154,7 +154,7 @@ export class Entry implements StoredEntry, Creation {
   async create(signal: AbortSignal, conditions: readonly Comparison[] = []): Promise<Created> {
     assert(this.createRevision === 0, "an entry is created once");
     assert(!this.#isDiscarded, "a discarded entry is not created");
-    const commit = () => this.#requests.create(this, conditions, this.session.signal);
+    const commit = () => this.#requests.create(this, conditions, this.session.internalSignal);
     let created: Created;
     try {
       created = this.#requests.resultOf(this, await sendCreation(this, commit, signal));
@@ -274,7 +274,7 @@ export class Entry implements StoredEntry, Creation {
    */
   release(): Promise<ReleaseResult> {
     assert(this.createRevision > 0, "only an entry that exists is released");
-    const remove = () => this.#requests.delete(this, this.session.signal);
+    const remove = () => this.#requests.delete(this, this.session.internalSignal);
     return (this.releasesAfter?.then(remove) ?? remove()).then(
       ({ succeeded }) => {
         if (succeeded && !this.wasUncertain) this.#freeNonce();
@@ -286,7 +286,7 @@ export class Entry implements StoredEntry, Creation {
 
   /** Repeats a deletion whose outcome is unknown, once. */
   #repeatRelease(error: unknown): ReleaseResult | Promise<ReleaseResult> {
-    const { signal } = this.session;
+    const signal = this.session.internalSignal;
     if (!isUncertain(error) || signal.aborted) return this.#endRelease("unknown");
     // If the second request finds no key, the first most likely deleted it.
     return this.#requests.delete(this, signal).then(

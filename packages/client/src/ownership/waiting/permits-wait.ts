@@ -50,7 +50,7 @@ const isNotifying = ({ key, claim }: SeenEntry): boolean =>
 /** Rewrites, in the background, an entry that was granted after a wait: see {@link untilNotified}. */
 export function notifyGranted(entry: Entry): void {
   const { context, keys, createRevision, leaseId, value, session } = entry;
-  const [key, { signal }] = [keys[0]!, session];
+  const [key, signal] = [keys[0]!, session.internalSignal];
   const txn = context.txn().if(compare({ key }).modRevision.eq(createRevision));
   const put = op.put(key, value, { leaseId });
   const write = () => txn.then(put).commitAs("idempotent", { signal });

@@ -114,15 +114,15 @@ export class Claims {
       lost.resolve();
     };
     const onEnding = () => {
-      if (session.signal.aborted) return;
+      if (session.internalSignal.aborted) return;
       this.#phase = "leaving";
       // Reserved shards get no new owner. The others stop when their next owner is already
       // waiting, which shortens the gap.
       this.assign(record.rejoinDelayMs > 0 ? [] : [...this.#assigned]);
       timers.push(clock.setTimer(REASSIGN_WAIT_MS, () => this.assign([]), true));
     };
-    const stops = [onAbort(session.signal, onLost), onAbort(term.signal, onEnding)];
-    using active = new JointSignal(session.signal, this.#over.signal);
+    const stops = [onAbort(session.internalSignal, onLost), onAbort(term.signal, onEnding)];
+    using active = new JointSignal(session.internalSignal, this.#over.signal);
     const supervision = { signal: active.signal, reporter, delay: FOREGROUND_DELAY };
     void supervise(context, supervision, () => this.#watch(active.signal));
     const stopClosing = onAbort(context.closed, () => this.#over.abort());
@@ -147,7 +147,7 @@ export class Claims {
   }
 
   #onSessionLost(): void {
-    const cause: unknown = this.#worker.session.signal.reason;
+    const cause: unknown = this.#worker.session.internalSignal.reason;
     const reason = cause instanceof SessionLostError ? cause.reason : "shutdown";
     this.#phase = "lost";
     this.#endAll(reason, cause);
@@ -343,7 +343,7 @@ export class Claims {
     const onOver = () => {
       this.#owned.delete(id);
       runner.onOver(id);
-      table.move(id, session.signal.aborted ? "lost" : "releasing");
+      table.move(id, session.internalSignal.aborted ? "lost" : "releasing");
       this.#changed.raise();
     };
     const parts = { keys, id, count: record.count, session, revision, onOver };

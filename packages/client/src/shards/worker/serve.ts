@@ -106,7 +106,7 @@ export async function serve(
   const planning = campaignAsPlanner(context, worker, term.signal, released.signal);
   await claims.run();
   inheriting?.cancel();
-  if (session.signal.aborted) worker.readiness.onSessionLost(session.signal.reason);
+  if (session.internalSignal.aborted) worker.readiness.onSessionLost(session.internalSignal.reason);
   released.abort();
   await planning;
 }
