@@ -7,6 +7,7 @@ import { forwardReads } from "./follower.ts";
 import { leaderTicksUntilDue, onLeaderDurable, tickLeader } from "./leader.ts";
 import { type MembershipChange, sameMembership } from "./membership.ts";
 import type {
+  Entry,
   HardState,
   LogIndex,
   MemberId,
@@ -145,6 +146,12 @@ export class Raft {
 
   get lastIndex(): LogIndex {
     return this.#state.log.lastIndex;
+  }
+
+  /** The entries after the applied index, committed or not. Requires: role is leader. */
+  unappliedEntries(): readonly Entry[] {
+    const { log, appliedIndex } = this.#state;
+    return log.slice(appliedIndex + 1, log.lastIndex + 1);
   }
 
   /** The index of the first entry in memory, or `lastIndex + 1` if there is none. */

@@ -59,6 +59,7 @@ interface Binding {
  *
  * A binding exists only in this member's memory, and needs no epoch. An exit is a fact that stays true, so a late release is
  * harmless, whatever the process bound elsewhere in the meantime. Every other end of a stream releases nothing.
+ * A late release cannot end another session either, because sessions never reuse a lease id.
  */
 export class FailoverService {
   readonly #member: Member;

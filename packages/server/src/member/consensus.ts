@@ -13,6 +13,7 @@ import { CommandKind, encodeLeaseExpire } from "@conclave/state-machine";
 import { AlarmType, type EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Wal } from "../storage/log/wal.ts";
+import type { Expiry } from "./expiry-proposer.ts";
 import { LogTruncator } from "./log-truncator.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { Peers } from "./peers.ts";
@@ -216,6 +217,11 @@ export class Consensus {
   /** Another member's batch: see {@link RaftDriver.proposeForwarded}. */
   proposeForwarded(entryData: Uint8Array, term: Term): boolean {
     return this.#driver.proposeForwarded(entryData, term);
+  }
+
+  /** See {@link RaftDriver.proposeExpiry}. */
+  proposeExpiry(expiry: Expiry): void {
+    this.#driver.proposeExpiry(expiry);
   }
 
   /** Calls back once the local state contains everything acknowledged before this call. */

@@ -1,17 +1,10 @@
 import { Status, seededPrng, VirtualClock } from "@conclave/base";
-import {
-  CommandBatch,
-  CommandKind,
-  decodeLeaseExpire,
-  MemoryStateStore,
-  StateMachine,
-} from "@conclave/state-machine";
+import { CommandBatch, CommandKind, MemoryStateStore, StateMachine } from "@conclave/state-machine";
 import { LeaseGrantRequest, LeaseRevokeRequest } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { PeerPath } from "../peer/peer-protocol.ts";
 import { encodeNumbers } from "../peer/peer-service.ts";
 import { Leases } from "./leases.ts";
-import type { ProposalWaiter } from "./proposer.ts";
 import type { ReadWaiter } from "./read-gate.ts";
 
 const TERM = 3;
@@ -36,7 +29,6 @@ function keeper() {
   const asked: bigint[] = [];
   const unanswered: (() => void)[] = [];
   const expired: { term: number; leases: readonly bigint[] }[] = [];
-  const proposals: ProposalWaiter[] = [];
   const reads: ReadWaiter[] = [];
   const unappliedRevocations = new Set<bigint>();
   const leases = new Leases(
@@ -48,11 +40,8 @@ function keeper() {
         return cluster.isLeading;
       },
       mayRevoke: (id) => unappliedRevocations.has(id),
-      propose: (kind, body, waiter) => {
-        expect(kind).toBe(CommandKind.LEASE_EXPIRE);
-        expired.push(decodeLeaseExpire(body));
-        proposals.push(waiter);
-      },
+      propose: () => expect.unreachable("a single member writes no checkpoints"),
+      proposeExpiry: ({ term, leases }) => expired.push({ term, leases: leases() }),
       readLinearizable: (waiter) => {
         if (cluster.provesLeadership) waiter.onReadable();
         else reads.push(waiter);
@@ -118,7 +107,6 @@ function keeper() {
     asked,
     unanswered,
     expired,
-    proposals,
     reads,
     unappliedRevocations,
     grant,
@@ -230,16 +218,18 @@ test("renewing a lease that is being revoked goes to the next leader if this one
   expect(answers).toEqual([null]);
 });
 
-test("a failed expiration proposal is retried", () => {
-  const { lead, grant, tick, expired, proposals } = keeper();
+test("an expiry is retried if leadership could not be confirmed", () => {
+  const { cluster, lead, grant, tick, expired, reads } = keeper();
   lead();
   grant(5n, 10);
+  cluster.provesLeadership = false;
   tick(10_000);
-  proposals[0]?.onRefused({ code: 14, message: "too many requests" });
+  reads[0]?.onRefused({ code: 14, message: "request timed out" });
+  cluster.provesLeadership = true;
   tick(900);
-  expect(expired).toHaveLength(1);
+  expect(expired).toEqual([]);
   tick(200);
-  expect(expired).toHaveLength(2);
+  expect(expired).toEqual([{ term: TERM, leases: [5n] }]);
 });
 
 // The previous leader's renewal times are lost.

@@ -3,7 +3,6 @@ import type { LogIndex, MemberId, Raft, Role, Term } from "@conclave/raft";
 import {
   CommandKind,
   encodeLeaseCheckpoint,
-  encodeLeaseExpire,
   LeaseExpiry,
   type LeaseObserver,
   RENEWED,
@@ -28,7 +27,7 @@ import type { MemberState, StateListener } from "./state.ts";
 const EXPIRE_BATCH_MAX = 1_000;
 /** Keys of a lease that count as one more lease in that batch. */
 const KEYS_PER_EXPIRY = 64;
-/** Delay before the leader proposes a failed expiration again. Milliseconds. */
+/** Delay before an expiry is retried because leadership was not confirmed. Milliseconds. */
 const EXPIRE_RETRY_MS = 1_000;
 /** Delay before a request is retried because there was no leader, or it could not respond. Milliseconds. */
 const ASK_RETRY_MS = 100;
@@ -42,7 +41,7 @@ export interface LeaseTime {
 type LeaseOptions = Pick<MemberOptions, "clock" | "prng" | "electionTimeoutMs">;
 type LeaseConsensus = Pick<
   Consensus,
-  "isHealthyLeader" | "mayRevoke" | "propose" | "readLinearizable"
+  "isHealthyLeader" | "mayRevoke" | "propose" | "proposeExpiry" | "readLinearizable"
 > & {
   readonly raft: Pick<Raft, "leader" | "commitIndex" | "isConfirmedBy">;
 };
@@ -193,14 +192,13 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
       const dueMs = this.#time.nowMs() + EXPIRE_RETRY_MS;
       for (const id of due) this.#expiry.retry(id, dueMs);
     };
-    const waiter = { onResult: retry, onRefused: retry };
-    this.#provingLeadership(retry, () => {
-      // Meanwhile, a lease may have been revoked and its id granted again.
-      const leases = due.filter((id) => this.#expiry.isExpiring(id, this.#time.nowMs()));
-      if (leases.length === 0) return;
-      const body = encodeLeaseExpire({ term: this.#term, leases });
-      this.#consensus.propose(CommandKind.LEASE_EXPIRE, body, waiter, true);
-    });
+    // Until the expiry is in the log, a lease may be revoked and its id granted again.
+    const leases = (): bigint[] => {
+      const nowMs = this.#time.nowMs();
+      return due.filter((id) => this.#expiry.isExpiring(id, nowMs));
+    };
+    const expiry = { term: this.#term, leases };
+    this.#provingLeadership(retry, () => this.#consensus.proposeExpiry(expiry));
   }
 
   #maybeCheckpoint(measuredMs: number): void {

@@ -1,14 +1,12 @@
 import type { Entry, LogIndex } from "@conclave/raft";
-import { CommandKind, CommandReader } from "@conclave/state-machine";
-import { DecodeError, LeaseRevokeRequest } from "@conclave/wire";
-import { decodeRestartEntry } from "./restart-revision.ts";
+import { CommandKind } from "@conclave/state-machine";
+import { leasesIn } from "./lease-commands.ts";
 
 /**
  * Finds the revocations among the entries that are committed but not yet applied. An entry is read
  * at most once, and only if somebody asks while it waits.
  */
 export class PendingRevocations {
-  readonly #reader = new CommandReader();
   /** The index of the last entry that revokes each lease, oldest first. */
   readonly #indexes = new Map<bigint, LogIndex>();
   #readIndex: LogIndex = 0;
@@ -26,26 +24,11 @@ export class PendingRevocations {
     return this.#indexes.has(lease);
   }
 
-  #read({ kind, index, data }: Entry): void {
-    this.#readIndex = index;
-    if (kind !== "command" || decodeRestartEntry(data) !== null) return;
-    const reader = this.#reader;
-    reader.reset(data);
-    while (reader.next()) {
-      const id = reader.kind === CommandKind.LEASE_REVOKE ? revokedBy(reader.body()) : null;
-      if (id === null) continue;
+  #read(entry: Entry): void {
+    this.#readIndex = entry.index;
+    for (const id of leasesIn(entry, CommandKind.LEASE_REVOKE)) {
       this.#indexes.delete(id);
-      this.#indexes.set(id, index);
+      this.#indexes.set(id, entry.index);
     }
-  }
-}
-
-/** A malformed command is refused when it is applied, and revokes nothing. */
-function revokedBy(body: Uint8Array): bigint | null {
-  try {
-    return LeaseRevokeRequest.decode(body).ID;
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    return null;
   }
 }

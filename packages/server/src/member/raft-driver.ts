@@ -16,6 +16,7 @@ import type { Wal } from "../storage/log/wal.ts";
 import type { DurableStateStore } from "../storage/state/state-store.ts";
 import { applyEntry } from "./apply-entry.ts";
 import { EntryTimes } from "./entry-times.ts";
+import { type Expiry, ExpiryProposer } from "./expiry-proposer.ts";
 import { PendingRevocations } from "./pending-revocations.ts";
 import type { ProposalBatch, Proposer } from "./proposer.ts";
 import type { ReadGate } from "./read-gate.ts";
@@ -118,12 +119,14 @@ export class RaftDriver {
   #isApplyHeld = false;
   #isWaitingForStore = false;
   readonly #sent: SentBatches;
+  readonly #expiries: ExpiryProposer;
   #leadingTerm: Term = 0;
   /** Timings of the entries in flight. */
   readonly times = new EntryTimes();
 
   constructor(options: RaftDriverOptions) {
     this.#o = options;
+    this.#expiries = new ExpiryProposer(options.raft);
     this.#sent = new SentBatches(options.proposer, (batch, index) =>
       options.events.onAnswered(batch, index),
     );
@@ -147,6 +150,10 @@ export class RaftDriver {
     return (
       this.#toApply.length > APPLY_QUEUE_MAX || log.isFull || !hasMemoryFor(this.#toApplyBytes)
     );
+  }
+
+  get #mayPropose(): boolean {
+    return !this.isOverloaded && !this.#expiries.isAwaitingGrant;
   }
 
   /** The size of this member's commands that have not been applied yet. */
@@ -185,10 +192,16 @@ export class RaftDriver {
    * @returns whether the core accepted it; if not, it is definitely not in any log
    */
   proposeForwarded(entryData: Uint8Array, term: Term): boolean {
-    if (this.#stopped || this.isOverloaded || this.#o.raft.term !== term) return false;
+    if (this.#stopped || !this.#mayPropose || this.#o.raft.term !== term) return false;
     const taken = this.#o.raft.propose(entryData).ok;
     if (taken) this.wake();
     return taken;
+  }
+
+  /** See {@link ExpiryProposer}. */
+  proposeExpiry(expiry: Expiry): void {
+    this.#expiries.submit(expiry);
+    this.wake();
   }
 
   /** Sleeps through the ticks that have no effect: at a low request rate, waking for each would cost more than the requests. */
@@ -212,7 +225,8 @@ export class RaftDriver {
   /** Advances the timer if the core needs an earlier tick, or a refused batch or read waits for its retry. */
   #reviewTick(): void {
     const { raft, proposer, reads } = this.#o;
-    const ticks = proposer.hasUnsent || reads.hasRefused ? 1 : raft.ticksUntilDue;
+    const hasUnsent = proposer.hasUnsent || this.#expiries.hasUnsent;
+    const ticks = hasUnsent || reads.hasRefused ? 1 : raft.ticksUntilDue;
     if (ticks < this.#ticksLeft) this.#scheduleTick(ticks);
   }
 
@@ -254,7 +268,8 @@ export class RaftDriver {
 
   #offerProposals(): void {
     const { proposer, raft } = this.#o;
-    while (proposer.hasUnsent && !this.isOverloaded) {
+    if (this.#expiries.hasUnsent && !this.isOverloaded) this.#expiries.offer();
+    while (proposer.hasUnsent && this.#mayPropose) {
       if (raft.leader === 0n) return; // The batch waits for a leader until it times out.
       const batch = proposer.takeBatch();
       if (batch === null) return;
