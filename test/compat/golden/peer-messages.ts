@@ -21,6 +21,7 @@ import {
   PeerPath,
 } from "../../../packages/server/src/peer/peer-protocol.ts";
 import { decodeNumbers, encodeNumbers } from "../../../packages/server/src/peer/peer-service.ts";
+import { decodeLeaseIds, encodeLeaseIds } from "../../../packages/server/src/peer/renewal-batch.ts";
 import {
   decodeRecords,
   encodeRecords,
@@ -79,6 +80,7 @@ const CODECS: Readonly<Record<string, readonly [request: Codec<unknown>, answer:
       nothing,
     ],
     [PeerPath.leaseRenew]: [leaseId, numbers],
+    [PeerPath.leaseRenewBatch]: [codec<bigint[]>(decodeLeaseIds, encodeLeaseIds), numbers],
     [PeerPath.leaseRemaining]: [leaseId, numbers],
     [PeerPath.leaseProcess]: [
       leaseId,

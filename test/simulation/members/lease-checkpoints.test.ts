@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { ThreeMembers } from "./three-members.ts";
 
 const LEASE = 7n;
@@ -98,6 +98,30 @@ test("a lease that is in use causes at most one write after a leader change", as
     expect(await renew()).toBe(25);
   }
   expect(machine.appliedIndex).toBe(appliedIndex);
+});
+
+test("after a leader change, the renewals that a follower receives together share calls and commands", async () => {
+  const { three, transfer, killLeader, isExpired } = await withLease(1);
+  const ids = Array.from({ length: 200 }, (_, at) => BigInt(100 + at));
+  const ignored = { onResult() {}, onRefused() {} };
+  for (const id of ids) three.leader.node?.leases.grant(TTL_MS / 1_000, id, ignored);
+  await three.pass(500);
+  await transfer();
+  await three.pass(20_000);
+  const { leases, peers } = three.followers[0]!.node!;
+  const calls = vi.spyOn(peers.links, "call");
+  const proposals = vi.spyOn(three.leader.node!.consensus, "propose");
+  const answers: (number | null)[] = [];
+  for (const id of [LEASE, ...ids]) leases.renew(id, (ttl) => answers.push(ttl));
+  const renewedMs = three.nowMs;
+  await three.until(() => answers.length > ids.length);
+  expect(new Set(answers)).toEqual(new Set([25]));
+  expect(calls.mock.calls.filter(([, path]) => path.includes("LeaseRenew"))).toHaveLength(2);
+  expect(proposals.mock.calls.length).toBeOneOf([1, 2]);
+
+  await killLeader();
+  await three.until(isExpired);
+  expect(three.nowMs - renewedMs).toBeGreaterThanOrEqual(TTL_MS);
 });
 
 test("a pause of all members does not count against a lease", async () => {

@@ -38,6 +38,8 @@ export interface ConsensusListener {
   onRole?(role: Role, term: Term): void;
   /** This member leads, and everything committed before its term is applied. */
   onLeading?(term: Term): void;
+  /** The commands of this turn are about to be appended or forwarded. More may still be proposed. */
+  beforePropose?(): void;
   /** Entries are about to be applied. */
   beforeApply?(): void;
   /** Entries were applied up to `index`. Called once per turn. */
@@ -391,6 +393,9 @@ export class Consensus {
       onLeading: (term) => {
         logger.info("became leader", { term });
         for (const part of this.#listeners) part.onLeading?.(term);
+      },
+      beforePropose: () => {
+        for (const part of this.#listeners) part.beforePropose?.();
       },
       beforeApply: () => {
         for (const part of this.#listeners) part.beforeApply?.();

@@ -32,7 +32,12 @@ function keeper() {
   const reads: ReadWaiter[] = [];
   const unappliedRevocations = new Set<bigint>();
   const leases = new Leases(
-    { clock, prng: seededPrng(1), electionTimeoutMs: 1_000 },
+    {
+      clock,
+      prng: seededPrng(1),
+      electionTimeoutMs: 1_000,
+      defer: (run) => clock.setTimer(0, run),
+    },
     { machine },
     {
       raft: cluster,
@@ -41,6 +46,7 @@ function keeper() {
       },
       mayRevoke: (id) => unappliedRevocations.has(id),
       propose: () => expect.unreachable("a single member writes no checkpoints"),
+      wake() {},
       proposeExpiry: ({ term, leases }) => expired.push({ term, leases: leases() }),
       readLinearizable: (waiter) => {
         if (cluster.provesLeadership) waiter.onReadable();

@@ -13,13 +13,15 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { PeerPath } from "../peer/peer-protocol.ts";
 import { decodeNumbers, encodeLeaseId } from "../peer/peer-service.ts";
 import type { PeerTransport } from "../peer/peer-transport.ts";
+import type { RenewalAnswer } from "../peer/renewal-batch.ts";
 import type { Consensus, ConsensusListener } from "./consensus.ts";
-import { LeaseCheckpointer } from "./lease-checkpointer.ts";
+import { CHECKPOINT_LEASES_MAX, LeaseCheckpointer } from "./lease-checkpointer.ts";
 import { LeaseProcesses } from "./lease-processes.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { Peers } from "./peers.ts";
 import type { ProposalWaiter } from "./proposer.ts";
 import type { ReadWaiter } from "./read-gate.ts";
+import { RenewalForwarder } from "./renewal-forwarder.ts";
 import { RunningTime } from "./running-time.ts";
 import type { MemberState, StateListener } from "./state.ts";
 
@@ -38,35 +40,26 @@ export interface LeaseTime {
   readonly granted: number;
 }
 
-type LeaseOptions = Pick<MemberOptions, "clock" | "prng" | "electionTimeoutMs">;
+type LeaseOptions = Pick<MemberOptions, "clock" | "prng" | "defer" | "electionTimeoutMs">;
 type LeaseConsensus = Pick<
   Consensus,
-  "isHealthyLeader" | "mayRevoke" | "propose" | "proposeExpiry" | "readLinearizable"
+  "isHealthyLeader" | "mayRevoke" | "propose" | "proposeExpiry" | "readLinearizable" | "wake"
 > & {
   readonly raft: Pick<Raft, "leader" | "commitIndex" | "isConfirmedBy">;
 };
 type LeasePeers = Pick<Peers, "timeoutMs"> & { readonly links: Pick<PeerTransport, "call"> };
 
-type RenewalAnswer = (ttlSeconds: number | null) => void;
-
-/** A request that followers forward. `decode` returns null if the member is no longer the leader. */
-interface LeaderRequest<T> {
-  readonly path: string;
-  decode(body: Uint8Array): T | null;
+/** A renewal that was granted, and must be in the log before it is acknowledged. */
+interface UnloggedRenewal {
+  readonly id: bigint;
+  readonly ttlSeconds: number;
+  /** Of the term in which it was granted. */
+  readonly checkpointer: LeaseCheckpointer;
+  readonly answer: RenewalAnswer;
 }
 
-const RENEW: LeaderRequest<number> = {
-  path: PeerPath.leaseRenew,
-  decode: (body) => decodeNumbers(body, 1)?.[0] ?? null,
-};
-
-const REMAINING: LeaderRequest<LeaseTime> = {
-  path: PeerPath.leaseRemaining,
-  decode(body) {
-    const numbers = decodeNumbers(body, 2);
-    return numbers && { remaining: numbers[0]!, granted: numbers[1]! };
-  },
-};
+/** Receives the leader's response, or null if the request must be repeated. */
+type OnAnswer<T> = (value: T | null) => void;
 
 /** Exactly one of the two is not null. */
 export type LeaseAnswer<T> = (value: T | null, error: EtcdError | null) => void;
@@ -88,6 +81,9 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   readonly #awaitingEnd = new Map<bigint, RenewalAnswer[]>();
   /** For each request that waits for a remote leader: repeats it if that leader was replaced. Bounded by the calls of clients. */
   readonly #forwarded = new Set<() => void>();
+  readonly #forwarder: RenewalForwarder;
+  /** The renewals of this turn, which share one command. At most {@link CHECKPOINT_LEASES_MAX}. */
+  readonly #unlogged: UnloggedRenewal[] = [];
   #term: Term = 0;
   /** Replaced in every term that this member leads; null while it is not the leader. */
   #checkpointer: LeaseCheckpointer | null = null;
@@ -104,6 +100,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     this.#machine = state.machine;
     this.#consensus = consensus;
     this.#peers = peers;
+    this.#forwarder = new RenewalForwarder(peers.links, options.defer);
     this.#time = new RunningTime(options.clock, options.electionTimeoutMs);
     this.processes = new LeaseProcesses(options.clock, {
       links: peers.links,
@@ -172,6 +169,10 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     for (const answers of waiting) for (const answer of answers) answer(null);
   }
 
+  beforePropose(): void {
+    if (this.#unlogged.length > 0) this.#logRenewals();
+  }
+
   /** Updates the clock, so that the TTLs of the grants about to be applied start now. */
   beforeApply(): void {
     this.#expiry.advance(this.#time.nowMs());
@@ -224,22 +225,50 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
       answer(ttlSeconds);
       return;
     }
-    const onResult = (): void => {
-      checkpointer.forget(id);
-      // If the command was applied in a later term, that leader has already used the checkpoint.
-      answer(checkpointer === this.#checkpointer ? ttlSeconds : null);
-    };
-    this.#proposeCheckpoint(new Map([[id, RENEWED]]), { onResult, onRefused: () => answer(null) });
+    const count = this.#unlogged.push({ id, ttlSeconds, checkpointer, answer });
+    if (count === CHECKPOINT_LEASES_MAX) this.#logRenewals();
+    else this.#consensus.wake();
+  }
+
+  #logRenewals(): void {
+    const renewals = this.#unlogged.splice(0);
+    this.#proposeCheckpoint(new Map(renewals.map(({ id }) => [id, RENEWED])), {
+      onResult: () => {
+        for (const { id, ttlSeconds, checkpointer, answer } of renewals) {
+          checkpointer.forget(id);
+          // If the command was applied in a later term, that leader has already used the checkpoint.
+          answer(checkpointer === this.#checkpointer ? ttlSeconds : null);
+        }
+      },
+      onRefused: () => {
+        for (const { answer } of renewals) answer(null);
+      },
+    });
   }
 
   /** Renews a lease, here or at the leader. The answer is its TTL in seconds, 0 if there is no such lease. */
   renew(id: bigint, answer: LeaseAnswer<number>): void {
-    this.#ask<number>(id, RENEW, (onAnswer) => this.renewAsLeader(id, onAnswer), answer);
+    this.#ask<number>(
+      (onAnswer) => this.renewAsLeader(id, onAnswer),
+      (leader, onAnswer) => this.#forwarder.forward(leader, id, onAnswer),
+      answer,
+    );
   }
 
   /** Reads the remaining time of a lease, locally or from the leader. */
   remaining(id: bigint, answer: LeaseAnswer<LeaseTime>): void {
-    this.#ask<LeaseTime>(id, REMAINING, (onAnswer) => this.remainingAsLeader(id, onAnswer), answer);
+    this.#ask<LeaseTime>(
+      (onAnswer) => this.remainingAsLeader(id, onAnswer),
+      (leader, onAnswer) => this.#forwardRemaining(leader, id, onAnswer),
+      answer,
+    );
+  }
+
+  #forwardRemaining(leader: MemberId, id: bigint, onAnswer: OnAnswer<LeaseTime>): void {
+    this.#peers.links.call(leader, PeerPath.leaseRemaining, encodeLeaseId(id), ({ code }, body) => {
+      const numbers = code === Status.OK && body !== null ? decodeNumbers(body, 2) : null;
+      onAnswer(numbers && { remaining: numbers[0]!, granted: numbers[1]! });
+    });
   }
 
   /** Serves this member's clients, or the follower `from`. Responds with `null` if it cannot confirm its leadership. */
@@ -322,9 +351,8 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
 
   /** Sends a request to the current leader, and retries until it succeeds or times out. */
   #ask<T>(
-    id: bigint,
-    { path, decode }: LeaderRequest<T>,
-    askHere: (onAnswer: (value: T | null) => void) => void,
+    askHere: (onAnswer: OnAnswer<T>) => void,
+    askLeader: (leader: MemberId, onAnswer: OnAnswer<T>) => void,
     answer: LeaseAnswer<T>,
   ): void {
     const { clock } = this.#o;
@@ -349,9 +377,8 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
         attempt();
       };
       this.#forwarded.add(onLeaderChange);
-      this.#peers.links.call(leader, path, encodeLeaseId(id), (status, body) => {
-        if (!this.#forwarded.delete(onLeaderChange)) return;
-        onAnswer(status.code === Status.OK && body !== null ? decode(body) : null);
+      askLeader(leader, (value) => {
+        if (this.#forwarded.delete(onLeaderChange)) onAnswer(value);
       });
     };
     attempt();

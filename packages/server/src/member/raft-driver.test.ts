@@ -89,6 +89,7 @@ function follower(config: Partial<RaftConfig> = {}, backlogBytesMax = Number.POS
     events: {
       onRoleChange() {},
       onLeading() {},
+      beforePropose() {},
       beforeApply() {},
       onApplied() {},
       onMembership() {},

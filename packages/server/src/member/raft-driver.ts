@@ -44,6 +44,8 @@ export interface DriverEvents {
   onRoleChange(role: Role, leader: MemberId, term: Term): void;
   /** This member leads and everything committed before its term is applied: it may act as the leader. */
   onLeading(term: Term): void;
+  /** The commands of this turn are about to be appended or forwarded. */
+  beforePropose(): void;
   /** Entries are about to be applied. */
   beforeApply(): void;
   /** Entries were applied up to `index`; runs once per turn, before reads are served. */
@@ -251,6 +253,7 @@ export class RaftDriver {
     try {
       do {
         this.#roundAgain = false;
+        this.#o.events.beforePropose();
         this.#offerProposals();
         this.#o.reads.ask();
         this.#carryOutReadies();

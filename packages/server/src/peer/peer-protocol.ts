@@ -16,6 +16,11 @@ export const PeerPath = {
   forward: "/conclave.Peer/Forward",
   /** Unary: renews a lease and returns its TTL. Sent only to the caller's current leader, which counts the call as a confirmation. */
   leaseRenew: "/conclave.Peer/LeaseRenew",
+  /**
+   * Unary: like `leaseRenew` for several leases. Returns a number for each: its TTL, or one of the
+   * outcomes in renewal-batch.ts. Earlier releases respond with UNIMPLEMENTED.
+   */
+  leaseRenewBatch: "/conclave.Peer/LeaseRenewBatch",
   /** Unary: asks the leader for the remaining time of a lease. */
   leaseRemaining: "/conclave.Peer/LeaseRemaining",
   /** Unary: a lease id. The response is the `conclave-process` header that the member has seen for that lease, or empty. */

@@ -100,7 +100,10 @@ function peerPort() {
     },
     leases: {
       processes: { headerOf: () => "" },
-      renewAsLeader: (id, answer) => answer(id === 5n ? 60 : id === 6n ? null : 0),
+      renewAsLeader(id, answer) {
+        // The renewal of lease 7 never finishes.
+        if (id !== 7n) answer(id === 5n ? 60 : id === 6n ? null : 0);
+      },
       remainingAsLeader: (_id, answer) => answer({ remaining: 12, granted: 60 }),
     },
     health: {
@@ -417,6 +420,27 @@ describe("a follower's lease request", () => {
 
   test("is refused by a member that is not the leader", () => {
     expect(ask(PeerPath.leaseRenew, 6n, 1)).toEqual([Status.FAILED_PRECONDITION]);
+  });
+
+  // These bytes are the format, which later releases must keep.
+  test.each([
+    {
+      request: "0000000000000005 ffffffffffffffff 0000000000000006 0000000000000007",
+      response: "404e000000000000 0000000000000000 bff0000000000000 c000000000000000",
+    },
+    { request: "", response: Status.INVALID_ARGUMENT },
+    { request: "000000000000000500", response: Status.INVALID_ARGUMENT },
+    { request: "0000000000000005".repeat(1_001), response: Status.INVALID_ARGUMENT },
+  ])("returns an outcome for each lease of a valid batch (%#)", ({ request, response }) => {
+    const { clock, channel } = peerPort();
+    const frame = sealFrame(Buffer.from(request.replaceAll(" ", ""), "hex"));
+    const answers: unknown[] = [];
+    channel.unary(PeerPath.leaseRenewBatch, frame, { metadata: IDENTITY }, ({ code }, body) => {
+      const hex = body && Buffer.from(openFrame(body)!).toString("hex");
+      answers.push(hex?.match(/.{16}/g)?.join(" ") ?? code);
+    });
+    clock.advance(100);
+    expect(answers).toEqual([response]);
   });
 
   test("returns the remaining and granted TTL", () => {

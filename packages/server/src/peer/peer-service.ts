@@ -35,6 +35,7 @@ import {
   REMOVED_STATUS,
 } from "./peer-protocol.ts";
 import type { PeerTraffics } from "./peer-traffic.ts";
+import { BATCH_RENEWALS_MAX, decodeLeaseIds, renewBatch } from "./renewal-batch.ts";
 
 /** The metadata that a peer sends when it opens its link. */
 export interface LinkCaller {
@@ -240,6 +241,19 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
       else call.reply(sealFrame(encodeNumbers(ttl)));
     };
     leases.renewAsLeader(decodeLeaseId(body), answer, from);
+  });
+  unary(PeerPath.leaseRenewBatch, (call, body, from) => {
+    const ids = decodeLeaseIds(body);
+    if (ids === null || ids.length > BATCH_RENEWALS_MAX) {
+      call.fail(Status.INVALID_ARGUMENT, `expected 1 to ${BATCH_RENEWALS_MAX} lease ids`);
+      return;
+    }
+    renewBatch(
+      ids,
+      member.clock,
+      (id, answer) => leases.renewAsLeader(id, answer, from),
+      (outcomes) => call.reply(sealFrame(encodeNumbers(...outcomes))),
+    );
   });
   unary(PeerPath.leaseProcess, (call, body) => {
     call.reply(sealFrame(Buffer.from(leases.processes.headerOf(decodeLeaseId(body)))));

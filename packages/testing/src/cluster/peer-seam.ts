@@ -16,6 +16,7 @@ const CALLS: Readonly<Record<string, string>> = {
   [PeerPath.introduce]: "introduce",
   [PeerPath.forward]: "forward",
   [PeerPath.leaseRenew]: "lease-renew",
+  [PeerPath.leaseRenewBatch]: "lease-renew",
   [PeerPath.leaseRemaining]: "lease-remaining",
   [PeerPath.snapshot]: "snapshot-frame",
 };
