@@ -37,6 +37,32 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    id: "revoked-lease-renewed",
+    bug: "L4",
+    title: "A leader renews a lease whose revocation is committed but not yet applied",
+    simulator: "cluster",
+    edits: [
+      {
+        file: KEEPER,
+        find: "return !this.#consensus.mayRevoke(id, index);",
+        replace: "return true;",
+      },
+    ],
+  },
+  {
+    id: "queued-revocation-overlooked",
+    bug: "L4",
+    title: "A renewal overlooks the revocations in the queue of entries to apply",
+    simulator: "cluster",
+    edits: [
+      {
+        file: "packages/server/src/member/pending-revocations.ts",
+        find: "return this.#indexes.has(lease);",
+        replace: "return false;",
+      },
+    ],
+  },
+  {
     id: "ending-lease-renewed",
     bug: "etcd #20590",
     title: "A lease is renewed while its end is under way",

@@ -14,29 +14,53 @@ const RENEWAL_MS_MAX = 1_500;
 const NEAR_END_MS = 150;
 /** Leases that a client has at a time. Count. */
 const LIVES = 3;
+/** Leases that a client revokes soon after their grant, at a time. Count. */
+const BRIEF_LIVES = 3;
+/** From the grant of such a lease to its revocation. Milliseconds. */
+const BRIEF_LIFE_MS_MAX = 400;
 
 /** Grants leases, puts keys under them, renews them a few times, and revokes them or lets them end. */
 export async function workOnLeases(client: WorkClient): Promise<void> {
-  await Promise.all(Array.from({ length: LIVES }, () => grantAndKeep(client)));
+  const lives = Array.from({ length: LIVES }, () => grantAndKeep(client));
+  const briefLives = Array.from({ length: BRIEF_LIVES }, () => grantAndRevoke(client));
+  await Promise.all([...lives, ...briefLives]);
 }
 
 async function grantAndKeep(client: WorkClient): Promise<void> {
   while (!client.isStopping) {
     await client.think();
-    const askedMs = client.nowMs;
-    const { response } = await client.call(Lease.LeaseGrant, { TTL: TTL_SECONDS, ID: 0n });
-    if (response === null) continue;
-    const lease: LeaseLife = {
-      client: client.name,
-      id: response.ID,
-      ttlMs: response.TTL * 1_000,
-      renewedAtMs: askedMs,
-      revokeAskedMs: Number.POSITIVE_INFINITY,
-      renewals: [],
-    };
-    client.history.leases.push(lease);
-    await liveOn(client, lease);
+    const lease = await grant(client);
+    if (lease !== null) await liveOn(client, lease);
   }
+}
+
+/**
+ * A leader applies a revocation later than a follower only briefly, while its disk is behind. It
+ * takes many revocations for a renewal to arrive in that time (L4).
+ */
+async function grantAndRevoke(client: WorkClient): Promise<void> {
+  while (!client.isStopping) {
+    const lease = await grant(client);
+    await client.think(BRIEF_LIFE_MS_MAX);
+    if (lease !== null) await revoke(client, lease);
+  }
+}
+
+/** @returns null without a response */
+async function grant(client: WorkClient): Promise<LeaseLife | null> {
+  const askedMs = client.nowMs;
+  const { response } = await client.call(Lease.LeaseGrant, { TTL: TTL_SECONDS, ID: 0n });
+  if (response === null) return null;
+  const lease: LeaseLife = {
+    client: client.name,
+    id: response.ID,
+    ttlMs: response.TTL * 1_000,
+    renewedAtMs: askedMs,
+    revokeAskedMs: Number.POSITIVE_INFINITY,
+    renewals: [],
+  };
+  client.history.leases.push(lease);
+  return lease;
 }
 
 async function liveOn(client: WorkClient, lease: LeaseLife): Promise<void> {
@@ -46,11 +70,13 @@ async function liveOn(client: WorkClient, lease: LeaseLife): Promise<void> {
     await client.clock.after(drawRenewalMs(client, lease));
     await renew(client, lease);
   }
-  if (nextChance(client.prng, 0.3)) {
-    lease.revokeAskedMs = client.nowMs;
-    const { response } = await client.call(Lease.LeaseRevoke, { ID: lease.id });
-    if (response !== null) await askEverybody(client, lease);
-  }
+  if (nextChance(client.prng, 0.3)) await revoke(client, lease);
+}
+
+async function revoke(client: WorkClient, lease: LeaseLife): Promise<void> {
+  lease.revokeAskedMs = client.nowMs;
+  const { response } = await client.call(Lease.LeaseRevoke, { ID: lease.id });
+  if (response !== null) await askEverybody(client, lease);
 }
 
 /** Also one that does not know yet that another leads must not say that the lease lives (L4). */
