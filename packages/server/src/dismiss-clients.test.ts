@@ -26,16 +26,17 @@ async function countsPerSecond(count: number, successorUntilMs = Infinity): Prom
   return counts;
 }
 
-test("a member closes a thousand connections per second", async () => {
-  expect(await countsPerSecond(3_000)).toEqual([2_000, 1_000, 0]);
+test("a member closes a thousand connections in 3 s", async () => {
+  expect(await countsPerSecond(1_000)).toEqual([666, 333, 0]);
 });
 
-test("a member closes any number of connections within 6 s", async () => {
-  expect(await countsPerSecond(60_000)).toEqual([50_000, 40_000, 30_000, 20_000, 10_000, 0]);
+test("a member closes any number of connections within 20 s", async () => {
+  const remaining = Array.from({ length: 20 }, (_, second) => 57_000 - 3_000 * second);
+  expect(await countsPerSecond(60_000)).toEqual(remaining);
 });
 
 test("a member closes the rest at once when no other member can serve them", async () => {
-  expect(await countsPerSecond(6_000, 1_500)).toEqual([5_000, 0]);
+  expect(await countsPerSecond(6_000, 1_500)).toEqual([5_666, 0]);
 });
 
 test("a member that becomes the leader meanwhile hands over before it closes the rest", async () => {

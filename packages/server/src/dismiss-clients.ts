@@ -3,10 +3,16 @@ import type { RpcServer } from "@conclave/rpc";
 
 /** A member with no more connections than this stops at once. Count. */
 export const FEW_CONNECTIONS_MAX = 1_000;
-/** The time between two connections, unless there are too many for that. Milliseconds. */
-const PAUSE_MS_PER_CONNECTION = 1;
-/** With the other steps of a stop, this fits into the 10 s that Docker allows by default. Milliseconds. */
-const DURATION_MS_MAX = 6_000;
+/**
+ * The time between two connections, unless there are too many for that. The other members then
+ * accept a few hundred per second, which leaves them time for their own clients. Milliseconds.
+ */
+const PAUSE_MS_PER_CONNECTION = 3;
+/**
+ * With the other steps of a stop, this fits into the 30 s that Kubernetes allows by default.
+ * Milliseconds.
+ */
+const DURATION_MS_MAX = 20_000;
 const STEP_MS = 50;
 
 export interface DismissalOptions {

@@ -2,14 +2,12 @@ package main
 
 import (
 	"bufio"
-	"context"
 	"math/rand"
 	"os"
 	"sync/atomic"
 	"time"
 
 	pb "go.etcd.io/etcd/etcdserver/etcdserverpb"
-	"google.golang.org/grpc"
 )
 
 // The timing of a default session of the SDK.
@@ -18,6 +16,7 @@ const (
 	renewalPeriod = sessionTTL / 3
 	attemptLimit  = sessionTTL / 4
 	retryDelayMax = 500 * time.Millisecond
+	grantLimit    = 20 * time.Second
 )
 
 // fleet runs light clients, each with one connection and one session. For every line of standard
@@ -38,71 +37,89 @@ func fleet(s settings) {
 	}
 }
 
-// lightClient uses one member at a time, and moves to another when a renewal fails. etcd's client
-// would connect to all members.
+// lightClient uses one member at a time. It moves to another when its connection is closed, or a
+// renewal fails. etcd's client would connect to all members.
 type lightClient struct {
-	endpoints  []string
-	at         int
-	lease      int64
-	connection *grpc.ClientConn
-	stream     pb.Lease_LeaseKeepAliveClient
+	endpoints []string
+	at        int
+	lease     int64
+	// Has an open keep-alive stream. Nil between two members.
+	connection *lightConnection
 }
 
-func (c *lightClient) dial() {
-	// The default buffers take 64 KiB for each connection.
-	connection, err := grpc.Dial(c.endpoints[c.at], grpc.WithInsecure(),
-		grpc.WithReadBufferSize(512), grpc.WithWriteBufferSize(512))
-	check(err)
-	c.connection = connection
-	c.stream = nil
-}
+const (
+	grantPath     = "/etcdserverpb.Lease/LeaseGrant"
+	keepAlivePath = "/etcdserverpb.Lease/LeaseKeepAlive"
+)
 
 // grant returns the time from which the lease is valid.
 func (c *lightClient) grant() time.Time {
-	c.dial()
-	sent := time.Now()
-	request := &pb.LeaseGrantRequest{TTL: int64(sessionTTL.Seconds())}
-	response, err := pb.NewLeaseClient(c.connection).LeaseGrant(context.Background(), request)
+	connection, err := dialLight(c.endpoints[c.at], time.Now().Add(grantLimit))
 	check(err)
-	c.lease = response.ID
+	sent := time.Now()
+	connection.open(grantPath)
+	connection.send(&pb.LeaseGrantRequest{TTL: int64(sessionTTL.Seconds())}, true)
+	message, err := connection.receive(sent.Add(grantLimit))
+	check(err)
+	var response pb.LeaseGrantResponse
+	check(response.Unmarshal(message))
+	connection.open(keepAlivePath)
+	c.lease, c.connection = response.ID, connection
 	return sent
 }
 
 // renewUntilLost returns when a whole TTL has passed since the last acknowledged renewal was sent.
 func (c *lightClient) renewUntilLost(renewed time.Time) {
-	defer func() { c.connection.Close() }()
-	time.Sleep(time.Until(renewed.Add(renewalPeriod)))
+	defer c.disconnect()
 	for {
+		if c.connection != nil {
+			// Nothing but the end of the connection arrives between two renewals.
+			if _, err := c.connection.receive(renewed.Add(renewalPeriod)); !os.IsTimeout(err) {
+				c.leaveMember()
+			}
+		}
 		sent := time.Now()
-		ttl, err := c.renew()
+		ttl, err := c.renew(sent.Add(attemptLimit))
 		if time.Since(renewed) >= sessionTTL || (err == nil && ttl <= 0) {
 			return
 		}
 		if err == nil {
 			renewed = sent
-			time.Sleep(time.Until(renewed.Add(renewalPeriod)))
-			continue
+		} else {
+			c.leaveMember()
 		}
-		c.connection.Close()
-		time.Sleep(time.Duration(rand.Int63n(int64(retryDelayMax))))
-		if others := len(c.endpoints) - 1; others > 0 {
-			c.at = (c.at + 1 + rand.Intn(others)) % len(c.endpoints)
-		}
-		c.dial()
 	}
 }
 
-func (c *lightClient) renew() (ttlSeconds int64, err error) {
-	connection := c.connection
-	defer time.AfterFunc(attemptLimit, func() { connection.Close() }).Stop()
-	if c.stream == nil {
-		if c.stream, err = pb.NewLeaseClient(connection).LeaseKeepAlive(context.Background()); err != nil {
+func (c *lightClient) renew(deadline time.Time) (ttlSeconds int64, err error) {
+	if c.connection == nil {
+		if c.connection, err = dialLight(c.endpoints[c.at], deadline); err != nil {
 			return 0, err
 		}
+		c.connection.open(keepAlivePath)
 	}
-	if err = c.stream.Send(&pb.LeaseKeepAliveRequest{ID: c.lease}); err != nil {
+	c.connection.send(&pb.LeaseKeepAliveRequest{ID: c.lease}, false)
+	message, err := c.connection.receive(deadline)
+	if err != nil {
 		return 0, err
 	}
-	response, err := c.stream.Recv()
-	return response.GetTTL(), err
+	var response pb.LeaseKeepAliveResponse
+	err = response.Unmarshal(message)
+	return response.TTL, err
+}
+
+// leaveMember chooses another member at random, after a random delay.
+func (c *lightClient) leaveMember() {
+	c.disconnect()
+	time.Sleep(time.Duration(rand.Int63n(int64(retryDelayMax))))
+	if others := len(c.endpoints) - 1; others > 0 {
+		c.at = (c.at + 1 + rand.Intn(others)) % len(c.endpoints)
+	}
+}
+
+func (c *lightClient) disconnect() {
+	if c.connection != nil {
+		c.connection.socket.Close()
+		c.connection = nil
+	}
 }
