@@ -85,8 +85,9 @@ export class Recovery {
       if (isPrompt) break;
       await pause(clock, nextBelow(prng, Math.ceil(spreadMs)), signal);
       leftMs -= spreadMs;
-      // An interval that the members have asked for already grows with the fleet. More would leave its last clients waiting for idle members.
-      spreadMs = 2 * Math.min(spreadMs, transport.fleetSpreadMs || spreadMs);
+      // An interval that the members have asked for already grows with the fleet. More would leave
+      // its last clients waiting for idle members.
+      spreadMs = transport.fleetSpreadMs || 2 * spreadMs;
     }
     if (!isPrompt) this.#gaveUpAtMs = clock.nowMs();
     this.#reasons.clear();
