@@ -6,6 +6,7 @@ name: conclave-three
 
 x-member: &member
   build: { context: ../.., dockerfile: examples/deploy/Dockerfile }
+  stop_grace_period: 30s
   environment:
     ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
     ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380

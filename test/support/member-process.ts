@@ -36,7 +36,7 @@ export class PortTakenError extends Error {
 }
 
 const HEALTHY_TIMEOUT_MS = 30_000;
-const EXIT_TIMEOUT_MS = 15_000;
+const EXIT_TIMEOUT_MS = 30_000;
 
 /** Processes to kill when this process exits. */
 const alive = new Set<ChildProcess>();

@@ -9,7 +9,7 @@ import { AdmissionQueue } from "./admission-queue.ts";
  * The seats of each queue. They keep a cluster busy across a distant network, and a member still
  * works through them in a small fraction of a session's margin.
  */
-export const SEATS = { calls: 2_048, priorityCalls: 512, lockRequests: 2_048 } as const;
+export const SEATS = { calls: 2_048, priorityCalls: 512, lockRequests: 1_024 } as const;
 /** A call needs one seat per this many bytes of its request, so large calls get 8 MiB together. */
 export const SEAT_BYTES = 4 * 1024;
 

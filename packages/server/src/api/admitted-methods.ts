@@ -22,8 +22,11 @@ const ADMITTED = [
  * to complete, and are enough to keep a member busy if a commit takes 200 ms. Count.
  */
 const BACKLOG_REQUESTS = 8_192;
-/** The same for the size of the writes in progress. Bytes. */
-const BACKLOG_BYTES = 8 * 1024 * 1024;
+/**
+ * The same for the size of the writes in progress. Every other client's write waits behind them in
+ * the log, and they allow 40 MiB per second if a commit takes 50 ms. Bytes.
+ */
+const BACKLOG_BYTES = 2 * 1024 * 1024;
 /** See `connectionBytesMax`. It is enough for a million small requests. Bytes. */
 const CONNECTION_BYTES_MAX = 1024 * 1024 * 1024;
 
