@@ -1,17 +1,19 @@
 /** `npm run bench`: runs the benchmarks, prints all figures, and writes the table of each complete section to docs/benchmarks.md. */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { writeSection } from "../support/page-section.ts";
+import { dayAndMachine, machine, writeSection } from "../support/page-section.ts";
 import type { Section, SectionReport } from "./section.ts";
 import { sections } from "./sections.ts";
 import { selectRows } from "./selection.ts";
 
 const DOCS = fileURLToPath(new URL("../../docs/", import.meta.url));
+const PAGE = join(DOCS, "benchmarks.md");
 const USAGE = `Usage: npm run bench -- [SECTION | ROW | SECTION/ROW]... [options]
 
-Runs all benchmarks by default. Each complete section updates docs/benchmarks.md.
+Runs all benchmarks by default. Each complete section updates docs/benchmarks.md,
+if that was measured on the same kind of machine, or if all benchmarks are run.
 
 Options:
   --rounds N     runs for each system (default: 5)
@@ -52,14 +54,20 @@ const effort = values.quick
       isQuick: false,
     };
 const progress = (line: string) => console.error(line);
+// The page states the machine once, so all its sections must come from one.
+const mayWrite = positionals.length === 0 || readFileSync(PAGE, "utf8").includes(machine());
+if (!mayWrite) progress("docs/benchmarks.md is for another machine, and will not be updated");
 for (const { section, rows, isWhole } of selectRows(positionals, sections)) {
-  const report = await section.run({ rows, effort, remark: values.remark, progress });
+  const report = await section.run({ rows, effort, progress });
   console.log(report.details);
-  if (isWhole && !values.quick && !section.isOmitted) write(section, report);
+  if (mayWrite && isWhole && !values.quick && !section.isOmitted) write(section, report);
 }
 
 function write({ name }: Section, { page, drawings }: SectionReport): void {
   mkdirSync(join(DOCS, "benchmarks"), { recursive: true });
   for (const [file, svg] of drawings) writeFileSync(join(DOCS, "benchmarks", file), svg);
-  writeSection(join(DOCS, "benchmarks.md"), `bench ${name}`, page);
+  writeSection(PAGE, `bench ${name}`, page);
+  const remark = values.remark && ` (${values.remark})`;
+  const measured = `Last measured: ${dayAndMachine()}${remark}; Node ${process.versions.node}.`;
+  writeSection(PAGE, "bench machine", measured);
 }

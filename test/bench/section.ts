@@ -16,8 +16,6 @@ export interface Order {
   /** Row names, in the section's order. */
   readonly rows: readonly string[];
   readonly effort: Effort;
-  /** A note about the machine, such as "shared with other work". May be empty. */
-  readonly remark: string;
   readonly progress: (line: string) => void;
 }
 

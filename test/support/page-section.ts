@@ -21,9 +21,13 @@ export function withSection(page: string, name: string, text: string): string {
   return `${before}${begin}${text.trimEnd()}\n${end}${after}`;
 }
 
-/** The date and the machine, for reports: `2026-11-21, 2 × AMD EPYC, 24 GiB`. */
-export function dayAndMachine(): string {
+/** For reports: `2 × AMD EPYC, 24 GiB`. */
+export function machine(): string {
   const [cpu] = cpus();
-  const day = new Date().toISOString().slice(0, 10);
-  return `${day}, ${cpus().length} × ${cpu?.model.trim()}, ${Math.round(totalmem() / 2 ** 30)} GiB`;
+  return `${cpus().length} × ${cpu?.model.trim()}, ${Math.round(totalmem() / 2 ** 30)} GiB`;
+}
+
+/** For reports: `2026-11-21, 2 × AMD EPYC, 24 GiB`. */
+export function dayAndMachine(): string {
+  return `${new Date().toISOString().slice(0, 10)}, ${machine()}`;
 }

@@ -66,7 +66,6 @@ const plan: Plan = {
     floor: floor(3),
   },
   versions: () => ({
-    Node: process.versions.node,
     etcd: versionOf(etcdServer.path, /etcd Version: (\S+)/),
     Redis: versionOf(redisServer.path, /v=(\S+)/),
   }),
@@ -127,7 +126,7 @@ export const clusterSection: Section = {
   name: "cluster",
   title: plan.title,
   rows: [...clusterRows, GO_PUTS, ROUND_TRIPS],
-  async run({ rows, effort: given, remark, progress }) {
+  async run({ rows, effort: given, progress }) {
     // Short rounds, because there are many contestants.
     const effort = {
       ...given,
@@ -163,7 +162,7 @@ export const clusterSection: Section = {
     const page = [
       `## ${plan.title}\n`,
       ...plan.notes.map((note) => `${note}\n`),
-      `${conditions(plan, effort, remark)}\n`,
+      `${conditions(plan, effort)}\n`,
       summaryOf(columns, lines),
     ].join("\n");
     const details = [

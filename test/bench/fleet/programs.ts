@@ -3,6 +3,12 @@ import { fileURLToPath } from "node:url";
 
 /** How long a program may take to respond. ms */
 const RESPONSE_TIMEOUT_MS = 120_000;
+/** A thousand clients share one heap, whose collection should take little of the members' cores. */
+const FLEET_GC_FLAGS = [
+  "--min-semi-space-size=64",
+  "--max-semi-space-size=64",
+  "--single-threaded-gc",
+];
 
 /**
  * A program of this folder in a process of its own. It reports once it is ready, and when asked.
@@ -14,6 +20,7 @@ export class Program<Report> implements Disposable {
     const file = fileURLToPath(new URL(`fleet-${name}.mjs`, import.meta.url));
     // Every client would warn about the outage that the benchmark causes.
     const execArgv = ["--expose-gc", "--disable-warning=CONCLAVE_OUTAGE"];
+    if (name === "clients") execArgv.push(...FLEET_GC_FLAGS);
     this.#child = fork(file, args, { execArgv });
   }
 

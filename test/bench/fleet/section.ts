@@ -47,13 +47,13 @@ const FIGURES = [
   "server memory per client, KiB",
   "server CPU per client, µs/s",
   "SDK memory per client, KiB",
-  "client CPU, µs/s",
+  "client CPU per client, µs/s",
   "restarts: sessions lost",
   "restarts: time to stop, ms",
   "restarts: time to become healthy, ms",
   "restarts: cores used by the clients",
   "restarts: witness's slowest lock, ms",
-  "outage: client CPU, µs/s",
+  "outage: client CPU per client, µs/s",
   "outage: clients that recovered, %",
   "outage: time to recover, s",
 ] as const;
@@ -106,7 +106,7 @@ async function* outage(
 ): AsyncGenerator<FleetFigures> {
   await Promise.all(cluster.members.map((member) => member.kill()));
   const [disconnectedCpu = 0] = await cpuRates(msOf("outage"), fleet.pids);
-  yield { "outage: client CPU, µs/s": disconnectedCpu / size };
+  yield { "outage: client CPU per client, µs/s": disconnectedCpu / size };
   const restartedMs = performance.now();
   for (const member of cluster.members) member.start();
   if (await untilComplete(cluster, fleet, size))
@@ -138,7 +138,7 @@ async function* phases(
   yield {
     "server memory per client, KiB": (residentBytes() - emptyBytes) / 1024 / size,
     "server CPU per client, µs/s": serverCpu / size,
-    "client CPU, µs/s": clientCpu / size,
+    "client CPU per client, µs/s": clientCpu / size,
   };
   const lostWhileIdle = await fleet.lost();
   if (lostWhileIdle > 0) throw new Error(`${lostWhileIdle} sessions were lost before any restart`);
@@ -146,9 +146,15 @@ async function* phases(
   if (hasOutage && fleet instanceof SdkFleet) yield* outage(cluster, fleet, size, msOf);
 }
 
-/** A fleet can overwhelm either server. The figures of the earlier phases are kept, and the others appear as a dash. */
+function appliesTo({ clients, hasOutage = false }: FleetShape, figure: string): boolean {
+  if (figure.startsWith("outage")) return hasOutage;
+  return clients === "SDK" || !figure.startsWith("SDK");
+}
+
+/** A fleet can overwhelm either server. The figures of the earlier phases are then kept. */
 async function measure(kind: ServerKind, shape: FleetShape, { isQuick }: Effort): Promise<Figures> {
-  const figures = Object.fromEntries(FIGURES.map((name) => [name, Number.POSITIVE_INFINITY]));
+  const names = FIGURES.filter((name) => appliesTo(shape, name));
+  const figures = Object.fromEntries(names.map((name) => [name, Number.POSITIVE_INFINITY]));
   try {
     for await (const measured of phases(kind, shape, isQuick)) Object.assign(figures, measured);
   } catch (error) {
@@ -174,16 +180,16 @@ export const fleetSection: Section = pairSection({
   title: "A large fleet",
   notes: [
     "Three members. Each client of the SDK has its own connections, a default session, a registration and a campaign in one election. Each",
-    "Go client has one connection and a session of the same length, and moves to another member when a renewal fails. The clients share the",
+    "Go client has one connection and a session of the same length, and changes members when either fails. The clients share the",
     "cores with the members. Memory and CPU are those of the idle fleet, summed over the members. The rolling restart waits 4 s after each member",
     "is healthy, while a witness in another process acquires a free lock every 50 ms. In the outage, all members are down for 10 s; the fleet has",
-    "recovered when every client is registered and campaigns again, and has 30 s to do so. A dash means that a phase did not complete or does",
-    "not apply. There is one round, of fixed length.",
+    "recovered when every client is registered and campaigns again, and has 30 s to do so. There is one round.",
   ],
   contestants: ["Conclave", "etcd"],
   needs: etcdServer,
   isFixed: true,
   rows: [
+    row({ clients: "SDK", size: 1_000, hasOutage: true }),
     row({ clients: "SDK", size: 3_000, hasOutage: true }),
     row({ clients: "SDK", size: 5_000 }),
     row({ clients: "Go", size: 20_000 }),

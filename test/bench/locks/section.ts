@@ -40,7 +40,6 @@ const plan: Plan = {
     floor: floor(1),
   },
   versions: () => ({
-    Node: process.versions.node,
     Redis: versionOf(redisServer.path, /v=(\S+)/),
     PostgreSQL: versionOf(postgresql.path, /\) (\S+)/),
   }),
@@ -50,10 +49,10 @@ export const locksSection: Section = {
   name: "locks",
   title: plan.title,
   rows: plan.rows,
-  async run({ rows, effort, remark, progress }) {
+  async run({ rows, effort, progress }) {
     const named = plan.rows.filter(({ name }) => rows.includes(name));
     const chosen = { ...plan, rows: effort.isQuick ? named.map(withFewProcesses) : named };
-    const report = reportOf(chosen, await runPlan(chosen, effort, progress), effort, remark);
+    const report = reportOf(chosen, await runPlan(chosen, effort, progress), effort);
     return { ...report, drawings: new Map() };
   },
 };

@@ -1,5 +1,4 @@
 import { PROXIES, type ProxyName } from "../../support/http2-proxy.ts";
-import { dayAndMachine } from "../../support/page-section.ts";
 import type { Effort, Section } from "../section.ts";
 import { CLIENTS, OBSERVATION_MS, type ProxyOutcome, proxyTrial, WORK } from "./proxy-trial.ts";
 
@@ -36,7 +35,7 @@ export const proxySection: Section = {
   name: "proxies",
   title: TITLE,
   rows: [ROW],
-  async run({ effort, remark }) {
+  async run({ effort }) {
     const table = await tableOf(effort);
     const begin = [
       `## ${TITLE}`,
@@ -44,7 +43,7 @@ export const proxySection: Section = {
       `One of three members is stopped behind nginx or HAProxy with default timeouts. For ${OBSERVATION_MS / 1_000} s, ${CLIENTS} clients read and take free locks. Another ${CLIENTS} wait for a`,
       "lock, a leadership and the removal of an instance, which are released as the member stops.",
       "",
-      `${dayAndMachine()}${remark && `, ${remark}`}: \`npm run bench -- proxies\`. The longest time in ${effort.rounds} trials.`,
+      `The longest time in ${effort.rounds} trials.`,
       "",
     ];
     return {

@@ -2,7 +2,6 @@ import { execFileSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { separateHosts } from "../../support/hosts/network.ts";
 import type { ServerKind } from "../../support/member-process.ts";
-import { dayAndMachine } from "../../support/page-section.ts";
 import { etcdServer } from "../../support/tools.ts";
 import type { Effort, Section } from "../section.ts";
 import { ascending, median } from "../statistics.ts";
@@ -73,7 +72,7 @@ export const networkSection: Section = {
   name: "network",
   title: TITLE,
   rows: [ROW],
-  async run({ effort, remark, progress }) {
+  async run({ effort, progress }) {
     const table = separateHosts.present
       ? await tableOf(effort, progress)
       : [
@@ -88,7 +87,7 @@ export const networkSection: Section = {
       "The time runs from the fault, or from the member's start or the end of the partition, until a write has succeeded for every client and through",
       "every running member. A write is attempted every 100 ms, without waiting for earlier attempts.",
       "",
-      `${dayAndMachine()}, ${etcdVersion()}${remark && `, ${remark}`}: \`npm run bench -- network\`. Median and range of ${effort.rounds} trials, each on a new cluster.`,
+      `${etcdVersion()}. Median and range of ${effort.rounds} trials, each on a new cluster.`,
       "",
       `### ${ROW.title}`,
       "",

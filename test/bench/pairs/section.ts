@@ -1,11 +1,10 @@
-import { dayAndMachine } from "../../support/page-section.ts";
 import type { Tool } from "../../support/tools.ts";
 import type { Effort, Order, Section } from "../section.ts";
 import { table } from "../servers/report.ts";
 import { unlessItCannotRun } from "../servers/section.ts";
 import { figureText, median } from "../statistics.ts";
 
-/** The results of one run, by figure title. */
+/** The results of one run, by figure title. A figure is infinite if its phase did not complete. */
 export type Figures = Readonly<Record<string, number>>;
 export type Run = () => Promise<Figures>;
 /** Registers a resource to be disposed of when the row ends. */
@@ -29,7 +28,7 @@ interface PairSectionOptions {
   readonly isFixed?: boolean;
   /** Whether the results are only printed, and not written to the page. */
   readonly isOmitted?: boolean;
-  /** All rows must report the same figures. */
+  /** The first row reports every figure. The others may omit some. */
   readonly rows: readonly PairRow[];
 }
 
@@ -60,7 +59,10 @@ export function pairSection(options: PairSectionOptions): Section {
       details.push(tableOf([...contestants, "ratio"], ranges));
     }
     const begin = [...heading, conditions(options, order)];
-    const page = results.length === 0 ? details : [figuresTable(results)];
+    const page =
+      results.length === 0
+        ? details
+        : [figuresTable(results), ...unopposedNote(contestants[1], results)];
     return {
       page: [...begin, ...page].join("\n"),
       details: [...begin, ...details].join("\n"),
@@ -109,12 +111,24 @@ function seriesOf(rounds: readonly Round[], figure: string): number[][] {
 const ratioOf = (first: number, second: number): number =>
   Number.isFinite(second) ? first / second : second;
 
-/** A figure is missing if its phase did not complete, and a ratio also if a run was too short for the kernel to count any CPU time. */
-const textOf = (value: number): string => (Number.isFinite(value) ? figureText(value) : "–");
+const textOf = (value: number): string => (Number.isFinite(value) ? figureText(value) : "failed");
+
+/** Whether the second contestant has completed no phase of a row. */
+const isUnopposed = (rounds: readonly Round[]): boolean =>
+  rounds.every(([, second]) => !Object.values(second).some(Number.isFinite));
 
 function cellOf(rounds: readonly Round[], figure: string): string {
+  if (!(figure in rounds[0]![0])) return "";
   const [first, second] = seriesOf(rounds, figure).map((values) => textOf(median(values)));
-  return `${first} : ${second}`;
+  return isUnopposed(rounds) ? first! : `${first} : ${second}`;
+}
+
+function unopposedNote(second: string, results: readonly RowRounds[]): string[] {
+  const titles = results.filter(({ rounds }) => isUnopposed(rounds)).map(({ title }) => title);
+  if (titles.length === 0) return [];
+  return [
+    `A column has single figures if ${second} completed no part of it: ${titles.join("; ")}.\n`,
+  ];
 }
 
 /** One line per figure, and one column per row. */
@@ -130,6 +144,7 @@ function figuresTable(results: readonly RowRounds[]): string {
 }
 
 function rangeText(values: readonly number[]): string {
+  if (!Number.isFinite(median(values))) return "–";
   return `**${textOf(median(values))}** (${textOf(Math.min(...values))}–${textOf(Math.max(...values))})`;
 }
 
@@ -137,13 +152,8 @@ function tableOf(columns: readonly string[], lines: readonly string[][]): string
   return table([["", ...columns], ["---", ...columns.map(() => "--:")], ...lines]);
 }
 
-function conditions(
-  { contestants, isFixed }: PairSectionOptions,
-  { effort, remark }: Order,
-): string {
-  const rounds = ` ${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s.`;
-  return [
-    `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; Node ${process.versions.node}.${isFixed ? "" : rounds}`,
-    `Pairs of figures are ${contestants.join(" : ")}.\n`,
-  ].join("\n");
+function conditions({ contestants, isFixed }: PairSectionOptions, { effort }: Order): string {
+  const rounds = `${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s.`;
+  const pairs = `Pairs of figures are ${contestants.join(" : ")}.\n`;
+  return isFixed ? pairs : `${rounds} ${pairs}`;
 }

@@ -31,7 +31,6 @@ export const plan: Plan = {
     etcd: member("etcd", etcdServer),
   },
   versions: () => ({
-    Node: process.versions.node,
     etcd: versionOf(etcdServer.path, /etcd Version: (\S+)/),
     "npm etcd3": manifest.dependencies.etcd3,
   }),

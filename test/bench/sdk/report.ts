@@ -1,4 +1,3 @@
-import { dayAndMachine } from "../../support/page-section.ts";
 import type { Effort, SectionReport } from "../section.ts";
 import { table } from "../servers/report.ts";
 import { figureText, median } from "../statistics.ts";
@@ -10,12 +9,11 @@ export function reportOf(
   plan: Plan,
   results: readonly Result[],
   effort: Effort,
-  remark: string,
 ): Pick<SectionReport, "page" | "details"> {
   const begin = [
     `## ${plan.title}\n`,
     ...plan.notes.map((note) => `${note}\n`),
-    `${conditions(plan, effort, remark)}\n`,
+    `${conditions(plan, effort)}\n`,
   ];
   return {
     page: [...begin, pageTable(plan, results)].join("\n"),
@@ -47,10 +45,10 @@ export function pageTable(plan: Plan, results: readonly Result[]): string {
   return table([heading, ["---", ...contestants.map(() => "--:")], ...lines]);
 }
 
-export function conditions(plan: Plan, effort: Effort, remark: string): string {
+export function conditions(plan: Plan, effort: Effort): string {
   const versions = Object.entries(plan.versions()).map(([name, version]) => `${name} ${version}`);
   return [
-    `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; ${versions.join(", ")}.`,
+    `${versions.join(", ")}.`,
     `${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${warmUpText(effort)}.`,
   ].join("\n");
 }

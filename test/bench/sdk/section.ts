@@ -7,9 +7,9 @@ export const sdkSection: Section = {
   name: "sdk",
   title: plan.title,
   rows: plan.rows,
-  async run({ rows, effort, remark, progress }) {
+  async run({ rows, effort, progress }) {
     const chosen = { ...plan, rows: plan.rows.filter(({ name }) => rows.includes(name)) };
     const results = await runPlan(chosen, effort, progress);
-    return { ...reportOf(chosen, results, effort, remark), drawings: new Map() };
+    return { ...reportOf(chosen, results, effort), drawings: new Map() };
   },
 };

@@ -1,6 +1,5 @@
 import { spawnSync } from "node:child_process";
 import type { ServerKind } from "../../support/member-process.ts";
-import { dayAndMachine } from "../../support/page-section.ts";
 import { etcdServer } from "../../support/tools.ts";
 import type { Order } from "../section.ts";
 import { ascending, figureText, median } from "../statistics.ts";
@@ -83,11 +82,11 @@ export function figuresTable(titles: readonly Figure[], { figures }: ComparedRow
   return table([heading, ["---", "--:", "--:"], ...lines]);
 }
 
-/** Describes the date, machine, versions and duration of the measurement. */
-export function conditions({ effort, remark }: Order): string {
+/** Describes the versions and duration of the measurement. */
+export function conditions({ effort }: Order): string {
   const go = spawnSync("go", ["version"], { encoding: "utf8" }).stdout?.split(" ")[2];
   return [
-    `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; Node ${process.versions.node}, etcd ${etcdVersion()}, ${go}.`,
+    `etcd ${etcdVersion()}, ${go}.`,
     `${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s.`,
   ].join("\n");
 }

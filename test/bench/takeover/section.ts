@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { dayAndMachine } from "../../support/page-section.ts";
 import type { Effort, Section } from "../section.ts";
 import { ascending, figureText, median } from "../statistics.ts";
 import {
@@ -67,14 +66,12 @@ export const takeoverSection: Section = {
   name: "takeover",
   title: TITLE,
   rows: ROWS,
-  async run({ rows, effort, remark, progress }) {
+  async run({ rows, effort, progress }) {
     const lines = [
       `## ${TITLE}`,
       "",
       "Time from SIGKILL of the holder's process until a waiting successor has the lock. The TTL is 10 s, and the holder is killed just after it",
       "has acquired the lock. redlock polls every 10 ms.",
-      "",
-      `${dayAndMachine()}${remark && `, ${remark}`}.`,
     ];
     const page = [...lines, "", HEADING];
     const details = [...lines];
