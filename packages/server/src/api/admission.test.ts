@@ -25,7 +25,7 @@ const [a, b] = [connection("a"), connection("b")];
 /** One millisecond is one turn. A request is named after its connection and its number there. */
 function member() {
   const clock = new VirtualClock();
-  const host = { isBacklogged: false, memoryBytes: Number.POSITIVE_INFINITY };
+  const host = { isBacklogged: false, appliedIndex: 0, memoryBytes: Number.POSITIVE_INFINITY };
   const started: string[] = [];
   const refused: string[] = [];
   const paused = new Set<PeerAddress>();
@@ -33,6 +33,7 @@ function member() {
     clock,
     defer: clockTurn(clock),
     isBacklogged: () => host.isBacklogged,
+    appliedIndex: () => host.appliedIndex,
     backlogMsMax: 7_000,
     hasMemoryFor: (bytes) => bytes <= host.memoryBytes,
     connectionBytesMax: 8 * MIB,
@@ -119,6 +120,34 @@ test("requests start again when a backlog has lasted as long as a request may", 
   expect(started).toHaveLength(PER_SHARE);
   clock.advance(1);
   expect(started).toHaveLength(1_000);
+});
+
+test("a backlog holds a burst for as long as writes are applied", () => {
+  const { clock, host, started, send } = member();
+  host.isBacklogged = true;
+  send(a, 1_000);
+  for (; host.appliedIndex < 10; host.appliedIndex += 1) clock.advance(1_000);
+  expect(started).toHaveLength(PER_SHARE);
+});
+
+test("a backlog of many quiet clients delays a large request only by its own size", () => {
+  const { clock, host, started, send } = member();
+  const large = () => started.filter((name) => name.startsWith("a"));
+  const sendShares = (count: number): void => {
+    for (let left = count; left > 0; left -= 1) {
+      send(b, 1, { messageBytes: SHARE_BYTES - REQUEST_BYTES });
+      clock.advance(1);
+    }
+  };
+  host.isBacklogged = true;
+  send(a, 3, { messageBytes: 10 * SHARE_BYTES - REQUEST_BYTES });
+  clock.advance(1);
+  sendShares(9);
+  expect(large()).toEqual([]);
+  sendShares(1);
+  expect(large()).toEqual(["a1"]);
+  sendShares(19);
+  expect(large()).toEqual(["a1", "a2"]);
 });
 
 test("a connection is not read while too many of its bytes are held", () => {

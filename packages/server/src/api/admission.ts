@@ -47,9 +47,12 @@ export interface AdmissionOptions {
   readonly defer: (callback: () => void) => void;
   /** Whether so much work is in progress that more would only delay other clients. */
   readonly isBacklogged: () => boolean;
+  /** Increases for as long as the member completes writes. */
+  readonly appliedIndex: () => number;
   /**
-   * A backlog that lasts this long is an outage and not a burst. Requests then start again, so that
-   * their callers get the member's errors instead of waiting indefinitely. Milliseconds.
+   * A backlog in which nothing is applied for this long is an outage and not a burst. Requests then
+   * start again, so that their callers get the member's errors instead of waiting indefinitely.
+   * Milliseconds.
    */
   readonly backlogMsMax: number;
   /** Whether there is memory to hold requests of this size, on all connections together. */
@@ -120,7 +123,8 @@ class ConnectionQueue {
 /**
  * A queue for each connection that has held requests. The connections are served in rotation. One
  * that had nothing held gets its first share even during a backlog, so a client with few requests
- * does not wait for the bursts of others (as with the new flows of RFC 8290).
+ * does not wait for the bursts of others (as with the new flows of RFC 8290). Enough such clients
+ * keep up a backlog by themselves, so the rotation may start as much as they do.
  */
 export class Admission {
   /** Requests that are held now. */
@@ -137,7 +141,10 @@ export class Admission {
   #heldBytes = 0;
   /** The requests that started on arrival in this turn. */
   #turnBytes = 0;
-  #backloggedSinceMs: number | null = null;
+  /** How much more the first shares have started than the rotation, while the rotation waited. */
+  #overtakenBytes = 0;
+  /** Since when there has been a backlog at this applied index; null if there is no backlog. */
+  #backlog: { readonly sinceMs: number; readonly appliedIndex: number } | null = null;
   #timer: Timer | null = null;
 
   constructor(options: AdmissionOptions) {
@@ -190,12 +197,15 @@ export class Admission {
 
   #mustWait(): boolean {
     if (!this.#o.isBacklogged()) {
-      this.#backloggedSinceMs = null;
+      this.#backlog = null;
       return false;
     }
     const nowMs = this.#o.clock.nowMs();
-    this.#backloggedSinceMs ??= nowMs;
-    return nowMs - this.#backloggedSinceMs < this.#o.backlogMsMax;
+    const appliedIndex = this.#o.appliedIndex();
+    if (this.#backlog?.appliedIndex !== appliedIndex) {
+      this.#backlog = { sinceMs: nowMs, appliedIndex };
+    }
+    return nowMs - this.#backlog.sinceMs < this.#o.backlogMsMax;
   }
 
   #serveInNextTurn(): void {
@@ -209,19 +219,25 @@ export class Admission {
   }
 
   #serveUnserved(): void {
-    for (let bytes = 0; bytes < TURN_BYTES_MAX && this.#unserved.length > 0; ) {
+    const isOvertaking = this.#rotation.length > 0;
+    let bytes = 0;
+    while (bytes < TURN_BYTES_MAX && this.#unserved.length > 0) {
       const queue = this.#unserved.shift()!;
       bytes += this.#startShare(queue);
       this.#relist(queue);
     }
+    this.#overtakenBytes = isOvertaking ? this.#overtakenBytes + bytes : 0;
   }
 
   #serveRotation(): void {
     for (let bytes = 0; bytes < TURN_BYTES_MAX && this.#rotation.length > 0; ) {
-      if (this.#mustWait()) return;
+      const nextBytes = bytesOf(this.#rotation.at(0)!.next!);
+      if (this.#mustWait() && this.#overtakenBytes < Math.max(SHARE_BYTES, nextBytes)) return;
       const queue = this.#rotation.shift()!;
       // A request that is larger than a share starts alone.
-      bytes += bytesOf(queue.next!) > SHARE_BYTES ? this.#start(queue) : this.#startShare(queue);
+      const startedBytes = nextBytes > SHARE_BYTES ? this.#start(queue) : this.#startShare(queue);
+      bytes += startedBytes;
+      this.#overtakenBytes = Math.max(0, this.#overtakenBytes - startedBytes);
       this.#relist(queue);
     }
   }

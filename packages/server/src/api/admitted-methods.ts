@@ -41,6 +41,7 @@ export function admitBulkMethods(server: RpcServer, member: Member): Admission {
     isBacklogged: () =>
       consensus.proposalsPending + consensus.readsPending >= BACKLOG_REQUESTS ||
       consensus.unappliedBytes >= BACKLOG_BYTES,
+    appliedIndex: () => state.machine.appliedIndex,
     backlogMsMax: peers.timeoutMs,
     hasMemoryFor: (heldBytes) => capacity.admit("write_bytes", heldBytes),
     connectionBytesMax: capacity.bufferBytes(CONNECTION_BYTES_MAX),
