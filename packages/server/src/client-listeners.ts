@@ -16,7 +16,7 @@ import type { ServerConfig } from "./config/options.ts";
 import { clusterVersionOf } from "./config/values.ts";
 import type { ConnectionSlots } from "./connection-slots.ts";
 import { ConsoleRouter } from "./console/router.ts";
-import { dismissGradually, FEW_CONNECTIONS_MAX } from "./dismiss-clients.ts";
+import { type DismissalOptions, dismissGradually, FEW_CONNECTIONS_MAX } from "./dismiss-clients.ts";
 import { Gateway } from "./gateway/gateway.ts";
 import { registerAdmissionMetrics } from "./http/admission-metrics.ts";
 import { registerCallMetrics } from "./http/call-metrics.ts";
@@ -57,6 +57,8 @@ export interface ClientListenersOptions {
   readonly auditLog: AuditLog | null;
 }
 
+type Stop = Pick<DismissalOptions, "startedMs" | "failed">;
+
 /** Serves the client, HTTP and metrics URLs of a member. */
 export class ClientListeners {
   readonly #member: Member;
@@ -73,6 +75,7 @@ export class ClientListeners {
   /** Serves the connections beyond the limit. */
   readonly #overflow: HttpService;
   readonly #console: ConsoleRouter;
+  #isDismissing = false;
 
   constructor(options: ClientListenersOptions) {
     const { config, clientUrls, member, catchUp, metrics, clock, atTurnEnd, logger } = options;
@@ -126,7 +129,7 @@ export class ClientListeners {
       indexBytes: () => member.state.machine.indexBytes,
     });
     const httpOptions = {
-      health: healthSourceOf(member, catchUp),
+      health: healthSourceOf(member, catchUp, () => this.#isDismissing),
       version: emulatedVersion,
       clusterVersion,
       metrics,
@@ -200,8 +203,8 @@ export class ClientListeners {
   }
 
   /** Ends all streams, so that their clients move to another member, and lets unary calls in progress finish. */
-  async endCalls(): Promise<void> {
-    if (this.#api.connectionCount > FEW_CONNECTIONS_MAX) await this.#dismissFleet();
+  async endCalls(stop: Stop): Promise<void> {
+    if (this.#api.connectionCount > FEW_CONNECTIONS_MAX) await this.#dismissFleet(stop);
     this.#gate.expire(Number.POSITIVE_INFINITY);
     this.#services.admission.refuseHeld();
     this.#services.guard.endStreams(EtcdErrors.stopped);
@@ -213,12 +216,13 @@ export class ClientListeners {
   }
 
   /** A fleet is not asked to close its connections, because the round trips would take seconds. */
-  async #dismissFleet(): Promise<void> {
+  async #dismissFleet(stop: Stop): Promise<void> {
+    this.#isDismissing = true;
     const { clock, consensus } = this.#member;
     // The member has handed over its leadership, so it leads only if no other member can.
     const hasSuccessor = () => consensus.raft.leader !== 0n && consensus.raft.role !== "leader";
     const handOver = () => consensus.handOver();
-    await dismissGradually({ server: this.#api, clock, hasSuccessor, handOver });
+    await dismissGradually({ ...stop, server: this.#api, clock, hasSuccessor, handOver });
   }
 
   close(): void {

@@ -3,8 +3,12 @@ import { expect, test } from "vitest";
 import { dismissGradually } from "./dismiss-clients.ts";
 
 /** @returns the number of open connections after each second, until the dismissal has ended */
-async function countsPerSecond(count: number, successorUntilMs = Infinity): Promise<number[]> {
+async function countsPerSecond(
+  count: number,
+  { successorUntilMs = Infinity, failsAtMs = 60_000, startedMs = 0 } = {},
+): Promise<number[]> {
   const clock = new VirtualClock();
+  const failed = new Promise<void>((resolve) => clock.setTimer(failsAtMs, resolve));
   const server = {
     connectionCount: count,
     closeIdleConnections(keptCount = 0) {
@@ -14,7 +18,8 @@ async function countsPerSecond(count: number, successorUntilMs = Infinity): Prom
   let isOver = false;
   const hasSuccessor = () => clock.nowMs() < successorUntilMs;
   const handOver = async () => {};
-  void dismissGradually({ server, clock, hasSuccessor, handOver }).then(() => (isOver = true));
+  const options = { server, clock, startedMs, failed, hasSuccessor, handOver };
+  void dismissGradually(options).then(() => (isOver = true));
   const counts: number[] = [];
   while (!isOver) {
     for (let step = 0; step < 20; step += 1) {
@@ -36,7 +41,18 @@ test("a member closes any number of connections within 20 s", async () => {
 });
 
 test("a member closes the rest at once when no other member can serve them", async () => {
-  expect(await countsPerSecond(6_000, 1_500)).toEqual([5_666, 0]);
+  expect(await countsPerSecond(6_000, { successorUntilMs: 1_500 })).toEqual([5_666, 0]);
+});
+
+test("a member closes the rest at once when it fails or is removed", async () => {
+  expect(await countsPerSecond(6_000, { failsAtMs: 1_500 })).toEqual([5_666, 0]);
+});
+
+test.each([
+  { spentMs: 17_000, remaining: [40_000, 20_000, 0] },
+  { spentMs: 21_000, remaining: [0] },
+])("the first $spentMs ms of a stop count toward the 20 s", async ({ spentMs, remaining }) => {
+  expect(await countsPerSecond(60_000, { startedMs: -spentMs })).toEqual(remaining);
 });
 
 test("a member that becomes the leader meanwhile hands over before it closes the rest", async () => {
@@ -48,6 +64,8 @@ test("a member that becomes the leader meanwhile hands over before it closes the
       closeIdleConnections: (keptCount = 0) => void steps.push(`keep ${keptCount}`),
     },
     clock,
+    startedMs: 0,
+    failed: new Promise(() => {}),
     hasSuccessor: () => clock.nowMs() === 0,
     handOver: async () => void steps.push("hand over"),
   });

@@ -9,8 +9,8 @@ export const FEW_CONNECTIONS_MAX = 1_000;
  */
 const PAUSE_MS_PER_CONNECTION = 3;
 /**
- * With the other steps of a stop, this fits into the 30 s that Kubernetes allows by default.
- * Milliseconds.
+ * Counted from the start of the stop, because its first steps may have been slow. With the last
+ * steps, this fits into the 30 s that Kubernetes allows by default. Milliseconds.
  */
 const DURATION_MS_MAX = 20_000;
 const STEP_MS = 50;
@@ -18,6 +18,10 @@ const STEP_MS = 50;
 export interface DismissalOptions {
   readonly server: Pick<RpcServer, "connectionCount" | "closeIdleConnections">;
   readonly clock: Clock;
+  /** When the member began to stop. Monotonic ms. */
+  readonly startedMs: number;
+  /** Resolves if the member has failed or was removed, so that it cannot serve the clients. */
+  readonly failed: Promise<unknown>;
   /** Whether another member can serve the clients. If not, waiting would prolong their outage. */
   readonly hasSuccessor: () => boolean;
   /** Transfers the leadership, if this member has it. */
@@ -30,11 +34,14 @@ export interface DismissalOptions {
  * thousands did so in the same instant, their renewals would wait behind each other.
  */
 export async function dismissGradually(options: DismissalOptions): Promise<void> {
-  const { server, clock, hasSuccessor, handOver } = options;
+  const { server, clock, startedMs, failed, hasSuccessor, handOver } = options;
+  let hasFailed = false;
+  void failed.then(() => (hasFailed = true));
   const count = server.connectionCount;
-  const durationMs = Math.min(DURATION_MS_MAX, count * PAUSE_MS_PER_CONNECTION);
+  const leftMs = startedMs + DURATION_MS_MAX - clock.nowMs();
+  const durationMs = Math.min(leftMs, count * PAUSE_MS_PER_CONNECTION);
   const endMs = clock.nowMs() + durationMs;
-  while (clock.nowMs() < endMs && server.connectionCount > 0 && hasSuccessor()) {
+  while (clock.nowMs() < endMs && server.connectionCount > 0 && !hasFailed && hasSuccessor()) {
     server.closeIdleConnections(Math.floor((count * (endMs - clock.nowMs())) / durationMs));
     await new Promise<void>((resolve) => clock.setTimer(STEP_MS, resolve));
   }

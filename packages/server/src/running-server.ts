@@ -11,6 +11,9 @@ export interface RunningServer extends AsyncDisposable {
   readonly ready: Promise<void>;
   /** Resolves with the error if the member fails and cannot recover. Never resolves after `close`. */
   readonly failed: Promise<Error>;
-  /** Transfers leadership, lets in-flight calls finish, flushes all data to disk, and stops the member. */
+  /**
+   * Transfers leadership, lets in-flight calls finish, flushes all data to disk, and stops the
+   * member. More than 1,000 client connections are closed gradually, which takes up to 20 s.
+   */
   close(): Promise<void>;
 }

@@ -400,10 +400,11 @@ class Server implements RejoinableServer {
   async #close(): Promise<void> {
     const { member, storage, listeners, clientListeners, peerServer, auditLog, backups, held } =
       this.#parts;
+    const startedMs = member.clock.nowMs();
     for (const listener of [...listeners.client, ...listeners.http]) listener.close();
     await backups?.close();
     await member.consensus.handOver();
-    await clientListeners.endCalls();
+    await clientListeners.endCalls({ startedMs, failed: this.failed });
     member.stop();
     clientListeners.close();
     listeners.close();

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { expect, test } from "vitest";
+import { freePorts } from "../../../test/support/free-ports.ts";
 import { runningMember } from "./testing/running-member.ts";
 
 const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
@@ -42,3 +43,28 @@ test.each([
   },
   60_000,
 );
+
+test("a member that closes its connections gradually is live, but not ready", async () => {
+  const urls = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
+  const start = async (name: string, url: string) => {
+    const { server } = await runningMember({
+      name,
+      listenPeerUrls: [url],
+      initialAdvertisePeerUrls: [url],
+      initialCluster: `a=${urls[0]},b=${urls[1]}`,
+      listenMetricsUrls: ["http://127.0.0.1:0"],
+    });
+    await server.ready;
+    return server;
+  };
+  const [server, other] = await Promise.all([start("a", urls[0]!), start("b", urls[1]!)]);
+  const statusOf = async (path: string) => (await fetch(`${server.metricsUrls[0]}${path}`)).status;
+  const port = Number(new URL(server.clientUrls[0]!).port);
+  const connected = [];
+  while (connected.length < 2_000) connected.push(await silentClient(port));
+  expect(await statusOf("/readyz")).toBe(200);
+  const closed = server.close();
+  await connected[0]!.received;
+  expect(await Promise.all(["/livez", "/readyz"].map(statusOf))).toEqual([200, 503]);
+  await Promise.all([closed, other.close()]);
+}, 60_000);

@@ -177,7 +177,11 @@ const DISK_STUCK =
   "a write to the disk has not returned for a minute, while the other members work";
 
 /** The {@link HealthSource} of a member. */
-export function healthSourceOf(member: Member, catchUp: CatchUp): HealthSource {
+export function healthSourceOf(
+  member: Member,
+  catchUp: CatchUp,
+  isStopping: () => boolean,
+): HealthSource {
   const { state, consensus, membership } = member;
   const isFor = (id: bigint): boolean => id === member.id || id === WHOLE_CLUSTER;
   return {
@@ -191,6 +195,8 @@ export function healthSourceOf(member: Member, catchUp: CatchUp): HealthSource {
         .map(({ alarm }) => alarmNameOf(alarm)),
     // As in etcd, a member is healthy once it has published its URLs and serves calls.
     linearizableRead: async () => {
+      // The client ports are closed by now, but a load balancer may be checking the metrics port.
+      if (isStopping()) throw new Error("the member is stopping");
       await membership.published;
       await catchUp.done;
       await new Promise<void>((resolve, reject) => {
