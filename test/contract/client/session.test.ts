@@ -71,6 +71,22 @@ describeEachServer(
       expect(install).toHaveBeenCalledOnce();
     });
 
+    test("a barrier's phase keeps the promise hook only until it is left", async () => {
+      const uninstall = vi.fn();
+      const install = vi.spyOn(promiseHooks, "onBefore").mockReturnValue(uninstall);
+      onTestFinished(() => install.mockRestore());
+      const client = await clients.connect(MINUTE);
+      const barrier = client.barrier("hook", { parties: 2 });
+      const phases = await Promise.all([barrier.enter(), barrier.enter()]);
+      const { signal } = phases[0];
+      expect(install).toHaveBeenCalledOnce();
+      expect(uninstall).not.toHaveBeenCalled();
+      await Promise.all(phases.map((phase) => phase.leave()));
+      expect(uninstall).toHaveBeenCalledOnce();
+      await client.session.close();
+      expect(signal.aborted).toBe(true);
+    });
+
     // Failure mode 25.
     test("a lease that an administrator revokes ends the session as revoked", async () => {
       const { client: a, clock } = await clients.connectTimeless(MINUTE);

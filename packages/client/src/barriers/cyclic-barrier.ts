@@ -3,6 +3,7 @@ import { CALL_RULES, type CallOptions, type Duration } from "../arguments/limits
 import { type ClientContext, sessionFor } from "../context.ts";
 import { ConclaveError } from "../errors/errors.ts";
 import { op } from "../kv/op.ts";
+import { OwnershipSignal } from "../lifecycle/ownership-signal.ts";
 import { DIAGNOSIS_TIMEOUT_MS, isTimeout, withDiagnosis } from "../locks/explain-timeout.ts";
 import { nobodyIn } from "../ownership/mutex/entry.ts";
 import { queuePrefix } from "../ownership/mutex/order.ts";
@@ -142,22 +143,30 @@ export class NamedCyclicBarrier implements CyclicBarrier {
 
   async enter(options: ArriveOptions = {}): Promise<BarrierPhase> {
     const { party, round } = await this.#arrive(options);
+    // Reading the session's `signal` would keep the promise hook installed after the phase.
+    const { internalSignal } = party.session;
+    const phase = OwnershipSignal.following(internalSignal);
+    const guardedSignal = (): AbortSignal => {
+      phase.startGuard();
+      return internalSignal;
+    };
     const leave = async (limits: CallOptions = {}) => {
       using limit = this.#limit("leaving", limits);
       try {
         await party.untilAllLeft(round, limit.signal);
       } finally {
         party.leave(); // Even after an error, the others must not wait for this party.
+        phase[Symbol.dispose]();
       }
     };
     return {
       generation: round.generation,
       isLast: party.isLastOf(round),
       get signal() {
-        return party.session.signal;
+        return guardedSignal();
       },
       get lost() {
-        return party.session.signal;
+        return guardedSignal();
       },
       leave,
       [Symbol.asyncDispose]: () => leave(),

@@ -37,11 +37,15 @@ export class OwnershipSignal implements Disposable {
 
   /** For user code. Until it aborts or is disposed of, its listeners run before code resumes after a pause of the process. */
   get signal(): AbortSignal {
-    if (!this.#isGuarded) {
-      this.#isGuarded = true;
-      this.#disableGuard = enableGuard();
-    }
+    this.startGuard();
     return this.internalSignal;
+  }
+
+  /** Checks the deadlines of all sessions after a pause, until this aborts or is disposed of. */
+  startGuard(): void {
+    if (this.#isGuarded) return;
+    this.#isGuarded = true;
+    this.#disableGuard = enableGuard();
   }
 
   /** The same signal without that guarantee, and without its cost. */
