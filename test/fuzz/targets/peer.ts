@@ -13,6 +13,7 @@ import {
   decodeNumbers,
   decodeStateReport,
 } from "../../../packages/server/src/peer/peer-service.ts";
+import { decodeLeaseIds, encodeLeaseIds } from "../../../packages/server/src/peer/renewal-batch.ts";
 import {
   decodeRecords as decodeState,
   encodeRecords as encodeState,
@@ -70,6 +71,15 @@ export const peerTargets: readonly FuzzTarget[] = [
     name: "forwarded batch",
     corpus: [encodeForward(3, Buffer.from("commands"))],
     run: (input) => void decodeForward(input),
+    refusals: [],
+  },
+  {
+    name: "forwarded renewals",
+    corpus: [encodeLeaseIds([1n, -1n, 2n ** 63n - 1n])],
+    run: (input) => {
+      const ids = decodeLeaseIds(input);
+      if (ids !== null) assert(Buffer.from(input).equals(encodeLeaseIds(ids)), "no ID is changed");
+    },
     refusals: [],
   },
   {
