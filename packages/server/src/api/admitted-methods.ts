@@ -24,9 +24,10 @@ const ADMITTED = [
 const BACKLOG_REQUESTS = 8_192;
 /**
  * The same for the size of the writes in progress. Every other client's write waits behind them in
- * the log, and they allow 40 MiB per second if a commit takes 50 ms. Bytes.
+ * the log. Less would shorten that wait, but slow down a cluster whose members are far apart: this
+ * allows 40 MiB per second if a commit takes 200 ms. Bytes.
  */
-const BACKLOG_BYTES = 2 * 1024 * 1024;
+const BACKLOG_BYTES = 8 * 1024 * 1024;
 /** See `connectionBytesMax`. It is enough for a million small requests. Bytes. */
 const CONNECTION_BYTES_MAX = 1024 * 1024 * 1024;
 
