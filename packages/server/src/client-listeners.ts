@@ -57,6 +57,9 @@ export interface ClientListenersOptions {
   readonly auditLog: AuditLog | null;
 }
 
+/** An election that needs a second round ends within this many election timeouts. */
+const ELECTION_TIMEOUTS_MAX = 3;
+
 type Stop = Pick<DismissalOptions, "startedMs" | "failed">;
 
 /** Serves the client, HTTP and metrics URLs of a member. */
@@ -75,12 +78,14 @@ export class ClientListeners {
   /** Serves the connections beyond the limit. */
   readonly #overflow: HttpService;
   readonly #console: ConsoleRouter;
+  readonly #electionMsMax: number;
   #isDismissing = false;
 
   constructor(options: ClientListenersOptions) {
     const { config, clientUrls, member, catchUp, metrics, clock, atTurnEnd, logger } = options;
     const { capacity } = member;
     this.#member = member;
+    this.#electionMsMax = ELECTION_TIMEOUTS_MAX * config.electionTimeoutMs;
     const outputBytesMax = capacity.bufferBytes(SERVER_LIMITS.outputBytesMax);
     const serverWith = (limits = {}): RpcServer =>
       createRpcServer({
@@ -219,10 +224,18 @@ export class ClientListeners {
   async #dismissFleet(stop: Stop): Promise<void> {
     this.#isDismissing = true;
     const { clock, consensus } = this.#member;
-    // The member has handed over its leadership, so it leads only if no other member can.
-    const hasSuccessor = () => consensus.raft.leader !== 0n && consensus.raft.role !== "leader";
-    const handOver = () => consensus.handOver();
-    await dismissGradually({ ...stop, server: this.#api, clock, hasSuccessor, handOver });
+    const { raft } = consensus;
+    await dismissGradually({
+      ...stop,
+      server: this.#api,
+      clock,
+      leader: () => {
+        if (raft.leader === 0n) return "none";
+        return raft.role === "leader" ? "self" : "other";
+      },
+      electionMsMax: this.#electionMsMax,
+      handOver: () => consensus.handOver(),
+    });
   }
 
   close(): void {

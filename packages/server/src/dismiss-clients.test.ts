@@ -5,7 +5,7 @@ import { dismissGradually } from "./dismiss-clients.ts";
 /** @returns the number of open connections after each second, until the dismissal has ended */
 async function countsPerSecond(
   count: number,
-  { successorUntilMs = Infinity, failsAtMs = 60_000, startedMs = 0 } = {},
+  { leaderlessMs = [0, 0], failsAtMs = 60_000, startedMs = 0 } = {},
 ): Promise<number[]> {
   const clock = new VirtualClock();
   const failed = new Promise<void>((resolve) => clock.setTimer(failsAtMs, resolve));
@@ -16,9 +16,10 @@ async function countsPerSecond(
     },
   };
   let isOver = false;
-  const hasSuccessor = () => clock.nowMs() < successorUntilMs;
+  const leader = () =>
+    clock.nowMs() >= leaderlessMs[0]! && clock.nowMs() < leaderlessMs[1]! ? "none" : "other";
   const handOver = async () => {};
-  const options = { server, clock, startedMs, failed, hasSuccessor, handOver };
+  const options = { server, clock, startedMs, failed, leader, electionMsMax: 1_000, handOver };
   void dismissGradually(options).then(() => (isOver = true));
   const counts: number[] = [];
   while (!isOver) {
@@ -41,7 +42,12 @@ test("a member closes any number of connections within 20 s", async () => {
 });
 
 test("a member closes the rest at once when no other member can serve them", async () => {
-  expect(await countsPerSecond(6_000, { successorUntilMs: 1_500 })).toEqual([5_666, 0]);
+  const leaderlessMs = [1_500, Infinity];
+  expect(await countsPerSecond(6_000, { leaderlessMs })).toEqual([5_666, 5_333, 0]);
+});
+
+test("an election does not make a member close the rest at once", async () => {
+  expect(await countsPerSecond(1_000, { leaderlessMs: [0, 900] })).toEqual([666, 333, 0]);
 });
 
 test("a member closes the rest at once when it fails or is removed", async () => {
@@ -66,7 +72,8 @@ test("a member that becomes the leader meanwhile hands over before it closes the
     clock,
     startedMs: 0,
     failed: new Promise(() => {}),
-    hasSuccessor: () => clock.nowMs() === 0,
+    leader: () => (clock.nowMs() === 0 ? "other" : "self"),
+    electionMsMax: 1_000,
     handOver: async () => void steps.push("hand over"),
   });
   clock.advance(50);

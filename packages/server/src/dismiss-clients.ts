@@ -22,8 +22,10 @@ export interface DismissalOptions {
   readonly startedMs: number;
   /** Resolves if the member has failed or was removed, so that it cannot serve the clients. */
   readonly failed: Promise<unknown>;
-  /** Whether another member can serve the clients. If not, waiting would prolong their outage. */
-  readonly hasSuccessor: () => boolean;
+  /** This member has handed over its leadership, so it leads only if no other member can. */
+  readonly leader: () => "self" | "other" | "none";
+  /** Being without a leader for this long is an outage and not an election. Milliseconds. */
+  readonly electionMsMax: number;
   /** Transfers the leadership, if this member has it. */
   readonly handOver: () => Promise<void>;
 }
@@ -34,14 +36,18 @@ export interface DismissalOptions {
  * thousands did so in the same instant, their renewals would wait behind each other.
  */
 export async function dismissGradually(options: DismissalOptions): Promise<void> {
-  const { server, clock, startedMs, failed, hasSuccessor, handOver } = options;
+  const { server, clock, startedMs, failed, leader, electionMsMax, handOver } = options;
   let hasFailed = false;
   void failed.then(() => (hasFailed = true));
   const count = server.connectionCount;
   const leftMs = startedMs + DURATION_MS_MAX - clock.nowMs();
   const durationMs = Math.min(leftMs, count * PAUSE_MS_PER_CONNECTION);
   const endMs = clock.nowMs() + durationMs;
-  while (clock.nowMs() < endMs && server.connectionCount > 0 && !hasFailed && hasSuccessor()) {
+  let ledAtMs = clock.nowMs();
+  while (clock.nowMs() < endMs && server.connectionCount > 0 && !hasFailed) {
+    if (leader() === "other") ledAtMs = clock.nowMs();
+    // If no other member can serve the clients, waiting only prolongs their outage.
+    if (leader() === "self" || clock.nowMs() - ledAtMs >= electionMsMax) break;
     server.closeIdleConnections(Math.floor((count * (endMs - clock.nowMs())) / durationMs));
     await new Promise<void>((resolve) => clock.setTimer(STEP_MS, resolve));
   }
