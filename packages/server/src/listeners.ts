@@ -1,8 +1,9 @@
 import type { Clock } from "@conclave/base";
+import { AcceptBatches } from "./accept-batches.ts";
 import type { ServerConfig } from "./config/options.ts";
 import { type EndpointUrl, isEncrypted } from "./config/values.ts";
 import { ConnectionSlots } from "./connection-slots.ts";
-import { Listener } from "./listener.ts";
+import { type Admit, Listener } from "./listener.ts";
 import { Capacity } from "./member/capacity.ts";
 import type { HostResources } from "./observe/host-resources.ts";
 import type { Logger } from "./observe/logger.ts";
@@ -22,14 +23,17 @@ export class Listeners {
   readonly dialCertificate: TlsCertificate | null;
   readonly capacity: Capacity;
   readonly slots: ConnectionSlots;
+  readonly accepts: AcceptBatches;
 
   private constructor(
     capacity: Capacity,
+    accepts: AcceptBatches,
     client: TlsCertificate | null,
     peer: TlsCertificate | null,
     dial: TlsCertificate | null,
   ) {
     this.capacity = capacity;
+    this.accepts = accepts;
     this.slots = new ConnectionSlots(capacity);
     this.clientCertificate = client;
     this.peerCertificate = peer;
@@ -47,20 +51,25 @@ export class Listeners {
     const log = rateLimited(logger, clock);
     const listeners = new Listeners(
       new Capacity(resources, clock, logger),
+      new AcceptBatches(clock),
       clientTls && (await TlsCertificate.open(clientTls, log)),
       peerTls && (await TlsCertificate.open(peerTls, log)),
       peerClientTls && (await TlsCertificate.open(peerClientTls, log)),
     );
-    const { clientCertificate, peerCertificate, slots } = listeners;
+    const { clientCertificate, peerCertificate, slots, accepts } = listeners;
     const listenAll = async (
       urls: readonly EndpointUrl[],
       certificate: TlsCertificate | null,
       opened: Listener[],
       admit = slots.admitClient.bind(slots),
     ): Promise<void> => {
+      const onAccepted: Admit = (socket) => {
+        accepts.onAccepted();
+        return admit(socket);
+      };
       for (const url of urls) {
         const tls = isEncrypted(url) ? certificate : null;
-        opened.push(await Listener.listen(url, clock, tls, admit));
+        opened.push(await Listener.listen(url, clock, tls, onAccepted));
       }
     };
     try {

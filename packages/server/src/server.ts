@@ -136,7 +136,7 @@ async function startListening(
   resources: HostResources,
 ): Promise<Server> {
   const failure = new Failure(logger, config.rejoinWithoutData);
-  const atTurnEnd = eventLoopTurn();
+  const atTurnEnd = eventLoopTurn(() => listeners.accepts.maybeExtendTurn());
   const onRepair = (message: string): void => logger.warn(message);
   const onFatal = failure.report;
   const peerPort = listeners.peer[0]?.port ?? 0;

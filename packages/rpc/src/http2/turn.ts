@@ -9,12 +9,17 @@ const ROUNDS = 4;
 /**
  * Uses Node's event loop. `setImmediate` runs after all readable sockets have been read, so the resulting output needs one write per
  * socket. All callbacks of a turn share one immediate, and may schedule further callbacks for the same turn.
+ * @param maybeExtend is asked before a turn ends, and may give it another iteration of the loop
  */
-export function eventLoopTurn(): AtTurnEnd {
+export function eventLoopTurn(maybeExtend?: () => boolean): AtTurnEnd {
   let waiting: (() => void)[] = [];
   let spare: (() => void)[] = [];
   let isAsked = false;
   const run = (): void => {
+    if (maybeExtend?.()) {
+      setImmediate(run);
+      return;
+    }
     for (let round = 0; round < ROUNDS && waiting.length > 0; round += 1) {
       const due = waiting;
       waiting = spare;
