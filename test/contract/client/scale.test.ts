@@ -82,10 +82,14 @@ describeEachServer(
           const { client, faults } = await clients.connectTimeless(PATIENT);
           await client.session.open();
           const before = faults.bytesReceived;
+          let bytesBeforeWatch = Number.POSITIVE_INFINITY;
+          faults.streamFaultOf = () => {
+            bytesBeforeWatch = faults.bytesReceived;
+            return undefined;
+          };
           const waiting = client.locks.acquire(name, claim);
-          await eventually(async () => {
-            expect(await observer.kv.count(`${name}/`)).toBe(count + 1);
-          });
+          // A watch that began later could find a short queue almost empty.
+          await eventually(() => expect(faults.bytesReceived).toBeGreaterThan(bytesBeforeWatch));
           for (let at = 0; at < count; at += 1) {
             await observer.kv.delete(keyOf(at));
             if (at + claim.of < count) await write(at + claim.of); // As clients do when they acquire a permit.
@@ -94,7 +98,7 @@ describeEachServer(
           await observer.leases.revoke(leaseId);
           return faults.bytesReceived - before;
         };
-        // A waiter that is scheduled late finds a short queue almost empty, and reads less than it normally does.
+        // A waiter that falls behind receives several events per message, and so fewer bytes.
         const short = Math.max(await bytesOfWait(40), await bytesOfWait(40), await bytesOfWait(40));
         expect(await bytesOfWait(160)).toBeLessThan(2 * short);
       });
