@@ -13,7 +13,8 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     bug: "etcd #12528, L6",
     title: "The end of a lease that an earlier leader asked for is carried out in a later term",
     simulator: "cluster",
-    isRare: true,
+    // Only the logs of earlier releases have such an expiry: a leader appends one in its own term.
+    heldBy: "packages/state-machine/src/lessor.test.ts",
     edits: [
       {
         file: "packages/state-machine/src/command-executor.ts",
