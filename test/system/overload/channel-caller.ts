@@ -11,7 +11,9 @@ export class ChannelCaller implements Disposable {
   readonly #channel: Channel;
 
   constructor(port: number) {
-    this.#channel = createChannel({ endpoints: [`127.0.0.1:${port}`] });
+    // Like etcd's Go client, it queues any amount of output. The default is 512 MiB.
+    const limits = { outputBytesMax: Number.POSITIVE_INFINITY };
+    this.#channel = createChannel({ endpoints: [`127.0.0.1:${port}`], limits });
   }
 
   call(path: string, body: Uint8Array): Promise<CallEnd> {
