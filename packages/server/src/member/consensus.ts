@@ -38,7 +38,7 @@ export interface ConsensusListener {
   onRole?(role: Role, term: Term): void;
   /** This member leads, and everything committed before its term is applied. */
   onLeading?(term: Term): void;
-  /** The commands of this turn are about to be appended or forwarded. More may still be proposed. */
+  /** This turn's commands are about to be appended or forwarded. More may still be proposed. */
   beforePropose?(): void;
   /** Entries are about to be applied. */
   beforeApply?(): void;

@@ -236,7 +236,8 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
       onResult: () => {
         for (const { id, ttlSeconds, checkpointer, answer } of renewals) {
           checkpointer.forget(id);
-          // If the command was applied in a later term, that leader has already used the checkpoint.
+          // If the command was applied in a later term, that leader has already used the
+          // checkpoint.
           answer(checkpointer === this.#checkpointer ? ttlSeconds : null);
         }
       },

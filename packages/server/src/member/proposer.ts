@@ -72,7 +72,8 @@ export class Proposer {
 
   /**
    * Adds a command. The bytes are copied before this returns.
-   * @param isUrgent bypasses the queue limits, for lease checkpoints and alarms. The caller must bound their number.
+   * @param isUrgent bypasses the queue limits, for lease checkpoints and alarms. The caller must
+   *   bound their number.
    */
   submit(kind: CommandKind, body: Uint8Array, waiter: ProposalWaiter, isUrgent = false): void {
     if (!isUrgent && !this.#hasRoomFor(body)) {

@@ -31,7 +31,7 @@ export class RenewalForwarder {
     this.#defer = defer;
   }
 
-  /** Requires: `leader` is this member's leader now, because it counts the call as a confirmation. */
+  /** Requires: this member follows `leader` now, which counts the call as a confirmation. */
   forward(leader: MemberId, id: bigint, answer: RenewalAnswer): void {
     const batch = this.#batches.get(leader);
     if (batch === undefined) {
