@@ -9,7 +9,7 @@ import {
   type TypedKey,
 } from "@conclave/client";
 import { closeOnSignals } from "@conclave/client/shutdown";
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 
@@ -336,12 +336,7 @@ describeEachServer(
     });
 
     test("a lease's TTL and a lock-delay below 1000 are milliseconds, and cause one warning each", async () => {
-      vi.resetModules(); // Each warning is emitted once per process.
-      const { connect } = await import("@conclave/client");
-      const warnings: string[] = [];
-      const onWarning = ({ code, message }: NodeJS.ErrnoException) =>
-        code === "CONCLAVE_OPTION" && warnings.push(message);
-      process.on("warning", onWarning);
+      const { connect, warnings } = await sdkWithOptionWarnings();
       const namespace = server.prefix("short");
       await using client = await connect(server.deployment.endpoints, { namespace, timeout: "1m" });
       const confirmed = await client.leases.grant("700ms");
@@ -349,7 +344,6 @@ describeEachServer(
       await client.leases.grant(600);
       expect(await client.locks.request("a", { delay: 15 }, () => "held")).toBe("held");
       await new Promise(setImmediate);
-      process.off("warning", onWarning);
       expect(warnings).toEqual([
         'ttl is 500 milliseconds; pass "500s" for seconds, or "500ms" to confirm',
         'delay is 15 milliseconds; pass "15s" for seconds, or "15ms" to confirm',
@@ -357,12 +351,7 @@ describeEachServer(
     });
 
     test("an unknown option causes one warning, and has no effect", async () => {
-      vi.resetModules(); // Each warning is emitted once per process.
-      const { connect } = await import("@conclave/client");
-      const warnings: string[] = [];
-      const onWarning = ({ code, message }: NodeJS.ErrnoException) =>
-        code === "CONCLAVE_OPTION" && warnings.push(message);
-      process.on("warning", onWarning);
+      const { connect, warnings } = await sdkWithOptionWarnings();
       const options = { namespace: server.prefix("warn"), timeout: "1m", sesion: {}, unlike: 1 };
       await using client = await connect(server.deployment.endpoints, wrong(options));
       const { kv } = client;
@@ -370,7 +359,6 @@ describeEachServer(
       await kv.put("a", "2", wrong({ tiemout: "1s" }));
       await kv.get("a", wrong("1s"));
       await new Promise(setImmediate);
-      process.off("warning", onWarning);
       expect(warnings).toEqual([
         'unknown option "sesion" is ignored; did you mean "session"?',
         'unknown option "unlike" is ignored',
@@ -461,3 +449,15 @@ test("TypeScript reports the error at the invalid argument", () => {
   ];
   expect([written, read, generic]).toHaveLength(3);
 });
+
+/** Loads the SDK again, because it emits each warning only once, and collects its warnings. */
+async function sdkWithOptionWarnings() {
+  vi.resetModules();
+  const { connect } = await import("@conclave/client");
+  const warnings: string[] = [];
+  const onWarning = ({ code, message }: NodeJS.ErrnoException) =>
+    code === "CONCLAVE_OPTION" && warnings.push(message);
+  process.on("warning", onWarning);
+  onTestFinished(() => void process.off("warning", onWarning));
+  return { connect, warnings };
+}
