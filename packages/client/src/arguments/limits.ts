@@ -32,8 +32,9 @@ export function durationMs(duration: Duration, option: string): number {
 }
 
 /**
- * A `timeout` that never expires. A lock request or a campaign with it keeps waiting through any outage, on a new session
- * if its own is lost; a single call is retried until it succeeds or its `signal` aborts.
+ * A `timeout` that never expires. A lock request or a campaign with it keeps waiting through any
+ * outage, on a new session if its own is lost. A single call is retried for as long as a retry is
+ * safe, so a write that may have been applied still rejects, with the outcome `"unknown"`.
  *
  * @example
  * ```ts
