@@ -55,8 +55,8 @@ the process warning \`CONCLAVE_SETTING\` instead.
 As in etcd, the keys of a file may have any case, and \`ClientTLSInfo\` and \`PeerTLSInfo\` accept \`CRLFile\`, \`AllowedCN\` and \`AllowedHostname\`. Keys with
 underscores are ignored, except those that restrict certificates, because ignoring these would admit every client.
 
-A file may contain a key with capitals or underscores, or one from a merge key (\`<<\`), that has had no effect so far. Applying it must not harm a working
-member, so such a key is ignored with a warning if:
+A key with capitals or underscores, or one from a merge key (\`<<\`), may be in the file of a member that has been running without that setting. So that an upgrade does not
+harm that member, such a key is ignored with a warning if:
 
 - it is also given in lowercase with hyphens;
 - it would lead the member away from its existing data;
