@@ -27,6 +27,7 @@ export async function recordCluster(serverPath: string, target: string): Promise
   try {
     await cluster.form();
     await requestThroughFollower(cluster);
+    await renewTogether(cluster);
     await cluster.restartAll();
     // Before any member receives a snapshot: a copy of the leader's state has no vote in the comparison.
     await damageState(cluster, "m2");
@@ -62,6 +63,21 @@ async function requestThroughFollower(cluster: Recording): Promise<void> {
     renewals.send({ ID });
     await renewals.next();
   }
+}
+
+/** A follower forwards a batch only if several renewals reach it in one turn of its event loop. */
+async function renewTogether(cluster: Recording): Promise<void> {
+  const { client } = await cluster.follower();
+  await eventually(async () => {
+    const renewing = [0x77n, 0x77n, 0x78n, -1n, 0x77n].map(async (ID) => {
+      using renewals = client.stream("Lease.LeaseKeepAlive");
+      renewals.send({ ID });
+      await renewals.next();
+    });
+    await Promise.all(renewing);
+    if (!cluster.conversations.hasRecorded("/conclave.Peer/LeaseRenewBatch"))
+      throw new Error("no batch of renewals was sent");
+  });
 }
 
 async function joinAsLearner(cluster: Recording, name: string): Promise<void> {
