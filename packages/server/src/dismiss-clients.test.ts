@@ -5,7 +5,7 @@ import { dismissGradually } from "./dismiss-clients.ts";
 /** @returns the number of open connections after each second, until the dismissal has ended */
 async function countsPerSecond(
   count: number,
-  { leaderlessMs = [0, 0], failsAtMs = 60_000, startedMs = 0 } = {},
+  { leaderlessMs = [0, 0], electedAtMs = [] as number[], failsAtMs = 60_000, startedMs = 0 } = {},
 ): Promise<number[]> {
   const clock = new VirtualClock();
   const failed = new Promise<void>((resolve) => clock.setTimer(failsAtMs, resolve));
@@ -16,9 +16,15 @@ async function countsPerSecond(
     },
   };
   let isOver = false;
-  const leader = () =>
-    clock.nowMs() >= leaderlessMs[0]! && clock.nowMs() < leaderlessMs[1]! ? "none" : "other";
-  const handOver = async () => {};
+  let isLeader = false;
+  for (const atMs of electedAtMs) clock.setTimer(atMs, () => (isLeader = true));
+  const leader = () => {
+    if (isLeader) return "self";
+    return clock.nowMs() >= leaderlessMs[0]! && clock.nowMs() < leaderlessMs[1]! ? "none" : "other";
+  };
+  const handOver = async () => {
+    isLeader = false;
+  };
   const options = { server, clock, startedMs, failed, leader, electionMsMax: 1_000, handOver };
   void dismissGradually(options).then(() => (isOver = true));
   const counts: number[] = [];
@@ -61,7 +67,15 @@ test.each([
   expect(await countsPerSecond(60_000, { startedMs: -spentMs })).toEqual(remaining);
 });
 
-test("a member that becomes the leader meanwhile hands over before it closes the rest", async () => {
+test("a member that wins an election meanwhile hands over, and continues at the same rate", async () => {
+  expect(await countsPerSecond(1_000, { electedAtMs: [500] })).toEqual([666, 333, 0]);
+});
+
+test("a member that gets the leadership back a second time closes the rest at once", async () => {
+  expect(await countsPerSecond(6_000, { electedAtMs: [500, 1_500] })).toEqual([5_666, 0]);
+});
+
+test("a member that remains the leader tries to hand over again before it closes the rest", async () => {
   const clock = new VirtualClock();
   const steps: string[] = [];
   const dismissal = dismissGradually({
@@ -78,5 +92,5 @@ test("a member that becomes the leader meanwhile hands over before it closes the
   });
   clock.advance(50);
   await dismissal;
-  expect(steps).toEqual(["keep 3000", "hand over", "keep 0"]);
+  expect(steps).toEqual(["keep 3000", "hand over", "hand over", "keep 0"]);
 });

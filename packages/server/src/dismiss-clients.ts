@@ -22,7 +22,6 @@ export interface DismissalOptions {
   readonly startedMs: number;
   /** Resolves if the member has failed or was removed, so that it cannot serve the clients. */
   readonly failed: Promise<unknown>;
-  /** This member has handed over its leadership, so it leads only if no other member can. */
   readonly leader: () => "self" | "other" | "none";
   /** Being without a leader for this long is an outage and not an election. Milliseconds. */
   readonly electionMsMax: number;
@@ -44,7 +43,14 @@ export async function dismissGradually(options: DismissalOptions): Promise<void>
   const durationMs = Math.min(leftMs, count * PAUSE_MS_PER_CONNECTION);
   const endMs = clock.nowMs() + durationMs;
   let ledAtMs = clock.nowMs();
+  let hasHandedOver = false;
   while (clock.nowMs() < endMs && server.connectionCount > 0 && !hasFailed) {
+    // A stopping member can win an election. It hands over only once, because the members of a
+    // cluster that stops as a whole would pass the leadership around until the end.
+    if (leader() === "self" && !hasHandedOver) {
+      hasHandedOver = true;
+      await handOver();
+    }
     if (leader() === "other") ledAtMs = clock.nowMs();
     // If no other member can serve the clients, waiting only prolongs their outage.
     if (leader() === "self" || clock.nowMs() - ledAtMs >= electionMsMax) break;
