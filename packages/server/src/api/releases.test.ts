@@ -58,6 +58,14 @@ test.each([
       }),
     ] as const,
   ],
+  [
+    "a deletion that depends on a range",
+    false,
+    [
+      KV.Txn.path,
+      TxnRequest.encode({ compare: [deletion("a", "z")], success: [release] }),
+    ] as const,
+  ],
   ["an empty transaction", false, txn()],
   ["a malformed request", false, [KV.Txn.path, Uint8Array.of(0xff)] as const],
 ])("%s is a release: %s", (_what, expected, [path, message]) => {
@@ -89,12 +97,20 @@ const REQUESTS = {
   "the grant of its lease": [Lease.LeaseGrant.path, LeaseGrantRequest.encode({ ID: 7n })],
   "a write that it guards": guardedBy("lock", write),
   "a write that another lock guards": guardedBy("other", write),
+  "the deletion of a range": deleting("a", "z"),
+  "a write that compares a range": [
+    KV.Txn.path,
+    TxnRequest.encode({ compare: [deletion("a", "z")], success: [write] }),
+  ],
 } as const;
 
 test.each([
   ["a deletion", "a put of its key", false],
   ["a deletion", "a nested put of its key", false],
   ["a deletion", "a put on its lease", true],
+  ["a deletion", "the deletion of a range", false],
+  ["a deletion", "a write that compares a range", false],
+  ["a conditional deletion", "a write that compares a range", false],
   ["a conditional deletion", "a write that it guards", false],
   ["a conditional deletion", "a write that another lock guards", true],
   ["a revocation", "the grant of its lease", false],

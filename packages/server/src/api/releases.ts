@@ -17,12 +17,21 @@ import type { RequestScope, Subject } from "./admission.ts";
 
 export type LeasedKeys = Pick<StateMachine, "isLoaded" | "pairOf">;
 
+type KeyView = Pick<PutRequestView, "source" | "keyStart" | "keyEnd">;
+type RangeView = KeyView & Pick<DeleteRangeRequestView, "rangeEndStart" | "rangeEndEnd">;
+
 /**
  * Stands for the keys of a release that does not name them: a lease can have any number, and a
  * stream is admitted before its message arrives. Every write with a condition uses it, because
  * that condition may be the lock that is released.
  */
 const UNNAMED_KEYS = Symbol("unnamed keys");
+
+/**
+ * Stands for the keys of a range that a write compares or deletes. Ranges are rare in a burst, so
+ * every deletion keeps its place behind them, whether or not they contain its key.
+ */
+const RANGE_OF_KEYS = Symbol("range of keys");
 
 const NOTHING: RequestScope = { uses: [], releases: [] };
 
@@ -45,8 +54,8 @@ function decodeScope(path: string, message: Uint8Array, keys: LeasedKeys): Reque
       return { uses: usedByPut(PutRequestView.decode(message)), releases: [] };
     case KV.DeleteRange.path: {
       const request = DeleteRangeRequestView.decode(message);
-      const uses = [keyOf(request)];
-      return { uses, releases: deletesLeasedKey(request, keys) ? uses : [] };
+      const uses = [keyOrRangeOf(request)];
+      return { uses, releases: deletesLeasedKey(request, keys) ? [...uses, RANGE_OF_KEYS] : [] };
     }
     case KV.Txn.path:
       return scopeOfTxn(TxnRequestView.decode(message), keys);
@@ -66,8 +75,9 @@ function decodeScope(path: string, message: Uint8Array, keys: LeasedKeys): Reque
 
 function scopeOfTxn(request: TxnRequestView, keys: LeasedKeys): RequestScope {
   const uses = [...new Set(usedByTxn(request))];
-  const releases = onlyReleases(request, keys) ? uses.filter((it) => it !== UNNAMED_KEYS) : [];
-  return { uses, releases };
+  // Any earlier write may change the result of comparing a range.
+  if (uses.includes(RANGE_OF_KEYS) || !onlyReleases(request, keys)) return { uses, releases: [] };
+  return { uses, releases: [...uses.filter((it) => it !== UNNAMED_KEYS), RANGE_OF_KEYS] };
 }
 
 function usedByPut(request: PutRequestView): Subject[] {
@@ -80,10 +90,10 @@ function usedByPut(request: PutRequestView): Subject[] {
 
 function* usedByTxn({ compare, success, failure }: TxnRequestView): Generator<Subject> {
   if (compare.length > 0) yield UNNAMED_KEYS;
-  for (const condition of compare) yield keyOf(condition);
+  for (const condition of compare) yield keyOrRangeOf(condition);
   for (const { requestPut, requestDeleteRange, requestTxn } of [...success, ...failure]) {
     if (requestPut !== null) yield* usedByPut(requestPut);
-    if (requestDeleteRange !== null) yield keyOf(requestDeleteRange);
+    if (requestDeleteRange !== null) yield keyOrRangeOf(requestDeleteRange);
     if (requestTxn !== null) yield* usedByTxn(requestTxn);
   }
 }
@@ -106,6 +116,10 @@ function deletesLeasedKey(request: DeleteRangeRequestView, keys: LeasedKeys): bo
   return pair !== null && new KeyValueView().read(pair).lease !== 0n;
 }
 
-function keyOf(view: Pick<PutRequestView, "source" | "keyStart" | "keyEnd">): Subject {
+function keyOrRangeOf(view: RangeView): Subject {
+  return view.rangeEndStart === view.rangeEndEnd ? keyOf(view) : RANGE_OF_KEYS;
+}
+
+function keyOf(view: KeyView): Subject {
   return byteStringOf(view.source, view.keyStart, view.keyEnd);
 }
