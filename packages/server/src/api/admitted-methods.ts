@@ -1,6 +1,14 @@
 import type { StatusCode } from "@conclave/base";
 import type { RpcServer, ServerStream, StreamOpener, UnaryHandler } from "@conclave/rpc";
-import { Election, type EtcdError, KV, Lease, Lock } from "@conclave/wire";
+import {
+  DecodeError,
+  Election,
+  type EtcdError,
+  KV,
+  Lease,
+  Lock,
+  RangeRequestView,
+} from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Member } from "../member/member.ts";
 import { Admission } from "./admission.ts";
@@ -48,16 +56,48 @@ export function admitBulkMethods(server: RpcServer, member: Member): Admission {
     connectionBytesMax: capacity.bufferBytes(CONNECTION_BYTES_MAX),
     setPaused: (peer, isPaused) => server.setConnectionPaused(peer, isPaused),
   });
+  // The other half is left for the calls that are in progress.
+  const heldMax = capacity.guaranteedCount("calls") / 2;
   for (const { path } of ADMITTED) {
     const method = server.methods.get(path)!;
-    server.methods.set(
-      path,
-      method.kind === "unary"
-        ? { ...method, handler: admittingUnary(server, admission, state.machine, method.handler) }
-        : { ...method, opener: admittingStream(admission, state.machine, method.opener) },
-    );
+    if (method.kind !== "unary") {
+      const opener = admittingStream(admission, state.machine, method.opener);
+      server.methods.set(path, { ...method, opener });
+      continue;
+    }
+    const admitting = admittingUnary(server, admission, state.machine, method.handler);
+    const handler =
+      path === KV.Range.path
+        ? bypassingSerializable(admission, heldMax, { admitting, direct: method.handler })
+        : admitting;
+    server.methods.set(path, { ...method, handler });
   }
   return admission;
+}
+
+/**
+ * A serializable read takes memory only while it is held, so holding a large burst of them would
+ * get reads refused that the member can answer. Beyond `heldMax` held requests, they start on
+ * arrival, and the limit on the input of a turn paces them.
+ */
+function bypassingSerializable(
+  admission: Admission,
+  heldMax: number,
+  handlers: { readonly admitting: UnaryHandler; readonly direct: UnaryHandler },
+): UnaryHandler {
+  return (call, message) => {
+    if (admission.heldCount >= heldMax && isSerializable(message)) handlers.direct(call, message);
+    else handlers.admitting(call, message);
+  };
+}
+
+function isSerializable(message: Uint8Array): boolean {
+  try {
+    return RangeRequestView.decode(message).serializable;
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error;
+    return false;
+  }
 }
 
 function admittingUnary(

@@ -19,6 +19,8 @@ const UNIT_BYTES = {
   index_bytes: 1,
 } as const;
 type Measured = keyof typeof UNIT_BYTES;
+const isOnHeap = (resource: Measured): boolean =>
+  resource === "connections" || resource === "calls" || resource === "watches";
 /** A resource that a client can be refused. */
 export type ClientResource = Exclude<Measured, "index_bytes">;
 
@@ -83,21 +85,26 @@ export class Capacity {
     return flagBytes === Infinity ? Math.floor(CRITICAL_PART * this.memoryBytes) : flagBytes;
   }
 
+  /** How many units of a resource are admitted even if memory is short. */
+  guaranteedCount(resource: Measured): number {
+    const { memoryBytes, heapBytesMax } = this.#host;
+    const sharedBytes = isOnHeap(resource) ? Math.min(memoryBytes, 2 * heapBytesMax) : memoryBytes;
+    return (GUARANTEED_PART * sharedBytes) / UNIT_BYTES[resource];
+  }
+
   /**
    * Whether there is memory for `total` units of a resource.
    * @param own how many of them the requesting connection or stream already has
    */
   hasMemoryFor(resource: Measured, total: number, own = FEW): boolean {
+    if (total <= this.guaranteedCount(resource)) return true;
     const { memoryBytes, heapBytesMax } = this.#host;
     const bytes = total * UNIT_BYTES[resource];
-    const isOnHeap = resource === "connections" || resource === "calls" || resource === "watches";
-    const sharedBytes = isOnHeap ? Math.min(memoryBytes, 2 * heapBytesMax) : memoryBytes;
-    if (bytes <= GUARANTEED_PART * sharedBytes) return true;
     // These are admitted some time before they take their memory.
     const comingBytes = resource === "request_bytes" || resource === "snapshots" ? bytes : 0;
     const part = own < FEW ? CRITICAL_PART : SHORT_PART;
     const { usedBytes, heapBytes } = this.#measure();
-    if (isOnHeap && heapBytes >= part * heapBytesMax) return false;
+    if (isOnHeap(resource) && heapBytes >= part * heapBytesMax) return false;
     return usedBytes + comingBytes < part * memoryBytes;
   }
 
