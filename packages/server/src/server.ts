@@ -402,9 +402,12 @@ class Server implements RejoinableServer {
       this.#parts;
     const startedMs = member.clock.nowMs();
     for (const listener of [...listeners.client, ...listeners.http]) listener.close();
-    await backups?.close();
-    await member.consensus.handOver();
-    await clientListeners.endCalls({ startedMs, failed: this.failed });
+    const stopServing = async (): Promise<void> => {
+      await member.consensus.handOver();
+      await clientListeners.endCalls({ startedMs, failed: this.failed });
+    };
+    // A backup waits for its volume, which may hang. That must not keep the leadership here.
+    await Promise.all([backups?.close(), stopServing()]);
     member.stop();
     clientListeners.close();
     listeners.close();
