@@ -10,6 +10,7 @@ import { builtRelease, LAST_RELEASE, RELEASES } from "./releases.ts";
 /** Releases that lack some of the current log commands. */
 const WITHOUT_COMMANDS: readonly string[] = ["4fce948"];
 const WITHOUT_USER_LIMITS: readonly string[] = ["4fce948", "7c6e8af"];
+const WITHOUT_IDENTITY: readonly string[] = ["4fce948", "7c6e8af", "384c1d0", "6dfbb14", "7f385ef"];
 /** Includes building the release. */
 const TIMEOUT_MS = 600_000;
 const SNAPSHOT_COUNT = isFullSuite ? 200 : 40;
@@ -116,6 +117,8 @@ for (const { commit, title } of RELEASES.filter(
         );
       };
       await goOn();
+      const identityBefore = (await client.admin.status()).clusterIdentity;
+      expect(identityBefore === undefined).toBe(WITHOUT_IDENTITY.includes(commit));
       for (const [at, member] of cluster.members.entries()) {
         if (WITHOUT_USER_LIMITS.includes(commit) && at > 0) {
           // The refusal has another reason until the old members have connected to m1.
@@ -125,7 +128,7 @@ for (const { commit, title } of RELEASES.filter(
         if (isLacking && at > 0) {
           await expect(downgrade(cluster.member("m1"))).rejects.toThrow("runs an earlier release");
         }
-        expect((await client.admin.status()).clusterIdentity).toBeUndefined();
+        expect((await client.admin.status()).clusterIdentity).toBe(identityBefore);
         await member.terminate();
         await goOn();
         await cluster.reconfigure(member.name, { command: undefined }).restart();
@@ -155,7 +158,7 @@ for (const { commit, title } of RELEASES.filter(
       }
       for (const member of members) expect(await clusterVersionAt(member)).toBe("3.5.0");
       expect(hashes.size).toBe(1);
-      expect([...identities]).toEqual([expect.any(BigInt)]);
+      expect([...identities]).toEqual([identityBefore ?? expect.any(BigInt)]);
     },
     TIMEOUT_MS,
   );
