@@ -1,7 +1,7 @@
 /** More requests at once than a client has seats: what waits, and what passes the queues. */
-import type { Client, Lock, Term } from "@conclave/client";
+import { type Client, type Lock, op } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { SEATS } from "../../../packages/client/src/transport/admission.ts";
 
 const inSimulation = (body: (sim: Simulation) => Promise<void>): Promise<void> =>
@@ -38,22 +38,78 @@ test("sessions, releases and extensions work while ordinary calls find no seat",
     expect(client.session.signal.aborted).toBe(false);
   }));
 
-test.each<{ what: string; take: (client: Client) => Promise<Lock | Term> }>([
-  { what: "a lock", take: (client) => client.locks.acquire("a") },
-  { what: "a retained lock", take: (client) => client.locks.acquire("a", { retain: "1s" }) },
-  { what: "a leadership", take: (client) => client.election("a").campaign() },
-])("the release of $what follows its guarded writes that wait for a seat", ({ take }) =>
+/** Takes most seats for good, so that a few calls are a burst. */
+function leaveFewSeats(client: Client): void {
+  const calls = client.context.transport.admission.queueFor(1, false);
+  expect(calls.maybeEnter(SEATS.calls - 4)).toBe(true);
+}
+
+type Guarding = Pick<Lock, "kv" | "guard">;
+/** Runs `body` under a hold, and releases the hold as soon as it returns. */
+type UnderHold = (client: Client, body: (hold: Guarding) => void) => Promise<unknown>;
+
+const HOLDS: Readonly<Record<string, UnderHold>> = {
+  "a lock": (client, body) => client.locks.request("a", body),
+  "a retained lock": (client, body) => client.locks.request("a", { retain: "1s" }, body),
+  async "a timed lock"(client, body) {
+    const lock = await client.locks.acquireFor("a", "1m");
+    body(lock);
+    await lock.release();
+  },
+  async "a leadership"(client, body) {
+    await using term = await client.election("a").campaign();
+    body(term);
+  },
+  async "a shard"(client, body) {
+    const stop = new AbortController();
+    const own = (shard: Guarding): void => {
+      body(shard);
+      stop.abort();
+    };
+    await client.shards("a", { count: 1 }).run(own, { signal: stop.signal });
+  },
+};
+
+/** Each resolves with whether the write was applied. */
+const GUARDED_WRITES: Readonly<
+  Record<string, (client: Client, hold: Guarding, key: string) => Promise<boolean>>
+> = {
+  "writes through its kv": (_, { kv }, key) =>
+    kv.put(key, "").then(
+      () => true,
+      () => false,
+    ),
+  async "transactions with its guard"(client, { guard }, key) {
+    return (await client.txn().if(guard).then(op.put(key, "")).commit()).succeeded;
+  },
+};
+
+describe.each(Object.entries(HOLDS))("the release of %s", (_, underHold) => {
+  test.each(Object.entries(GUARDED_WRITES))("follows %s that wait for a seat", (_, write) =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      let writes: Promise<boolean>[] = [];
+      await underHold(client, (hold) => {
+        leaveFewSeats(client);
+        writes = times(MORE_THAN_SEATS, (at) => write(client, hold, `k/${at}`));
+      });
+      expect(await Promise.all(writes)).toEqual(times(MORE_THAN_SEATS, () => true));
+      expect(await sim.client().locks.acquire("a", { timeout: "1s" })).toBeDefined();
+    }),
+  );
+});
+
+test("a release passes the transactions that another lock guards", () =>
   inSimulation(async (sim) => {
     const client = sim.client();
-    const hold = await take(client);
+    const [busy, idle] = [await client.locks.acquire("a"), await client.locks.acquire("b")];
     const calls = client.context.transport.admission.queueFor(1, false);
-    expect(calls.maybeEnter(SEATS.calls - 4)).toBe(true);
-    const puts = Promise.allSettled(times(MORE_THAN_SEATS, (at) => hold.kv.put(`k/${at}`, "")));
-    await hold[Symbol.asyncDispose]();
-    expect(new Set((await puts).map(({ status }) => status))).toEqual(new Set(["fulfilled"]));
-    expect(await sim.client().locks.acquire("a", { timeout: "1s" })).toBeDefined();
-  }),
-);
+    expect(calls.maybeEnter(SEATS.calls)).toBe(true);
+    const guarded = client.txn().if(busy.guard).then(op.put("k", "")).commit();
+    expect(await idle.release()).toBe("released");
+    calls.leave(SEATS.calls);
+    expect((await guarded).succeeded).toBe(true);
+  }));
 
 test("close sends the calls that wait for a seat", () =>
   inSimulation(async (sim) => {

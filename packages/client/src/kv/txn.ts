@@ -107,13 +107,17 @@ export class Txn<
    * @throws ConclaveError, with the outcome `"unknown"` if the transaction may have been applied
    */
   commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {
-    return this.commitAs(this.#isRead() ? "read" : "once", limitsOf(options, WRITE_RULES));
+    const limits = { ...limitsOf(options, WRITE_RULES), mayBeGuarded: true };
+    return this.commitAs(this.#isRead() ? "read" : "once", limits);
   }
 
   /** @internal For transactions that are safe to retry because they write a nonce. */
   async commitAs(effect: Effect, limits: CallLimits): Promise<TxnResult<Then, Else>> {
     const request = this.#request(this.#namespace);
-    const response = await this.#transport.call(KV.Txn, request, effect, limits);
+    const call = this.#transport.call(KV.Txn, request, effect, limits);
+    const { admission } = this.#transport;
+    if (limits.mayBeGuarded && admission.hasWaitingCalls) admission.guardedTxns.add(request, call);
+    const response = await call;
     return this.#result(this.#namespace, response, response.header?.revision ?? 0);
   }
 

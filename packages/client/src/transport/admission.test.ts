@@ -205,6 +205,21 @@ describe("large calls", () => {
     expect(rig.inProgress).toBe(9);
   });
 
+  test.each([
+    { what: "a burst of small calls", count: SEATS.calls, bytes: [0, 5_000, 0, MIB, 0] },
+    { what: "a burst of calls of one frame", count: 0, bytes: [...Array(600).fill(16_000), 0] },
+  ])("keep their place in $what", async ({ count, bytes }) => {
+    const rig = new Rig();
+    const sizes: number[] = [...Array(count).fill(0), ...bytes];
+    for (const size of sizes) rig.put(1, {}, new Uint8Array(size));
+    const sent: number[] = [];
+    for (await rig.settle(); rig.inProgress > 0; await rig.settle()) {
+      sent.push(...rig.caller.unaryCalls.map((call) => call.request(KV.Put).value.length));
+      rig.answer();
+    }
+    expect(sent).toEqual(sizes);
+  });
+
   test("are sent alone if they exceed the limit", async () => {
     const rig = new Rig();
     rig.put(2, {}, new Uint8Array((SEATS.calls + 1) * SEAT_BYTES));

@@ -1,9 +1,10 @@
 /**
- * How much work one client has in progress. Each kind of request has its own queue, so that none
- * waits behind another kind. Streams, and so renewals and watches, need no seat.
+ * How much work one client has in progress. Lock requests, calls with priority and bursts of large
+ * calls have their own queues. Streams, and so renewals and watches, need no seat.
  */
 import type { Runtime } from "../runtime/runtime.ts";
 import { AdmissionQueue } from "./admission-queue.ts";
+import { GuardedTxns } from "./guarded-txns.ts";
 
 /**
  * The seats of each queue. They keep a cluster busy across a distant network, and a member still
@@ -12,10 +13,16 @@ import { AdmissionQueue } from "./admission-queue.ts";
 export const SEATS = { calls: 2_048, priorityCalls: 512, lockRequests: 1_024 } as const;
 /** A call needs one seat per this many bytes of its request, so large calls get 8 MiB together. */
 export const SEAT_BYTES = 4 * 1024;
+/**
+ * A call with more seats is large: its request exceeds one HTTP/2 frame of 16 KiB. A busy
+ * connection interleaves such requests with later ones, so nothing can rely on their order.
+ */
+const SMALL_CALL_SEATS_MAX = 4;
 
 export class Admission {
   /** A lock request has its seat only until it starts to wait for another holder. */
   readonly lockRequests: AdmissionQueue;
+  readonly guardedTxns = new GuardedTxns();
   readonly #calls: AdmissionQueue;
   readonly #largeCalls: AdmissionQueue;
   readonly #priorityCalls: AdmissionQueue;
@@ -36,9 +43,15 @@ export class Admission {
     return this.#calls.hasWaiters || this.#largeCalls.hasWaiters;
   }
 
+  /**
+   * Calls start in the order in which they were made, so that the later of two writes to a key
+   * stays. Only a burst of large calls gets its own queue, because it can take many seconds.
+   */
   queueFor(seats: number, hasPriority: boolean): AdmissionQueue {
     if (hasPriority) return this.#priorityCalls;
-    return seats > 1 ? this.#largeCalls : this.#calls;
+    if (seats <= SMALL_CALL_SEATS_MAX) return this.#calls;
+    const wouldOvertake = this.#calls.hasWaiters && !this.#largeCalls.hasWaiters;
+    return wouldOvertake ? this.#calls : this.#largeCalls;
   }
 
   /**

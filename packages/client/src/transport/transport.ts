@@ -17,10 +17,11 @@ import {
   type ResponseHeader,
   SERVER_TRAILER,
   TIME_TRAILER,
+  type TxnRequestInit,
   Watch,
 } from "@conclave/wire";
 import type { CallBounds } from "../arguments/limits.ts";
-import { endedBy } from "../async/abort.ts";
+import { endedBy, orAborted } from "../async/abort.ts";
 import { ConclaveError } from "../errors/errors.ts";
 import { SDK_WORDING, type Wording } from "../errors/wording.ts";
 import { isKind, isOutage, retryAfter } from "../runtime/retry.ts";
@@ -104,6 +105,11 @@ export interface CallLimits extends CallBounds {
    * alive, or that free a hold for others. Default false.
    */
   readonly hasPriority?: boolean;
+  /**
+   * Whether the conditions of a transaction may include the guard of a hold. The release of that
+   * hold then does not pass it. Default false.
+   */
+  readonly mayBeGuarded?: boolean;
   readonly metadata?: Readonly<Record<string, string>>;
   readonly onTrailers?: (trailers: CallStatus["trailers"]) => void;
 }
@@ -284,6 +290,10 @@ export class Transport {
     const timeoutMs = limits.timeoutMs ?? this.#defaults.timeoutMs;
     // Before any wait, because the caller may reuse its buffers as soon as this function returns.
     const bytes = method.request.encode(request);
+    if (limits.hasPriority && method.path === KV.Txn.path) {
+      const guarded = this.admission.guardedTxns.untilEndedFor(request as TxnRequestInit);
+      if (guarded !== null) await untilEndedOrAborted(guarded, limits.signal);
+    }
     const seats = seatsFor(bytes.length);
     const queue = this.admission.queueFor(seats, limits.hasPriority === true);
     const deadlineMs = queue.maybeEnter(seats)
@@ -493,6 +503,11 @@ export class Transport {
     const { process: name } = this.#runtime;
     if (name !== undefined) options.metadata = { ...options.metadata, [PROCESS_HEADER]: name };
   }
+}
+
+/** Never rejects: the call reports an aborted signal itself. */
+function untilEndedOrAborted(ended: Promise<unknown>, signal?: AbortSignal): Promise<unknown> {
+  return signal === undefined ? ended : orAborted(ended, signal).catch(() => {});
 }
 
 export function closedError(): ConclaveError {

@@ -79,15 +79,6 @@ export class OrderedWrites {
     return this.#inProgress.size === 0 && this.#abandoned === 0;
   }
 
-  /**
-   * A release passes the calls that wait in a burst, and the writes among them would then fail.
-   * @returns null if no write can be waiting; otherwise it resolves when they have ended
-   */
-  untilPastBurst(): Promise<unknown> | null {
-    const mayWait = this.#inProgress.size > 0 && this.#context.transport.admission.hasWaitingCalls;
-    return mayWait ? Promise.allSettled(this.#inProgress) : null;
-  }
-
   /** @returns the results of `ops` */
   commit(ops: Ops, limits: CallLimits): Promise<readonly unknown[]> {
     return this.#track(this.#commit(ops, limits));
@@ -122,7 +113,7 @@ export class OrderedWrites {
     const after = this.#latestRevision;
     const write: Write = { ops, signal, deadlineMs, rest, isReroutable, last: this.#last, after };
     try {
-      const first = { ...(isDelayed ? rest() : limits), isReroutable };
+      const first = { ...(isDelayed ? rest() : limits), isReroutable, mayBeGuarded: true };
       return this.#complete(write, await this.#send(ops, first, rest));
     } catch (error) {
       if (!isReroutable || !isUncertain(error) || !isOutage(error)) throw error;

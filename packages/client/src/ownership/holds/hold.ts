@@ -259,7 +259,6 @@ export class Hold extends Ownership implements AsyncDisposable {
       return Promise.resolve(ALREADY_LOST);
     }
     const isQuiet = !this.#guardsAreOut && this.kv.writes.haveEnded;
-    if (!isQuiet) this.#entry.releasesAfter = this.kv.writes.untilPastBurst();
     return this.#endByRelease(() => this.settings.release?.(isQuiet) ?? this.#entry.release());
   }
 

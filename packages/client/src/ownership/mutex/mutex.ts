@@ -107,10 +107,6 @@ export class Entry implements StoredEntry, Creation {
   /** Whether its claim is known to agree with the earlier ones. */
   #hasAgreed = false;
   #isDiscarded = false;
-  /**
-   * Guarded writes that {@link release} waits for, because it would overtake them. Never rejects.
-   */
-  releasesAfter: Promise<unknown> | null = null;
 
   /** @param existing a key that has been reattached to this lease, and need not be created */
   constructor(context: ClientContext, options: EntryOptions, leaseId: bigint, existing?: EntryId) {
@@ -274,8 +270,7 @@ export class Entry implements StoredEntry, Creation {
    */
   release(): Promise<ReleaseResult> {
     assert(this.createRevision > 0, "only an entry that exists is released");
-    const remove = () => this.#requests.delete(this, this.session.internalSignal);
-    return (this.releasesAfter?.then(remove) ?? remove()).then(
+    return this.#requests.delete(this, this.session.internalSignal).then(
       ({ succeeded }) => {
         if (succeeded && !this.wasUncertain) this.#freeNonce();
         return this.#endRelease(succeeded ? "released" : "already-lost");
