@@ -14,9 +14,12 @@ import {
 import { expect, test } from "vitest";
 import { type LeasedKeys, scopeOf } from "./releases.ts";
 
+const DEEP = "d/".repeat(20);
 const LEASES = new Map([
   ["lock", 7n],
   ["plain", 0n],
+  ["app/order/7", 7n],
+  [`${DEEP}7`, 7n],
 ]);
 const keys: LeasedKeys = {
   isLoaded: true,
@@ -125,4 +128,27 @@ test.each([
   const { uses } = scopeOf(REQUESTS[earlier][0], REQUESTS[earlier][1], keys);
   expect(releases).not.toEqual([]);
   expect(releases.every((subject) => !uses.includes(subject))).toBe(expected);
+});
+
+test.each([
+  ["app/order/7", "app/order/", "app/order0", false],
+  ["app/order/7", "app/", "app0", false],
+  ["app/order/7", "app/ord", "app/ore", false],
+  ["app/order/7", "app/a/", "app/z/", false],
+  ["app/order/7", "a/b/", "b", false],
+  ["app/order/7", "a/b/", "\0", false],
+  [`${DEEP}7`, DEEP, `${DEEP}z`, false],
+  ["app/order/7", "app/order-2/", "app/order-20", true],
+  ["app/order/7", "app/order/7/", "app/order/70", true],
+  ["app/order/7", "jobs/a", "jobs/z", true],
+])("the deletion of %j may overtake a write on [%j, %j): %s", (key, from, to, expected) => {
+  const comparing = TxnRequest.encode({ compare: [deletion(from, to)], success: [write] });
+  for (const [path, message] of [deleting(key), txn({ requestDeleteRange: deletion(key) })]) {
+    const { releases } = scopeOf(path, message, keys);
+    expect(releases).not.toEqual([]);
+    for (const earlier of [deleting(from, to), [KV.Txn.path, comparing] as const]) {
+      const { uses } = scopeOf(earlier[0], earlier[1], keys);
+      expect(releases.every((subject) => !uses.includes(subject))).toBe(expected);
+    }
+  }
 });

@@ -27,11 +27,8 @@ type RangeView = KeyView & Pick<DeleteRangeRequestView, "rangeEndStart" | "range
  */
 const UNNAMED_KEYS = Symbol("unnamed keys");
 
-/**
- * Stands for the keys of a range that a write compares or deletes. Ranges are rare in a burst, so
- * every deletion keeps its place behind them, whether or not they contain its key.
- */
-const RANGE_OF_KEYS = Symbol("range of keys");
+/** Levels of directories that are told apart. It limits the subjects of a release. Count. */
+const DIRECTORY_DEPTH_MAX = 8;
 
 const NOTHING: RequestScope = { uses: [], releases: [] };
 
@@ -55,7 +52,7 @@ function decodeScope(path: string, message: Uint8Array, keys: LeasedKeys): Reque
     case KV.DeleteRange.path: {
       const request = DeleteRangeRequestView.decode(message);
       const uses = [keyOrRangeOf(request)];
-      return { uses, releases: deletesLeasedKey(request, keys) ? [...uses, RANGE_OF_KEYS] : [] };
+      return { uses, releases: deletesLeasedKey(request, keys) ? withDirectories(uses) : [] };
     }
     case KV.Txn.path:
       return scopeOfTxn(TxnRequestView.decode(message), keys);
@@ -75,13 +72,12 @@ function decodeScope(path: string, message: Uint8Array, keys: LeasedKeys): Reque
 
 function scopeOfTxn(request: TxnRequestView, keys: LeasedKeys): RequestScope {
   const uses = [...new Set(usedByTxn(request))];
-  // Any earlier write may change the result of comparing a range.
-  if (uses.includes(RANGE_OF_KEYS) || !onlyReleases(request, keys)) return { uses, releases: [] };
-  return { uses, releases: [...uses.filter((it) => it !== UNNAMED_KEYS), RANGE_OF_KEYS] };
+  if (!onlyReleases(request, keys)) return { uses, releases: [] };
+  return { uses, releases: withDirectories(uses.filter((it) => typeof it === "string")) };
 }
 
 function usedByPut(request: PutRequestView): Subject[] {
-  const uses = [keyOf(request)];
+  const uses: Subject[] = [keyOf(request)];
   if (request.lease !== 0n) uses.push(request.lease);
   // Such a put fails unless its key exists.
   if (request.ignoreLease || request.ignoreValue) uses.push(UNNAMED_KEYS);
@@ -99,7 +95,9 @@ function* usedByTxn({ compare, success, failure }: TxnRequestView): Generator<Su
 }
 
 /** The SDK combines the releases of one turn as nested transactions. */
-function onlyReleases({ success, failure }: TxnRequestView, keys: LeasedKeys): boolean {
+function onlyReleases({ compare, success, failure }: TxnRequestView, keys: LeasedKeys): boolean {
+  // Any earlier write may change the result of comparing a range.
+  if (compare.some(isRange)) return false;
   const writes = [...success, ...failure].filter(({ requestRange }) => requestRange === null);
   return (
     writes.length > 0 &&
@@ -111,15 +109,43 @@ function onlyReleases({ success, failure }: TxnRequestView, keys: LeasedKeys): b
 }
 
 function deletesLeasedKey(request: DeleteRangeRequestView, keys: LeasedKeys): boolean {
-  if (request.rangeEndStart !== request.rangeEndEnd || !keys.isLoaded) return false;
+  if (isRange(request) || !keys.isLoaded) return false;
   const pair = keys.pairOf(byteStringOf(request.source, request.keyStart, request.keyEnd));
   return pair !== null && new KeyValueView().read(pair).lease !== 0n;
 }
 
-function keyOrRangeOf(view: RangeView): Subject {
-  return view.rangeEndStart === view.rangeEndEnd ? keyOf(view) : RANGE_OF_KEYS;
+function isRange(view: RangeView): boolean {
+  return view.rangeEndStart !== view.rangeEndEnd;
 }
 
-function keyOf(view: KeyView): Subject {
+/**
+ * A range is represented by the innermost directory that contains all of it. A release then looks
+ * up a few directories, however many ranges are held: each `locks.try` of the SDK compares one.
+ */
+function keyOrRangeOf(view: RangeView): string {
+  if (!isRange(view)) return keyOf(view);
+  const end = byteStringOf(view.source, view.rangeEndStart, view.rangeEndEnd);
+  if (end === "\0") return ""; // The range has no upper limit.
+  // The keys of the directory `a/` end before `a0`.
+  return directoriesOf(keyOf(view)).findLast((it) => end <= `${it.slice(0, -1)}0`) ?? "";
+}
+
+/** The keys, and whatever can represent a range that contains one of them. */
+function withDirectories(keys: readonly string[]): Subject[] {
+  return [...new Set(keys.flatMap((key) => [key, ...directoriesOf(key)]))];
+}
+
+/** The empty prefix of a key and those that end with a slash, the shortest first. */
+function directoriesOf(key: string): string[] {
+  const directories = [""];
+  let at = key.indexOf("/");
+  while (at !== -1 && directories.length <= DIRECTORY_DEPTH_MAX) {
+    directories.push(key.slice(0, at + 1));
+    at = key.indexOf("/", at + 1);
+  }
+  return directories;
+}
+
+function keyOf(view: KeyView): string {
   return byteStringOf(view.source, view.keyStart, view.keyEnd);
 }
