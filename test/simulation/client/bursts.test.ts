@@ -1,5 +1,5 @@
 /** More requests at once than a client has seats: what waits, and what passes the queues. */
-import { type Client, type Lock, op } from "@conclave/client";
+import { type Client, type Lock, op, type Shard } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
 import { SEATS } from "../../../packages/client/src/transport/admission.ts";
@@ -46,7 +46,11 @@ function leaveFewSeats(client: Client): void {
 
 type Guarding = Pick<Lock, "kv" | "guard">;
 /** Runs `body` under a hold, and releases the hold as soon as it returns. */
-type UnderHold = (client: Client, body: (hold: Guarding) => void) => Promise<unknown>;
+type UnderHold = (
+  client: Client,
+  body: (hold: Guarding) => void,
+  sim: Simulation,
+) => Promise<unknown>;
 
 const HOLDS: Readonly<Record<string, UnderHold>> = {
   "a lock": (client, body) => client.locks.request("a", body),
@@ -60,13 +64,21 @@ const HOLDS: Readonly<Record<string, UnderHold>> = {
     await using term = await client.election("a").campaign();
     body(term);
   },
-  async "a shard"(client, body) {
+  // A worker that leaves first rewrites its registration, which waits behind the writes and keeps
+  // the release behind them too. This worker therefore stays until the shard has moved.
+  async "a shard that moves to another worker"(client, body, sim) {
     const stop = new AbortController();
-    const own = (shard: Guarding): void => {
+    const { signal } = stop;
+    const other = sim.client().shards("a", { count: 1 });
+    const own = async (shard: Shard): Promise<void> => {
+      await shard.until();
+      await sim.sleep("1s");
       body(shard);
-      stop.abort();
     };
-    await client.shards("a", { count: 1 }).run(own, { signal: stop.signal });
+    const first = client.shards("a", { count: 1 }).run(own, { name: "first", signal });
+    await sim.sleep("5s");
+    const second = other.run(() => stop.abort(), { signal });
+    await Promise.all([other.drain("first"), first, second]);
   },
 };
 
@@ -89,10 +101,11 @@ describe.each(Object.entries(HOLDS))("the release of %s", (_, underHold) => {
     inSimulation(async (sim) => {
       const client = sim.client();
       let writes: Promise<boolean>[] = [];
-      await underHold(client, (hold) => {
+      const startWrites = (hold: Guarding): void => {
         leaveFewSeats(client);
         writes = times(MORE_THAN_SEATS, (at) => write(client, hold, `k/${at}`));
-      });
+      };
+      await underHold(client, startWrites, sim);
       expect(await Promise.all(writes)).toEqual(times(MORE_THAN_SEATS, () => true));
       expect(await sim.client().locks.acquire("a", { timeout: "1s" })).toBeDefined();
     }),
@@ -106,9 +119,61 @@ test("a release passes the transactions that another lock guards", () =>
     const calls = client.context.transport.admission.queueFor(1, false);
     expect(calls.maybeEnter(SEATS.calls)).toBe(true);
     const guarded = client.txn().if(busy.guard).then(op.put("k", "")).commit();
+    // Releases of the same turn would share a request.
+    const busyReleased = busy.release();
     expect(await idle.release()).toBe("released");
     calls.leave(SEATS.calls);
     expect((await guarded).succeeded).toBe(true);
+    expect(await busyReleased).toBe("released");
+  }));
+
+test("the release of a shard passes the transactions that another shard guards", () =>
+  inSimulation(async (sim) => {
+    const client = sim.client();
+    const calls = client.context.transport.admission.queueFor(1, false);
+    const [stop, finish] = [new AbortController(), new AbortController()];
+    const owned = new Map<string, Shard>();
+    const own = async (shard: Shard): Promise<void> => {
+      owned.set(shard.id, shard);
+      await client.sleep("10m", { signal: finish.signal }).catch(() => {});
+    };
+    const running = client.shards("a", { count: 2 }).run(own, { signal: stop.signal });
+    await sim.sleep("1m");
+    expect(calls.maybeEnter(SEATS.calls)).toBe(true);
+    const guarded = owned.get("0")!.kv.put("k", "");
+    finish.abort();
+    await sim.sleep("500ms");
+    const isOwned = async ({ guard }: Shard) =>
+      (await sim.client().txn().if(guard).commit()).succeeded;
+    expect([await isOwned(owned.get("0")!), await isOwned(owned.get("1")!)]).toEqual([true, false]);
+    calls.leave(SEATS.calls);
+    stop.abort();
+    await Promise.all([guarded, running]);
+    expect(await isOwned(owned.get("0")!)).toBe(false);
+  }));
+
+test("a release passes the write that announces a wait for deadlock detection", () =>
+  inSimulation(async (sim) => {
+    const [client, other] = [sim.client(), sim.client()];
+    await other.locks.acquire("b");
+    const lock = await client.locks.acquire("a");
+    const nested = client.locks.acquire("b", { within: lock }).catch(() => {});
+    await sim.sleep("100ms");
+    const calls = client.context.transport.admission.queueFor(1, false);
+    expect(calls.maybeEnter(SEATS.calls)).toBe(true);
+    while (!calls.hasWaiters) await sim.sleep("100ms");
+    // The announcement reads the entry, and then finds no seat for its write.
+    const limits = { signal: undefined, timeoutMs: Number.POSITIVE_INFINITY, isExtended: false };
+    const retaken = calls.wait(SEATS.calls, limits);
+    calls.leave(SEATS.calls);
+    await retaken;
+    await sim.sleep("100ms");
+    expect(calls.hasWaiters).toBe(true);
+    void lock.release();
+    expect(await other.locks.acquire("a", { timeout: "1s" })).toBeDefined();
+    calls.leave(SEATS.calls);
+    await client.close();
+    await nested;
   }));
 
 test("close sends the calls that wait for a seat", () =>

@@ -95,8 +95,9 @@ export class Announcements {
     if (facts === null) return true;
     const put = op.put(key, JSON.stringify({ ...facts, ...fields }), { leaseId: found.leaseId });
     const isUnchanged = compare({ key }).modRevision.eq(found.modRevision);
-    const { succeeded } = await this.#context.txn().if(isUnchanged).then(put).commit();
-    return succeeded;
+    const txn = this.#context.txn().if(isUnchanged).then(put);
+    // Not `commit`: in a burst, the release of the entry would wait for it as for a guarded write.
+    return (await txn.commitAs("once", {})).succeeded;
   }
 }
 

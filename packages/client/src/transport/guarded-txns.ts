@@ -20,12 +20,20 @@ export class GuardedTxns {
   }
 
   /**
+   * Waits for the transactions that compare `key` now, and not for later ones. Never rejects.
+   * @returns null if there are none
+   */
+  untilEnded(key: Uint8Array): Promise<void> | null {
+    return this.#ends.size === 0 ? null : (this.#ends.get(byteStringOf(key)) ?? null);
+  }
+
+  /**
    * Waits for the transactions that compare a key which `release` deletes. Never rejects.
    * @returns null if there are none
    */
   untilEndedFor(release: TxnRequestInit): Promise<unknown> | null {
     if (this.#ends.size === 0) return null;
-    const ends = [...deletedKeysOf(release)].flatMap((key) => this.#ends.get(key) ?? []);
+    const ends = [...deletedKeysOf(release)].flatMap((key) => this.untilEnded(key) ?? []);
     return ends.length === 0 ? null : Promise.all(ends);
   }
 }
@@ -41,9 +49,9 @@ function* comparedKeysOf({
   }
 }
 
-function* deletedKeysOf({ success = [], failure = [] }: TxnRequestInit): Generator<string> {
+function* deletedKeysOf({ success = [], failure = [] }: TxnRequestInit): Generator<Uint8Array> {
   for (const { requestDeleteRange, requestTxn } of [...success, ...failure]) {
-    if (requestDeleteRange?.key) yield byteStringOf(requestDeleteRange.key);
+    if (requestDeleteRange?.key) yield requestDeleteRange.key;
     if (requestTxn) yield* deletedKeysOf(requestTxn);
   }
 }

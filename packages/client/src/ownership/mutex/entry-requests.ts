@@ -138,15 +138,20 @@ export class EntryRequests {
    * @throws ConclaveError
    */
   delete(entry: StoredEntry, signal: AbortSignal): Promise<TxnResponse> {
-    const { namespace } = this.#context;
+    const { namespace, transport } = this.#context;
     const keys = entry.keys.map((key) => namespace.keyOf(key));
     const compare = keys.map((key) => createdAt(key, entry.createRevision));
     if (keys.length === 1) compare.push(leasedBy(keys[0]!, entry.leaseId));
     for (const { key } of entry.companions) keys.push(namespace.keyOf(key));
     const success = keys.map((key): RequestOpInit => ({ requestDeleteRange: { key } }));
-    if (keys.length === 1) return this.#deletions.send({ compare, success }, null, signal);
     // If one of several keys is gone, the others must still be deleted.
-    return this.#deletions.sendAlone({ compare, success, failure: success }, signal);
+    if (keys.length > 1) {
+      return this.#deletions.sendAlone({ compare, success, failure: success }, signal);
+    }
+    // A release that waits for guarded transactions would delay the others in its batch.
+    return transport.admission.guardedTxns.untilEnded(keys[0]!) === null
+      ? this.#deletions.send({ compare, success }, null, signal)
+      : this.#deletions.sendAlone({ compare, success }, signal);
   }
 }
 

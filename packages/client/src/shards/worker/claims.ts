@@ -46,6 +46,8 @@ export class Claims {
   #assigned: ReadonlySet<string> = new Set();
   /** The shards in the state `owned`. */
   readonly #owned = new Map<string, Shard>();
+  /** Shards in the state `releasing` whose guarded transactions are still waiting in a burst. */
+  readonly #stillWriting = new Set<string>();
   /** Owned shards whose deletion the watch may have missed. */
   #toVerify: Shard[] = [];
   /** When each key of the claim in flight was last deleted. A revision, or Infinity if unknown. */
@@ -344,6 +346,7 @@ export class Claims {
       this.#owned.delete(id);
       runner.onOver(id);
       table.move(id, session.internalSignal.aborted ? "lost" : "releasing");
+      if (!session.internalSignal.aborted) this.#deferReleaseIfWriting(id);
       this.#changed.raise();
     };
     const parts = { keys, id, count: record.count, session, revision, onOver };
@@ -352,6 +355,19 @@ export class Claims {
     this.#owned.set(id, shard);
     void runner.run(shard).then(() => {
       if (table.stateOf(id) === "lost") table.move(id, "releasing");
+      this.#changed.raise();
+    });
+  }
+
+  /** A release waits for the shard's guarded transactions, and must not delay those of others. */
+  #deferReleaseIfWriting(id: string): void {
+    const { namespace, transport } = this.#context;
+    const key = namespace.keyOf(this.#worker.keys.owner(id));
+    const ended = transport.admission.guardedTxns.untilEnded(key);
+    if (ended === null) return;
+    this.#stillWriting.add(id);
+    void ended.then(() => {
+      this.#stillWriting.delete(id);
       this.#changed.raise();
     });
   }
@@ -366,7 +382,11 @@ export class Claims {
   }
 
   async #release(): Promise<NextStep> {
-    const ids = this.#table.list("releasing", BATCH_MAX);
+    const ids = this.#table
+      .list("releasing", BATCH_MAX + this.#stillWriting.size)
+      .filter((id) => !this.#stillWriting.has(id))
+      .slice(0, BATCH_MAX);
+    if (ids.length === 0) return await this.#waitForChange();
     // A lost lease gets no further keys, but may have one from a claim without a response.
     const before = this.#phase === "lost" ? Number.MAX_SAFE_INTEGER : this.#revision + 1;
     try {
