@@ -48,7 +48,10 @@ const MOCKING = "packages/server/src/backup/backup-room.slow.test.ts";
 
 const KUBERNETES = "test/system/deploy/procedures.test.ts";
 
-const PROCESSES = [...FULL_PROCESSES, ...testsIn(["test/chaos", "test/docs"])];
+/** An `@internal` in the wrong place breaks the published types, and the type check cannot see it. */
+const DECLARATIONS = "test/compat/published/exports.test.ts";
+
+const PROCESSES = [...FULL_PROCESSES, DECLARATIONS, ...testsIn(["test/chaos", "test/docs"])];
 /** The expensive tests of those folders. */
 const RELEASE_PROCESSES = [
   "test/docs/{site,operate,production}.test.ts",
@@ -137,7 +140,7 @@ export const SUITES = [
     name: "heavy",
     group: "release",
     include: [...HEAVY, ...RELEASE_PROCESSES, BIT_FLIPS, MOCKING, "examples/**/*.slow.test.ts"],
-    exclude: FULL_PROCESSES,
+    exclude: [...FULL_PROCESSES, DECLARATIONS],
     workers: 2,
     isIsolated: true,
     minutesMax: 30,

@@ -98,9 +98,9 @@ export class AdmissionQueue {
   #isTurnEndRequested = false;
 
   /** @param answeredAtMs returns the time at which the cluster last answered this client */
-  constructor({ clock, atTurnEnd }: Runtime, seatsMax: number, answeredAtMs: () => number) {
-    this.#clock = clock;
-    this.#atTurnEnd = atTurnEnd ?? ((callback) => void setImmediate(callback));
+  constructor(runtime: Runtime, seatsMax: number, answeredAtMs: () => number) {
+    this.#clock = runtime.clock;
+    this.#atTurnEnd = runtime.atTurnEnd ?? ((callback) => void setImmediate(callback));
     this.#seatsMax = seatsMax;
     this.#answeredAtMs = answeredAtMs;
   }
