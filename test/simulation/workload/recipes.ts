@@ -95,6 +95,7 @@ function sdkClientOf(client: WorkClient): Client {
       clock,
       prng,
       onHold,
+      onOutage: () => {}, // The simulation causes outages, and their warnings would hide its report.
       atTurnEnd: clockTurn(clock),
       checkAfterStep: client.cluster.checkAfterStep,
     },
