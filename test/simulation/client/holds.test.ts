@@ -1,5 +1,37 @@
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { simulate } from "@conclave/testing";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { Entry } from "../../../packages/client/src/ownership/mutex/mutex.ts";
+
+/** Real time passes between the check of a grant and the start of its hold, unlike virtual time. */
+function loseSessionAfterNextGrant(): void {
+  const { grant } = Entry.prototype;
+  const spy = vi.spyOn(Entry.prototype, "grant").mockImplementationOnce(function (
+    this: Entry,
+    view,
+  ) {
+    const granted = grant.call(this, view);
+    this.session.onLeaseNotFound();
+    return granted;
+  });
+  onTestFinished(() => spy.mockRestore());
+}
+
+test("a lock whose session is lost just after the grant is reported as ended, and runs no callback", () =>
+  simulate({ members: 1 }, async (sim) => {
+    const onEnd = vi.fn();
+    subscribe("conclave.hold.end", onEnd);
+    onTestFinished(() => void unsubscribe("conclave.hold.end", onEnd));
+    const body = vi.fn();
+    loseSessionAfterNextGrant();
+    await expect(sim.client().locks.request("a", body)).rejects.toMatchObject({
+      code: "LOCK_LOST",
+      outcome: "not-applied",
+    });
+    expect(sim.history.holds.map(({ end }) => end)).toEqual([expect.any(String)]);
+    expect(onEnd).toHaveBeenCalledOnce();
+    expect(body).not.toHaveBeenCalled();
+  }));
 
 test("a lock's until() resolves when its holder is asked to stop, while it is still held", () =>
   simulate({ members: 1 }, async (sim) => {

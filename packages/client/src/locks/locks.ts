@@ -2,6 +2,7 @@ import { must, mustCount, nameOf } from "../arguments/arguments.ts";
 import { type CallBounds, type CallOptions, type Duration, limitsOf } from "../arguments/limits.ts";
 import { orAborted } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
+import type { Outcome } from "../errors/errors.ts";
 import { checkBytes } from "../kv/keys.ts";
 import { noteCallbackError } from "../lifecycle/callback-errors.ts";
 import { Hold } from "../ownership/holds/hold.ts";
@@ -246,6 +247,8 @@ export class Locks {
   /** The second half of {@link request}: runs `body` under an acquired lock, and releases it. @internal */
   async runUnder<Result>(acquiring: Lock | Promise<Lock>, body: Body<Result>): Promise<Result> {
     const lock = acquiring instanceof Hold ? acquiring : await acquiring;
+    // The body could miss such a loss, because a signal that has already aborted calls no listener.
+    throwIfLost(lock, "not-applied");
     let result: Result;
     try {
       result = await runHeld(lock, body);
@@ -254,11 +257,7 @@ export class Locks {
       await this.#release(lock);
       throw error;
     }
-    const loss = lock.loss();
-    if (loss !== null) {
-      void lock.release(); // Others need not wait for the lease to expire.
-      throw loss;
-    }
+    throwIfLost(lock, "unknown");
     if ((await this.#release(lock)) === "already-lost") throw lock.lossFoundAtRelease();
     return result;
   }
@@ -307,4 +306,11 @@ export class Locks {
     const attempt = () => attemptLock(acquisition, resolved, "acquire");
     return acquisition.wait("lock", attempt) as Promise<Lock>;
   }
+}
+
+function throwIfLost(lock: Lock, outcome: Outcome): void {
+  const loss = lock.loss(outcome);
+  if (loss === null) return;
+  void lock.release(); // Others need not wait for the lease to expire.
+  throw loss;
 }

@@ -133,10 +133,11 @@ export class Hold extends Ownership implements AsyncDisposable {
     const { maxHoldMs = null } = settings;
     this.#after(WATCH_AFTER_MS, () => this.#watchOwnKeys(grant));
     if (maxHoldMs !== null) this.#after(maxHoldMs, () => this.#lose("max-hold"), true);
-    this.#stops.push(onAbort(this.session.internalSignal, () => this.#onSessionLost()));
     context.runtime.onHold?.(this);
     const kind = this.isTerm ? "election" : "lock";
     this.#observed = beginHold(kind, this.names, entry.createRevision);
+    // Last, because the session may have ended since the grant, and the observers must see that.
+    this.#stops.push(onAbort(this.session.internalSignal, () => this.#onSessionLost()));
   }
 
   /** Increases with every holder of the name, except between uses of a retained lock. Pass it to the resource that the hold protects. */
@@ -314,8 +315,8 @@ export class Hold extends Ownership implements AsyncDisposable {
   }
 
   /** Why it was lost, or null. @internal */
-  loss(): ConclaveError | null {
-    return this.isOver && this.#state.kind === "lost" ? this.endError("unknown") : null;
+  loss(outcome: Outcome = "unknown"): ConclaveError | null {
+    return this.isOver && this.#state.kind === "lost" ? this.endError(outcome) : null;
   }
 
   /** The error for a release that found the key already gone. @internal */
