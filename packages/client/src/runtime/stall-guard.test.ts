@@ -1,9 +1,11 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { OwnershipSignal } from "../lifecycle/ownership-signal.ts";
 import { beforeContinuations, enableGuard } from "./stall-guard.ts";
 
 let disableGuard = enableGuard();
+// Later test files in this process would find the hook enabled.
+afterAll(() => disableGuard());
 
 const ALWAYS = Number.NEGATIVE_INFINITY;
 const NEVER = Number.POSITIVE_INFINITY;
