@@ -51,7 +51,18 @@ const KUBERNETES = "test/system/deploy/procedures.test.ts";
 /** An `@internal` in the wrong place breaks the published types, and the type check cannot see it. */
 const DECLARATIONS = "test/compat/published/exports.test.ts";
 
-const PROCESSES = [...FULL_PROCESSES, DECLARATIONS, ...testsIn(["test/chaos", "test/docs"])];
+/** The hook belongs to the process, and any signal that an earlier file has left keeps it installed. */
+const PROMISE_HOOK = [
+  "packages/client/src/runtime/stall-guard.test.ts",
+  "test/system/client/promise-hook.test.ts",
+];
+
+const PROCESSES = [
+  ...FULL_PROCESSES,
+  DECLARATIONS,
+  ...PROMISE_HOOK,
+  ...testsIn(["test/chaos", "test/docs"]),
+];
 /** The expensive tests of those folders. */
 const RELEASE_PROCESSES = [
   "test/docs/{site,operate,production}.test.ts",
@@ -73,7 +84,7 @@ export const SUITES = [
     name: "quick",
     group: "ci",
     include: testsIn(QUICK_FOLDERS),
-    exclude: SLOW,
+    exclude: [...SLOW, ...PROMISE_HOOK],
     workers: 4,
     isIsolated: false,
     minutesMax: 15,

@@ -1,8 +1,7 @@
-import { promiseHooks } from "node:v8";
 import { VirtualClock } from "@conclave/base";
 import { type Client, connect } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { connectOver } from "../../../packages/client/src/connect.ts";
 import { systemRuntime } from "../../../packages/client/src/runtime/runtime.ts";
 import { aborted, clientsOf, renewals, SHORTEST_SESSION } from "../../support/client-support.ts";
@@ -56,35 +55,6 @@ describeEachServer(
       await Promise.resolve();
       order.push("resumed");
       expect(order).toEqual(["lost", "resumed"]);
-    });
-
-    test("the promise hook is not installed until the program reads a signal", async () => {
-      const install = vi.spyOn(promiseHooks, "onBefore");
-      onTestFinished(() => install.mockRestore());
-      const client = await clients.connect(MINUTE);
-      await client.locks.request("cycle", () => {});
-      await using _lock = await client.locks.acquire("held");
-      await using _term = await client.election("leader").campaign();
-      await client.services.register("web", { addr: "127.0.0.1:8080" });
-      expect(install).not.toHaveBeenCalled();
-      expect(client.session.signal.aborted).toBe(false);
-      expect(install).toHaveBeenCalledOnce();
-    });
-
-    test("a barrier's phase keeps the promise hook only until it is left", async () => {
-      const uninstall = vi.fn();
-      const install = vi.spyOn(promiseHooks, "onBefore").mockReturnValue(uninstall);
-      onTestFinished(() => install.mockRestore());
-      const client = await clients.connect(MINUTE);
-      const barrier = client.barrier("hook", { parties: 2 });
-      const phases = await Promise.all([barrier.enter(), barrier.enter()]);
-      const { signal } = phases[0];
-      expect(install).toHaveBeenCalledOnce();
-      expect(uninstall).not.toHaveBeenCalled();
-      await Promise.all(phases.map((phase) => phase.leave()));
-      expect(uninstall).toHaveBeenCalledOnce();
-      await client.session.close();
-      expect(signal.aborted).toBe(true);
     });
 
     // Failure mode 25.

@@ -1,11 +1,9 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { OwnershipSignal } from "../lifecycle/ownership-signal.ts";
 import { beforeContinuations, enableGuard } from "./stall-guard.ts";
 
 let disableGuard = enableGuard();
-// Later test files in this process would find the hook enabled.
-afterAll(() => disableGuard());
 
 const ALWAYS = Number.NEGATIVE_INFINITY;
 const NEVER = Number.POSITIVE_INFINITY;
