@@ -48,10 +48,10 @@ const MOCKING = "packages/server/src/backup/backup-room.slow.test.ts";
 
 const KUBERNETES = "test/system/deploy/procedures.test.ts";
 
-/** An `@internal` in the wrong place breaks the published types, and the type check cannot see it. */
+/** A misplaced `@internal` breaks the published types, and the type check cannot see that. */
 const DECLARATIONS = "test/compat/published/exports.test.ts";
 
-/** The hook belongs to the process, and any signal that an earlier file has left keeps it installed. */
+/** The hook belongs to the process, so a signal left by an earlier file keeps it installed. */
 const PROMISE_HOOK = [
   "packages/client/src/runtime/stall-guard.test.ts",
   "test/system/client/promise-hook.test.ts",

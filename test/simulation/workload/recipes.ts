@@ -95,7 +95,7 @@ function sdkClientOf(client: WorkClient): Client {
       clock,
       prng,
       onHold,
-      onOutage: () => {}, // The simulation causes outages, and their warnings would hide its report.
+      onOutage: () => {}, // Outages are routine here, and their warnings would hide the report.
       atTurnEnd: clockTurn(clock),
       checkAfterStep: client.cluster.checkAfterStep,
     },

@@ -5,7 +5,7 @@
 import { byteStringOf } from "@conclave/base";
 import type { TxnRequestInit } from "@conclave/wire";
 
-/** The transactions that had to wait for a seat and have not ended, by the keys that they compare. */
+/** The unfinished transactions that were started in a burst, by the keys that they compare. */
 export class GuardedTxns {
   /** Resolves when the transactions that compare the key have ended. Never rejects. */
   readonly #ends = new Map<string, Promise<void>>();

@@ -27,7 +27,7 @@ type RangeView = KeyView & Pick<DeleteRangeRequestView, "rangeEndStart" | "range
  */
 const UNNAMED_KEYS = Symbol("unnamed keys");
 
-/** Levels of directories that are told apart. It limits the subjects of a release. Count. */
+/** The maximum number of a key's directories to consider. It limits the subjects of a release. */
 const DIRECTORY_DEPTH_MAX = 8;
 
 const NOTHING: RequestScope = { uses: [], releases: [] };
