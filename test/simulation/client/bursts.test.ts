@@ -107,7 +107,9 @@ describe.each(Object.entries(HOLDS))("the release of %s", (_, underHold) => {
       };
       await underHold(client, startWrites, sim);
       expect(await Promise.all(writes)).toEqual(times(MORE_THAN_SEATS, () => true));
-      expect(await sim.client().locks.acquire("a", { timeout: "1s" })).toBeDefined();
+      const other = sim.client();
+      await other.locks.acquire("a", { timeout: "1s" }); // Rejects if the name is still held.
+      expect((await other.kv.getAll("k/")).items).toHaveLength(MORE_THAN_SEATS);
     }),
   );
 });
@@ -170,7 +172,9 @@ test("a release passes the write that announces a wait for deadlock detection", 
     await sim.sleep("100ms");
     expect(calls.hasWaiters).toBe(true);
     void lock.release();
-    expect(await other.locks.acquire("a", { timeout: "1s" })).toBeDefined();
+    const next = await other.locks.acquire("a", { timeout: "1s" });
+    expect(next.fence.revision).toBeGreaterThan(lock.fence.revision);
+    expect(calls.hasWaiters).toBe(true);
     calls.leave(SEATS.calls);
     await client.close();
     await nested;
