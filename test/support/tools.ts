@@ -204,3 +204,26 @@ export const rclone = foreign("rclone", process.env.RCLONE_BINARY ?? "rclone", [
 
 /** Provides an S3 server. */
 export const seaweedfs = foreign("SeaweedFS", process.env.WEED_BINARY ?? "weed", ["version"]);
+
+export const wine = foreign("wine", "wine", ["--version"]);
+
+const windowsNodePath = process.env.WINDOWS_NODE_BINARY ?? "";
+
+/** `node.exe`, with npm beside it. */
+export const windowsNode = tool("Node for Windows", windowsNodePath, () =>
+  existsSync(windowsNodePath),
+);
+
+export const qemuArm64 = foreign("qemu-user", "qemu-aarch64", ["--version"]);
+
+const arm64NodePath = process.env.ARM64_NODE_BINARY ?? "";
+
+/** `usr/bin/node` in a directory that also has its libraries. */
+export const arm64Node = tool("Node for arm64", arm64NodePath, () => existsSync(arm64NodePath));
+
+/** Creating one needs root, and a container may forbid it. */
+export const mountNamespaces = foreign("mount namespaces", "unshare", ["--mount", "true"]);
+
+export const actionlint = foreign("actionlint", process.env.ACTIONLINT_BINARY ?? "actionlint", [
+  "-version",
+]);
