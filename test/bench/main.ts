@@ -1,19 +1,20 @@
 /** `npm run bench`: runs the benchmarks, prints all figures, and writes the table of each complete section to docs/benchmarks.md. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { dayAndMachine, machine, writeSection } from "../support/page-section.ts";
+import { dayAndMachine, writeSection } from "../support/page-section.ts";
 import type { Section, SectionReport } from "./section.ts";
 import { sections } from "./sections.ts";
 import { selectRows } from "./selection.ts";
 
 const DOCS = fileURLToPath(new URL("../../docs/", import.meta.url));
 const PAGE = join(DOCS, "benchmarks.md");
+const namesOf = (some: readonly Section[]) => some.map(({ name }) => name).join(", ");
 const USAGE = `Usage: npm run bench -- [SECTION | ROW | SECTION/ROW]... [options]
 
-Runs all benchmarks by default. Each complete section updates docs/benchmarks.md,
-if that was measured on the same kind of machine, or if all benchmarks are run.
+Runs all benchmarks by default. Each complete section updates its part of
+docs/benchmarks.md, and states the date and the machine there.
 
 Options:
   --rounds N     runs for each system (default: 5)
@@ -21,6 +22,10 @@ Options:
   --warm-up S    duration of the warm-up before each run (default: 4)
   --remark TEXT  a note about the machine, added to the page
   --quick        a smoke test with a minimal workload; does not update the page
+
+Options that do not update the page, for ${namesOf(sections.filter((each) => each.acceptsServers))}:
+  --against COMMIT  compares with the server of a commit instead of etcd
+  --node-flag=FLAG  passes a flag such as --cpu-prof to Node in Conclave's members; repeatable
 
 Sections and rows:
 ${sections.map(({ name, rows }) => `  ${name}: ${rows.map((row) => row.name).join(" ")}`).join("\n")}`;
@@ -34,6 +39,8 @@ const { values, positionals } = parseArgs({
     seconds: { type: "string", default: "2" },
     "warm-up": { type: "string", default: "4" },
     remark: { type: "string", default: "" },
+    against: { type: "string" },
+    "node-flag": { type: "string", multiple: true, default: [] },
   },
 });
 
@@ -54,20 +61,24 @@ const effort = values.quick
       isQuick: false,
     };
 const progress = (line: string) => console.error(line);
-// The page states the machine once, so all its sections must come from one.
-const mayWrite = positionals.length === 0 || readFileSync(PAGE, "utf8").includes(machine());
-if (!mayWrite) progress("docs/benchmarks.md is for another machine, and will not be updated");
-for (const { section, rows, isWhole } of selectRows(positionals, sections)) {
-  const report = await section.run({ rows, effort, progress });
+const { against, "node-flag": nodeFlags } = values;
+const hasOtherServers = against !== undefined || nodeFlags.length > 0;
+const choices = selectRows(positionals, sections);
+const unfit = choices.map(({ section }) => section).filter((each) => !each.acceptsServers);
+if (hasOtherServers && unfit.length > 0) {
+  throw new Error(`--against and --node-flag do not apply to these sections: ${namesOf(unfit)}`);
+}
+const mayWrite = !values.quick && !hasOtherServers;
+for (const { section, rows, isWhole } of choices) {
+  const report = await section.run({ rows, effort, progress, against, nodeFlags });
   console.log(report.details);
-  if (mayWrite && isWhole && !values.quick && !section.isOmitted) write(section, report);
+  if (mayWrite && isWhole && !section.isOmitted) write(section, report);
 }
 
 function write({ name }: Section, { page, drawings }: SectionReport): void {
   mkdirSync(join(DOCS, "benchmarks"), { recursive: true });
   for (const [file, svg] of drawings) writeFileSync(join(DOCS, "benchmarks", file), svg);
-  writeSection(PAGE, `bench ${name}`, page);
   const remark = values.remark && ` (${values.remark})`;
-  const measured = `Last measured: ${dayAndMachine()}${remark}; Node ${process.versions.node}.`;
-  writeSection(PAGE, "bench machine", measured);
+  const measured = `Measured on ${dayAndMachine()}${remark}; Node ${process.versions.node}.`;
+  writeSection(PAGE, `bench ${name}`, `${page.trimEnd()}\n\n${measured}`);
 }

@@ -17,6 +17,10 @@ export interface Order {
   readonly rows: readonly string[];
   readonly effort: Effort;
   readonly progress: (line: string) => void;
+  /** A commit whose server takes the place of etcd. Requires: {@link Section.acceptsServers}. */
+  readonly against?: string | undefined;
+  /** Node's flags for the members of the working tree. Requires: {@link Section.acceptsServers}. */
+  readonly nodeFlags: readonly string[];
 }
 
 /** The results of a section, in Markdown. */
@@ -36,5 +40,7 @@ export interface Section {
   readonly rows: readonly { readonly name: string; readonly title: string }[];
   /** Whether the results are only printed, and not written to the page. */
   readonly isOmitted?: boolean;
+  /** Whether the section supports {@link Order.against} and {@link Order.nodeFlags}. */
+  readonly acceptsServers?: boolean;
   run(order: Order): Promise<SectionReport>;
 }

@@ -11,6 +11,7 @@ import type { Section } from "./section.ts";
 import { backupSection } from "./servers/backup.ts";
 import { failOverSection } from "./servers/fail-over.ts";
 import { millionSection } from "./servers/million.ts";
+import { productionSection } from "./servers/production.ts";
 import { requestsSection } from "./servers/requests.ts";
 import { takeoverSection } from "./takeover/section.ts";
 
@@ -18,6 +19,7 @@ import { takeoverSection } from "./takeover/section.ts";
 export const sections: readonly Section[] = [
   clusterSection,
   locksSection,
+  productionSection,
   requestsSection,
   millionSection,
   backupSection,

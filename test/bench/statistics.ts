@@ -10,8 +10,13 @@ export function median(values: readonly number[]): number {
   return sorted.length % 2 === 1 ? high : (low + high) / 2;
 }
 
-/** Formats a value as an integer from 100, with three significant digits from 1, and with two below that. */
+/**
+ * Formats a whole number, such as a count, without decimals. Rounds other values to an integer
+ * from 100, to three significant digits from 1, and to two below that.
+ */
 export function figureText(value: number): string {
-  if (Math.abs(value) >= 100) return Math.round(value).toLocaleString("en");
-  return value === 0 ? "0" : value.toPrecision(Math.abs(value) < 1 ? 2 : 3);
+  if (Number.isInteger(value) || Math.abs(value) >= 100) {
+    return Math.round(value).toLocaleString("en");
+  }
+  return value.toPrecision(Math.abs(value) < 1 ? 2 : 3);
 }

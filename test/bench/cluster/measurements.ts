@@ -1,30 +1,12 @@
-/** The rows that do not run in the SDK's worker processes. Each returns one figure per round. */
+/** The row that does not run in the SDK's worker processes. It returns one figure per round. */
 import { tmpdir } from "node:os";
 import { type Scope, SdkProcess } from "../../support/hosts/sdk-process.ts";
 import type { ServerKind } from "../../support/member-process.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import type { BenchServer } from "../sdk/row.ts";
 import type { Effort } from "../section.ts";
-import { measureLoad } from "../servers/measure-load.ts";
 
 export const ROUND_TRIP_MS = 50;
 const LOCKS_PER_ROUND = 3;
-
-/** Puts per second of one caller of etcd's Go client, averaged over the members that it may be connected to. */
-export async function goPuts(
-  { address }: BenchServer,
-  { durationMs, isQuick }: Effort,
-): Promise<number> {
-  const members = address.split(",", isQuick ? 1 : undefined);
-  const seconds = durationMs / 1000 / members.length;
-  const settings = { connections: 1, callers: 1, seconds, warm: seconds / 4 };
-  let secondsPerPut = 0;
-  for (const endpoint of members) {
-    const done = await measureLoad({ endpoints: [endpoint], members: [] }, "put", settings);
-    secondsPerPut += done.seconds / done.operations / members.length;
-  }
-  return 1 / secondsPerPut;
-}
 
 /** The mean time to acquire a free lock, in round trips between members, for a client without a delay to the leader. */
 export async function roundTrips(kind: ServerKind, { rounds }: Effort): Promise<number[]> {

@@ -1,21 +1,14 @@
 import { buildReleasedSdk, builtRelease, isInHistory } from "../../support/built-release.ts";
-import { goWithEtcd } from "../../support/go-program.ts";
 import { separateHosts } from "../../support/hosts/network.ts";
 import { conclaveServer, etcdServer, python, redisServer } from "../../support/tools.ts";
 import { postgres } from "../locks/section.ts";
 import { versionOf } from "../sdk/plan.ts";
 import { conditions, rowTables } from "../sdk/report.ts";
 import type { BenchServer, Plan } from "../sdk/row.ts";
-import {
-  type Result,
-  runRows,
-  WARM_UPS_MAX,
-  withFewProcesses,
-  withServers,
-} from "../sdk/runner.ts";
+import { type Result, runRows, withFewProcesses, withServers } from "../sdk/runner.ts";
 import { floor, member, redis } from "../sdk/servers.ts";
 import type { Effort, Section } from "../section.ts";
-import { goPuts, ROUND_TRIP_MS, roundTrips } from "./measurements.ts";
+import { ROUND_TRIP_MS, roundTrips } from "./measurements.ts";
 import { type Figures, type Line, rangesOf, ratiosOf, summaryOf, targetsOf } from "./report.ts";
 import { type ClusterRow, clusterRows, RELEASE } from "./rows.ts";
 
@@ -27,12 +20,6 @@ const KINDS = [
 /** V8 has optimized the members and the SDK after about this many cycles. The first row shows the time before that. */
 const WARM_UP_OPERATIONS = 4_000;
 
-const GO_PUTS = {
-  name: "go-puts",
-  needs: "Go",
-  title: "Puts per second, one Go caller",
-  target: { is: "≥", bound: 1.2, of: "etcd" },
-} as const;
 const ROUND_TRIPS = {
   name: "round-trips",
   needs: "nft",
@@ -47,7 +34,6 @@ const plan: Plan = {
       "Every system has three servers, and syncs a grant to disk on a majority before it responds. Conclave and etcd are used through this SDK, with",
       "all members as endpoints. redlock uses three Redis servers with `appendfsync always`, and retries after 10 ms; it has no queue and no fence, so",
       "a holder often takes the lock again instead of handing it over. A cycle acquires a lock, yields once and releases it.",
-      "The Go caller uses each member for a third of the time.",
     ].join("\n"),
   ],
   rows: clusterRows,
@@ -95,25 +81,6 @@ function lineOf(row: ClusterRow, results: readonly Result[]): Line {
   return { ...row, figures: new Map(columns) };
 }
 
-async function goFigures(
-  running: ReadonlyMap<string, BenchServer>,
-  effort: Effort,
-): Promise<Figures> {
-  const figures = new Map<string, number[]>();
-  const servers = [...KINDS, [RELEASE, "release"] as const].flatMap(([title, kind]) => {
-    const server = running.get(kind);
-    return server && goWithEtcd.present ? [{ title, server }] : [];
-  });
-  // No earlier row has run a put, or forwarded a write to the leader.
-  const warmUp = { ...effort, durationMs: effort.warmUpMs * WARM_UPS_MAX };
-  for (const { server } of effort.isQuick ? [] : servers) await goPuts(server, warmUp);
-  for (let round = 0; round < effort.rounds; round += 1) {
-    for (const { title, server } of servers)
-      figures.set(title, [...(figures.get(title) ?? []), await goPuts(server, effort)]);
-  }
-  return figures;
-}
-
 async function roundTripFigures(effort: Effort): Promise<Figures> {
   const figures = new Map<string, number[]>();
   if (!separateHosts.present || !python.present) return figures;
@@ -125,7 +92,7 @@ async function roundTripFigures(effort: Effort): Promise<Figures> {
 export const clusterSection: Section = {
   name: "cluster",
   title: plan.title,
-  rows: [...clusterRows, GO_PUTS, ROUND_TRIPS],
+  rows: [...clusterRows, ROUND_TRIPS],
   async run({ rows, effort: given, progress }) {
     // Short rounds, because there are many contestants.
     const effort = {
@@ -143,13 +110,10 @@ export const clusterSection: Section = {
       ...(needsPostgres && { postgres }),
       ...plan.servers,
     };
+    const results = await withServers(servers, progress, (running) =>
+      runRows({ ...plan, rows: chosen }, running, effort, progress),
+    );
     const others: Line[] = [];
-    const results = await withServers(servers, progress, async (running) => {
-      const done = await runRows({ ...plan, rows: chosen }, running, effort, progress);
-      if (rows.includes(GO_PUTS.name))
-        others.push({ ...GO_PUTS, figures: await goFigures(running, effort) });
-      return done;
-    });
     if (rows.includes(ROUND_TRIPS.name))
       others.push({ ...ROUND_TRIPS, figures: await roundTripFigures(effort) });
     // The two rows of the time to acquire belong together.

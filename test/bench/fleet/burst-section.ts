@@ -86,7 +86,7 @@ export const burstSection: Section = pairSection({
   notes: [
     "Three members. One client with a session starts all its requests at once, through the SDK or through etcd's Go client, which uses one",
     "connection. A witness in another process renews a lease and acquires a free lock every 50 ms. The clients share the cores with the members.",
-    "There is one round.",
+    "Values are one repeated letter. There is one round.",
   ],
   contestants: ["Conclave", "etcd"],
   needs: etcdServer,

@@ -13,7 +13,7 @@ import (
 // burst starts all its puts at once, on the connection that also renews its session. Unlike the
 // other workloads, it counts errors, because they are its result.
 func burst(s settings) {
-	client := openClient(s.endpoints[:1])
+	client := openClient(s, s.endpoints[:1])
 	session, err := concurrency.NewSession(client, concurrency.WithTTL(int(sessionTTL.Seconds())))
 	check(err)
 	value := strings.Repeat("v", s.valueBytes)

@@ -5,19 +5,36 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/clientv3"
+	"go.etcd.io/etcd/pkg/transport"
 )
 
-// openClients connects each client to a single member, so that the load is spread evenly.
+// openClients spreads the load evenly: either the clients are divided among the members, or each
+// client sends its requests to all members in turn.
 func openClients(s settings) []*clientv3.Client {
 	clients := make([]*clientv3.Client, s.connections)
 	for at := range clients {
-		clients[at] = openClient([]string{s.endpoints[at%len(s.endpoints)]})
+		endpoints := s.endpoints
+		if !s.isBalanced {
+			endpoints = []string{s.endpoints[at%len(s.endpoints)]}
+		}
+		clients[at] = openClient(s, endpoints)
 	}
 	return clients
 }
 
-func openClient(endpoints []string) *clientv3.Client {
-	client, err := clientv3.New(clientv3.Config{Endpoints: endpoints, DialTimeout: 30 * time.Second})
+func openClient(s settings, endpoints []string) *clientv3.Client {
+	config := clientv3.Config{
+		Endpoints:   endpoints,
+		DialTimeout: 30 * time.Second,
+		Username:    s.user,
+		Password:    s.password,
+	}
+	if s.caFile != "" {
+		tls, err := transport.TLSInfo{TrustedCAFile: s.caFile}.ClientConfig()
+		check(err)
+		config.TLS = tls
+	}
+	client, err := clientv3.New(config)
 	check(err)
 	_, err = client.Get(context.Background(), "nothing")
 	check(err)

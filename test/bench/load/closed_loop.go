@@ -18,7 +18,7 @@ type operation func(ctx context.Context, caller int, random *rand.Rand) error
 // closedLoop runs every caller without pauses, and counts the operations that complete during the measurement.
 func closedLoop(s settings, operate operation) {
 	var isMeasured, isOver atomic.Bool
-	var finished atomic.Int64
+	var finished, warmUps atomic.Int64
 	times := make([]histogram, s.callers)
 	var callers sync.WaitGroup
 	for caller := 0; caller < s.callers; caller++ {
@@ -33,16 +33,18 @@ func closedLoop(s settings, operate operation) {
 				if isMeasured.Load() {
 					times[caller].record(took)
 					finished.Add(1)
+				} else {
+					warmUps.Add(1)
 				}
 			}
 		}(caller)
 	}
-	time.Sleep(seconds(s.warm))
+	awaitPhase(seconds(s.warm), &warmUps, s.limit)
 	printEvent("measuring")
 	cpu, from := cpuMicros(), time.Now()
 	isMeasured.Store(true)
 	if s.seconds > 0 {
-		time.Sleep(seconds(s.seconds))
+		awaitPhase(seconds(s.seconds), &finished, s.limit)
 	} else {
 		awaitInput()
 	}
@@ -56,6 +58,17 @@ func closedLoop(s settings, operate operation) {
 		callers.Wait()
 		return sum(times)
 	})
+}
+
+// awaitPhase waits for `length`, or until `operations` reaches a limit other than 0.
+func awaitPhase(length time.Duration, operations *atomic.Int64, limit int64) {
+	if limit == 0 {
+		time.Sleep(length)
+		return
+	}
+	for end := time.Now().Add(length); time.Now().Before(end) && operations.Load() < limit; {
+		time.Sleep(10 * time.Millisecond)
+	}
 }
 
 // finishedReport prints "over" first, so that the server's counters are read at the end of the window.

@@ -22,14 +22,14 @@ func fill(s settings) {
 // fillQuickly is like fill, but uses transactions of 100 keys. The number of keys must be a multiple of 100.
 func fillQuickly(s settings) {
 	const together = 100
-	clients, text := openClients(s), value(s)
+	clients, nextValue := openClients(s), values(s)
 	printEvent("measuring")
 	cpu, from := cpuMicros(), time.Now()
 	times := make([]histogram, s.callers)
 	distribute(s, s.count/together, s.keys/together, func(caller int, at int) {
 		puts := make([]clientv3.Op, together)
 		for each := range puts {
-			puts[each] = clientv3.OpPut(keyName(at*together+each), text)
+			puts[each] = clientv3.OpPut(keyName(at*together+each), nextValue())
 		}
 		began := time.Now()
 		_, err := clients[caller%len(clients)].Txn(context.Background()).Then(puts...).Commit()
@@ -41,10 +41,10 @@ func fillQuickly(s settings) {
 
 // writeKeys divides the keys in [from, to) among the callers and writes them.
 func writeKeys(s settings, clients []*clientv3.Client, from int, to int, times []histogram) {
-	text := value(s)
+	nextValue := values(s)
 	distribute(s, from, to, func(caller int, at int) {
 		began := time.Now()
-		_, err := clients[caller%len(clients)].Put(context.Background(), keyName(at), text)
+		_, err := clients[caller%len(clients)].Put(context.Background(), keyName(at), nextValue())
 		check(err)
 		if times != nil {
 			times[caller].record(time.Since(began))

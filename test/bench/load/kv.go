@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand"
-	"strings"
 
 	"go.etcd.io/etcd/clientv3"
 )
@@ -14,25 +13,21 @@ func keyName(at int) string {
 	return fmt.Sprintf("k%015d", at)
 }
 
-func value(s settings) string {
-	return strings.Repeat("v", s.valueBytes)
-}
-
 func put(s settings) {
-	clients, text := openClients(s), value(s)
+	clients, nextValue := openClients(s), values(s)
 	closedLoop(s, func(ctx context.Context, caller int, random *rand.Rand) error {
-		_, err := clients[caller%len(clients)].Put(ctx, keyName(random.Intn(s.keys)), text)
+		_, err := clients[caller%len(clients)].Put(ctx, keyName(random.Intn(s.keys)), nextValue())
 		return err
 	})
 }
 
 func txn(s settings) {
-	clients, text := openClients(s), value(s)
+	clients, nextValue := openClients(s), values(s)
 	closedLoop(s, func(ctx context.Context, caller int, random *rand.Rand) error {
 		key := keyName(random.Intn(s.keys))
 		done, err := clients[caller%len(clients)].Txn(ctx).
 			If(clientv3.Compare(clientv3.Version(key), ">", -1)).
-			Then(clientv3.OpPut(key, text), clientv3.OpGet(key)).
+			Then(clientv3.OpPut(key, nextValue()), clientv3.OpGet(key)).
 			Commit()
 		if err != nil {
 			return err

@@ -26,6 +26,12 @@ type settings struct {
 	rate        float64
 	count       int
 	isFilled    bool
+	isRandom    bool
+	isBalanced  bool
+	limit       int64
+	caFile      string
+	user        string
+	password    string
 }
 
 var workloads = map[string]func(settings){
@@ -47,6 +53,10 @@ var workloads = map[string]func(settings){
 	"first-read":       firstRead,
 	"fleet":            fleet,
 	"burst":            burst,
+	"updates":          guardedUpdates,
+	"pages":            pages,
+	"listing":          listing,
+	"enable-auth":      enableAuth,
 }
 
 func main() {
@@ -69,8 +79,14 @@ func main() {
 	flags.IntVar(&s.watchers, "watchers", 0, "watchers")
 	flags.IntVar(&s.leases, "leases", 0, "leases")
 	flags.Float64Var(&s.rate, "rate", 10000, "scheduled calls per second, for steady-put")
-	flags.IntVar(&s.count, "count", 1000, "number of puts for fan-out; first key for fill")
+	flags.IntVar(&s.count, "count", 1000, "puts for fan-out; first key for fill; keys in a response for pages and listing")
 	flags.BoolVar(&s.isFilled, "filled", false, "whether the keys already exist")
+	flags.BoolVar(&s.isRandom, "random", false, "whether every put has other random bytes as its value")
+	flags.BoolVar(&s.isBalanced, "balanced", false, "whether each client uses all members in turn")
+	flags.Int64Var(&s.limit, "limit", 0, "operations after which the warm-up, and then the measurement, ends early; 0 is no limit")
+	flags.StringVar(&s.caFile, "ca", "", "file with the certificate of the members' CA; enables TLS")
+	flags.StringVar(&s.user, "user", "", "user name")
+	flags.StringVar(&s.password, "password", "", "the user's password")
 	check(flags.Parse(os.Args[2:]))
 	s.endpoints = strings.Split(*endpoints, ",")
 	run(s)

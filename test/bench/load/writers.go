@@ -49,7 +49,7 @@ func writers(s settings) {
 	var isOver atomic.Bool
 	var callers sync.WaitGroup
 	for caller := 0; caller < s.callers; caller++ {
-		client := openClient(rotated(s.endpoints, caller))
+		client := openClient(s, rotated(s.endpoints, caller))
 		callers.Add(1)
 		go func(caller int) {
 			defer callers.Done()

@@ -2,6 +2,7 @@ import type { Effort } from "../section.ts";
 import { LoadProcess, type LoadSettings } from "../servers/load-process.ts";
 import { fillQuickly } from "../servers/measure-load.ts";
 import { start } from "../servers/runner.ts";
+import { largeValuesRow } from "./large-values.ts";
 import { loadRun } from "./load-run.ts";
 import { type Keep, type PairRow, pairSection, type Run } from "./section.ts";
 
@@ -39,7 +40,7 @@ export const tenfoldSection = pairSection({
   title: "Ten times the size",
   notes: [
     "One cluster holds 10,000 keys, 1,000 leases, 1,000 idle watchers and 100 idle connections. Another holds ten times as many of each. Both get",
-    "the workloads of the comparison with etcd, spread over all their keys.",
+    "the workloads of the comparison with etcd, spread over all their keys. The row of large values has clusters of its own.",
   ],
   contestants: ["large", "small"],
   isOmitted: true,
@@ -50,5 +51,6 @@ export const tenfoldSection = pairSection({
     row("txn", "Transaction on 1 member", "txn", 1),
     row("get-3", "Get on 3 members", "get", 3),
     row("fan-out", "Events for 1,000 watchers", "fan-out", 1, { callers: 64, watchers: 1_000 }),
+    largeValuesRow,
   ],
 });

@@ -20,6 +20,16 @@ export interface LoadSettings {
   readonly rate?: number;
   readonly count?: number;
   readonly filled?: boolean;
+  /** Whether every put has other random bytes as its value, instead of one repeated letter. */
+  readonly random?: boolean;
+  /** Whether each of the `connections` is a client that uses all members in turn. */
+  readonly balanced?: boolean;
+  /** The warm-up and the measurement each end early after this many operations. */
+  readonly limit?: number;
+  /** The file with the certificate of the members' CA. Enables TLS. */
+  readonly ca?: string;
+  readonly user?: string;
+  readonly password?: string;
 }
 
 /** Pairs of a quantile and its latency in ms, in ascending order. */

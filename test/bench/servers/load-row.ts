@@ -48,7 +48,7 @@ export function loadRow(options: LoadRowOptions): ServerRow {
   };
 }
 
-function figuresOf({ goals, unit = "calls" }: LoadRowOptions): Figure[] {
+export function figuresOf({ goals, unit = "calls" }: LoadRowOptions): Figure[] {
   const rateGoal = goals?.rate === undefined ? {} : { ratioGoal: goals.rate };
   const cpuGoal = goals?.cpu === undefined ? {} : { ratioGoal: goals.cpu };
   return [
@@ -59,10 +59,12 @@ function figuresOf({ goals, unit = "calls" }: LoadRowOptions): Figure[] {
     { name: "serverCpu", title: "server CPU, µs/op", isBetter: "less", ...cpuGoal },
     { name: "loadCpu", title: "client CPU, µs/op", isBetter: "less" },
     { name: "resident", title: "RSS of the largest member, MiB", isBetter: "less" },
+    { name: "peak", title: "… at its peak", isBetter: "less" },
+    { name: "peakAnonymous", title: "… at its peak, without mapped files", isBetter: "less" },
   ];
 }
 
-function sampleOf(load: MeasuredLoad): Sample {
+export function sampleOf(load: MeasuredLoad): Sample {
   return {
     quantiles: load.quantiles,
     figures: {
@@ -73,6 +75,8 @@ function sampleOf(load: MeasuredLoad): Sample {
       serverCpu: load.serverCpuMicros / load.operations,
       loadCpu: load.cpuMicros / load.operations,
       resident: load.residentMiB,
+      peak: load.peakResidentMiB,
+      peakAnonymous: load.peakAnonymousMiB,
     },
   };
 }

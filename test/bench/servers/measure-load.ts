@@ -1,9 +1,15 @@
 import type { Effort } from "../section.ts";
-import { residentMiB, type Servers, serverCpuMicros } from "./cost.ts";
+import {
+  type PeakMemory,
+  peakMemoryDuring,
+  residentMiB,
+  type Servers,
+  serverCpuMicros,
+} from "./cost.ts";
 import { LoadProcess, type LoadReport, type LoadSettings } from "./load-process.ts";
 
 /** The results of a load, and the servers' resource use. */
-export interface MeasuredLoad extends LoadReport {
+export interface MeasuredLoad extends LoadReport, PeakMemory {
   readonly serverCpuMicros: number;
   readonly residentMiB: number;
 }
@@ -25,8 +31,9 @@ export async function measureLoad(
     await meanwhile();
     load.send("over");
   }
-  await load.next("over");
+  const peak = await peakMemoryDuring(deployment, load.next("over"));
   const cost = {
+    ...peak,
     serverCpuMicros: serverCpuMicros(deployment) - before,
     residentMiB: residentMiB(deployment),
   };
@@ -34,8 +41,13 @@ export async function measureLoad(
 }
 
 /** Fills an empty store as fast as possible. `keys` must be a multiple of 100. */
-export async function fillQuickly(servers: Servers, keys: number): Promise<void> {
-  await measureLoad(servers, "fill-quickly", { connections: 4, callers: 8, keys, count: 0 });
+export async function fillQuickly(
+  servers: Servers,
+  keys: number,
+  settings: LoadSettings = {},
+): Promise<void> {
+  const load = { ...settings, connections: 4, callers: 8, keys, count: 0 };
+  await measureLoad(servers, "fill-quickly", load);
 }
 
 /** The latency in ms at a quantile, or at the nearest lower one if there are too few samples. */

@@ -1,5 +1,4 @@
 import { spawnSync } from "node:child_process";
-import type { ServerKind } from "../../support/member-process.ts";
 import { etcdServer } from "../../support/tools.ts";
 import type { Order } from "../section.ts";
 import { ascending, figureText, median } from "../statistics.ts";
@@ -12,14 +11,14 @@ export const table = (lines: readonly (readonly string[])[]) =>
 
 /** All figures of a row for both servers, with our goals. For the terminal; the page omits goals. */
 export function rowTable({ row, samples }: RowResult): string {
-  const heading = ["", "Conclave", "etcd", "Conclave ÷ etcd", "goal"];
+  const rival = rivalOf(samples);
+  const heading = ["", "Conclave", rival, `Conclave ÷ ${rival}`, "goal"];
   const lines = row.figures.map((figure) => [
     figure.title,
     rounds(samples, "conclave", figure),
-    rounds(samples, "etcd", figure),
+    rounds(samples, rival, figure),
     ratioText(samples, figure),
-    goalText(figure) +
-      (goalText(figure) !== "" && isReached(samples, figure) === false ? ", missed" : ""),
+    rival === "etcd" ? verdictText(samples, figure) : "",
   ]);
   return table([heading, ["---", "--:", "--:", "--:", "--:"], ...lines]);
 }
@@ -83,10 +82,10 @@ export function figuresTable(titles: readonly Figure[], { figures }: ComparedRow
 }
 
 /** Describes the versions and duration of the measurement. */
-export function conditions({ effort }: Order): string {
+export function conditions({ effort, against }: Order): string {
   const go = spawnSync("go", ["version"], { encoding: "utf8" }).stdout?.split(" ")[2];
   return [
-    `etcd ${etcdVersion()}, ${go}.`,
+    `${against === undefined ? `etcd ${etcdVersion()}` : `Commit ${against} instead of etcd`}, ${go}.`,
     `${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s.`,
   ].join("\n");
 }
@@ -96,36 +95,46 @@ function etcdVersion(): string {
   return /etcd Version: (\S+)/.exec(stdout ?? "")?.[1] ?? "(not installed)";
 }
 
-function valuesOf(samples: RowResult["samples"], kind: ServerKind, { name }: Figure): number[] {
-  return (samples.get(kind) ?? []).map(({ figures }) => {
+function valuesOf(samples: RowResult["samples"], contestant: string, { name }: Figure): number[] {
+  return (samples.get(contestant) ?? []).map(({ figures }) => {
     const value = figures[name];
     if (value === undefined || !Number.isFinite(value)) throw new Error(`missing figure ${name}`);
     return value;
   });
 }
 
+/** The contestant with which Conclave is compared: etcd or an earlier commit. */
+function rivalOf(samples: RowResult["samples"]): string {
+  return [...samples.keys()][1] ?? "etcd";
+}
+
 /** The ratio of the medians, so that it agrees with the figures beside it. Null if only one server ran. */
-function ratioOf(samples: RowResult["samples"], figure: Figure): number | null {
-  const medianOf = (kind: ServerKind) => median(valuesOf(samples, kind, figure));
-  const ratio = medianOf("conclave") / medianOf("etcd");
+export function ratioOf(samples: RowResult["samples"], figure: Figure): number | null {
+  const medianOf = (contestant: string) => median(valuesOf(samples, contestant, figure));
+  const ratio = medianOf("conclave") / medianOf(rivalOf(samples));
   return Number.isFinite(ratio) ? ratio : null;
 }
 
-function rounds(samples: RowResult["samples"], kind: ServerKind, figure: Figure): string {
-  const values = ascending(valuesOf(samples, kind, figure));
+function rounds(samples: RowResult["samples"], contestant: string, figure: Figure): string {
+  const values = ascending(valuesOf(samples, contestant, figure));
   if (values.length === 0) return "not installed";
   const range = `${figureText(values[0]!)}–${figureText(values.at(-1)!)}`;
   return `**${figureText(median(values))}** (${range})`;
 }
 
-function medianText(samples: RowResult["samples"], kind: ServerKind, figure: Figure): string {
-  const values = valuesOf(samples, kind, figure);
+function medianText(samples: RowResult["samples"], contestant: string, figure: Figure): string {
+  const values = valuesOf(samples, contestant, figure);
   return values.length === 0 ? "not installed" : figureText(median(values));
 }
 
 function ratioText(samples: RowResult["samples"], figure: Figure): string {
   const ratio = ratioOf(samples, figure);
   return ratio === null ? "–" : `${figureText(ratio)} ×`;
+}
+
+function verdictText(samples: RowResult["samples"], figure: Figure): string {
+  const goal = goalText(figure);
+  return goal !== "" && isReached(samples, figure) === false ? `${goal}, missed` : goal;
 }
 
 function goalText({ isBetter, ratioGoal, valueGoal }: Figure): string {

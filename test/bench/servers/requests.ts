@@ -5,10 +5,11 @@ import { serverSection } from "./section.ts";
 
 export const requestsSection = serverSection({
   name: "requests",
-  title: "Requests compared with etcd",
+  title: "Small requests",
   notes: [
     [
-      "etcd's own Go client puts the same load on both servers: 16-byte keys, 256-byte values, and connections spread evenly over the members.",
+      "etcd's own Go client puts the same load on both servers, without TLS or users: 16-byte keys, 256-byte values of one repeated letter, and",
+      "connections spread evenly over the members.",
       "Pairs of figures are Conclave : etcd. A linked workload has a chart of its latencies. The JSON rows use `h2load` as the client.",
     ].join("\n"),
   ],

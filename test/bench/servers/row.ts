@@ -28,6 +28,8 @@ export interface ServerRow {
   readonly name: string;
   readonly title: string;
   readonly members: 1 | 3;
+  /** Whether the members use TLS and require a password. */
+  readonly isProduction?: boolean;
   /** The first is the headline figure. */
   readonly figures: readonly Figure[];
   /** A tool required in addition to the Go program. If it is missing, the row is reported as skipped. */

@@ -5,7 +5,7 @@ import type { Order, Section, SectionReport } from "../section.ts";
 import { latencyDrawing } from "./drawings.ts";
 import { compared, conditions, figuresTable, rowTable, workloadsTable } from "./report.ts";
 import type { ServerRow } from "./row.ts";
-import { Deployments, type RowResult, runRow } from "./runner.ts";
+import { contestantsOf, Deployments, type RowResult, runRow } from "./runner.ts";
 
 /** `TMPFS_MAGIC` of statfs(2). */
 const MEMORY_FILE_SYSTEM = 0x01021994;
@@ -18,16 +18,24 @@ export interface ServerSectionOptions {
   readonly rows: readonly ServerRow[];
   /** The names of rows and figures that only developers need. They are printed, but not written to the page. */
   readonly omitted?: readonly string[];
+  /** A chart of several rows, shown below the table. */
+  readonly overview?: {
+    readonly file: string;
+    readonly title: string;
+    /** Returns null if the results do not suffice. */
+    draw(results: readonly RowResult[]): string | null;
+  };
 }
 
 /** A section whose rows run an independent client against both servers. */
 export function serverSection(options: ServerSectionOptions): Section {
-  const { name, title, notes, rows, omitted = [] } = options;
+  const { name, title, notes, rows, omitted = [], overview } = options;
   const isOnPage = (each: { readonly name: string }) => !omitted.includes(each.name);
   return {
     name,
     title,
     rows,
+    acceptsServers: true,
     run(order) {
       const heading = [`## ${title}\n`, ...notes.map((note) => `${note}\n`)];
       return unlessItCannotRun(heading, name, order, () => measured(heading, order));
@@ -37,7 +45,8 @@ export function serverSection(options: ServerSectionOptions): Section {
   async function measured(heading: readonly string[], order: Order): Promise<SectionReport> {
     const chosen = rows.filter((row) => order.rows.includes(row.name));
     const results: RowResult[] = [];
-    await using deployments = new Deployments();
+    const contestants = await contestantsOf(order.against, order.nodeFlags);
+    await using deployments = new Deployments(contestants, order.nodeFlags.length > 0);
     for (const row of chosen) {
       if (row.needs?.present === false) order.progress(absenceOf(row));
       else results.push(await runRow(row, deployments, order.effort, order.progress));
@@ -45,10 +54,16 @@ export function serverSection(options: ServerSectionOptions): Section {
     const absences = chosen.filter(({ needs }) => needs?.present === false).map(absenceOf);
     const shown = results.filter(({ row }) => isOnPage(row));
     const drawings = drawingsOf(name, shown);
+    const tables = [pageTable(shown, drawings)];
+    const chart = overview?.draw(results);
+    if (overview && chart) {
+      drawings.set(overview.file, chart);
+      tables.push(`![${overview.title}](benchmarks/${overview.file})\n`);
+    }
     const begin = [...heading, `${conditions(order)}\n`];
     const parts = results.map((result) => `### ${result.row.title}\n\n${rowTable(result)}`);
     return {
-      page: [...begin, pageTable(shown, drawings), ...absences].join("\n"),
+      page: [...begin, ...tables, ...absences].join("\n"),
       details: [...begin, ...parts, ...absences].join("\n"),
       drawings,
     };

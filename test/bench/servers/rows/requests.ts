@@ -27,14 +27,6 @@ export const requestRows: readonly ServerRow[] = [
     goals: { rate: 1.3 },
   }),
   loadRow({
-    name: "put-3",
-    title: "Put, 3 members, 256 callers over all members",
-    workload: "put",
-    members: 3,
-    load: MANY_CALLERS,
-    goals: { rate: 1.8, cpu: 0.45 },
-  }),
-  loadRow({
     name: "txn",
     title: "Transaction (1 compare, put and get), 256 callers",
     load: MANY_CALLERS,
@@ -85,13 +77,6 @@ export const requestRows: readonly ServerRow[] = [
     load: { connections: 8, callers: 8 },
     unit: "handovers",
     goals: { rate: 15 },
-  }),
-  loadRow({
-    name: "locks",
-    title: "Uncontended locks (Go `concurrency.Mutex`), 64 callers, 64 names",
-    load: { connections: 16, callers: 64 },
-    unit: "lock cycles",
-    goals: { rate: 2.5 },
   }),
   loadRow({
     name: "fan-out",
