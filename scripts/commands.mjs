@@ -42,6 +42,17 @@ export function run(command, args, { cwd = root, env = process.env, isQuiet = fa
 }
 
 /**
+ * Like {@link run}, for npm and npx. On Windows these are batch files, which only cmd can start.
+ * @param {"npm" | "npx"} command
+ * @param {readonly string[]} args without characters that are special to cmd
+ * @param {Parameters<typeof run>[2]} [options]
+ */
+export function runNpm(command, args, options) {
+  if (process.platform !== "win32") return run(command, args, options);
+  return run(process.env.ComSpec ?? "cmd.exe", ["/d", "/c", command, ...args], options);
+}
+
+/**
  * Runs the body of a script. A failed command is reported without a stack trace, and the script exits with 1.
  * @param {() => Promise<void>} body
  */

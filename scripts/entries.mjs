@@ -4,7 +4,7 @@
  * with its source as "conclave-source". The other fields are derived from it. Without --write, the script fails if a manifest is out of date.
  */
 import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { CommandFailed, main, readJson, root } from "./commands.mjs";
 
@@ -33,7 +33,7 @@ export function builtEntries(folder) {
   return Object.fromEntries(
     Object.entries(exports).map(([entry, target]) => [
       fileOf(entry),
-      join(folder, target["conclave-source"]),
+      posix.join(folder, target["conclave-source"]),
     ]),
   );
 }
@@ -69,7 +69,7 @@ function manifests() {
       manifest.exports[entry] = { "conclave-source": source, ...targets(`./dist/${file}`) };
       if (entry !== ".") manifest.typesVersions["*"][file] = [`./dist/${file}.d.cts`];
       const built = `./${folder === "testing" ? ROOT_KIT : `packages/${folder}/dist`}/${file}`;
-      const name = join(folder, entry);
+      const name = posix.join(folder, entry);
       rootManifest.exports[`./${name}`] = targets(built);
       rootManifest.typesVersions["*"][name] = [`${built}.d.cts`];
     }

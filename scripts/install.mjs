@@ -1,8 +1,8 @@
 // @ts-check
 /** Installs dependencies with the pnpm version that package.json pins, if they have changed since the last installation. */
-import { readdirSync } from "node:fs";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CommandFailed, readJson, root, run } from "./commands.mjs";
+import { CommandFailed, readJson, root, runNpm } from "./commands.mjs";
 import { fingerprintOf, isStamped, writeStamp } from "./fingerprint.mjs";
 import { withLock } from "./lock.mjs";
 
@@ -56,12 +56,21 @@ export async function install(folder = ".") {
     const { packageManager } = readJson(join(root, "package.json"));
     process.stderr.write(`installing dependencies with ${packageManager} ...\n`);
     const args = ["--yes", packageManager, "install", "--frozen-lockfile", "--ignore-scripts"];
-    const { code, output } = await run("npx", args, {
+    const { code, output } = await runNpm("npx", args, {
       cwd: join(root, folder),
       env: packageManagerEnvironment(),
       isQuiet: true,
     });
     if (code !== 0) throw new CommandFailed("installing dependencies failed", output);
+    if (process.platform === "win32" && folder === ".") provideExec();
     writeStamp(stamp, fingerprint);
   });
+}
+
+/**
+ * `npm start` begins with `exec`, because npm forwards a signal only to its shell, which the member
+ * must therefore replace. cmd has no such command, so this one just runs its arguments.
+ */
+function provideExec() {
+  writeFileSync(join(root, "node_modules/.bin/exec.cmd"), "@%*\r\n");
 }

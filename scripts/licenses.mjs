@@ -1,7 +1,7 @@
 // @ts-check
 /** The licenses of third-party code that is copied into a build must be distributed with it. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, join, relative } from "node:path";
+import { basename, join, relative, sep } from "node:path";
 import { root } from "./commands.mjs";
 
 /**
@@ -12,7 +12,8 @@ import { root } from "./commands.mjs";
  */
 export function writeLicenses(target, sources, others = []) {
   const packages = sources
-    .flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(relative(root, file)) ?? [])
+    .map((file) => relative(root, file).replaceAll(sep, "/"))
+    .flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file) ?? [])
     .map((folder) => join(root, folder));
   const folders = [...new Set([...packages.sort(), ...others])];
   if (folders.length > 0)

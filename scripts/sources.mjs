@@ -1,7 +1,7 @@
 // @ts-check
 /** Locates the sources of our packages for builds without workspace links, which npm does not create when it installs from git. */
 import { readdirSync } from "node:fs";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { readJson } from "./commands.mjs";
 
@@ -16,6 +16,6 @@ export const sources = readdirSync(packages).flatMap((folder) => {
   const { name, exports } = readJson(join(packages, folder, "package.json"));
   return Object.entries(exports).map(([entry, target]) => {
     const source = typeof target === "string" ? target : target["conclave-source"];
-    return /** @type {const} */ ([join(name, entry), join(folder, source)]);
+    return /** @type {const} */ ([posix.join(name, entry), posix.join(folder, source)]);
   });
 });
