@@ -25,6 +25,12 @@ const SOURCES = [
 ];
 
 /**
+ * `conclave-node`. On Windows, npm starts the program that an executable's first line names, and
+ * `conclave` names `sh`: see tsup-preset.ts.
+ */
+const NODE_EXECUTABLE = '#!/usr/bin/env node\nimport "./cli.js";\n';
+
+/**
  * @param {readonly string[]} names
  * @param {{ hasTypes: boolean }} options
  * @returns {Promise<void>}
@@ -133,7 +139,9 @@ async function finish(name, dist) {
   const others = name === "server" ? [join(root, "node_modules/preact")] : [];
   writeLicenses(dist, bundled, others);
   copyFileSync(join(root, "LICENSE"), join(dist, "LICENSE")); // for a package that is published alone
-  if (name === "server") await copyLevel(join(dist, "level"));
+  if (name !== "server") return;
+  await copyLevel(join(dist, "level"));
+  writeFileSync(join(dist, "cli-node.js"), NODE_EXECUTABLE, { mode: 0o755 });
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

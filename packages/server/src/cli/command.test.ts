@@ -143,7 +143,7 @@ describe("serve", () => {
     expect(host.exits).toEqual([]);
   });
 
-  test("prints its addresses and three commands to try", async () => {
+  test("prints its addresses and commands to try", async () => {
     const host = new FakeProcess("serve --name m1", {}, true);
     const running = runCommandLine(host, startsFine().start);
     await turn();

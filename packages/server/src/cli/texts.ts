@@ -1,6 +1,9 @@
 import { version } from "../../package.json";
 import { serverDefaults } from "../config/options.ts";
 
+/** `conclave` starts in `sh`, which Windows lacks. */
+const EXECUTABLE = process.platform === "win32" ? "conclave-node" : "conclave";
+
 /** Four lines, as `etcd --version` prints; scripts read the first. */
 export function versionText(): string {
   return [
@@ -39,8 +42,9 @@ export function readyText(facts: ReadyFacts): string {
     ...(hasConsole && pageUrl !== undefined ? [`  console  ${pageUrl}/ui/`] : []),
     "",
     "Try next:",
-    `  npx conclave${endpoints} put greeting hello && npx conclave${endpoints} get greeting`,
-    `  npx conclave${endpoints} lock my-lock echo "one process at a time"`,
+    `  npx ${EXECUTABLE}${endpoints} put greeting hello`,
+    `  npx ${EXECUTABLE}${endpoints} get greeting`,
+    `  npx ${EXECUTABLE}${endpoints} lock my-lock echo "one process at a time"`,
     ...(url.startsWith("unix") ? [] : [`  curl ${url}/health`]),
     "etcdctl has the same commands.",
     ...(url.startsWith("https:")
