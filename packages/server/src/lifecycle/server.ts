@@ -4,6 +4,7 @@ import { unusedSettingsOf } from "../config/unused-settings.ts";
 import { embeddedResources, type HostResources } from "../observe/host-resources.ts";
 import { type Logger, silentLogger } from "../observe/logger.ts";
 import { embeddedLog } from "../process/embedded-log.ts";
+import { CAN_SYNC_DIRECTORIES } from "../storage/disk/node-disk.ts";
 import { RejoiningServer } from "./rejoining-server.ts";
 import type { RunningServer } from "./running-server.ts";
 import { startMember } from "./start-member.ts";
@@ -42,6 +43,7 @@ export async function startServer(
   const logger = services.logger ?? (isLogWanted ? embeddedLog(config) : silentLogger);
   // `conclave serve` reports them itself, by the names under which the user gave them.
   if (services.resources === undefined) reportUnusedSettings(options, config, logger);
+  if (storage.kind === "directory" && !CAN_SYNC_DIRECTORIES) reportLimitedDurability(logger);
   const start = startMember.bind(null, services.resources ?? embeddedResources());
   if (!rejoinWithoutData) return start(options, logger);
   return RejoiningServer.start(options, storage, logger, start);
@@ -54,4 +56,12 @@ function reportUnusedSettings(options: ServerOptions, config: ServerConfig, logg
     if (logger === silentLogger) process.emitWarning(warning, { code: "CONCLAVE_SETTING" });
     else logger.warn(warning);
   }
+}
+
+function reportLimitedDurability(logger: Logger): void {
+  const warning =
+    "Windows cannot sync directories, so a power failure may lose or damage this member's data; " +
+    "run production members on Linux";
+  if (logger === silentLogger) process.emitWarning(warning, { code: "CONCLAVE_DURABILITY" });
+  else logger.warn(warning);
 }

@@ -1,13 +1,16 @@
 import { constants } from "node:fs";
-import { access, copyFile, mkdir, mkdtemp, readdir, rm, symlink } from "node:fs/promises";
+import { access, copyFile, mkdir, mkdtemp, open, readdir, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { ClusterIdentity, ClusterMember } from "@conclave/state-machine";
 import { LOCK, MEMBER, profileOf, takeLock } from "../storage/data-directory.ts";
-import { DataDirectoryError, errorCode } from "../storage/disk/errors.ts";
+import { DataDirectoryError, errorCode, textOf } from "../storage/disk/errors.ts";
 import { nodeDisk } from "../storage/disk/node-disk.ts";
 import { levelDatabases } from "../storage/state/level-database.ts";
 import { OfflineMember, type OfflineOptions } from "./offline-member.ts";
+
+/** Windows does not let ordinary users create symbolic links. */
+const isWindows = process.platform === "win32";
 
 /** A summary of a member's data directory. */
 export interface DirectoryReport {
@@ -35,7 +38,7 @@ export interface DirectoryReport {
 
 /**
  * Reads a data directory without changing it. Any repairs are made in a temporary copy, which needs space for the log and for LevelDB's
- * unflushed data.
+ * unflushed data, and on Windows for all data.
  * @throws DataDirectoryError if the directory is in use or damaged
  */
 export async function inspectDirectory(
@@ -45,7 +48,7 @@ export async function inspectDirectory(
   if ((await profileOf(nodeDisk, path)) === null) {
     throw new DataDirectoryError("FOREIGN", `${path} contains no Conclave data`);
   }
-  const copy = await mkdtemp(join(tmpdir(), "conclave-inspect-"));
+  const copy = await makeTemporaryDirectory();
   try {
     const release = await hold(path, join(copy, ".lock"));
     try {
@@ -61,6 +64,15 @@ export async function inspectDirectory(
     }
   } finally {
     await rm(copy, { recursive: true, force: true });
+  }
+}
+
+async function makeTemporaryDirectory(): Promise<string> {
+  try {
+    return await mkdtemp(join(tmpdir(), "conclave-inspect-"));
+  } catch (cause) {
+    const remedy = `set ${isWindows ? "TEMP" : "TMPDIR"} to a writable directory`;
+    throw new Error(`cannot create a temporary copy of the data (${textOf(cause)}); ${remedy}`);
   }
 }
 
@@ -95,10 +107,22 @@ async function hold(path: string, scratch: string): Promise<() => Promise<void>>
     (error: unknown) => errorCode(error) !== "EROFS" && errorCode(error) !== "ENOENT",
   );
   if (!isLockable) return async () => {};
+  if (isWindows) return holdOpen(path, file);
   await mkdir(scratch);
   await symlink(file, join(scratch, "LOCK"));
   const lock = await takeLock(nodeDisk, levelDatabases, path, scratch);
   return () => lock.close();
+}
+
+/** On Windows, LevelDB locks a file by opening it exclusively, so any open handle excludes it. */
+async function holdOpen(path: string, file: string): Promise<() => Promise<void>> {
+  try {
+    const handle = await open(file, "r");
+    return () => handle.close();
+  } catch (cause) {
+    if (errorCode(cause) !== "EBUSY") throw cause;
+    throw new DataDirectoryError("LOCKED", `${path} is in use by another process`, { cause });
+  }
 }
 
 /** Tables are immutable, so they are linked instead of copied. */
@@ -115,7 +139,7 @@ async function copyMember(from: string, to: string): Promise<void> {
     if (isWithoutState(name)) continue;
     // The log may be a link to a directory elsewhere.
     if (entry.isDirectory() || entry.isSymbolicLink()) await copyMember(source, join(to, name));
-    else if (isTable(name)) await symlink(source, join(to, name));
+    else if (isTable(name) && !isWindows) await symlink(source, join(to, name));
     else await copyFile(source, join(to, name), constants.COPYFILE_FICLONE);
   }
 }

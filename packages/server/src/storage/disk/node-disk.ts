@@ -18,6 +18,12 @@ const DIRECTORY_MODE = 0o700;
  */
 const DURABLE_WRITE_FLAG = process.platform === "linux" ? fs.constants.O_DSYNC : undefined;
 
+/**
+ * On Windows, fsync of a directory fails with EPERM. A power failure there may undo the creation or
+ * renaming of a file, even if its contents were synced.
+ */
+export const CAN_SYNC_DIRECTORIES = process.platform !== "win32";
+
 const truncateFile = promisify(fs.ftruncate);
 
 /** The real file system, through Node's thread pool. */
@@ -55,14 +61,10 @@ async function openFile(
 }
 
 async function syncDirectory(calls: FileCalls, path: string): Promise<void> {
+  if (!CAN_SYNC_DIRECTORIES) return;
   const descriptor = await calls.open(path, fs.constants.O_RDONLY);
   try {
     await calls.fsync(descriptor);
-  } catch (cause) {
-    if (process.platform !== "win32" || errorCode(cause) !== "EPERM") throw cause;
-    const problem = `${path} cannot be synced: data directories are not supported on Windows`;
-    const remedy = "run the member in WSL or in a container";
-    throw new DataDirectoryError("UNWRITABLE", `${problem}; ${remedy}`, { cause });
   } finally {
     await calls.close(descriptor);
   }
