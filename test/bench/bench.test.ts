@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { goWithEtcd } from "../support/go-program.ts";
 import { runCommand } from "../support/run-command.ts";
-import { conclaveServer, etcdServer } from "../support/tools.ts";
+import { conclaveServer, etcdServer, openssl } from "../support/tools.ts";
 import { plan } from "./sdk/plan.ts";
 import { sections } from "./sections.ts";
 import { selectRows } from "./selection.ts";
@@ -12,7 +12,7 @@ const TIMEOUT_MS = 900_000;
 /** A median followed by its range, or the times of a hung member. */
 const FIGURE =
   /\| \*\*[\d.,]+\*\* \(|\| follower( \| [\d.]+){5} \||Not measured: \w+ is not installed/;
-const missing = [conclaveServer, goWithEtcd].filter((tool) => !tool.present);
+const missing = [conclaveServer, goWithEtcd, openssl].filter((tool) => !tool.present);
 const reason = missing.map(({ name }) => ` (${name}: not installed)`).join("");
 
 /** Checks that each benchmark runs, not how fast it is. The workloads validate the responses. */
