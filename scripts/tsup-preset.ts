@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Plugin, transform } from "esbuild";
 import type { Options } from "tsup";
+import { requiredBuiltins } from "./required-builtins.ts";
 import { scriptModules } from "./script-modules.ts";
 import { packages, sources } from "./sources.mjs";
 
@@ -91,7 +92,7 @@ export function published(options: PublishedPackage): Options[] {
     external: external === undefined ? [] : [external],
     noExternal: bundled.map(([name]) => name),
     banner: { js: DISPOSAL_SYMBOLS },
-    esbuildPlugins: [scriptModules],
+    esbuildPlugins: [scriptModules, requiredBuiltins],
     plugins: [programStart],
     esbuildOptions(esbuild) {
       esbuild.alias = Object.fromEntries(bundled.map(([name, file]) => [name, sourceOf(file)]));

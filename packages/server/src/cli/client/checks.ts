@@ -1,15 +1,24 @@
 /** The health checks of `conclave register`. Each rejects with the reason why the instance is unhealthy. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ConnectionOptions } from "node:tls";
 import { parseAddress } from "@conclave/client/internal";
 import { PemFile } from "../../tls/pem.ts";
 import { UsageError } from "../usage.ts";
-import { childlessInSession, send } from "./command-processes.ts";
+import {
+  type CommandProcesses,
+  childlessInSession,
+  commandToStart,
+  includeWholeTree,
+  isWindows,
+  killProcesses,
+  send,
+} from "./command-processes.ts";
 import { headersOf, httpCheck } from "./http-check.ts";
+import { hasProcFiles } from "./process-table.ts";
 import type { RegisterArguments } from "./register-options.ts";
 
 export type Check = (signal: AbortSignal) => Promise<void>;
@@ -91,8 +100,12 @@ function tcpCheck(host: string, port: number): Check {
 /** Passes if a shell command exits with 0. If it runs too long, it is killed with the processes that it started. */
 function commandCheck(command: string): Check {
   return async (signal) => {
-    const child = spawn(command, { shell: true, stdio: "ignore", detached: true });
-    const kill = (): void => void (child.pid === undefined || killSession(child.pid));
+    const starting = commandToStart({ isDetached: true, marker: "", starter: null });
+    // On Windows, a hidden console of its own keeps Ctrl-C from reaching it.
+    const apart = isWindows ? { windowsHide: true } : { detached: true };
+    const child = spawn(command, { shell: true, stdio: "ignore", ...apart });
+    const { pid } = child;
+    const kill = (): void => void (pid === undefined || killCheck({ ...starting, pid }));
     signal.addEventListener("abort", kill, { once: true });
     try {
       const [code, name] = await once(child, "exit");
@@ -105,11 +118,13 @@ function commandCheck(command: string): Check {
 }
 
 /** The first process of a container inherits all orphans, and Node cannot collect them. There, children are killed before their parents. */
-async function killSession(leader: number): Promise<void> {
-  const isHeir = process.pid === 1 && existsSync("/proc/self/stat");
+async function killCheck(check: CommandProcesses & { readonly pid: number }): Promise<void> {
+  const leader = check.pid;
+  const isHeir = process.pid === 1 && hasProcFiles();
   for (let round = 0; isHeir && round < COLLECT_ROUNDS_MAX && send(-leader, 0); round += 1) {
     for (const pid of childlessInSession(leader)) send(pid, "SIGKILL");
     await sleep(COLLECT_MS);
   }
-  send(-leader, "SIGKILL");
+  includeWholeTree(check);
+  killProcesses(check);
 }

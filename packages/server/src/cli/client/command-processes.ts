@@ -1,41 +1,72 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+/** Finds and signals the processes that a command has started. */
+import { listProcesses, type ProcessStatus } from "./process-table.ts";
+import {
+  killWithTaskkill,
+  listWindowsProcesses,
+  runningTrees,
+  type WindowsProcess,
+} from "./windows-processes.ts";
 
-/** Identifies a command that runs under a lock, and the processes that it starts. */
-export interface CommandProcesses {
+export const isWindows: boolean = process.platform === "win32";
+
+/** Identifies a command and the processes that it starts. It travels to the watchdog as JSON. */
+export type CommandProcesses = UnixCommand | WindowsCommand;
+
+interface UnixCommand {
+  readonly system: "unix";
   /** Null while it is being started. Only `marker` identifies it then. */
   readonly pid: number | null;
   /** Whether the command leads a session and a process group. Otherwise it shares our terminal. */
   readonly isDetached: boolean;
   /** `NAME=value` of a variable that only the command and its descendants have. */
   readonly marker: string;
-  /** The session of a command that is not detached; null where there is no /proc. */
-  readonly session: number | null;
+  /** The process that starts the command. Null if the processes cannot be listed. */
+  readonly starter: Pick<ProcessStatus, "session" | "group" | "startTime"> | null;
   /** The processes found by the latest scan, which may have lost their parent since. */
   known: readonly string[];
+  /** Whether a child that has started a session of its own is included. */
+  isWholeTree: boolean;
 }
 
-interface ProcessStatus {
-  readonly pid: number;
-  /** The pid and the start time: unlike a pid, this is never reused. */
-  readonly uniqueId: string;
-  readonly parent: number;
-  readonly isZombie: boolean;
-  readonly group: number;
-  readonly session: number;
+interface WindowsCommand {
+  readonly system: "windows";
+  /** Null while it is being started. If this process dies then, Windows ends the command. */
+  readonly pid: number | null;
+  readonly starterPid: number;
+  /** Since the epoch. The command has not started before this time. */
+  readonly earliestStartMs: number;
+  /** The processes found by the latest scan, which may have lost their parent since. */
+  known: readonly WindowsProcess[];
 }
 
-/** The session of this process; null where there is no /proc. */
-export const ownSession = (): number | null => statusOf("self")?.session ?? null;
+/** Windows records the start of a process by a clock that advances only every 16 ms. */
+const CLOCK_TOLERANCE_MS = 50;
+
+/** Describes a command that this process is about to start. */
+export function commandToStart(
+  unix: Pick<UnixCommand, "isDetached" | "marker" | "starter">,
+): CommandProcesses {
+  if (!isWindows) return { system: "unix", pid: null, known: [], isWholeTree: false, ...unix };
+  const earliestStartMs = Date.now() - CLOCK_TOLERANCE_MS;
+  return { system: "windows", pid: null, known: [], starterPid: process.pid, earliestStartMs };
+}
+
+/** From now on, signals also reach the children that have started a session of their own. */
+export function includeWholeTree(command: CommandProcesses): void {
+  if (command.system === "unix") command.isWholeTree = true;
+}
 
 /**
  * Sends a signal to a command and to the processes that it started, except daemons, which have
- * left its session. Signal 0 only checks for them.
+ * left its session. Signal 0 only checks for them. On Windows, every other signal kills them.
  * @returns whether any of them was running
  */
 export function signalProcesses(command: CommandProcesses, signal: NodeJS.Signals | 0): boolean {
+  if (command.system === "windows") return signalOnWindows(command, signal === 0 ? 0 : "SIGKILL");
   const { pid, isDetached } = command;
-  if (!existsSync("/proc/self/stat")) return pid !== null && send(isDetached ? -pid : pid, signal);
-  const running = scan(command);
+  const all = listProcesses();
+  if (all === null) return pid !== null && send(isDetached ? -pid : pid, signal);
+  const running = scan(command, all);
   // Programs such as `timeout` start a group of their own. Signalling a group also reaches
   // processes that were forked after the scan, but a group on a terminal may be our own.
   const targets = running.map((each) => (isDetached ? -each.group : each.pid));
@@ -43,60 +74,77 @@ export function signalProcesses(command: CommandProcesses, signal: NodeJS.Signal
   return running.length > 0;
 }
 
+function signalOnWindows(command: WindowsCommand, signal: "SIGKILL" | 0): boolean {
+  const { pid, starterPid, earliestStartMs } = command;
+  if (pid === null) return false;
+  const all = listWindowsProcesses();
+  if (all === null) {
+    if (signal !== 0 && send(pid, 0)) killWithTaskkill(pid);
+    return send(pid, signal);
+  }
+  const root = { pid, parent: starterPid, startedAtMs: earliestStartMs };
+  command.known = runningTrees([root, ...command.known], all);
+  for (const each of command.known) send(each.pid, signal);
+  return command.known.length > 0;
+}
+
 /** Finds the running processes of a command, and records them in `command.known`. */
-function scan(command: CommandProcesses): readonly ProcessStatus[] {
-  const all = allProcesses().filter((each) => !each.isZombie);
-  const found = new Set(all.filter((each) => belongsTo(command, each)));
+function scan(command: UnixCommand, processes: readonly ProcessStatus[]): ProcessStatus[] {
+  const all = processes.filter((each) => !each.isZombie);
+  const mayBelong = (each: ProcessStatus): boolean => command.isWholeTree || !each.isSessionLeader;
+  const isKnown = (each: ProcessStatus): boolean => command.known.includes(each.uniqueId);
+  const found = new Set(
+    all.filter((each) => belongsTo(command, each) || (isKnown(each) && mayBelong(each))),
+  );
   // Children may have a cleared environment. The loop also visits the entries that it adds.
-  for (const { pid, session } of found) {
-    for (const each of all) if (each.parent === pid && each.session === session) found.add(each);
+  for (const { pid, session, isSessionLeader } of found) {
+    for (const each of all) {
+      const isChild = each.parent === pid && mayBelong(each);
+      if (isChild || (isSessionLeader && each.session === session)) found.add(each);
+    }
   }
   command.known = [...found].map(({ uniqueId }) => uniqueId);
   return [...found];
 }
 
-function allProcesses(): readonly ProcessStatus[] {
-  return readdirSync("/proc")
-    .filter((name) => /^\d+$/.test(name))
-    .flatMap((name) => statusOf(name) ?? []);
+/** The parent's id alone would not do: it is lost when a shell exits before its children. */
+function belongsTo(command: UnixCommand, each: ProcessStatus): boolean {
+  const { pid, isDetached, marker, starter } = command;
+  if (pid === null) return each.hasVariable(marker);
+  if (isDetached) return each.session === String(pid);
+  if (each.pid === pid) return true;
+  // `ps` cannot tell the session after the terminal has been closed.
+  const isInSession = each.session === starter?.session || each.group === starter?.group;
+  return isInSession && each.hasVariable(marker);
 }
 
-function belongsTo(command: CommandProcesses, { pid, uniqueId, session }: ProcessStatus): boolean {
-  const hasMarker = (): boolean => procFile(pid, "environ").split("\0").includes(command.marker);
-  if (command.pid === null) return hasMarker();
-  if (command.isDetached) return session === command.pid;
-  if (pid === command.pid) return true;
-  // The parent's id alone would not do: it is lost when a shell exits before its children.
-  return session === command.session && (command.known.includes(uniqueId) || hasMarker());
-}
-
-/** Counted from the field after the name. */
-const START_TIME_FIELD = 19;
-
-/** See proc_pid_stat(5). The name in parentheses may contain any character. */
-function statusOf(name: string): ProcessStatus | null {
-  const text = procFile(name, "stat");
-  if (text === "") return null;
-  const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
-  const [state, parent, group, session] = fields;
-  const pid = Number.parseInt(text, 10);
-  return {
-    pid,
-    uniqueId: `${pid}@${fields[START_TIME_FIELD]}`,
-    parent: Number(parent),
-    isZombie: state === "Z",
-    group: Number(group),
-    session: Number(session),
-  };
-}
-
-/** Empty if the process has exited or belongs to another user. */
-function procFile(pid: number | string, file: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${file}`, "utf8");
-  } catch {
-    return "";
+/**
+ * The running processes that a command has or may have started, including those that signals do
+ * not reach. Null if the system cannot show that there are none.
+ */
+export function remainingProcesses(command: CommandProcesses): readonly number[] | null {
+  if (command.system === "windows") {
+    const isRunning = signalProcesses(command, 0) && command.known.length > 0;
+    return isRunning ? command.known.map(({ pid }) => pid) : null;
   }
+  const all = listProcesses();
+  if (all === null) return null;
+  const found = scan(command, all);
+  const remains = (each: ProcessStatus): boolean =>
+    found.includes(each) || each.hasVariable(command.marker) || isOrphanOfGroup(command, each, all);
+  return all.filter((each) => !each.isZombie && remains(each)).map(({ pid }) => pid);
+}
+
+/** On a terminal, other programs may share the command's group, so these are never signalled. */
+function isOrphanOfGroup(
+  { isDetached, starter }: UnixCommand,
+  each: ProcessStatus,
+  all: readonly ProcessStatus[],
+): boolean {
+  if (isDetached || each.group !== starter?.group || each.pid === process.pid) return false;
+  const parent = all.find(({ pid }) => pid === each.parent);
+  const isOrphan = each.parent === 1 || parent?.session !== each.session;
+  return isOrphan && !each.isSessionLeader && each.startTime >= starter.startTime;
 }
 
 export function send(target: number, signal: NodeJS.Signals | 0): boolean {
@@ -109,7 +157,7 @@ export function send(target: number, signal: NodeJS.Signals | 0): boolean {
 
 /** Of the processes in the session of `leader`, those without children. Killing only these leaves no orphans. */
 export function childlessInSession(leader: number): readonly number[] {
-  const all = allProcesses().filter(({ session }) => session === leader);
+  const all = (listProcesses() ?? []).filter(({ session }) => session === String(leader));
   const parents = new Set(all.map(({ parent }) => parent));
   return all.filter(({ pid, isZombie }) => !isZombie && !parents.has(pid)).map(({ pid }) => pid);
 }

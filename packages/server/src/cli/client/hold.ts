@@ -147,7 +147,7 @@ async function runHolding(
 
 function codeOf({ code, loss }: CommandEnd, host: ProcessHost): number {
   if (loss === null) return code;
-  host.printError(`conclave: ${loss.message}; the command was terminated\n`);
+  host.printError(`conclave: ${loss.reason.message}; ${loss.outcome}\n`);
   return runExitCodes.lost;
 }
 
@@ -162,7 +162,7 @@ class CommandFailure extends Error {
   readonly end: CommandEnd;
 
   constructor(end: CommandEnd) {
-    super(end.loss === null ? `exit code ${end.code}` : end.loss.message);
+    super(end.loss === null ? `exit code ${end.code}` : end.loss.reason.message);
     this.end = end;
   }
 }

@@ -2,19 +2,15 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Lock } from "@conclave/client";
 import { expect, onTestFinished, test } from "vitest";
+import { commandToStart } from "./command-processes.ts";
 import { type RunOptions, runCommand } from "./run.ts";
 import { Watchdog } from "./watchdog.ts";
 
 test("the watchdog keeps its deadline when the loss of the lock is reported late", async () => {
   const child = spawn("sleep", ["600"], { detached: true, stdio: "ignore" });
   onTestFinished(() => void child.kill("SIGKILL"));
-  const command = {
-    pid: child.pid!,
-    isDetached: true,
-    marker: "ETCD_LOCK_KEY=k",
-    session: null,
-    known: [],
-  };
+  const starting = commandToStart({ isDetached: true, marker: "ETCD_LOCK_KEY=k", starter: null });
+  const command = { ...starting, pid: child.pid! };
   using watchdog = new Watchdog(null, (error) => expect.fail(error.message));
   watchdog.watch(command, () => 100, 100);
   watchdog.watch(command, () => 0, 3_600_000);
@@ -32,6 +28,6 @@ test("a command is not started if the clock shows that the lock is already lost"
   // An attempt to start this command would end with 127.
   expect(await runCommand(["/no/such/program"], hold, {} as RunOptions)).toEqual({
     code: 76,
-    loss,
+    loss: { reason: loss, outcome: "the command was not started" },
   });
 });

@@ -1,19 +1,23 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, constants, openSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isatty } from "node:tty";
-import { systemClock, type Timer } from "@conclave/base";
+import { deferred, systemClock, type Timer } from "@conclave/base";
 import type { Lock } from "@conclave/client";
 import { codeOfSignal } from "../../process/exit.ts";
 import { isHangupIgnored, type ProcessHost } from "../../process/process-host.ts";
 import { errorCode } from "../../storage/disk/errors.ts";
 import {
   type CommandProcesses,
+  commandToStart,
+  includeWholeTree,
+  isWindows,
   killProcesses,
-  ownSession,
+  remainingProcesses,
   signalProcesses,
 } from "./command-processes.ts";
+import { hasProcFiles, ownStatus } from "./process-table.ts";
+import { type StartedCommand, startCommand } from "./start-command.ts";
 import { Watchdog } from "./watchdog.ts";
 import type { Release } from "./watchdog-release.ts";
 
@@ -21,7 +25,7 @@ import type { Release } from "./watchdog-release.ts";
 export const runExitCodes = {
   /** The wait timed out: EX_TEMPFAIL of sysexits.h. */
   notInTime: 75,
-  /** The lock or the leadership was lost, and the command was terminated. */
+  /** The lock or the leadership was lost. */
   lost: 76,
   notExecutable: 126,
   notFound: 127,
@@ -31,8 +35,8 @@ export const runExitCodes = {
 export interface CommandEnd {
   /** The exit code as a shell reports it. */
   readonly code: number;
-  /** Why the command was terminated; null if it ended by itself. */
-  readonly loss: Error | null;
+  /** Why the lock was lost, and what became of the command. Null if the lock was not lost. */
+  readonly loss: { readonly reason: Error; readonly outcome: string } | null;
 }
 
 /** Signals that ask a command to end. Programs use the other forwarded ones to reload or report. */
@@ -108,7 +112,7 @@ export async function runCommand(
   options: RunOptions,
 ): Promise<CommandEnd> {
   hold.remaining(); // Checks the clock: this process may have been stopped since it got the lock.
-  if (hold.lost.aborted) return { code: runExitCodes.lost, loss: hold.lost.reason as Error };
+  if (hold.lost.aborted) return endAfterLoss(hold, "the command was not started");
   const environment = {
     ETCD_LOCK_REV: String(hold.fence.revision),
     CONCLAVE_FENCE: String(hold.fence),
@@ -122,11 +126,12 @@ export async function runCommand(
  * `hold` lasts.
  *
  * The command gets a session of its own, which identifies the processes that it starts. On a
- * terminal it stays in our process group instead, or it could not read from the terminal.
+ * terminal it stays in our process group instead, or it could not read from the terminal. On
+ * Windows it always shares our console.
  * @param marker a variable for the command, with a value that no other command has
  */
 export async function runSupervised(
-  [file = "", ...args]: readonly string[],
+  words: readonly string[],
   hold: Hold,
   [variable, value]: readonly [name: string, value: string],
   options: RunOptions,
@@ -134,18 +139,19 @@ export async function runSupervised(
   const { host, graceMs, environment, release = null } = options;
   const env = { ...process.env, ...environment, [variable]: value };
   // A child of Node cannot inherit an ignored SIGHUP, so under nohup it leaves the terminal.
-  const isDetached = isHangupIgnored(host.environment) || !hasTerminal();
-  const marker = `${variable}=${value}`;
-  const starting = { pid: null, isDetached, marker, session: ownSession(), known: [] };
+  const isDetached = !isWindows && (isHangupIgnored(host.environment) || !hasTerminal());
+  const starter = isWindows ? null : ownStatus();
+  const starting = commandToStart({ isDetached, marker: `${variable}=${value}`, starter });
+  const limitation = limitationOf(starting);
+  if (limitation !== null) host.printError(`conclave: warning: ${limitation}\n`);
   using watchdog = new Watchdog(release, ({ message }) =>
     host.printError(`conclave: warning: cannot start the watchdog of the command: ${message}\n`),
   );
   // The command may run, and this process may be killed, before `spawn` returns.
   watchdog.watch(starting, () => hold.remaining(), graceMs);
-  let child: ChildProcess;
+  let child: StartedCommand;
   try {
-    child = spawn(file, args, { stdio: "inherit", env, detached: isDetached });
-    if (child.pid === undefined) throw (await once(child, "error"))[0];
+    child = await startCommand(words, { stdio: "inherit", env, detached: isDetached });
   } catch (error) {
     host.printError(`conclave: the command could not be started: ${(error as Error).message}\n`);
     const isMissing = errorCode(error) === "ENOENT";
@@ -154,6 +160,10 @@ export async function runSupervised(
   const command = { ...starting, pid: child.pid };
   watchdog.watch(command, () => hold.remaining(), graceMs);
   const send = (signal: NodeJS.Signals): void => {
+    if (isWindows) {
+      killProcesses(command);
+      return;
+    }
     // The signal may end a parent and leave its children, so the watchdog first learns which processes exist.
     signalProcesses(command, 0);
     watchdog.watch(command, () => hold.remaining(), graceMs);
@@ -163,51 +173,93 @@ export async function runSupervised(
   return await supervise(child, command, send, hold, options);
 }
 
+/** Null if the system lets this process find the descendants of the command. */
+function limitationOf(command: CommandProcesses): string | null {
+  const orphans = "a process of the command may keep running if its parent exits before it";
+  if (command.system === "windows") return `on Windows, ${orphans}`;
+  if (command.starter === null) {
+    return "without /proc or ps, child processes of the command may keep running after it is killed";
+  }
+  // Only the environment identifies an orphan there, and macOS hides that of its own programs.
+  if (!command.isDetached && !hasProcFiles()) return `on a terminal without /proc, ${orphans}`;
+  return null;
+}
+
 /** Forwards signals, ends the command if the lock is lost, and waits for its processes to exit. */
 async function supervise(
-  child: ChildProcess,
+  child: StartedCommand,
   command: CommandProcesses,
   send: (signal: NodeJS.Signals) => void,
   hold: Hold,
-  { signals, graceMs, isGraceAfterSignal }: RunOptions,
+  { host, signals, graceMs, isGraceAfterSignal }: RunOptions,
 ): Promise<CommandEnd> {
   let isTerminating = false;
-  let giveUpAtMs = Number.POSITIVE_INFINITY;
+  let hasGivenUp = false;
+  // The command itself may survive SIGKILL, and must not keep this process from reporting a loss.
+  const abandoned = deferred<null>();
   let killTimer: Timer | undefined;
   const killAfterGrace = (): void => {
     killTimer ??= systemClock().setTimer(graceMs, () => {
       killProcesses(command);
-      giveUpAtMs = performance.now() + KILLED_WAIT_MS;
+      killTimer = systemClock().setTimer(KILLED_WAIT_MS, () => {
+        hasGivenUp = true;
+        if (hold.lost.aborted) abandoned.resolve(null);
+      });
     });
   };
   const onLost = (): void => {
     isTerminating = true;
+    includeWholeTree(command);
     send("SIGTERM");
     killAfterGrace();
+    if (hasGivenUp) abandoned.resolve(null);
   };
   signals.forwardTo((signal) => {
     isTerminating ||= TERMINATING.includes(signal);
     if (isTerminating && isGraceAfterSignal) killAfterGrace();
-    // The terminal sends these to the command too, and many programs treat a second one as "abort".
-    const isFromKeyboard = !command.isDetached && isatty(0) && /^SIG(INT|QUIT)$/.test(signal);
-    if (!isFromKeyboard) send(signal);
+    // Many programs treat a second signal as "abort".
+    if (!isFromKeyboard(command, signal)) send(signal);
   });
   if (hold.lost.aborted) onLost();
   else hold.lost.addEventListener("abort", onLost, { once: true });
 
-  const [code, signal] = (await once(child, "exit")) as [number, NodeJS.Signals | null];
+  await Promise.race([once(child, "exit"), abandoned.promise]);
+  child.unref();
+  const { exitCode, signalCode } = child;
   // Checks the clock: if this process was stopped, the watchdog has noticed the loss first.
   hold.remaining();
-  if (isTerminating || signal !== null) {
+  if (isTerminating || signalCode !== null) {
     // An interrupted shell exits before its children. The lock is held until they have exited too.
     killAfterGrace();
-    while (performance.now() < giveUpAtMs && signalProcesses(command, 0)) await sleep(POLL_MS);
+    while (!hasGivenUp && signalProcesses(command, 0)) await sleep(POLL_MS);
   }
   killTimer?.cancel();
   hold.lost.removeEventListener("abort", onLost);
   signals.forwardTo(null);
-  const loss = hold.lost.aborted ? (hold.lost.reason as Error) : null;
-  return { code: signal === null ? code : codeOfSignal(signal), loss };
+  if (hold.lost.aborted) return endAfterLoss(hold, outcomeOf(child, command));
+  if (hasGivenUp && signalProcesses(command, 0)) {
+    host.printError(`conclave: warning: ${outcomeOf(child, command)}\n`);
+  }
+  return { code: signalCode === null ? Number(exitCode) : codeOfSignal(signalCode), loss: null };
+}
+
+/** Whether the terminal has sent the signal to the command too. Windows has no other source. */
+function isFromKeyboard(command: CommandProcesses, signal: NodeJS.Signals): boolean {
+  const isOnTerminal = command.system === "windows" || (!command.isDetached && isatty(0));
+  return isOnTerminal && (signal === "SIGINT" || signal === "SIGQUIT");
+}
+
+function endAfterLoss(hold: Hold, outcome: string): CommandEnd {
+  return { code: runExitCodes.lost, loss: { reason: hold.lost.reason as Error, outcome } };
+}
+
+/** What became of a command that had to end. */
+function outcomeOf(child: StartedCommand, command: CommandProcesses): string {
+  const hasExited = child.exitCode !== null || child.signalCode !== null;
+  const remaining = remainingProcesses(command) ?? (hasExited ? null : [child.pid]);
+  if (remaining?.length === 0) return "the command was terminated";
+  if (remaining === null) return "the command was killed, but processes that it started may remain";
+  return `processes of the command may still be running: pid ${remaining.join(", ")}`;
 }
 
 /** Whether this process has a controlling terminal, whatever its input and output are. */

@@ -2,7 +2,12 @@
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { systemClock, type Timer } from "@conclave/base";
-import { type CommandProcesses, killProcesses, signalProcesses } from "./command-processes.ts";
+import {
+  type CommandProcesses,
+  includeWholeTree,
+  killProcesses,
+  signalProcesses,
+} from "./command-processes.ts";
 import { type Release, sendRelease } from "./watchdog-release.ts";
 
 /** One line of JSON on the watchdog's standard input. */
@@ -50,6 +55,7 @@ createInterface({ input: process.stdin })
   .on("line", (line) => {
     const order = JSON.parse(line) as WatchdogOrder;
     latest = order;
+    includeWholeTree(order.command);
     release ??= order.release;
     timer?.cancel();
     timer = clock.setTimer(order.expiryMs - Number(process.hrtime.bigint()) / 1e6, () => {
