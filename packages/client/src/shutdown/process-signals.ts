@@ -79,10 +79,10 @@ export function isOrderlyExit(code: unknown, name: NodeJS.Signals): boolean {
 
 /**
  * Gives the signal its default effect, unless the program listens for it. The kernel does not do
- * that for a container's first process.
+ * that for a container's first process, and Windows cannot raise a signal.
  */
 export function endProcess(name: NodeJS.Signals): void {
   if (hasProgramListener(name)) return;
-  if (process.pid === 1) process.exit(exitCodeOf(name));
+  if (process.pid === 1 || process.platform === "win32") process.exit(exitCodeOf(name));
   process.kill(process.pid, name);
 }
