@@ -1,5 +1,5 @@
-import { cpSync, existsSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { cpSync, existsSync, realpathSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@conclave/client";
 import { type RunningServer, startServer } from "@conclave/server";
@@ -53,11 +53,13 @@ describe.skipIf(missing !== "")(`a command under Wine${missing}`, { timeout: TES
     platform = await Platform.open(windows);
     const dist = dirname(conclaveServer.path);
     const copy = (from: string, to: string) =>
-      cpSync(join(dist, from), join(platform.home, to), { recursive: true, dereference: true });
+      cpSync(resolve(dist, from), join(platform.home, to), { recursive: true, dereference: true });
     copy(".", "server");
     copy("../../client/dist", "client");
-    for (const name of ["bcryptjs", "croner", "yaml"]) {
-      copy(`../../../node_modules/${name}`, `node_modules/${name}`);
+    for (const name of ["bcryptjs", "croner", "p-retry", "yaml"]) {
+      // pnpm keeps the dependencies of a package beside it.
+      const folder = dirname(realpathSync(join(dist, "../../../node_modules", name)));
+      copy(folder, "node_modules");
     }
     for (const [name, text] of Object.entries(FILES))
       writeFileSync(join(platform.home, name), text);
