@@ -1,0 +1,19 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { startServer } from "../lifecycle/server.ts";
+import { inspectDirectory } from "./inspect.ts";
+
+test("inspect names the variable to set when it cannot create a temporary directory", async () => {
+  const dataDirectory = await mkdtemp(join(tmpdir(), "conclave-inspect-test-"));
+  onTestFinished(() => rm(dataDirectory, { recursive: true }));
+  const urls = ["http://127.0.0.1:0"];
+  const options = { dataDirectory, listenClientUrls: urls, listenPeerUrls: urls };
+  await (await startServer(options)).close();
+
+  const variable = process.platform === "win32" ? "TEMP" : "TMPDIR";
+  vi.stubEnv(variable, join(dataDirectory, "missing"));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(inspectDirectory(dataDirectory)).rejects.toThrow(`set ${variable} to a writable`);
+});
