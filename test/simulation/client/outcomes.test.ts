@@ -192,6 +192,33 @@ test(
   }),
 );
 
+test.for(["hangs", "is down"] as const)(
+  "a timeout of 0 ends promptly with TIMEOUT while the member %s, and leaves nothing behind",
+  (fault) =>
+    scenario(async (sim, client, other) => {
+      const now = { timeout: 0 };
+      const calls = [
+        () => client.locks.acquire("a", now),
+        () => client.locks.acquireFor("c", "1m", now),
+        () => client.locks.tryFor("d", "1m", now),
+        () => client.election("e").campaign({ value: "first", ...now }),
+      ];
+      await client.session.open();
+      if (fault === "hangs") sim.member(0).pause(60_000);
+      else sim.member(0).crash();
+      // The session ends during one of the rounds.
+      for (let round = 0; round < 15; round += 1) {
+        const fromMs = sim.nowMs;
+        const errors = await Promise.all(calls.map((call) => failureOf(call())));
+        expect(errors.map((error) => error?.code)).toEqual(calls.map(() => "TIMEOUT"));
+        expect(sim.nowMs - fromMs).toBeLessThan(2_100);
+      }
+      if (fault === "is down") await sim.restart(0);
+      await sim.advance("90s");
+      expect(await other.locks.query()).toMatchObject({ held: [], pending: [] });
+    })(),
+);
+
 test(
   "a timeout does not name the request itself as the holder",
   scenario(async (_, { locks, session }) => {

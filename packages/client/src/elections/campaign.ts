@@ -2,8 +2,7 @@ import { EXCLUSIVE } from "@conclave/wire";
 import { limitsOf } from "../arguments/limits.ts";
 import type { ClientContext } from "../context.ts";
 import { LockLostError } from "../errors/errors.ts";
-import { Acquisition } from "../locks/acquisition.ts";
-import { orTimeout } from "../locks/explain-timeout.ts";
+import { Acquisition, acquisitionLimitsOf } from "../locks/acquisition.ts";
 import { createIfFree } from "../locks/try-lock.ts";
 import { CANDIDATE_SUFFIX, type EntryOptions } from "../ownership/mutex/entry.ts";
 import { Entry } from "../ownership/mutex/mutex.ts";
@@ -32,19 +31,18 @@ export async function campaign(
   onQueued?: () => void,
 ): Promise<Term> {
   const { priority: _, ...given } = options;
-  const limits = limitsOf(given, CAMPAIGN_RULES);
+  const limits = acquisitionLimitsOf(limitsOf(given, CAMPAIGN_RULES));
   const { session } = options;
-  const mayWait = limits.timeoutMs !== 0;
   const acquisition = new Acquisition(
     context,
     "campaigning for",
     { names: [name], session },
-    mayWait ? limits : { signal: limits.signal },
+    limits,
   );
   const enter = async (entryOptions: EntryOptions): Promise<Entry> => {
-    const entry = await (mayWait
-      ? acquisition.enter(entryOptions)
-      : orTimeout(context, [name], enterIfFree(acquisition, entryOptions)));
+    const entry = await (acquisition.isImmediate
+      ? acquisition.orTimeout(enterIfFree(acquisition, entryOptions))
+      : acquisition.enter(entryOptions));
     onQueued?.();
     return entry;
   };

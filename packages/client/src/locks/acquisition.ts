@@ -2,9 +2,10 @@
  * The acquisition logic that locks and elections share: limits, the session, restarts and the
  * explanation of a timeout.
  */
+import type { CallBounds } from "../arguments/limits.ts";
 import { inDoubt, JointSignal, OperationLimit } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
-import { hasCode, type LossReason, SessionLostError } from "../errors/errors.ts";
+import { ConclaveError, hasCode, type LossReason, SessionLostError } from "../errors/errors.ts";
 import type { Cutoff } from "../lifecycle/cutoff.ts";
 import { waitAtMost } from "../lifecycle/lifecycle.ts";
 import { cutoffOfTask } from "../lifecycle/work-context.ts";
@@ -14,12 +15,25 @@ import type { EntryOptions } from "../ownership/mutex/entry.ts";
 import { Entry } from "../ownership/mutex/mutex.ts";
 import { isOutage, retry, retryAfter } from "../runtime/retry.ts";
 import type { Session } from "../session/session.ts";
-import type { CallLimits } from "../transport/transport.ts";
 import { DIAGNOSIS_TIMEOUT_MS, describeWait, isTimeout, withDiagnosis } from "./explain-timeout.ts";
 import type { RequestSeat } from "./request-seat.ts";
 
 /** The reasons with which an outage ends a session. */
 const OUTAGE_REASONS: ReadonlySet<LossReason> = new Set(["expired", "revoked", "stalled"]);
+
+/** The time that the cluster gets to answer a request with `timeout: 0`. ms */
+const ANSWER_TIMEOUT_MS = 1_000;
+
+export interface AcquisitionLimits extends CallBounds {
+  /** Whether it must not wait for a holder. Default false. */
+  readonly isImmediate?: boolean;
+}
+
+/** A timeout of 0 rules out a wait for the holder, but not the request to the server. */
+export function acquisitionLimitsOf(limits: CallBounds): AcquisitionLimits {
+  if (limits.timeoutMs !== 0) return limits;
+  return { signal: limits.signal, timeoutMs: ANSWER_TIMEOUT_MS, isImmediate: true };
+}
 
 /** What an acquisition is for. */
 export interface AcquisitionOptions {
@@ -41,6 +55,7 @@ export interface AcquisitionOptions {
 export class Acquisition implements Disposable {
   readonly context: ClientContext;
   readonly hasTimeout: boolean;
+  readonly isImmediate: boolean;
   /** The signal for the next steps. It aborts with the error that the acquisition rejects with. */
   signal: AbortSignal;
   /** The entry of its last attempt that had one. */
@@ -61,7 +76,7 @@ export class Acquisition implements Disposable {
     context: ClientContext,
     verb: string,
     options: AcquisitionOptions,
-    limits: CallLimits,
+    limits: AcquisitionLimits,
     seat?: RequestSeat,
   ) {
     this.context = context;
@@ -71,6 +86,7 @@ export class Acquisition implements Disposable {
     const { lifecycle } = context;
     this.#cutoff = isWithinHold ? lifecycle.workInProgress : cutoffOfTask(lifecycle, limits.signal);
     this.hasTimeout = limits.timeoutMs !== undefined;
+    this.isImmediate = limits.isImmediate === true;
     if (limits.signal !== undefined || this.hasTimeout) {
       const what = `${verb} ${options.names.map((name) => JSON.stringify(name)).join(", ")}`;
       this.#own = new OperationLimit(context.runtime.clock, what, limits, seat?.waitedMs);
@@ -97,6 +113,14 @@ export class Acquisition implements Disposable {
     this.entry = new Entry(this.context, options, leaseId);
     await this.entry.create(this.signal);
     return this.entry;
+  }
+
+  /** Turns the result of a `try` into that of a request with `timeout: 0`. */
+  async orTimeout<Held>(trying: Promise<Held | null>): Promise<Held> {
+    const held = await trying;
+    if (held !== null) return held;
+    const names = JSON.stringify(this.#options.names.join(", "));
+    throw new ConclaveError("TIMEOUT", "not-applied", `${names} is not free, and the timeout is 0`);
   }
 
   /** Must precede every wait for another holder or waiter: see {@link RequestSeat}. */
@@ -130,7 +154,8 @@ export class Acquisition implements Disposable {
       return held;
     } catch (error) {
       endWait?.(error);
-      if (!signal.aborted || !(isTimeout(error) || hasCode(error, "CANCELLED"))) {
+      const isTimeOver = signal.aborted || this.isImmediate;
+      if (!isTimeOver || !(isTimeout(error) || hasCode(error, "CANCELLED"))) {
         throw this.withOutcome(error);
       }
       // The caller is promised that nothing is left in the queue. In an outage, the deletion
@@ -163,13 +188,15 @@ export class Acquisition implements Disposable {
   }
 
   /**
-   * Prepares another attempt, on a new session, if an outage ended this one. A caller without a
-   * timeout is promised a SessionLostError when it loses its place in the queue, so its attempt is
-   * repeated only if it had none.
+   * Prepares another attempt if an outage ended this one. A caller without a timeout is promised a
+   * SessionLostError when it loses its place in the queue, so its attempt is repeated only if it
+   * had none.
    */
   #maybeRestart(error: unknown): boolean {
-    const isDown = error instanceof SessionLostError && OUTAGE_REASONS.has(error.reason);
-    if (!isDown || typeof this.#options.session === "object") return false;
+    const isExpired = error instanceof SessionLostError && OUTAGE_REASONS.has(error.reason);
+    // The attempts of an immediate request are those of a `try`, which report an outage.
+    const isUnreachable = this.isImmediate && isOutage(error) && !isTimeout(error);
+    if (!isUnreachable && (!isExpired || typeof this.#options.session === "object")) return false;
     if (!this.hasTimeout && this.entry?.createRevision) return false;
     this.unbind();
     return true;

@@ -32,20 +32,6 @@ interface Wait {
   readonly mayBeDeadlock: boolean;
 }
 
-/** Turns the result of a `try` into that of a request with `timeout: 0`. */
-export async function orTimeout<Held>(
-  context: ClientContext,
-  names: readonly string[],
-  trying: Promise<Held | null>,
-): Promise<Held> {
-  const held = await trying;
-  if (held !== null) return held;
-  const message = `${JSON.stringify(names.join(", "))} is not free, and the timeout is 0`;
-  const wait = { queuedAt: Infinity, keys: [], mayBeDeadlock: false };
-  const timeout = new ConclaveError("TIMEOUT", "not-applied", message);
-  throw await withDiagnosis(timeout, () => describeWait(context, names, wait));
-}
-
 /** What blocks a wait that timed out, or null. */
 export async function describeWait(
   context: ClientContext,

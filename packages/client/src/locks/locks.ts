@@ -1,5 +1,5 @@
 import { must, mustCount } from "../arguments/arguments.ts";
-import { type CallBounds, type CallOptions, type Duration, limitsOf } from "../arguments/limits.ts";
+import { type CallOptions, type Duration, limitsOf } from "../arguments/limits.ts";
 import { orAborted } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
 import type { Outcome } from "../errors/errors.ts";
@@ -8,9 +8,8 @@ import { noteCallbackError } from "../lifecycle/callback-errors.ts";
 import { Hold } from "../ownership/holds/hold.ts";
 import type { ReleaseResult } from "../ownership/mutex/entry.ts";
 import { queuePrefix } from "../ownership/mutex/order.ts";
-import { Acquisition } from "./acquisition.ts";
+import { Acquisition, type AcquisitionLimits, acquisitionLimitsOf } from "./acquisition.ts";
 import { attemptLock } from "./attempt.ts";
-import { orTimeout } from "./explain-timeout.ts";
 import { warnOfCallback, withoutCallback } from "./ignored-callback.ts";
 import {
   type Body,
@@ -118,10 +117,7 @@ export class Locks {
     // Neither this nor `request` is an async function, which would cost each lock two more promises.
     try {
       const resolved = resolveLockOptions(this.#context.runtime, name, options);
-      const limits = limitsOf(options, LOCK_RULES);
-      if (limits.timeoutMs === 0) {
-        return orTimeout(this.#context, resolved.names, this.try(resolved.names, options));
-      }
+      const limits = acquisitionLimitsOf(limitsOf(options, LOCK_RULES));
       const seat = freeSeat(this.#context);
       if (seat === null) return this.#acquireAfterWait(resolved, limits);
       return this.#acquireWith(seat, resolved, limits);
@@ -138,13 +134,11 @@ export class Locks {
   async try(name: LockName, options: LockOptions = {}, extra?: unknown): Promise<Lock | null> {
     warnOfCallback("try", extra);
     const resolved = resolveLockOptions(this.#context.runtime, name, options);
-    const limits = limitsOfTry(limitsOf(options, LOCK_RULES));
+    const limits = acquisitionLimitsOf(limitsOf(options, LOCK_RULES));
     const seat = freeSeat(this.#context) ?? (await waitForSeat(this.#context, limits, "try"));
     using acquisition = new Acquisition(this.#context, "locking", resolved, limits, seat);
-    const releases = this.#releasesBelow(resolved.names);
-    if (releases.length > 0) await orAborted(Promise.all(releases), acquisition.signal);
     try {
-      return await attemptLock(acquisition, resolved, "try");
+      return await this.#tryWith(acquisition, resolved);
     } catch (error) {
       const explained = acquisition.signal.aborted ? await acquisition.explained(error) : error;
       throw acquisition.withOutcome(explained);
@@ -170,11 +164,11 @@ export class Locks {
     const context = this.#context;
     const given = withoutCallback("acquireFor", options, extra);
     const request = resolveTimedRequest(context.runtime, name, ttl, given);
-    if (request.limits.timeoutMs === 0) {
-      return await orTimeout(context, request.names, this.tryFor(request.names, ttl, given));
-    }
     const seat = freeSeat(context) ?? (await waitForSeat(context, request.limits, "acquire"));
-    return await new TimedAcquisition(context, request, seat).acquire();
+    const acquisition = new TimedAcquisition(context, request, seat);
+    if (!acquisition.isImmediate) return await acquisition.acquire();
+    const attempt = () => this.#afterReleases(request.names, acquisition, () => acquisition.try());
+    return await acquisition.wait("lock", () => acquisition.orTimeout(attempt()));
   }
 
   /**
@@ -197,11 +191,9 @@ export class Locks {
     const context = this.#context;
     const given = withoutCallback("tryFor", options, extra);
     const request = resolveTimedRequest(context.runtime, name, ttl, given);
-    const limits = limitsOfTry(request.limits);
-    const seat = freeSeat(context) ?? (await waitForSeat(context, limits, "try"));
-    using acquisition = new TimedAcquisition(context, { ...request, limits }, seat);
-    await orAborted(Promise.all(this.#releasesBelow(request.names)), acquisition.signal);
-    return await acquisition.try();
+    const seat = freeSeat(context) ?? (await waitForSeat(context, request.limits, "try"));
+    using acquisition = new TimedAcquisition(context, request, seat);
+    return await this.#afterReleases(request.names, acquisition, () => acquisition.try());
   }
 
   /**
@@ -289,10 +281,21 @@ export class Locks {
     return null;
   }
 
-  /** The releases in the background that a `try` could overtake, and then find the lock taken. */
-  #releasesBelow(names: readonly string[]): readonly Promise<ReleaseResult>[] {
+  #tryWith(acquisition: Acquisition, resolved: ResolvedLockOptions): Promise<Lock | null> {
+    const attempt = () => attemptLock(acquisition, resolved, "try");
+    return this.#afterReleases(resolved.names, acquisition, attempt);
+  }
+
+  /** A `try` could overtake a release in the background, and then find the lock taken. */
+  #afterReleases<Held>(
+    names: readonly string[],
+    { signal }: Acquisition,
+    attempt: () => Promise<Held>,
+  ): Promise<Held> {
     const isBelow = (key: string) => names.some((name) => key.startsWith(queuePrefix(name)));
-    return [...this.#releasing].filter(({ keys }) => keys.some(isBelow)).map((it) => it.release());
+    const locks = [...this.#releasing].filter(({ keys }) => keys.some(isBelow));
+    if (locks.length === 0) return attempt();
+    return orAborted(Promise.all(locks.map((lock) => lock.release())), signal).then(attempt);
   }
 
   async #reenter<Result>(
@@ -312,7 +315,7 @@ export class Locks {
     return await this.runUnder(this.acquire(name, options), run);
   }
 
-  async #acquireAfterWait(resolved: ResolvedLockOptions, limits: CallBounds): Promise<Lock> {
+  async #acquireAfterWait(resolved: ResolvedLockOptions, limits: AcquisitionLimits): Promise<Lock> {
     const seat = await waitForSeat(this.#context, limits, "acquire");
     return await this.#acquireWith(seat, resolved, limits);
   }
@@ -320,17 +323,14 @@ export class Locks {
   #acquireWith(
     seat: RequestSeat,
     resolved: ResolvedLockOptions,
-    limits: CallBounds,
+    limits: AcquisitionLimits,
   ): Promise<Lock> {
     const acquisition = new Acquisition(this.#context, "locking", resolved, limits, seat);
-    const attempt = () => attemptLock(acquisition, resolved, "acquire");
+    const attempt = acquisition.isImmediate
+      ? () => acquisition.orTimeout(this.#tryWith(acquisition, resolved))
+      : () => attemptLock(acquisition, resolved, "acquire");
     return acquisition.wait("lock", attempt) as Promise<Lock>;
   }
-}
-
-/** A timeout of 0 rules out a wait for the holder, but not the request to the server. */
-function limitsOfTry(limits: CallBounds): CallBounds {
-  return limits.timeoutMs === 0 ? { signal: limits.signal } : limits;
 }
 
 function throwIfLost(lock: Lock, outcome: Outcome): void {

@@ -69,7 +69,8 @@ export interface LockOptions {
   /**
    * The time limit for the whole acquisition, including cluster outages: a request whose session is lost queues again on a new one. `FOREVER`
    * does the same without a limit. Default: no limit, but a request that loses its place in the queue rejects with SessionLostError.
-   * With 0, a free lock is acquired as by `try`, and any other rejects with TIMEOUT.
+   * With 0, a free lock is acquired as by `try`. The call rejects with TIMEOUT if the lock is not
+   * free, or if the cluster does not answer within a second.
    */
   readonly timeout?: Duration;
   /**

@@ -4,7 +4,7 @@
  */
 import { EXCLUSIVE, TIMED_SUFFIX } from "@conclave/wire";
 import type { Rules } from "../arguments/arguments.ts";
-import { CALL_RULES, type CallBounds, type Duration, limitsOf } from "../arguments/limits.ts";
+import { CALL_RULES, type Duration, limitsOf } from "../arguments/limits.ts";
 import { JointSignal, onAbort, orAborted } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
 import { LockLostError } from "../errors/errors.ts";
@@ -16,7 +16,7 @@ import { shortcutOf } from "../ownership/waiting/shortcuts.ts";
 import { isOutage, retry } from "../runtime/retry.ts";
 import { drawNonce, type Runtime } from "../runtime/runtime.ts";
 import { AbandonedKeys } from "./abandoned-keys.ts";
-import { Acquisition } from "./acquisition.ts";
+import { Acquisition, type AcquisitionLimits, acquisitionLimitsOf } from "./acquisition.ts";
 import { Deadlocks } from "./deadlock.ts";
 import { entryValue, type LockName, type LockOptions, namesOf } from "./options.ts";
 import type { RequestSeat } from "./request-seat.ts";
@@ -48,7 +48,7 @@ interface TimedRequest {
   readonly names: readonly string[];
   readonly ttlMs: number;
   readonly value: string;
-  readonly limits: CallBounds;
+  readonly limits: AcquisitionLimits;
 }
 
 /** @throws TypeError, RangeError */
@@ -58,7 +58,8 @@ export function resolveTimedRequest(
   ttl: Duration,
   options: TimedLockOptions,
 ): TimedRequest {
-  const [names, ttlMs, limits] = [namesOf(given), lockTtlMs(ttl), limitsOf(options, RULES)];
+  const [names, ttlMs] = [namesOf(given), lockTtlMs(ttl)];
+  const limits = acquisitionLimitsOf(limitsOf(options, RULES));
   return { names, ttlMs, limits, value: entryValue(runtime, options, EXCLUSIVE, names) };
 }
 
