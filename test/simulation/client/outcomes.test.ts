@@ -131,6 +131,27 @@ test(
 );
 
 test(
+  "a giveBack that fails is in doubt if it has returned its permit",
+  scenario(async (sim, client, other) => {
+    const seen = new Set<string>();
+    for (let cutAtMs = 5; cutAtMs < 60; cutAtMs += 10) {
+      const limiterOf = (each: Client) => each.limiter(`l${cutAtMs}`, { rate: 5, per: "1h" });
+      const limiter = limiterOf(client);
+      await limiter.take("ada", { count: 5 });
+      const giving = failureOf(limiter.giveBack("ada"));
+      await sim.sleep(cutAtMs);
+      sim.partition(client, "all");
+      const error = await giving;
+      sim.heal();
+      await client.kv.get("key", { timeout: "1m" });
+      seen.add(`${error?.outcome}, ${(await limiterOf(other).peek("ada")).remaining} free`);
+    }
+    expect(seen).toContain("unknown, 1 free");
+    expect(seen).not.toContain("not-applied, 1 free");
+  }),
+);
+
+test(
   "a transfer that times out is in doubt if the successor leads",
   scenario(async (sim, client, other) => {
     const seen = new Set<string>();

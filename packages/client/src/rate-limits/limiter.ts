@@ -63,7 +63,8 @@ export interface Limiter {
   take(key?: string, options?: TakeOptions): Promise<RatePermission>;
   /**
    * Returns permits that were taken but not needed.
-   * @throws ConclaveError if the server is unreachable
+   * @throws ConclaveError if the server is unreachable. Repeat the call only if the outcome is
+   *   `"not-applied"`: otherwise it may return the permits twice, so that the rate is exceeded
    * @example
    * ```ts
    * const logins = client.limiter("logins", { rate: 5, per: "1m" });
