@@ -42,7 +42,11 @@ export async function connect(
   endpoints: string | readonly string[],
   options: ConnectOptions = {},
 ): Promise<Client> {
-  return connected(prepareFor(endpoints, options), options.signal);
+  const prepared = prepareFor(endpoints, options);
+  void prepared.detector
+    ?.found("tls")
+    .then((failure) => warnOfTlsFailure(errorOf(prepared, failure)));
+  return connected(prepared, options.signal);
 }
 
 /**
@@ -70,16 +74,22 @@ export function createClient(
 }
 
 /**
- * Like {@link connect}, for the command line. Its users know the options by other names.
- * @param onTlsFailure replaces the process warning
+ * Like {@link connect}, for the command line. Its users know the options by other names, and get no
+ * process warning. So if `options.signal` ends the wait for a valid certificate, it rejects with
+ * the failure of the handshake.
  */
 export async function connectWithWording(
   endpoints: readonly string[],
   options: ConnectOptions,
   wording: Wording,
-  onTlsFailure: (error: ConclaveError) => void,
 ): Promise<Client> {
-  return connected(prepareFor(endpoints, options, { wording }), options.signal, onTlsFailure);
+  const prepared = prepareFor(endpoints, options, { wording });
+  try {
+    return await connected(prepared, options.signal);
+  } catch (error) {
+    const failure = options.signal?.aborted && prepared.detector?.current;
+    throw failure ? errorOf(prepared, failure) : error;
+  }
 }
 
 /** A client that has not been used, and what {@link connected} needs to try it. */
@@ -150,22 +160,18 @@ function warnOfTlsFailure({ message }: ConclaveError): void {
   process.emitWarning(warning, { code: "CONCLAVE_TLS" });
 }
 
+function errorOf({ client }: Prepared, { methodPath, status }: LastingFailure): ConclaveError {
+  const error = errorOfStatus(status, "read", methodPath);
+  return client.context.transport.explained(error, methodOf(methodPath), {});
+}
+
 /** Waits until a member responds, or until waiting is of no use. Closes the client if none does. */
-async function connected(
-  prepared: Prepared,
-  signal: AbortSignal | undefined,
-  onTlsFailure: (error: ConclaveError) => void = warnOfTlsFailure,
-): Promise<Client> {
+async function connected(prepared: Prepared, signal: AbortSignal | undefined): Promise<Client> {
   const { client, detector } = prepared;
-  const errorOf = ({ methodPath, status }: LastingFailure): ConclaveError => {
-    const error = errorOfStatus(status, "read", methodPath);
-    return client.context.transport.explained(error, methodOf(methodPath), {});
-  };
   try {
     await new Promise<void>((resolve, reject) => {
       reachMember(prepared, signal).then(resolve, reject);
-      detector?.found("scheme").then(errorOf).then(reject);
-      detector?.found("tls").then(errorOf).then(onTlsFailure).catch(reject);
+      void detector?.found("scheme").then((failure) => reject(errorOf(prepared, failure)));
     });
     return client;
   } catch (error) {

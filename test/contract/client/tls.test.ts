@@ -5,7 +5,6 @@ import { type AddressInfo, createConnection, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createServer as createTlsServer } from "node:tls";
-import { deferred } from "@conclave/base";
 import { type ConnectOptions, connect, type TlsOptions } from "@conclave/client";
 import { grpcTransport } from "@conclave/client/grpc-js";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -173,8 +172,7 @@ function suite(kind: ServerKind): void {
     test("connect and the commands succeed if the certificate is issued after the warning", async () => {
       const placeholder = createTlsServer(await pemOf(await stranger.issue(SERVER_NAME)));
       let isIssued = false;
-      const reported = deferred<Error>();
-      void Promise.all([nextTlsWarning(), reported.promise]).then(() => (isIssued = true));
+      void nextTlsWarning().then(() => (isIssued = true));
       const front = createServer((near) => {
         near.on("error", () => {});
         if (!isIssued) return void placeholder.emit("connection", near);
@@ -186,7 +184,7 @@ function suite(kind: ServerKind): void {
       onTestFinished(() => void front.close());
       const address = `https://127.0.0.1:${(front.address() as AddressInfo).port}`;
       const options = { ...transport, tls, timeout: "1h" } as const;
-      const forCommand = connectWithWording([address], options, SDK_WORDING, reported.resolve);
+      const forCommand = connectWithWording([address], options, SDK_WORDING);
       for (const connected of await Promise.all([forCommand, connect(address, options)])) {
         await using client = connected;
         expect(await client.kv.get("absent")).toBeNull();

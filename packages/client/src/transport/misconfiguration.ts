@@ -66,6 +66,7 @@ export class MisconfigurationDetector {
   readonly #probes = new Map<string, Channel>();
   /** Null unless all endpoints are misconfigured. */
   #sinceMs: number | null = null;
+  #latest: LastingFailure | null = null;
   #isStopped = false;
 
   /** @param hasTls whether an endpoint without a scheme uses TLS */
@@ -78,6 +79,11 @@ export class MisconfigurationDetector {
   /** Resolves for `scheme` if that is the problem of every endpoint, and otherwise for `tls`. */
   found(kind: Misconfiguration): Promise<LastingFailure> {
     return this.#found[kind].promise;
+  }
+
+  /** The latest failure, unless an endpoint has since responded or failed in another way. */
+  get current(): LastingFailure | null {
+    return this.#sinceMs === null ? null : this.#latest;
   }
 
   observe(caller: ClosableCaller): ClosableCaller {
@@ -116,6 +122,7 @@ export class MisconfigurationDetector {
       if (kinds.includes(null)) this.#misconfigured.delete(endpoint);
       else if (kinds.length > 0) this.#misconfigured.set(endpoint, mostCurable(kinds));
     }
+    this.#latest = failure;
     const nowMs = this.#clock.nowMs();
     const isEverywhere = this.#endpoints.every((each) => this.#misconfigured.has(each));
     this.#sinceMs = isEverywhere ? (this.#sinceMs ?? nowMs) : null;

@@ -33,29 +33,19 @@ export async function connectInTime<Arguments extends ClientArguments>(
   const timer = waitMs ? systemClock().setTimer(waitMs, end) : undefined;
   let problem = `no server answers at ${endpoints.join(", ")}`;
   let hasWarned = false;
-  let tlsFailure: ConclaveError | undefined;
   try {
     for (;;) {
       try {
         const options = { ...connection, signal: giveUp.signal };
-        const client = await connectWithWording(
-          endpoints,
-          options,
-          COMMAND_LINE_WORDING,
-          (error) => {
-            tlsFailure = error;
-          },
-        );
+        const client = await connectWithWording(endpoints, options, COMMAND_LINE_WORDING);
         if (!waitMs) return { client, args };
         const leftMs = Math.max(1, waitMs - (host.nowMs() - startMs));
         return { client, args: { ...args, waitMs: leftMs } };
       } catch (error) {
-        if (!giveUp.signal.aborted) {
-          if (!isUnreachable(error)) throw error;
-          problem = `no server answers: ${reasonOf(error)}`;
-        }
+        if (isUnreachable(error)) problem = `no server answers: ${reasonOf(error)}`;
+        else if (!giveUp.signal.aborted || isCertificateFailure(error)) throw error;
         if (!waitMs || giveUp.signal.aborted) {
-          throw tlsFailure ?? new NoServerError(problem, remedyFor(args), error);
+          throw new NoServerError(problem, remedyFor(args), error);
         }
       }
       if (!hasWarned) host.printError(`conclave: ${problem}; waiting for it until --timeout\n`);
@@ -68,7 +58,7 @@ export async function connectInTime<Arguments extends ClientArguments>(
   }
 }
 
-/** A rejected certificate is not retried, because it would be rejected again. */
+/** A certificate that is still rejected when the connection timeout ends is reported instead. */
 const isUnreachable = (error: unknown): error is ConclaveError =>
   error instanceof ConclaveError &&
   ["UNAVAILABLE", "TIMEOUT", "NO_LEADER"].includes(error.code) &&
