@@ -46,6 +46,9 @@ importers:
       '@types/node':
         specifier: 20.19.25
         version: 20.19.25
+      cross-spawn:
+        specifier: 7.1.2
+        version: 7.1.2
       dependency-cruiser:
         specifier: 17.4.3
         version: 17.4.3

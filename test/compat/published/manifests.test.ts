@@ -53,6 +53,16 @@ test("the root package lists all dependencies of its packages", () => {
   });
 });
 
+// An installation from git builds with the dependencies of the root package alone.
+test("the root package lists the third-party packages that the server bundles", () => {
+  const developmentOf = (folder: string): Record<string, string> =>
+    JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8")).devDependencies;
+  const bundled = Object.entries(developmentOf("packages/server")).filter(
+    ([name]) => !name.startsWith("@conclave/"),
+  );
+  expect(developmentOf(".")).toMatchObject(Object.fromEntries(bundled));
+});
+
 // tsup converts chunks to CommonJS with Sucrase, which takes `#name = …` for an assignment to the export `name`.
 test("no private field in a CommonJS chunk overwrites an export of the same name", () => {
   const overwriting = PUBLISHED.slice(1).flatMap((folder) => {
