@@ -7,7 +7,7 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { CommandFailed, main, root, run } from "./commands.mjs";
+import { CommandFailed, main, readJson, root, run } from "./commands.mjs";
 import { builtEntries, PUBLISHED, ROOT_KIT, withRelativeImports } from "./entries.mjs";
 import { fingerprintOf, isStamped, writeStamp } from "./fingerprint.mjs";
 import { install } from "./install.mjs";
@@ -120,6 +120,7 @@ async function bundle(name, hasTypes, fingerprint) {
  * @param {string} name @param {string} dist
  */
 async function finish(name, dist) {
+  const bundled = ["esm", "cjs"].flatMap((format) => takeBundledFiles(dist, format));
   const files = readdirSync(dist).filter((file) => !file.endsWith(".map"));
   if (name === "testing") mkdirSync(join(root, ROOT_KIT));
   for (const file of files) {
@@ -131,17 +132,30 @@ async function finish(name, dist) {
     if (name === "testing")
       writeFileSync(join(root, ROOT_KIT, file), withRelativeImports(file, text));
   }
-  const bundled = readdirSync(dist)
-    .filter((file) => file.endsWith(".map"))
-    .flatMap((file) => JSON.parse(readFileSync(join(dist, file), "utf8")).sources)
-    .map((file) => resolve(dist, file));
-  // The console is bundled separately, so the source maps do not list its dependency.
+  // The console is bundled separately, so the metafiles do not list its dependency.
   const others = name === "server" ? [join(root, "node_modules/preact")] : [];
   writeLicenses(dist, bundled, others);
   copyFileSync(join(root, "LICENSE"), join(dist, "LICENSE")); // for a package that is published alone
   if (name !== "server") return;
   await copyLevel(join(dist, "level"));
   writeFileSync(join(dist, "cli-node.js"), NODE_EXECUTABLE, { mode: 0o755 });
+}
+
+/**
+ * Reads and removes esbuild's metafile. The source maps would not do: on Windows, those of
+ * CommonJS chunks name no sources.
+ * @param {string} dist @param {string} format
+ * @returns {string[]} the absolute paths of the files whose code is in the build
+ */
+function takeBundledFiles(dist, format) {
+  const path = join(dist, `metafile-${format}.json`);
+  /** @type {import("esbuild").Metafile} */
+  const { outputs } = readJson(path);
+  rmSync(path);
+  return Object.values(outputs)
+    .flatMap(({ inputs }) => Object.entries(inputs))
+    .filter(([, { bytesInOutput }]) => bytesInOutput > 0)
+    .map(([file]) => resolve(dist, "..", file));
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

@@ -84,6 +84,7 @@ export function published(options: PublishedPackage): Options[] {
     target: "node20.15",
     platform: "node",
     sourcemap: true,
+    metafile: true, // for the list of licenses
     splitting: true,
     treeshake: false,
     removeNodeProtocol: false, // Deno needs the prefix `node:` outside node_modules
