@@ -15,9 +15,11 @@ export function systemNetwork(
   if (connection === null) return "custom-transport";
   // Node closes the sockets of a terminated thread without running any of its code.
   if (!isMainThread) return "worker-thread";
-  // Windows resets the connections of a dead process. Bun and Deno have sockets of their own.
+  // Windows resets the connections of a dead process, and macOS may close those of a living one.
+  if (process.platform === "win32" || process.platform === "darwin") return "platform";
+  // Bun and Deno have sockets of their own.
   const { bun, deno } = process.versions;
-  if (process.platform === "win32" || bun !== undefined || deno !== undefined) return "platform";
+  if (bun !== undefined || deno !== undefined) return "platform";
   const dial = tlsDial(connection.tls, { announcesClose: true });
   return {
     endpoints: [...new Set(connection.endpoints)],

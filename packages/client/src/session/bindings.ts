@@ -57,7 +57,7 @@ const MESSAGES: Readonly<Record<Reason, string>> = {
   denied: "the user is not permitted to revoke the lease",
   "custom-transport": "the client has a custom transport",
   "worker-thread": "the client runs in a worker thread, which can end while its process lives",
-  platform: "fast failover needs Node.js, and does not work on Windows",
+  platform: "fast failover needs Node.js, and does not work on Windows or macOS",
 };
 
 export function failoverStatus(reason: Reason): FailoverStatus {
