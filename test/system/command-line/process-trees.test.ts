@@ -1,3 +1,4 @@
+import { statSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Client, connect } from "@conclave/client";
 import { type RunningServer, startServer } from "@conclave/server";
@@ -73,6 +74,18 @@ describe.skipIf(missing !== "")(
     afterAll(async () => {
       await client.close();
       await server.close();
+    });
+
+    test("a command that SIGKILL cannot reach is named, and conclave exits", async ({ expect }) => {
+      // Without this capability, root cannot signal the processes of other users.
+      const launcher = ["setpriv", "--bounding-set", "-kill"];
+      const line = `echo "conclave $PPID. worker $$."; exec setpriv --reuid 65534 sleep 600`;
+      const args = ["lock", "--ttl", "10m", "--grace", "500ms", "other", "--", "sh", "-c", line];
+      await using holder = await started({ launcher, hasTerminal: false }, args);
+      await until(() => expect(statSync(`/proc/${holder.worker}`).uid).toBe(65534));
+      await client.kv.deleteAll({ prefix: "other/" });
+      await until(() => expect(holder.conclave.child.exitCode).toBe(76));
+      await until(() => expect(holder.text()).toContain(`running: pid ${holder.worker}\n`));
     });
 
     describe.each([

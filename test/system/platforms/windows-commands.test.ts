@@ -19,6 +19,7 @@ const FILES = {
   "work.cmd": "@node work.cjs %*\r\n",
   "nested.cmd": "@cmd /c work.cmd %*\r\n",
   "print.cjs": "console.log(JSON.stringify(process.argv.slice(2))); process.exitCode = 7;",
+  "no-temp.cjs": 'process.env.TEMP = "C:/missing";',
   "args.cmd": "@node print.cjs %*\r\n",
 };
 
@@ -137,6 +138,16 @@ describe.skipIf(missing !== "")(`a command under Wine${missing}`, { timeout: TES
       await until(() => hasStopped(name));
     },
   );
+
+  test("the command itself is killed if the processes cannot be listed", async () => {
+    const name = `job${++count}`;
+    const words = ["lock", "--endpoints", server.clientUrls.join(), name, "node", "work.cjs", name];
+    const holder = platform.startNode(["--require", "./no-temp.cjs", "server/cli.js", ...words]);
+    await until(() => isWorking(name));
+    await client.kv.deleteAll({ prefix: `${name}/` });
+    expect(await holder.exitCode).toBe(76);
+    await hasStopped(name);
+  });
 
   test("Ctrl-C releases the lock after the command has ended", async () => {
     const name = `job${++count}`;
