@@ -5,7 +5,7 @@ import { boundImports } from "./scripts/bound-imports.ts";
 import { readJson } from "./scripts/commands.mjs";
 import { keepExtraCertificatesForPackageManagers } from "./scripts/install.mjs";
 import { scriptModulesOfSources } from "./scripts/script-modules.ts";
-import { type FileRecord, recordOf, SUITES, type Suite } from "./scripts/suites.mjs";
+import { type FileRecord, PORTABLE, recordOf, SUITES, type Suite } from "./scripts/suites.mjs";
 import { editOf, removalsOf } from "./test/contract/client/failure-modes/removals.ts";
 import { MUTANTS } from "./test/simulation/mutants/all.ts";
 import { mutantsNamed } from "./test/simulation/mutants/choice.ts";
@@ -98,7 +98,7 @@ keepExtraCertificatesForPackageManagers();
 
 export default defineConfig(({ mode }) => {
   // Without a suite, Vitest runs the named files, or all files, on every kind of server.
-  const suite = SUITES.find(({ name }) => name === mode);
+  const suite = [...SUITES, PORTABLE].find(({ name }) => name === mode);
   const { include = SUITES.flatMap((each) => each.include), exclude = [] } = suite ?? {};
   return {
     plugins: [
@@ -115,7 +115,7 @@ export default defineConfig(({ mode }) => {
       // A simulation without a seed would draw a random one. Child processes inherit the variable.
       env: {
         CONCLAVE_DEFAULT_SEED: "1",
-        ...(mode === "quick" && { CONCLAVE_QUICK: "1" }),
+        ...((mode === "quick" || mode === "portable") && { CONCLAVE_QUICK: "1" }),
         ...(mode === "full" && { CONCLAVE_FULL: "1" }),
         ...suite?.env,
       },

@@ -12,6 +12,7 @@ import { root } from "./commands.mjs";
  * @property {number} workers files that run concurrently, chosen for two cores
  * @property {boolean} isIsolated whether each file gets a new process, which costs a second or two of CPU time
  * @property {Readonly<Record<string, string>>} [env] variables for its tests
+ * @property {string} [launcher] a script that runs Vitest in a special environment
  * @property {number} minutesMax after which the suite is considered hung
  */
 
@@ -89,17 +90,28 @@ const HEAVY = testsIn([
 /** Locks then confirm every grant after a wait with a read. See packages/client/src/ownership/waiting/shortcuts.ts. */
 const NO_SHORTCUTS = { CONCLAVE_LOCK_SHORTCUTS: "off" };
 
+/** @type {Suite} */
+const QUICK = {
+  name: "quick",
+  group: "ci",
+  include: testsIn(QUICK_FOLDERS),
+  exclude: [...SLOW, ...PROMISE_HOOK],
+  workers: 4,
+  isIsolated: false,
+  minutesMax: 15,
+};
+
+/** The quick tests that need no signals, file modes, Unix sockets or shell. */
+export const PORTABLE_FOLDERS = ["base", "wire", "raft", "state-machine"].map(
+  (name) => `packages/${name}`,
+);
+
+/** What `npm test` runs on Windows. Elsewhere it is part of the quick suite. @type {Suite} */
+export const PORTABLE = { ...QUICK, name: "portable", include: testsIn(PORTABLE_FOLDERS) };
+
 /** @type {readonly Suite[]} */
 export const SUITES = [
-  {
-    name: "quick",
-    group: "ci",
-    include: testsIn(QUICK_FOLDERS),
-    exclude: [...SLOW, ...PROMISE_HOOK],
-    workers: 4,
-    isIsolated: false,
-    minutesMax: 15,
-  },
+  QUICK,
   {
     name: "contract",
     group: "ci",
@@ -187,6 +199,13 @@ export const SUITES = [
     workers: 1,
     isIsolated: true,
     minutesMax: 60,
+  },
+  {
+    ...QUICK,
+    name: "macos",
+    group: "release",
+    env: { CONCLAVE_QUICK: "1" },
+    launcher: "test/support/platforms/macos-tests.sh",
   },
   {
     name: "no-shortcuts-full",

@@ -71,12 +71,12 @@ await main(async () => {
   const chosen = SUITES.filter(
     ({ name, group }) => named.length === 0 || named.includes(name) || named.includes(group),
   );
-  for (const { name, minutesMax } of chosen) {
+  for (const { name, minutesMax, launcher } of chosen) {
     minutes += minutesMax;
     rmSync(recordOf(name), { force: true });
     console.log(`\n== ${name}, at most ${minutes} minutes`);
     const startedMs = performance.now();
-    const output = await runFor(commandOf(name), minutes);
+    const output = await runFor([...(launcher ? [launcher] : []), ...commandOf(name)], minutes);
     const found = [...output.matchAll(/^(\d+) passed, (\d+) failed, (\d+) skipped$/gm)].at(-1);
     const [passed = 0, failed = 0, skipped = 0] = (found ?? []).slice(1).map(Number);
     sum.passed += passed;

@@ -2,17 +2,18 @@
 /**
  * `npm test`: checks formatting, types and import rules, then runs the quick suite.
  * `npm test -- FOLDER …`: runs only the tests in these folders or files. Other arguments are passed to Vitest.
+ * On Windows, only the portable tests run.
  */
 import { relative } from "node:path";
 import { build } from "./build.mjs";
-import { CommandFailed, main, root, run } from "./commands.mjs";
+import { CommandFailed, main, root, run, runNpm } from "./commands.mjs";
 import { PUBLISHED } from "./entries.mjs";
 import { install } from "./install.mjs";
-import { QUICK_FOLDERS } from "./suites.mjs";
+import { PORTABLE_FOLDERS, QUICK_FOLDERS } from "./suites.mjs";
 
 /** @param {string} script of package.json */
 async function check(script) {
-  const { code, output } = await run("npm", ["run", "--silent", script], { isQuiet: true });
+  const { code, output } = await runNpm("npm", ["run", "--silent", script], { isQuiet: true });
   if (code !== 0) throw new CommandFailed(`failed: npm run ${script}`, output);
   console.log(`passed: npm run ${script}`);
 }
@@ -24,16 +25,20 @@ function isSlowPath(argument) {
   return path.includes(".slow.") || (path.startsWith("test/") && !isQuick);
 }
 
+const isWindows = process.platform === "win32";
+const PORTABLE_NOTICE = `On Windows, only the tests in ${PORTABLE_FOLDERS.join(", ")} run. The others need Linux or macOS.`;
+
 await main(async () => {
   const args = process.argv.slice(2);
-  const isSlow = args.some(isSlowPath);
+  const isSlow = !isWindows && args.some(isSlowPath);
+  if (isWindows) console.log(PORTABLE_NOTICE);
   await install();
   // Declarations take most of the build's time, and no quick test needs them.
   const built = build(PUBLISHED, { hasTypes: isSlow });
   const checked = async (/** @type {string} */ script) => args.length > 0 || check(script);
-  const mode = isSlow ? [] : ["--mode", "quick"];
+  const mode = isSlow ? [] : ["--mode", isWindows ? "portable" : "quick"];
   const tested = Promise.all([checked("lint"), built.then(() => checked("types"))]).then(() =>
-    run("node_modules/.bin/vitest", ["run", ...mode, ...args]),
+    run(process.execPath, ["node_modules/vitest/vitest.mjs", "run", ...mode, ...args]),
   );
   // The import rules take longest and use one core, so the tests do not wait for them.
   const [{ code }] = await Promise.all([tested, built.then(() => checked("imports"))]);

@@ -10,7 +10,10 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 const CA = "basicConstraints=critical,CA:true\nkeyUsage=keyCertSign";
 const LEAF = "basicConstraints=CA:false\nsubjectAltName=IP:127.0.0.1";
 
-describe.skipIf(spawnSync("openssl", ["version"]).status !== 0)("a CA file (needs openssl)", () => {
+/** The `openssl` of macOS is LibreSSL, which is not the library that Node uses. */
+const hasOpenSsl = String(spawnSync("openssl", ["version"]).stdout).startsWith("OpenSSL");
+
+describe.skipIf(!hasOpenSsl)("a CA file (needs OpenSSL)", () => {
   let cwd: string;
   let server: Awaited<ReturnType<typeof startServer>>;
   const read = (file: string): string => readFileSync(join(cwd, file), "utf8");

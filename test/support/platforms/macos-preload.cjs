@@ -5,7 +5,19 @@ const { getHeapStatistics } = require("node:v8");
 
 const { IMITATED_PLATFORM = "darwin", IMITATED_NODE = process.execPath } = process.env;
 
-Object.defineProperty(process, "platform", { value: IMITATED_PLATFORM });
+/** Whether the code that reads `process.platform` belongs to an installed package. */
+function isReadByPackage() {
+  const frames = (new Error().stack ?? "").split("\n").slice(1);
+  const reader = frames.find((frame) => !frame.includes(__filename) && !frame.includes("node:"));
+  return reader?.includes("/node_modules/") ?? false;
+}
+
+// Build tools choose their native programs by the platform, and only those for Linux can run.
+const hasBuildTools = process.env.IMITATED_WITH_BUILD_TOOLS === "1";
+Object.defineProperty(process, "platform", {
+  get: () => (hasBuildTools && isReadByPackage() ? "linux" : IMITATED_PLATFORM),
+  configurable: true,
+});
 
 if (!isAbsolute(process.execPath)) process.execPath = IMITATED_NODE;
 

@@ -141,7 +141,7 @@ test("deleting all keys requires confirmation", async () => {
 
 test("a prefix is listed with one line per pair, and deleted atomically", async () => {
   const names = Array.from({ length: 250 }, (_, at) => `list/${String(at).padStart(3, "0")}`);
-  await Promise.all(names.map((name) => put(name, "a\tb\n\\")));
+  for (const name of names) await put(name, "a\tb\n\\");
   const { text } = await ask("GET", "list/?prefix");
   expect(text).toBe(names.map((name) => `${name}\ta\\tb\\n\\\\\n`).join(""));
   expect((await ask("DELETE", "list/?prefix")).text).toBe("250\n");

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { KV } from "@conclave/wire";
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../../../test/support/free-ports.ts";
+import { requireOpenFiles } from "../../../../test/support/open-files.ts";
 import { bytes, clientOf, runningMember } from "../testing/running-member.ts";
 
 const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
@@ -27,12 +28,13 @@ async function silentClient(port: number): Promise<{ readonly received: Promise<
   return { received: once(socket, "close").then(() => hex) };
 }
 
-test.each([
+test.for([
   { clients: 2, isPinged: true },
   { clients: 1_001, isPinged: false },
 ])(
   "a member that stops closes the connections of $clients silent clients, and reports the last accepted stream to each",
-  async ({ clients, isPinged }) => {
+  async ({ clients, isPinged }, context) => {
+    requireOpenFiles(context, 2 * clients + 200);
     const { server } = await runningMember();
     const port = Number(new URL(server.clientUrls[0]!).port);
     const connected = [];
@@ -45,10 +47,10 @@ test.each([
       ]);
     }
   },
-  60_000,
 );
 
-test("a member that closes its connections gradually is not ready, but serves new ones", async () => {
+test("a member that closes its connections gradually is not ready, but serves new ones", async (context) => {
+  requireOpenFiles(context, 4_200);
   const urls = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
   const start = async (name: string, url: string) => {
     const { server } = await runningMember({

@@ -89,7 +89,7 @@ test("localhost is 127.0.0.1, regardless of the hosts file", async () => {
 });
 
 test.skipIf(!existsSync("/proc/net/tcp"))(
-  "a connection is kept alive by TCP: a client that lost power is noticed",
+  "a connection is kept alive by TCP: a client that lost power is noticed (needs Linux)",
   async () => {
     const listener = await Listener.listen(url, systemClock());
     onTestFinished(() => listener.close());

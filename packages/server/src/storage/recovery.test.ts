@@ -230,7 +230,7 @@ describe("an unusable directory is refused with a one-line error, and left uncha
     await writeFile(file, "");
     await expectRefusal(file, "UNWRITABLE", /cannot be used: ENOTDIR/);
     await expectRefusal(join(file, "below"), "UNWRITABLE", /ENOTDIR/);
-    await expectRefusal("/proc/none", "UNWRITABLE", /ENOENT|EACCES|EPERM/);
+    await expectRefusal("/proc/none", "UNWRITABLE", /ENOENT|EACCES|EPERM|EROFS/);
   });
 
   test("except after an interrupted first start", async () => {

@@ -9,7 +9,10 @@ test("blocks are counted in the fragment size, not in the transfer size", async 
   expect(await blockBytesOf("/", { type: 0xef53, bsize: 1_024 })).toBe(1_024);
 });
 
-test.runIf(process.platform === "linux")("stat provides the size where Node does not", async () => {
-  expect(await blockBytesOf("/proc", VIRTIOFS)).toBe((await statfs("/proc")).bsize);
-  expect(await blockBytesOf("/proc/missing", VIRTIOFS)).toBe(VIRTIOFS.bsize);
-});
+test.runIf(process.platform === "linux")(
+  "stat provides the size where Node does not (needs Linux)",
+  async () => {
+    expect(await blockBytesOf("/proc", VIRTIOFS)).toBe((await statfs("/proc")).bsize);
+    expect(await blockBytesOf("/proc/missing", VIRTIOFS)).toBe(VIRTIOFS.bsize);
+  },
+);

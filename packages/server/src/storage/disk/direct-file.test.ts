@@ -1,4 +1,4 @@
-import { constants, statfsSync } from "node:fs";
+import { constants, existsSync, statfsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -63,7 +63,7 @@ describe("a log file", () => {
     },
   );
 
-  test.skipIf(!isLinux)(
+  test.skipIf(!existsSync("/proc/self"))(
     "goes through the page cache when the kernel refuses direct writes (needs Linux)",
     async () => {
       // This file fails with EINVAL unless it is given a numeric descriptor.
