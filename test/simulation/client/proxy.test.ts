@@ -5,7 +5,6 @@ import type { Client } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { KV } from "@conclave/wire";
 import { describe, expect, test, vi } from "vitest";
-import { SEATS } from "../../../packages/client/src/transport/admission.ts";
 import { startProxy } from "./http2-proxy.ts";
 
 // The bounds are in virtual time. Simulating them can take long on a busy machine.
@@ -117,6 +116,18 @@ test("a lock request takes less than 3 s although the proxy sends it to a hung m
     expect(hits).toBeGreaterThan(10);
   }));
 
+test("a lock does not wait for a burst of writes through a proxy that allows few calls", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    const client = sim.clientBehind(startProxy(sim, { choose: inTurn(), streamsMax: 16 }));
+    await client.locks.request("warm", () => {});
+    let applied = 0;
+    const put = (at: number) => client.kv.put(`item/${at}`, "").then(() => (applied += 1));
+    const writes = Promise.all(Array.from({ length: 400 }, (_, at) => put(at)));
+    await client.locks.request("free", () => {});
+    expect(applied).toBeLessThan(200);
+    await writes;
+  }));
+
 describe("when writes to a hung member fill the connection to a proxy", () => {
   const STREAMS_MAX = 32;
 
@@ -133,8 +144,6 @@ describe("when writes to a hung member fill the connection to a proxy", () => {
     };
     const client = sim.clientBehind(startProxy(sim, { choose, streamsMax: STREAMS_MAX }));
     const held = await client.locks.acquire("held");
-    const calls = client.context.transport.admission.queueFor(1, false);
-    expect(calls.maybeEnter(SEATS.calls - 2 * STREAMS_MAX)).toBe(true);
     sim.member(bad).pause(12_000);
     removedAtMs = sim.nowMs + usedMs;
     const put = async (at: number): Promise<void> => {

@@ -78,9 +78,10 @@ class Waiter implements Expiring, Abortable {
 
 /** A number of seats, and the requests that wait for them, in order. */
 export class AdmissionQueue {
+  /** Lowering it affects only the requests that have no seat yet. */
+  seatsMax: number;
   readonly #clock: Clock;
   readonly #atTurnEnd: AtTurnEnd;
-  readonly #seatsMax: number;
   readonly #answeredAtMs: () => number;
   readonly #waiting = new Set<Waiter>();
   /** Waiters whose signal or timeout has ended them. Their errors are created a part per turn. */
@@ -88,7 +89,7 @@ export class AdmissionQueue {
   readonly #aborts = new AbortRegistry();
   /** Created when the first request waits, because most clients never need it. */
   #deadlines: DeadlineWheel | null = null;
-  /** Invariant: at most `#seatsMax`, unless a single request needs more. */
+  /** At most `seatsMax`, unless a single request needs more, or that limit was lowered. */
   #takenSeats = 0;
   /** Invariant: the sum over `#waiting`, and at most {@link WAITING_SEATS_MAX}. */
   #waitingSeats = 0;
@@ -101,7 +102,7 @@ export class AdmissionQueue {
   constructor(runtime: Runtime, seatsMax: number, answeredAtMs: () => number) {
     this.#clock = runtime.clock;
     this.#atTurnEnd = runtime.atTurnEnd ?? ((callback) => void setImmediate(callback));
-    this.#seatsMax = seatsMax;
+    this.seatsMax = seatsMax;
     this.#answeredAtMs = answeredAtMs;
   }
 
@@ -111,8 +112,9 @@ export class AdmissionQueue {
 
   /** Resolves when the earlier requests have ended, or when `limits` do. Never rejects. */
   async drain(limits: WaitLimits): Promise<void> {
-    const leave = () => this.leave(this.#seatsMax);
-    await this.wait(this.#seatsMax, limits).then(leave, () => {});
+    const seats = this.seatsMax;
+    const leave = () => this.leave(seats);
+    await this.wait(seats, limits).then(leave, () => {});
   }
 
   /** Takes seats, unless the request has to {@link wait}. Return them with {@link leave}. */
@@ -158,7 +160,7 @@ export class AdmissionQueue {
   #hasRoomFor(seats: number): boolean {
     if (this.#recentStarts >= REQUESTS_PER_TURN_MAX) return false;
     // A request that needs more than all seats is sent alone.
-    return this.#takenSeats === 0 || this.#takenSeats + seats <= this.#seatsMax;
+    return this.#takenSeats === 0 || this.#takenSeats + seats <= this.seatsMax;
   }
 
   #take(seats: number): void {

@@ -60,6 +60,15 @@ export class Admission {
   }
 
   /**
+   * A proxy allows only about a hundred calls on a connection. Further ones wait in the channel,
+   * where a lock request or a release cannot pass them, so most writes must wait here instead.
+   * @param streamsMax the calls that the connections allow together
+   */
+  limitWritesTo(streamsMax: number): void {
+    this.#calls.seatsMax = Math.min(SEATS.calls, streamsMax * SMALL_CALL_SEATS_MAX);
+  }
+
+  /**
    * Waits for the calls of a burst, for as long as the cluster answers one in every `timeoutMs`.
    * @returns null if no call waits for a seat
    */

@@ -288,6 +288,13 @@ export class Transport {
     return this.members?.table.paths.some(({ isProxied }) => isProxied) === true;
   }
 
+  /** The calls that the connections allow together; unlimited while there is none. Count. */
+  get #streamsMax(): number {
+    const { paths = [] } = this.members?.table ?? {};
+    const sum = paths.reduce((sum, { link }) => sum + (link.connection?.peerStreamsMax ?? 0), 0);
+    return sum || UNLIMITED;
+  }
+
   get #hasSinglePath(): boolean {
     const { endpoints } = this.#defaults;
     return endpoints?.length === 1 && (this.members?.table.paths ?? endpoints).length === 1;
@@ -338,7 +345,9 @@ export class Transport {
     const bytes = method.request.encode(request);
     const seats = seatsFor(bytes.length);
     const isRepeatable = effect !== "once" || limits.isReroutable === true;
-    const queue = this.admission.queueFor(seats, hasPriority, isRepeatable && this.#isProxied);
+    const isProxied = this.#isProxied;
+    if (isProxied) this.admission.limitWritesTo(this.#streamsMax);
+    const queue = this.admission.queueFor(seats, hasPriority, isRepeatable && isProxied);
     return {
       method,
       request,

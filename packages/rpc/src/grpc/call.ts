@@ -259,7 +259,11 @@ export interface ClientStreamHandler {
 export interface Members {
   readonly table: {
     /** A name with several addresses counts once for each. */
-    readonly paths: readonly { readonly endpoint: string; readonly isProxied: boolean }[];
+    readonly paths: readonly {
+      readonly endpoint: string;
+      readonly isProxied: boolean;
+      readonly link: { readonly connection: { readonly peerStreamsMax: number } | null };
+    }[];
     readonly leader: { readonly path: { readonly endpoint: string } } | null;
     readonly subscription: { readonly endpoint: string } | null;
     readonly fleetMs: number;
