@@ -174,6 +174,15 @@ describe("when writes to a hung member fill the connection to a proxy", () => {
       expect(counts.applied).toBe(counts.started - counts.stuck);
       await writes;
     }));
+
+  test("they also continue if the proxy does so only after two connections are full", () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const { counts, writes } = await startWrites(sim, 4_000);
+      await sim.sleep("11s");
+      expect(counts.stuck).toBeGreaterThan(2 * STREAMS_MAX - 4);
+      expect(counts.applied).toBe(counts.started - counts.stuck);
+      await writes;
+    }));
 });
 
 test("behind a proxy, no write fails while a member has no leader", () =>

@@ -2,20 +2,25 @@
  * An HTTP/2 proxy allows about a hundred calls on a connection. Those that it sends to a hung
  * member accumulate until no other call, renewal or probe finds room, while PINGs are answered.
  *
- * Such a connection is replaced, but only twice: each waiting call can cost the proxy a connection
- * to the member, and nginx has 512 by default, for all its clients. The third connection is kept
- * for the calls that can leave a hung member.
+ * Such a connection is replaced, but only a few times: each waiting call can cost the proxy a
+ * connection to the member, and nginx has 512 by default, for all its clients. The last connection
+ * is kept for the calls that can leave a hung member.
  */
 import { maybeRedial } from "./dialing.ts";
 import type { Step } from "./events.ts";
-import type { ConnectedPath } from "./path.ts";
+import { type ConnectedPath, serves } from "./path.ts";
 import { strandCalls } from "./rerouting.ts";
 import { type WatchedCall, waitedMsOf } from "./watched-call.ts";
 
 /** A full connection is replaced when most of its calls have waited for this long. ms */
 const STALLED_MS = 750;
-/** The full connections that a path may leave behind. Count. */
-const FULL_CONNECTIONS_MAX = 2;
+/**
+ * The connections that patient calls may fill. They get the last of these only when the proxy
+ * avoids the hung member. Count.
+ */
+const FULL_CONNECTIONS_MAX = 3;
+/** The probe intervals that a connection needs to show that. Count. */
+const PROOF_INTERVALS = 3;
 
 export function replaceFullConnection(s: Step, path: ConnectedPath): void {
   const { connection } = path.link;
@@ -27,7 +32,15 @@ export function replaceFullConnection(s: Step, path: ConnectedPath): void {
     strandCalls(s, calls);
     maybeRedial(s, path, { isForced: true });
   }
-  path.takesPatientCalls = leftBehind(path, calls) <= (FULL_CONNECTIONS_MAX - 1) * peerStreamsMax;
+  const allowed = avoidsHungMember(s, path) ? FULL_CONNECTIONS_MAX : FULL_CONNECTIONS_MAX - 1;
+  path.takesPatientCalls = leftBehind(path, calls) <= (allowed - 1) * peerStreamsMax;
+}
+
+/** Late calls keep the path probed, and a probe on a hung member stays outstanding for seconds. */
+function avoidsHungMember({ table, nowMs }: Step, path: ConnectedPath): boolean {
+  const { sinceMs, probes } = path.state;
+  if (!serves(path) || nowMs < sinceMs + PROOF_INTERVALS * table.intervalMs) return false;
+  return probes.every(({ sentAtMs }) => nowMs - sentAtMs < STALLED_MS);
 }
 
 /** The calls that are stranded or on earlier connections. Count. */
