@@ -20,6 +20,14 @@ const SCRIPTS = {
   "a daemon": `(setsid ${WORKER} &);`,
   "an orphan without environment": `(env -i ${WORKER} &);`,
 };
+/** Prints the number of signals so far, and exits a second after the first. */
+const COUNTER = `let count = 0;
+process.on("SIGTERM", () => {
+  console.log("SIGTERM " + ++count);
+  setTimeout(process.exit, 1_000);
+});
+setTimeout(() => {}, 600_000);
+console.log("worker " + process.pid + ".");`;
 const TERMINATED = "was lost: deleted; the command was terminated";
 
 let server: RunningServer;
@@ -49,10 +57,17 @@ async function started({ launcher, hasTerminal }: Setting, args: readonly string
   };
 }
 
-async function holding(setting: Setting, kind: keyof typeof SCRIPTS) {
+const holding = (setting: Setting, kind: keyof typeof SCRIPTS) =>
+  holdingScript(setting, SCRIPTS[kind], "500ms");
+
+/** A script that runs a command under a second lock. */
+const nested = (...command: readonly string[]) =>
+  `${quoted([conclaveServer.path, "lock", "--ttl", "10m", `inner${++count}`, "--", ...command])} &`;
+
+async function holdingScript(setting: Setting, start: string, grace: string) {
   const name = `job${++count}`;
-  const line = `${SCRIPTS[kind]} echo "conclave $PPID."; sleep 600; :`;
-  const args = ["lock", "--ttl", "10m", "--grace", "500ms", name, "--", "sh", "-c", line];
+  const line = `${start} echo "conclave $PPID."; sleep 600; :`;
+  const args = ["lock", "--ttl", "10m", "--grace", grace, name, "--", "sh", "-c", line];
   const lose = () => client.kv.deleteAll({ prefix: `${name}/` });
   return Object.assign(await started(setting, args), { lose });
 }
@@ -88,6 +103,16 @@ describe.skipIf(missing !== "")(
       await until(() => expect(holder.text()).toContain(`running: pid ${holder.worker}\n`));
     });
 
+    test.for([
+      ["a child in another session", () => `setsid ${quoted([process.execPath, "-e", COUNTER])} &`],
+      ["the command of a nested conclave", () => nested(process.execPath, "-e", COUNTER)],
+    ] as const)("after a lost lock, %s receives one SIGTERM", async ([, start], { expect }) => {
+      await using holder = await holdingScript({ launcher: [], hasTerminal: false }, start(), "1m");
+      await holder.lose();
+      await until(() => expect(holder.text()).toContain(TERMINATED));
+      expect(holder.text().match(/SIGTERM \d+/g)).toEqual(["SIGTERM 1"]);
+    });
+
     describe.each([
       { where: "on Linux without a terminal", launcher: [], hasTerminal: false },
       { where: "on Linux on a terminal", launcher: [], hasTerminal: true },
@@ -119,6 +144,14 @@ describe.skipIf(missing !== "")(
         await using holder = await holding(setting, "an orphan");
         process.kill(holder.pid, "SIGKILL");
         await until(() => expect(isAlive(holder.worker)).toBe(false));
+      });
+
+      test.concurrent("an orphan under a nested conclave is killed too", async ({ expect }) => {
+        const inner = nested("sh", "-c", `${SCRIPTS["an orphan"]} sleep 600; :`);
+        await using holder = await holdingScript(setting, inner, "500ms");
+        await holder.lose();
+        await until(() => expect(holder.text()).toContain(TERMINATED));
+        expect(isAlive(holder.worker)).toBe(false);
       });
 
       test.concurrent.for([

@@ -39,6 +39,15 @@ interface WindowsCommand {
   known: readonly WindowsProcess[];
 }
 
+/**
+ * The recipients of a signal. The other sessions are those that descendants of the command lead.
+ * They are out of reach until {@link includeWholeTree}.
+ */
+export type Sessions = "all" | "own" | "other";
+
+/** Marks a watchdog. That of a nested `conclave` has to outlive it, and then exits by itself. */
+export const WATCHDOG_VARIABLE = "CONCLAVE_WATCHDOG";
+
 /** Windows records the start of a process by a clock that advances only every 16 ms. */
 const CLOCK_TOLERANCE_MS = 50;
 
@@ -61,17 +70,43 @@ export function includeWholeTree(command: CommandProcesses): void {
  * left its session. Signal 0 only checks for them. On Windows, every other signal kills them.
  * @returns whether any of them was running
  */
-export function signalProcesses(command: CommandProcesses, signal: NodeJS.Signals | 0): boolean {
-  if (command.system === "windows") return signalOnWindows(command, signal === 0 ? 0 : "SIGKILL");
+export function signalProcesses(
+  command: CommandProcesses,
+  signal: NodeJS.Signals | 0,
+  sessions: Sessions = "all",
+): boolean {
+  if (command.system === "windows") {
+    return sessions !== "other" && signalOnWindows(command, signal === 0 ? 0 : "SIGKILL");
+  }
   const { pid, isDetached } = command;
   const all = listProcesses();
-  if (all === null) return pid !== null && send(isDetached ? -pid : pid, signal);
-  const running = scan(command, all);
+  if (all === null) {
+    return sessions !== "other" && pid !== null && send(isDetached ? -pid : pid, signal);
+  }
+  const running = inSessions(sessions, command, scan(command, all));
+  const recipients = running.filter((each) => !isWatchdog(each));
   // Programs such as `timeout` start a group of their own. Signalling a group also reaches
   // processes that were forked after the scan, but a group on a terminal may be our own.
-  const targets = running.map((each) => (isDetached ? -each.group : each.pid));
+  const targets = recipients.map((each) => (isDetached ? -each.group : each.pid));
   for (const target of new Set(targets)) send(target, signal);
   return running.length > 0;
+}
+
+function inSessions(
+  sessions: Sessions,
+  command: UnixCommand,
+  found: readonly ProcessStatus[],
+): readonly ProcessStatus[] {
+  if (sessions === "all") return found;
+  const leaders = found.filter(
+    ({ pid, isSessionLeader }) => isSessionLeader && pid !== command.pid,
+  );
+  const others = new Set(leaders.map(({ session }) => session));
+  return found.filter(({ session }) => others.has(session) === (sessions === "other"));
+}
+
+function isWatchdog(each: ProcessStatus): boolean {
+  return each.isSessionLeader && each.hasVariable(`${WATCHDOG_VARIABLE}=1`);
 }
 
 function signalOnWindows(command: WindowsCommand, signal: "SIGKILL" | 0): boolean {
@@ -97,7 +132,9 @@ function scan(command: UnixCommand, processes: readonly ProcessStatus[]): Proces
     all.filter((each) => belongsTo(command, each) || (isKnown(each) && mayBelong(each))),
   );
   // Children may have a cleared environment. The loop also visits the entries that it adds.
-  for (const { pid, session, isSessionLeader } of found) {
+  for (const parent of found) {
+    if (isWatchdog(parent)) continue; // Its child is the `ps` that it depends on.
+    const { pid, session, isSessionLeader } = parent;
     for (const each of all) {
       const isChild = each.parent === pid && mayBelong(each);
       if (isChild || (isSessionLeader && each.session === session)) found.add(each);

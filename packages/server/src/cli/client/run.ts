@@ -14,6 +14,7 @@ import {
   isWindows,
   killProcesses,
   remainingProcesses,
+  type Sessions,
   signalProcesses,
 } from "./command-processes.ts";
 import { hasProcFiles, ownStatus } from "./process-table.ts";
@@ -168,7 +169,7 @@ export async function runSupervised(
     signalProcesses(command, 0);
     watchdog.watch(command, () => hold.remaining(), graceMs);
     if (options.isReloadable && !TERMINATING.includes(signal)) child.kill(signal);
-    else signalProcesses(command, signal);
+    else signalProcesses(command, signal, "own");
   };
   return await supervise(child, command, send, hold, options);
 }
@@ -214,6 +215,9 @@ async function supervise(
     killAfterGrace();
     if (hasGivenUp) abandoned.resolve(null);
   };
+  const untilExited = async (sessions: Sessions): Promise<void> => {
+    while (!hasGivenUp && signalProcesses(command, 0, sessions)) await sleep(POLL_MS);
+  };
   signals.forwardTo((signal) => {
     isTerminating ||= TERMINATING.includes(signal);
     if (isTerminating && isGraceAfterSignal) killAfterGrace();
@@ -231,7 +235,12 @@ async function supervise(
   if (isTerminating || signalCode !== null) {
     // An interrupted shell exits before its children. The lock is held until they have exited too.
     killAfterGrace();
-    while (!hasGivenUp && signalProcesses(command, 0)) await sleep(POLL_MS);
+    await untilExited("own");
+    if (hold.lost.aborted) {
+      // Not earlier, because a supervisor forwards the signal to these processes itself.
+      signalProcesses(command, "SIGTERM", "other");
+      await untilExited("all");
+    }
   }
   killTimer?.cancel();
   hold.lost.removeEventListener("abort", onLost);

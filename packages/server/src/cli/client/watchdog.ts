@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import type { CommandProcesses } from "./command-processes.ts";
+import { type CommandProcesses, WATCHDOG_VARIABLE } from "./command-processes.ts";
 import type { WatchdogOrder } from "./watchdog-main.ts";
 import script from "./watchdog-main.ts?script";
 import type { Release } from "./watchdog-release.ts";
@@ -19,7 +19,7 @@ export class Watchdog implements Disposable {
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,
     cwd: "/",
-    env: { ...process.env, NODE_OPTIONS: "" },
+    env: { ...process.env, NODE_OPTIONS: "", [WATCHDOG_VARIABLE]: "1" },
   });
   #reports: NodeJS.Timeout | undefined;
   #expiryMs = Number.POSITIVE_INFINITY;
