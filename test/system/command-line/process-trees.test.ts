@@ -103,6 +103,19 @@ describe.skipIf(missing !== "")(
       await until(() => expect(holder.text()).toContain(`running: pid ${holder.worker}\n`));
     });
 
+    test("a command that /proc hides is not reported as terminated", async ({ expect }) => {
+      const hide = "mount -t proc -o hidepid=2,gid=65533 proc /proc";
+      const start = `${hide} && exec setpriv --bounding-set -sys_ptrace "$@"`;
+      const launcher = ["unshare", "--mount", "sh", "-c", start, "sh"];
+      const line = `echo "conclave $PPID. worker $$."; exec setpriv --reuid 65534 sleep 600`;
+      const args = ["lock", "--ttl", "10m", "--grace", "500ms", "hidden", "--", "sh", "-c", line];
+      await using holder = await started({ launcher, hasTerminal: false }, args);
+      await until(() => expect(statSync(`/proc/${holder.worker}`).uid).toBe(65534));
+      await client.kv.deleteAll({ prefix: "hidden/" });
+      await until(() => expect(holder.text()).toMatch(/was lost.*\n/));
+      expect(holder.text()).toContain(`running: pid ${holder.worker}\n`);
+    });
+
     test.for([
       ["a child in another session", () => `setsid ${quoted([process.execPath, "-e", COUNTER])} &`],
       ["the command of a nested conclave", () => nested(process.execPath, "-e", COUNTER)],

@@ -169,7 +169,10 @@ export function remainingProcesses(command: CommandProcesses): readonly number[]
   const found = scan(command, all);
   const remains = (each: ProcessStatus): boolean =>
     found.includes(each) || each.hasVariable(command.marker) || isOrphanOfGroup(command, each, all);
-  return all.filter((each) => !each.isZombie && remains(each)).map(({ pid }) => pid);
+  const remaining = all.filter((each) => !each.isZombie && remains(each)).map(({ pid }) => pid);
+  // With the mount option `hidepid`, /proc omits the processes of other users, such as the first.
+  const isListComplete = all.some(({ pid }) => pid === 1);
+  return remaining.length > 0 || isListComplete ? remaining : null;
 }
 
 /** On a terminal, other programs may share the command's group, so these are never signalled. */
