@@ -135,17 +135,21 @@ describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_M
     expect(await instance.status).toBe(137);
   });
 
-  test("drains and stops when npx receives SIGTERM", async () => {
+  test.for([
+    ["conclave", "cli.js"],
+    ["conclave-node", "cli-node.js"],
+  ] as const)("drains and stops when npx %s receives SIGTERM", async ([name, file]) => {
     const { url, client } = await setUp();
     const project = dirname(await newFile());
     await mkdir(join(project, "node_modules/.bin"), { recursive: true });
-    await symlink(conclaveServer.path, join(project, "node_modules/.bin/conclave"));
+    const executable = join(dirname(conclaveServer.path), file);
+    await symlink(executable, join(project, "node_modules/.bin", name));
     await writeFile(join(project, "package.json"), "{}");
     const line = quoted([
       "npx",
       "--offline",
       "--no",
-      "conclave",
+      name,
       "register",
       "web",
       ADDR,

@@ -235,7 +235,7 @@ export async function runRegistered(
 
 /** npm and npx forward SIGTERM only to the shell between them and this process, which exits. That exit is taken as the signal. */
 function endWithNpm({ environment }: ProcessHost, instance: RegisteredInstance): void {
-  if (!/^['"]?conclave['"]?( [^&]*)?$/.test(environment.npm_lifecycle_script ?? "")) return;
+  if (!/^['"]?conclave(-node)?['"]?( [^&]*)?$/.test(environment.npm_lifecycle_script ?? "")) return;
   const parent = process.ppid;
   const timer = setInterval(() => {
     if (process.ppid === parent) return;
