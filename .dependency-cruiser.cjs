@@ -153,7 +153,13 @@ module.exports = {
       },
       to: { dependencyTypes: ["core"], pathNot: "^(node:)?(net|tls)$" },
     },
-    { name: "not-resolvable", severity: "error", from: {}, to: { couldNotResolve: true } },
+    {
+      name: "not-resolvable",
+      severity: "error",
+      // The smoke test runs in a project that has installed the package.
+      from: { pathNot: "^test/compat/published/smoke\\.mjs$" },
+      to: { couldNotResolve: true },
+    },
     ...layerRules,
     ...pure,
     ...folderRules,
