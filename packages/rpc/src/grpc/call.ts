@@ -50,8 +50,8 @@ export interface UnaryCall {
   dropConnection(reason: string): void;
 }
 
-/** `message` is a view into the connection's receive buffer: valid only until the handler returns. */
-export type UnaryHandler = (call: UnaryCall, message: Uint8Array) => void;
+/** `message` is valid only until the handler returns, unless `isOwned` is true. */
+export type UnaryHandler = (call: UnaryCall, message: Uint8Array, isOwned?: boolean) => void;
 
 /** One streaming call (server-streaming, client-streaming or bidirectional) at the server. */
 export interface ServerStream {

@@ -13,7 +13,10 @@ import type { ConnectionLimits } from "./limits.ts";
 /** Receives the frames of a {@link FrameReader}. The payload is `bytes[start, end)`, and is valid until the call returns. */
 export interface FrameSink {
   readonly phase: "open" | "closing" | "closed";
-  /** `flowBytes` counts for flow control: the payload with its padding. */
+  /**
+   * `flowBytes` counts for flow control: the payload with its padding. A long frame may arrive in
+   * several calls, as if the peer had sent shorter ones.
+   */
   onData(
     id: number,
     endStream: boolean,
@@ -33,12 +36,15 @@ export interface FrameSink {
   countControlFrame(): void;
 }
 
+/** From this size, a DATA frame that spans chunks is passed on in parts instead of being copied. */
+const SPLIT_BYTES_MIN = 4 * 1024;
+
 function fault(code: ErrorCode, message: string): ConnectionFault {
   return new ConnectionFault(code, message);
 }
 
 /**
- * Splits socket input into frames. Only a frame that spans chunks is copied. Performs the checks that need no stream state, and throws
+ * Splits socket input into frames. Only a short frame that spans chunks is copied. Performs the checks that need no stream state, and throws
  * ConnectionFault.
  */
 export class FrameReader {
@@ -51,6 +57,10 @@ export class FrameReader {
   /** A partial frame from the previous chunk. */
   #carry: Buffer | null = null;
   #carried = 0;
+  /** The DATA frame that is being passed on in parts: its remaining bytes, or 0. */
+  #splitBytesLeft = 0;
+  #splitOf = 0;
+  #splitEndsStream = false;
   /** The stream with an incomplete header block, or 0. No other frame is allowed until the block ends (RFC 9113 6.10). */
   #blockOf = 0;
   #blockEndsStream = false;
@@ -70,7 +80,9 @@ export class FrameReader {
     let at = this.#prefaceLeft > 0 ? this.#readPreface(chunk) : 0;
     if (this.#carry !== null) at = this.#fillCarry(chunk, at);
     if (this.#carry !== null) return;
+    if (this.#splitBytesLeft > 0) at = this.#continueSplit(chunk, at);
     const sink = this.#sink;
+    if (sink.phase !== "open") return;
     while (chunk.length - at >= FRAME_HEADER_BYTES) {
       const end = at + FRAME_HEADER_BYTES + payloadLength(chunk, at);
       if (end > chunk.length) break;
@@ -78,7 +90,33 @@ export class FrameReader {
       at = end;
       if (sink.phase !== "open") return;
     }
-    if (at < chunk.length) this.#startCarry(chunk, at);
+    if (at === chunk.length) return;
+    if (this.#maybeStartSplit(chunk, at)) this.#continueSplit(chunk, at + FRAME_HEADER_BYTES);
+    else this.#startCarry(chunk, at);
+  }
+
+  /** @returns whether the incomplete frame at `at` is a long, valid DATA frame without padding */
+  #maybeStartSplit(bytes: Buffer, at: number): boolean {
+    if (bytes.length - at < FRAME_HEADER_BYTES || bytes[at + 3] !== FrameType.DATA) return false;
+    const length = payloadLength(bytes, at);
+    const flags = bytes[at + 4]!;
+    const id = streamIdAt(bytes, at);
+    if (length < SPLIT_BYTES_MIN || (flags & Flag.PADDED) !== 0) return false;
+    if (id === 0 || this.#blockOf !== 0 || this.#settingsDue) return false;
+    this.#splitBytesLeft = length;
+    this.#splitOf = id;
+    this.#splitEndsStream = (flags & Flag.END_STREAM) !== 0;
+    return true;
+  }
+
+  /** @returns where the frame's bytes end in `chunk` */
+  #continueSplit(chunk: Buffer, at: number): number {
+    const taken = Math.min(this.#splitBytesLeft, chunk.length - at);
+    if (taken === 0) return at;
+    this.#splitBytesLeft -= taken;
+    const endStream = this.#splitEndsStream && this.#splitBytesLeft === 0;
+    this.#sink.onData(this.#splitOf, endStream, taken, chunk, at, at + taken);
+    return at + taken;
   }
 
   #readPreface(chunk: Buffer): number {
@@ -118,6 +156,10 @@ export class FrameReader {
         this.#frame(carry, 0, whole);
         return at;
       }
+      if (this.#maybeStartSplit(carry, 0)) {
+        this.#carry = null;
+        return at;
+      }
       const header = carry;
       carry = Buffer.allocUnsafe(whole);
       header.copy(carry, 0);
@@ -129,7 +171,7 @@ export class FrameReader {
   #frame(bytes: Buffer, at: number, end: number): void {
     const type = bytes[at + 3]!;
     const flags = bytes[at + 4]!;
-    const id = readUint32(bytes, at + 5) & 0x7fffffff;
+    const id = streamIdAt(bytes, at);
     const start = at + FRAME_HEADER_BYTES;
     if (this.#blockOf !== 0 && (type !== FrameType.CONTINUATION || id !== this.#blockOf)) {
       throw fault(
@@ -291,6 +333,10 @@ function payloadLength(bytes: Buffer, at: number): number {
     throw fault(ErrorCode.FRAME_SIZE_ERROR, "frame larger than SETTINGS_MAX_FRAME_SIZE");
   }
   return length;
+}
+
+function streamIdAt(bytes: Buffer, at: number): number {
+  return readUint32(bytes, at + 5) & 0x7fffffff;
 }
 
 function requireLength(length: number, expected: number, what: string): void {

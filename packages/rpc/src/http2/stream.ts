@@ -3,8 +3,14 @@ import { type ErrorCode, writeUint32 } from "./frame.ts";
 
 /** The message prefix: one flag byte and four length bytes (gRPC over HTTP/2, "Length-Prefixed-Message"). */
 export const MESSAGE_PREFIX_BYTES = 5;
-/** The buffer for a longer message grows as data arrives, so that a prefix alone cannot allocate much memory. */
-const FIRST_ROOM_BYTES = 64 * 1024;
+/**
+ * The buffer of a message grows as data arrives, so that a prefix alone cannot allocate much memory.
+ * It has this many times the size of what has arrived: one full frame makes room for 2 MiB, so a
+ * request is rarely moved. The pages that have not been written take no memory.
+ */
+const ROOM_PER_BYTE = 128;
+const ROOM_BYTES_MIN = 128 * 1024;
+const NO_ROOM = Buffer.alloc(0);
 
 /** Receives the messages of a {@link MessageReader}. */
 interface MessageSink {
@@ -68,7 +74,7 @@ export class MessageReader {
         sink.onMessage(bytes.subarray(at, messageEnd), false);
         at = messageEnd;
       } else {
-        this.#body = Buffer.allocUnsafe(Math.min(this.#length, FIRST_ROOM_BYTES));
+        this.#body = NO_ROOM;
         this.#filled = 0;
       }
     }
@@ -115,8 +121,8 @@ export class MessageReader {
     let body = this.#body!;
     const taken = Math.min(end - at, this.#length - this.#filled);
     if (this.#filled + taken > body.length) {
-      const room = Math.min(this.#length, Math.max(body.length * 2, this.#filled + taken));
-      const grown = Buffer.allocUnsafe(room);
+      const room = Math.max(ROOM_BYTES_MIN, (this.#filled + taken) * ROOM_PER_BYTE);
+      const grown = Buffer.allocUnsafe(Math.min(this.#length, room));
       body.copy(grown, 0, 0, this.#filled);
       body = grown;
       this.#body = grown;
@@ -126,7 +132,7 @@ export class MessageReader {
     if (this.#filled === this.#length) {
       this.#body = null;
       this.#prefixBytes = 0;
-      sink.onMessage(body.length === this.#length ? body : body.subarray(0, this.#length), true);
+      sink.onMessage(body, true);
     }
     return at + taken;
   }

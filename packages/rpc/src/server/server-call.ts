@@ -162,7 +162,7 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
     this.#pool = pool;
   }
 
-  onMessage(message: Buffer): void {
+  onMessage(message: Buffer, owned: boolean): void {
     if (this.#dispatched) {
       this.finishWith(
         Status.INTERNAL,
@@ -173,7 +173,7 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
     this.#dispatched = true;
     this.#requestBytes = message.length;
     this.counts?.onReceived(message.length);
-    this.handler!(this, message);
+    this.handler!(this, message, owned);
   }
 
   onRemoteEnd(): void {
