@@ -30,11 +30,15 @@ export class StateDigest {
   }
 }
 
+/** From this length, reading whole words saves more than a DataView costs. Bytes. */
+const VIEWED_BYTES_MIN = 512;
+
 /**
- * A seeded hash of `bytes[from, to)`. It runs on every write, so it processes four bytes at a time in two lanes: measured at 0.6 ns per
- * byte, less than half the cost of CRC-32C.
+ * A seeded hash of `bytes[from, to)`. It runs on every write, so it processes four bytes at a time
+ * in two lanes, at less than half the cost of CRC-32C. Members and backups compare its results.
  */
 export function hashOfBytes(bytes: Uint8Array, seed: number, from = 0, to = bytes.length): number {
+  if (to - from >= VIEWED_BYTES_MIN) return hashOfLongBytes(bytes, seed, from, to);
   let even = seed | 0;
   let odd = ~seed;
   let at = from;
@@ -43,7 +47,25 @@ export function hashOfBytes(bytes: Uint8Array, seed: number, from = 0, to = byte
     odd = round(odd, wordAt(bytes, at + 4));
   }
   for (; at < to; at += 1) even = round(even, bytes[at]!);
-  return scramble(scramble(even ^ (to - from)) + odd);
+  return combineLanes(even, odd, to - from);
+}
+
+function hashOfLongBytes(bytes: Uint8Array, seed: number, from: number, to: number): number {
+  const length = (to - from) | 0;
+  const view = new DataView(bytes.buffer, bytes.byteOffset + from, length);
+  let even = seed | 0;
+  let odd = ~seed;
+  let at = 0;
+  for (const wordsEnd = length & ~7; at < wordsEnd; at = (at + 8) | 0) {
+    even = round(even, view.getInt32(at, true));
+    odd = round(odd, view.getInt32((at + 4) | 0, true));
+  }
+  for (; at < length; at += 1) even = round(even, view.getUint8(at));
+  return combineLanes(even, odd, length);
+}
+
+function combineLanes(even: number, odd: number, length: number): number {
+  return scramble(scramble(even ^ length) + odd);
 }
 
 /** Hashes the key and value of a record that is not a revision. */
