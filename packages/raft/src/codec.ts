@@ -51,6 +51,7 @@ const TYPE_CODES = new Map(TYPES.map((type, code) => [type, code]));
 const KINDS: readonly Entry["kind"][] = ["command", "membership"];
 
 const ENVELOPE_BYTES = 1 + 8 + 8 + 8;
+const APPEND_HEADER_BYTES = 8 + 8 + 8 + 4;
 const ENTRY_HEADER_BYTES = 8 + 1 + 4;
 
 /** Encodes a message into a new buffer, followed by `spareBytes` zero bytes for use by the transport. Entry data is copied once. */
@@ -69,6 +70,17 @@ export function messageTypeOf(bytes: Uint8Array): MessageType | null {
   return TYPES[bytes[0] ?? TYPES.length] ?? null;
 }
 
+/** The data of each entry of a message, with its offset in the encoded message. */
+export function entryPlacesOf(message: Message): { at: number; data: Uint8Array }[] {
+  if (message.type !== "append") return [];
+  let end = ENVELOPE_BYTES + APPEND_HEADER_BYTES;
+  return message.entries.map(({ data }) => {
+    const at = end + ENTRY_HEADER_BYTES;
+    end = at + data.length;
+    return { at, data };
+  });
+}
+
 function encodedBytes(message: Message): number {
   return ENVELOPE_BYTES + bodyBytes(message);
 }
@@ -76,7 +88,7 @@ function encodedBytes(message: Message): number {
 function bodyBytes(message: Message): number {
   switch (message.type) {
     case "append": {
-      let bytes = 8 + 8 + 8 + 4;
+      let bytes = APPEND_HEADER_BYTES;
       for (const entry of message.entries) bytes += ENTRY_HEADER_BYTES + entry.data.length;
       return bytes;
     }

@@ -1,6 +1,6 @@
-import { crc32 } from "node:zlib";
 import type { MemberId } from "@conclave/raft";
 import type { Logger } from "../observe/logger.ts";
+import { crc32WithEntries, type PlacedEntry } from "../storage/log/entry-checksum.ts";
 import { formatId } from "./peer-protocol.ts";
 
 /**
@@ -10,6 +10,8 @@ import { formatId } from "./peer-protocol.ts";
  */
 export const FRAME_CHECK_BYTES = 4;
 
+const NO_ENTRIES: readonly PlacedEntry[] = [];
+
 /** A copy of `body` with its checksum. */
 export function sealFrame(body: Uint8Array): Uint8Array {
   const frame = Buffer.allocUnsafe(body.length + FRAME_CHECK_BYTES);
@@ -17,19 +19,30 @@ export function sealFrame(body: Uint8Array): Uint8Array {
   return sealInPlace(frame);
 }
 
-/** Writes the checksum into the last {@link FRAME_CHECK_BYTES} of `frame`, which were kept free for it. */
-export function sealInPlace(frame: Uint8Array): Uint8Array {
+/**
+ * Writes the checksum into the last {@link FRAME_CHECK_BYTES} of `frame`, which were kept free for it.
+ * @param entries those that the frame contains, if the caller knows them
+ */
+export function sealInPlace(frame: Uint8Array, entries = NO_ENTRIES): Uint8Array {
   const end = frame.length - FRAME_CHECK_BYTES;
-  writeUint32(frame, crc32(frame.subarray(0, end)), end);
+  writeUint32(frame, crc32WithEntries(frame, 0, end, 0, entries), end);
   return frame;
 }
 
 /** @returns a view of the body, or null if the checksum does not match */
 export function openFrame(frame: Uint8Array): Uint8Array | null {
+  return isIntact(frame, NO_ENTRIES) ? uncheckedBody(frame) : null;
+}
+
+/** The body, for finding its entries. Nothing else may use it before {@link isIntact} has passed. */
+export function uncheckedBody(frame: Uint8Array): Uint8Array {
+  return frame.subarray(0, Math.max(0, frame.length - FRAME_CHECK_BYTES));
+}
+
+/** Whether the checksum matches. @param entries as for {@link sealInPlace} */
+export function isIntact(frame: Uint8Array, entries: readonly PlacedEntry[]): boolean {
   const end = frame.length - FRAME_CHECK_BYTES;
-  if (end < 0) return null;
-  const body = frame.subarray(0, end);
-  return crc32(body) === readUint32(frame, end) ? body : null;
+  return end >= 0 && crc32WithEntries(frame, 0, end, 0, entries) === readUint32(frame, end);
 }
 
 /** Peers whose damaged frames are counted individually and logged. Count. */

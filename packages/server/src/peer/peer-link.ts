@@ -1,5 +1,5 @@
 import type { Clock, Timer } from "@conclave/base";
-import { encodeMessage, type MemberId, type Message } from "@conclave/raft";
+import { encodeMessage, entryPlacesOf, type MemberId, type Message } from "@conclave/raft";
 import type { Caller, CallStatus, ClientStream } from "@conclave/rpc";
 import type { Logger } from "../observe/logger.ts";
 import { FRAME_CHECK_BYTES, sealInPlace } from "./peer-frame.ts";
@@ -91,7 +91,7 @@ export class PeerLink {
       if (message.type === "append") this.#o.onUnreachable(this.#o.to);
       return;
     }
-    const frame = sealInPlace(encodeMessage(message, FRAME_CHECK_BYTES));
+    const frame = sealInPlace(encodeMessage(message, FRAME_CHECK_BYTES), entryPlacesOf(message));
     traffic.bytesSent += frame.length;
     stream.send(frame);
   }

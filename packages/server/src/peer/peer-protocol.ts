@@ -96,21 +96,24 @@ export function parseId(text: string | undefined): bigint | null {
   return BigInt(`0x${text}`);
 }
 
-/** The term as a big-endian double, then the data. */
-export function encodeForward(term: number, entryData: Uint8Array): Uint8Array {
-  const bytes = Buffer.allocUnsafe(8 + entryData.length);
+/** The offset of the data in a forwarded batch. */
+export const FORWARD_DATA_AT = 8;
+
+/** The term as a big-endian double, then the data, then `spareBytes` for the caller to fill. */
+export function encodeForward(term: number, entryData: Uint8Array, spareBytes = 0): Uint8Array {
+  const bytes = Buffer.allocUnsafe(FORWARD_DATA_AT + entryData.length + spareBytes);
   bytes.writeDoubleBE(term, 0);
-  bytes.set(entryData, 8);
+  bytes.set(entryData, FORWARD_DATA_AT);
   return bytes;
 }
 
-/** Copies the data, because the log retains it. @returns null if the message is truncated */
+/** The data is a view of `bytes`. @returns null if the message is truncated */
 export function decodeForward(
   bytes: Uint8Array,
 ): { readonly term: number; readonly entryData: Uint8Array } | null {
-  if (bytes.length < 8) return null;
+  if (bytes.length < FORWARD_DATA_AT) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  return { term: view.getFloat64(0), entryData: Uint8Array.from(bytes.subarray(8)) };
+  return { term: view.getFloat64(0), entryData: bytes.subarray(FORWARD_DATA_AT) };
 }
 
 /** A member's description of itself, sent before it takes part. */

@@ -348,6 +348,30 @@ describe("a frame that was damaged in transit", () => {
     expect(ends).toMatchObject([{ code: Status.UNAVAILABLE, mayHaveReachedServer: true }]);
   });
 
+  test.each([100, 50_000])("with an entry of %d bytes is detected in every part", (length) => {
+    const entry = { term: 1, index: 1, kind: "command", data: Buffer.alloc(length, "v") } as const;
+    const fields = { from: PEER, to: SELF, term: 1, previousIndex: 0, previousTerm: 0, commit: 0 };
+    const append = sealFrame(encodeMessage({ type: "append", ...fields, entries: [entry] }));
+    const forward = sealFrame(encodeForward(7, entry.data));
+    for (const part of [0, 0.5, 1]) {
+      const { clock, channel, messages, forwarded, damagedFrames } = peerPort();
+      const flipped = (frame: Uint8Array): Uint8Array => {
+        const copy = Uint8Array.from(frame);
+        copy[Math.floor(part * (frame.length - 1))]! ^= 1;
+        return copy;
+      };
+      const { stream } = openLink(channel, HEADERS);
+      stream.send(append);
+      stream.send(flipped(append));
+      clock.advance(1_000);
+      channel.unary(PeerPath.forward, flipped(forward), { metadata: HEADERS }, () => {});
+      clock.advance(1_000);
+      expect(messages).toHaveLength(1);
+      expect(forwarded).toEqual([]);
+      expect(damagedFrames.total).toBe(2);
+    }
+  });
+
   test("from a removed member is not counted, because the member is rejected first", () => {
     const { clock, channel, damagedFrames } = peerPort();
     const metadata = { ...HEADERS, [PeerHeader.from]: "9" };

@@ -1,6 +1,7 @@
 import { type Clock, Status, type StatusCode } from "@conclave/base";
 import {
   decodeMessage,
+  entryPlacesOf,
   type LogIndex,
   type MemberId,
   type Message,
@@ -18,13 +19,14 @@ import { isPeerUrl } from "../config/values.ts";
 import type { Logger } from "../observe/logger.ts";
 import { DeferredReplies } from "./deferred-replies.ts";
 import { type OpenLinks, removalText } from "./open-links.ts";
-import { type DamagedFrames, openFrame, sealFrame } from "./peer-frame.ts";
+import { type DamagedFrames, isIntact, openFrame, sealFrame, uncheckedBody } from "./peer-frame.ts";
 import {
   type ClusterDescription,
   decodeForward,
   decodeIntroductionRequest,
   encodeClusterDescription,
   encodeIntroductionAnswer,
+  FORWARD_DATA_AT,
   formatId,
   type IntroductionRequest,
   PEER_PROTOCOL_VERSION,
@@ -148,7 +150,7 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
     server.stream(path, (opened) => {
       const from = identify(opened.metadata);
       if (typeof from === "object") return refuse(opened, from, peers.logger);
-      const handler = openingFrames(opened, from, open(from, opened), peers.damagedFrames);
+      const handler = open(from, opened);
       const traffic = peers.traffic.of(from);
       return {
         ...handler,
@@ -159,11 +161,11 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
       };
     });
   };
-  const unary = (
+  const unaryFrame = (
     path: string,
-    serve: (call: UnaryCall, body: Uint8Array, from: MemberId) => void,
+    serve: (call: UnaryCall, frame: Uint8Array, from: MemberId, isOwned: boolean) => void,
   ): void => {
-    server.unary(path, (call, frame) => {
+    server.unary(path, (call, frame, isOwned = false) => {
       const from = identify(call.metadata);
       if (typeof from === "object") {
         const reason = path === PeerPath.introduce ? outsiderRefusal(call, frame, member) : null;
@@ -172,11 +174,22 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
           : reject(call, reason, peers.logger);
       }
       peers.traffic.of(from).bytesReceived += frame.length;
+      serve(call, frame, from, isOwned);
+    });
+  };
+  const failDamaged = (call: UnaryCall, from: MemberId): void => {
+    peers.damagedFrames.onDamaged(from);
+    call.dropConnection(DAMAGED_TEXT);
+    call.fail(Status.DATA_LOSS, DAMAGED_TEXT);
+  };
+  const unary = (
+    path: string,
+    serve: (call: UnaryCall, body: Uint8Array, from: MemberId) => void,
+  ): void => {
+    unaryFrame(path, (call, frame, from) => {
       const body = openFrame(frame);
-      if (body !== null) return serve(call, body, from);
-      peers.damagedFrames.onDamaged(from);
-      call.dropConnection(DAMAGED_TEXT);
-      call.fail(Status.DATA_LOSS, DAMAGED_TEXT);
+      if (body === null) failDamaged(call, from);
+      else serve(call, body, from);
     });
   };
 
@@ -189,8 +202,12 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
     });
     return linkHandler(opened, from, member);
   });
-  stream(PeerPath.snapshot, (from, opened) => peers.snapshots.accept(from, opened));
-  stream(PeerPath.state, (from, opened) => peers.snapshots.acceptState(from, opened));
+  stream(PeerPath.snapshot, (from, opened) =>
+    openingFrames(opened, from, peers.snapshots.accept(from, opened), peers.damagedFrames),
+  );
+  stream(PeerPath.state, (from, opened) =>
+    openingFrames(opened, from, peers.snapshots.acceptState(from, opened), peers.damagedFrames),
+  );
   unary(PeerPath.ping, (call) => call.reply(sealFrame(encodeNumbers(Date.now()))));
   unary(PeerPath.introduce, (call, body, from) => introduce(call, body, from, peers));
   unary(PeerPath.checkpoints, (call, body) => {
@@ -210,9 +227,12 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
   });
   // A follower learns the outcome of an accepted batch from the log.
   const accepted = new DeferredReplies(member.clock);
-  unary(PeerPath.forward, (call, body) => {
-    const forward = decodeForward(body);
-    if (forward === null) call.fail(Status.INVALID_ARGUMENT, "malformed batch");
+  unaryFrame(PeerPath.forward, (call, received, from, isOwned) => {
+    const frame = retainable(received, isOwned);
+    const forward = decodeForward(uncheckedBody(frame));
+    const entries = forward === null ? [] : [{ at: FORWARD_DATA_AT, data: forward.entryData }];
+    if (!isIntact(frame, entries)) failDamaged(call, from);
+    else if (forward === null) call.fail(Status.INVALID_ARGUMENT, "malformed batch");
     else if (consensus.proposeForwarded(forward.entryData, forward.term)) accepted.add(call);
     else call.fail(Status.FAILED_PRECONDITION, "this member is not the leader in that term");
   });
@@ -395,14 +415,23 @@ export function openingFrames(
   return {
     onMessage: (frame, isOwned) => {
       const body = openFrame(frame);
-      if (body !== null) return handler.onMessage(body, isOwned);
-      damagedFrames.onDamaged(from);
-      stream.dropConnection(DAMAGED_TEXT);
+      if (body === null) dropDamaged(stream, from, damagedFrames);
+      else handler.onMessage(body, isOwned);
     },
     onHalfClose: () => handler.onHalfClose(),
     onCancel: () => handler.onCancel(),
     onDrain: () => handler.onDrain(),
   };
+}
+
+function dropDamaged(stream: ServerStream, from: MemberId, damagedFrames: DamagedFrames): void {
+  damagedFrames.onDamaged(from);
+  stream.dropConnection(DAMAGED_TEXT);
+}
+
+/** The log keeps views of the frames that contain entries. */
+function retainable(frame: Uint8Array, isOwned: boolean): Uint8Array {
+  return isOwned ? frame : new Uint8Array(frame);
 }
 
 function linkHandler(
@@ -414,8 +443,11 @@ function linkHandler(
   openLinks.add(stream, from);
   return {
     ...IGNORING,
-    onMessage: (bytes, isOwned) => {
-      const message = decodeLinkMessage(isOwned ? bytes : Uint8Array.from(bytes), from, id);
+    onMessage: (received, isOwned) => {
+      const frame = retainable(received, isOwned);
+      const message = decodeLinkMessage(uncheckedBody(frame), from, id);
+      if (!isIntact(frame, message === null ? [] : entryPlacesOf(message)))
+        return dropDamaged(stream, from, peers.damagedFrames);
       if (message !== null) return peers.onMessage(message);
       logger.warn(
         "closed the link of a peer: it sent a malformed message, or a message of another member",

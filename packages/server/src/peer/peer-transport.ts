@@ -5,7 +5,13 @@ import { COMMAND_BATCH_VERSION } from "@conclave/state-machine";
 import { isPeerUrl } from "../config/values.ts";
 import type { Logger } from "../observe/logger.ts";
 import { type PeerAddresses, type PeerCaller, PeerConnection } from "./peer-connection.ts";
-import { type DamagedFrames, openFrame, sealFrame } from "./peer-frame.ts";
+import {
+  type DamagedFrames,
+  FRAME_CHECK_BYTES,
+  openFrame,
+  sealFrame,
+  sealInPlace,
+} from "./peer-frame.ts";
 import {
   encodeForward,
   formatId,
@@ -50,6 +56,11 @@ interface PeerTransportOptions {
   readonly damagedFrames: DamagedFrames;
   readonly traffic: PeerTraffics;
 }
+
+type OnAnswer = (
+  status: Pick<CallStatus, "code" | "message" | "mayHaveReachedServer">,
+  body: Uint8Array | null,
+) => void;
 
 interface Peer {
   readonly connection: PeerConnection;
@@ -221,7 +232,8 @@ export class PeerTransport {
     const link = this.#peers.get(leader)?.connection.link;
     // A batch that is sent on a silent link would have an unknown outcome.
     if (link === undefined || !link.isOpen || link.isSilent) return false;
-    this.call(leader, PeerPath.forward, encodeForward(term, batch.entryData), (status) => {
+    const frame = sealInPlace(encodeForward(term, batch.entryData, FRAME_CHECK_BYTES));
+    this.#callWithFrame(leader, PeerPath.forward, frame, (status) => {
       // After any other failure the outcome is unknown, so the waiters wait until their deadline.
       const isCertainlyNotTaken =
         status.code === Status.FAILED_PRECONDITION ||
@@ -232,15 +244,11 @@ export class PeerTransport {
   }
 
   /** A unary call to a member; UNAVAILABLE if it is not a peer. */
-  call(
-    to: MemberId,
-    path: string,
-    body: Uint8Array,
-    onAnswer: (
-      status: Pick<CallStatus, "code" | "message" | "mayHaveReachedServer">,
-      body: Uint8Array | null,
-    ) => void,
-  ): void {
+  call(to: MemberId, path: string, body: Uint8Array, onAnswer: OnAnswer): void {
+    this.#callWithFrame(to, path, sealFrame(body), onAnswer);
+  }
+
+  #callWithFrame(to: MemberId, path: string, frame: Uint8Array, onAnswer: OnAnswer): void {
     const peer = this.#peers.get(to);
     if (peer === undefined) {
       const message = `unknown peer ${formatId(to)}`;
@@ -254,7 +262,6 @@ export class PeerTransport {
       timeoutMs: this.#o.callTimeoutMs,
       preferredEndpoint,
     };
-    const frame = sealFrame(body);
     const traffic = this.#o.traffic.of(to);
     traffic.bytesSent += frame.length;
     peer.connection.caller.unary(path, frame, options, (status, answer) => {

@@ -9,6 +9,7 @@ import type {
   SnapshotMark,
   Term,
 } from "@conclave/raft";
+import { crc32WithEntries, type PlacedEntry } from "./entry-checksum.ts";
 
 /** Version of the formats in docs/reference/disk-format.md: segment names, segment headers and group headers. */
 export const FORMAT_VERSION = 2;
@@ -115,6 +116,7 @@ export function encodeGroupHeader(
   at: number,
   header: Pick<GroupHeader, "bodyBytes" | "offset" | "previousCrc" | "tailIndex" | "tailTerm">,
   seed: number,
+  entries: readonly PlacedEntry[],
 ): number {
   assert(header.bodyBytes <= GROUP_BODY_BYTES_MAX, "the group exceeds the maximum size");
   target.writeUInt32LE(GROUP_MAGIC, at);
@@ -125,7 +127,8 @@ export function encodeGroupHeader(
   writeUint53(target, header.tailTerm, at + 24);
   const headerCrc = crc32(target.subarray(at, at + 32), seed);
   const bodyStart = at + GROUP_HEADER_BYTES;
-  const bodyCrc = crc32(target.subarray(bodyStart, bodyStart + header.bodyBytes), headerCrc);
+  const bodyEnd = bodyStart + header.bodyBytes;
+  const bodyCrc = crc32WithEntries(target, bodyStart, bodyEnd, headerCrc, entries);
   target.writeUInt32LE(headerCrc, at + 32);
   target.writeUInt32LE(bodyCrc, at + 36);
   return bodyCrc;
@@ -244,8 +247,16 @@ export function writeHardState(target: Buffer, start: number, hardState: HardSta
   return at + HARD_STATE_BYTES;
 }
 
-/** Requires: `entries` is not empty and its indexes are consecutive (LogCabin #160). */
-export function writeEntries(target: Buffer, start: number, entries: readonly Entry[]): number {
+/**
+ * Requires: `entries` is not empty and its indexes are consecutive (LogCabin #160).
+ * @param placed receives the position of each entry's data
+ */
+export function writeEntries(
+  target: Buffer,
+  start: number,
+  entries: readonly Entry[],
+  placed: PlacedEntry[] = [],
+): number {
   const first = entries[0];
   assert(first !== undefined, "an entries record must not be empty");
   const payloadBytes = entriesRecordBytes(entries) - RECORD_HEADER_BYTES;
@@ -262,6 +273,7 @@ export function writeEntries(target: Buffer, start: number, entries: readonly En
     target.writeUInt32LE(entry.data.length, at + 8);
     target.writeUInt32LE(KIND_CODES[entry.kind], at + 12);
     target.set(entry.data, at + ENTRY_HEADER_BYTES);
+    placed.push({ at: at + ENTRY_HEADER_BYTES, data: entry.data });
     at += ENTRY_HEADER_BYTES + entry.data.length;
   }
   return at;

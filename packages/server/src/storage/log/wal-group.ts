@@ -1,4 +1,5 @@
 import type { Entry, HardState, LogIndex, LogPosition, SnapshotMark, Term } from "@conclave/raft";
+import type { PlacedEntry } from "./entry-checksum.ts";
 import {
   encodeGroupHeader,
   encodeSegmentHeader,
@@ -97,7 +98,8 @@ export class GroupEncoder {
     let end = bodyStart;
     if (frame.floor !== null) end = writeMark(buffer, end, "floor", frame.floor);
     if (frame.lostTail !== null) end = writeLostTail(buffer, end, frame.lostTail);
-    for (const batch of batches) end = writeBatch(buffer, end, batch);
+    const placed: PlacedEntry[] = [];
+    for (const batch of batches) end = writeBatch(buffer, end, batch, placed);
     if (hardState !== null) end = writeHardState(buffer, end, hardState);
     const bodyBytes = end - bodyStart;
     const paddedEnd = at + groupStride(bodyBytes);
@@ -109,7 +111,7 @@ export class GroupEncoder {
       tailIndex: tail.index,
       tailTerm: tail.term,
     };
-    const previousCrc = encodeGroupHeader(buffer, at, header, seed);
+    const previousCrc = encodeGroupHeader(buffer, at, header, seed, placed);
     return {
       bytes: buffer.subarray(at, paddedEnd),
       tail: tailAfter(tail, batches, previousCrc, hardState ?? tail.hardState),
@@ -152,11 +154,11 @@ export function batchBytes(batch: WalBatch): number {
 }
 
 /** The hard state is written once, for the whole group: only the last one counts. */
-function writeBatch(buffer: Buffer, start: number, batch: WalBatch): number {
+function writeBatch(buffer: Buffer, start: number, batch: WalBatch, placed: PlacedEntry[]): number {
   let end = start;
   if (batch.reset) end = writeMark(buffer, end, "reset", batch.reset);
   if (batch.entries !== undefined && batch.entries.length > 0) {
-    end = writeEntries(buffer, end, batch.entries);
+    end = writeEntries(buffer, end, batch.entries, placed);
   }
   if (batch.floor) end = writeMark(buffer, end, "floor", batch.floor);
   if (batch.lostTail !== undefined) end = writeLostTail(buffer, end, batch.lostTail);
