@@ -6,12 +6,12 @@ import { optimizeEarly } from "./cli/early-optimization.ts";
 import { giveHeapRoom, isHeapGrowthSet, processHeap } from "./cli/heap-room.ts";
 import { startServer } from "./lifecycle/server.ts";
 import { findStartProblems } from "./lifecycle/start-problems.ts";
-import { hostResources } from "./observe/host-resources.ts";
+import { hostResources, memoryLimitBytes } from "./observe/host-resources.ts";
 import { processHost } from "./process/process-host.ts";
 
 const isV8 = process.versions.bun === undefined;
 if (isV8 && !isHeapGrowthSet(process.execArgv, process.env.NODE_OPTIONS)) {
-  giveHeapRoom(processHeap(), systemClock({ keepsProcessAlive: false }));
+  giveHeapRoom(processHeap(), systemClock({ keepsProcessAlive: false }), memoryLimitBytes());
 }
 const start: typeof startServer = (options, services) => {
   const engine = { version: process.versions.v8, nodeFlags: process.execArgv };

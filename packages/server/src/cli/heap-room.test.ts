@@ -1,17 +1,17 @@
 import { execFileSync } from "node:child_process";
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
-import { giveHeapRoom, HEAP_ROOM_BYTES, isHeapGrowthSet, processHeap } from "./heap-room.ts";
+import { giveHeapRoom, isHeapGrowthSet, processHeap } from "./heap-room.ts";
 
 const MIB = 1024 * 1024;
 
 /** The percentages that are set when the heap has each of these sizes for one second. */
-function percentsFor(...sizes: readonly number[]): number[] {
+function percentsFor(sizes: readonly number[], memoryBytes = 256 * MIB): number[] {
   const set: number[] = [];
   const clock = new VirtualClock();
   let usedBytes = sizes[0]!;
   const heap = { usedBytes: () => usedBytes, setGrowingPercent: (p: number) => set.push(p) };
-  giveHeapRoom(heap, clock);
+  giveHeapRoom(heap, clock, memoryBytes);
   for (const size of sizes.slice(1)) {
     usedBytes = size;
     clock.advance(1_000);
@@ -23,18 +23,26 @@ test.each([
   { usedBytes: 8 * MIB, percent: 400 },
   { usedBytes: 10 * MIB, percent: 300 },
   { usedBytes: 16 * MIB, percent: 200 },
-  { usedBytes: HEAP_ROOM_BYTES - 1, percent: 100 },
-])("a heap of $usedBytes bytes may grow by $percent %", ({ usedBytes, percent }) => {
-  expect(percentsFor(usedBytes)).toEqual([percent]);
+  { usedBytes: 32 * MIB - 1, percent: 100 },
+])("with little memory, $usedBytes bytes may grow by $percent %", ({ usedBytes, percent }) => {
+  expect(percentsFor([usedBytes])).toEqual([percent]);
+});
+
+test.each([
+  { memoryMib: 512, percent: 200 },
+  { memoryMib: 1_024, percent: 400 },
+  { memoryMib: 16_384, percent: 500 },
+])("with $memoryMib MiB, a heap of 16 MiB may grow by $percent %", ({ memoryMib, percent }) => {
+  expect(percentsFor([16 * MIB], memoryMib * MIB)).toEqual([percent]);
 });
 
 test("a large heap may grow by half", () => {
-  expect(percentsFor(100 * MIB)).toEqual([50]);
-  expect(percentsFor(16 * MIB, 100 * MIB, 16 * MIB)).toEqual([200, 50, 200]);
+  expect(percentsFor([100 * MIB])).toEqual([50]);
+  expect(percentsFor([16 * MIB, 100 * MIB, 16 * MIB])).toEqual([200, 50, 200]);
 });
 
 test("the percentage is not set again while it is unchanged", () => {
-  expect(percentsFor(16 * MIB, 15 * MIB, 16 * MIB)).toEqual([200]);
+  expect(percentsFor([16 * MIB, 15 * MIB, 16 * MIB])).toEqual([200]);
 });
 
 test.each([

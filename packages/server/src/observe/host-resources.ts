@@ -20,8 +20,7 @@ export interface HostResources {
 export function hostResources(): HostResources {
   return {
     openFilesMax: procNumber("limits", /^Max open files\s+(\d+)/m) ?? Number.POSITIVE_INFINITY,
-    // Without a limit, Node reports undefined, 0 or nearly 2^64, depending on its version.
-    memoryBytes: Math.min(totalmem(), process.constrainedMemory?.() || Number.POSITIVE_INFINITY),
+    memoryBytes: memoryLimitBytes(),
     usedBytes: () => {
       // The resident set also includes the tables that LevelDB maps.
       const kibibytes = procNumber("status", /^RssAnon:\s+(\d+) kB$/m);
@@ -30,6 +29,12 @@ export function hostResources(): HostResources {
     heapBytesMax: getHeapStatistics().heap_size_limit,
     heapBytes: () => getHeapStatistics().used_heap_size,
   };
+}
+
+/** See {@link HostResources.memoryBytes}. */
+export function memoryLimitBytes(): number {
+  // Without a limit, Node reports undefined, 0 or nearly 2^64, depending on its version.
+  return Math.min(totalmem(), process.constrainedMemory?.() || Number.POSITIVE_INFINITY);
 }
 
 /** For a member inside another program, whose use of memory says nothing about the member's clients. */
