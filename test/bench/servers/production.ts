@@ -13,7 +13,7 @@ const section = serverSection({
     [
       "Conclave and etcd run with the same flags: three members, TLS to clients and between members, an hour of history, and a quota of 8 GiB.",
       "Up to six of etcd's Go clients log in with the password of an ordinary user, and send their requests to all members in turn.",
-      "Values are random bytes that differ in every put, so that LevelDB cannot compress them. Only the listing reads JSON, in the format of the SDK's registrations.",
+      "Values are random bytes that differ in every put. Only the listing reads JSON, in the format of the SDK's registrations.",
     ].join("\n"),
     [
       "A guarded update is a transaction that compares the key's revision, as in Kubernetes. Its callers wait if a watcher falls 500 events behind.",
