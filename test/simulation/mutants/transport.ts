@@ -10,8 +10,8 @@ export const TRANSPORT_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/server/src/peer/peer-frame.ts",
-        find: "return crc32(body) === readUint32(frame, end) ? body : null;",
-        replace: "return body;",
+        find: "crc32WithEntries(frame, 0, end, 0, entries) === readUint32(frame, end);",
+        replace: "true;",
       },
     ],
   },
