@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 const ROOT = join(import.meta.dirname, "../..");
 
 /** Strings that only look like warning codes: Nest's injection tokens, and environment variables. */
-const OTHER_NAMES = /^CONCLAVE_(CLIENT|OPTIONS|REGISTER_PID|SEEDS?)$/;
+const OTHER_NAMES = /^CONCLAVE_(CLIENT|OPTIONS|REGISTER_PID|SEEDS?|WATCHDOG)$/;
 
 function codesInPackage(name: string): readonly string[] {
   const folder = join(ROOT, "packages", name, "src");
