@@ -44,8 +44,8 @@ function fault(code: ErrorCode, message: string): ConnectionFault {
 }
 
 /**
- * Splits socket input into frames. Only a short frame that spans chunks is copied. Performs the checks that need no stream state, and throws
- * ConnectionFault.
+ * Splits socket input into frames. Only a short frame that spans chunks is copied. Performs the
+ * checks that need no stream state, and throws ConnectionFault.
  */
 export class FrameReader {
   readonly #sink: FrameSink;

@@ -4,9 +4,9 @@ import { type ErrorCode, writeUint32 } from "./frame.ts";
 /** The message prefix: one flag byte and four length bytes (gRPC over HTTP/2, "Length-Prefixed-Message"). */
 export const MESSAGE_PREFIX_BYTES = 5;
 /**
- * The buffer of a message grows as data arrives, so that a prefix alone cannot allocate much memory.
- * It has this many times the size of what has arrived: one full frame makes room for 2 MiB, so a
- * request is rarely moved. The pages that have not been written take no memory.
+ * The buffer of a message grows as data arrives, so that a prefix alone cannot allocate much
+ * memory. It has this many times the size of what has arrived: one full frame makes room for 2 MiB,
+ * so a request is rarely moved. The pages that have not been written take no memory.
  */
 const ROOM_PER_BYTE = 128;
 const ROOM_BYTES_MIN = 128 * 1024;

@@ -20,7 +20,7 @@ export function sealFrame(body: Uint8Array): Uint8Array {
 }
 
 /**
- * Writes the checksum into the last {@link FRAME_CHECK_BYTES} of `frame`, which were kept free for it.
+ * Writes the checksum into the last {@link FRAME_CHECK_BYTES} of `frame`, which are free.
  * @param entries those that the frame contains, if the caller knows them
  */
 export function sealInPlace(frame: Uint8Array, entries = NO_ENTRIES): Uint8Array {
@@ -34,7 +34,7 @@ export function openFrame(frame: Uint8Array): Uint8Array | null {
   return isIntact(frame, NO_ENTRIES) ? uncheckedBody(frame) : null;
 }
 
-/** The body, for finding its entries. Nothing else may use it before {@link isIntact} has passed. */
+/** The body, for finding its entries. Nothing else may use it until {@link isIntact} passes. */
 export function uncheckedBody(frame: Uint8Array): Uint8Array {
   return frame.subarray(0, Math.max(0, frame.length - FRAME_CHECK_BYTES));
 }

@@ -11,7 +11,7 @@ export interface ProcessStatus {
   readonly parent: number;
   readonly isZombie: boolean;
   readonly group: number;
-  /** The session's id. The `ps` of macOS omits it, so the terminal or the group stands in for it. */
+  /** The session's id. The `ps` of macOS omits it, so the terminal or group is used instead. */
   readonly session: string;
   readonly isSessionLeader: boolean;
   /** Whether its environment contains `NAME=value`. False if that cannot be read. */
