@@ -18,7 +18,7 @@ pageClass: api-index
 ---
 # API reference
 
-Most programs import only [\`connect()\`](/functions/conclave_client.connect.md) from \`conclave/client\`, and reach everything else through the
+Most programs import only [\`createClient()\`](/functions/conclave_client.createClient.md) from \`conclave/client\`, and reach everything else through the
 [\`Client\`](/classes/conclave_client.Client.md) that it returns. Fencing checks, adapters, the testing kit and the server have their own
 [entry points](/modules.md), and each page names the one to import from.
 

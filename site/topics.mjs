@@ -29,7 +29,7 @@ export const TOPICS = [
   {
     title: "Client and sessions",
     about:
-      "`connect()` and `createClient()` return a `Client`, whose session keeps its locks and registrations alive.",
+      "`createClient()` and `connect()` return a `Client`, whose session keeps its locks and registrations alive.",
     sources: inSdk(""),
   },
   {

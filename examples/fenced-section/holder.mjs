@@ -1,14 +1,14 @@
 /** Acquires the lock, and writes to the resource on request. It deliberately does not check the lock again first. */
 import { once } from "node:events";
-import { connect } from "conclave/client";
+import { createClient } from "conclave/client";
 
 const [name, ...endpoints] = process.argv.slice(2);
-const client = await connect(endpoints, {
+const client = createClient(endpoints, {
   namespace: "fenced-section/",
   session: { ttl: "5s", margin: "600ms" },
 });
 
-const lock = await client.locks.acquire("account/42", { label: name });
+const lock = await client.locks.acquire("account/42", { label: name, timeout: "30s" });
 process.send({ kind: "acquired", fence: lock.fence });
 
 await once(process, "message"); // "write", which arrives late if this process was paused

@@ -1,11 +1,11 @@
 /** Starts three workers, observes the election, kills the leader, and waits for the next one to take over. */
 import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { connect } from "conclave/client";
+import { createClient } from "conclave/client";
 import { useCluster } from "../shared/cluster.mjs";
 
 const cluster = await useCluster();
-const client = await connect(cluster.endpoints, { namespace: "leader-fleet/" });
+const client = createClient(cluster.endpoints, { namespace: "leader-fleet/" });
 
 const workerFile = fileURLToPath(new URL("worker.mjs", import.meta.url));
 const workers = new Map();

@@ -1,8 +1,8 @@
 /** A worker that campaigns, works while it is the leader, and stops as soon as its term ends. */
-import { connect } from "conclave/client";
+import { createClient } from "conclave/client";
 
 const [name, ...endpoints] = process.argv.slice(2);
-const client = await connect(endpoints, {
+const client = createClient(endpoints, {
   namespace: "leader-fleet/",
   session: { ttl: "5s", margin: "600ms" }, // a dead leader is replaced after about five seconds
 });

@@ -2,7 +2,7 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect } from "conclave/client";
+import { createClient } from "conclave/client";
 import pg from "pg";
 import { useCluster } from "../shared/cluster.mjs";
 
@@ -20,7 +20,7 @@ await pool.query(`
 await pool.query("INSERT INTO example_feeds (id) SELECT unnest($1::text[])", [FEEDS]);
 
 const cluster = await useCluster();
-const client = await connect(cluster.endpoints, { namespace: "sharded-feeds/" });
+const client = createClient(cluster.endpoints, { namespace: "sharded-feeds/" });
 await client.shards("feeds").setIds(FEEDS);
 const start = (name) => fork(new URL("worker.mjs", import.meta.url), [name, ...cluster.endpoints]);
 const [ada, grace] = [start("ada"), start("grace")];

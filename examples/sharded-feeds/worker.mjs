@@ -1,13 +1,13 @@
 /** One worker: copies the entries of each feed that it owns into PostgreSQL, exactly once. */
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect } from "conclave/client";
+import { createClient } from "conclave/client";
 import { StaleFenceError, sqlFence } from "conclave/client/fencing";
 import pg from "pg";
 
 const [name, ...endpoints] = process.argv.slice(2);
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
-const client = await connect(endpoints, { namespace: "sharded-feeds/", session: { ttl: "5s" } });
+const client = createClient(endpoints, { namespace: "sharded-feeds/", session: { ttl: "5s" } });
 process.once("SIGTERM", () => client.close({ grace: "10s" }));
 
 async function follow(shard) {

@@ -127,6 +127,7 @@ describe("client commands", () => {
     const { output, errors, code } = await conclave(["user", "add", "shop", "--prefix", "shop/"]);
     expect([code, errors]).toEqual([0, ""]);
     const password = /^password {2}(\S+)$/m.exec(output)![1]!;
+    expect(output).toMatch(/^TypeScript +createClient\(/m);
     expect(output).toContain(
       `namespace: "shop/", auth: { username: "shop", password: "${password}" }`,
     );

@@ -138,7 +138,7 @@ async function addUser(
   return [
     ...facts,
     "",
-    `TypeScript       connect(${address}, { ${option}${auth} })`,
+    `TypeScript       createClient(${address}, { ${option}${auth} })`,
     `Command line     --user ${name}:${password}`,
     "",
     SAVE_IT,
