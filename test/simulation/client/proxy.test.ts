@@ -128,6 +128,26 @@ test("a lock does not wait for a burst of writes through a proxy that allows few
     await writes;
   }));
 
+test("large writes that follow a burst through such a proxy are still sent concurrently", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    const next = inTurn();
+    const counts = { sent: 0, applied: 0, inProgress: 0 };
+    const choose = (path: string): number => {
+      if (path !== KV.Put.path) return next();
+      counts.sent += 1;
+      counts.inProgress = counts.sent - counts.applied;
+      return next();
+    };
+    const client = sim.clientBehind(startProxy(sim, { choose, streamsMax: 16 }));
+    await client.locks.request("warm", () => {});
+    const put = (value: string) => client.kv.put("key", value).then(() => (counts.applied += 1));
+    const small = Array.from({ length: 100 }, () => put(""));
+    const large = Array.from({ length: 8 }, () => put("v".repeat(200_000)));
+    await Promise.all([...small, ...large]);
+    // The count is from the moment at which the last write reached the proxy.
+    expect(counts.inProgress).toBeGreaterThanOrEqual(large.length);
+  }));
+
 describe("when writes to a hung member fill the connection to a proxy", () => {
   const STREAMS_MAX = 32;
 

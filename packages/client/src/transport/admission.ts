@@ -18,6 +18,8 @@ export const SEAT_BYTES = 4 * 1024;
  * connection interleaves such requests with later ones, so nothing can rely on their order.
  */
 const SMALL_CALL_SEATS_MAX = 4;
+/** The writes in progress for each call that a proxy allows. They keep it busy. Count. */
+const WRITES_PER_STREAM = 4;
 
 export class Admission {
   /** A lock request has its seat only until it starts to wait for another holder. */
@@ -62,10 +64,11 @@ export class Admission {
   /**
    * A proxy allows only about a hundred calls on a connection. Further ones wait in the channel,
    * where a lock request or a release cannot pass them, so most writes must wait here instead.
+   * The limit counts calls, not seats, because large calls can also be in this queue.
    * @param streamsMax the calls that the connections allow together
    */
   limitWritesTo(streamsMax: number): void {
-    this.#calls.seatsMax = Math.min(SEATS.calls, streamsMax * SMALL_CALL_SEATS_MAX);
+    this.#calls.seatedMax = streamsMax * WRITES_PER_STREAM;
   }
 
   /**

@@ -163,7 +163,7 @@ const destinationOf = ({ serializable }: RangeRequestInit): "near" | "leader" =>
   serializable ? "near" : "leader";
 
 function returnSeats(call: Call): void {
-  call.queue.leave(call.seats);
+  if (call.seats > 0) call.queue.leave(call.seats);
   call.seats = 0;
 }
 
