@@ -3,7 +3,10 @@ package main
 import (
 	"bufio"
 	"math/rand"
+	"net"
 	"os"
+	"runtime"
+	"runtime/debug"
 	"sync/atomic"
 	"time"
 
@@ -22,9 +25,13 @@ const (
 // fleet runs light clients, each with one connection and one session. For every line of standard
 // input, it prints how many have lost their session.
 func fleet(s settings) {
+	// The clients share the cores with the members, which real clients do not. Further threads
+	// would spin between renewals, and each collection scans the stacks of all clients.
+	runtime.GOMAXPROCS(1)
+	debug.SetGCPercent(400)
 	var lost int64
 	distribute(s, 0, s.connections, func(_ int, at int) {
-		client := &lightClient{endpoints: s.endpoints, at: at % len(s.endpoints)}
+		client := &lightClient{host: randomHost(), endpoints: s.endpoints, at: at % len(s.endpoints)}
 		sent := client.grant()
 		go func() {
 			client.renewUntilLost(sent)
@@ -37,9 +44,16 @@ func fleet(s settings) {
 	}
 }
 
+// randomHost returns a loopback address. If more than 14,000 connections to a member came from one
+// address, Linux would search half of the local ports for every further one.
+func randomHost() net.IP {
+	return net.IPv4(127, 1, byte(rand.Intn(256)), byte(1+rand.Intn(254)))
+}
+
 // lightClient uses one member at a time. It moves to another when its connection is closed, or a
 // renewal fails. etcd's client would connect to all members.
 type lightClient struct {
+	host      net.IP
 	endpoints []string
 	at        int
 	lease     int64
@@ -54,7 +68,7 @@ const (
 
 // grant returns the time from which the lease is valid.
 func (c *lightClient) grant() time.Time {
-	connection, err := dialLight(c.endpoints[c.at], time.Now().Add(grantLimit))
+	connection, err := dialLight(c.host, c.endpoints[c.at], time.Now().Add(grantLimit))
 	check(err)
 	sent := time.Now()
 	connection.open(grantPath)
@@ -93,7 +107,7 @@ func (c *lightClient) renewUntilLost(renewed time.Time) {
 
 func (c *lightClient) renew(deadline time.Time) (ttlSeconds int64, err error) {
 	if c.connection == nil {
-		if c.connection, err = dialLight(c.endpoints[c.at], deadline); err != nil {
+		if c.connection, err = dialLight(c.host, c.endpoints[c.at], deadline); err != nil {
 			return 0, err
 		}
 		c.connection.open(keepAlivePath)

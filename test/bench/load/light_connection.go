@@ -27,8 +27,9 @@ type lightConnection struct {
 	streamID uint32
 }
 
-func dialLight(endpoint string, deadline time.Time) (*lightConnection, error) {
-	socket, err := (&net.Dialer{Deadline: deadline}).Dial("tcp", endpoint)
+func dialLight(host net.IP, endpoint string, deadline time.Time) (*lightConnection, error) {
+	dialer := net.Dialer{Deadline: deadline, LocalAddr: &net.TCPAddr{IP: host}}
+	socket, err := dialer.Dial("tcp", endpoint)
 	if err != nil {
 		return nil, err
 	}
