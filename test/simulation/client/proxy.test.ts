@@ -148,6 +148,20 @@ test("large writes that follow a burst through such a proxy are still sent concu
     expect(counts.inProgress).toBeGreaterThanOrEqual(large.length);
   }));
 
+test("a later write does not wait for the large writes that followed a burst through a proxy", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    const client = sim.clientBehind(startProxy(sim, { choose: inTurn(), streamsMax: 16 }));
+    await client.locks.request("warm", () => {});
+    let largeApplied = 0;
+    const putLarge = () => client.kv.put("large", "v".repeat(1e6)).then(() => (largeApplied += 1));
+    const small = Array.from({ length: 100 }, () => client.kv.put("small", ""));
+    const large = Array.from({ length: 40 }, putLarge);
+    await Promise.all(small);
+    await client.kv.put("later", "");
+    expect(largeApplied).toBeLessThan(large.length - 10);
+    await Promise.all(large);
+  }));
+
 describe("when writes to a hung member fill the connection to a proxy", () => {
   const STREAMS_MAX = 32;
 

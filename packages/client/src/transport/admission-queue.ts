@@ -78,11 +78,10 @@ class Waiter implements Expiring, Abortable {
 
 /** A number of seats, and the requests that wait for them, in order. */
 export class AdmissionQueue {
-  /** The requests that may have seats at a time. Lowering it affects only later ones. Count. */
-  seatedMax: number = Number.POSITIVE_INFINITY;
+  /** Lowering it affects only the requests that have no seat yet. */
+  seatsMax: number;
   readonly #clock: Clock;
   readonly #atTurnEnd: AtTurnEnd;
-  readonly #seatsMax: number;
   readonly #answeredAtMs: () => number;
   readonly #waiting = new Set<Waiter>();
   /** Waiters whose signal or timeout has ended them. Their errors are created a part per turn. */
@@ -90,10 +89,8 @@ export class AdmissionQueue {
   readonly #aborts = new AbortRegistry();
   /** Created when the first request waits, because most clients never need it. */
   #deadlines: DeadlineWheel | null = null;
-  /** Invariant: at most `#seatsMax`, unless a single request needs more. */
+  /** At most `seatsMax`, unless a single request needs more, or that limit was lowered. */
   #takenSeats = 0;
-  /** The requests that have these seats. Count. */
-  #seated = 0;
   /** Invariant: the sum over `#waiting`, and at most {@link WAITING_SEATS_MAX}. */
   #waitingSeats = 0;
   /** Requests that were started since the end of a turn was last noticed. Count. */
@@ -105,7 +102,7 @@ export class AdmissionQueue {
   constructor(runtime: Runtime, seatsMax: number, answeredAtMs: () => number) {
     this.#clock = runtime.clock;
     this.#atTurnEnd = runtime.atTurnEnd ?? ((callback) => void setImmediate(callback));
-    this.#seatsMax = seatsMax;
+    this.seatsMax = seatsMax;
     this.#answeredAtMs = answeredAtMs;
   }
 
@@ -115,8 +112,9 @@ export class AdmissionQueue {
 
   /** Resolves when the earlier requests have ended, or when `limits` do. Never rejects. */
   async drain(limits: WaitLimits): Promise<void> {
-    const leave = () => this.leave(this.#seatsMax);
-    await this.wait(this.#seatsMax, limits).then(leave, () => {});
+    const seats = this.seatsMax;
+    const leave = () => this.leave(seats);
+    await this.wait(seats, limits).then(leave, () => {});
   }
 
   /** Takes seats, unless the request has to {@link wait}. Return them with {@link leave}. */
@@ -155,21 +153,18 @@ export class AdmissionQueue {
 
   leave(seats: number): void {
     this.#takenSeats -= seats;
-    this.#seated -= 1;
     assert(this.#takenSeats >= 0, "returned seats that were not taken");
     if (this.#waiting.size > 0) this.#requestTurnEnd();
   }
 
   #hasRoomFor(seats: number): boolean {
     if (this.#recentStarts >= REQUESTS_PER_TURN_MAX) return false;
-    if (this.#seated >= this.seatedMax) return false;
     // A request that needs more than all seats is sent alone.
-    return this.#takenSeats === 0 || this.#takenSeats + seats <= this.#seatsMax;
+    return this.#takenSeats === 0 || this.#takenSeats + seats <= this.seatsMax;
   }
 
   #take(seats: number): void {
     this.#takenSeats += seats;
-    this.#seated += 1;
     this.#recentStarts += 1;
     // The count is reset only from half the limit, so that ordinary calls schedule nothing.
     if (this.#recentStarts >= REQUESTS_PER_TURN_MAX / 2) this.#requestTurnEnd();

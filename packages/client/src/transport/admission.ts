@@ -18,8 +18,6 @@ export const SEAT_BYTES = 4 * 1024;
  * connection interleaves such requests with later ones, so nothing can rely on their order.
  */
 const SMALL_CALL_SEATS_MAX = 4;
-/** The writes in progress for each call that a proxy allows. They keep it busy. Count. */
-const WRITES_PER_STREAM = 4;
 
 export class Admission {
   /** A lock request has its seat only until it starts to wait for another holder. */
@@ -50,13 +48,20 @@ export class Admission {
   /**
    * Calls start in the order in which they were made, so that the later of two writes to a key
    * stays. Only a burst of large calls gets its own queue, because it can take many seconds.
-   * @param isProxiedAndRepeatable Behind an HTTP/2 proxy, concurrent calls have no order anyway.
-   *   Repeatable ones must not wait for writes, which the proxy may keep sending to a hung member.
+   * @param proxied Null unless there is an HTTP/2 proxy, behind which concurrent calls have no
+   *   order anyway. Repeatable ones must not wait for writes, which the proxy may keep sending to a
+   *   hung member.
    */
-  queueFor(seats: number, hasPriority: boolean, isProxiedAndRepeatable = false): AdmissionQueue {
+  queueFor(
+    seats: number,
+    hasPriority: boolean,
+    proxied: { readonly isRepeatable: boolean } | null = null,
+  ): AdmissionQueue {
     if (hasPriority) return this.#priorityCalls;
-    if (seats <= SMALL_CALL_SEATS_MAX)
-      return isProxiedAndRepeatable ? this.#proxiedCalls : this.#calls;
+    if (seats <= SMALL_CALL_SEATS_MAX) {
+      return proxied?.isRepeatable ? this.#proxiedCalls : this.#calls;
+    }
+    if (proxied !== null) return this.#largeCalls;
     const wouldOvertake = this.#calls.hasWaiters && !this.#largeCalls.hasWaiters;
     return wouldOvertake ? this.#calls : this.#largeCalls;
   }
@@ -64,11 +69,10 @@ export class Admission {
   /**
    * A proxy allows only about a hundred calls on a connection. Further ones wait in the channel,
    * where a lock request or a release cannot pass them, so most writes must wait here instead.
-   * The limit counts calls, not seats, because large calls can also be in this queue.
    * @param streamsMax the calls that the connections allow together
    */
   limitWritesTo(streamsMax: number): void {
-    this.#calls.seatedMax = streamsMax * WRITES_PER_STREAM;
+    this.#calls.seatsMax = Math.min(SEATS.calls, streamsMax * SMALL_CALL_SEATS_MAX);
   }
 
   /**

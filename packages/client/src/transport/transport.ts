@@ -163,7 +163,7 @@ const destinationOf = ({ serializable }: RangeRequestInit): "near" | "leader" =>
   serializable ? "near" : "leader";
 
 function returnSeats(call: Call): void {
-  if (call.seats > 0) call.queue.leave(call.seats);
+  call.queue.leave(call.seats);
   call.seats = 0;
 }
 
@@ -347,7 +347,7 @@ export class Transport {
     const isRepeatable = effect !== "once" || limits.isReroutable === true;
     const isProxied = this.#isProxied;
     if (isProxied) this.admission.limitWritesTo(this.#streamsMax);
-    const queue = this.admission.queueFor(seats, hasPriority, isRepeatable && isProxied);
+    const queue = this.admission.queueFor(seats, hasPriority, isProxied ? { isRepeatable } : null);
     return {
       method,
       request,
