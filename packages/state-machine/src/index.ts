@@ -40,6 +40,7 @@ export {
 } from "./mvcc/txn-check.ts";
 export type { StoredBytes, UsageSegment } from "./mvcc/usage.ts";
 export type { ApplyObserver } from "./observers.ts";
+export { VALUE_CACHE_BYTES_MAX_DEFAULT } from "./replicated-state.ts";
 export type {
   AlarmResult,
   AuthResult,

@@ -21,7 +21,7 @@ import type { StateStore } from "./store/state-store.ts";
 /** The default minimum TTL: 1.5 election timeouts, rounded up, as in etcd. */
 const LEASE_TTL_SECONDS_MIN_DEFAULT = 2;
 /** The default size of the cache of recently used pairs. */
-const VALUE_CACHE_BYTES_MAX_DEFAULT = 32 * 1024 * 1024;
+export const VALUE_CACHE_BYTES_MAX_DEFAULT: number = 32 * 1024 * 1024;
 
 export interface ReplicatedStateOptions {
   readonly store: StateStore;

@@ -1,4 +1,5 @@
 import { createRpcServer, type RpcServer, type RpcServerOptions } from "@conclave/rpc";
+import { VALUE_CACHE_BYTES_MAX_DEFAULT } from "@conclave/state-machine";
 import type { ServiceHost } from "../api/services.ts";
 import type { AuditLog } from "../auth/audit-log.ts";
 import { initialUsersOf } from "../auth/initial-users.ts";
@@ -116,8 +117,11 @@ function optionsOf(config: ServerConfig, profile: MemberProfile, host: MemberHos
     snapshotCount: config.snapshotCount,
     logLimits: {
       ...DEFAULT_LOG_LIMITS,
+      cutBytes: capacity.cacheBytes(DEFAULT_LOG_LIMITS.cutBytes),
+      spanBytes: capacity.cacheBytes(DEFAULT_LOG_LIMITS.spanBytes),
       neededBytesMax: capacity.bufferBytes(DEFAULT_LOG_LIMITS.neededBytesMax),
     },
+    valueCacheBytesMax: capacity.cacheBytes(VALUE_CACHE_BYTES_MAX_DEFAULT),
     quotaBytes: config.quotaBackendBytes,
     historyRetention: config.historyRetention,
     watchResponseBytesMax: capacity.requestBufferBytes(config.maxBufferBytes),

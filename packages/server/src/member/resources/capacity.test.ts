@@ -2,7 +2,7 @@ import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { embeddedResources, hostResources } from "../../observe/host-resources.ts";
 import { createLogger, silentLogger } from "../../observe/logger.ts";
-import { Capacity } from "./capacity.ts";
+import { Capacity, UNLIMITED_HOST } from "./capacity.ts";
 
 const MIB = 1024 * 1024;
 
@@ -40,6 +40,16 @@ test.each([
   { why: "calls did not use it up", used: { usedMiB: 500 }, total: 9e3, own: 999, allowed: true },
 ])("a call is allowed: $allowed, when $why", ({ used, total, own, allowed }) => {
   expect(inContainer(used).capacity.allows("calls", total, own)).toBe(allowed);
+});
+
+test.each([
+  { memoryMiB: 256, cacheMiB: 16 },
+  { memoryMiB: 512, cacheMiB: 32 },
+  { memoryMiB: Number.POSITIVE_INFINITY, cacheMiB: 32 },
+])("a cache of 32 MiB gets $cacheMiB MiB of $memoryMiB", ({ memoryMiB, cacheMiB }) => {
+  const host = { ...UNLIMITED_HOST, memoryBytes: memoryMiB * MIB };
+  const capacity = new Capacity(host, new VirtualClock(), silentLogger);
+  expect(capacity.cacheBytes(32 * MIB)).toBe(cacheMiB * MIB);
 });
 
 test("announced requests count before they take memory", () => {

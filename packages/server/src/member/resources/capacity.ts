@@ -35,6 +35,9 @@ const SHORT_PART = 5 / 8;
 const CRITICAL_PART = 3 / 4;
 const FEW = 8;
 
+/** The memory for which the default sizes of the caches are chosen. */
+const AMPLE_BYTES = 512 * KIB * KIB;
+
 const MEASURED_EVERY_MS = 10;
 const LOGGED_EVERY_MS = 10_000;
 
@@ -78,6 +81,11 @@ export class Capacity {
   /** The size of a buffer that is `bytesMax` if there is enough memory. */
   bufferBytes(bytesMax: number): number {
     return Math.min(bytesMax, Math.floor(GUARANTEED_PART * this.memoryBytes));
+  }
+
+  /** The size of a cache. Unlike a buffer it is always full, so it must shrink earlier. */
+  cacheBytes(bytesMax: number): number {
+    return Math.floor(bytesMax * Math.min(1, this.memoryBytes / AMPLE_BYTES));
   }
 
   /** The most that one sort or one revision's events may take: the flag if it is set, or else what could still fit into the memory. */
