@@ -10,7 +10,10 @@ test.each([
   ({ count, isClosedEarly }) =>
     simulate({ seed: 1 }, async (sim) => {
       onTestFinished(() => void vi.restoreAllMocks());
-      const connections = Array.from({ length: count }, () => ({ closeIfIdle: () => true }));
+      const connections = Array.from({ length: count }, () => ({
+        hasCalls: true,
+        closeIfIdle: () => true,
+      }));
       vi.spyOn(RpcServer.prototype, "connectionCount", "get").mockReturnValue(count);
       vi.spyOn(RpcServer.prototype, "listConnections").mockReturnValue(connections);
       const closePort = vi.spyOn(sim.network, "closePort");

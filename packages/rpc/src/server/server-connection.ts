@@ -550,6 +550,11 @@ export class ServerConnection extends Connection implements ServerCallConnection
     this.askFlush();
   }
 
+  /** Whether a unary call or a stream is in progress. */
+  get hasCalls(): boolean {
+    return this.streams.size > 0;
+  }
+
   /**
    * Closes at once, unless a request waits for its response or output waits for the client. Open streams are cancelled. The one GOAWAY
    * names the last stream, so the client knows that later requests were not processed.

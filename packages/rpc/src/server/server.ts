@@ -167,7 +167,7 @@ export class RpcServer implements ServerCore {
   }
 
   /** The connections that are open now, oldest first, for closing them one at a time. */
-  listConnections(): readonly { closeIfIdle(): boolean }[] {
+  listConnections(): readonly { readonly hasCalls: boolean; closeIfIdle(): boolean }[] {
     return [...this.#connections];
   }
 

@@ -11,11 +11,7 @@ import { registerServices, type ServiceHost } from "../api/services.ts";
 import type { ServerConfig } from "../config/options.ts";
 import type { Member } from "../member/member.ts";
 import type { CatchUp } from "../member/readiness/catch-up.ts";
-import {
-  ACCEPTING_CONNECTIONS_MAX,
-  dismissGradually,
-  FEW_CONNECTIONS_MAX,
-} from "./dismiss-clients.ts";
+import { dismissGradually, FEW_CONNECTIONS_MAX } from "./dismiss-clients.ts";
 
 /** How long calls in progress may take to finish when the server stops. */
 const DRAIN_TIMEOUT_MS = 2_000;
@@ -79,8 +75,9 @@ export class ClientApi {
     const { clock, consensus } = this.#member;
     const startedMs = clock.nowMs();
     await consensus.handOver();
-    if (this.server.connectionCount > ACCEPTING_CONNECTIONS_MAX) closePorts();
-    if (this.server.connectionCount > FEW_CONNECTIONS_MAX) await this.#dismiss(startedMs, failed);
+    if (this.server.connectionCount > FEW_CONNECTIONS_MAX) {
+      await this.#dismiss(startedMs, { failed, closePorts });
+    }
     // As late as possible: a client with no other endpoint is refused until the next start.
     closePorts();
     this.services.gate.expire(Number.POSITIVE_INFINITY);
@@ -90,13 +87,14 @@ export class ClientApi {
   }
 
   /** A fleet is not asked to close its connections, because the round trips would take seconds. */
-  #dismiss(startedMs: number, failed: Promise<unknown>): Promise<void> {
+  #dismiss(startedMs: number, { failed, closePorts }: DrainOptions): Promise<void> {
     this.#isDismissing = true;
     const { clock, consensus } = this.#member;
     const { raft } = consensus;
     return dismissGradually({
       startedMs,
       failed,
+      closePorts,
       server: this.server,
       clock,
       leader: () => {

@@ -1,5 +1,5 @@
 import { VirtualClock } from "@conclave/base";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { dismissGradually } from "./dismiss-clients.ts";
 
 /**
@@ -8,6 +8,7 @@ import { dismissGradually } from "./dismiss-clients.ts";
  */
 function serverWith(count: number, { returning = 0, busy = 0, leaving = 0 } = {}) {
   const connectionAt = (at: number) => ({
+    hasCalls: false,
     closeIfIdle(): boolean {
       if (at < busy) return false;
       if (at >= returning && at < count - leaving) server.connectionCount -= 1;
@@ -49,7 +50,7 @@ async function countsPerSecond(
     isLeader = false;
   };
   const options = { server, clock, startedMs, failed, leader, electionMsMax: 1_000, handOver };
-  void dismissGradually(options).then(() => (isOver = true));
+  void dismissGradually({ ...options, closePorts: () => {} }).then(() => (isOver = true));
   const counts: number[] = [];
   while (!isOver) {
     for (let step = 0; step < 20; step += 1) {
@@ -124,8 +125,41 @@ test("a member that remains the leader tries to hand over again before it closes
     leader: () => (clock.nowMs() === 0 ? "other" : "self"),
     electionMsMax: 1_000,
     handOver: async () => void steps.push("hand over"),
+    closePorts: () => void steps.push("close the ports"),
   });
   clock.advance(50);
   await dismissal;
   expect(steps).toEqual(["hand over", "hand over", "close the rest"]);
 });
+
+test.each([
+  { returned: 1_000, hasCalls: true, closings: 0 },
+  { returned: 1_001, hasCalls: true, closings: 1 },
+  { returned: 3_000, hasCalls: false, closings: 0 },
+])(
+  "after $returned new connections (with calls: $hasCalls), the ports are closed $closings times",
+  async ({ returned, hasCalls, closings }) => {
+    const clock = new VirtualClock();
+    const opened = (length: number) =>
+      Array.from({ length }, () => ({ hasCalls, closeIfIdle: () => true }));
+    const connections = opened(3_000);
+    const closePorts = vi.fn();
+    const dismissal = dismissGradually({
+      server: { ...serverWith(3_000), listConnections: () => connections },
+      clock,
+      startedMs: 0,
+      failed: new Promise(() => {}),
+      leader: () => "other",
+      electionMsMax: 1_000,
+      handOver: async () => {},
+      closePorts,
+    });
+    connections.push(...opened(returned));
+    for (let second = 0; second < 9; second += 1) {
+      clock.advance(1_000);
+      await new Promise(setImmediate);
+    }
+    await dismissal;
+    expect(closePorts).toHaveBeenCalledTimes(closings);
+  },
+);

@@ -18,9 +18,7 @@ const STEP_MS = 50;
  * With more connections than this, the others get them faster than they should, and clients that
  * time out there would return to this member. It then accepts no new ones. Count.
  */
-export const ACCEPTING_CONNECTIONS_MAX: number = Math.floor(
-  DURATION_MS_MAX / PAUSE_MS_PER_CONNECTION,
-);
+const ACCEPTING_CONNECTIONS_MAX = Math.floor(DURATION_MS_MAX / PAUSE_MS_PER_CONNECTION);
 
 export interface DismissalOptions {
   readonly server: Pick<RpcServer, "connectionCount" | "listConnections" | "closeIdleConnections">;
@@ -34,6 +32,8 @@ export interface DismissalOptions {
   readonly electionMsMax: number;
   /** Transfers the leadership, if this member has it. */
   readonly handOver: () => Promise<void>;
+  /** Makes the member refuse new connections. */
+  readonly closePorts: () => void;
 }
 
 /**
@@ -54,7 +54,9 @@ export async function dismissGradually(options: DismissalOptions): Promise<void>
   const endMs = clock.nowMs() + durationMs;
   let ledAtMs = clock.nowMs();
   let hasHandedOver = false;
+  const closePortsIfDue = portCloser(options);
   while (clock.nowMs() < endMs && server.connectionCount > 0 && !hasFailed) {
+    closePortsIfDue();
     // A stopping member can win an election. It hands over only once, because the members of a
     // cluster that stops as a whole would pass the leadership around until the end.
     if (leader() === "self" && !hasHandedOver) {
@@ -73,6 +75,30 @@ export async function dismissGradually(options: DismissalOptions): Promise<void>
   // The member may lead again by now, for example because its successor is stopping too.
   await handOver();
   server.closeIdleConnections();
+}
+
+/** @returns a function that closes the ports, once, if new connections would harm the fleet */
+function portCloser({ server, closePorts }: DismissalOptions): () => void {
+  const original = new Set(server.listConnections());
+  let areClosed = false;
+  return () => {
+    if (areClosed) return;
+    areClosed = original.size > ACCEPTING_CONNECTIONS_MAX || haveManyReturned(server, original);
+    if (areClosed) closePorts();
+  };
+}
+
+/**
+ * The clients that return all leave together at the end, so they must be few. A load balancer that
+ * prefers the member with the fewest connections would send back all of them. A connection without
+ * calls does not count: it is the spare one of a client that uses another member.
+ */
+function haveManyReturned(
+  server: DismissalOptions["server"],
+  original: ReadonlySet<unknown>,
+): boolean {
+  const returned = server.listConnections().filter((each) => each.hasCalls && !original.has(each));
+  return returned.length > FEW_CONNECTIONS_MAX;
 }
 
 /** Skips the connections that have a unary call in progress. */
