@@ -1,7 +1,7 @@
 /** Clients behind a proxy that speaks HTTP/2, and behind a load balancer with several addresses. */
 import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeeds } from "@conclave/base/testing";
-import type { Client } from "@conclave/client";
+import { type Client, op } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { KV } from "@conclave/wire";
 import { describe, expect, test, vi } from "vitest";
@@ -195,7 +195,7 @@ describe("when writes to a hung member fill the connection to a proxy", () => {
       await sim.sleep(500);
       await client.locks.request("free", { timeout: "4s" }, () => client.kv.get("key"));
       await later;
-      expect(counts.stuck).toBeLessThanOrEqual(2 * STREAMS_MAX);
+      expect(counts.stuck).toBeLessThanOrEqual(STREAMS_MAX);
       await writes;
       expect(held.signal.aborted).toBe(false);
     }));
@@ -209,13 +209,42 @@ describe("when writes to a hung member fill the connection to a proxy", () => {
       await writes;
     }));
 
-  test("they also continue if the proxy does so only after two connections are full", () =>
+  test("they also continue if the proxy does so only after they have been held back", () =>
     simulate({ seed: 1 }, async (sim) => {
       const { counts, writes } = await startWrites(sim, 4_000);
       await sim.sleep("11s");
-      expect(counts.stuck).toBeGreaterThan(2 * STREAMS_MAX - 4);
+      expect(counts.stuck).toBeGreaterThan(STREAMS_MAX - 4);
       expect(counts.applied).toBe(counts.started - counts.stuck);
       await writes;
+    }));
+});
+
+describe("when a pause of all members fills the connection to a proxy", () => {
+  const STREAMS_MAX = 32;
+  /** Too few to wait for a seat. */
+  const keys = Array.from({ length: 3 * STREAMS_MAX }, (_, at) => `item/${at}`);
+
+  async function holderInPause(sim: Simulation) {
+    const client = sim.clientBehind(startProxy(sim, { choose: inTurn(), streamsMax: STREAMS_MAX }));
+    const held = await client.locks.acquire("held");
+    for (const member of MEMBERS) sim.member(member).pause(2_500);
+    return { client, held };
+  }
+
+  test("a release waits for the guarded transactions that have not been sent", () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const { client, held } = await holderInPause(sim);
+      const write = (key: string) => client.txn().if(held.guard).then(op.put(key, "")).commit();
+      const [results] = await Promise.all([Promise.all(keys.map(write)), held.release()]);
+      expect(results.filter(({ succeeded }) => succeeded)).toHaveLength(keys.length);
+    }));
+
+  test("close waits for the writes that have not been sent", () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const { client } = await holderInPause(sim);
+      const writes = Promise.allSettled(keys.map((key) => client.kv.put(key, "")));
+      await client.close();
+      expect((await writes).filter(({ status }) => status === "rejected")).toEqual([]);
     }));
 });
 

@@ -28,9 +28,11 @@ export class Admission {
   readonly #proxiedCalls: AdmissionQueue;
   readonly #priorityCalls: AdmissionQueue;
   readonly #runtime: Runtime;
+  readonly #isProxyFull: () => boolean;
   #answeredAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(runtime: Runtime) {
+  /** @param isProxyFull returns whether calls that have a seat still wait for room at a proxy */
+  constructor(runtime: Runtime, isProxyFull: () => boolean = () => false) {
     const queueOf = (seats: number) => new AdmissionQueue(runtime, seats, () => this.#answeredAtMs);
     this.lockRequests = queueOf(SEATS.lockRequests);
     this.#calls = queueOf(SEATS.calls);
@@ -38,10 +40,12 @@ export class Admission {
     this.#proxiedCalls = queueOf(SEATS.calls);
     this.#priorityCalls = queueOf(SEATS.priorityCalls);
     this.#runtime = runtime;
+    this.#isProxyFull = isProxyFull;
   }
 
   /** Whether a call with priority would overtake earlier calls. */
   get hasWaitingCalls(): boolean {
+    if (this.#isProxyFull()) return true;
     return this.#calls.hasWaiters || this.#largeCalls.hasWaiters || this.#proxiedCalls.hasWaiters;
   }
 
@@ -77,11 +81,11 @@ export class Admission {
 
   /**
    * Waits for the calls of a burst, for as long as the cluster answers one in every `timeoutMs`.
-   * @returns null if no call waits for a seat
+   * @returns null if no call waits to be sent
    */
   finishBurst(timeoutMs: number): Promise<unknown> | null {
     const queues = [this.#calls, this.#largeCalls, this.#proxiedCalls].filter(
-      (queue) => queue.hasWaiters,
+      (queue) => queue.hasWaiters || this.#isProxyFull(),
     );
     const limits = { signal: undefined, timeoutMs, isExtended: true };
     return queues.length === 0 ? null : Promise.all(queues.map((queue) => queue.drain(limits)));

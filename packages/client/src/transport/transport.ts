@@ -222,7 +222,7 @@ export class Transport {
     this.#caller = caller;
     this.#runtime = runtime;
     this.#defaults = defaults;
-    this.admission = new Admission(runtime);
+    this.admission = new Admission(runtime, () => this.#isProxyFull);
     const probes = memberProbes(caller);
     this.#reroutable = { ...probes, kind: "repeatable" };
     this.#patient = { ...probes, kind: "patient" };
@@ -293,6 +293,13 @@ export class Transport {
     const { paths = [] } = this.members?.table ?? {};
     const sum = paths.reduce((sum, { link }) => sum + (link.connection?.peerStreamsMax ?? 0), 0);
     return sum || UNLIMITED;
+  }
+
+  /** Whether calls wait in the channel, although it is connected to a proxy. */
+  get #isProxyFull(): boolean {
+    return (
+      this.members?.hasPendingCalls() === true && this.#isProxied && this.#streamsMax < UNLIMITED
+    );
   }
 
   get #hasSinglePath(): boolean {

@@ -123,6 +123,7 @@ export class Channel implements Caller, CallOwner {
     this.#table = table;
     this.members = {
       table,
+      hasPendingCalls: () => this.#pending.size > 0,
       failure: () => failureOf(table.paths),
       report: (endpoint, report) => {
         const path = table.find(endpoint);

@@ -15,7 +15,7 @@ import { type WatchedCall, waitedMsOf } from "./watched-call.ts";
 /** A full connection is replaced when most of its calls have waited for this long. ms */
 const STALLED_MS = 750;
 /**
- * The connections that patient calls may fill. They get the last of these only when the proxy
+ * The connections that patient calls may fill. They get more than one only when the proxy
  * avoids the hung member. Count.
  */
 const FULL_CONNECTIONS_MAX = 3;
@@ -32,7 +32,7 @@ export function replaceFullConnection(s: Step, path: ConnectedPath): void {
     strandCalls(s, calls);
     maybeRedial(s, path, { isForced: true });
   }
-  const allowed = avoidsHungMember(s, path) ? FULL_CONNECTIONS_MAX : FULL_CONNECTIONS_MAX - 1;
+  const allowed = avoidsHungMember(s, path) ? FULL_CONNECTIONS_MAX : 1;
   path.takesPatientCalls = leftBehind(path, calls) <= (allowed - 1) * peerStreamsMax;
 }
 
