@@ -248,6 +248,22 @@ describe("when a pause of all members fills the connection to a proxy", () => {
     }));
 });
 
+test.each(["release", "close"])(
+  "%s does not wait for writes that a proxy has passed to a hung member",
+  (step) =>
+    simulate({ seed: 1 }, async (sim) => {
+      const client = sim.clientBehind(startProxy(sim, { choose: inTurn(), streamsMax: 32 }));
+      const held = await client.locks.acquire("held");
+      sim.member((sim.leader! + 1) % 3).pause(12_000);
+      const write = () =>
+        client.txn().if(held.guard).then(op.put("key", "")).commit({ timeout: "1m" });
+      const writes = Promise.allSettled(Array.from({ length: 50 }, write));
+      const finish = () => (step === "release" ? held.release() : client.close());
+      expect(await tookMs(sim, finish)).toBeLessThan(3_000);
+      await writes;
+    }),
+);
+
 test("behind a proxy, no write fails while a member has no leader", () =>
   simulate({ seed: 1 }, async (sim) => {
     const prng = seededPrng(1);

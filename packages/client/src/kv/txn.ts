@@ -115,8 +115,7 @@ export class Txn<
   async commitAs(effect: Effect, limits: CallLimits): Promise<TxnResult<Then, Else>> {
     const request = this.#request(this.#namespace);
     const call = this.#transport.call(KV.Txn, request, effect, limits);
-    const { admission } = this.#transport;
-    if (limits.mayBeGuarded && admission.hasWaitingCalls) admission.guardedTxns.add(request, call);
+    if (limits.mayBeGuarded) this.#transport.admission.keepAheadOfRelease(request, call);
     const response = await call;
     return this.#result(this.#namespace, response, response.header?.revision ?? 0);
   }

@@ -2,6 +2,7 @@
  * How much work one client has in progress. Lock requests, calls with priority and bursts of large
  * calls have their own queues. Streams, and so renewals and watches, need no seat.
  */
+import type { TxnRequestInit } from "@conclave/wire";
 import type { Runtime } from "../runtime/runtime.ts";
 import { AdmissionQueue } from "./admission-queue.ts";
 import { GuardedTxns } from "./guarded-txns.ts";
@@ -18,6 +19,10 @@ export const SEAT_BYTES = 4 * 1024;
  * connection interleaves such requests with later ones, so nothing can rely on their order.
  */
 const SMALL_CALL_SEATS_MAX = 4;
+/** How often a release or `close` checks whether the writes at a full proxy have been sent. ms */
+const PROXY_CHECK_MS = 50;
+/** `close` waits no longer for that, because the client keeps its locks meanwhile. ms */
+const PROXY_WAIT_MS_MAX = 5_000;
 
 export class Admission {
   /** A lock request has its seat only until it starts to wait for another holder. */
@@ -31,7 +36,7 @@ export class Admission {
   readonly #isProxyFull: () => boolean;
   #answeredAtMs = Number.NEGATIVE_INFINITY;
 
-  /** @param isProxyFull returns whether calls that have a seat still wait for room at a proxy */
+  /** @param isProxyFull returns whether writes that have a seat still wait for room at a proxy */
   constructor(runtime: Runtime, isProxyFull: () => boolean = () => false) {
     const queueOf = (seats: number) => new AdmissionQueue(runtime, seats, () => this.#answeredAtMs);
     this.lockRequests = queueOf(SEATS.lockRequests);
@@ -45,8 +50,27 @@ export class Admission {
 
   /** Whether a call with priority would overtake earlier calls. */
   get hasWaitingCalls(): boolean {
-    if (this.#isProxyFull()) return true;
     return this.#calls.hasWaiters || this.#largeCalls.hasWaiters || this.#proxiedCalls.hasWaiters;
+  }
+
+  /** Keeps the release of a hold from overtaking a transaction that the hold may guard. */
+  keepAheadOfRelease(request: TxnRequestInit, call: Promise<unknown>): void {
+    if (this.hasWaitingCalls) this.guardedTxns.add(request, call);
+    else if (this.#isProxyFull()) {
+      let hasEnded = false;
+      const ended = Promise.allSettled([call]).then(() => (hasEnded = true));
+      this.guardedTxns.add(request, Promise.race([ended, this.#untilSent(() => hasEnded)]));
+    }
+  }
+
+  /**
+   * Waits until the writes at a full proxy have been sent. It does not wait for their responses,
+   * because the proxy may have passed some of them to a hung member.
+   */
+  async #untilSent(givesUp: () => boolean): Promise<void> {
+    while (!givesUp() && this.#isProxyFull()) {
+      await new Promise<void>((resolve) => this.#runtime.clock.setTimer(PROXY_CHECK_MS, resolve));
+    }
   }
 
   /**
@@ -85,10 +109,14 @@ export class Admission {
    */
   finishBurst(timeoutMs: number): Promise<unknown> | null {
     const queues = [this.#calls, this.#largeCalls, this.#proxiedCalls].filter(
-      (queue) => queue.hasWaiters || this.#isProxyFull(),
+      (queue) => queue.hasWaiters,
     );
     const limits = { signal: undefined, timeoutMs, isExtended: true };
-    return queues.length === 0 ? null : Promise.all(queues.map((queue) => queue.drain(limits)));
+    if (queues.length > 0) return Promise.all(queues.map((queue) => queue.drain(limits)));
+    if (!this.#isProxyFull()) return null;
+    const { clock } = this.#runtime;
+    const deadlineMs = clock.nowMs() + Math.min(timeoutMs, PROXY_WAIT_MS_MAX);
+    return this.#untilSent(() => clock.nowMs() >= deadlineMs);
   }
 
   /** A member has answered a call, or has refused it for a reason other than an outage. */

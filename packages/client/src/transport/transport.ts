@@ -295,10 +295,10 @@ export class Transport {
     return sum || UNLIMITED;
   }
 
-  /** Whether calls wait in the channel, although it is connected to a proxy. */
+  /** Whether writes wait in the channel, although it is connected to a proxy. */
   get #isProxyFull(): boolean {
     return (
-      this.members?.hasPendingCalls() === true && this.#isProxied && this.#streamsMax < UNLIMITED
+      this.#isProxied && this.#streamsMax < UNLIMITED && this.members?.hasUnsentWrites() === true
     );
   }
 

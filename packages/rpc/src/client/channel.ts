@@ -123,7 +123,10 @@ export class Channel implements Caller, CallOwner {
     this.#table = table;
     this.members = {
       table,
-      hasPendingCalls: () => this.#pending.size > 0,
+      hasUnsentWrites: () => {
+        for (const call of this.#pending) if (isPatient(call)) return true;
+        return false;
+      },
       failure: () => failureOf(table.paths),
       report: (endpoint, report) => {
         const path = table.find(endpoint);

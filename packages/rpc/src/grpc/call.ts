@@ -271,8 +271,8 @@ export interface Members {
   };
   /** Called when the reachability changes. It must not make calls. */
   onReachability?: () => void;
-  /** Whether any call waits for a connection, or for room on one. */
-  hasPendingCalls(): boolean;
+  /** Whether a call that cannot be repeated waits for a connection, or for room on one. */
+  hasUnsentWrites(): boolean;
   /** The endpoints that have failed, each with its cause. */
   failure(): Failure;
   report(endpoint: string | null, report: Report): void;
