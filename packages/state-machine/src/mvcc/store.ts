@@ -13,6 +13,12 @@ export const FIRST_REVISION = 1;
 /** The compact revision before the first compaction. Negative, so that compacting at 0 succeeds once, as in etcd. */
 export const NEVER_COMPACTED = -1;
 
+/**
+ * A larger pair is cached only when it is read. A burst of them would otherwise be copied in vain,
+ * and evict the small pairs of locks and registrations. Bytes.
+ */
+const WRITE_CACHED_BYTES_MAX = 16 * 1024;
+
 /** A change to one key, as reported to watchers. */
 export interface Change {
   readonly key: ByteString;
@@ -269,7 +275,7 @@ export class MvccStore {
     lease: bigint,
   ): void {
     this.#store.put(revisionKey(revision, sub), pair);
-    this.#cache.set(slot, pair);
+    if (pair.length <= WRITE_CACHED_BYTES_MAX) this.#cache.set(slot, pair);
     this.#addToDigest(slot, hashOfBytes(pair, sub));
     this.#sizeBytes += bytes;
     if (this.usage.isTracking) this.usage.onWrite(key, slot);

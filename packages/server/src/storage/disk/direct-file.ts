@@ -5,8 +5,8 @@ import { type FileCalls, writeFully, writeFullyNow } from "./file-calls.ts";
 
 /** Alignment of direct writes, equal to that of the page cache. Bytes. */
 export const BLOCK_BYTES = 4096;
-/** A longer write goes through the page cache. Bytes. */
-export const DIRECT_BYTES_MAX = 1024 * 1024;
+/** The size of a full group of the log. A longer write goes through the page cache. Bytes. */
+export const DIRECT_BYTES_MAX = 4 * 1024 * 1024;
 /** The statfs(2) types of ext4 and XFS. Other file systems refuse O_DIRECT, ignore it, or are untested. */
 export const FILE_SYSTEMS: readonly number[] = [0xef53, 0x58465342];
 
