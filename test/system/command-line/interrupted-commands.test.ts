@@ -406,7 +406,7 @@ describe.skipIf(missing !== "")(`an interrupted command${missing}`, { timeout: T
     test("keeps serving on a terminal that was stopped with Ctrl-S", async () => {
       const { url, args, ready } = await member();
       // Every write counts as slow, and is logged.
-      const logsWrites = ["--warning-apply-duration", "1us"];
+      const logsWrites = ["--warning-apply-duration", "0"];
       await using serve = conclave([...args, ...logsWrites], { hasTerminal: true });
       await ready();
       serve.child.stdin?.write("\x13");
