@@ -191,8 +191,13 @@ export class ScheduledBackups {
 
   #wait(delayMs: number): void {
     if (this.#stop.signal.aborted) return;
-    this.#timer = this.#o.clock.setTimer(delayMs, () => {
-      if (this.#isCatchingUp) this.#wait(CATCH_UP_POLL_MS);
+    const { clock } = this.#o;
+    const dueMs = clock.nowMs() + delayMs;
+    this.#timer = clock.setTimer(delayMs, () => {
+      // Node's timers can fire a millisecond early. A full backup would then not be due yet.
+      const leftMs = dueMs - clock.nowMs();
+      if (leftMs > 0) this.#wait(leftMs);
+      else if (this.#isCatchingUp) this.#wait(CATCH_UP_POLL_MS);
       else this.#running = this.#run();
     });
   }
