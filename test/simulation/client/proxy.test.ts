@@ -219,6 +219,20 @@ describe("when writes to a hung member fill the connection to a proxy", () => {
     }));
 });
 
+test("a few writes that an election strands behind a proxy hold back no later write", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    const client = sim.clientBehind(startProxy(sim, { choose: inTurn(), streamsMax: 32 }));
+    await client.locks.request("warm", () => {});
+    sim.member(sim.leader!).pause(60_000);
+    const put = (timeout: number) => client.kv.put("key", "", { timeout });
+    void Promise.allSettled(MEMBERS.map(() => put(50_000)));
+    await sim.sleep("5s");
+    await client.kv.get("key");
+    await sim.sleep("1s");
+    const later = await Promise.allSettled(Array.from({ length: 12 }, () => put(1_000)));
+    expect(later.filter(({ status }) => status === "fulfilled").length).toBeGreaterThanOrEqual(6);
+  }));
+
 describe("when a pause of all members fills the connection to a proxy", () => {
   const STREAMS_MAX = 32;
   /** Too few to wait for a seat. */

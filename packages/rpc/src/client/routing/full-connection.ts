@@ -19,6 +19,11 @@ const STALLED_MS = 750;
  * avoids the hung member. Count.
  */
 const FULL_CONNECTIONS_MAX = 3;
+/**
+ * Calls that take more of a connection than this have filled it: probes and streams take the rest.
+ * Fewer, such as those that an election strands, hold back no other call. Fraction.
+ */
+const NEARLY_FULL = 3 / 4;
 /** The probe intervals that a connection needs to show that. Count. */
 const PROOF_INTERVALS = 3;
 
@@ -32,8 +37,8 @@ export function replaceFullConnection(s: Step, path: ConnectedPath): void {
     strandCalls(s, calls);
     maybeRedial(s, path, { isForced: true });
   }
-  const allowed = avoidsHungMember(s, path) ? FULL_CONNECTIONS_MAX : 1;
-  path.takesPatientCalls = leftBehind(path, calls) <= (allowed - 1) * peerStreamsMax;
+  const allowed = avoidsHungMember(s, path) ? FULL_CONNECTIONS_MAX - 1 : NEARLY_FULL;
+  path.takesPatientCalls = leftBehind(path, calls) <= allowed * peerStreamsMax;
 }
 
 /** Late calls keep the path probed, and a probe on a hung member stays outstanding for seconds. */
