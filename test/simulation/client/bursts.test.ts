@@ -2,7 +2,7 @@
 import { type Client, type Lock, op, type Shard } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
-import { SEATS } from "../../../packages/client/src/transport/admission.ts";
+import { BURST_SEATS, SEATS } from "../../../packages/client/src/transport/admission.ts";
 
 const inSimulation = (body: (sim: Simulation) => Promise<void>): Promise<void> =>
   simulate({ members: 1, seed: 1, limit: "1h" }, body);
@@ -232,6 +232,33 @@ test("close sends the calls that wait for a seat", () =>
     await client.close();
     expect(new Set((await puts).map(({ status }) => status))).toEqual(new Set(["fulfilled"]));
   }));
+
+describe("when a burst is stranded on a paused leader, close", () => {
+  async function strandBurst(sim: Simulation, pauseMs: number) {
+    const client = sim.client();
+    for (let turn = 0; turn < 5; turn += 1) await client.locks.request("warm", () => {});
+    await client.locks.acquire("a");
+    sim.member(sim.leader!).pause(pauseMs);
+    const put = (at: number) => client.kv.put(`k/${at}`, "", { timeout: "1m" });
+    return { client, puts: Promise.allSettled(times(BURST_SEATS + 1, put)) };
+  }
+
+  test("waits for its responses", () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const { client, puts } = await strandBurst(sim, 4_000);
+      await client.close();
+      expect(new Set((await puts).map(({ status }) => status))).toEqual(new Set(["fulfilled"]));
+    }));
+
+  test("gives up after the client's timeout, and releases its locks", () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const { client } = await strandBurst(sim, 60_000);
+      const sinceMs = sim.nowMs;
+      await client.close();
+      expect(sim.nowMs - sinceMs).toBeLessThan(7_000);
+      expect((await sim.client().locks.query()).held).toEqual([]);
+    }));
+});
 
 test("close gives up on calls that find no seat", () =>
   inSimulation(async (sim) => {

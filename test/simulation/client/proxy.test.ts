@@ -233,6 +233,36 @@ test("a few writes that an election strands behind a proxy hold back no later wr
     expect(later.filter(({ status }) => status === "fulfilled").length).toBeGreaterThanOrEqual(6);
   }));
 
+describe("behind a proxy, a burst that is not awaited", () => {
+  const STREAMS_MAX = 32;
+  const keys = Array.from({ length: 3 * STREAMS_MAX }, (_, at) => `item/${at}`);
+
+  async function holderWithPausedFollower(sim: Simulation) {
+    const client = sim.clientBehind(startProxy(sim, { choose: inTurn(), streamsMax: STREAMS_MAX }));
+    const held = await client.locks.acquire("held");
+    sim.member((sim.leader! + 1) % 3).pause(2_500);
+    return { client, held };
+  }
+
+  test("ends before the release of the lock that guards it", () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const { client, held } = await holderWithPausedFollower(sim);
+      const write = (key: string) => client.txn().if(held.guard).then(op.put(key, "")).commit();
+      const [results] = await Promise.all([Promise.all(keys.map(write)), held.release()]);
+      expect(results.filter(({ succeeded }) => succeeded)).toHaveLength(keys.length);
+    }));
+
+  test("ends before close, although its writes and reads take different queues", () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const { client } = await holderWithPausedFollower(sim);
+      const start = (key: string, at: number) =>
+        at < 6 ? client.kv.put(key, "") : client.kv.get(key);
+      const calls = Promise.allSettled(keys.map(start));
+      await client.close();
+      expect((await calls).filter(({ status }) => status === "rejected")).toEqual([]);
+    }));
+});
+
 describe("when a pause of all members fills the connection to a proxy", () => {
   const STREAMS_MAX = 32;
   /** Too few to wait for a seat. */

@@ -29,6 +29,8 @@ export interface WaitLimits {
    * succeeds on a cluster that works, and still fails within the timeout on one that does not.
    */
   readonly isExtended: boolean;
+  /** Whether it also waits for the stranded requests, which have no seats. Default false. */
+  readonly awaitsStranded?: boolean;
 }
 
 /** A turn of the event loop. */
@@ -91,6 +93,8 @@ export class AdmissionQueue {
   #deadlines: DeadlineWheel | null = null;
   /** At most `seatsMax`, unless a single request needs more, or that limit was lowered. */
   #takenSeats = 0;
+  /** The seats that stranded requests have returned, until those requests end. */
+  #strandedSeats = 0;
   /** Invariant: the sum over `#waiting`, and at most {@link WAITING_SEATS_MAX}. */
   #waitingSeats = 0;
   /** Requests that were started since the end of a turn was last noticed. Count. */
@@ -110,11 +114,16 @@ export class AdmissionQueue {
     return this.#waiting.size > 0;
   }
 
+  /** The size of the requests that have started and not ended, stranded or not. Seats. */
+  get unfinishedSeats(): number {
+    return this.#takenSeats + this.#strandedSeats;
+  }
+
   /** Resolves when the earlier requests have ended, or when `limits` do. Never rejects. */
   async drain(limits: WaitLimits): Promise<void> {
     const seats = this.seatsMax;
     const leave = () => this.leave(seats);
-    await this.wait(seats, limits).then(leave, () => {});
+    await this.wait(seats, { ...limits, awaitsStranded: true }).then(leave, () => {});
   }
 
   /** Takes seats, unless the request has to {@link wait}. Return them with {@link leave}. */
@@ -154,6 +163,18 @@ export class AdmissionQueue {
   leave(seats: number): void {
     this.#takenSeats -= seats;
     assert(this.#takenSeats >= 0, "returned seats that were not taken");
+    if (this.#waiting.size > 0) this.#requestTurnEnd();
+  }
+
+  /** Returns the seats of a request that stays on a hung member, until {@link leaveStranded}. */
+  strand(seats: number): void {
+    this.#strandedSeats += seats;
+    this.leave(seats);
+  }
+
+  leaveStranded(seats: number): void {
+    this.#strandedSeats -= seats;
+    assert(this.#strandedSeats >= 0, "ended a request that was not stranded");
     if (this.#waiting.size > 0) this.#requestTurnEnd();
   }
 
@@ -203,6 +224,7 @@ export class AdmissionQueue {
     const nowMs = this.#clock.nowMs();
     for (const waiter of this.#waiting) {
       if (!this.#hasRoomFor(waiter.seats)) return;
+      if (waiter.limits.awaitsStranded && this.#strandedSeats > 0) return;
       const deadlineMs = this.#deadlineOf(waiter);
       // A request that is sent too late would have an unknown outcome.
       if (deadlineMs <= nowMs) this.#end(waiter);

@@ -4,7 +4,7 @@
  */
 import type { TxnRequestInit } from "@conclave/wire";
 import type { Runtime } from "../runtime/runtime.ts";
-import { AdmissionQueue } from "./admission-queue.ts";
+import { AdmissionQueue, REQUESTS_PER_TURN_MAX } from "./admission-queue.ts";
 import { GuardedTxns } from "./guarded-txns.ts";
 
 /**
@@ -19,6 +19,13 @@ export const SEAT_BYTES = 4 * 1024;
  * connection interleaves such requests with later ones, so nothing can rely on their order.
  */
 const SMALL_CALL_SEATS_MAX = 4;
+/**
+ * Unfinished calls that need more seats together are a burst. That many could have had to wait in
+ * a single queue, so it does not matter which queues they took, or whether they are stranded.
+ */
+export const BURST_SEATS = REQUESTS_PER_TURN_MAX / 2;
+/** Behind a proxy, so are calls that would fill its connections this many times. */
+const BURST_PROXY_FILLS = 2;
 /** How often a release or `close` checks whether the writes at a full proxy have been sent. ms */
 const PROXY_CHECK_MS = 50;
 /** `close` waits no longer for that, because the client keeps its locks meanwhile. ms */
@@ -32,8 +39,11 @@ export class Admission {
   readonly #largeCalls: AdmissionQueue;
   readonly #proxiedCalls: AdmissionQueue;
   readonly #priorityCalls: AdmissionQueue;
+  /** The queues of the calls that one with priority can overtake. */
+  readonly #ordinaryQueues: readonly AdmissionQueue[];
   readonly #runtime: Runtime;
   readonly #isProxyFull: () => boolean;
+  #burstSeats = BURST_SEATS;
   #answeredAtMs = Number.NEGATIVE_INFINITY;
 
   /** @param isProxyFull returns whether writes that have a seat still wait for room at a proxy */
@@ -44,18 +54,24 @@ export class Admission {
     this.#largeCalls = queueOf(SEATS.calls);
     this.#proxiedCalls = queueOf(SEATS.calls);
     this.#priorityCalls = queueOf(SEATS.priorityCalls);
+    this.#ordinaryQueues = [this.#calls, this.#largeCalls, this.#proxiedCalls];
     this.#runtime = runtime;
     this.#isProxyFull = isProxyFull;
   }
 
-  /** Whether a call with priority would overtake earlier calls. */
-  get hasWaitingCalls(): boolean {
-    return this.#calls.hasWaiters || this.#largeCalls.hasWaiters || this.#proxiedCalls.hasWaiters;
+  /** In a burst, a release or `close` would overtake earlier calls, unless it waits for them. */
+  get #isInBurst(): boolean {
+    let seats = 0;
+    for (const queue of this.#ordinaryQueues) {
+      if (queue.hasWaiters) return true;
+      seats += queue.unfinishedSeats;
+    }
+    return seats > this.#burstSeats;
   }
 
   /** Keeps the release of a hold from overtaking a transaction that the hold may guard. */
   keepAheadOfRelease(request: TxnRequestInit, call: Promise<unknown>): void {
-    if (this.hasWaitingCalls) this.guardedTxns.add(request, call);
+    if (this.#isInBurst) this.guardedTxns.add(request, call);
     else if (this.#isProxyFull()) {
       let hasEnded = false;
       const ended = Promise.allSettled([call]).then(() => (hasEnded = true));
@@ -99,20 +115,18 @@ export class Admission {
    * where a lock request or a release cannot pass them, so most writes must wait here instead.
    * @param streamsMax the calls that the connections allow together
    */
-  limitWritesTo(streamsMax: number): void {
+  fitToProxy(streamsMax: number): void {
+    this.#burstSeats = Math.min(BURST_SEATS, streamsMax * BURST_PROXY_FILLS);
     this.#calls.seatsMax = Math.min(SEATS.calls, streamsMax * SMALL_CALL_SEATS_MAX);
   }
 
   /**
    * Waits for the calls of a burst, for as long as the cluster answers one in every `timeoutMs`.
-   * @returns null if no call waits to be sent
+   * @returns null if there is no burst, and no write waits to be sent
    */
   finishBurst(timeoutMs: number): Promise<unknown> | null {
-    const queues = [this.#calls, this.#largeCalls, this.#proxiedCalls].filter(
-      (queue) => queue.hasWaiters,
-    );
     const limits = { signal: undefined, timeoutMs, isExtended: true };
-    if (queues.length > 0) return Promise.all(queues.map((queue) => queue.drain(limits)));
+    if (this.#isInBurst) return Promise.all(this.#ordinaryQueues.map((each) => each.drain(limits)));
     if (!this.#isProxyFull()) return null;
     const { clock } = this.#runtime;
     const deadlineMs = clock.nowMs() + Math.min(timeoutMs, PROXY_WAIT_MS_MAX);

@@ -146,8 +146,10 @@ interface Call {
   deadlineMs: number;
   readonly limits: CallLimits;
   readonly queue: AdmissionQueue;
-  /** The seats that it needs in `queue`; 0 once it has returned them. */
-  seats: number;
+  /** The seats that it needs in `queue`. */
+  readonly seats: number;
+  /** A stranded call stays on a hung member, and has returned its seats early. */
+  phase: "running" | "stranded" | "ended";
   /** How the last attempt ended. The next one avoids its endpoint. */
   status: CallStatus | null;
   /**
@@ -162,9 +164,16 @@ const reportedMethodPathOf = ({ method, limits }: Call): string => limits.report
 const destinationOf = ({ serializable }: RangeRequestInit): "near" | "leader" =>
   serializable ? "near" : "leader";
 
-function returnSeats(call: Call): void {
-  call.queue.leave(call.seats);
-  call.seats = 0;
+function strand(call: Call): void {
+  if (call.phase !== "running") return;
+  call.phase = "stranded";
+  call.queue.strand(call.seats);
+}
+
+function leaveQueue(call: Call): void {
+  if (call.phase === "stranded") call.queue.leaveStranded(call.seats);
+  else call.queue.leave(call.seats);
+  call.phase = "ended";
 }
 
 export interface TransportDefaults {
@@ -337,7 +346,7 @@ export class Transport {
     } catch (error) {
       return (await this.#retry(call, error)) as Response;
     } finally {
-      returnSeats(call);
+      leaveQueue(call);
     }
   }
 
@@ -353,7 +362,7 @@ export class Transport {
     const seats = seatsFor(bytes.length);
     const isRepeatable = effect !== "once" || limits.isReroutable === true;
     const isProxied = this.#isProxied;
-    if (isProxied) this.admission.limitWritesTo(this.#streamsMax);
+    if (isProxied) this.admission.fitToProxy(this.#streamsMax);
     const queue = this.admission.queueFor(seats, hasPriority, isProxied ? { isRepeatable } : null);
     return {
       method,
@@ -365,6 +374,7 @@ export class Transport {
       limits,
       queue,
       seats,
+      phase: "running",
       status: null,
       reroutes: 0,
     };
@@ -458,7 +468,7 @@ export class Transport {
     if (status?.endpoint) options.avoidEndpoint = status.endpoint;
     if (limits.endpoint) options.endpoint = withoutCredentials(limits.endpoint);
     else options.failover = this.#failoverOf(call, isRouted);
-    options.onStranded = () => returnSeats(call);
+    options.onStranded = () => strand(call);
     return options;
   }
 
