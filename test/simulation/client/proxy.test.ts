@@ -233,6 +233,26 @@ test("a few writes that an election strands behind a proxy hold back no later wr
     expect(later.filter(({ status }) => status === "fulfilled").length).toBeGreaterThanOrEqual(6);
   }));
 
+test("writes that continue after an election do not add to a connection's worth of stranded ones", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    const [leader, streamsMax] = [sim.leader!, 32];
+    let stuck = 0;
+    const next = inTurn();
+    const choose = (path: string): number => {
+      const member = next();
+      if (member === leader && path === KV.Put.path) stuck += 1;
+      return member;
+    };
+    const client = sim.clientBehind(startProxy(sim, { choose, streamsMax }));
+    await client.locks.request("warm", () => {});
+    sim.member(leader).pause(60_000);
+    const put = () => client.kv.put("key", "", { timeout: "50s" });
+    void Promise.allSettled(Array.from({ length: 10 * streamsMax }, put));
+    await sim.sleep("11s");
+    expect(stuck).toBeGreaterThan(streamsMax / 2);
+    expect(stuck).toBeLessThanOrEqual(streamsMax);
+  }));
+
 describe("behind a proxy, a burst that is not awaited", () => {
   const STREAMS_MAX = 32;
   const keys = Array.from({ length: 3 * STREAMS_MAX }, (_, at) => `item/${at}`);

@@ -340,7 +340,7 @@ export class Channel implements Caller, CallOwner {
   #dispatch(): void {
     if (this.#pending.size === 0 || this.#closed) return;
     this.#sendInOrder(this.#pending);
-    if (this.#table.paths.every(({ takesPatientCalls }) => takesPatientCalls)) return;
+    if (this.#table.paths.every(({ patientCallsMax }) => patientCallsMax === null)) return;
     this.#sendInOrder(withoutPatient(this.#pending));
   }
 

@@ -10,7 +10,7 @@ import { maybeRedial } from "./dialing.ts";
 import type { Step } from "./events.ts";
 import { type ConnectedPath, serves } from "./path.ts";
 import { strandCalls } from "./rerouting.ts";
-import { type WatchedCall, waitedMsOf } from "./watched-call.ts";
+import { waitedMsOf } from "./watched-call.ts";
 
 /** A full connection is replaced when most of its calls have waited for this long. ms */
 const STALLED_MS = 750;
@@ -19,11 +19,6 @@ const STALLED_MS = 750;
  * avoids the hung member. Count.
  */
 const FULL_CONNECTIONS_MAX = 3;
-/**
- * Calls that take more of a connection than this have filled it: probes and streams take the rest.
- * Fewer, such as those that an election strands, hold back no other call. Fraction.
- */
-const NEARLY_FULL = 3 / 4;
 /** The probe intervals that a connection needs to show that. Count. */
 const PROOF_INTERVALS = 3;
 
@@ -37,8 +32,10 @@ export function replaceFullConnection(s: Step, path: ConnectedPath): void {
     strandCalls(s, calls);
     maybeRedial(s, path, { isForced: true });
   }
-  const allowed = avoidsHungMember(s, path) ? FULL_CONNECTIONS_MAX - 1 : NEARLY_FULL;
-  path.takesPatientCalls = leftBehind(path, calls) <= allowed * peerStreamsMax;
+  const allowed = avoidsHungMember(s, path) ? FULL_CONNECTIONS_MAX : 1;
+  // Proxies also close connections routinely, which is no reason to hold back calls.
+  const hasStranded = path.link.calls.some(({ isStranded }) => isStranded);
+  path.patientCallsMax = hasStranded ? allowed * peerStreamsMax : null;
 }
 
 /** Late calls keep the path probed, and a probe on a hung member stays outstanding for seconds. */
@@ -46,11 +43,4 @@ function avoidsHungMember({ table, nowMs }: Step, path: ConnectedPath): boolean 
   const { sinceMs, probes } = path.state;
   if (!serves(path) || nowMs < sinceMs + PROOF_INTERVALS * table.intervalMs) return false;
   return probes.every(({ sentAtMs }) => nowMs - sentAtMs < STALLED_MS);
-}
-
-/** The calls that are stranded or on earlier connections. Count. */
-function leftBehind({ link: { calls } }: ConnectedPath, current: readonly WatchedCall[]): number {
-  // Proxies also close connections routinely, which is no reason to hold back calls.
-  if (!calls.some(({ isStranded }) => isStranded)) return 0;
-  return calls.length - current.filter(({ isStranded }) => !isStranded).length;
 }

@@ -141,8 +141,11 @@ export class Path {
   distanceMs: number = NEVER;
   /** Set once a connection has carried answers of two members, and never reset. */
   proxy: ProxyReroutes | null = null;
-  /** False while too many calls are stranded behind its proxy. Updated at each tick. */
-  takesPatientCalls = true;
+  /**
+   * The patient calls that all its connections may carry together; null unless calls are stranded
+   * behind its proxy. Updated at each tick. Count.
+   */
+  patientCallsMax: number | null = null;
 
   constructor(endpoint: string, link: Link) {
     this.endpoint = endpoint;

@@ -31,8 +31,10 @@ function usable(table: MemberTable, call: WatchedCall): readonly Path[] {
   return connected.filter((path) => rankOf(table, path, call) === best && hasRoomFor(path, call));
 }
 
-function hasRoomFor({ link, takesPatientCalls }: Path, call: WatchedCall): boolean {
-  return (takesPatientCalls || !isPatient(call)) && link.connection?.hasRoomFor(call) === true;
+function hasRoomFor({ link, patientCallsMax }: Path, call: WatchedCall): boolean {
+  if (link.connection?.hasRoomFor(call) !== true) return false;
+  if (patientCallsMax === null || !isPatient(call)) return true;
+  return link.calls.filter(isPatient).length < patientCallsMax;
 }
 
 function rankOf({ leader }: MemberTable, path: ConnectedPath, { options }: WatchedCall): number {
