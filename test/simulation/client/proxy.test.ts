@@ -283,6 +283,21 @@ describe("behind a proxy, a burst that is not awaited", () => {
     }));
 });
 
+test("close gives up on a burst at a hung member, although a proxy answers other calls", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    const client = sim.clientBehind(startProxy(sim, { choose: inTurn(), streamsMax: 32 }));
+    await client.locks.acquire("held");
+    sim.member((sim.leader! + 1) % 3).pause(60_000);
+    const put = () => client.kv.put("key", "v".repeat(100_000), { timeout: "1m" });
+    void Promise.allSettled(Array.from({ length: 6 }, put));
+    const poll = async (): Promise<void> => {
+      for (;;) await Promise.all([client.kv.get("other"), sim.sleep(500)]);
+    };
+    const polling = poll().catch(() => {});
+    expect(await tookMs(sim, () => client.close())).toBeLessThan(8_000);
+    await polling;
+  }));
+
 describe("when a pause of all members fills the connection to a proxy", () => {
   const STREAMS_MAX = 32;
   /** Too few to wait for a seat. */

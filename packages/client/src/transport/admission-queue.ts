@@ -119,11 +119,27 @@ export class AdmissionQueue {
     return this.#takenSeats + this.#strandedSeats;
   }
 
-  /** Resolves when the earlier requests have ended, or when `limits` do. Never rejects. */
-  async drain(limits: WaitLimits): Promise<void> {
+  /**
+   * Resolves when the earlier requests have ended. It waits for the waiters as long as the cluster
+   * answers within `timeoutMs`. The rest get that time only once, because they may be stuck on a
+   * hung member while others answer. Never rejects.
+   */
+  async drain(timeoutMs: number): Promise<void> {
+    const limits = { signal: undefined, timeoutMs };
+    if (this.hasWaiters && !(await this.#untilAllFree({ ...limits, isExtended: true }))) return;
+    await this.#untilAllFree({ ...limits, isExtended: false, awaitsStranded: true });
+  }
+
+  /** @returns whether all seats became free within `limits` */
+  async #untilAllFree(limits: WaitLimits): Promise<boolean> {
     const seats = this.seatsMax;
-    const leave = () => this.leave(seats);
-    await this.wait(seats, { ...limits, awaitsStranded: true }).then(leave, () => {});
+    try {
+      await this.wait(seats, limits);
+    } catch {
+      return false;
+    }
+    this.leave(seats);
+    return true;
   }
 
   /** Takes seats, unless the request has to {@link wait}. Return them with {@link leave}. */

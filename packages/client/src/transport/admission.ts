@@ -121,12 +121,12 @@ export class Admission {
   }
 
   /**
-   * Waits for the calls of a burst, for as long as the cluster answers one in every `timeoutMs`.
+   * Waits for the calls of a burst, within the limits of {@link AdmissionQueue.drain}.
    * @returns null if there is no burst, and no write waits to be sent
    */
   finishBurst(timeoutMs: number): Promise<unknown> | null {
-    const limits = { signal: undefined, timeoutMs, isExtended: true };
-    if (this.#isInBurst) return Promise.all(this.#ordinaryQueues.map((each) => each.drain(limits)));
+    if (this.#isInBurst)
+      return Promise.all(this.#ordinaryQueues.map((each) => each.drain(timeoutMs)));
     if (!this.#isProxyFull()) return null;
     const { clock } = this.#runtime;
     const deadlineMs = clock.nowMs() + Math.min(timeoutMs, PROXY_WAIT_MS_MAX);
