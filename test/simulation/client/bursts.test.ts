@@ -233,6 +233,19 @@ test("close sends the calls that wait for a seat", () =>
     expect(new Set((await puts).map(({ status }) => status))).toEqual(new Set(["fulfilled"]));
   }));
 
+test("a release does not wait for guarded transactions that a hung leader has received", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    const client = sim.client();
+    for (let turn = 0; turn < 5; turn += 1) await client.locks.request("warm", () => {});
+    const lock = await client.locks.acquire("a");
+    sim.member(sim.leader!).pause(60_000);
+    const write = () => client.txn().if(lock.guard).then(op.put("k", "")).commit({ timeout: "1m" });
+    void Promise.allSettled(times(BURST_SEATS + 1, write));
+    const sinceMs = sim.nowMs;
+    expect(await lock.release()).toBe("released");
+    expect(sim.nowMs - sinceMs).toBeLessThan(4_000);
+  }));
+
 describe("when a burst is stranded on a paused leader, close", () => {
   async function strandBurst(sim: Simulation, pauseMs: number) {
     const client = sim.client();

@@ -43,7 +43,8 @@ export class Admission {
   readonly #ordinaryQueues: readonly AdmissionQueue[];
   readonly #runtime: Runtime;
   readonly #isProxyFull: () => boolean;
-  #burstSeats = BURST_SEATS;
+  /** The size of a burst behind a proxy; null without one. Seats. */
+  #proxyBurstSeats: number | null = null;
   #answeredAtMs = Number.NEGATIVE_INFINITY;
 
   /** @param isProxyFull returns whether writes that have a seat still wait for room at a proxy */
@@ -59,19 +60,21 @@ export class Admission {
     this.#isProxyFull = isProxyFull;
   }
 
-  /** In a burst, a release or `close` would overtake earlier calls, unless it waits for them. */
-  get #isInBurst(): boolean {
+  /** Whether calls wait for a seat, or the unfinished ones need more than `seatsMax` together. */
+  #hasBurst(seatsMax: number): boolean {
     let seats = 0;
     for (const queue of this.#ordinaryQueues) {
       if (queue.hasWaiters) return true;
       seats += queue.unfinishedSeats;
     }
-    return seats > this.#burstSeats;
+    return seats > seatsMax;
   }
 
   /** Keeps the release of a hold from overtaking a transaction that the hold may guard. */
   keepAheadOfRelease(request: TxnRequestInit, call: Promise<unknown>): void {
-    if (this.#isInBurst) this.guardedTxns.add(request, call);
+    // Without a proxy, a release follows the calls that have been sent to its member.
+    const seatsMax = this.#proxyBurstSeats ?? Number.POSITIVE_INFINITY;
+    if (this.#hasBurst(seatsMax)) this.guardedTxns.add(request, call);
     else if (this.#isProxyFull()) {
       let hasEnded = false;
       const ended = Promise.allSettled([call]).then(() => (hasEnded = true));
@@ -116,7 +119,7 @@ export class Admission {
    * @param streamsMax the calls that the connections allow together
    */
   fitToProxy(streamsMax: number): void {
-    this.#burstSeats = Math.min(BURST_SEATS, streamsMax * BURST_PROXY_FILLS);
+    this.#proxyBurstSeats = Math.min(BURST_SEATS, streamsMax * BURST_PROXY_FILLS);
     this.#calls.seatsMax = Math.min(SEATS.calls, streamsMax * SMALL_CALL_SEATS_MAX);
   }
 
@@ -125,8 +128,9 @@ export class Admission {
    * @returns null if there is no burst, and no write waits to be sent
    */
   finishBurst(timeoutMs: number): Promise<unknown> | null {
-    if (this.#isInBurst)
+    if (this.#hasBurst(this.#proxyBurstSeats ?? BURST_SEATS)) {
       return Promise.all(this.#ordinaryQueues.map((each) => each.drain(timeoutMs)));
+    }
     if (!this.#isProxyFull()) return null;
     const { clock } = this.#runtime;
     const deadlineMs = clock.nowMs() + Math.min(timeoutMs, PROXY_WAIT_MS_MAX);
