@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { closeSync, constants, openSync, readFileSync, readSync, writeSync } from "node:fs";
 import { constants as osConstants } from "node:os";
 import { eventually } from "./eventually.ts";
+import { killGroup } from "./kill-group.ts";
 import { conclaveServer, missingOf, script } from "./tools.ts";
 
 /** These tests use /proc, /dev/full and util-linux's `script`, which provides a terminal. */
@@ -77,7 +78,7 @@ export class Started implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     if (!this.isRunning) return;
-    this.signalGroup("SIGKILL");
+    killGroup(this.child.pid!);
     await once(this.child, "exit");
   }
 }

@@ -1,4 +1,5 @@
 /** An application that has installed the built package, and whose files are the recipes of docs/guides/hosts.md. */
+
 import {
   cpSync,
   mkdirSync,
@@ -13,6 +14,7 @@ import { dirname, join } from "node:path";
 import { build } from "esbuild";
 import { readJson, root } from "../../../scripts/commands.mjs";
 import { install } from "../../../scripts/install.mjs";
+import { killGroup } from "../../support/kill-group.ts";
 import { RunningCommand } from "../../support/run-command.ts";
 import type { Tool } from "../../support/tools.ts";
 
@@ -132,7 +134,7 @@ export class Application implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const { pid, running } of this.#started) if (running) process.kill(-pid, "SIGKILL");
+    for (const { pid, running } of this.#started) if (running) killGroup(pid);
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
   }
 }

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { killGroup } from "../kill-group.ts";
 import type { Tool } from "../tools.ts";
 
 /** A way to run Node on Linux as if on another platform. */
@@ -106,7 +107,7 @@ export class PlatformProcess implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.isRunning && this.child.pid !== undefined) process.kill(-this.child.pid, "SIGKILL");
+    if (this.isRunning && this.child.pid !== undefined) killGroup(this.child.pid);
     await this.exitCode;
   }
 }
