@@ -93,6 +93,36 @@ describe("a member that restarts without part of its durable state", () => {
     expect(() => overwritten().follow(solo({ log: [1, 3] }), null)).toThrow("R18");
   });
 
+  describe("after a crash during the installation of a snapshot", () => {
+    const receive = (raft: Raft, position: LogPosition): Raft => {
+      const snapshot = { ...position, membership: raft.membership };
+      raft.step({ type: "install-snapshot", from: 2n, to: 1n, term: 3, snapshot });
+      raft.takeReady();
+      return raft;
+    };
+    const restart = (received: LogPosition, after: Raft) => {
+      const { disk, raft } = live({ log: [1, 1, 1] });
+      receive(raft, received);
+      return () => disk.follow(after, null);
+    };
+    const matching = { index: 2, term: 1 };
+    const conflicting = { index: 2, term: 2 };
+
+    test("is accepted if the snapshot conflicts with its log", () => {
+      expect(restart(conflicting, receive(solo(), conflicting))).not.toThrow();
+    });
+
+    test("R18: is detected if the snapshot matches its log", () => {
+      expect(restart(matching, receive(solo(), matching))).toThrow("lost durable entry 3");
+    });
+
+    test("R18: is detected if it does not have the snapshot that it received", () => {
+      expect(restart(conflicting, solo({ log: [1, 1] }))).toThrow("lost durable entry 3");
+      const other = receive(solo(), { index: 2, term: 3 });
+      expect(restart(conflicting, other)).toThrow("lost durable entry 3");
+    });
+  });
+
   test("is accepted if it records what it may have lost", () => {
     const after = { log: [1], term: 2 };
     expect(lost({ log: [1, 2] }, after, { index: 2, term: 2 })).not.toThrow();

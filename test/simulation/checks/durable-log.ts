@@ -66,6 +66,7 @@ export class DurableLog implements DurableView {
     check(term >= hardState.term, () => `R11: ${name} forgot term ${hardState.term}, has ${term}`);
     const isVoteKept = term > hardState.term || hardState.vote === 0n || vote === hardState.vote;
     check(isVoteKept, () => `R11: ${name} forgot its vote of term ${term} for ${hardState.vote}`);
+    if (this.#isReplacedBySnapshot(log.compactedIndex, log.termAt(log.compactedIndex))) return;
     for (
       let index = Math.max(log.firstIndex, this.snapshot.index + 1);
       index <= this.lastIndex;
@@ -87,6 +88,17 @@ export class DurableLog implements DurableView {
   #isHanded(index: LogIndex, term: Term): boolean {
     return this.#handed.some(({ entries }) =>
       entries.some((entry) => entry.index === index && entry.term === term),
+    );
+  }
+
+  /**
+   * A snapshot may also have reached the disk without having been reported. If it conflicts with the entry at its index, the entries
+   * after it cannot be committed, and the whole log is discarded (Raft, Figure 13).
+   */
+  #isReplacedBySnapshot(index: LogIndex, term: Term | null): boolean {
+    return (
+      this.termAt(index) !== term &&
+      this.#handed.some(({ snapshot }) => snapshot?.index === index && snapshot.term === term)
     );
   }
 
