@@ -12,7 +12,7 @@ export const ABSENT_BUGS: readonly AbsentBug[] = [
   },
   {
     bug: "etcd #14571",
-    why: "There is no auth yet; its state will be part of the replicated, hashed state, and gets its mutant then.",
+    why: "Users and permissions are part of the replicated, hashed state. `user-directory.test.ts` checks that a restart restores them.",
   },
   {
     bug: "etcd #13205",
