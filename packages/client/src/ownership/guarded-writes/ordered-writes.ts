@@ -4,7 +4,7 @@
  * abandoned request fails however late it arrives.
  */
 import { assert, byteStringOf } from "@conclave/base";
-import { inDoubt, OperationLimit, onAbort, orAborted } from "../../async/abort.ts";
+import { endedBy, inDoubt, OperationLimit, onAbort, orAborted } from "../../async/abort.ts";
 import type { ClientContext } from "../../context.ts";
 import { LockLostError } from "../../errors/errors.ts";
 import { type Comparison, compare } from "../../kv/compare.ts";
@@ -149,7 +149,9 @@ export class OrderedWrites {
         // A successor may have overwritten the write, so a loss does not prove that it was not
         // applied.
         if (cause instanceof LockLostError) throw Object.assign(cause, { outcome: "unknown" });
-        throw signal?.aborted ? inDoubt(cause) : first;
+        if (!signal?.aborted) throw first;
+        // Between two attempts, the retries end with the signal's own reason.
+        throw cause === signal.reason ? endedBy(signal, "unknown") : inDoubt(cause);
       },
     );
   }
