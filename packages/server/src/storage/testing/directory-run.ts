@@ -78,6 +78,8 @@ export class DirectoryRun {
   #term = 1;
   #commit = 0;
   #durableIndex = 0;
+  /** For each batch that is being written, the index that is durable once it is acknowledged. */
+  readonly #writes = new Set<{ lastIndex: number }>();
   #waiting: Promise<unknown>[] = [];
 
   constructor(seed: number) {
@@ -166,12 +168,20 @@ export class DirectoryRun {
 
   #acknowledging(): () => void {
     const count = this.#model.contents.length - 1;
-    const lastIndex = this.#model.lastIndex;
+    const write = { lastIndex: this.#model.lastIndex };
+    this.#writes.add(write);
     return () => {
       this.#acknowledgedCount = Math.max(this.#acknowledgedCount, count);
       this.#acknowledged[this.#operations.length - 1] = this.#acknowledgedCount;
-      this.#durableIndex = lastIndex;
+      this.#durableIndex = write.lastIndex;
+      this.#writes.delete(write);
     };
+  }
+
+  /** As in Raft, an overwritten entry is not applied until its replacement is durable. */
+  #overwriteAfter(index: number): void {
+    this.#durableIndex = Math.min(this.#durableIndex, index);
+    for (const write of this.#writes) write.lastIndex = Math.min(write.lastIndex, index);
   }
 
   #appendEntries(): void {
@@ -182,6 +192,7 @@ export class DirectoryRun {
     const uncommitted = lastIndex - this.#commit;
     const back = isNewTerm && uncommitted > 0 ? nextBelow(prng, Math.min(5, uncommitted) + 1) : 0;
     const first = lastIndex + 1 - back;
+    this.#overwriteAfter(first - 1);
     const batch = Array.from(
       { length: 1 + nextBelow(prng, 4) },
       (_, nth): Entry =>
