@@ -57,6 +57,7 @@ async function twoMembers(records: number) {
   const stepped: Message[] = [];
   const receiver = new SnapshotReceiver({
     self: 2n,
+    raft: { commitIndex: 0 },
     storage: follower,
     logger: silentLogger,
     offer: (message) => stepped.push(message) > 0,

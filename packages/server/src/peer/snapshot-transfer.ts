@@ -26,6 +26,7 @@ export type StateRecord = readonly [key: string, value: Uint8Array];
 
 interface SnapshotReceiverOptions {
   readonly self: MemberId;
+  readonly raft: Pick<Raft, "commitIndex">;
   readonly storage: MemberStorage;
   readonly logger: Logger;
   /** Passes the snapshot's message to the Raft core. @returns whether the core accepted it */
@@ -167,7 +168,12 @@ class IncomingSnapshot implements ServerStreamHandler {
     const { isRepair } = this.#hooks;
     const { appliedIndex } = this.#o.storage.store;
     const isOld = isRepair ? index < appliedIndex : index <= appliedIndex;
-    if (isOld) throw new Error("the snapshot is older than this member's state");
+    if (isOld) {
+      // The leader has missed an acknowledgement. If it needs this member to commit, it would send the same snapshot forever.
+      // The core declines a snapshot of committed entries, and acknowledges them again.
+      if (!isRepair && index <= this.#o.raft.commitIndex) this.#o.offer(message);
+      throw new Error("the snapshot is older than this member's state");
+    }
     this.#o.logger.info("receiving a snapshot", { peer: formatId(this.#from), index });
     this.#message = message;
     this.#install = await this.#o.storage.beginInstall(message.snapshot, isRepair);

@@ -100,6 +100,7 @@ export class Peers {
     });
     this.snapshots = new SnapshotReceiver({
       self: id,
+      raft,
       storage,
       logger,
       offer: (message) => {
