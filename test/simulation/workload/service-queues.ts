@@ -1,5 +1,6 @@
 /** Callers of the `v3lock` and `v3election` services that keep their lease after a failed call. */
 import { byteStringOf, nextChance, Status } from "@conclave/base";
+import type { SimulatedMember } from "@conclave/testing/cluster";
 import { Election, KV, Lease, Lock, type ResponseHeader } from "@conclave/wire";
 import { check } from "../checks/violation.ts";
 import { bytesOfText, type WorkClient } from "./client.ts";
@@ -86,7 +87,7 @@ async function giveUp(
     const deadlineMs = client.nowMs + REMOVED_WITHIN_MS;
     while (host.node === node) {
       const { response } = await client.call(KV.Range, { key }, { member, timeoutMs: 3_000 });
-      if (response === null && client.nowMs < deadlineMs) {
+      if (response === null && client.nowMs < deadlineMs && !isUnreachable(client, host)) {
         await client.clock.after(500);
         continue;
       }
@@ -101,6 +102,15 @@ async function giveUp(
       await client.clock.after(500);
     }
   };
+}
+
+/** When the faults are over, such a member never responds. Waiting for it would use up the time that V1 allows. */
+function isUnreachable({ cluster }: WorkClient, host: SimulatedMember): boolean {
+  const { members, network } = cluster;
+  return (
+    host.isPaused ||
+    members.some(({ name }) => network.isCut(name, host.name) || network.isCut(host.name, name))
+  );
 }
 
 /** The two services share their queues. @returns the header of the grant, if there was one */
