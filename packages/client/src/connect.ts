@@ -31,8 +31,9 @@ const NO_KEY = Uint8Array.of(0);
  * Most programs use {@link createClient}, which lets them start while the cluster is unavailable.
  *
  * @param endpoints the client URLs of the members, such as `"http://10.0.0.1:2379"` or `"https://…"`. The default scheme is `http:`.
- * @throws TypeError or RangeError for an invalid argument; ConclaveError UNAVAILABLE or TIMEOUT if no member responds; CANCELLED if
- * `options.signal` aborts, or its reason if that happens during the sign-in
+ * @throws TypeError or RangeError for an invalid argument; ConclaveError UNAVAILABLE or TIMEOUT if
+ * no member responds; CANCELLED if `options.signal` aborts, or the signal's reason if it aborts
+ * during the sign-in
  * @example
  * ```ts
  * import { connect } from "conclave/client";

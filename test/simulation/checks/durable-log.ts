@@ -92,8 +92,9 @@ export class DurableLog implements DurableView {
   }
 
   /**
-   * A snapshot may also have reached the disk without having been reported. If it conflicts with the entry at its index, the entries
-   * after it cannot be committed, and the whole log is discarded (Raft, Figure 13).
+   * A snapshot may also have reached the disk without having been reported. If it conflicts with the
+   * entry at its index, the entries after it cannot be committed, and the whole log is discarded
+   * (Raft, Figure 13).
    */
   #isReplacedBySnapshot(index: LogIndex, term: Term | null): boolean {
     return (

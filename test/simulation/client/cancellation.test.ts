@@ -1,4 +1,4 @@
-/** A cancelled call rejects with an error that has an outcome, and not with the signal's own reason. */
+/** A cancelled guarded write rejects with an error that has an outcome. */
 import type { CallOptions, Client } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { expect, test } from "vitest";

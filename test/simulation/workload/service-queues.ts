@@ -104,7 +104,10 @@ async function giveUp(
   };
 }
 
-/** When the faults are over, such a member never responds. Waiting for it would use up the time that V1 allows. */
+/**
+ * When the faults are over, such a member never responds. Waiting for it would use up the time
+ * that V1 allows.
+ */
 function isUnreachable({ cluster }: WorkClient, host: SimulatedMember): boolean {
   const { members, network } = cluster;
   return (

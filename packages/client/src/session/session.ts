@@ -203,8 +203,8 @@ export class Session implements AsyncDisposable {
 
   /**
    * Grants the session's lease if necessary, and returns its ID.
-   * @throws SessionLostError if the session is lost; ConclaveError if the lease could not be granted, in which case the session stays idle;
-   * the reason of `options.signal` if it aborts first
+   * @throws SessionLostError if the session is lost; ConclaveError if the lease could not be
+   * granted, in which case the session stays idle; the reason of `options.signal` if it aborts
    */
   open(options: { readonly signal?: AbortSignal } = {}): Promise<bigint> {
     this.#loseIfOverdue();

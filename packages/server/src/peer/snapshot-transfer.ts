@@ -169,8 +169,9 @@ class IncomingSnapshot implements ServerStreamHandler {
     const { appliedIndex } = this.#o.storage.store;
     const isOld = isRepair ? index < appliedIndex : index <= appliedIndex;
     if (isOld) {
-      // The leader has missed an acknowledgement. If it needs this member to commit, it would send the same snapshot forever.
-      // The core declines a snapshot of committed entries, and acknowledges them again.
+      // The leader has missed an acknowledgement. If it needs this member to commit, it would send
+      // the same snapshot forever. The core declines a snapshot of committed entries, and
+      // acknowledges them again.
       if (!isRepair && index <= this.#o.raft.commitIndex) this.#o.offer(message);
       throw new Error("the snapshot is older than this member's state");
     }
