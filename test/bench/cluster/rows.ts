@@ -9,7 +9,7 @@ import type { Load, Row } from "../sdk/row.ts";
 import type { Target } from "./report.ts";
 
 /** The release with which the rows are compared. Not imported from `test/compat`, whose recordings each worker would load. */
-export const RELEASE = "c6579f6";
+export const RELEASE = "fa27a82";
 const HANDOVER_NAME = "bench/handover";
 
 export type ClusterRow = Row & { readonly target?: Target };

@@ -8,4 +8,4 @@ export const RELEASES = recordedOffers().map(({ commit }) => ({
   title: isInHistory(commit) ? commit : `${commit} (not in this clone's history)`,
 }));
 
-export const LAST_RELEASE = "c6579f6";
+export const LAST_RELEASE = "fa27a82";
