@@ -11,6 +11,11 @@ import { type Deploy, deploy, Fleet, type Pod } from "./shards-fleet.ts";
 const [WORKERS, COUNT] = [6, 60];
 const TTL_MS = 10_000;
 const LOOP_MS = 300_000;
+/**
+ * The targets apply to this seed, because the figures depend on how many crashes a seed draws, and
+ * when. shards-availability.test.ts checks the documented limits, which hold for every seed.
+ */
+const TARGET_SEED = 1;
 
 interface Scenario {
   readonly title: string;
@@ -369,7 +374,7 @@ describe.each(SCENARIOS.filter(({ isVariant }) => hasVariants || !isVariant))(
   "$title",
   (scenario) => {
     const { title, before = startFleet, events, after, staysSick, target } = scenario;
-    test.each(testSeeds(1, 1))("meets its target, seed %i", (seed) => {
+    test.each(testSeeds(TARGET_SEED, 1))("meets its target, seed %i", (seed) => {
       printReplayOnFailure(seed);
       return simulate({ members: 1, seed, limit: "1h" }, async (sim) => {
         const fleet = new Fleet(sim, COUNT);
@@ -385,6 +390,8 @@ describe.each(SCENARIOS.filter(({ isVariant }) => hasVariants || !isVariant))(
         if (process.env.CONCLAVE_REPORT) process.stdout.write(`${figures}\n`);
         sim.history.check(exclusiveShards("feeds"));
         if (!HAS_SHORTCUTS) return; // The targets are those of the SDK that users run.
+        expect(seconds, figures).toBeLessThan(Number.POSITIVE_INFINITY);
+        if (seed !== TARGET_SEED) return;
         expect(run, figures).toBeGreaterThanOrEqual(target.run ?? 0);
         expect(peak, figures).toBeLessThanOrEqual(target.peak ?? COUNT);
         expect(moves, figures).toBeLessThanOrEqual(target.moves ?? Number.POSITIVE_INFINITY);
