@@ -124,6 +124,8 @@ describe.each(testSeeds(1, 1))("slow disks (seed %i)", (seed) => {
       await client.kv.put("data", "x");
       const slow = sim.leader!;
       sim.kill((slow + 1) % 3);
+      // The put must reach the leader, so the client has to notice first that the member is gone.
+      await client.kv.get("data");
       slowDown(sim, [slow], 200_000);
       await client.kv.put("data", "y").catch(() => {});
       await sim.sleep(10_000);
