@@ -12,8 +12,8 @@ const [WORKERS, COUNT] = [6, 60];
 const TTL_MS = 10_000;
 const LOOP_MS = 300_000;
 /**
- * The targets apply to this seed, because the figures depend on how many crashes a seed draws, and
- * when. shards-availability.test.ts checks the documented limits, which hold for every seed.
+ * The `run` targets apply only to this seed, because that figure depends on the crashes that a seed
+ * draws. shards-availability.test.ts checks the documented limit with any seed.
  */
 const TARGET_SEED = 1;
 
@@ -390,9 +390,7 @@ describe.each(SCENARIOS.filter(({ isVariant }) => hasVariants || !isVariant))(
         if (process.env.CONCLAVE_REPORT) process.stdout.write(`${figures}\n`);
         sim.history.check(exclusiveShards("feeds"));
         if (!HAS_SHORTCUTS) return; // The targets are those of the SDK that users run.
-        expect(seconds, figures).toBeLessThan(Number.POSITIVE_INFINITY);
-        if (seed !== TARGET_SEED) return;
-        expect(run, figures).toBeGreaterThanOrEqual(target.run ?? 0);
+        if (seed === TARGET_SEED) expect(run, figures).toBeGreaterThanOrEqual(target.run ?? 0);
         expect(peak, figures).toBeLessThanOrEqual(target.peak ?? COUNT);
         expect(moves, figures).toBeLessThanOrEqual(target.moves ?? Number.POSITIVE_INFINITY);
         expect(seconds, figures).toBeLessThanOrEqual(target.seconds ?? 60);
