@@ -5,6 +5,7 @@ import { checkOptions, must } from "./arguments/arguments.ts";
 import { orAborted } from "./async/abort.ts";
 import { Client } from "./client.ts";
 import { type ConclaveError, hasCode } from "./errors/errors.ts";
+import { warn } from "./errors/warn.ts";
 import type { Wording } from "./errors/wording.ts";
 import { CONNECT_RULES, type ConnectOptions, clientSettings } from "./options.ts";
 import { withChaos } from "./ownership/holds/chaos.ts";
@@ -162,7 +163,7 @@ function prepare(
 /** A server may show a placeholder until its certificate has been issued. */
 function warnOfTlsFailure({ message }: ConclaveError): void {
   const warning = `the TLS handshake failed, and connect keeps trying until its timeout: ${message}`;
-  process.emitWarning(warning, { code: "CONCLAVE_TLS" });
+  warn("CONCLAVE_TLS", warning);
 }
 
 function errorOf({ client }: Prepared, { methodPath, status }: LastingFailure): ConclaveError {

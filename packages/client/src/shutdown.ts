@@ -4,9 +4,10 @@ import { deferred, systemClock } from "@conclave/base";
 import { checkOptions, must, type Rules } from "./arguments/arguments.ts";
 import { type Duration, durationMs } from "./arguments/limits.ts";
 import type { Client } from "./client.ts";
+import { warn } from "./errors/warn.ts";
 import { Schedule } from "./jobs/schedule.ts";
 import { waitAtMost } from "./lifecycle/lifecycle.ts";
-import { warn, warnOfEarlyExit, warnOfOverrun } from "./lifecycle/shutdown-warnings.ts";
+import { warnOfEarlyExit, warnOfOverrun } from "./lifecycle/shutdown-warnings.ts";
 import { closeTogether, holdersOf } from "./shutdown/close-together.ts";
 import {
   delayListener,
@@ -226,7 +227,7 @@ async function runHook(hook: () => unknown, name: string, graceMs: number): Prom
     try {
       await hook();
     } catch (error) {
-      warn(`${name} failed: ${error}`);
+      warn("CONCLAVE_SHUTDOWN", `${name} failed: ${error}`);
     }
     isRunning = false;
   };

@@ -30,6 +30,11 @@ test.each([
     pattern: /(?<!readonly )\bisWhole: |, isWhole \}\]/,
     only: ["ownership/mutex/entry-requests.ts", "ownership/mutex/views-without-read.ts"],
   },
+  {
+    what: "a process warning",
+    pattern: /emitWarning|emit\(\s*"warning"/,
+    only: ["errors/warn.ts"],
+  },
   { what: "per-client state in a module", pattern: /WeakMap<ClientContext\b/, only: [] },
   // NestJS is an optional peer dependency.
   { what: "a dynamic import", pattern: /await import\(/, only: ["adapters/nestjs.ts"] },

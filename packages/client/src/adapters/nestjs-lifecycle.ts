@@ -2,6 +2,7 @@ import { type Duration, durationMs } from "../arguments/limits.ts";
 import { onAbort } from "../async/abort.ts";
 import type { Client } from "../client.ts";
 import { connect } from "../connect.ts";
+import { warn } from "../errors/warn.ts";
 import { waitAtMost } from "../lifecycle/lifecycle.ts";
 import { warnOfOverrun } from "../lifecycle/shutdown-warnings.ts";
 import type { ConnectOptions } from "../options.ts";
@@ -147,7 +148,7 @@ export class ClientLifecycle implements Application {
         Reflect.get(instance, key).call(instance, argument);
       if (!isStatic) {
         const message = `${name} was not started: @OnLeader(), @OnShard() and @ClusterCron() need a provider that is not request-scoped`;
-        process.emitWarning(message, { code: "CONCLAVE_NEST" });
+        warn("CONCLAVE_NEST", message);
         continue;
       }
       for (const [at, start] of starts.entries()) {

@@ -4,6 +4,7 @@
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { deferred } from "@conclave/base";
+import { warn } from "../errors/warn.ts";
 import { isColdObservable, type Observable } from "../lifecycle/lazy-results.ts";
 import { waitAtMost } from "../lifecycle/lifecycle.ts";
 import { IS_NODE } from "../lifecycle/work-context.ts";
@@ -97,7 +98,7 @@ function withRouteContext(source: Observable, isEventStream: boolean): Observabl
         // Unsubscribing would release the lock but not stop a promise, so a retry could overlap it.
         waitAtMost(lock.context.runtime.clock, ABANDONED_MS_MAX, ended.promise)
           .then(close)
-          .catch((error) => process.emitWarning(String(error), { code: "CONCLAVE_NEST" }));
+          .catch((error) => warn("CONCLAVE_NEST", String(error)));
       };
     },
   });

@@ -1,12 +1,10 @@
 /** Warns about options that have no effect, or probably not the intended one, once for each. */
 import { nearestOf } from "@conclave/base";
+import { isWarningDue, type Once, warn } from "../errors/warn.ts";
 import { shown } from "../fencing/must.ts";
 
 /** The most names that are reported for one function, which a program may call with thousands. */
 const REPORTED_NAMES_MAX = 5;
-
-/** The names reported so far, by function. A function is identified by the options that it has. */
-const reported = new Map<string, Set<string>>();
 
 /** Names from other libraries, each with the option that a function may have for that purpose. */
 const FOREIGN_NAMES: readonly (readonly [given: string, own: string, remedy?: string])[] = [
@@ -20,34 +18,29 @@ const FOREIGN_NAMES: readonly (readonly [given: string, own: string, remedy?: st
 
 /** @param of the name of the parent option; empty at the top level */
 export function warnOfUnknown(name: string, known: readonly string[], of: string): void {
-  if (!isFirst(`${of} ${known}`, name)) return;
+  const once = onceFor(`${of} ${known}`, name);
+  if (!isWarningDue("CONCLAVE_OPTION", once)) return; // The search for a similar name is slow.
   const parent = of === "" ? "" : `${of}.`;
   const [, own = nearestOf(name, known), remedy = own && `did you mean "${parent}${own}"?`] =
     FOREIGN_NAMES.find(([given, own]) => given === name && known.includes(own)) ?? [];
-  warn(`unknown option "${parent}${name}" is ignored${remedy ? `; ${remedy}` : ""}`);
+  const message = `unknown option "${parent}${name}" is ignored${remedy ? `; ${remedy}` : ""}`;
+  warn("CONCLAVE_OPTION", message, once);
 }
 
 /** For another value in the place of the options, such as a duration or a callback. */
 export function warnOfIgnored(given: unknown, known: readonly string[]): void {
-  if (!isFirst(`instead of ${known}`, typeof given)) return;
-  warn(`options must be an object; ${shown(given)} is ignored`);
+  const once = onceFor(`instead of ${known}`, typeof given);
+  if (!isWarningDue("CONCLAVE_OPTION", once)) return;
+  warn("CONCLAVE_OPTION", `options must be an object; ${shown(given)} is ignored`, once);
 }
 
 /** For a number of milliseconds that was probably meant as seconds. */
 export function warnOfSeconds(name: string, given: number): void {
-  if (!isFirst("seconds", name)) return;
-  warn(
-    `${name} is ${given} milliseconds; pass "${given}s" for seconds, or "${given}ms" to confirm`,
-  );
+  const message = `${name} is ${given} milliseconds; pass "${given}s" for seconds, or "${given}ms" to confirm`;
+  warn("CONCLAVE_OPTION", message, onceFor("seconds", name));
 }
 
-function isFirst(functionId: string, name: string): boolean {
-  const names = reported.get(functionId) ?? new Set();
-  if (names.has(name) || names.size >= REPORTED_NAMES_MAX) return false;
-  reported.set(functionId, names.add(name));
-  return true;
-}
-
-function warn(message: string): void {
-  process.emitWarning(message, { code: "CONCLAVE_OPTION" });
+/** @param functionId a function is identified by the options that it has */
+function onceFor(functionId: string, name: string): Once {
+  return { topic: functionId, key: name, keysMax: REPORTED_NAMES_MAX };
 }

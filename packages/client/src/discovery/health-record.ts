@@ -2,11 +2,11 @@ import { encodeHealthRecord, type HealthProblem } from "@conclave/wire";
 import { JointSignal } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
 import { hasCode } from "../errors/errors.ts";
+import { warn } from "../errors/warn.ts";
 import { ErrorReporter, supervise } from "../lifecycle/supervisor.ts";
 import type { Session } from "../session/session.ts";
 import { onFirst, untilEvent } from "../watch/until-event.ts";
 import type { SessionSource } from "./registration-key.ts";
-import { warn } from "./warnings.ts";
 
 /**
  * The key that tells operators why an instance is unhealthy. It is written in the background, and no failure affects the registration. It
@@ -62,7 +62,10 @@ export class HealthRecord {
       } catch (error) {
         if (!hasCode(error, "PERMISSION_DENIED")) throw error;
         if (!this.#isClosed)
-          warn(`operators cannot see why an instance is unhealthy: ${error.message}`);
+          warn(
+            "CONCLAVE_REGISTRATION",
+            `operators cannot see why an instance is unhealthy: ${error.message}`,
+          );
         this.#isClosed = true; // The permission is optional, so it is not asked for again.
         return "done";
       }

@@ -2,10 +2,11 @@
 import { createHash } from "node:crypto";
 import { must, mustCount } from "../arguments/arguments.ts";
 import { type Duration, durationMs } from "../arguments/limits.ts";
+import { warn } from "../errors/warn.ts";
 import type { Namespace } from "../kv/keys.ts";
 import { type Address, parseAddress } from "./address.ts";
 import { servicePrefix } from "./endpoint.ts";
-import { TRAEFIK_SECTION, warn } from "./warnings.ts";
+import { TRAEFIK_SECTION } from "./warnings.ts";
 
 /**
  * Where an instance is published, in addition to its registration. The published keys have the registration's lease, and
@@ -138,7 +139,10 @@ function forTraefik(
   const rootKey = Buffer.from(root ?? namespace.keyOf("traefik"));
   if (rootKey.toString().startsWith("/")) {
     const problem = `Traefik cannot read keys that start with a slash, such as "${rootKey}"`;
-    warn(`${authority} is not published to Traefik: ${problem}; set another root key`);
+    warn(
+      "CONCLAVE_REGISTRATION",
+      `${authority} is not published to Traefik: ${problem}; set another root key`,
+    );
     return [];
   }
   const prefix = Buffer.concat([rootKey, Buffer.from("/http/services/")]);

@@ -1,6 +1,7 @@
 import { JointSignal } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError, hasCode } from "../errors/errors.ts";
+import { warn } from "../errors/warn.ts";
 import { type ErrorReporter, supervise } from "../lifecycle/supervisor.ts";
 import { PendingReleases } from "../ownership/mutex/cleanup.ts";
 import { BACKGROUND_DELAY, Backoff } from "../runtime/retry.ts";
@@ -17,7 +18,6 @@ import {
   statusOf,
 } from "./registration-machine.ts";
 import { findRival } from "./traefik-names.ts";
-import { warn } from "./warnings.ts";
 
 interface WriterParts {
   readonly key: RegistrationKey;
@@ -173,6 +173,7 @@ export class RegistrationWriter {
     if (rival !== null && this.#yielded === null) {
       const problem = `Traefik ignores case, and would merge it with ${JSON.stringify(rival.keyText)}`;
       warn(
+        "CONCLAVE_REGISTRATION",
         `${JSON.stringify(key.key)} is not published to Traefik: ${problem}; publish it under another name`,
       );
     }

@@ -1,48 +1,53 @@
 /** Warnings about registrations that succeed, but probably do not do what was intended. */
 import { isIPv4 } from "node:net";
+import { warn } from "../errors/warn.ts";
 import { parseAddress } from "./address.ts";
 
 /** The keys that Traefik reads as configuration, with its default root key in any namespace. */
 export const TRAEFIK_SECTION = /(^|\/)traefik\/(http|tcp|udp|tls)/i;
 
-export function warn(message: string): void {
-  process.emitWarning(message, { code: "CONCLAVE_REGISTRATION" });
-}
-
 export function warnOfMistakes(service: string, addr: string): void {
   const [name, quoted] = [JSON.stringify(service), JSON.stringify(addr)];
   if (service !== service.trim()) {
-    warn(`the service name ${name} starts or ends with white space, which is a part of the name`);
+    warn(
+      "CONCLAVE_REGISTRATION",
+      `the service name ${name} starts or ends with white space, which is a part of the name`,
+    );
   }
   if (TRAEFIK_SECTION.test(service)) {
-    warn(`Traefik takes the keys of ${name} for its configuration; use another service name`);
+    warn(
+      "CONCLAVE_REGISTRATION",
+      `Traefik takes the keys of ${name} for its configuration; use another service name`,
+    );
   }
   const host = parseAddress(addr)?.host ?? "";
   if (host === "0.0.0.0" || host === "::" || /^(::)?:\d+$/.test(addr)) {
     const remedy = "register an address of this machine instead of the one that it listens on";
-    warn(`other machines cannot reach ${name} at the wildcard address ${quoted}; ${remedy}`);
+    warn(
+      "CONCLAVE_REGISTRATION",
+      `other machines cannot reach ${name} at the wildcard address ${quoted}; ${remedy}`,
+    );
   } else if (isIPv4(host) && !addr.split(/[/@:]/).includes(host)) {
     warn(
+      "CONCLAVE_REGISTRATION",
       `the address ${quoted} of ${name} means ${host}; write four decimal numbers without leading zeros`,
     );
   } else if (isMalformed(addr)) {
     const remedy = 'write HOST:PORT, with brackets around an IPv6 address, as in "[::1]:8080"';
-    warn(`${name} cannot be called at the address ${quoted}; ${remedy}`);
+    warn("CONCLAVE_REGISTRATION", `${name} cannot be called at the address ${quoted}; ${remedy}`);
   }
 }
-
-/** The health checks that have been reported. */
-const reportedChecks = new WeakSet<object>();
 
 /** Warns, once for each check, about a result that counts as the opposite of what it means. */
 export function warnOfHealthResult(check: object, result: unknown): void {
   const isFailedResponse = (result as Partial<Response> | null)?.ok === false;
-  if ((result !== undefined && !isFailedResponse) || reportedChecks.has(check)) return;
-  reportedChecks.add(check);
+  if (result !== undefined && !isFailedResponse) return;
   warn(
+    "CONCLAVE_REGISTRATION",
     isFailedResponse
       ? "the health check returned a failed response, which counts as healthy; return response.ok"
       : "the health check returned nothing, which counts as unhealthy; return true if it succeeds",
+    { owner: check },
   );
 }
 

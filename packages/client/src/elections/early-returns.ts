@@ -1,3 +1,5 @@
+import { warn } from "../errors/warn.ts";
+
 /** A callback that returns within this time has probably only started its work, ms. */
 const EARLY_MS = 1_000;
 /** Early returns in a row that cause the warning. One or two can have a reason of their own. */
@@ -24,6 +26,6 @@ export class EarlyReturns {
       `the callback that leads ${JSON.stringify(this.#election)} keeps returning at once. A term ` +
       "ends when its callback returns, so a timer that it has started runs in every process. " +
       "Await term.until() and then stop the timer, or use client.schedule";
-    process.emitWarning(message, { code: "CONCLAVE_LEAD" });
+    warn("CONCLAVE_LEAD", message);
   }
 }

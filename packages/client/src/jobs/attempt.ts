@@ -4,6 +4,7 @@ import { mustCount } from "../arguments/arguments.ts";
 import { type Duration, durationMs, FOREVER } from "../arguments/limits.ts";
 import { JointSignal, pause } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
+import { warn } from "../errors/warn.ts";
 import type { Op } from "../kv/op.ts";
 import { warnIfLazy } from "../lifecycle/lazy-results.ts";
 import { OwnershipSignal } from "../lifecycle/ownership-signal.ts";
@@ -160,7 +161,7 @@ export async function runAttempt<Result>(
   timeout?.cancel();
   if (end.kind === "overran") {
     const warning = `${late()} and did not stop within ${OVERRUN_MS / 1_000} s; it may still be running`;
-    process.emitWarning(warning, { code: "CONCLAVE_JOB" });
+    warn("CONCLAVE_JOB", warning);
   }
   if (end.kind !== "returned") {
     const isLate = timeout?.signal.aborted ?? false;

@@ -1,4 +1,5 @@
 import type { ClientContext } from "../context.ts";
+import { warn } from "../errors/warn.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
 import { AgreedClock } from "../session/agreed-clock.ts";
@@ -32,7 +33,6 @@ export class Planner<Result> {
   /** This process has dealt with all moments up to here. Null until the schedule is registered. */
   #cursor: Date | null = null;
   #since = "";
-  #hasWarned = false;
   /** Both by the monotonic clock. */
   #registeredMs = 0;
   #checkMs = 0;
@@ -219,12 +219,11 @@ export class Planner<Result> {
   #warnIfAhead(floor: string): void {
     const { name, keys } = this.#schedule;
     const now = this.#now();
-    if (this.#hasWarned || Date.parse(floor) - now.getTime() < AHEAD_MS) return;
-    this.#hasWarned = true;
+    if (Date.parse(floor) - now.getTime() < AHEAD_MS) return;
     const event = `the schedule ${JSON.stringify(name)} is paused until ${floor}`;
     const cause = `it has already run up to that time, but the local time is ${now.toISOString()}`;
     const remedy = `If this clock is correct, delete the key ${keys.floor}`;
-    process.emitWarning(`${event}: ${cause}. ${remedy}`, { code: "CONCLAVE_JOB" });
+    warn("CONCLAVE_JOB", `${event}: ${cause}. ${remedy}`, { owner: this });
   }
 
   async #checkedNow(signal: AbortSignal): Promise<Date> {

@@ -1,5 +1,6 @@
 import { JointSignal } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
+import { warn } from "../errors/warn.ts";
 import { op } from "../kv/op.ts";
 import { ErrorReporter, type NextStep, supervise } from "../lifecycle/supervisor.ts";
 import type { Lock } from "../locks/options.ts";
@@ -171,5 +172,5 @@ export class Runner<Result> {
 function warnOfFailure(error: unknown, { name, moment }: Pick<ScheduledRun, "name" | "moment">) {
   const event = `the job ${JSON.stringify(name)} of ${moment.toISOString()} failed`;
   const cause = error instanceof Error ? error.stack : error;
-  process.emitWarning(`${event}: ${cause}`, { code: "CONCLAVE_JOB" });
+  warn("CONCLAVE_JOB", `${event}: ${cause}`);
 }

@@ -3,6 +3,7 @@ import { inDoubt } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
 import { recognizeCopies } from "../errors/copies.ts";
 import { ConclaveError } from "../errors/errors.ts";
+import { warn } from "../errors/warn.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
 import { isOwnershipSignal } from "../lifecycle/ownership-signal.ts";
@@ -132,8 +133,7 @@ function reporterOfInvalid(
     return new ErrorReporter(subject, "CONCLAVE_JOB", (error) => onError(error, { name, moment }));
   }
   if (signal === undefined || !isOwnershipSignal(signal)) return null;
-  const report = (error: unknown) =>
-    process.emitWarning(`${subject} will not run: ${error}`, { code: "CONCLAVE_JOB" });
+  const report = (error: unknown) => warn("CONCLAVE_JOB", `${subject} will not run: ${error}`);
   return { report };
 }
 

@@ -1,5 +1,6 @@
 /** Results of a callback that start their work only when they are consumed, after the hold has ended. */
 import { types } from "node:util";
+import { warn } from "../errors/warn.ts";
 
 export interface Observer {
   next(value: unknown): void;
@@ -16,7 +17,6 @@ export interface Observable {
 
 /** Distinct warnings of one process. Count. Further ones are dropped. */
 const WARNED_MAX = 20;
-const warned = new Set<string>();
 
 export function isObservable(result: unknown): result is Observable {
   // `in` comes first, because a proxy may answer every name, or throw for an unknown one.
@@ -43,7 +43,5 @@ export function warnIfLazy(result: unknown, kind: string, name: string): void {
   const message =
     `the callback of the ${kind} ${JSON.stringify(name)} returned ${what}, whose work runs ` +
     `unprotected or not at all. ${remedy} inside the callback`;
-  if (warned.has(message) || warned.size >= WARNED_MAX) return;
-  warned.add(message);
-  process.emitWarning(message, { code: "CONCLAVE_LAZY_RESULT" });
+  warn("CONCLAVE_LAZY_RESULT", message, { key: message, keysMax: WARNED_MAX });
 }

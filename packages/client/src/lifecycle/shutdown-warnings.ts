@@ -1,17 +1,14 @@
 /** The warnings of a shutdown, which name the work that it could not wait for. */
+import { warn, warnAtExit } from "../errors/warn.ts";
 
-const WARNING_CODE = "CONCLAVE_SHUTDOWN";
 /** The most pieces of work that one warning names. Count. */
 const NAMED_MAX = 10;
-
-export function warn(message: string): void {
-  process.emitWarning(message, { code: WARNING_CODE });
-}
 
 /** Warns about work that is still running after the grace period, if there is any. */
 export function warnOfOverrun(work: readonly string[], graceMs: number): void {
   if (work.length === 0) return;
   warn(
+    "CONCLAVE_SHUTDOWN",
     `the grace period of ${graceMs} ms ended before this work had finished: ${listOf(work)}. ` +
       "Increase grace, or end the work when its signal aborts. For an event stream or a long " +
       "poll, use the signal that closeOnSignals returns",
@@ -24,11 +21,7 @@ export function warnOfEarlyExit(holders: readonly string[]): void {
   const message =
     `the process exited before the shutdown had released ${listOf(holders)}; others now wait for ` +
     'the TTL. Await `closed` before you exit, or pass server: "framework" to closeOnSignals';
-  // `emitWarning` would wait for the next tick, and there is none.
-  process.emit(
-    "warning",
-    Object.assign(new Error(message), { name: "Warning", code: WARNING_CODE }),
-  );
+  warnAtExit("CONCLAVE_SHUTDOWN", message);
 }
 
 function listOf(work: readonly string[]): string {

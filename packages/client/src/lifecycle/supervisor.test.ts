@@ -14,7 +14,7 @@ function rig() {
   const runtime = { clock, prng: seededPrng(1) };
   const [stop, closed] = [new AbortController(), new AbortController()];
   const reported: unknown[] = [];
-  const reporter = new ErrorReporter("the work", "TEST", (error) => reported.push(error));
+  const reporter = new ErrorReporter("the work", "CONCLAVE_JOB", (error) => reported.push(error));
   const run = (step: () => Promise<NextStep>) =>
     supervise({ runtime, closed: closed.signal }, { signal: stop.signal, reporter }, step);
   const pass = async (ms: number): Promise<void> => {
@@ -59,9 +59,9 @@ test("closing the client ends supervised work during a delay", async () => {
 
 test("a reporter warns once per error code, and about an onError that throws", async () => {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  const plain = new ErrorReporter("the work", "TEST");
+  const plain = new ErrorReporter("the work", "CONCLAVE_JOB");
   for (const code of ["NO_SPACE", "NO_SPACE"] as const) plain.report(failure(code));
-  new ErrorReporter("the work", "TEST", () => Promise.reject(new Error("broken"))).report("any");
+  new ErrorReporter("the work", "CONCLAVE_JOB", () => Promise.reject(new Error("broken"))).report("any");
   await turn();
   expect(warn.mock.calls.map(([message]) => message)).toEqual([
     "the work failed and will be retried: NO_SPACE",

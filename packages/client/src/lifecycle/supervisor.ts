@@ -2,6 +2,7 @@
 import { inspect } from "node:util";
 import { JointSignal, pause } from "../async/abort.ts";
 import { ConclaveError } from "../errors/errors.ts";
+import { type WarningCode, warn } from "../errors/warn.ts";
 import {
   BACKGROUND_DELAY,
   Backoff,
@@ -11,18 +12,14 @@ import {
 } from "../runtime/retry.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 
-/** Distinct errors that one reporter warns about. Count. Further ones are dropped. */
-const WARNED_MAX = 100;
-
 /** Reports the errors of one piece of background work to the user's callback, or else as process warnings. Never throws. */
 export class ErrorReporter {
   readonly #subject: string;
-  readonly #warningCode: string;
+  readonly #warningCode: WarningCode;
   readonly #onError: ((error: unknown) => unknown) | undefined;
-  readonly #warned = new Set<string>();
 
   /** @param subject names the work in a warning, such as `the schedule "nightly"` */
-  constructor(subject: string, warningCode: string, onError?: (error: unknown) => unknown) {
+  constructor(subject: string, warningCode: WarningCode, onError?: (error: unknown) => unknown) {
     this.#subject = subject;
     this.#warningCode = warningCode;
     this.#onError = onError;
@@ -42,9 +39,7 @@ export class ErrorReporter {
   #warn(event: string, error: unknown): void {
     const message = error instanceof Error ? error.message : inspect(error);
     const identity = error instanceof ConclaveError ? error.code : message;
-    if (this.#warned.has(identity) || this.#warned.size >= WARNED_MAX) return;
-    this.#warned.add(identity);
-    process.emitWarning(`${event}: ${message}`, { code: this.#warningCode });
+    warn(this.#warningCode, `${event}: ${message}`, { owner: this, key: identity });
   }
 }
 

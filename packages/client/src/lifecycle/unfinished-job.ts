@@ -1,6 +1,7 @@
 /** Detects a job that returns because its signal has aborted, and so counts as done too early. */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { getEventListeners } from "node:events";
+import { warn } from "../errors/warn.ts";
 
 /** Node's `fetch` publishes a request here when it is aborted on an open connection. */
 const REQUEST_ERROR = "undici:request:error";
@@ -34,5 +35,5 @@ export function warnOfUnfinishedJob(job: string): void {
     `${job} returned after it had seen its signal aborted, so it counts as done and will not run ` +
     "again. To leave the rest to another attempt, throw instead: call signal.throwIfAborted(). " +
     "A job that finishes regardless should use lost instead of signal";
-  process.emitWarning(message, { code: "CONCLAVE_UNFINISHED_JOB" });
+  warn("CONCLAVE_UNFINISHED_JOB", message);
 }

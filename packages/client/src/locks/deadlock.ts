@@ -12,6 +12,7 @@
 import { assert, deferred, type Timer } from "@conclave/base";
 import type { ClientContext } from "../context.ts";
 import { DeadlockError } from "../errors/errors.ts";
+import { warn } from "../errors/warn.ts";
 import type { Hold } from "../ownership/holds/hold.ts";
 import type { Entry, Grant } from "../ownership/mutex/mutex.ts";
 import { queuePrefix } from "../ownership/mutex/order.ts";
@@ -195,7 +196,7 @@ export class Deadlocks {
     const message =
       `possible deadlock: a request that was made under the lock ${JSON.stringify(hold.name)} is waiting for ${chain}. ` +
       "If the lock's callback awaits this request, neither can finish. Make the request outside the callback, or lock all names in one request";
-    process.emitWarning(message, { code: "CONCLAVE_DEADLOCK" });
+    warn("CONCLAVE_DEADLOCK", message);
   }
 }
 

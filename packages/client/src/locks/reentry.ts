@@ -8,6 +8,7 @@ import { type Deferred, deferred } from "@conclave/base";
 import { inDoubt, orAborted } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError, hasCode } from "../errors/errors.ts";
+import { warn } from "../errors/warn.ts";
 import { waitAtMost } from "../lifecycle/lifecycle.ts";
 import type { Hold } from "../ownership/holds/hold.ts";
 import type { CallLimits } from "../transport/transport.ts";
@@ -117,7 +118,7 @@ export async function runInside<Result>(
 
 function start(section: Section): void {
   const { lock, running } = section;
-  if (rivalOf(section) !== null) lock.context.singleton(OverlapWarnings).warn(lock.name);
+  if (rivalOf(section) !== null) warnOfOverlap(lock);
   running.add(section);
 }
 
@@ -205,17 +206,11 @@ function encloses(outer: Section, inner: Section): boolean {
 }
 
 /** Warns once for each of a client's first names. */
-class OverlapWarnings {
-  readonly #names = new Set<string>();
-
-  warn(name: string): void {
-    if (this.#names.has(name) || this.#names.size >= WARNED_NAMES_MAX) return;
-    this.#names.add(name);
-    const message =
-      `reentrant requests for ${JSON.stringify(name)} run concurrently under one lock, so they do not exclude each other. ` +
-      "Await each before you start the next, or pass { serial: true } to the outermost request so that they do";
-    process.emitWarning(message, { code: "CONCLAVE_REENTRANT" });
-  }
+function warnOfOverlap({ context, name }: Hold): void {
+  const message =
+    `reentrant requests for ${JSON.stringify(name)} run concurrently under one lock, so they do not exclude each other. ` +
+    "Await each before you start the next, or pass { serial: true } to the outermost request so that they do";
+  warn("CONCLAVE_REENTRANT", message, { owner: context, key: name, keysMax: WARNED_NAMES_MAX });
 }
 
 function open(lock: Hold, options: SectionOptions, parent: Section | null): Section {

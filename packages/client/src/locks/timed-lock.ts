@@ -4,6 +4,7 @@ import { type CallOptions, type Duration, leaseTtlMs, limitsOf } from "../argume
 import { inDoubt } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
 import { LockLostError, type Outcome } from "../errors/errors.ts";
+import { ONCE, warn } from "../errors/warn.ts";
 import { allOf, type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
@@ -27,9 +28,6 @@ import { type TimedLockId, timedTokenOf } from "./token.ts";
  * out. After that, the time is evidently too short for this connection.
  */
 export const LATE_RESPONSES_MAX = 3;
-
-/** The warning is emitted once per process. */
-let hasWarnedOfFence = false;
 
 /**
  * An exclusive lock that lasts for a given time, even if its process exits. Any process that has
@@ -324,12 +322,10 @@ export function lateError(name: string, outcome: Outcome): LockLostError {
 }
 
 function warnOfUnconfirmedFence(name: string): void {
-  if (hasWarnedOfFence) return;
-  hasWarnedOfFence = true;
   const message =
     `the fence of ${JSON.stringify(name)} was taken from a token that the server has not confirmed. A token that was changed can have any fence, ` +
     "and a resource that accepts it rejects every later holder. Use await locks.resume(name, token) instead of fromToken";
-  process.emitWarning(message, { code: "CONCLAVE_UNCONFIRMED_FENCE" });
+  warn("CONCLAVE_UNCONFIRMED_FENCE", message, ONCE);
 }
 
 /** @throws RangeError */

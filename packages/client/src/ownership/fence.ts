@@ -1,3 +1,5 @@
+import { ONCE, warn } from "../errors/warn.ts";
+
 /** Enough digits for every safe integer, so that fences of equal width sort as text. */
 const TEXT_DIGITS = 16;
 
@@ -52,13 +54,9 @@ export class Fence {
   }
 }
 
-let hasWarnedOfJsonParameter = false;
-
 function warnOfJsonParameter(): void {
-  if (hasWarnedOfJsonParameter) return;
-  hasWarnedOfJsonParameter = true;
   const message =
     "pg sends a Fence as JSON, with quotation marks, which a numeric column rejects. " +
     "Pass fence.revision for a numeric column, or JSON.stringify(fence) to keep sending JSON";
-  process.emitWarning(message, { code: "CONCLAVE_FENCE_PARAMETER" });
+  warn("CONCLAVE_FENCE_PARAMETER", message, ONCE);
 }

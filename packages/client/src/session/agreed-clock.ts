@@ -1,5 +1,6 @@
 import { CLOCK_TOLERANCE_MS, CLOCKS, KV, SortOrder, SortTarget } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
+import { warn } from "../errors/warn.ts";
 import { wallNowMs } from "../runtime/runtime.ts";
 
 /** How long a comparison with the members is reused, ms. */
@@ -47,7 +48,7 @@ export class AgreedClock {
     if (correctionMs !== 0 && this.#correctionMs === 0) {
       const difference = `${Math.round(Math.abs(correctionMs) / 1_000)} s ${correctionMs < 0 ? "ahead of" : "behind"}`;
       const warning = `this host's clock is ${difference} the members' clocks; schedules, queues and once use the members' time`;
-      process.emitWarning(warning, { code: "CONCLAVE_JOB" });
+      warn("CONCLAVE_JOB", warning);
     }
     this.#correctionMs = correctionMs;
     this.#checkedAtMs = runtime.clock.nowMs();

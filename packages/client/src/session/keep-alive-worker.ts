@@ -1,6 +1,7 @@
 import { Worker } from "node:worker_threads";
 import type { Clock, Timer } from "@conclave/base";
 import { ConclaveError } from "../errors/errors.ts";
+import { warn } from "../errors/warn.ts";
 import type { ClusterMark } from "../transport/restore-detector.ts";
 import type { TokenRefresher } from "../transport/tokens.ts";
 import type {
@@ -240,9 +241,10 @@ export class KeepAliveWorker {
   #onExit(): void {
     if (this.#isDown) return;
     this.#isDown = true;
-    process.emitWarning("the keep-alive worker exited; the main thread now renews the leases", {
-      code: "CONCLAVE_KEEPALIVE_WORKER",
-    });
+    warn(
+      "CONCLAVE_KEEPALIVE_WORKER",
+      "the keep-alive worker exited; the main thread now renews the leases",
+    );
     for (const kept of this.#kept.values()) kept.onWorkerDown();
   }
 }

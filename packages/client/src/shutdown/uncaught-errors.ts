@@ -1,7 +1,7 @@
 /** Keeps an error that a shutdown causes from ending the process while holders are finishing. */
 import { hasCode, LockLostError, SessionLostError } from "../errors/errors.ts";
+import { warn } from "../errors/warn.ts";
 import { causesOf, isFromCallback, isInterruption } from "../lifecycle/callback-errors.ts";
-import { warn } from "../lifecycle/shutdown-warnings.ts";
 import { processShutdowns } from "./process-signals.ts";
 
 export function throwAgain(error: Error): void {
@@ -22,7 +22,10 @@ export function surviveShutdown(error: Error): void {
   const shutdowns = processShutdowns();
   const overrun = causes.find(isLostToShutdown);
   if (overrun !== undefined) {
-    warn(`work was still running when the grace period ended: ${overrun.message}`);
+    warn(
+      "CONCLAVE_SHUTDOWN",
+      `work was still running when the grace period ended: ${overrun.message}`,
+    );
   } else if (!causes.some(isStop)) {
     if (shutdowns.running === 0) return;
     // A cancellation that names another cause, such as a timeout, is a failure.

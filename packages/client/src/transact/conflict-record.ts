@@ -1,13 +1,12 @@
 import { type ByteString, bytesOf } from "@conclave/base";
 import { ConclaveError, hasCode } from "../errors/errors.ts";
+import { ONCE, warn } from "../errors/warn.ts";
 import { textOf } from "../kv/keys.ts";
 
 /** Conflicts on a single key after which a warning is issued. Count. Ordinary contention is resolved sooner. */
 const WARNED_AT = 20;
 /** The most keys listed in a message. Count. */
 const SHOWN_MAX = 5;
-
-let hasWarned = false;
 
 /** Records the conflicts of one transaction, to distinguish a contended key from a body that modifies what it has read. */
 export class ConflictRecord {
@@ -18,10 +17,9 @@ export class ConflictRecord {
   add(key: ByteString | null): void {
     this.#count += 1;
     if (key !== null) this.#countByKey.set(key, (this.#countByKey.get(key) ?? 0) + 1);
-    if (this.#count < WARNED_AT || hasWarned || this.#constantKey() === null) return;
-    hasWarned = true;
+    if (this.#count < WARNED_AT || this.#constantKey() === null) return;
     const message = `a transaction has had ${this.#count} conflicts and is still retrying${this.keysText()}`;
-    process.emitWarning(message, { code: "CONCLAVE_TRANSACT_CONFLICTS" });
+    warn("CONCLAVE_TRANSACT_CONFLICTS", message, ONCE);
   }
 
   /** Describes the changed keys, as a suffix for a message. Empty if they are unknown. */

@@ -2,6 +2,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { certificatesAmong, pemBlocksOf, type TlsClientOptions as TlsOptions } from "@conclave/rpc";
 import { must } from "../arguments/arguments.ts";
+import { warn } from "../errors/warn.ts";
 import { SDK_WORDING, type Wording } from "../errors/wording.ts";
 
 const CERTIFICATE = /-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----[^-]+-----END [^-]+-----/;
@@ -62,11 +63,8 @@ const joined = (blocks: readonly { readonly text: string }[]): string =>
   blocks.map(({ text }) => text).join("");
 
 /** A file is read again for every connection, and should be reported once. */
-const warned = new Set<string>();
-
 function warnOnce(warning: string): void {
-  if (!warned.has(warning)) process.emitWarning(warning, { code: "CONCLAVE_TLS" });
-  warned.add(warning);
+  warn("CONCLAVE_TLS", warning, { key: warning });
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { Clock, Timer } from "@conclave/base";
 import { Latest } from "../async/async-reader.ts";
 import { ConclaveError } from "../errors/errors.ts";
+import { warn } from "../errors/warn.ts";
 import { printed } from "../observe/printed.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import type { Transport } from "./transport.ts";
@@ -48,8 +49,7 @@ export class Connection {
     this.#clock = runtime.backgroundClock ?? runtime.clock;
     this.#changedAtMs = this.#clock.nowMs();
     this.#ttlMs = ttlMs;
-    const { onOutage = (message) => process.emitWarning(message, { code: "CONCLAVE_OUTAGE" }) } =
-      runtime;
+    const { onOutage = (message) => warn("CONCLAVE_OUTAGE", message) } = runtime;
     this.#warn = () =>
       onOutage(
         `the client has been disconnected from ${transport.where} for ${ttlMs / 1_000} s, the session's TTL, and keeps trying: ${this.#currentCause().message}`,

@@ -1,26 +1,22 @@
+import { ONCE, warn } from "../../errors/warn.ts";
 import { textOf } from "../../kv/keys.ts";
 import type { Op } from "../../kv/op.ts";
 import { queuePrefix } from "../mutex/order.ts";
-
-/** The warning is emitted once per process. */
-let hasWarned = false;
 
 /**
  * Warns about a write below a held name. This SDK's waiters ignore a key without a lease, but Go's `concurrency` package,
  * `etcdctl lock` and `elect`, and the `v3lock` and `v3election` services wait until every older key below the name is gone.
  */
 export function warnOfKeysBelow(names: readonly string[], ops: readonly Op<unknown>[]): void {
-  if (hasWarned) return;
   for (const { written } of ops) {
     if (written === undefined) continue;
     const key = typeof written === "string" ? written : textOf(written);
     const name = names.find((each) => key.startsWith(queuePrefix(each)));
     if (name === undefined) continue;
-    hasWarned = true;
     const message =
       `the key "${key}" is nested under the name of the lock or election that guards it, "${name}". etcdctl, Go and other clients ` +
       `of etcd treat such a key as a waiter, and cannot acquire "${name}" while it exists. Keep it elsewhere: "state/${name}"`;
-    process.emitWarning(message, { code: "CONCLAVE_KEY_BELOW_LOCK" });
+    warn("CONCLAVE_KEY_BELOW_LOCK", message, ONCE);
     return;
   }
 }

@@ -1,5 +1,4 @@
-/** The warning is emitted once per process. */
-let hasWarned = false;
+import { ONCE, warn } from "../../errors/warn.ts";
 
 /** Whether development checks are on. */
 export const isDevelopment = (): boolean => process.env.NODE_ENV !== "production";
@@ -9,10 +8,8 @@ export const isDevelopment = (): boolean => process.env.NODE_ENV !== "production
  * reveal a loss.
  */
 export function warnOfBlindHold(name: string, heldMs: number): void {
-  if (hasWarned) return;
-  hasWarned = true;
   const message =
     `"${name}" has been held for ${Math.round(heldMs / 1_000)} s, and neither its signal nor its fence has been used. If it is lost, ` +
     "this work runs concurrently with the next holder's. Pass signal or lost to work that can be cancelled, and fence to resources that can check it";
-  process.emitWarning(message, { code: "CONCLAVE_BLIND_HOLD" });
+  warn("CONCLAVE_BLIND_HOLD", message, ONCE);
 }

@@ -1,13 +1,12 @@
 import type { Timer } from "@conclave/base";
 import { must } from "../../arguments/arguments.ts";
+import { ONCE, warn } from "../../errors/warn.ts";
 import type { BegunHold, Runtime } from "../../runtime/runtime.ts";
 import { isDevelopment } from "./blind-hold.ts";
 import { Hold } from "./hold.ts";
 
 /** A selected hold is revoked within this time, or at its release if that comes first, ms. */
 const REVOKE_WITHIN_MS = 1_000;
-
-let hasWarned = false;
 
 /**
  * Returns a runtime that revokes a percentage of all holds, such as `lose-locks:1%`, to test that an application survives the loss. Their
@@ -18,13 +17,10 @@ export function withChaos(runtime: Runtime, setting: string): Runtime {
   const [, percent] = /^lose-locks:(\d+(?:\.\d+)?)%$/.exec(setting) ?? [];
   must(percent !== undefined, "CONCLAVE_CHAOS", 'of the form "lose-locks:1%"', setting);
   const isOn = isDevelopment();
-  if (!hasWarned) {
-    hasWarned = true;
-    const message = isOn
-      ? `${percent}% of all locks and leaderships are revoked at random`
-      : "disabled because NODE_ENV is production";
-    process.emitWarning(`CONCLAVE_CHAOS: ${message}`, { code: "CONCLAVE_CHAOS" });
-  }
+  const message = isOn
+    ? `${percent}% of all locks and leaderships are revoked at random`
+    : "disabled because NODE_ENV is production";
+  warn("CONCLAVE_CHAOS", `CONCLAVE_CHAOS: ${message}`, ONCE);
   if (!isOn) return runtime;
   const chance = () => runtime.prng.nextUint32() / 2 ** 32;
   const onHold = (hold: BegunHold) => {

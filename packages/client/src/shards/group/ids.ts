@@ -6,6 +6,7 @@
 import type { CallOptions } from "../../arguments/limits.ts";
 import { inDoubt } from "../../async/abort.ts";
 import type { ClientContext } from "../../context.ts";
+import { warn } from "../../errors/warn.ts";
 import { compare } from "../../kv/compare.ts";
 import type { KeyValue } from "../../kv/key-value.ts";
 import { op } from "../../kv/op.ts";
@@ -129,7 +130,7 @@ export function warnIfDifferent(
   const [differing] = missing === undefined ? stored : [missing];
   if (differing === undefined) return false;
   const problem = `exists ${missing === undefined ? "with" : "without"} the id ${JSON.stringify(differing)}; ${advice}`;
-  process.emitWarning(refusal(keys, problem).message, { code: WARNING_CODE });
+  warn(WARNING_CODE, refusal(keys, problem).message);
   return true;
 }
 

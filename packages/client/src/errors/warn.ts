@@ -1,0 +1,76 @@
+/** The process warnings of the SDK. docs/reference/warnings.md gives the cause and the remedy of each code. */
+
+export type WarningCode =
+  | "CONCLAVE_BLIND_HOLD"
+  | "CONCLAVE_CHAOS"
+  | "CONCLAVE_DEADLOCK"
+  | "CONCLAVE_FAILOVER"
+  | "CONCLAVE_FENCE_PARAMETER"
+  | "CONCLAVE_HOLD"
+  | "CONCLAVE_JOB"
+  | "CONCLAVE_KEEPALIVE_WORKER"
+  | "CONCLAVE_KEY_BELOW_LOCK"
+  | "CONCLAVE_LAZY_RESULT"
+  | "CONCLAVE_LEAD"
+  | "CONCLAVE_MIRROR"
+  | "CONCLAVE_NEST"
+  | "CONCLAVE_OBSERVE"
+  | "CONCLAVE_OPTION"
+  | "CONCLAVE_OUTAGE"
+  | "CONCLAVE_REENTRANT"
+  | "CONCLAVE_REGISTRATION"
+  | "CONCLAVE_SHARDS"
+  | "CONCLAVE_SHUTDOWN"
+  | "CONCLAVE_TLS"
+  | "CONCLAVE_TRANSACT_CONFLICTS"
+  | "CONCLAVE_UNCONFIRMED_FENCE"
+  | "CONCLAVE_UNFINISHED_JOB"
+  | "CONCLAVE_WORKER";
+
+/** Identifies the repetitions of a warning, which are dropped. */
+export interface Once {
+  /** The object that the warning is about, such as a client. Default: the process. */
+  readonly owner?: object;
+  /** Separates the warnings that share a code. Requires: one of a bounded set. Default: none. */
+  readonly topic?: string;
+  /** The topic warns once for each key, such as the name of a lock. Default: once in all. */
+  readonly key?: string;
+  /** The most keys that the topic warns about. Count. Default {@link KEYS_MAX}. */
+  readonly keysMax?: number;
+}
+
+/** Once for each code and process. */
+export const ONCE: Once = {};
+
+const KEYS_MAX = 100;
+
+/** The keys that have been reported, by owner, and then by code and topic. */
+const reported = new WeakMap<object, Map<string, Set<string>>>();
+
+/** Emits a process warning: on every call, unless `once` is given. */
+export function warn(code: WarningCode, message: string, once?: Once): void {
+  if (once !== undefined) {
+    if (!isWarningDue(code, once)) return;
+    keysOf(code, once).add(once.key ?? "");
+  }
+  process.emitWarning(message, { code });
+}
+
+/** Whether {@link warn} would emit this warning. It spares a caller an expensive check or message. */
+export function isWarningDue(code: WarningCode, once: Once): boolean {
+  const keys = keysOf(code, once);
+  return !keys.has(once.key ?? "") && keys.size < (once.keysMax ?? KEYS_MAX);
+}
+
+/** For a listener of the `exit` event. {@link warn} waits for the next tick, and there is none. */
+export function warnAtExit(code: WarningCode, message: string): void {
+  process.emit("warning", Object.assign(new Error(message), { name: "Warning", code }));
+}
+
+function keysOf(code: WarningCode, { owner = process, topic = "" }: Once): Set<string> {
+  const id = `${code} ${topic}`;
+  const topics = reported.get(owner) ?? new Map<string, Set<string>>();
+  const keys = topics.get(id) ?? new Set<string>();
+  reported.set(owner, topics.set(id, keys));
+  return keys;
+}
