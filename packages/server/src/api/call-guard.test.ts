@@ -151,6 +151,22 @@ test("a learner rejects calls and streams with etcd's error, except those that l
   expect(guard.streamCount).toBe(0);
 });
 
+test.each([
+  { version: "3.4", code: 14 },
+  { version: "3.5", code: 14 },
+  { version: "3.6", code: 9 },
+  { version: "3.10", code: 9 },
+])(
+  "a learner refuses a Go client of $version with the status $code, which it retries elsewhere",
+  ({ version, code }) => {
+    const { cluster, unary, open } = guarded();
+    cluster.isLearner = true;
+    const metadata = { "client-api-version": version };
+    const refused = `${code} etcdserver: rpc not supported for learner`;
+    expect([unary(metadata), open(metadata).ended]).toEqual([refused, refused]);
+  },
+);
+
 test("a learner without a leader reports that it is a learner, as in etcd", () => {
   const { cluster, unary, open } = guarded();
   cluster.isLearner = true;

@@ -12,7 +12,7 @@ import { failWith } from "./answers.ts";
 import { IGNORING } from "./held-stream.ts";
 import type { Layer } from "./method-registry.ts";
 import type { ClientMethod } from "./method-table.ts";
-import { requiresLeader } from "./move-client.ts";
+import { learnerRefusal, requiresLeader } from "./move-client.ts";
 import type { StallRerouting } from "./stall-rerouting.ts";
 
 /** Number of election timeouts without a leader after which streams that require one are ended. */
@@ -60,7 +60,7 @@ export class CallGuard implements Layer {
   wrapUnary(handler: UnaryHandler, method: ClientMethod): UnaryHandler {
     if (method.isDiagnostic) {
       return (call, message) => {
-        const refusal = this.#learnerRefusal(method);
+        const refusal = this.#learnerRefusal(call, method);
         if (refusal === null) handler(call, message);
         else failWith(call, refusal);
       };
@@ -68,7 +68,8 @@ export class CallGuard implements Layer {
     return (call, message) => {
       const stateRefusal = this.#o.refusal();
       if (stateRefusal === null && this.#o.rerouting.maybeRefuseCall(call, message, method)) return;
-      const refusal = stateRefusal ?? this.#learnerRefusal(method) ?? this.#leaderRefusal(call);
+      const refusal =
+        stateRefusal ?? this.#learnerRefusal(call, method) ?? this.#leaderRefusal(call);
       if (refusal === null) handler(call, message);
       else failWith(call, refusal);
     };
@@ -89,7 +90,7 @@ export class CallGuard implements Layer {
       this.#streams.add(guarded);
       const refusal =
         (method.isDiagnostic ? null : stateRefusal) ??
-        this.#learnerRefusal(method) ??
+        this.#learnerRefusal(stream, method) ??
         this.#leaderRefusal(stream);
       if (refusal !== null) guarded.cutOff(refusal);
       return {
@@ -104,8 +105,11 @@ export class CallGuard implements Layer {
     };
   }
 
-  #learnerRefusal({ isForLearners }: ClientMethod): EtcdError | null {
-    return !isForLearners && this.#o.isLearner() ? EtcdErrors.notSupportedForLearner : null;
+  #learnerRefusal(
+    call: Pick<ServerStream, "metadata">,
+    { isForLearners }: ClientMethod,
+  ): EtcdError | null {
+    return !isForLearners && this.#o.isLearner() ? learnerRefusal(call.metadata) : null;
   }
 
   #leaderRefusal(call: Pick<ServerStream, "metadata">): EtcdError | null {

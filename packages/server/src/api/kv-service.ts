@@ -25,7 +25,6 @@ import {
   TxnRequestView,
   TxnResponse,
 } from "@conclave/wire";
-import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Consensus } from "../member/consensus/consensus.ts";
 import type { Member } from "../member/member.ts";
 import type { MemberState } from "../member/state/state.ts";
@@ -44,6 +43,7 @@ import { auditApplied } from "./audit.ts";
 import { KvReads } from "./kv-reads.ts";
 import { LongResponse } from "./long-response.ts";
 import type { MethodRegistry } from "./method-registry.ts";
+import { learnerRefusal } from "./move-client.ts";
 import { streamingRange } from "./range-stream.ts";
 import { leaseFull, type SizeLimits } from "./size-limits.ts";
 import { timeTrailers } from "./time-trailers.ts";
@@ -113,7 +113,7 @@ class KvService {
 
   range(call: UnaryCall, request: RangeRequest, body: Uint8Array): void {
     if (!request.serializable && this.#member.membership.isLearner) {
-      failWith(call, EtcdErrors.notSupportedForLearner);
+      failWith(call, learnerRefusal(call.metadata));
       return;
     }
     if (answerIfRefused(call, checkRangeRequest(request))) return;

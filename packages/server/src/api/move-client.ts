@@ -35,6 +35,16 @@ export function retryElsewhere(metadata: Metadata): EtcdError {
   return isFromGo(metadata) ? RETRY_ELSEWHERE : EtcdErrors.noLeader;
 }
 
+/**
+ * A learner's refusal. A Go client goes to another member only if it has the status that the
+ * client's own release of etcd gives it, which changed in 3.6.
+ */
+export function learnerRefusal(metadata: Metadata): EtcdError {
+  const isBefore36 = /^3\.[0-5](\.|$)/.test(firstValueOf(metadata, GO_CLIENT_HEADER) ?? "");
+  const refusal = EtcdErrors.notSupportedForLearner;
+  return isBefore36 ? { code: Status.UNAVAILABLE, message: refusal.message } : refusal;
+}
+
 /** Whether a request is a read that accepts a stale state, so that its client need not move. */
 export function isSerializable(path: string, message: Uint8Array): boolean {
   try {
