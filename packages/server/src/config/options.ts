@@ -206,6 +206,8 @@ export interface TlsSettings {
   readonly to: "clients" | "peers" | "dialled-peers";
   /** If null, a self-signed certificate is generated at each start. */
   readonly own: { readonly certFile: string; readonly keyFile: string } | null;
+  /** Whether the member presents this certificate when it connects to members that verify it. */
+  readonly needsClientAuth: boolean;
   /** Null: clients need no certificate. */
   readonly trustedCaFile: string | null;
   /** The certificate revocation list, or null. */

@@ -110,6 +110,7 @@ function settingsFor(
     to,
     // As in etcd, a member with a self-signed certificate cannot require certificates from others.
     own: isAutomatic ? null : { certFile: certFile ?? "", keyFile: keyFile ?? "" },
+    needsClientAuth: to === diallingSideOf(options) && options[ca] !== undefined,
     trustedCaFile: options[ca] ?? null,
     crlFile: options[crl] ?? null,
     allowedNames: options[names] ?? [],
@@ -117,6 +118,11 @@ function settingsFor(
     identifiesUsers: to === "clients" ? certificateIdentityOf(options) : "yes",
     ...protocolOf(options),
   };
+}
+
+/** The certificate with which the member connects to the other members. */
+function diallingSideOf({ peerClientCertFile }: ServerOptions): TlsSettings["to"] {
+  return peerClientCertFile === undefined ? "peers" : "dialled-peers";
 }
 
 function certificateIdentityOf(options: ServerOptions): TlsSettings["identifiesUsers"] {

@@ -1,3 +1,4 @@
+import { electionTimeoutWarningOf } from "../config/election-timeout.ts";
 import type { ServerConfig, ServerOptions } from "../config/options.ts";
 import { resolveServerConfig } from "../config/resolve.ts";
 import { unusedSettingsOf } from "../config/unused-settings.ts";
@@ -43,6 +44,8 @@ export async function startServer(
   const logger = services.logger ?? (isLogWanted ? embeddedLog(config) : silentLogger);
   // `conclave serve` reports them itself, by the names under which the user gave them.
   if (services.resources === undefined) reportUnusedSettings(options, config, logger);
+  const timeoutWarning = electionTimeoutWarningOf(config.electionTimeoutMs);
+  if (timeoutWarning !== null) logger.warn(timeoutWarning);
   if (storage.kind === "directory" && !CAN_SYNC_DIRECTORIES) reportLimitedDurability(logger);
   const start = startMember.bind(null, services.resources ?? embeddedResources());
   if (!rejoinWithoutData) return start(options, logger);

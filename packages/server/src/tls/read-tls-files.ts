@@ -16,12 +16,17 @@ export interface TlsFiles {
   readonly validTo: Date;
   /** See {@link authorityEndOf}. Null without a CA file. */
   readonly authorityValidTo: Date | null;
+  /** Whether the extended key usages of the chain, if it has any, allow client authentication. */
+  readonly allowsClientAuth: boolean;
   readonly revocationLists: readonly RevocationList[];
   /** The parts of the files that cannot be read. */
   readonly warnings: readonly string[];
   /** Certificates that may have been disabled on purpose, which must not prevent a reload. */
   readonly skipped: readonly string[];
 }
+
+/** RFC 5280, 4.2.1.12. Node lists the extended key usages as `keyUsage`. */
+const CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
 /** Reads the file of a setting. @throws ConfigError */
 type Open = (setting: string, path: string) => Promise<PemFile>;
@@ -72,6 +77,7 @@ export async function readTlsFiles(settings: TlsSettings): Promise<TlsFiles> {
     options,
     validTo,
     authorityValidTo,
+    allowsClientAuth: own.chain.every(({ keyUsage }) => keyUsage?.includes(CLIENT_AUTH) ?? true),
     revocationLists,
     warnings: [...warnings],
     skipped: [...skipped],

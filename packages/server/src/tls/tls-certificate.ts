@@ -122,6 +122,14 @@ export class TlsCertificate {
     for (const problem of [...this.#files.warnings, ...this.#files.skipped]) {
       this.#logger.warn("a part of a TLS file cannot be read", { problem });
     }
+    if (this.#settings.needsClientAuth && !this.#files.allowsClientAuth) {
+      const alternative =
+        this.to === "peers" ? ", or set --peer-client-cert-file to one that has it" : "";
+      this.#logger.warn(
+        `the peer certificate lacks the extended key usage clientAuth, so other members reject new connections from this member, and a member that restarts cannot rejoin; reissue it with clientAuth${alternative}`,
+        { file: this.#file },
+      );
+    }
     for (const { isVerified, issuer } of this.#files.revocationLists) {
       if (isVerified) continue;
       this.#logger.warn(
@@ -200,12 +208,21 @@ export class TlsCertificate {
   }
 
   onRefused(remote: string, reason: string): void {
-    const { to, trustedCaFile } = this.#settings;
-    const cause = UNKNOWN_ISSUER.test(reason)
-      ? `${reason}: the certificate was not issued by a CA in ${trustedCaFile}`
+    const port = this.to === "clients" ? "client" : "peer";
+    this.#logger.warn("rejected a TLS connection", {
+      port,
+      remote,
+      reason: this.#explained(reason),
+    });
+  }
+
+  #explained(reason: string): string {
+    if (UNKNOWN_ISSUER.test(reason)) {
+      return `${reason}: the certificate was not issued by a CA in ${this.#settings.trustedCaFile}`;
+    }
+    return reason === "INVALID_PURPOSE"
+      ? `${reason}: the caller's certificate does not allow client authentication; reissue it with the extended key usage clientAuth`
       : reason;
-    const port = to === "clients" ? "client" : "peer";
-    this.#logger.warn("rejected a TLS connection", { port, remote, reason: cause });
   }
 
   /** Why a certificate from a trusted CA is rejected nevertheless, or null if it is accepted. */
