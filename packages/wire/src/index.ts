@@ -32,7 +32,12 @@ export {
   whichWait,
 } from "./lock-queue.ts";
 export { PROBE_INTERVAL_TRAILER } from "./probe-interval.ts";
-export { PROCESS_HEADER } from "./process-header.ts";
+export {
+  type LeaseProcess,
+  PROCESS_HEADER,
+  processOfHeader,
+  WANTS_PROCESS_HEADER,
+} from "./process-header.ts";
 export { quarantined } from "./quarantine-error.ts";
 export * from "./registration.ts";
 export * from "./server-trailer.ts";

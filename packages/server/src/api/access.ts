@@ -15,11 +15,13 @@ import { failWith } from "./answers.ts";
 import { HeldStream, IGNORING } from "./held-stream.ts";
 import type { Layer } from "./method-registry.ts";
 import type { ClientMethod } from "./method-table.ts";
+import { requiresLeader } from "./move-client.ts";
 
 export interface AccessOptions {
   readonly users: UserDirectory;
   readonly callers: Callers;
   readonly limits: Member["limits"];
+  readonly hasLeader: () => boolean;
 }
 
 /** Identifies the caller of every method and rejects unauthorized calls. Does nothing while authentication is disabled. */
@@ -30,16 +32,18 @@ export class Access implements Layer {
     this.#o = options;
   }
 
-  wrapUnary(handler: UnaryHandler, { access, rate }: ClientMethod): UnaryHandler {
+  wrapUnary(handler: UnaryHandler, { access, rate, isDiagnostic }: ClientMethod): UnaryHandler {
     if (access === "anybody") return handler;
-    const { users, callers, limits } = this.#o;
+    const { users, callers, limits, hasLeader } = this.#o;
     const serve = (call: UnaryCall, message: Uint8Array, caller: Caller): void => {
       // Also set for a rejected call, so that the audit log has the user.
       if (typeof caller === "string") call.user = caller;
       const refusal =
         this.#refusal(caller, access) ?? limits.checkRequest(call.user, rate, message);
       if (refusal !== null) {
-        failWith(call, refusal);
+        // A client cannot sign in without a leader, and takes a denied probe for a sign of health.
+        const isProbeInOutage = isDiagnostic && requiresLeader(call.metadata) && !hasLeader();
+        failWith(call, isProbeInOutage ? EtcdErrors.noLeader : refusal);
         return;
       }
       handler(call, message);

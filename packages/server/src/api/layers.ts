@@ -42,7 +42,12 @@ export function createLayers(
     // Logs writes, and the calls that the next layer denies.
     ...(auditLog === null ? [] : [auditLayer(auditLog)]),
     // Identifies the caller, and checks its role and rate, so that a denied call is never queued.
-    new Access({ users: member.state.machine.users, callers, limits: member.limits }),
+    new Access({
+      users: member.state.machine.users,
+      callers,
+      limits: member.limits,
+      hasLeader: () => member.consensus.raft.leader !== 0n,
+    }),
     // Holds the requests of a burst, and starts them in turns.
     admissionLayer(admission, server, member),
     // Refuses what the member cannot serve. That can change while a request is held.

@@ -17,6 +17,7 @@ import {
   LeaseTimeToLiveResponse,
   PROCESS_HEADER,
   SERVER_TRAILER,
+  WANTS_PROCESS_HEADER,
 } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Member } from "../member/member.ts";
@@ -83,6 +84,21 @@ function answerListing(
   state.whenLoaded(count <= CHEAP_COST_MAX ? answer : () => answerInTurn(call, state, answer));
 }
 
+/** Every user may ask for the time of any lease, but only one who may read its keys learns its process. */
+function addProcess({ state, leases }: Member, call: UnaryCall, id: bigint, next: () => void) {
+  const mayLearn = (): boolean => {
+    const { machine } = state;
+    if (!machine.isLoaded || machine.costs.ofRevoke(id) === 0) return false;
+    const mayRead = (rights: Rights) => rights.mayReadAll(machine.keysOnLease(id));
+    return machine.users.refusal(call.user, mayRead) === null;
+  };
+  if (!mayLearn()) return next();
+  leases.processes.lookUp(id, (header) => {
+    if (header !== "") call.addTrailingMetadata(PROCESS_HEADER, header);
+    next();
+  });
+}
+
 function registerQueries(register: Register, member: Member): void {
   const timeToLive = (call: UnaryCall, { ID, keys: wantsKeys }: LeaseTimeToLiveRequest): void => {
     member.leases.remaining(ID, (time, error) => {
@@ -105,7 +121,8 @@ function registerQueries(register: Register, member: Member): void {
     decoding(LeaseTimeToLiveRequest, (call, request) => {
       // The leader reports the time, but the keys come from this member's state.
       if (request.keys) member.consensus.readLinearizable(new ReadCall(call, request, timeToLive));
-      else timeToLive(call, request);
+      else if (call.metadata.get(WANTS_PROCESS_HEADER) === undefined) timeToLive(call, request);
+      else addProcess(member, call, request.ID, () => timeToLive(call, request));
     }),
   );
   register(

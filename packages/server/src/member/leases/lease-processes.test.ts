@@ -1,17 +1,18 @@
 import { Status, VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
-import { LeaseProcesses, PROCESSES_MAX, QUERIES_MAX } from "./lease-processes.ts";
+import { LeaseProcesses, LOOKUP_MS, PROCESSES_MAX, QUERIES_MAX } from "./lease-processes.ts";
 
 /** Member 2 is of an earlier release, and member 3 responds with `remote.header`. */
 function setUp() {
   const clock = new VirtualClock();
-  const remote = { header: "", calls: 0 };
+  const remote = { header: "", calls: 0, isHung: false };
   const processes = new LeaseProcesses(clock, {
     members: () => [2n, 3n],
     hasLease: () => true,
     links: {
       call: (to, _path, _body, onResponse) => {
         remote.calls += 1;
+        if (remote.isHung) return;
         const code = to === 2n ? Status.UNIMPLEMENTED : Status.OK;
         const body = to === 2n ? null : Buffer.from(remote.header);
         onResponse({ code, message: "", mayHaveReachedServer: true }, body);
@@ -55,4 +56,18 @@ test("a full table is emptied", () => {
   const { processes } = setUp();
   for (let id = 0; id <= PROCESSES_MAX; id += 1) processes.record(BigInt(id), "7@a");
   expect([processes.headerOf(0n), processes.headerOf(BigInt(PROCESSES_MAX))]).toEqual(["", "7@a"]);
+});
+
+test("a lookup waits for the other members, but not for one that hangs", () => {
+  const { clock, remote, processes } = setUp();
+  const results: string[] = [];
+  const lookUp = (id: bigint) => processes.lookUp(id, (header) => results.push(header));
+  lookUp(1n);
+  remote.header = "7@a";
+  lookUp(1n);
+  remote.isHung = true;
+  lookUp(2n);
+  expect(results).toEqual(["", "7@a"]);
+  clock.advance(LOOKUP_MS);
+  expect(results).toEqual(["", "7@a", ""]);
 });

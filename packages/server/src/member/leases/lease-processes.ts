@@ -1,6 +1,6 @@
-import { unescape as percentDecoded } from "node:querystring";
 import type { Clock } from "@conclave/base";
 import type { MemberId } from "@conclave/raft";
+import { type LeaseProcess, processOfHeader } from "@conclave/wire";
 import { PeerPath } from "../../peer/peer-protocol.ts";
 import { encodeLeaseId } from "../../peer/peer-service.ts";
 import type { PeerTransport } from "../../peer/peer-transport.ts";
@@ -11,9 +11,8 @@ export const PROCESSES_MAX = 200_000;
 const QUERY_INTERVAL_MS = 1_000;
 /** Leases that are queried in one interval. The rest wait for a later one. Count. */
 export const QUERIES_MAX = 1_000;
-
-/** The value of the header `conclave-process`. */
-const PROCESS = /^(\d{1,10})@([!-~]{1,255})$/;
+/** How long a client's request waits for the other members. Milliseconds. */
+export const LOOKUP_MS = 150;
 
 interface Cluster {
   readonly links: Pick<PeerTransport, "call">;
@@ -23,7 +22,7 @@ interface Cluster {
 }
 
 /**
- * The process behind each lease, for the console. It is not replicated, so it costs no write, key or permission: a member learns it
+ * The process behind each lease, for the console and for errors that name a leader. It is not replicated, so it costs no write, key or permission: a member learns it
  * from the grants and renewals that it serves, and queries the other members for the remaining leases when they are displayed.
  */
 export class LeaseProcesses {
@@ -41,7 +40,7 @@ export class LeaseProcesses {
 
   /** The first valid header counts, so a tool that renews another process's lease does not replace it. */
   record(id: bigint, header: string | undefined): void {
-    if (header === undefined || this.#headers.has(id) || !PROCESS.test(header)) return;
+    if (header === undefined || this.#headers.has(id) || processOfHeader(header) === null) return;
     // A response from another member can arrive after the lease has ended, and its ID can be granted again.
     if (!this.#cluster.hasLease(id)) return;
     if (this.#headers.size >= PROCESSES_MAX) this.#headers.clear();
@@ -62,11 +61,33 @@ export class LeaseProcesses {
   }
 
   /** Returns null if the process is unknown, and queries the other members so that a later call may find it. */
-  find(id: bigint): { readonly host: string; readonly pid: number } | null {
-    const [, pid, host] = PROCESS.exec(this.headerOf(id)) ?? [];
-    if (host !== undefined) return { host: percentDecoded(host), pid: Number(pid) };
-    this.#query(id);
-    return null;
+  find(id: bigint): LeaseProcess | null {
+    const found = processOfHeader(this.headerOf(id));
+    if (found === null) this.#query(id);
+    return found;
+  }
+
+  /** Calls back once with {@link headerOf}, after the other members have had {@link LOOKUP_MS} to supply it. */
+  lookUp(id: bigint, onHeader: (header: string) => void): void {
+    const members = this.#headers.has(id) ? [] : [...this.#cluster.members()];
+    if (members.length === 0) {
+      onHeader(this.headerOf(id));
+      return;
+    }
+    let pending = members.length;
+    const finish = (): void => {
+      if (pending === 0) return;
+      pending = 0;
+      timer.cancel();
+      onHeader(this.headerOf(id));
+    };
+    const timer = this.#clock.setTimer(LOOKUP_MS, finish);
+    for (const member of members) {
+      this.#ask(member, id, () => {
+        if (pending <= 1 || this.#headers.has(id)) finish();
+        else pending -= 1;
+      });
+    }
   }
 
   #query(id: bigint): void {
@@ -77,11 +98,14 @@ export class LeaseProcesses {
     }
     if (this.#queried.has(id) || this.#queried.size >= QUERIES_MAX) return;
     this.#queried.add(id);
-    for (const member of this.#cluster.members()) {
-      // Members of earlier releases respond with UNIMPLEMENTED.
-      this.#cluster.links.call(member, PeerPath.leaseProcess, encodeLeaseId(id), (_, body) => {
-        if (body !== null) this.record(id, Buffer.from(body).toString());
-      });
-    }
+    for (const member of this.#cluster.members()) this.#ask(member, id);
+  }
+
+  /** Members of earlier releases respond with UNIMPLEMENTED. */
+  #ask(member: MemberId, id: bigint, onAnswered?: () => void): void {
+    this.#cluster.links.call(member, PeerPath.leaseProcess, encodeLeaseId(id), (_, body) => {
+      if (body !== null) this.record(id, Buffer.from(body).toString());
+      onAnswered?.();
+    });
   }
 }
