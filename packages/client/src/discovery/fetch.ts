@@ -3,10 +3,11 @@ import { type Clock, deferred, type Timer } from "@conclave/base";
 import { must } from "../arguments/arguments.ts";
 import { type Duration, timeoutMsOf } from "../arguments/limits.ts";
 import { OperationLimit, orAborted } from "../async/abort.ts";
-import { ConclaveError } from "../errors/errors.ts";
+import { ConclaveError, messageOf } from "../errors/errors.ts";
 import type { Balancer } from "./balancer.ts";
 import { endBodyWith } from "./body-signal.ts";
 import { type Endpoint, noEndpointError, type Where } from "./endpoint.ts";
+import { throwIfRefused, Upload } from "./request-errors.ts";
 import { isStream, type Sent, sendOnce } from "./send-once.ts";
 
 /** The options of the global `fetch`, and a timeout. */
@@ -77,6 +78,8 @@ class Attempts implements Disposable {
   readonly #balancer: Balancer;
   readonly #path: string;
   readonly #init: RequestInit;
+  /** Null unless the body is a stream, which can be sent only once. */
+  readonly #upload: Upload | null;
   readonly #tried = new Set<string>();
   /** Oldest first. */
   readonly #pending: Attempt[] = [];
@@ -86,13 +89,14 @@ class Attempts implements Disposable {
     this.#service = service;
     this.#balancer = balancer;
     this.#path = path;
-    this.#init = init;
+    this.#upload = isStream(init.body) ? new Upload(init.body!) : null;
+    this.#init = this.#upload === null ? init : { ...init, body: this.#upload.body };
     this.isSafe = SAFE_METHODS.has((init.method ?? "GET").toUpperCase());
   }
 
   /** Sends the request to another instance. @returns false if there is none, or the request cannot be sent again */
   maybeStart(): boolean {
-    if (this.#tried.size >= (isStream(this.#init.body) ? 1 : ATTEMPTS_MAX)) return false;
+    if (this.#tried.size >= (this.#upload === null ? ATTEMPTS_MAX : 1)) return false;
     const endpoint = this.#balancer.pick(this.#tried);
     if (endpoint === null) return false;
     this.#tried.add(endpoint.key);
@@ -118,7 +122,7 @@ class Attempts implements Disposable {
       const { endpoint } = ended.attempt;
       const at = this.#pending.indexOf(ended.attempt);
       this.#pending.splice(at, 1);
-      if ("error" in ended) checkRequest(this.#init);
+      if ("error" in ended) this.#throwIfCallerFailed(ended.error);
       if ("response" in ended && !UNAVAILABLE_STATUSES.has(ended.response.status)) {
         this.#balancer.onSuccess(endpoint);
         for (const overtaken of this.#pending.slice(0, at))
@@ -139,6 +143,15 @@ class Attempts implements Disposable {
     }
   }
 
+  #throwIfCallerFailed(error: unknown): void {
+    throwIfRefused(error, this.#init);
+    const { isUsed = false, failure = null } = this.#upload ?? {};
+    if (isUsed && error instanceof TypeError && error.cause === undefined) throw error;
+    if (failure === null) return;
+    const message = `${this.#service}: the body of the request failed (${messageOf(failure.error)})`;
+    throw new ConclaveError("CANCELLED", "unknown", message, { cause: failure.error });
+  }
+
   /** The caller's signal also ends the body of the response; the timeout does not. */
   #handOver({ cancel }: Attempt, response: Response): Response {
     if (this.#init.signal) endBodyWith(this.#init.signal, response, cancel);
@@ -147,9 +160,14 @@ class Attempts implements Disposable {
 
   #giveUp(limit: AbortSignal): ConclaveError {
     const endpoints = this.#pending.map(({ endpoint }) => endpoint);
-    if (isTimeout(limit)) for (const endpoint of endpoints) this.#balancer.onFailure(endpoint);
+    const isBodyLate = this.#upload?.isAwaitingSource === true;
+    if (isTimeout(limit) && !isBodyLate)
+      for (const endpoint of endpoints) this.#balancer.onFailure(endpoint);
     const { code, outcome, message, cause } = limit.reason as ConclaveError;
-    const text = `${message}; ${endpoints.map(({ addr }) => addr).join(", ")} had not responded`;
+    const addresses = endpoints.map(({ addr }) => addr).join(", ");
+    const text = isBodyLate
+      ? `${message}; the body of the request to ${addresses} had not ended`
+      : `${message}; ${addresses} had not responded`;
     return new ConclaveError(code, this.isSafe ? outcome : "unknown", text, { cause });
   }
 
@@ -161,13 +179,4 @@ class Attempts implements Disposable {
 function urlOf({ addr }: Endpoint, path: string): string {
   const base = addr.includes("://") ? addr.replace(/\/+$/, "") : `http://${addr}`;
   return base + path;
-}
-
-/**
- * `fetch` rejects with a TypeError both for a network error and for invalid options. Only the former is the instance's failure.
- * @throws TypeError for invalid options, such as a malformed header or the method TRACE
- */
-function checkRequest({ body = null, ...init }: RequestInit): void {
-  // A stream may have been consumed.
-  new Request("http://localhost/", { ...init, body: isStream(body) ? null : body, signal: null });
 }

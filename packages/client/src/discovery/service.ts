@@ -148,11 +148,11 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   /**
    * Calls the global `fetch` on an endpoint of the service. A failed request is retried on another endpoint, up to three attempts in total, if
    * that is safe: it was never sent, or it is a GET, HEAD or OPTIONS request that got no response or a 502, 503 or 504. An endpoint that
-   * fails, times out or responds later than a parallel attempt is reported as failing.
+   * fails, times out or responds later than a parallel attempt is reported as failing. A body that is a stream is sent to only one endpoint.
    *
    * @param path the request path, starting with a slash
    * @throws TypeError if `path` does not start with a slash, or for options that `fetch` rejects;
-   * ConclaveError NO_ENDPOINT, CANCELLED, TIMEOUT, or UNAVAILABLE with the last
+   * ConclaveError NO_ENDPOINT, CANCELLED (also if a streamed body fails), TIMEOUT, or UNAVAILABLE with the last
    * failure as `cause`. `outcome` indicates whether a request with side effects may have been processed.
    */
   fetch(path: string, options: FetchOptions = {}): Promise<Response> {
