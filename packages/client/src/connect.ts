@@ -2,7 +2,7 @@
 
 import { KV } from "@conclave/wire";
 import { checkOptions, must } from "./arguments/arguments.ts";
-import { orAborted } from "./async/abort.ts";
+import { onAbort, orAborted } from "./async/abort.ts";
 import { Client } from "./client.ts";
 import { type ConclaveError, hasCode } from "./errors/errors.ts";
 import { warn } from "./errors/warn.ts";
@@ -81,8 +81,8 @@ export function createClient(
 
 /**
  * Like {@link connect}, for the command line. Its users know the options by other names, and get no
- * process warning. So if `options.signal` ends the wait for a valid certificate, it rejects with
- * the failure of the handshake.
+ * process warning. So if `options.signal` ends the wait, it rejects with the failure of the
+ * handshake or of the connection.
  */
 export async function connectWithWording(
   endpoints: readonly string[],
@@ -90,11 +90,18 @@ export async function connectWithWording(
   wording: Wording,
 ): Promise<Client> {
   const prepared = prepareFor(endpoints, options, { wording });
+  // Closing the client makes it forget the outage.
+  let outage = null as ConclaveError | null;
+  const stopListening = onAbort(options.signal, () => {
+    outage = prepared.client.connection.outage;
+  });
   try {
     return await connected(prepared, options.signal);
   } catch (error) {
     const failure = options.signal?.aborted && prepared.detector?.current;
-    throw failure ? errorOf(prepared, failure) : error;
+    throw failure ? errorOf(prepared, failure) : (outage ?? error);
+  } finally {
+    stopListening();
   }
 }
 

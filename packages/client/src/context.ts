@@ -96,7 +96,7 @@ export class ClientContext {
 
   /** Starts the limits of an operation of several steps. `what` names it in the message of a timeout. */
   limit(what: string, limits: CallLimits): OperationLimit {
-    return new OperationLimit(this.runtime.clock, what, limits);
+    return new OperationLimit(this.runtime.clock, what, limits, 0, () => this.connection.outage);
   }
 
   /** Like {@link limit}, for an operation that a graceful `close` waits for. */

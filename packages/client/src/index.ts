@@ -42,6 +42,7 @@ export {
 } from "./elections/leader.ts";
 export { Term } from "./elections/term.ts";
 export {
+  type BlockingHolder,
   CompactedError,
   ConclaveError,
   DeadlockError,

@@ -10,9 +10,11 @@ export { definitionOf, onceKeys, type RunReport, reportOf, scheduleKeys } from "
 export { requestRun } from "./jobs/stored-run.ts";
 export { KeyValue } from "./kv/key-value.ts";
 export { Namespace } from "./kv/keys.ts";
+export { withHolder } from "./locks/explain-timeout.ts";
 export {
   entryFacts,
   isDelay,
+  isSdkCandidate,
   lockQueryOf,
   ownerOf,
   type QueuedEntry,
@@ -35,6 +37,7 @@ export {
 } from "./queue/format.ts";
 export { isCertificateFailure } from "./runtime/retry.ts";
 export { systemRuntime } from "./runtime/runtime.ts";
+export { processOfLease } from "./session/lease-process.ts";
 export { setDrained } from "./shards/group/definition.ts";
 export { SHARDS_MAX, SHARDS_PREFIX, ShardKeys } from "./shards/group/format.ts";
 export { GroupState } from "./shards/group/group.ts";

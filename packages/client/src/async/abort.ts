@@ -62,7 +62,11 @@ export function endedBy(signal: AbortSignal, outcome: Outcome): ConclaveError {
   if (jointSignals.has(signal) && cause instanceof ConclaveError) {
     return outcome === "unknown" ? inDoubt(cause) : cause;
   }
-  return new ConclaveError("CANCELLED", outcome, "cancelled by the caller's signal", { cause });
+  // The SDK aborts the signals of its holds with an error that says why.
+  const why = cause instanceof ConclaveError ? `: ${cause.message}` : "";
+  return new ConclaveError("CANCELLED", outcome, `cancelled by the caller's signal${why}`, {
+    cause,
+  });
 }
 
 /** Returns `error` with outcome `"unknown"`, for an operation that may have taken effect anyway. */
@@ -129,12 +133,13 @@ export class OperationLimit extends JointSignal {
     limits: { readonly signal?: AbortSignal | undefined; readonly timeoutMs?: number | undefined },
     /** The part of the timeout that has already passed. ms */
     spentMs = 0,
+    /** Why the cluster cannot be reached at the timeout, or null. */
+    outage?: () => ConclaveError | null,
   ) {
     super();
     const { signal, timeoutMs } = limits;
     if (timeoutMs !== undefined) {
-      const message = `${what} took longer than ${Math.ceil(timeoutMs)} ms`;
-      const expire = () => this.end(new ConclaveError("TIMEOUT", "not-applied", message));
+      const expire = () => this.end(timeoutError(what, timeoutMs, outage?.() ?? null));
       const timer = clock.setTimer(Math.max(0, timeoutMs - spentMs), expire, true);
       this.stopWith(() => timer.cancel());
     }
@@ -142,6 +147,14 @@ export class OperationLimit extends JointSignal {
       this.follow(signal, () => this.end(endedBy(signal, "not-applied")));
     }
   }
+}
+
+function timeoutError(what: string, timeoutMs: number, cause: ConclaveError | null): ConclaveError {
+  const message = `${what} took longer than ${Math.ceil(timeoutMs)} ms`;
+  if (cause === null) return new ConclaveError("TIMEOUT", "not-applied", message);
+  return new ConclaveError("TIMEOUT", "not-applied", `${message}; before that, ${cause.message}`, {
+    cause,
+  });
 }
 
 /** Settles as `promise` does, or rejects with the signal's reason as soon as it aborts. */

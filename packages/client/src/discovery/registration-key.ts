@@ -31,7 +31,7 @@ export interface Claim {
 /** The result of a write. Changes are watched from the revision after `revision`. */
 type PutOutcome = { readonly revision: number } & (
   | { readonly isOurs: true }
-  | { readonly isOurs: false; readonly holder: Holder | null }
+  | { readonly isOurs: false; readonly holder: Holder | null; readonly leaseId: bigint }
 );
 
 type Removed = Pick<DeleteResult, "revision" | "deleted">;
@@ -109,7 +109,7 @@ export class RegistrationKey {
       const holder = found && holderOf(found);
       if (found !== null && !claim.onFound(holder)) {
         await this.#deleteLeftovers(found, signal);
-        return { revision, isOurs: false, holder };
+        return { revision, isOurs: false, holder, leaseId: found.leaseId };
       }
       this.#knownModRevision = found?.modRevision ?? 0;
     }

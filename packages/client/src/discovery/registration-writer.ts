@@ -5,6 +5,7 @@ import { warn } from "../errors/warn.ts";
 import { type ErrorReporter, supervise } from "../lifecycle/supervisor.ts";
 import { PendingReleases } from "../ownership/mutex/cleanup.ts";
 import { BACKGROUND_DELAY, Backoff } from "../runtime/retry.ts";
+import { processOfLease } from "../session/lease-process.ts";
 import type { Session } from "../session/session.ts";
 import { onFirst, untilEvent } from "../watch/until-event.ts";
 import { encodeEndpoint, type Holder } from "./endpoint.ts";
@@ -18,6 +19,9 @@ import {
   statusOf,
 } from "./registration-machine.ts";
 import { findRival } from "./traefik-names.ts";
+
+/** How long the search for the process of another registration may delay the error that names it. ms */
+const LOOKUP_TIMEOUT_MS = 500;
 
 interface WriterParts {
   readonly key: RegistrationKey;
@@ -132,8 +136,11 @@ export class RegistrationWriter {
     if (isOurs || isSibling(machine(), written.holder))
       dispatch({ kind: "written", version, isOurs });
     else {
-      const { replaceInstance } = this.#context.transport.wording;
-      const message = `${name} is already registered by another client; to take it over, ${replaceInstance}`;
+      const { transport } = this.#context;
+      const limits = { signal: superseded, timeoutMs: LOOKUP_TIMEOUT_MS };
+      const process = await processOfLease(transport, written.leaseId, limits);
+      const where = process === null ? "" : ` on ${process.host} (pid ${process.pid})`;
+      const message = `${name} is already registered by another client${where}; to take it over, ${transport.wording.replaceInstance}`;
       const error = new ConclaveError("ALREADY_EXISTS", "not-applied", message);
       dispatch({ kind: "blocked", error });
     }

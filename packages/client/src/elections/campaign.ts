@@ -80,6 +80,7 @@ async function campaignOnce(
     // A candidate that had to step back for a transfer queues again, behind the others.
     for (;;) {
       const entry = await enter(entryOptions);
+      acquisition.onWaitingForOthers();
       try {
         const grant = await entry.untilGranted(signal, shortcutOf(entry));
         return new Term(grant, value, closeOwn);

@@ -58,6 +58,43 @@ export const ERROR_CODES = [
 export type ErrorCode = (typeof ERROR_CODES)[number];
 
 /**
+ * The holder that kept a lock request, a campaign or `once` waiting until its timeout. Properties that are not known are `null`: other etcd
+ * clients do not name their process, and a holder may have released the lock just after the timeout.
+ *
+ * @example
+ * ```ts
+ * import { type BlockingHolder, ConclaveError } from "conclave/client";
+ *
+ * const describe = ({ name, label, host, pid, since, fence, key }: BlockingHolder) =>
+ *   `${name} is held by ${label} on ${host} (pid ${pid}) since ${since}, with fence ${fence} and key ${key}`;
+ *
+ * await using _lock = await client.locks.acquire("order/42", { label: "pay" });
+ * try {
+ *   await client.locks.acquire("order/42", { timeout: "100ms" });
+ * } catch (error) {
+ *   if (!(error instanceof ConclaveError) || error.holder === undefined) throw error;
+ *   console.log(describe(error.holder));
+ * }
+ * ```
+ */
+export interface BlockingHolder {
+  /** The name that is held. It may be nested under the requested name. */
+  readonly name: string;
+  /** The host name of the holding process. */
+  readonly host: string | null;
+  /** The ID of the holding process. */
+  readonly pid: number | null;
+  /** The `label` of its request. */
+  readonly label: string | null;
+  /** The time of its request, according to its own clock. */
+  readonly since: Date | null;
+  /** The revision of its fence, which `conclave unlock --fence` accepts. */
+  readonly fence: number | null;
+  /** The key of its entry. */
+  readonly key: string | null;
+}
+
+/**
  * The base class of the SDK's errors. Invalid arguments are reported immediately as a TypeError or RangeError instead.
  *
  * @example
@@ -79,6 +116,11 @@ export class ConclaveError extends Error {
   readonly code: ErrorCode;
   /** Whether the request took effect. */
   readonly outcome: Outcome;
+  /**
+   * Set on a `TIMEOUT` if the name was busy: the request had to wait for this holder. It is absent if the time ran out for another reason,
+   * such as an outage.
+   */
+  declare readonly holder?: BlockingHolder;
 
   constructor(code: ErrorCode, outcome: Outcome, message: string, options?: ErrorOptions) {
     super(message, options);

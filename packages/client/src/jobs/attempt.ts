@@ -4,6 +4,7 @@ import { mustCount } from "../arguments/arguments.ts";
 import { type Duration, durationMs, FOREVER } from "../arguments/limits.ts";
 import { JointSignal, pause } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
+import { hasCode } from "../errors/errors.ts";
 import { warn } from "../errors/warn.ts";
 import type { Op } from "../kv/op.ts";
 import { warnIfLazy } from "../lifecycle/lazy-results.ts";
@@ -73,6 +74,7 @@ export async function acquireRunLock(
   try {
     return await new Locks(context).acquire(lock, { signal: stop.signal, timeout: FOREVER, label });
   } catch (error) {
+    if (signal.aborted && hasCode(error, "TIMEOUT")) throw error; // It also names the holder.
     signal.throwIfAborted();
     if (finished.aborted) return null;
     throw error;

@@ -15,7 +15,7 @@ import type { EntryOptions } from "../ownership/mutex/entry.ts";
 import { Entry } from "../ownership/mutex/mutex.ts";
 import { isOutage, retry, retryAfter } from "../runtime/retry.ts";
 import type { Session } from "../session/session.ts";
-import { DIAGNOSIS_TIMEOUT_MS, describeWait, isTimeout, withDiagnosis } from "./explain-timeout.ts";
+import { DIAGNOSIS_TIMEOUT_MS, isTimeout, withHolder } from "./explain-timeout.ts";
 import type { RequestSeat } from "./request-seat.ts";
 
 /** The reasons with which an outage ends a session. */
@@ -62,6 +62,7 @@ export class Acquisition implements Disposable {
   entry: Entry | null = null;
   /** Whether it may have removed the entries of others, which a failure does not undo. */
   hasStolen = false;
+  #obstacle: "none" | "awaited" | "found" = "none";
   readonly #options: AcquisitionOptions;
   readonly #cutoff: Cutoff;
   readonly #onEnded: () => void;
@@ -120,12 +121,14 @@ export class Acquisition implements Disposable {
   async orTimeout<Held>(trying: Promise<Held | null>): Promise<Held> {
     const held = await trying;
     if (held !== null) return held;
+    this.#obstacle = "found";
     const names = JSON.stringify(this.#options.names.join(", "));
     throw new ConclaveError("TIMEOUT", "not-applied", `${names} is not free, and the timeout is 0`);
   }
 
   /** Must precede every wait for another holder or waiter: see {@link RequestSeat}. */
   onWaitingForOthers(): void {
+    this.#obstacle = "awaited";
     this.#seat?.leave();
   }
 
@@ -184,8 +187,9 @@ export class Acquisition implements Disposable {
       queuedAt: entry?.createRevision || Infinity,
       keys: entry?.keys ?? [],
       mayBeDeadlock: within?.length === 0,
+      obstacle: this.#obstacle,
     };
-    return await withDiagnosis(error, () => describeWait(context, names, wait));
+    return await withHolder(context, error, names, wait);
   }
 
   /**

@@ -1,11 +1,20 @@
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors/errors.ts";
+import { type BlockingHolder, ConclaveError } from "../errors/errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { entriesIn, isEntry, queuePrefix } from "../ownership/mutex/order.ts";
 import { LocalQueues } from "../ownership/waiting/local-queue.ts";
 import { originOf, type Runtime, wallNowMs } from "../runtime/runtime.ts";
+import { processOfLease } from "../session/lease-process.ts";
 import { AbandonedKeys } from "./abandoned-keys.ts";
-import { entryFacts, ownerOf, type QueuedEntry, queuedEntries } from "./query.ts";
+import {
+  dateOf,
+  entryFacts,
+  isDelay,
+  isSdkCandidate,
+  ownerOf,
+  type QueuedEntry,
+  queuedEntries,
+} from "./query.ts";
 
 /** How long the explanation may delay a timeout, ms. */
 export const DIAGNOSIS_TIMEOUT_MS = 500;
@@ -13,6 +22,9 @@ export const DIAGNOSIS_TIMEOUT_MS = 500;
 const ENTRIES_MAX = 50;
 /** Characters of a leader's value that are shown. */
 const VALUE_MAX = 80;
+
+/** The SDK requests these locks itself, so advice on the options of a request does not apply. */
+const JOB_LOCKS = "conclave.jobs/";
 
 /** Locks are not reentrant by default, and a task that acquires one twice looks like two tasks. */
 const SELF =
@@ -30,40 +42,119 @@ interface Wait {
   readonly keys: readonly string[];
   /** Whether to suggest `within`, if this client holds other locks. */
   readonly mayBeDeadlock: boolean;
+  /** Whether it has waited for another request, or has found the name taken and did not wait. */
+  readonly obstacle: "none" | "awaited" | "found";
 }
 
-/** What blocks a wait that timed out, or null. */
-export async function describeWait(
+/** The caller has only learned that the name was not free in time. */
+const UNKNOWN_WAIT: Wait = { queuedAt: Infinity, keys: [], mayBeDeadlock: false, obstacle: "none" };
+
+/** The entry of a lock that this client holds. */
+interface OwnEntry {
+  readonly context: ClientContext;
+  readonly name: string;
+  readonly key: string;
+  readonly createRevision: number;
+}
+
+/** What blocks a request. */
+interface Blocker {
+  readonly text: string;
+  readonly holder: BlockingHolder;
+}
+
+/** Adds to the timeout of a request for `names` who holds them, or that the store could not be read. */
+export async function withHolder(
   context: ClientContext,
+  timeout: ConclaveError,
   names: readonly string[],
+  wait: Wait = UNKNOWN_WAIT,
+): Promise<ConclaveError> {
+  let holder = wait.obstacle === "found" ? unknownHolderOf(names[0]!) : null;
+  const error = await withDiagnosis(timeout, async () => {
+    const blockers = await Promise.all(names.map((name) => findBlocker(context, name, wait)));
+    const blocker = blockers.find((each) => each !== null);
+    // The cluster responds, so the name was busy even if its holder has left by now.
+    if (blocker === undefined && wait.obstacle === "none") return null;
+    holder = blocker?.holder ?? unknownHolderOf(names[0]!);
+    return blocker?.text ?? "it was held by another request, which has ended since";
+  });
+  return holder === null ? error : blockedBy(holder, error, error.message);
+}
+
+/** For a reentrant request that waited for another request under the same lock. */
+export function withOwnHolder(
+  timeout: ConclaveError,
+  { context, name, key, createRevision }: OwnEntry,
+): ConclaveError {
+  const { host, pid } = originOf(context.runtime);
+  const holder = { ...unknownHolderOf(name), host, pid, key, fence: createRevision };
+  const why = "held by another serial request under the same lock, in this process";
+  return blockedBy(holder, timeout, `${timeout.message}: ${why}`);
+}
+
+/** Returns a copy, because other calls may reject with the same timeout. */
+function blockedBy(
+  holder: BlockingHolder,
+  { code, outcome, cause }: ConclaveError,
+  message: string,
+) {
+  return Object.assign(new ConclaveError(code, outcome, message, { cause }), { holder });
+}
+
+function unknownHolderOf(name: string): BlockingHolder {
+  return { name, host: null, pid: null, label: null, since: null, fence: null, key: null };
+}
+
+async function findBlocker(
+  context: ClientContext,
+  name: string,
   wait: Wait,
-): Promise<string | null> {
-  const hint = wait.mayBeDeadlock && context.lifecycle.hasHolds ? DEADLOCK_HINT : "";
-  const limits = { sort: { by: "create" }, limit: ENTRIES_MAX } as const;
+): Promise<Blocker | null> {
+  const { runtime } = context;
+  const deadlineMs = runtime.clock.nowMs() + DIAGNOSIS_TIMEOUT_MS;
   const isAhead = ({ keyText, createRevision }: KeyValue): boolean =>
     createRevision < wait.queuedAt &&
     !wait.keys.includes(keyText) &&
     !context.singleton(AbandonedKeys).has(keyText);
-  const describeQueue = async (name: string): Promise<string | null> => {
-    const options = { ...limits, timeout: DIAGNOSIS_TIMEOUT_MS };
-    const { items, more } = await context.kv.getAll(queuePrefix(name), options);
-    const before = items.filter((each) => isEntry(each) && isAhead(each));
-    if (before.length === 0) return null;
-    const entries = queuedEntries(before);
-    const holders = entries.filter(({ isWaiting }) => !isWaiting);
-    if (holders.length === 0) return `the key "${before[0]!.keyText}" is blocking it`;
-    const advice = adviceOn(context, holders[0]!, hint);
-    const waiters = waitersText(entries.length - holders.length, more);
-    return holdersText(context.runtime, name, holders) + advice + waiters;
-  };
-  return (await Promise.all(names.map(describeQueue))).find((each) => each !== null) ?? null;
+  const options = {
+    sort: { by: "create" },
+    limit: ENTRIES_MAX,
+    timeout: DIAGNOSIS_TIMEOUT_MS,
+  } as const;
+  const { items, more } = await context.kv.getAll(queuePrefix(name), options);
+  const before = items.filter((each) => isEntry(each) && isAhead(each));
+  if (before.length === 0) return null;
+  const entries = queuedEntries(before);
+  const holders = entries.filter(({ isWaiting }) => !isWaiting);
+  const [first] = holders;
+  if (first === undefined) {
+    const { keyText: key } = before[0]!;
+    return { text: `the key "${key}" is blocking it`, holder: { ...unknownHolderOf(name), key } };
+  }
+  const holder = await holderOf(context, first, deadlineMs - runtime.clock.nowMs());
+  const nested = first.name === name ? "" : `"${first.name}", which is nested under "${name}", is `;
+  const others = holders.length > 1 ? ` and ${holders.length - 1} more` : "";
+  const hint = wait.mayBeDeadlock && context.lifecycle.hasHolds ? DEADLOCK_HINT : "";
+  const advice = name.startsWith(JOB_LOCKS) ? "" : adviceOn(context, first, hint);
+  const waiters = waitersText(entries.length - holders.length, more);
+  const text = `${nested}held by ${describe(runtime, holder, first.kv)}${others}${advice}${waiters}`;
+  return { text, holder };
 }
 
-function holdersText(runtime: Runtime, name: string, holders: readonly QueuedEntry[]): string {
-  const first = holders[0]!;
-  const others = holders.length > 1 ? ` and ${holders.length - 1} more` : "";
-  const nested = first.name === name ? "" : `"${first.name}", which is nested under "${name}", is `;
-  return `${nested}held by ${describe(runtime, first.kv)}${others}`;
+async function holderOf(
+  context: ClientContext,
+  { name, key, kv }: QueuedEntry,
+  timeoutMs: number,
+): Promise<BlockingHolder> {
+  const facts = entryFacts(kv) ?? {};
+  const owner = ownerOf(facts);
+  const isAsked =
+    (owner.host === null || owner.pid === null) && isSdkCandidate(key) && timeoutMs >= 1;
+  const process = isAsked
+    ? await processOfLease(context.transport, kv.leaseId, { timeoutMs })
+    : null;
+  return { name, ...owner, ...process, since: dateOf(facts.since), fence: kv.createRevision, key };
 }
 
 function adviceOn(context: ClientContext, holder: QueuedEntry, deadlockHint: string): string {
@@ -95,24 +186,23 @@ export async function withDiagnosis(
   return new ConclaveError(code, outcome, `${message}: ${found}`, { cause });
 }
 
-function describe(runtime: Runtime, kv: KeyValue): string {
-  const facts = entryFacts(kv);
-  const { host, pid, label } = ownerOf(facts ?? {});
-  const fence = `fence ${kv.createRevision}`;
-  if (host === null || pid === null) return `${shownValue(kv)} (${fence})`;
+function describe(runtime: Runtime, holder: BlockingHolder, kv: KeyValue): string {
+  const { host, pid, label, since } = holder;
+  const fence = `fence ${holder.fence}`;
+  if (isDelay(kv)) return `the lock delay of a holder that was lost (${fence})`;
+  const value = JSON.stringify(kv.text.slice(0, VALUE_MAX));
+  // A candidate's value is arbitrary, and other etcd clients store none.
+  if (host === null || pid === null)
+    return `${kv.text === "" ? "another client" : value} (${fence})`;
   const own = originOf(runtime);
   const where = host === own.host && pid === own.pid ? "this process" : `pid ${pid}`;
-  const who = label === null ? host : `${label}@${host}`;
-  return `${who} (${where}, ${fence})${sinceText(facts?.since, wallNowMs(runtime))}`;
+  const hasOwnValue = kv.text !== "" && entryFacts(kv)?.host !== host;
+  const who = `${hasOwnValue ? `${value} on ` : ""}${label === null ? host : `${label}@${host}`}`;
+  return `${who} (${where}, ${fence})${sinceText(since, wallNowMs(runtime))}`;
 }
 
-/** A candidate's value is arbitrary, and other etcd clients store none. */
-function shownValue({ text }: KeyValue): string {
-  return text === "" ? "another client" : JSON.stringify(text.slice(0, VALUE_MAX));
-}
-
-function sinceText(since: unknown, nowMs: number): string {
-  const ms = typeof since === "string" ? nowMs - Date.parse(since) : Number.NaN;
+function sinceText(since: Date | null, nowMs: number): string {
+  const ms = since === null ? Number.NaN : nowMs - since.getTime();
   return ms >= 0 ? `, which requested it ${formatDuration(ms)} ago` : "";
 }
 

@@ -10,6 +10,7 @@ import type { CallOptions } from "../arguments/limits.ts";
 import { jsonOrNull, type KeyValue } from "../kv/key-value.ts";
 import { printed } from "../observe/printed.ts";
 import { Fence } from "../ownership/fence.ts";
+import { CANDIDATE_SUFFIX } from "../ownership/mutex/entry.ts";
 import { blocks } from "../ownership/mutex/order.ts";
 
 /** An entry and its status in its queue. */
@@ -68,12 +69,16 @@ export function queuedIn(name: string, pairs: readonly KeyValue[]): QueuedEntry[
   });
 }
 
-export function isDelay(kv: KeyValue): boolean {
+const SDK_CANDIDATE = new RegExp(`-[0-9a-f]{16}${CANDIDATE_SUFFIX}$`);
+
+export const isSdkCandidate = (key: string): boolean => SDK_CANDIDATE.test(key);
+
+export function isDelay(kv: Pick<KeyValue, "text">): boolean {
   return isDelayValue(kv.text);
 }
 
 /** The requester's metadata in an entry, or null if another client library wrote it. */
-export function entryFacts(kv: KeyValue): Readonly<Record<string, unknown>> | null {
+export function entryFacts(kv: Pick<KeyValue, "text">): Readonly<Record<string, unknown>> | null {
   const facts = jsonOrNull(kv.text);
   return typeof facts === "object" && facts !== null ? { ...facts } : null;
 }
@@ -228,7 +233,7 @@ export function ownerOf(facts: Readonly<Record<string, unknown>>): LockOwner {
   };
 }
 
-function dateOf(since: unknown): Date | null {
+export function dateOf(since: unknown): Date | null {
   const date = new Date(typeof since === "string" ? since : Number.NaN);
   return Number.isNaN(date.getTime()) ? null : date;
 }

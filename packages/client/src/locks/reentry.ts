@@ -13,6 +13,7 @@ import { waitAtMost } from "../lifecycle/lifecycle.ts";
 import type { Hold } from "../ownership/holds/hold.ts";
 import type { CallLimits } from "../transport/transport.ts";
 import { Deadlocks } from "./deadlock.ts";
+import { isTimeout, withOwnHolder } from "./explain-timeout.ts";
 import type { Body, ResolvedLockOptions } from "./options.ts";
 import { frames, runIn } from "./task-holds.ts";
 
@@ -135,6 +136,10 @@ async function startWhenUnblocked(section: Section, limits: CallLimits): Promise
       // The parent waits for all its children anyway, so a wait for a sibling adds no cycle.
       if (blocker.parent === section.parent) await orAborted(blocker.closed.promise, limit.signal);
       else await waitForRival(section, blocker, limit.signal);
+    } catch (error) {
+      if (!isTimeout(error)) throw error;
+      const { name, key, fence } = lock;
+      throw withOwnHolder(error, { context, name, key, createRevision: fence.revision });
     } finally {
       section.blocker = null;
     }

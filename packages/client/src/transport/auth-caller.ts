@@ -102,7 +102,9 @@ export class AuthCaller implements ClosableCaller {
   /** Waits for a new token, within the call's timeout. */
   async #replace(token: string, { signal, timeoutMs }: CallOptions): Promise<void> {
     const what = this.#tokens.isPending ? "authenticating" : "re-authenticating";
-    using limit = new OperationLimit(this.#clock, what, { signal, timeoutMs });
+    // The sign-in has its own retries, and would report their cause only after this timeout.
+    const outage = () => this.#tokens.failure ?? null;
+    using limit = new OperationLimit(this.#clock, what, { signal, timeoutMs }, 0, outage);
     await orAborted(this.#tokens.replace(token), limit.signal);
   }
 
@@ -217,6 +219,10 @@ export function withAuth(
   const refreshMs = refresh === undefined ? undefined : durationMs(refresh, "auth.refresh");
   const refreshMsOf = (token: string) => refreshMs ?? refreshAfterMs(token, Date.now(), ttlMs);
   const tokens = new TokenRefresher(fetch, runtime, refreshMsOf, () => signedIn.reopenStreams());
+  transport.onReachability = (failure) => {
+    const isKnown = failure?.code === "TIMEOUT" && tokens.failure !== null;
+    if (!isKnown) tokens.failure = failure && transport.explained(failure, "Auth/Authenticate", {});
+  };
   const signInsMax = "token" in auth ? 1 : PASSWORD_SIGN_INS_MAX;
   const signedIn = new AuthCaller(caller, tokens, runtime.clock, signInsMax);
   return { caller: signedIn, tokens };

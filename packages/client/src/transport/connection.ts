@@ -79,6 +79,14 @@ export class Connection {
   }
 
   /**
+   * Like {@link cause}, but from the first moment of an interruption.
+   * @internal
+   */
+  get outage(): ConclaveError | null {
+    return this.#timers.length > 0 ? this.#currentCause() : null;
+  }
+
+  /**
    * Whether a member that has a leader has ever responded. One without a leader also answers some
    * reads, while the cluster is still starting.
    * @internal

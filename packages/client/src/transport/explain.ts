@@ -1,4 +1,5 @@
 import { X509Certificate } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { ConclaveError } from "../errors/errors.ts";
 import type { Wording } from "../errors/wording.ts";
 import type { TlsOptions } from "./tls-files.ts";
@@ -60,7 +61,10 @@ function timeoutText(message: string, before: ConclaveError | null, call: Failed
   const where = endpoint ?? endpoints.join(", ");
   const isPlain = /deadline exceeded/i.test(message);
   const text = isPlain ? `${method}: no response from ${where} within ${timeoutMs} ms` : message;
-  return before === null ? text : `${text}; before that, ${connectionText(before.message, call)}`;
+  const earlier = before === null ? "" : connectionText(before.message, call);
+  // The timeout of a larger operation may already name the outage.
+  const isRepeated = text.includes(earlier.replace(/^\w+\/\w+: /, ""));
+  return isRepeated ? text : `${text}; before that, ${earlier}`;
 }
 
 /** The maximum number of keys listed in a message. */
@@ -117,6 +121,8 @@ function missingRight({ method, hasNamespace, wording }: FailedCall): string {
 /** Matches the endpoint that precedes the cause in a connection error. */
 const TLS_ENDPOINT = String.raw`(?<=https:\S+: |unixs:\S+: )`;
 const CLOSED = "(connection closed|(read|write) (ECONNRESET|EPIPE))";
+/** RFC 5280, 4.2.1.12. Node lists the extended key usages as `keyUsage`. */
+const CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 const NO_MEMBER = "a proxy or load balancer has no member available";
 
 /** Connection errors from OpenSSL and Node, and their explanations. */
@@ -166,14 +172,26 @@ function connectionText(message: string, call: FailedCall): string {
 }
 
 function refusedCertificate({ tls = {}, wording }: FailedCall): string {
-  const { cert, key, pfx, secureContext, certFile } = tls;
+  const { key = tls.keyFile, pfx, secureContext, certFile } = tls;
+  const cert = tls.cert ?? (certFile && currentCertificateIn(certFile));
   const refused = "the server closed the connection: ";
   if (pfx !== undefined || secureContext !== undefined || (certFile && !cert))
     return `${refused}it may have rejected the client certificate`;
   if (!cert || !key)
     return `${refused}it may require a client certificate, ${wording.cert} with ${wording.key}`;
-  const ended = new X509Certificate(String(cert)).validTo;
+  const { validTo: ended, keyUsage } = new X509Certificate(String(cert));
+  if (keyUsage?.includes(CLIENT_AUTH) === false)
+    return `${refused}the client certificate, ${wording.cert}, lacks the extended key usage clientAuth; reissue it`;
   return Date.parse(ended) < Date.now()
     ? `${refused}the client certificate, ${wording.cert}, expired on ${ended}; renew it`
     : `${refused}it may not trust the issuer of the client certificate, ${wording.cert}`;
+}
+
+/** A client that was created without connecting has only the path. Null if the file is unusable. */
+function currentCertificateIn(path: string): string | null {
+  try {
+    return String(new X509Certificate(readFileSync(path)));
+  } catch {
+    return null;
+  }
 }

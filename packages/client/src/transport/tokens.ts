@@ -16,6 +16,8 @@ export interface Tokens {
   readonly token: string;
   /** Whether the first authentication has yet to succeed. Calls wait for it: without a token, they might run as another user. */
   readonly isPending?: boolean;
+  /** Why the latest attempt to sign in reached no member that has a leader. Null once a sign-in has succeeded. */
+  readonly failure?: ConclaveError | null;
   /** Replaces the rejected token, unless it has been replaced already. Resolves when a new token is available. */
   replace(refused: string): Promise<void>;
   close(): void;
@@ -27,6 +29,7 @@ export interface Tokens {
  */
 export class TokenRefresher implements Tokens {
   isPending = true;
+  failure: ConclaveError | null = null;
   readonly #fetch: () => Promise<string>;
   readonly #runtime: Runtime;
   readonly #refreshMsOf: (token: string) => number;
@@ -85,6 +88,7 @@ export class TokenRefresher implements Tokens {
     const isOther = token !== this.#token;
     this.#token = token;
     this.isPending = false;
+    this.failure = null;
     this.#backoff.reset();
     if (token !== "") this.#refreshIn(this.#refreshMsOf(token));
     if (isOther) for (const notify of this.#listeners) notify();

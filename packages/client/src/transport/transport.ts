@@ -497,7 +497,10 @@ export class Transport {
     // another member. That one does not ask for a leader, unless a proxy chooses the member: during
     // an election it waits at the server, and is served as soon as there is one.
     const mayWait = status?.endpoint && !this.#isProxied;
-    if (this.#canReroute && isRouted && !mayWait) options.metadata = REQUIRE_LEADER;
+    // A sign-in also needs a leader, and would otherwise time out without a cause.
+    const isFirstSignIn = method.path === Auth.Authenticate.path && status === null;
+    const needsLeader = isFirstSignIn || (isRouted && !mayWait);
+    if (this.#canReroute && needsLeader) options.metadata = REQUIRE_LEADER;
     if (limits.metadata) options.metadata = { ...options.metadata, ...limits.metadata };
     if (method.path === Lease.LeaseGrant.path) this.#nameProcess(options);
   }

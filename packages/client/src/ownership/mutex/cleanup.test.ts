@@ -35,6 +35,7 @@ function rig() {
     namespace: NO_NAMESPACE,
     hub: { open },
     transport: { call },
+    connection: { outage: null },
     limit: ClientContext.prototype.limit,
   } as unknown as ClientContext);
   const arrive = async (key: string) => {
