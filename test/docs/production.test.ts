@@ -118,7 +118,14 @@ END
 application=$!
 until grep -qsx started application.log; do kill -0 $application || break; sleep 0.5; done`;
   const commands = stepsOf("../troubleshooting.md").map(({ typed }) => typed);
-  const found = ["stuck-holder", "first-candidate", "worker-0", "timezone", "report-sent"];
+  const found = [
+    "stuck-holder",
+    "first-candidate",
+    "worker-0",
+    "timezone",
+    "report-sent",
+    "Removed",
+  ];
   return [
     check(application, ""),
     check(

@@ -34,17 +34,21 @@ const snapshotCommand: Usage = {
 };
 
 const { put, get, del, watch, lock, elect, why, status, member, user, auth } = clientCommands;
-const { "run-once": runOnce, locks, register, services, shards } = clientCommands;
+const { "run-once": runOnce, locks, unlock, register, services, shards } = clientCommands;
 const { alarm, compaction, defrag } = clientCommands;
 
 const GROUPS: Readonly<Record<string, Readonly<Record<string, Usage>>>> = {
-  Keys: { put, get, del, watch },
-  "Locks and services": {
+  "Keys, locks and services": {
+    put,
+    get,
+    del,
+    watch,
     lock,
     elect,
     "run-once": runOnce,
     locks,
     why,
+    unlock,
     register,
     services,
     shards,

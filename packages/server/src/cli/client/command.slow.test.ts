@@ -293,7 +293,7 @@ describe("client commands", () => {
     const failed = (problem: string) => ({ code: 1, output: "", errors: `conclave: ${problem}\n` });
     expect(plain).toEqual(failed(refused() + remedy));
     expect(impatient).toEqual(failed(`${refused()}${remedy}; --timeout 60s waits for it`));
-    expect(late).toEqual(failed(`no server answers at 127.0.0.1:${port}; ${remedy}`));
+    expect(late).toEqual(failed(refused() + remedy));
     expect(stopped.code).toBe(130);
     const waiting = `conclave: ${refused(otherPort)}waiting for it until --timeout\n`;
     expect(patient).toEqual({ code: 7, output: "", errors: waiting });
@@ -374,15 +374,13 @@ describe("client commands", () => {
     expect(told).toMatch(
       / {2}requested 20\S+Z \(\d+ s ago\)\n {2}fence \d+\n {2}lease [0-9a-f]+ expires in \d+ s/,
     );
-    expect(told).toContain('1 waiting:\n  1. "import on b"\n');
+    expect(told).toContain('1 waiting:\n  1. "import on b" on ');
   });
 
-  test("why recognizes the SDK's leader, and names its process if its session has a lock", async () => {
+  test("why recognizes the SDK's leader, and names its process", async () => {
     await using client = await connect(server.clientUrls, { namespace: "app/" });
     await using _term = await client.election("relay").campaign();
     const why = async () => (await conclave(["why", "--namespace", "app/", "relay"])).output;
-    expect(await why()).toContain("is held by a Conclave candidate without a value");
-    await using _lock = await client.locks.acquire("payment");
     expect(await why()).toContain(`(pid ${process.pid})\n`);
   });
 
@@ -418,7 +416,7 @@ describe("client commands", () => {
       told ||= (await conclave(["why", "boss"])).output;
       stop();
     });
-    expect(told).toContain('"boss" is held by {"url":"http://a"}\n');
+    expect(told).toContain('"boss" is held by {"url":"http://a"} on ');
   });
 
   test("losing the lock terminates the command and prints the reason", async () => {

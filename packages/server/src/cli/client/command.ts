@@ -10,13 +10,15 @@ import { clusterStatus, runMemberAction } from "./cluster.ts";
 import { connectInTime } from "./connect.ts";
 import type { CommandContext } from "./context.ts";
 import { withEarlierEndpoints } from "./endpoints.ts";
-import { forgetRun, NotInTimeError, runElect, runLock, runOnce } from "./hold.ts";
+import { forgetRun, runElect, runLock, runOnce } from "./hold.ts";
 import { runDel, runGet, runPut, runWatch } from "./keys.ts";
 import { drainInstance, listLocks, listServices, listShardWorkers } from "./lists.ts";
+import { NotInTimeError } from "./not-in-time.ts";
 import { runRegistered } from "./register.ts";
 import { runExitCodes } from "./run.ts";
 import { runSnapshot } from "./snapshot.ts";
 import { runAlarm, runCompaction, runDefrag } from "./space.ts";
+import { runUnlock } from "./unlock.ts";
 import { type ArgumentsOf, type ClientCommandName, clientCommands } from "./usage.ts";
 import { runAuth, runUser } from "./user.ts";
 import { explainName } from "./why.ts";
@@ -34,7 +36,11 @@ const RUNNERS: { readonly [Name in ClientCommandName]: Runner<ArgumentsOf<Name>>
   "run-once": connected(({ client, args, host, print }) =>
     args.isForgetting ? forgetRun(client, args, print) : runOnce(client, args, host),
   ),
-  why: printing((client, { words: [name = ""] }) => explainName(client, name)),
+  why: connected(async (context) => {
+    await context.print(...(await explainName(context)));
+    return exitCodes.succeeded;
+  }),
+  unlock: connected(runUnlock),
   locks: printing(listLocks),
   register: ({ args, host, print }) => runRegistered(args, host, print),
   services: printing((client, args, host) =>

@@ -42,10 +42,10 @@ export async function connectInTime<Arguments extends ClientArguments>(
         const leftMs = Math.max(1, waitMs - (host.nowMs() - startMs));
         return { client, args: { ...args, waitMs: leftMs } };
       } catch (error) {
-        if (isUnreachable(error)) problem = `no server answers: ${reasonOf(error)}`;
+        if (isUnreachable(error)) problem = problemOf(error);
         else if (!giveUp.signal.aborted || isCertificateFailure(error)) throw error;
         if (!waitMs || giveUp.signal.aborted) {
-          throw new NoServerError(problem, remedyFor(args), error);
+          throw new NoServerError(problem, remedyFor(args, problem), error);
         }
       }
       if (!hasWarned) host.printError(`conclave: ${problem}; waiting for it until --timeout\n`);
@@ -71,7 +71,28 @@ const reasonOf = ({ message }: ConclaveError): string =>
     .replaceAll(/connect ECONNREFUSED [^\s;]+/g, "connection refused")
     .replaceAll(/getaddrinfo ENOTFOUND [^\s;]+/g, "no such host");
 
-function remedyFor({ command, waitMs }: ClientArguments): string {
-  const remedy = "start the server, or set its address with --endpoints or ETCDCTL_ENDPOINTS";
+/** The failures of a server that is running, for which starting it is no remedy. */
+const REFUSALS = [
+  {
+    pattern: /no leader/,
+    problem: "the cluster has no leader",
+    remedy: "a majority of its members must be running and reach each other",
+  },
+  {
+    pattern: /client certificate/,
+    problem: "no server accepts the connection",
+    remedy: "the member's log names the reason for a rejection",
+  },
+] as const;
+
+function problemOf(error: ConclaveError): string {
+  const refusal = REFUSALS.find(({ pattern }) => pattern.test(error.message));
+  return `${refusal?.problem ?? "no server answers"}: ${reasonOf(error)}`;
+}
+
+function remedyFor({ command, waitMs }: ClientArguments, problem: string): string {
+  const remedy =
+    REFUSALS.find(({ pattern }) => pattern.test(problem))?.remedy ??
+    "start the server, or set its address with --endpoints or ETCDCTL_ENDPOINTS";
   return command.length > 0 && waitMs === null ? `${remedy}; --timeout 60s waits for it` : remedy;
 }

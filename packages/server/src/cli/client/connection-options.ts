@@ -2,6 +2,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ConnectOptions } from "@conclave/client";
+import { withoutCredentials } from "@conclave/rpc";
 import {
   addressProblemOf,
   type Environment,
@@ -39,6 +40,10 @@ export interface ConnectionArguments {
    */
   readonly earlierEndpoints: readonly string[];
   readonly connection: ConnectOptions;
+  /** The options with which a suggested command reaches the same cluster. They omit the user and the namespace. */
+  readonly clusterOptions: readonly string[];
+  /** The name in `--user`, if that option was given. */
+  readonly givenUser: string | null;
 }
 
 /** @param refuse throws a UsageError */
@@ -68,7 +73,21 @@ export function connectionOf(
       ...tls,
       ...(skipsVerification && { tls: { ...tls.tls, rejectUnauthorized: false } }),
     },
+    clusterOptions: clusterOptionsOf(given),
+    givenUser: given.user?.split(":")[0] || null,
   };
+}
+
+/** The variables are left out, because the next command inherits them. */
+function clusterOptionsOf(given: Given<typeof CONNECTION_OPTIONS>): readonly string[] {
+  const endpoints = (given.endpoints ?? []).map((list) => parseList(list).map(withoutCredentials));
+  return [
+    ...endpoints.flatMap((list) => ["--endpoints", list.join()]),
+    ...(["cacert", "cert", "key"] as const).flatMap((name) =>
+      given[name] === undefined ? [] : [`--${name}`, given[name]],
+    ),
+    ...(given["insecure-skip-tls-verify"] ? ["--insecure-skip-tls-verify"] : []),
+  ];
 }
 
 function endpointsOf(

@@ -2,23 +2,15 @@ import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { systemClock } from "@conclave/base";
 import { type Client, ConclaveError, type JobRun, type Lock, type Term } from "@conclave/client";
+import { onceKeys } from "@conclave/client/internal";
 import { exitCodes } from "../../process/exit.ts";
 import type { ProcessHost } from "../../process/process-host.ts";
 import type { Connected } from "./context.ts";
 import type { HoldArguments } from "./hold-options.ts";
+import { notInTimeError } from "./not-in-time.ts";
 import { releaseOf } from "./release.ts";
 import { type CommandEnd, ForwardedSignals, runCommand, runExitCodes } from "./run.ts";
 import type { ArgumentsOf } from "./usage.ts";
-
-/** The lock was not acquired within `--timeout`, or immediately with `--no-wait`. */
-export class NotInTimeError extends Error {
-  override readonly name = "NotInTimeError";
-}
-
-function notInTimeError(name: string): NotInTimeError {
-  const remedy = `conclave why ${name} shows the holder`;
-  return new NotInTimeError(`timed out waiting for "${name}"; ${remedy}`);
-}
 
 /** Acquires the lock. Returns null on timeout. */
 async function acquireInTime(
@@ -80,11 +72,10 @@ export async function runLock({
   host,
   print,
 }: Connected<"lock">): Promise<number> {
-  const [name = ""] = args.words;
   if (args.command.length > 0)
-    return runHolding(args, host, (signal) => acquireInTime(client, args, signal));
+    return runHolding(client, args, host, (signal) => acquireInTime(client, args, signal));
   await using lock = await acquireInTime(client, args, stop);
-  if (lock === null) throw notInTimeError(name);
+  if (lock === null) throw await notInTimeError(client, args);
   await print(lock.key);
   await anyAborted(lock.signal, stop);
   lock.assert();
@@ -108,9 +99,9 @@ export async function runElect({
     return exitCodes.succeeded;
   }
   if (args.command.length > 0)
-    return runHolding(args, host, (signal) => campaignInTime(client, args, signal));
+    return runHolding(client, args, host, (signal) => campaignInTime(client, args, signal));
   await using term = await campaignInTime(client, args, stop);
-  if (term === null) throw notInTimeError(name);
+  if (term === null) throw await notInTimeError(client, args);
   await print(term.key, value);
   await anyAborted(term.signal, stop);
   term.assert();
@@ -127,6 +118,7 @@ function anyAborted(...signals: readonly AbortSignal[]): Promise<unknown> {
 }
 
 async function runHolding(
+  client: Client,
   args: HoldArguments,
   host: ProcessHost,
   take: (signal: AbortSignal) => Promise<Lock | Term | null>,
@@ -134,7 +126,7 @@ async function runHolding(
   using signals = new ForwardedSignals(host);
   try {
     await using hold = await take(signals.signal);
-    if (hold === null) throw notInTimeError(args.words[0] ?? "");
+    if (hold === null) throw await notInTimeError(client, args);
     if (signals.first !== null) return signals.exitCode;
     const options = { host, signals, graceMs: args.graceMs, release: releaseOf(args, hold.key) };
     const end = await runCommand(args.command, hold, options);
@@ -167,6 +159,8 @@ class CommandFailure extends Error {
   }
 }
 
+const TIMED_OUT = Symbol("timed out");
+
 /** `conclave run-once NAME -- COMMAND` */
 export async function runOnce(
   client: Client,
@@ -183,7 +177,7 @@ export async function runOnce(
     args.waitMs === null
       ? undefined
       : systemClock().setTimer(Math.max(args.waitMs, NO_WAIT_TIMEOUT_MS), () =>
-          giveUp.abort(notInTimeError(name)),
+          giveUp.abort(TIMED_OUT),
         );
   let hasRun = false;
   const run = async (current: JobRun): Promise<PastRun> => {
@@ -218,7 +212,8 @@ export async function runOnce(
   } catch (error) {
     if (error instanceof CommandFailure) return codeOf(error.end, host);
     if (signals.first !== null) return signals.exitCode;
-    if (giveUp.signal.reason instanceof NotInTimeError) throw giveUp.signal.reason;
+    if (giveUp.signal.reason === TIMED_OUT)
+      throw await notInTimeError(client, args, onceKeys(name).lock);
     throw error;
   } finally {
     waiting?.cancel();

@@ -1,4 +1,4 @@
-/** The options of `conclave why`, `locks`, `services` and `shards`. */
+/** The options of `conclave why`, `unlock`, `locks`, `services` and `shards`. */
 import { type ClientArguments, commonArguments, declareCommand, type Input } from "./arguments.ts";
 import { isJsonWanted } from "./option-values.ts";
 
@@ -22,6 +22,27 @@ export const why = declareCommand({
   options: {},
   words: [1, 1],
   argumentsOf: commonArguments,
+});
+
+export const unlock = declareCommand({
+  usage: "unlock [--fence N] NAME",
+  summary: "Remove the holder of a lock, or the leader of an election, by force",
+  options: {
+    fence: {
+      type: "string",
+      value: "N",
+      help: "only the holder with this fence, which why prints",
+    },
+  },
+  notes: ["A holder that is still running is notified, but may keep working briefly."],
+  words: [1, 1],
+  argumentsOf(input) {
+    const { fence } = input.given;
+    if (fence !== undefined && !/^[1-9]\d{0,14}$/.test(fence)) {
+      input.refuse(`--fence must be a positive integer; received ${JSON.stringify(fence)}`);
+    }
+    return { ...commonArguments(input), fence: fence === undefined ? null : Number(fence) };
+  },
 });
 
 export const locks = declareCommand({

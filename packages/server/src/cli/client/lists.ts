@@ -7,13 +7,14 @@ import {
   op,
   type QueuedLock,
 } from "@conclave/client";
-import { lockQueryOf, Namespace, ShardKeys, servicePrefix } from "@conclave/client/internal";
+import { lockQueryOf, ShardKeys, servicePrefix } from "@conclave/client/internal";
 import { INTERNAL_PREFIX, shortfallText } from "@conclave/console";
 import {
   combinedListings,
   drainedValue,
   HEALTH_PREFIX,
   isInstanceOf,
+  type LeaseProcess,
   type Listing,
   listingOf,
   queueOf,
@@ -21,10 +22,11 @@ import {
 } from "@conclave/wire";
 import type { ProcessHost } from "../../process/process-host.ts";
 import { tableLines, UsageError } from "../usage.ts";
+import { commandAbout } from "./advice.ts";
+import { collect } from "./collect.ts";
+import { escaped } from "./escaped.ts";
+import { processOf } from "./holders.ts";
 import type { ArgumentsOf } from "./usage.ts";
-
-/** Keys that are read at once. Count. */
-const PAGE_KEYS = 1_000;
 
 /** Lists the instances of one service, or of all services in the namespace. */
 export async function listServices(
@@ -82,8 +84,9 @@ export async function listServices(
 /** `services drain` and `services undrain`. @throws UsageError; ConclaveError KEY_NOT_FOUND */
 export async function drainInstance(
   client: Client,
-  { words: [action, name = "", addr] }: ArgumentsOf<"services">,
+  args: ArgumentsOf<"services">,
 ): Promise<readonly string[]> {
+  const [action, name = "", addr] = args.words;
   if (action !== "drain" && action !== "undrain") {
     throw new UsageError(
       `unexpected argument ${JSON.stringify(name)}; use conclave services [NAME], or services drain|undrain NAME ADDRESS`,
@@ -99,7 +102,7 @@ export async function drainInstance(
       throw new ConclaveError(
         "KEY_NOT_FOUND",
         "not-applied",
-        `${name} at ${addr} ${problem}; see conclave services ${name}`,
+        `${name} at ${addr} ${problem}; see ${commandAbout(args, ["services"], name)}`,
       );
     }
     const { key, modRevision, text } = pair;
@@ -172,14 +175,20 @@ export async function listLocks(
     queueOf(pair.keyText, pair.leaseId) === null ? null : pair,
   );
   const { held, pending } = lockQueryOf(entries);
-  const locks = new Map<string, { name: string; holders: Entry[]; waiters: Entry[] }>();
+  const locks = new Map<string, { name: string; holders: Holder[]; waiters: Entry[] }>();
   const lockOf = ({ name }: QueuedLock) =>
     locks.get(name) ?? locks.set(name, { name, holders: [], waiters: [] }).get(name)!;
-  for (const entry of held) lockOf(entry).holders.push(entryOf(entry));
-  for (const entry of pending) lockOf(entry).waiters.push(entryOf(entry));
-  if (isJson) return [JSON.stringify([...locks.values()])];
   const isShown = (name: string): boolean =>
     !INTERNAL_PREFIX.test(name) || prefix.includes("conclave.");
+  const processes = await processesOf(
+    client,
+    isJson ? held : held.filter(({ name }) => isShown(name)),
+  );
+  for (const entry of held) {
+    lockOf(entry).holders.push({ ...entryOf(entry), process: processes.get(entry) ?? null });
+  }
+  for (const entry of pending) lockOf(entry).waiters.push(entryOf(entry));
+  if (isJson) return [JSON.stringify([...locks.values()])];
   const timed = held.filter(({ name, isTimed }) => isTimed && isShown(name));
   // Scripts parse the columns of the table, and may merge standard error into it.
   if (host.isTerminal && timed.length > 0) host.printError(timedNote(timed));
@@ -205,7 +214,20 @@ function timedNote(locks: readonly QueuedLock[]): string {
   return `conclave: timed locks, which stay held after their process exits: ${names}\n`;
 }
 
+/** Holders whose processes are requested at once. Count. */
+const LOOKUPS_MAX = 200;
+
+async function processesOf(client: Client, holders: readonly QueuedLock[]) {
+  const processes = new Map<QueuedLock, LeaseProcess | null>();
+  for (let from = 0; from < holders.length; from += LOOKUPS_MAX) {
+    const some = holders.slice(from, from + LOOKUPS_MAX);
+    await Promise.all(some.map(async (each) => processes.set(each, await processOf(client, each))));
+  }
+  return processes;
+}
+
 type Entry = ReturnType<typeof entryOf>;
+type Holder = Entry & { readonly process: LeaseProcess | null };
 
 function entryOf({ mode, permits, of, owner, since, fence, key, leaseId, isTimed }: QueuedLock) {
   const lease = leaseText(leaseId);
@@ -222,48 +244,17 @@ function entryOf({ mode, permits, of, owner, since, fence, key, leaseId, isTimed
   };
 }
 
-function holderText({ owner, lease }: Entry): string {
-  if (owner?.host == null) return `lease ${lease}`;
-  const who = owner.label === null ? owner.host : `${owner.label}@${owner.host}`;
-  return owner.pid === null ? who : `${who} (pid ${owner.pid})`;
+function holderText({ owner, process, lease }: Holder): string {
+  const { host = null, pid = null, label = null } = { ...owner, ...process };
+  if (host === null) return `lease ${lease}`;
+  const who = label === null ? host : `${label}@${host}`;
+  return pid === null ? who : `${who} (pid ${pid})`;
 }
 
 /** Hexadecimal, as etcdctl prints it. */
 const leaseText = (leaseId: bigint): string | null =>
   leaseId === 0n ? null : leaseId.toString(16);
 
-/** Reads the keys with a prefix page by page, and keeps only what `select` returns. */
-async function collect<T>(
-  client: Client,
-  prefix: string,
-  select: (pair: KeyValue) => T | null,
-): Promise<T[]> {
-  const found: T[] = [];
-  const end = prefix === "" ? {} : { to: new Namespace("").rangeOf({ prefix }).rangeEnd };
-  try {
-    let page = await client.kv.getAll({ prefix }, { limit: PAGE_KEYS });
-    const { revision } = page;
-    for (;;) {
-      found.push(...page.items.map(select).filter((selected) => selected !== null));
-      if (!page.more) return found;
-      const from = Buffer.concat([page.items.at(-1)!.key, Buffer.of(0)]);
-      page = await client.kv.getAll({ from, ...end }, { limit: PAGE_KEYS, revision });
-    }
-  } catch (error) {
-    if (prefix !== "" || !(error instanceof ConclaveError) || error.code !== "PERMISSION_DENIED")
-      throw error;
-    const message = `${error.message}; a complete list requires read access to all keys: give a name or --namespace`;
-    throw new ConclaveError(error.code, error.outcome, message, { cause: error });
-  }
-}
-
-/** Other clients wrote these texts, so control characters must not reach a terminal. */
-const escaped = (text: string | null): string =>
-  (text || "-").replace(
-    /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
-
 function table(head: readonly string[], rows: readonly (readonly (string | null)[])[]): string[] {
-  return tableLines([head, ...rows.map((row) => row.map(escaped))]);
+  return tableLines([head, ...rows.map((row) => row.map((cell) => escaped(cell || "-")))]);
 }

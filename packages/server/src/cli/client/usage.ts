@@ -7,7 +7,7 @@ import { member, snapshot, status } from "./cluster-options.ts";
 import { CONNECTION_OPTIONS } from "./connection-options.ts";
 import { elect, lock, runOnce } from "./hold-options.ts";
 import { del, get, put, watch } from "./key-options.ts";
-import { locks, services, shards, why } from "./list-options.ts";
+import { locks, services, shards, unlock, why } from "./list-options.ts";
 import type { OptionTable } from "./option.ts";
 import { register } from "./register-options.ts";
 import { alarm, compaction, defrag } from "./space-options.ts";
@@ -22,6 +22,7 @@ const DECLARED = {
   elect,
   "run-once": runOnce,
   why,
+  unlock,
   locks,
   register,
   services,

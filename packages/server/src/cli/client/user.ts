@@ -3,6 +3,7 @@ import { newPassword } from "../../auth/passwords.ts";
 import { exitCodes } from "../../process/exit.ts";
 import type { ProcessHost } from "../../process/process-host.ts";
 import { UsageError } from "../usage.ts";
+import { connectionLines } from "./connection-lines.ts";
 import type { Connected } from "./context.ts";
 import { limitUser } from "./limits.ts";
 import type { ArgumentsOf } from "./usage.ts";
@@ -100,7 +101,7 @@ async function addUser(
   args: ArgumentsOf<"user">,
   name: string,
 ): Promise<readonly string[]> {
-  const { endpoints, connection, limits, hasNoPassword } = args;
+  const { connection, limits, hasNoPassword } = args;
   const isRoot = name === ROOT;
   const { users } = client;
   const isLimited = Object.values(limits).some((limit) => limit !== null);
@@ -130,19 +131,9 @@ async function addUser(
     ...(table.length > 0 ? ["", ...table] : []),
   ];
   if (password === null) return facts;
-  const address = JSON.stringify(endpoints.length === 1 ? endpoints[0] : endpoints);
   const [only] = grants.size === 1 && !isRoot ? grants.keys() : [];
-  const scope = namespace + (only ?? "");
-  const option = scope === "" || isRoot ? "" : `namespace: ${JSON.stringify(scope)}, `;
-  const auth = `auth: { username: ${JSON.stringify(name)}, password: ${JSON.stringify(password)} }`;
-  return [
-    ...facts,
-    "",
-    `TypeScript       createClient(${address}, { ${option}${auth} })`,
-    `Command line     --user ${name}:${password}`,
-    "",
-    SAVE_IT,
-  ];
+  const scope = isRoot ? "" : namespace + (only ?? "");
+  return [...facts, "", ...connectionLines(args, { name, password }, scope), "", SAVE_IT];
 }
 
 /** Reuses the role of an earlier user of that name if it covers the same keys. */

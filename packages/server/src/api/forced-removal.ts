@@ -1,0 +1,35 @@
+/** How an operator removes a holder or a waiter from its queue, and how a member recognizes that in its log. */
+import { type ByteString, byteStringOf } from "@conclave/base";
+import { CompareResult, CompareTarget, type TxnRequest, type TxnRequestInit } from "@conclave/wire";
+
+/**
+ * Deletes a key unless it has been deleted and created again. The condition on its version is
+ * implied by the other one. It only distinguishes the request from a release by the key's owner.
+ */
+export function forcedRemovalOf(key: Uint8Array, createRevision: number): TxnRequestInit {
+  return {
+    compare: [
+      { key, target: CompareTarget.CREATE, result: CompareResult.EQUAL, createRevision },
+      { key, target: CompareTarget.VERSION, result: CompareResult.GREATER, version: 0 },
+    ],
+    success: [{ requestDeleteRange: { key } }],
+  };
+}
+
+/**
+ * Who deleted a queue entry in a transaction. The SDK, Go's `concurrency` package and the election
+ * service all release an entry on the condition of its create revision.
+ */
+export function deleterOf(key: ByteString, txn: TxnRequest): "operator" | "owner" | "unknown" {
+  const targets = targetsOf(key, txn);
+  if (!targets.includes(CompareTarget.CREATE)) return "unknown";
+  return targets.includes(CompareTarget.VERSION) ? "operator" : "owner";
+}
+
+/** What a transaction compares of a key. The SDK nests the releases of concurrent tasks. */
+function targetsOf(key: ByteString, { compare, success }: TxnRequest): readonly CompareTarget[] {
+  return [
+    ...compare.filter((each) => byteStringOf(each.key) === key).map(({ target }) => target),
+    ...success.flatMap(({ requestTxn }) => (requestTxn === null ? [] : targetsOf(key, requestTxn))),
+  ];
+}

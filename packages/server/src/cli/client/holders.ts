@@ -1,0 +1,65 @@
+/** Who holds a name, for `conclave why`, `locks` and `unlock`. */
+import { type Client, ConclaveError, type QueuedLock } from "@conclave/client";
+import { isSdkCandidate, lockQueryOf, processOfLease } from "@conclave/client/internal";
+import { type LeaseProcess, queueOf } from "@conclave/wire";
+import { escaped } from "./escaped.ts";
+
+/** Maximum length of a candidate's value in the output. Characters. */
+const VALUE_MAX = 80;
+/** Maximum number of entries on a lease that are searched for its process. */
+const SEARCHED_MAX = 8;
+
+/** The process behind an entry. The SDK's locks name it, and for its candidates the members know it. */
+export async function processOf(
+  client: Client,
+  { owner, key, leaseId }: QueuedLock,
+): Promise<LeaseProcess | null> {
+  if (owner?.host != null && owner.pid !== null) return { host: owner.host, pid: owner.pid };
+  if (!isSdkCandidate(key)) return null;
+  return (
+    (await processOfLease(client.context.transport, leaseId)) ??
+    processOfOtherEntry(client, leaseId)
+  );
+}
+
+/** The process that a lock on the same lease names, for servers that do not know it themselves. */
+async function processOfOtherEntry(client: Client, leaseId: bigint): Promise<LeaseProcess | null> {
+  try {
+    const lease = await client.leases.timeToLive(leaseId, { keys: true });
+    const keys = (lease?.keys ?? [])
+      .map((key) => Buffer.from(key).toString())
+      .filter((key) => queueOf(key, leaseId) !== null);
+    const pairs = await Promise.all(keys.slice(0, SEARCHED_MAX).map((key) => client.kv.get(key)));
+    for (const { owner } of lockQueryOf(pairs.filter((pair) => pair !== null)).held) {
+      if (owner?.host != null && owner.pid !== null) return { host: owner.host, pid: owner.pid };
+    }
+    return null;
+  } catch (error) {
+    if (error instanceof ConclaveError) return null; // The rest of the report is still useful.
+    throw error;
+  }
+}
+
+/** @param value of the entry. That of a candidate is arbitrary, and the locks of other clients have none. */
+export async function ownerText(client: Client, entry: QueuedLock, value: string): Promise<string> {
+  const process = await processOf(client, entry);
+  if (process === null) {
+    if (value !== "") return shownValue(value);
+    return isSdkCandidate(entry.key)
+      ? "a Conclave candidate without a value"
+      : "an unnamed etcd client";
+  }
+  const { host = null, pid = null, label = null } = entry.owner ?? {};
+  const who = escaped(`${label === null ? "" : `${label}@`}${process.host} (pid ${process.pid})`);
+  const isNamedByValue = host !== null && pid !== null;
+  return isNamedByValue || value === "" ? who : `${shownValue(value)} on ${who}`;
+}
+
+/** Prints JSON unquoted, and other text in quotes. */
+function shownValue(text: string): string {
+  try {
+    const value: unknown = JSON.parse(text);
+    if (typeof value === "object") return escaped(JSON.stringify(value).slice(0, VALUE_MAX));
+  } catch {}
+  return escaped(JSON.stringify(text.slice(0, VALUE_MAX)));
+}
