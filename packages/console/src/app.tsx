@@ -73,11 +73,14 @@ function Status() {
   const { state } = useSignal(connection);
   const update = useSignal(latest);
   const viewer = update?.viewer;
-  const text = { connecting: "Connecting", live: "Live", lost: "Disconnected" }[state];
+  const shown = state === "live" && update?.leader === null ? "stale" : state;
+  const text = { connecting: "Connecting", live: "Live", stale: "Stale", lost: "Disconnected" }[
+    shown
+  ];
   return (
     <footer class="status">
       <p role="status">
-        <span class={`dot ${state}`} aria-hidden="true" />
+        <span class={`dot ${shown}`} aria-hidden="true" />
         {text}
         {update && <span class="muted"> from {update.member}</span>}
       </p>

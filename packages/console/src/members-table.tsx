@@ -9,6 +9,7 @@ interface MembersTableProps {
 
 export function MembersTable({ members, isDetailed = false }: MembersTableProps) {
   const isLeaderHere = members.some(({ isHere, role }) => isHere && role === "leader");
+  const problem = clusterProblemOf(members);
   return (
     <div class="table">
       <table>
@@ -30,10 +31,12 @@ export function MembersTable({ members, isDetailed = false }: MembersTableProps)
                 {member.name} {member.isHere && <span class="muted">(this member)</span>}
               </td>
               <td>
-                <Badge tone={member.role === "leader" ? "good" : "plain"}>{member.role}</Badge>
+                <Badge tone={member.role === "leader" && problem === null ? "good" : "plain"}>
+                  {member.role}
+                </Badge>
               </td>
               <td>
-                <MemberState member={member} />
+                <MemberState member={member} problem={problem} />
               </td>
               <td class="mono">
                 {member.clientUrls.map((url) => (
@@ -78,9 +81,24 @@ function ClientUrl({ url, isHere }: { readonly url: string; readonly isHere: boo
   );
 }
 
-function MemberState({ member }: { readonly member: MemberStatus }) {
+/** Why this member cannot know whether any member is up to date, or null. */
+function clusterProblemOf(members: readonly MemberStatus[]): string | null {
+  const voters = members.filter(({ role }) => role !== "learner");
+  if (2 * voters.filter(({ isConnected }) => isConnected).length <= voters.length) {
+    return "no majority";
+  }
+  return members.some(({ role }) => role === "leader") ? null : "no leader";
+}
+
+interface MemberStateProps {
+  readonly member: MemberStatus;
+  readonly problem: string | null;
+}
+
+function MemberState({ member, problem }: MemberStateProps) {
   const { isConnected, entriesBehind, name } = member;
   if (!isConnected) return <Badge tone="bad">disconnected</Badge>;
+  if (problem !== null) return <Badge tone="bad">{problem}</Badge>;
   if (name === member.id) return <Badge tone="warning">not started</Badge>;
   if ((entriesBehind ?? 0) > 1_000) {
     return <Badge tone="warning">{`${count(entriesBehind ?? 0)} entries behind`}</Badge>;

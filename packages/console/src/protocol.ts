@@ -77,6 +77,72 @@ export interface Overview {
   /** Null: the member is still loading locks. */
   readonly locks: LockTotals | null;
   readonly failures: Failures;
+  /** Lacking: without a leader. */
+  readonly elections: Summary<ElectionSummary>;
+  /** Lacking: with unowned shards. */
+  readonly shardGroups: Summary<ShardGroupRow & { readonly namespace: string }>;
+  /** Lacking: without an instance that is up. */
+  readonly services: Summary<ServiceRow>;
+}
+
+/** The beginning of a list, in all namespaces that the user may read. */
+export interface Summary<Row> {
+  readonly total: number;
+  /** The number of those that lack a leader, an owner or a healthy instance. They come first. */
+  readonly lacking: number;
+  readonly rows: readonly Row[];
+}
+
+export interface ElectionSummary {
+  readonly name: string;
+  readonly leader: { readonly owner: Owner; readonly lease: LeaseTime } | null;
+  /** Since when it has had this leader, or none. Null if that is not recorded. */
+  readonly since: Moment | null;
+  /** Without a leader, how the last term ended. */
+  readonly ending: TermEnding | null;
+  readonly candidates: number;
+}
+
+/** When the member applied a change. */
+export interface Moment {
+  /** Milliseconds since 1970. */
+  readonly ms: number;
+  /** False if the change may be much older, because the member was starting or catching up. */
+  readonly isExact: boolean;
+}
+
+/**
+ * - `resigned`: the leader gave up or transferred the leadership
+ * - `expired`: its lease was not renewed in time
+ * - `exited`: its lease was revoked because its process exited
+ * - `revoked`: its lease was revoked, by its own client or by an operator
+ * - `removed`: by the console, `conclave unlock` or a request with `steal`
+ * - `deleted`: its key was deleted by a request that does not show who sent it
+ * - `resumed`: another session continued the term
+ */
+export type TermEnding =
+  | "resigned"
+  | "expired"
+  | "exited"
+  | "revoked"
+  | "removed"
+  | "deleted"
+  | "resumed";
+
+/** The terms of an election that this member remembers. */
+export interface TermList {
+  /** No term that ended after this time is missing. Milliseconds since 1970. */
+  readonly knownSinceMs: number;
+  /** The newest first. */
+  readonly rows: readonly TermRow[];
+}
+
+export interface TermRow {
+  readonly owner: Owner;
+  readonly fence: number;
+  readonly start: Moment;
+  /** Null for the current term. */
+  readonly end: (Moment & { readonly ending: TermEnding }) | null;
 }
 
 /** Counts of the failures that the user may read, in all namespaces. */
@@ -161,6 +227,8 @@ export interface QueueList extends Rows<QueueRow> {
   readonly all: number;
   /** The number of internal ones that are hidden. */
   readonly hidden: number;
+  /** The elections that have most recently lost their last candidate. They are not among the rows. */
+  readonly leaderless: readonly ElectionSummary[];
 }
 
 /** The visible part of a long list. */
@@ -196,6 +264,8 @@ export interface QueueDetail {
   /** The first hundred. */
   readonly waiting: readonly QueueEntry[];
   readonly waitingTotal: number;
+  /** Null: the member does not record terms, because there are too many candidates. */
+  readonly terms: TermList | null;
 }
 
 export interface QueueEntry {

@@ -26,6 +26,7 @@ import type { ResponseReader } from "./mvcc/response-reader.ts";
 import type { Change } from "./mvcc/store.ts";
 import { TxnEvaluation } from "./mvcc/txn.ts";
 import { checkIgnored, checkLease, deleteRange, putPair } from "./mvcc/write.ts";
+import type { WriteCause } from "./observers.ts";
 import type { ReplicatedState } from "./replicated-state.ts";
 import type { CommandResult } from "./result.ts";
 import { encodeCounts, META } from "./store/records.ts";
@@ -59,7 +60,7 @@ export class CommandExecutor {
   readonly #state: ReplicatedState;
   readonly #reader: ResponseReader;
   /** Called with the changes of each write. */
-  readonly #onChanges: (changes: readonly Change[]) => void;
+  readonly #onChanges: (changes: readonly Change[], cause: WriteCause) => void;
   readonly #keysOfLease: KeysOfLease = (lease) => this.#state.lessor.attachedTo(lease);
   /** Reused, because a put is answered before the next command runs. */
   readonly #putResult: {
@@ -77,7 +78,7 @@ export class CommandExecutor {
   constructor(
     state: ReplicatedState,
     reader: ResponseReader,
-    onChanges: (changes: readonly Change[]) => void,
+    onChanges: (changes: readonly Change[], cause: WriteCause) => void,
   ) {
     this.#state = state;
     this.#reader = reader;
@@ -235,7 +236,7 @@ export class CommandExecutor {
     mvcc.beginWrite();
     const reads = wantsAnswer ? this.#reader.begin() : null;
     const responses = evaluation.run(reads);
-    this.#endWrite();
+    this.#endWrite(request);
     const pending = reads?.pendingTxn(evaluation.succeeded, responses) ?? null;
     return {
       kind: "txn",
@@ -273,8 +274,9 @@ export class CommandExecutor {
     );
     if (denied !== null) return this.#refuse(denied);
     if (!this.#state.lessor.has(ID)) return this.#refuse("leaseNotFound");
-    if (isRevokeAfterExit(command.body())) this.#state.lessor.announceEnd(ID, "exited");
-    this.#endLease(ID);
+    const hasExited = isRevokeAfterExit(command.body());
+    if (hasExited) this.#state.lessor.announceEnd(ID, "exited");
+    this.#endLease(ID, hasExited ? "exited" : "revoked");
     return { kind: "lease-revoke", revision: this.#state.mvcc.revision };
   }
 
@@ -288,7 +290,7 @@ export class CommandExecutor {
     for (const id of expire.term === term ? expire.leases : []) {
       if (!lessor.has(id)) continue;
       lessor.announceEnd(id, "expired");
-      this.#endLease(id);
+      this.#endLease(id, "expired");
       expired.push(id);
       lessor.counts.expired += 1;
     }
@@ -296,17 +298,17 @@ export class CommandExecutor {
   }
 
   /** Deletes the lease and all its keys atomically, in one revision. A lease without keys creates no revision (L3). */
-  #endLease(id: bigint): void {
+  #endLease(id: bigint, cause: WriteCause): void {
     const { mvcc, lessor } = this.#state;
     mvcc.beginWrite();
     for (const key of lessor.keysOf(id)) mvcc.delete(key);
-    this.#endWrite();
+    this.#endWrite(cause);
     lessor.remove(id);
   }
 
-  #endWrite(): void {
+  #endWrite(cause: WriteCause = "request"): void {
     const changes = this.#state.mvcc.endWrite();
-    if (changes.length > 0) this.#onChanges(changes);
+    if (changes.length > 0) this.#onChanges(changes, cause);
   }
 
   #refuse(refusal: Refusal): CommandResult {

@@ -30,6 +30,7 @@ export { encodeTombstone, isSurelyLive, KeyValueView } from "./mvcc/key-value.ts
 export { PendingResponse } from "./mvcc/pending-response.ts";
 export { type RangeAnswer, RangeReading } from "./mvcc/range-reading.ts";
 export type { RequestCosts } from "./mvcc/request-cost.ts";
+export type { Change } from "./mvcc/store.ts";
 export {
   checkDeleteRangeRequest,
   checkPutRequest,
@@ -39,7 +40,7 @@ export {
   isTxnSerializable,
 } from "./mvcc/txn-check.ts";
 export type { StoredBytes, UsageSegment } from "./mvcc/usage.ts";
-export type { ApplyObserver } from "./observers.ts";
+export type { ApplyObserver, WriteCause } from "./observers.ts";
 export { VALUE_CACHE_BYTES_MAX_DEFAULT } from "./replicated-state.ts";
 export type {
   AlarmResult,

@@ -1,3 +1,4 @@
+import type { TxnRequest } from "@conclave/wire";
 import type { Change } from "./mvcc/store.ts";
 import type { CommandResult } from "./result.ts";
 
@@ -11,9 +12,13 @@ export interface ApplyObserver {
   wantsResults?(origin: number): boolean;
 }
 
+/** What made a write: a put or a delete request, a transaction, or the end of a lease. */
+export type WriteCause = "request" | TxnRequest | "revoked" | "exited" | "expired";
+
 /** Notified of every key change as it is applied, without the cost of a watch. Must not throw or modify the state. */
 export interface KeyObserver {
-  onChange(change: Change): void;
+  /** @param cause valid only during the call */
+  onChange(change: Change, cause: WriteCause): void;
   /** The state is being replaced. The resulting changes are not reported. */
   onReset(): void;
 }

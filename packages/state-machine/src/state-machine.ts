@@ -26,7 +26,7 @@ import { type Change, type MvccStore, NEVER_COMPACTED } from "./mvcc/store.ts";
 import { TxnEvaluation } from "./mvcc/txn.ts";
 import { isTxnReadOnly } from "./mvcc/txn-check.ts";
 import type { StorageUsage } from "./mvcc/usage.ts";
-import type { ApplyObserver, KeyObserver } from "./observers.ts";
+import type { ApplyObserver, KeyObserver, WriteCause } from "./observers.ts";
 import {
   clearState,
   createState,
@@ -112,15 +112,15 @@ export class StateMachine {
     this.watchHub = new WatchHub(mvcc, options.watch);
     this.costs = new RequestCosts(mvcc, lessor, () => this.#isLoaded);
     this.#responses = new ResponseReader(mvcc, options.readBudget ?? null);
-    this.#executor = new CommandExecutor(this.#state, this.#responses, (changes) =>
-      this.#publish(changes),
+    this.#executor = new CommandExecutor(this.#state, this.#responses, (changes, cause) =>
+      this.#publish(changes, cause),
     );
   }
 
-  #publish(changes: readonly Change[]): void {
+  #publish(changes: readonly Change[], cause: WriteCause): void {
     this.watchHub.publish(changes);
     for (const observer of this.#keyObservers) {
-      for (const change of changes) observer.onChange(change);
+      for (const change of changes) observer.onChange(change, cause);
     }
   }
 

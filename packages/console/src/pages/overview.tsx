@@ -5,6 +5,7 @@ import { MembersTable } from "../members-table.tsx";
 import { Act, Badge, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
 import type { AlarmStatus, Overview } from "../protocol.ts";
 import { addressOf, Link } from "../route.tsx";
+import { OverviewLists } from "./overview-lists.tsx";
 
 const HOUR_MS = 3_600_000;
 
@@ -33,6 +34,8 @@ export function OverviewPage() {
       ))}
       <Failures view={view} />
       <Totals view={view} />
+      <OverviewLists view={view} />
+      <LongestWaits locks={locks} />
       <Section title="Requests" about="per second on this member, over the last hour">
         {samples.length === 0 ? (
           <p class="waiting muted">The first sample appears ten seconds after startup.</p>
@@ -45,7 +48,6 @@ export function OverviewPage() {
           />
         )}
       </Section>
-      <LongestWaits locks={locks} />
       <Section title="Members">
         <MembersTable members={members} />
       </Section>
@@ -97,9 +99,9 @@ function Totals({ view }: { readonly view: Overview }) {
   const part = quotaBytes === null ? null : storeBytes / quotaBytes;
   return (
     <dl class="totals">
-      <Total name="Requests" {...measured(newest?.requests, "/s")} />
-      <Total name="Writes" {...measured(newest?.writes, "/s")} />
-      <Total name="Log sync, p99" {...measured(newest?.logWriteMs, " ms")} />
+      <Total name="Requests" scope="this member" {...measured(newest?.requests, "/s")} />
+      <Total name="Writes" scope="cluster" {...measured(newest?.writes, "/s")} />
+      <Total name="Log sync, p99" scope="this member" {...measured(newest?.logWriteMs, " ms")} />
       <Total name="Locks held" value={locks === null ? "…" : count(locks.held)} />
       <Total name="Waiters" value={locks === null ? "…" : count(locks.waiting)} />
       <Total name="Keys" value={count(keys)} />
@@ -146,10 +148,12 @@ interface TotalProps {
   readonly name: string;
   readonly value: string;
   readonly unit?: string;
+  /** What a rate or a latency covers. */
+  readonly scope?: "this member" | "cluster";
   readonly tone?: "warning" | "plain";
 }
 
-function Total({ name, value, unit = "", tone = "plain" }: TotalProps) {
+function Total({ name, value, unit = "", scope, tone = "plain" }: TotalProps) {
   return (
     <div class={`total ${tone}`}>
       <dt>{name}</dt>
@@ -157,6 +161,7 @@ function Total({ name, value, unit = "", tone = "plain" }: TotalProps) {
         {value}
         {unit !== "" && <span class="unit">{unit}</span>}
       </dd>
+      {scope !== undefined && <dd class="scope">{scope}</dd>}
     </div>
   );
 }

@@ -13,8 +13,9 @@ import {
   Waiting,
   Who,
 } from "../parts.tsx";
-import type { Owner, QueueEntry, QueueKind } from "../protocol.ts";
+import type { Owner, QueueEntry, QueueKind, TermList } from "../protocol.ts";
 import { addressOf, Link } from "../route.tsx";
+import { SinceMoment, Terms } from "../terms.tsx";
 
 interface QueuePageProps {
   readonly name: string;
@@ -40,11 +41,18 @@ export function QueuePage({ name, kind: expected }: QueuePageProps) {
       ) : (
         <>
           {view.held.map((entry) => (
-            <Holder key={entry.key.base64} entry={entry} name={name} kind={kind} />
+            <Holder
+              key={entry.key.base64}
+              entry={entry}
+              name={name}
+              kind={kind}
+              terms={view.terms}
+            />
           ))}
           <Waiters entries={view.waiting} total={view.waitingTotal} name={name} kind={kind} />
         </>
       )}
+      {view !== undefined && kind === "election" && <Terms terms={view.terms} />}
     </Page>
   );
 }
@@ -55,9 +63,10 @@ interface HolderProps {
   readonly kind: QueueKind;
 }
 
-function Holder({ entry, name, kind }: HolderProps) {
+function Holder({ entry, name, kind, terms }: HolderProps & { readonly terms: TermList | null }) {
   const { owner, key, sinceMs, createRevision, lease, mode, permits } = entry;
   const isLock = kind === "lock";
+  const term = terms?.rows.find(({ fence, end }) => fence === createRevision && end === null);
   return (
     <section class="card" aria-label={isLock ? "Holder" : "Leader"}>
       <div class="card-head">
@@ -96,7 +105,12 @@ function Holder({ entry, name, kind }: HolderProps) {
             </Fact>
           </>
         ) : (
-          <Fact name="Priority">{entry.priority}</Fact>
+          <>
+            <Fact name="Leader since">
+              <SinceMoment moment={term?.start ?? null} />
+            </Fact>
+            <Fact name="Priority">{entry.priority}</Fact>
+          </>
         )}
         <Fact name={lease.isTimed ? "Time left" : "Lease"}>
           <LeaseLeft lease={lease} />

@@ -1,8 +1,9 @@
 import { useState } from "preact/hooks";
+import { ElectionsTable } from "../elections-table.tsx";
 import { count, plural } from "../format.ts";
 import { useLive } from "../live.ts";
 import { LongTable } from "../long-table.tsx";
-import { Badge, Empty, Page, Since, Waiting, Who } from "../parts.tsx";
+import { Badge, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
 import type { QueueKind, QueueRow } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
 import { Choice, InternalToggle, Search } from "../search.tsx";
@@ -81,7 +82,13 @@ function List({ kind }: { readonly kind: QueueKind }) {
           This list is incomplete: the console tracks at most 200,000 leased keys.
         </div>
       )}
+      {list !== undefined && list.leaderless.length > 0 && (
+        <Section title="Without a leader" about="the latest to lose their last candidate">
+          <ElectionsTable rows={list.leaderless} />
+        </Section>
+      )}
       {list?.total === 0 &&
+        list.leaderless.length === 0 &&
         (list.state === "reading" ? (
           <Waiting />
         ) : isSearched ? (

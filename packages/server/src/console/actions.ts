@@ -10,6 +10,7 @@ import {
   Lease,
   Maintenance,
 } from "@conclave/wire";
+import { forcedRemovalOf } from "../api/forced-removal.ts";
 import { type Ask, CHANGED, GONE, invalid } from "./action-call.ts";
 import { isJobAction, type JobAction, performJobAction } from "./job-actions.ts";
 
@@ -22,12 +23,8 @@ type Actions = {
 
 const ACTIONS: Actions = {
   "delete-key": async ({ key: text, createRevision }, ask) => {
-    const key = keyOf(text);
-    const compare = [createdAt(key, createRevision)];
-    const { succeeded } = await ask(KV.Txn, {
-      compare,
-      success: [{ requestDeleteRange: { key } }],
-    });
+    const removal = forcedRemovalOf(keyOf(text), revisionOf(createRevision));
+    const { succeeded } = await ask(KV.Txn, removal);
     if (!succeeded) throw GONE;
   },
   "put-key": async ({ key: text, modRevision, value }, ask) => {
@@ -86,10 +83,13 @@ function isAt(
   field: "createRevision" | "modRevision",
   revision: unknown,
 ): CompareInit {
-  if (!Number.isSafeInteger(revision) || Number(revision) < 1) {
-    throw invalid("the revision must be a positive integer");
-  }
-  return { key, target, result: CompareResult.EQUAL, [field]: Number(revision) };
+  return { key, target, result: CompareResult.EQUAL, [field]: revisionOf(revision) };
+}
+
+/** @throws CallFailed */
+function revisionOf(revision: unknown): number {
+  if (Number.isSafeInteger(revision) && Number(revision) >= 1) return Number(revision);
+  throw invalid("the revision must be a positive integer");
 }
 
 /** @throws CallFailed */

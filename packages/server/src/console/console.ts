@@ -17,6 +17,7 @@ import { LeaseTimes } from "./feed/lease-times.ts";
 import { NameFeeds } from "./feed/name-feeds.ts";
 import { QueueFeed } from "./feed/queue-feed.ts";
 import type { Samples } from "./feed/samples.ts";
+import type { TermRecorder } from "./feed/term-recorder.ts";
 import type { ViewContext } from "./feed/view-context.ts";
 import { LiveStream, SignInNeeded, type ViewUpdate } from "./live-stream.ts";
 import { Sessions } from "./sessions.ts";
@@ -36,6 +37,7 @@ export interface ConsoleOptions {
   /** Host names that the console accepts, besides localhost and IP addresses. */
   readonly hostNames: readonly string[];
   readonly samples: Samples;
+  readonly terms: TermRecorder;
   readonly logger: Logger;
 }
 
@@ -239,7 +241,7 @@ export class Console {
 
   /** The view as JSON, serialized once for all pages that show it to the same user. */
   #textOf(name: ViewName, query: URLSearchParams, { name: user }: ConsoleUser): string {
-    const { member, config, version, samples } = this.#o;
+    const { member, config, version, samples, terms } = this.#o;
     const { users } = member.state.machine;
     const rights = `${user} ${users.revision}`;
     const key = `${rights}\n${query}`;
@@ -252,6 +254,7 @@ export class Console {
       lists: this.#lists,
       leaseTimes: this.#leaseTimes,
       samples,
+      terms: terms.history,
       version,
       quotaBytes: config.quotaBackendBytes,
       mayRead: (range) => users.refusal(user, (rights) => rights.mayWatch(range)) === null,

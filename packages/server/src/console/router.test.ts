@@ -4,7 +4,8 @@ import { ConsoleRouter } from "./router.ts";
 
 test("the member keeps running if an upgrade has replaced the console's files", async () => {
   const errors: string[] = [];
-  const nothing = { onTick() {}, clock: { nowMs: () => 0 }, state: { machine: { revision: 0 } } };
+  const machine = { revision: 0, observeKeys() {} };
+  const nothing = { onTick() {}, clock: { nowMs: () => 0 }, state: { machine } };
   const wal = { writeDurations: { counts: new Float64Array(1) } };
   const options = {
     server: { methods: new Map() },

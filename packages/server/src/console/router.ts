@@ -3,6 +3,7 @@ import { readWholeBody } from "../gateway/read-body.ts";
 import { HostCheck, type HttpGateway, misdirectedText } from "../http/http-service.ts";
 import type { Console, ConsoleOptions } from "./console.ts";
 import { Samples } from "./feed/samples.ts";
+import { TermRecorder } from "./feed/term-recorder.ts";
 
 /** The largest request body: an action with an edited value. Bytes. */
 const BODY_BYTES_MAX = 2 * 1024 * 1024;
@@ -12,23 +13,27 @@ const ROOT = "/ui/";
 /** An upgrade can replace the files of a running member. */
 const NOT_LOADED = "The console's files do not match the running release. Restart this member.\n";
 
+type RouterOptions = Omit<ConsoleOptions, "samples" | "terms">;
+
 /** Loads the console's code. */
 type Load = () => Promise<{ readonly Console: typeof Console }>;
 
 /** Routes requests from the client port to the console. The page and the parts of the SDK that it needs are loaded on first use. */
 export class ConsoleRouter implements HttpGateway {
-  readonly #o: Omit<ConsoleOptions, "samples">;
+  readonly #o: RouterOptions;
   readonly #load: Load;
   readonly #hosts: HostCheck;
   readonly #samples: Samples;
+  readonly #terms: TermRecorder;
   #opening: Promise<Console> | null = null;
   #console: Console | null = null;
 
-  constructor(options: Omit<ConsoleOptions, "samples">, load: Load = () => import("./console.ts")) {
+  constructor(options: RouterOptions, load: Load = () => import("./console.ts")) {
     this.#o = options;
     this.#load = load;
     this.#hosts = new HostCheck(options.hostNames);
     this.#samples = new Samples(options.server, options.member);
+    this.#terms = new TermRecorder(options.member);
   }
 
   /** @returns false, without touching the request, if the path does not belong to the console */
@@ -73,7 +78,7 @@ export class ConsoleRouter implements HttpGateway {
 
   #open(): Promise<Console> {
     this.#opening ??= this.#load().then(({ Console }) => {
-      this.#console = new Console({ ...this.#o, samples: this.#samples });
+      this.#console = new Console({ ...this.#o, samples: this.#samples, terms: this.#terms });
       return this.#console;
     });
     return this.#opening;

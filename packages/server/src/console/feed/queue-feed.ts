@@ -5,6 +5,7 @@ import { OrderedMap } from "@conclave/state-machine";
 import { queueOf, timedEntryLease, KeyValue as WireKeyValue } from "@conclave/wire";
 import type { Member } from "../../member/member.ts";
 import { IDLE_CHECK_MS, IDLE_MS } from "./idle.ts";
+import { prefixOf } from "./term-history.ts";
 
 /** Tracked leased keys. Beyond it, the page reports that the list is incomplete. Count. */
 const TRACKED_MAX = 200_000;
@@ -263,10 +264,6 @@ const REGISTRATION = Buffer.from('{"Op":');
 
 function isRegistration(value: Uint8Array): boolean {
   return REGISTRATION.equals(value.subarray(0, REGISTRATION.length));
-}
-
-function prefixOf(key: ByteString): ByteString {
-  return key.slice(0, key.lastIndexOf("/") + 1) as ByteString;
 }
 
 /** A lease ID as it appears in keys. Negative IDs have two spellings, and are left to `queueOf`. */

@@ -6,6 +6,7 @@ import type { NameFeeds } from "./name-feeds.ts";
 import type { QueueFeed } from "./queue-feed.ts";
 import type { Samples } from "./samples.ts";
 import type { ReadRange } from "./store-reader.ts";
+import type { TermHistory } from "./term-history.ts";
 
 /** The sources that views read from. */
 export interface ViewContext {
@@ -14,6 +15,8 @@ export interface ViewContext {
   readonly lists: NameFeeds;
   readonly leaseTimes: LeaseTimes;
   readonly samples: Samples;
+  /** Null if terms are not being recorded. */
+  readonly terms: TermHistory | null;
   readonly version: string;
   /** Infinity if there is no quota. */
   readonly quotaBytes: number;

@@ -70,7 +70,7 @@ function ownerOfLease(context: ViewContext, id: bigint, keyCount: number): Owner
   const entry = firstEntry(context, id);
   if (entry !== undefined) return ownerOfCandidate(context, entry);
   // Every user sees the leases without keys, so their processes are not shown.
-  return keyCount === 0 ? null : processIn(context.member.leases.processes.find(id));
+  return keyCount === 0 ? null : processIn({ ...context.member.leases.processes.find(id) });
 }
 
 /** Most leases with locks have one among their first keys. */

@@ -46,6 +46,12 @@ function isReadable({ mayRead }: ViewContext, { ranges }: Listed<unknown>): bool
   return ranges.every((range) => mayRead(range));
 }
 
+/** The items that the user may read, in all namespaces. */
+export function readableIn<Row>(context: ViewContext, shown: Listing<Row>): readonly Listed<Row>[] {
+  const { all, range } = context.lists.of(shown, "");
+  return context.mayRead(range) ? all : all.filter((listed) => isReadable(context, listed));
+}
+
 /** The number of failing items that the user may read, in all namespaces. */
 export function failuresIn<Row>(context: ViewContext, shown: Listing<Row>): number {
   let count = 0;

@@ -9,8 +9,9 @@ import { ONCES } from "./onces.ts";
 import { ownerOfEntry, sinceMsOf } from "./owner.ts";
 import { isReadable, readableQueues } from "./readable-queues.ts";
 import { SCHEDULES } from "./schedules.ts";
-import { unhealthyInstances } from "./services.ts";
-import { SHARD_GROUPS } from "./shards.ts";
+import { summarizeServices, unhealthyInstances } from "./services.ts";
+import { SHARD_GROUPS, summarizeShardGroups } from "./shards.ts";
+import { summarizeElections } from "./terms.ts";
 
 /** Rows in the table of the longest waits. Count. */
 const LONGEST_MAX = 6;
@@ -42,6 +43,9 @@ export function readOverview(context: ViewContext): Overview {
       shardGroups: failuresIn(context, SHARD_GROUPS),
       instances: unhealthyInstances(context),
     },
+    elections: summarizeElections(context),
+    shardGroups: summarizeShardGroups(context),
+    services: summarizeServices(context),
     locks: feed.isComplete
       ? feed.cached(`totals ${context.rights}`, () => countLocks(context))
       : null,

@@ -1,5 +1,6 @@
 import { entryFacts, isDelay, type KeyValue, ownerOf } from "@conclave/client/internal";
 import type { Owner } from "@conclave/console";
+import type { Candidate } from "../feed/term-history.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 
 /** Characters of an entry's value that are shown. */
@@ -8,11 +9,17 @@ const TEXT_MAX = 200;
 const SEARCHED_MAX = 32;
 
 /** The owner as the entry describes it. The SDK's locks name their process, a candidate's value is arbitrary, and other locks are empty. */
-export function ownerOfEntry(kv: KeyValue): Owner {
+export function ownerOfEntry(kv: Pick<KeyValue, "text">): Owner {
   const facts = isDelay(kv) ? null : entryFacts(kv);
   const owner = facts === null ? { host: null, pid: null, label: null } : ownerOf(facts);
   const isNamed = owner.host !== null && owner.pid !== null;
   return { ...owner, text: isNamed || kv.text === "" ? null : kv.text.slice(0, TEXT_MAX) };
+}
+
+/** The owner of a term that may have ended. As for a current candidate, a process in its value takes precedence. */
+export function ownerOfTerm({ value, process }: Candidate): Owner {
+  const owner = ownerOfEntry({ text: value });
+  return owner.host !== null && owner.pid !== null ? owner : { ...owner, ...process };
 }
 
 /** The process that a stored record names, or null. */

@@ -7,6 +7,7 @@ import { nameOfKey } from "./key-name.ts";
 import { ownerOfCandidate, ownerOfEntry, sinceMsOf } from "./owner.ts";
 import { readableQueue, readableQueues } from "./readable-queues.ts";
 import { rowsOf, searchedIn } from "./rows.ts";
+import { leaderlessElections, termsOf } from "./terms.ts";
 
 const WAITING_MAX = 100;
 
@@ -33,7 +34,9 @@ export function readQueues(context: ViewContext, query: URLSearchParams): QueueL
   const rows = rowsOf(context, found, query, (queue) =>
     queue.isElection ? electionRowOf(context, queue) : rowOf(queue),
   );
-  return { all: all.length, hidden: ofKind.length - all.length, ...rows };
+  const leaderless =
+    kind === "election" && !isContended ? leaderlessElections(context, searched) : [];
+  return { all: all.length, hidden: ofKind.length - all.length, leaderless, ...rows };
 }
 
 /** Not cached, because the leader's process may become known later, and can depend on the user's permissions. */
@@ -79,6 +82,7 @@ export function readQueue(context: ViewContext, query: URLSearchParams): QueueDe
     held: entries.filter(({ isWaiting }) => !isWaiting).map(entryOf),
     waiting: waiting.slice(0, WAITING_MAX).map(entryOf),
     waitingTotal: waiting.length,
+    terms: termsOf(context, name),
   };
 }
 

@@ -19,6 +19,9 @@ export function readableQueue(context: ViewContext, name: string): Queue | null 
   return queue !== undefined && isReadable(context, queue) ? queue : null;
 }
 
-export function isReadable({ mayRead }: ViewContext, { prefix: key }: Queue): boolean {
+export function isReadable(
+  { mayRead }: ViewContext,
+  { prefix: key }: Pick<Queue, "prefix">,
+): boolean {
   return mayRead({ key, isSingle: false, end: prefixEnd(key) as ByteString });
 }

@@ -3,6 +3,8 @@ import type { ViewContext } from "../feed/view-context.ts";
 
 /** Rows in one update, enough for a few screens. Count. */
 const ROWS_MAX = 150;
+/** Rows in each list of the overview. Count. */
+export const SUMMARY_ROWS_MAX = 5;
 
 /** The requested part of a list. */
 export function rowsOf<Item, Row>(

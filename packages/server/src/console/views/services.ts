@@ -1,10 +1,10 @@
 import type { ByteString } from "@conclave/base";
 import type { KeyValue } from "@conclave/client/internal";
-import type { Instance, InstanceDetail, Rows, ServiceRow } from "@conclave/console";
+import type { Instance, InstanceDetail, Rows, ServiceRow, Summary } from "@conclave/console";
 import { combinedListings, type Listing, listingOf, serviceOf } from "@conclave/wire";
 import type { ViewContext } from "../feed/view-context.ts";
 import { nameOfKey } from "./key-name.ts";
-import { rowsOf, searchedIn } from "./rows.ts";
+import { rowsOf, SUMMARY_ROWS_MAX, searchedIn } from "./rows.ts";
 
 /** Zones in the row of a service. Count. */
 const ZONES_MAX = 8;
@@ -21,11 +21,23 @@ export function readServices(context: ViewContext, query: URLSearchParams): Rows
   const found = [...servicesOf(context)]
     .filter(([, instances]) => instances.some(isFound))
     .sort(([, a], [, b]) => Number(b.some(isUnhealthy)) - Number(a.some(isUnhealthy)));
-  return rowsOf(context, found, query, ([name, instances]) => {
-    const counts = { up: 0, draining: 0, unhealthy: 0 };
-    for (const { endpoint } of instances) counts[endpoint.status] += 1;
-    const zones = new Set(instances.flatMap(({ endpoint }) => endpoint.zone ?? []));
-    return { name, ...counts, zones: [...zones].sort().slice(0, ZONES_MAX) };
+  return rowsOf(context, found, query, serviceRowOf);
+}
+
+function serviceRowOf([name, instances]: readonly [string, readonly Registered[]]): ServiceRow {
+  const counts = { up: 0, draining: 0, unhealthy: 0 };
+  for (const { endpoint } of instances) counts[endpoint.status] += 1;
+  const zones = new Set(instances.flatMap(({ endpoint }) => endpoint.zone ?? []));
+  return { name, ...counts, zones: [...zones].sort().slice(0, ZONES_MAX) };
+}
+
+/** Those without an instance that is up come first, and then those with an unhealthy one. */
+export function summarizeServices(context: ViewContext): Summary<ServiceRow> {
+  return context.feed.cached(`service summary ${context.rights}`, () => {
+    const all = [...servicesOf(context)].map(serviceRowOf);
+    all.sort((a, b) => Number(a.up > 0) - Number(b.up > 0) || b.unhealthy - a.unhealthy);
+    const lacking = all.filter(({ up }) => up === 0).length;
+    return { total: all.length, lacking, rows: all.slice(0, SUMMARY_ROWS_MAX) };
   });
 }
 

@@ -7,18 +7,21 @@ import {
   type ShardGroupRows,
   type ShardRow,
   type ShardWorkerRow,
+  type Summary,
   shortfallText,
 } from "@conclave/console";
 import { type Listing, nameOfPart } from "../feed/name-feed.ts";
 import { applyKey } from "../feed/shard-feed.ts";
 import { StoreReader } from "../feed/store-reader.ts";
 import type { ViewContext } from "../feed/view-context.ts";
-import { readListed } from "./listed.ts";
+import { readableIn, readListed } from "./listed.ts";
 import { processIn } from "./owner.ts";
-import { rowsOf, searchedIn } from "./rows.ts";
+import { rowsOf, SUMMARY_ROWS_MAX, searchedIn } from "./rows.ts";
 
 /** Characters of an error message in a row. */
 const ERROR_MAX = 500;
+/** Groups with workers whose owners the overview counts. The others are taken to be fully owned. Count. */
+const COUNTED_MAX = 150;
 
 /** Owner keys change too often to read the row again each time, so they are counted when it is shown. */
 export const SHARD_GROUPS: Listing<Omit<ShardGroupRow, "owned">> = {
@@ -47,12 +50,32 @@ export function readShardGroups(
   query: URLSearchParams,
 ): NamespacedRows<ShardGroupRow> {
   const list = readListed(context, query, SHARD_GROUPS);
-  const rows = list.rows.map((row) => {
-    const store = new StoreReader(context.member, row.namespace);
-    const { count } = store.list({ prefix: new ShardKeys(row.name).owners }, { countOnly: true });
-    return { ...row, owned: count };
-  });
-  return { ...list, rows };
+  return { ...list, rows: list.rows.map((row) => ({ ...row, owned: countOwned(context, row) })) };
+}
+
+type GroupRow = NamespacedRows<ShardGroupRow>["rows"][number];
+
+function countOwned({ member }: ViewContext, { name, namespace }: Omit<GroupRow, "owned">): number {
+  const store = new StoreReader(member, namespace);
+  return store.list({ prefix: new ShardKeys(name).owners }, { countOnly: true }).count;
+}
+
+/** Those with unowned shards come first, and then those with failing ones. */
+export function summarizeShardGroups(context: ViewContext): Summary<GroupRow> {
+  const all = readableIn(context, SHARD_GROUPS).map(({ row, namespace }) => ({
+    ...row,
+    namespace,
+  }));
+  const idle = all.filter(({ workers }) => workers === 0).map((row) => ({ ...row, owned: 0 }));
+  const running = all
+    .filter(({ workers }) => workers > 0)
+    .slice(0, COUNTED_MAX)
+    .map((row) => ({ ...row, owned: countOwned(context, row) }));
+  const known = [...idle, ...running];
+  const lacking = known.filter(({ owned, total }) => owned < total);
+  const rows = [...lacking, ...running.filter(({ owned, total }) => owned >= total)];
+  rows.push(...idle.filter(({ total }) => total === 0).slice(0, SUMMARY_ROWS_MAX));
+  return { total: all.length, lacking: lacking.length, rows: rows.slice(0, SUMMARY_ROWS_MAX) };
 }
 
 export function readShardWorkers(

@@ -1,0 +1,172 @@
+import type { ByteString } from "@conclave/base";
+import { INTERNAL_PREFIX, type TermEnding } from "@conclave/console";
+import { type Change, KeyValueView, type WriteCause } from "@conclave/state-machine";
+import { queueOf } from "@conclave/wire";
+import { deleterOf } from "../../api/forced-removal.ts";
+import type { Member } from "../../member/member.ts";
+import { ApplyTimes } from "./apply-times.ts";
+import { type Candidate, TermHistory } from "./term-history.ts";
+
+/** Candidates of all elections together. Beyond it, nothing is recorded until there are fewer. Count. */
+export const CANDIDATES_MAX = 50_000;
+/** How often the candidates are counted again while there are too many. Milliseconds. */
+export const RECOUNT_MS = 600_000;
+/** Elections with longer keys are not recorded. Bytes. */
+const KEY_BYTES_MAX = 1_024;
+/** The part of a candidate's value that is kept. Bytes. */
+const VALUE_BYTES_MAX = 512;
+/** How long the other members are asked for the process of a candidate, which they learn from its next renewal at the latest. */
+const LOOKUPS = { intervalMs: 1_000, attemptsMax: 30 } as const;
+
+/** The key of an SDK candidate ends with `-`, a nonce and `c`. */
+const SDK_SUFFIX_LENGTH = 18;
+/** The key of another client's entry ends with `/` and its lease ID, which may have a sign. */
+const LEASE_LENGTH_MAX = 17;
+/** What the SDK writes into the entry that it steals. */
+const STOLEN = "stolen";
+
+const ENDINGS = { operator: "removed", owner: "resigned", unknown: "deleted" } as const;
+
+type RecordedMember = Pick<Member, "clock" | "consensus" | "leases" | "onTick" | "state">;
+
+/**
+ * Keeps a {@link TermHistory} of this member's state, even when no page is open. It sees every
+ * write, so it rejects the keys of locks by their shape, without decoding anything.
+ */
+export class TermRecorder {
+  /** Null while the state is being loaded, or has too many candidates. */
+  history: TermHistory | null = null;
+  readonly #member: RecordedMember;
+  readonly #times: ApplyTimes;
+  readonly #view = new KeyValueView();
+  /** The candidates whose process is unknown, and the remaining attempts to learn it. At most {@link CANDIDATES_MAX}. */
+  readonly #unnamed = new Map<Candidate, number>();
+  #nextScanMs = Number.NEGATIVE_INFINITY;
+  #nextLookupMs = Number.NEGATIVE_INFINITY;
+
+  constructor(member: RecordedMember) {
+    this.#member = member;
+    this.#times = new ApplyTimes(member);
+    member.state.machine.observeKeys({
+      onChange: (change, cause) => {
+        if (change.isLeased && mayBeCandidate(change.key)) this.#onChange(change, cause);
+      },
+      onReset: () => this.#stop(0),
+    });
+    member.onTick((nowMs) => this.#onTick(nowMs));
+    this.#onTick(member.clock.nowMs());
+  }
+
+  #onTick(nowMs: number): void {
+    if (!this.#member.state.machine.isLoaded) return;
+    if (this.history === null && nowMs >= this.#nextScanMs) this.#scan();
+    if (nowMs < this.#nextLookupMs) return;
+    this.#nextLookupMs = nowMs + LOOKUPS.intervalMs;
+    for (const [candidate, attempts] of this.#unnamed) this.#lookUp(candidate, attempts);
+  }
+
+  #stop(forMs: number): void {
+    this.history = null;
+    this.#unnamed.clear();
+    this.#nextScanMs = this.#member.clock.nowMs() + forMs;
+  }
+
+  /** Starts a history with the candidates that exist. Their terms began at an unknown time. */
+  #scan(): void {
+    const { machine } = this.#member.state;
+    const candidates: Candidate[] = [];
+    for (const id of machine.eachLease()) {
+      for (const key of machine.keysOnLease(id)) {
+        const isEntry = mayBeCandidate(key) && queueOf(key, id) !== null;
+        const candidate = isEntry ? this.#read(key, machine.pairOf(key)!) : null;
+        if (candidate === null || !isRecorded(candidate)) continue;
+        if (candidates.push(candidate) <= CANDIDATES_MAX) continue;
+        this.#stop(RECOUNT_MS);
+        return;
+      }
+    }
+    const start = { ms: Date.now(), isExact: false };
+    this.history = new TermHistory(start.ms);
+    for (const candidate of candidates.sort((a, b) => a.fence - b.fence)) {
+      this.history.add(candidate, start);
+      this.#lookUp(candidate, LOOKUPS.attemptsMax);
+    }
+  }
+
+  #onChange({ key, pair, revision, isCreate, isDelete }: Change, cause: WriteCause): void {
+    const { history } = this;
+    if (history === null) return;
+    if (isCreate) {
+      this.#onCreate(history, this.#read(key, pair));
+      return;
+    }
+    const known = history.candidateOf(key);
+    if (known === undefined) return;
+    const written = isDelete ? null : this.#read(key, pair);
+    if (written?.lease === known.lease) {
+      known.value = written.value;
+      return;
+    }
+    this.#lookUp(known, 1); // The lease may end with this write.
+    const now = this.#times.now();
+    if (written === null) history.remove(known, endingOf(key, cause), now, revision);
+    else if (written.value === STOLEN || written.lease === 0n) {
+      history.remove(known, "removed", now, revision);
+    } else {
+      history.replace(written, now);
+      this.#lookUp(written, LOOKUPS.attemptsMax);
+    }
+  }
+
+  #onCreate(history: TermHistory, candidate: Candidate): void {
+    if (!isRecorded(candidate)) return;
+    if (history.candidateCount === CANDIDATES_MAX) {
+      this.#stop(RECOUNT_MS);
+      return;
+    }
+    history.add(candidate, this.#times.now());
+    this.#lookUp(candidate, LOOKUPS.attemptsMax);
+  }
+
+  #read(key: ByteString, pair: Uint8Array): Candidate {
+    const { lease, createRevision, valueStart, valueEnd } = this.#view.read(pair);
+    const kept = pair.subarray(valueStart, Math.min(valueEnd, valueStart + VALUE_BYTES_MAX));
+    const value = Buffer.from(kept).toString();
+    return { key, lease, fence: createRevision, value, process: null };
+  }
+
+  /** Only the SDK names its process. */
+  #lookUp(candidate: Candidate, attempts: number): void {
+    if (!isOfSdk(candidate.key)) return;
+    candidate.process ??= this.#member.leases.processes.find(candidate.lease);
+    if (candidate.process === null && attempts > 1) this.#unnamed.set(candidate, attempts - 1);
+    else this.#unnamed.delete(candidate);
+  }
+}
+
+function isOfSdk(key: string): boolean {
+  return key[key.length - SDK_SUFFIX_LENGTH] === "-" && key[key.length - 1] === "c";
+}
+
+/** False for the keys of the SDK's locks, and for most other keys. */
+function mayBeCandidate(key: string): boolean {
+  if (isOfSdk(key)) return true;
+  const last = key.length - 1;
+  for (let at = last; at > 0 && last - at <= LEASE_LENGTH_MAX; at -= 1) {
+    const character = key[at]!;
+    if (character === "/") return at < last;
+    if (character > "f" || character < "-") return false;
+  }
+  return false;
+}
+
+/** Candidates of other clients have a value, whereas their locks are empty. The SDK's own elections, such as those of shard workers, are left out. */
+function isRecorded({ key, lease, value }: Candidate): boolean {
+  if (key.length > KEY_BYTES_MAX || (value === "" && !isOfSdk(key))) return false;
+  return queueOf(key, lease) !== null && !INTERNAL_PREFIX.test(key);
+}
+
+function endingOf(key: ByteString, cause: WriteCause): TermEnding {
+  if (cause === "request") return "deleted";
+  return typeof cause === "string" ? cause : ENDINGS[deleterOf(key, cause)];
+}

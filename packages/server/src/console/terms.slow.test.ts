@@ -1,0 +1,147 @@
+import { hostname } from "node:os";
+import { connect } from "@conclave/client";
+import { ShardKeys } from "@conclave/client/internal";
+import type { QueueDetail } from "@conclave/console";
+import { Election, encodeRevokeAfterExit, Lease } from "@conclave/wire";
+import { expect, test, vi } from "vitest";
+import { openConsole, startConsole } from "../../../../test/support/open-console.ts";
+import { clusterOf } from "../testing/restorable-cluster.ts";
+import { runConclave } from "../testing/run-conclave.ts";
+import { bytes, clientOf } from "../testing/running-member.ts";
+
+vi.setConfig({ testTimeout: 60_000 });
+
+const PROCESS = { host: hostname(), pid: process.pid };
+
+/** The terms, oldest first. */
+const outcomesOf = ({ terms }: QueueDetail) =>
+  terms!.rows.map(({ owner, end }) => `${owner.text} ${end?.ending ?? "leading"}`).reverse();
+
+const leaseOf = (key: string) => BigInt(`0x${/\/([0-9a-f]+)-[^/]+$/.exec(key)![1]}`);
+
+test("an election's terms say how each ended, although no page was open", async () => {
+  const { server, client, read, act } = await startConsole();
+  const { call } = clientOf(server);
+  const election = client.election("billing");
+  const lead = (value: string) => election.campaign({ value, session: "own" });
+
+  await (await lead("a")).resign();
+  await lead("b");
+  await runConclave("unlock", "billing", "--endpoints", server.clientUrls[0]!);
+  await client.leases.revoke(leaseOf((await lead("c")).key));
+  await client.kv.delete((await lead("d")).key);
+  const request = { ...Lease.LeaseRevoke.request, encode: encodeRevokeAfterExit };
+  await call({ ...Lease.LeaseRevoke, request } as never, leaseOf((await lead("e")).key) as never);
+  await lead("f");
+  await (await client.locks.acquire("billing", { steal: true })).release();
+  const resumed = await election.resume((await lead("g")).token);
+  await resumed!.proclaim("h");
+  const key = Buffer.from(resumed!.key).toString("base64");
+  await act({ kind: "delete-key", key, createRevision: resumed!.fence.revision });
+
+  // Candidates of other clients.
+  const campaign = async (value: string, ttl: "2s" | "1m") => {
+    const { leaseId: lease } = await client.leases.grant(ttl);
+    return call(Election.Campaign, { name: bytes("billing"), lease, value: bytes(value) });
+  };
+  await call(Election.Resign, { leader: (await campaign("i", "1m")).leader });
+  await campaign("j", "2s");
+  await lead("k");
+
+  const view = await read("queue", { name: "billing" });
+  expect(outcomesOf(view)).toEqual([
+    ...["a resigned", "b removed", "c revoked", "d deleted", "e exited", "f removed"],
+    ...["g resumed", "h removed", "i resigned", "j expired", "k leading"],
+  ]);
+  const [current, expired] = view.terms!.rows;
+  expect(current).toMatchObject({ owner: PROCESS, start: { ms: expired!.end!.ms, isExact: true } });
+  expect(expired!.end!.ms - expired!.start.ms).toBeGreaterThan(1_000);
+  expect(view.terms!.rows.at(-1)!.owner).toMatchObject(PROCESS);
+});
+
+test("a transfer gives no term to the candidates that it passes, and a lock has no terms", async () => {
+  const { client, read } = await startConsole();
+  const election = client.election("billing");
+  const term = await election.campaign({ value: "old" });
+  for (const [at, value] of ["passed", "new"].entries()) {
+    election.campaign({ value }).catch(() => {});
+    await vi.waitUntil(async () => (await election.candidates()).length === at + 2, 10_000);
+  }
+  await term.transfer((await election.candidates())[2]!);
+  expect(outcomesOf(await read("queue", { name: "billing" }))).toEqual([
+    "old resigned",
+    "new leading",
+  ]);
+  await client.locks.request("order", () => {});
+  expect(outcomesOf(await read("queue", { name: "order" }))).toEqual([]);
+});
+
+test("a user sees only the terms of the elections that it may read", async () => {
+  const { client, read, signInToRead } = await startConsole();
+  for (const name of ["shop/billing", "bank/billing"]) {
+    await (await client.election(name).campaign({ value: name })).resign();
+  }
+  await signInToRead("shop/");
+  expect(outcomesOf(await read("queue", { name: "shop/billing" }))).toEqual([
+    "shop/billing resigned",
+  ]);
+  expect(outcomesOf(await read("queue", { name: "bank/billing" }))).toEqual([]);
+  const only = [{ name: "shop/billing", leader: null, ending: "resigned" }];
+  expect((await read("overview")).elections).toMatchObject({ total: 1, lacking: 1, rows: only });
+  expect((await read("queues", { kind: "election" })).leaderless).toMatchObject(only);
+});
+
+test("every member names the leader's process, and one that restarts says what it does not know", async () => {
+  const cluster = await clusterOf(3);
+  await using client = await connect(cluster.clientUrl(0), { session: { ttl: "1m" } });
+  const term = await client.election("billing").campaign({ value: "a" });
+  const { output } = await runConclave("locks", "--endpoints", cluster.clientUrl(1));
+  expect(output).toContain(`${PROCESS.host} (pid ${PROCESS.pid})`);
+  await cluster.stop([2]);
+  const stoppedMs = Date.now();
+  await cluster.start([2]);
+  const [other, restarted] = [
+    await openConsole(cluster.clientUrl(1)),
+    await openConsole(cluster.clientUrl(2)),
+  ];
+  const isNamed = ({ terms }: QueueDetail) => terms?.rows[0]?.owner.pid === PROCESS.pid;
+  const { terms } = await restarted.read("queue", { name: "billing" }, isNamed);
+  expect(terms!.knownSinceMs).toBeGreaterThanOrEqual(stoppedMs);
+  expect(terms!.rows).toMatchObject([{ start: { isExact: false }, end: null }]);
+  await term.resign();
+  const ended = await other.read("queue", { name: "billing" }, ({ held }) => held.length === 0);
+  expect(ended.terms!.rows).toMatchObject([
+    { owner: PROCESS, end: { ending: "resigned", isExact: true } },
+  ]);
+});
+
+test("the overview lists first what has no leader, no owner or no instance that is up", async () => {
+  const { client, read } = await startConsole();
+  await client.election("a-led").campaign();
+  await (await client.election("z-unled").campaign()).resign();
+  await client.services.register("a-up", { addr: "127.0.0.1:1" });
+  await client.services.register("z-drained", { addr: "127.0.0.1:2" });
+  await runConclave(
+    "services",
+    "drain",
+    "z-drained",
+    "127.0.0.1:2",
+    "--endpoints",
+    client.context.transport.where,
+  );
+  const owned = client.shards("a-owned", { count: 2 });
+  void owned.run((shard) => shard.until());
+  await vi.waitUntil(async () => (await owned.status()).unowned.length === 0, 30_000);
+  await client.kv.put(new ShardKeys("z-unowned").config, JSON.stringify({ count: 2 }));
+  const view = await read(
+    "overview",
+    {},
+    (each) => each.locks !== null && each.shardGroups.total === 2,
+  );
+  const summaries = [view.elections, view.shardGroups, view.services];
+  expect(summaries.map(({ lacking, rows }) => [lacking, ...rows.map(({ name }) => name)])).toEqual([
+    [1, "z-unled", "a-led"],
+    [1, "z-unowned", "a-owned"],
+    [1, "z-drained", "a-up"],
+  ]);
+});

@@ -1,0 +1,81 @@
+import { utf8ByteString } from "@conclave/base";
+import type { ElectionSummary, Summary, TermList, TermRow } from "@conclave/console";
+import type { Election, EndedTerm, Term } from "../feed/term-history.ts";
+import type { ViewContext } from "../feed/view-context.ts";
+import { ownerOfCandidate, ownerOfTerm } from "./owner.ts";
+import { isReadable, readableQueue, readableQueues } from "./readable-queues.ts";
+import { SUMMARY_ROWS_MAX } from "./rows.ts";
+
+/** Elections without a leader in the list of elections. Count. */
+const LEADERLESS_MAX = 50;
+
+/** An election that the user may not read looks like one that has had no leader. */
+export function termsOf(context: ViewContext, name: string): TermList | null {
+  const { terms } = context;
+  if (terms === null) return null;
+  const prefix = utf8ByteString(`${name}/`);
+  const election = isReadable(context, { prefix }) ? terms.elections.get(prefix) : undefined;
+  if (election === undefined) return { knownSinceMs: terms.knownSinceMs, rows: [] };
+  const { knownSinceMs, ended, current } = election;
+  const rows = ended.map(endedRowOf);
+  if (current !== null) rows.push(currentRowOf(context, current));
+  return { knownSinceMs, rows: rows.reverse() };
+}
+
+function endedRowOf({ candidate, start, end, ending }: EndedTerm): TermRow {
+  return { owner: ownerOfTerm(candidate), fence: candidate.fence, start, end: { ...end, ending } };
+}
+
+function currentRowOf(context: ViewContext, { candidate, start }: Term): TermRow {
+  const entry = context.feed.entryOf(candidate.key);
+  const owner = entry === undefined ? ownerOfTerm(candidate) : ownerOfCandidate(context, entry);
+  return { owner, fence: candidate.fence, start, end: null };
+}
+
+/** The elections that have lost their last candidate and whose name contains `searched`, the latest first. */
+export function leaderlessElections(context: ViewContext, searched: string): ElectionSummary[] {
+  return leaderless(context)
+    .filter((election) => searched === "" || nameOf(election).toLowerCase().includes(searched))
+    .slice(0, LEADERLESS_MAX)
+    .map(leaderlessRowOf);
+}
+
+/** Those without a leader come first. */
+export function summarizeElections(context: ViewContext): Summary<ElectionSummary> {
+  const without = leaderless(context);
+  const led = context.feed.cached(`led ${context.rights}`, () =>
+    readableQueues(context).filter(({ isElection, isInternal }) => isElection && !isInternal),
+  );
+  const rows = without.slice(0, SUMMARY_ROWS_MAX).map(leaderlessRowOf);
+  for (const { name, prefix } of led.slice(0, SUMMARY_ROWS_MAX - rows.length)) {
+    const [first, ...others] = readableQueue(context, name)?.entries ?? [];
+    if (first === undefined) continue;
+    const owner = ownerOfCandidate(context, first.kv);
+    const since = context.terms?.elections.get(prefix)?.current?.start ?? null;
+    const leader = { owner, lease: context.leaseTimes.of(first.kv.leaseId) };
+    rows.push({ name, leader, since, ending: null, candidates: 1 + others.length });
+  }
+  return { total: without.length + led.length, lacking: without.length, rows };
+}
+
+/** Every change of an election is also one of the queue feed. */
+function leaderless(context: ViewContext): readonly Election[] {
+  const all = context.feed.cached(`leaderless ${context.rights}`, () =>
+    [...(context.terms?.elections.values() ?? [])]
+      .filter((election) => isLeaderless(election) && isReadable(context, election))
+      .sort((a, b) => b.ended.at(-1)!.end.ms - a.ended.at(-1)!.end.ms),
+  );
+  return all.filter(isLeaderless);
+}
+
+const isLeaderless = ({ current, ended }: Election): boolean =>
+  current === null && ended.length > 0;
+
+function leaderlessRowOf(election: Election): ElectionSummary {
+  const { end, ending } = election.ended.at(-1)!;
+  return { name: nameOf(election), leader: null, since: end, ending, candidates: 0 };
+}
+
+function nameOf({ prefix }: Election): string {
+  return Buffer.from(prefix.slice(0, -1), "latin1").toString();
+}
