@@ -5,7 +5,7 @@ import { z } from "zod";
 import { buy, quote } from "./checkout.ts";
 import { streamSales } from "./events.ts";
 import { Refusal } from "./refusal.ts";
-import { cancel, reserve, soldSeats } from "./seats.ts";
+import { cancel, reserve, soldSeats, takenSeats } from "./seats.ts";
 import { transfer } from "./stock.ts";
 
 // Seats and kiosks become parts of keys, so their characters are restricted.
@@ -31,6 +31,7 @@ export function addRoutes(app: FastifyInstance, pricing: Service, shutdown: Abor
   }
 
   app.get("/seats", async () => ({ sold: await soldSeats() }));
+  app.get("/reservations", async () => ({ taken: await takenSeats() }));
   app.post("/quotes", async ({ body }) => ({
     cents: await quote(Selection.parse(body).seats, pricing),
   }));

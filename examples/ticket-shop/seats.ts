@@ -43,3 +43,18 @@ export async function soldSeats(): Promise<string[]> {
   const rows = await db.selectFrom("seats").select("id").where("sale", "is not", null).execute();
   return rows.map(({ id }) => id);
 }
+
+/** The seats that are reserved, or are being paid for. */
+export async function takenSeats(): Promise<string[]> {
+  // In this order, because a purchase stores its order before it releases its reservation.
+  const { held } = await client.locks.query("seat/");
+  const orders = await db
+    .selectFrom("orders")
+    .select("seats")
+    .where("state", "=", "pending")
+    .execute();
+  return [
+    ...held.map(({ name }) => name.slice("seat/".length)),
+    ...orders.flatMap(({ seats }) => seats),
+  ];
+}

@@ -1,14 +1,20 @@
 const ACCOUNT = 1;
 const SEATS_MAX = 10;
+const RESERVATION_MS = 600_000;
+const REFRESH_MS = 2_000;
 const [map, status, news, next, cancel] = ["seats", "status", "news", "next", "cancel"].map((id) =>
   document.getElementById(id),
 );
 const money = new Intl.NumberFormat("en", { style: "currency", currency: "USD" });
 
 const sold = new Set();
-const yours = new Set();
-/** `{ seats, token, cents }` while this tab has a reservation. */
-let reservation = null;
+/** Reserved by any customer. */
+let taken = new Set();
+// The session storage belongs to this tab, and survives a reload.
+const saved = JSON.parse(sessionStorage.getItem("customer")) ?? { yours: [], reservation: null };
+const yours = new Set(saved.yours);
+/** `{ seats, token, cents, untilMs, isPaying }` while this tab has a reservation. */
+let { reservation } = saved;
 let isBusy = false;
 
 // The map shows the first ten seats of five blocks.
@@ -20,9 +26,15 @@ for (const block of "ABCDE") {
   }
 }
 
+function save() {
+  sessionStorage.setItem("customer", JSON.stringify({ yours: [...yours], reservation }));
+}
+
 function stateOf(box) {
-  if (yours.has(box.value)) return "yours";
-  if (sold.has(box.value)) return "sold";
+  if (sold.has(box.value)) return yours.has(box.value) ? "yours" : "sold";
+  if (reservation?.seats.includes(box.value)) return "selected";
+  // While this tab's request is in progress, the reservation may be its own.
+  if (taken.has(box.value) && !(isBusy && box.checked)) return "taken";
   return box.checked ? "selected" : "free";
 }
 
@@ -30,7 +42,7 @@ function render() {
   for (const box of map.elements) {
     const state = stateOf(box);
     box.checked = state === "selected";
-    box.disabled = state === "sold" || state === "yours";
+    box.disabled = state !== "free" && state !== "selected";
     box.ariaLabel = box.disabled ? `${box.value}, ${state}` : box.value;
     box.parentElement.className = `seat ${state}`;
   }
@@ -57,18 +69,21 @@ async function reserve() {
   const quote = await post("quotes", { seats });
   const reserved = quote && (await post("reservations", { seats }));
   if (reserved === null) return "The shop is unavailable. Try again.";
-  reservation = { seats, token: reserved.token, cents: quote.cents };
+  const untilMs = Date.now() + RESERVATION_MS;
+  reservation = { seats, token: reserved.token, cents: quote.cents, untilMs, isPaying: false };
   return `Reserved for ten minutes: ${seats.join(", ")}.`;
 }
 
 /** Repeats the purchase until its outcome is known. The shop charges a reservation only once. */
 async function pay() {
   const { seats, token } = reservation;
+  reservation.isPaying = true;
+  save();
   status.textContent = "Waiting for the payment…";
   for (;;) {
     const sale = await post("purchases", { seats, token, account: ACCOUNT });
     if (sale !== null) {
-      for (const seat of seats) yours.add(seat);
+      for (const seat of seats) for (const list of [yours, sold]) list.add(seat);
       reservation = null;
       return `You bought ${seats.join(", ")} for ${money.format(sale.cents / 100)}.`;
     }
@@ -79,6 +94,7 @@ async function pay() {
 async function cancelReservation() {
   if ((await post("cancellations", reservation)) === null)
     return "The shop is unavailable. Try again.";
+  for (const seat of reservation.seats) taken.delete(seat);
   reservation = null;
   return "The reservation is cancelled.";
 }
@@ -96,7 +112,26 @@ async function perform(action) {
     status.textContent = `Sorry, ${error.message}.`;
   }
   isBusy = false;
+  save();
   render();
+}
+
+/** Continues the reservation or the payment that a reload has interrupted. */
+function resume() {
+  if (reservation.isPaying) return pay();
+  if (Date.now() > reservation.untilMs) throw new Error("the reservation has expired");
+  return `Still reserved: ${reservation.seats.join(", ")}.`;
+}
+
+/** Reservations also end without a request, so the page polls them. */
+async function followReservations() {
+  const response = await fetch("reservations").catch(() => null);
+  const result = await response?.json().catch(() => null);
+  if (result?.taken) {
+    taken = new Set(result.taken);
+    render();
+  }
+  setTimeout(followReservations, REFRESH_MS);
 }
 
 function markSold(seats, message) {
@@ -142,3 +177,5 @@ map.form.addEventListener("submit", (event) => {
 });
 render();
 followSales();
+followReservations();
+if (reservation !== null) perform(resume);

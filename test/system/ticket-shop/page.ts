@@ -37,12 +37,22 @@ export function describePage(): void {
       const [first, second] = [await openPage(browser(), url), await openPage(browser(), url)];
 
       await reserve(first, [], "Select between one and ten seats.");
+      // The second tab asks for a seat before it has learned of the first one's reservation.
+      await second.route("**/reservations", (route) =>
+        route.request().method() === "GET" ? route.abort() : route.continue(),
+      );
       await reserve(first, ["A4", "A5", "A6", "D2", "D3"]);
       await reserve(second, ["A6"], "a seat is already reserved");
+      await second.unrouteAll();
+      expect(await seat(second, "A6, taken").isDisabled()).toBe(true);
+      await first.reload();
+      await first.getByRole("status").getByText("Still reserved: A4, A5, A6, D2, D3.").waitFor();
+      expect(await seat(first, "A6").isChecked()).toBe(true);
       await press(first, "Pay $350.00", "You bought A4, A5, A6, D2, D3 for $350.00.");
       expect(await seat(second, "A6, sold").isDisabled()).toBe(true);
 
       await reserve(first, ["B7"]);
+      await seat(second, "B7, taken").waitFor();
       await press(first, "Cancel", "The reservation is cancelled.");
       await reserve(second, ["B7", "B8"]);
       // The page repeats a purchase that fails, and a list of the seats too.
@@ -50,13 +60,16 @@ export function describePage(): void {
         const failed = second.waitForResponse((response) => response.status() === 503);
         await press(second, "Pay $80.00", "Waiting for the payment");
         await failed;
+        await second.reload();
         await first.reload();
         await first.getByText("Reconnecting").waitFor();
       });
       await seat(second, "B7, yours").waitFor();
-      for (const name of ["A4, sold", "B7, sold"]) await seat(first, name).waitFor();
+      for (const name of ["A4, yours", "B7, sold"]) await seat(first, name).waitFor();
 
+      await reserve(first, ["E8", "E9"]);
       await reserve(second, ["C5", "C6"]);
+      await seat(second, "E8, taken").waitFor();
       for (const colorScheme of ["light", "dark"] as const) {
         await second.emulateMedia({ colorScheme });
         expect(await accessibilityProblems(second)).toEqual([]);
