@@ -90,8 +90,11 @@ export class Client implements AsyncDisposable {
     this.kv = context.kv;
     this.connection = context.connection;
     this.leases = context.leases;
-    this.admin = asyncFacade(context.calls, () => new Admin(context.transport));
-    this.users = asyncFacade(context.calls, () => new Users(context.transport, context.namespace));
+    this.admin = asyncFacade(context.lifecycle, () => new Admin(context.transport));
+    this.users = asyncFacade(
+      context.lifecycle,
+      () => new Users(context.transport, context.namespace),
+    );
     this.locks = new Locks(context);
     this.services = new Services(context);
     this.#stopListening = onAbort(signal, () => void this.close());
@@ -146,7 +149,7 @@ export class Client implements AsyncDisposable {
   /** Returns the distributed counter stored at `key`. See {@link Counter}. */
   counter(key: string): Counter {
     checkBytes(key, "key");
-    return asyncFacade<Counter>(this.#context.calls, () => new CounterKey(this.#context, key));
+    return asyncFacade<Counter>(this.#context.lifecycle, () => new CounterKey(this.#context, key));
   }
 
   /**
@@ -154,7 +157,9 @@ export class Client implements AsyncDisposable {
    * invalid argument makes its methods reject with a TypeError or RangeError.
    */
   limiter(name: string, options: LimiterOptions): Limiter {
-    return asyncFacade<Limiter>(this.#context.calls, () => limiterOf(this.#context, name, options));
+    return asyncFacade<Limiter>(this.#context.lifecycle, () =>
+      limiterOf(this.#context, name, options),
+    );
   }
 
   /**
@@ -165,7 +170,7 @@ export class Client implements AsyncDisposable {
   barrier(name: string, options: BarrierOptions): CyclicBarrier;
   barrier(name: string, options?: BarrierOptions): Barrier | CyclicBarrier {
     return asyncFacade<Barrier & CyclicBarrier>(
-      this.#context.calls,
+      this.#context.lifecycle,
       () => openBarrier(this.#context, name, options) as Barrier & CyclicBarrier,
     );
   }
@@ -173,7 +178,7 @@ export class Client implements AsyncDisposable {
   /** A counter that processes count down, and that others wait for until it reaches 0. See {@link Latch}. */
   latch(name: string, options: LatchOptions = {}): Latch {
     return asyncFacade<Latch>(
-      this.#context.calls,
+      this.#context.lifecycle,
       () => new KeyLatch(this.#context, name, options),
     );
   }
@@ -315,18 +320,20 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Closes the client. With a `grace`, it shuts down in this order:
+   * Closes the client. With a `grace`, it shuts down in these stages:
    *
-   * 1. Registrations drain, each for its `drain` time. Everything else keeps working.
-   * 2. New work is refused: requests that wait for a lock or a leadership reject with CLOSED.
-   * 3. The `signal` of every hold aborts. Holders have `grace` to finish, and are still protected.
-   *    Step 2 exempts the callbacks of locks and jobs, and calls that have a hold's `lost` signal.
-   *    Calls that were made earlier, awaited or not, have the same time.
-   * 4. No further section starts. Holders that acquired or waited for a lock in step 3 have up to
-   *    `grace` again. Then `for await` loops end without an error.
-   * 5. Whatever is still held is released, with one call for each session, and the connections are closed.
+   * - `draining`: Registrations drain, each for its `drain` time. Everything else keeps working.
+   * - `grace`: The `signal` of every hold aborts. Holders have `grace` to finish, and are still
+   *   protected. Calls that were made earlier, awaited or not, have the same time. Requests that
+   *   wait for a lock or a leadership reject with CLOSED, except in the callbacks of locks and jobs,
+   *   or with a hold's `lost` signal.
+   * - `extension` and `last-sections`: No further section starts. Holders that acquired or waited
+   *   for a lock during `grace` have up to `grace` again.
+   * - `finished`: `for await` loops end without an error. Whatever is still held is released, with
+   *   one call for each session, and the connections are closed.
    *
-   * Without a `grace`, only steps 2 and 5 happen, and loops over a watch or over a mirror's changes reject with CLOSED.
+   * Without a `grace`, every wait rejects with CLOSED and everything is released at once. Loops over
+   * a watch or over a mirror's changes then reject with CLOSED too.
    * Never rejects. A second call waits for the first.
    * @throws RangeError for an invalid `grace`
    * @example
@@ -357,9 +364,9 @@ export class Client implements AsyncDisposable {
 
   async #close(graceMs: number | null): Promise<void> {
     this.#stopListening();
-    const { lifecycle, runtime, calls } = this.#context;
+    const { lifecycle, runtime } = this.#context;
     if (graceMs === null) lifecycle.endWaits();
-    else await lifecycle.shutDown(runtime.clock, graceMs, calls);
+    else await lifecycle.shutDown(runtime.clock, graceMs);
     await this.#context.close();
   }
 

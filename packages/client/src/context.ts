@@ -1,6 +1,5 @@
 import { must } from "./arguments/arguments.ts";
 import { OperationLimit } from "./async/abort.ts";
-import type { OpenCalls } from "./async/open-calls.ts";
 import { Namespace } from "./kv/keys.ts";
 import { Kv } from "./kv/kv.ts";
 import type { Op } from "./kv/op.ts";
@@ -25,8 +24,6 @@ import { WatchHub } from "./watch/watch-hub.ts";
 export class ClientContext {
   readonly runtime: Runtime;
   readonly transport: Transport;
-  /** The calls that a graceful `close` waits for. */
-  readonly calls: OpenCalls;
   readonly connection: Connection;
   readonly namespace: Namespace;
   readonly kv: Kv;
@@ -50,7 +47,7 @@ export class ClientContext {
     this.#caller = caller;
     this.runtime = runtime;
     this.transport = new Transport(caller, runtime, settings.transport);
-    this.calls = this.transport.calls;
+    this.transport.openCall = () => this.lifecycle.openCall();
     this.connection = new Connection(this.transport, runtime, settings.session.ttlMs);
     this.namespace = new Namespace(settings.namespace);
     this.hub = new WatchHub(this.transport, runtime, () => this.freeWatches());
@@ -102,7 +99,8 @@ export class ClientContext {
   /** Like {@link limit}, for an operation that a graceful `close` waits for. */
   beginCall(what: string, limits: CallLimits): OperationLimit {
     const limit = this.limit(what, limits);
-    limit.stopWith(this.calls.begin());
+    const section = this.lifecycle.openCall();
+    limit.stopWith(() => section.end());
     return limit;
   }
 

@@ -28,7 +28,7 @@ export interface ShutdownOptions {
   /** The signals that end the process. Default `["SIGTERM", "SIGINT"]`. */
   readonly signals?: readonly NodeJS.Signals[];
   /**
-   * How long each step may take: the requests in progress, `onDrained`, the holders of locks,
+   * How long each of these may take: the requests in progress, `onDrained`, the holders of locks,
    * leaderships and jobs, and `onClosed`. Work that takes longer is named in a warning.
    * Default `"5s"`.
    */
@@ -39,7 +39,7 @@ export interface ShutdownOptions {
    * requests in progress can still use the clients.
    *
    * Pass `"framework"` if a framework such as Next.js or SvelteKit has the server and listens for
-   * the signal. Its listeners then run at that step, and its `process.exit` takes effect when the
+   * the signal. Its listeners then run after the registrations have drained, and its `process.exit` takes effect when the
    * clients are closed.
    */
   readonly server?: Server | readonly Server[] | "framework";
@@ -80,19 +80,21 @@ const GRACE_DEFAULT: Duration = "5s";
 const EXIT_DELAY_MIN_MS = 1_000;
 
 /**
- * Shuts an application down when the process receives a signal, in this order:
+ * Shuts an application down when the process receives a signal, in these stages:
  *
- * 1. Registrations drain, so that callers choose other instances.
- * 2. `server` stops listening and finishes its requests. Then `onDrained` runs.
- * 3. New work is refused, and the `signal` of every hold aborts. Leaders, shards, scheduled runs,
- *    queue jobs and lock holders finish. Lock callbacks and jobs can still acquire locks, and so
- *    can any call that has a hold's `lost` signal. If they do, they get up to `grace` again, in
- *    which their current sections can finish.
- * 4. Whatever is still held is released, so that other processes need not wait for a TTL. Then
- *    `onClosed` runs.
- * 5. The signal takes its default effect and ends the process. If the program listens for the
- *    signal too, it has to end the process itself. Otherwise, a second signal ends it at once,
- *    unless it arrives within half a second of the first.
+ * - `draining`: Registrations drain, so that callers choose other instances. Then `server` stops
+ *   listening and finishes its requests, and `onDrained` runs.
+ * - `grace`: New work is refused, and the `signal` of every hold aborts. Leaders, shards, scheduled
+ *   runs, queue jobs and lock holders finish. Lock callbacks and jobs can still acquire locks, and
+ *   so can any call that has a hold's `lost` signal.
+ * - `extension` and `last-sections`: Work that did so gets up to `grace` again, in which its current
+ *   sections can finish.
+ * - `finished`: Whatever is still held is released, so that other processes need not wait for a
+ *   TTL. Then `onClosed` runs.
+ *
+ * The signal then takes its default effect and ends the process. If the program listens for the
+ * signal too, it has to end the process itself. Otherwise, a second signal ends it at once, unless
+ * it arrives within half a second of the first.
  *
  * An uncaught error that the shutdown itself causes does not end the process: a lock request that
  * was still waiting would otherwise cut the other holders' grace period short. Any other error of a

@@ -35,10 +35,37 @@ test.each([
     pattern: /emitWarning|emit\(\s*"warning"/,
     only: ["errors/warn.ts"],
   },
+  {
+    what: "a change of a shutdown's stage, or the creation of a section",
+    pattern: /[sS]tages\.advance\(|new Section\(/,
+    only: ["lifecycle/lifecycle.ts"],
+  },
+  {
+    what: "async context",
+    pattern: /new AsyncLocalStorage/,
+    only: ["adapters/nestjs-routes.ts", "lifecycle/work-context.ts"],
+  },
+  {
+    what: "a signal that checks the clock",
+    pattern: /aborted: \{ get/,
+    only: ["lifecycle/ownership-signal.ts"],
+  },
+  {
+    what: "a listener of the process",
+    pattern: /process\.(on|once|prependListener)\(/,
+    only: [
+      "shutdown.ts",
+      "shutdown/framework.ts",
+      "shutdown/process-signals.ts",
+      "shutdown/signal-listener.ts",
+      "shutdown/uncaught-errors.ts",
+    ],
+  },
   { what: "per-client state in a module", pattern: /WeakMap<ClientContext\b/, only: [] },
   // NestJS is an optional peer dependency.
   { what: "a dynamic import", pattern: /await import\(/, only: ["adapters/nestjs.ts"] },
 ])("$what is found only in $only", ({ pattern, only }) => {
   expect(sources.length).toBeGreaterThan(50);
-  expect(sources.filter(({ code }) => pattern.test(code)).map(({ path }) => path)).toEqual(only);
+  const found = sources.filter(({ code }) => pattern.test(code)).map(({ path }) => path);
+  expect(found.sort()).toEqual(only);
 });

@@ -122,7 +122,7 @@ export class ClientLifecycle implements Application {
     const deadlineMs = clock.nowMs() + this.#graceLeftMs;
     const { lifecycle } = this.client.context;
     const closesClient = this.#options.client === undefined;
-    if (closesClient) lifecycle.onGraceStarted(this.#graceMs);
+    if (closesClient) lifecycle.startGracePeriod(this.#graceMs);
     const drained = closesClient && lifecycle.drain();
     const stops = this.#started.splice(0).map((started) => started.stop());
     await waitAtMost(clock, this.#graceLeftMs, Promise.allSettled(stops));

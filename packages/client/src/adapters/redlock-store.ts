@@ -176,13 +176,10 @@ export class RedlockStore {
   /** Makes `close({ grace })` wait for a lock, and reports it to observers. Returns the function that ends both. */
   #enter(names: string[], fence: number): (end: string) => void {
     const describe = () => `the lock "${names.join(", ")}"`;
-    const leave = this.#context.lifecycle.enter(() => {}, describe);
-    const holder = { isOver: false };
-    this.#context.lifecycle.extension.onSectionStarted(holder);
+    const section = this.#context.lifecycle.openHolder({ describe, isEndless: false });
     const observed = beginHold("lock", names, fence);
     return (end) => {
-      holder.isOver = true;
-      leave();
+      section.end();
       observed?.(end);
     };
   }

@@ -7,7 +7,7 @@ import { LockLostError } from "../errors/errors.ts";
 import { fenceText } from "../fencing/fence-token.ts";
 import { warnIfLazy } from "../lifecycle/lazy-results.ts";
 import { OwnershipSignal } from "../lifecycle/ownership-signal.ts";
-import { endWithShutdown, runAsWork } from "../lifecycle/work-context.ts";
+import { endWithShutdown, runAsSection } from "../lifecycle/work-context.ts";
 import { isKind } from "../runtime/retry.ts";
 import { namesOf, RedlockStore } from "./redlock-store.ts";
 
@@ -295,14 +295,15 @@ export class Redlock extends EventEmitter {
         return this.#store.create(names, await session.open(), isFirst);
       });
       // A routine that starts during the grace period is not asked to stop.
-      const shutdown = lifecycle.signal.aborted ? lifecycle.finished : lifecycle.signal;
+      const { stages } = lifecycle;
+      const shutdown = stages.signalOf(stages.hasReached("grace") ? "finished" : "grace");
       using held = OwnershipSignal.following(session.internalSignal, shutdown);
       const signal: RedlockAbortSignal = held.signal;
       Object.defineProperty(signal, "error", { get: () => signal.reason });
       using guard = this.#store.guard(client, names, fence, () =>
         held.abort(() => new LockLostError("LOCK_LOST", "unknown", names.join(", "), "deleted")),
       );
-      const [outcome] = await Promise.allSettled([runAsWork(lifecycle, () => routine(signal))]);
+      const [outcome] = await Promise.allSettled([runAsSection(lifecycle, () => routine(signal))]);
       guard.stopWatching();
       // As in redlock, a lost lock outweighs the result of the routine. In an outage, closing the session releases it.
       const wasHeld =

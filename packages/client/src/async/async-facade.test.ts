@@ -1,7 +1,6 @@
 import { mock } from "node:test";
 import { expect, test, vi } from "vitest";
 import { asyncFacade } from "./async-facade.ts";
-import { OpenCalls } from "./open-calls.ts";
 
 class Limiter {
   async take(): Promise<string> {
@@ -30,7 +29,9 @@ test.each<[string, (limiter: Limiter) => () => unknown]>([
   ["Vitest", (limiter) => vi.spyOn(limiter, "take").mockImplementation(stub).mockRestore],
 ])("%s replaces a method, and restores it", async (_, replace) => {
   const shared = new Limiter();
-  const [limiter, other] = [1, 2].map(() => asyncFacade(new OpenCalls(), () => shared));
+  const [limiter, other] = [1, 2].map(() =>
+    asyncFacade({ trackCall: (call) => call }, () => shared),
+  );
   const restore = replace(limiter!);
   expect([await limiter!.take(), await other!.take()]).toEqual(["stub", "real"]);
   restore();

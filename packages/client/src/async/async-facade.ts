@@ -1,6 +1,10 @@
 import { nearestOf } from "@conclave/base";
 import { requireAwait } from "../arguments/arguments.ts";
-import type { OpenCalls } from "./open-calls.ts";
+
+/** Makes a graceful `close` wait for a call. */
+interface CallTracker {
+  trackCall<Result>(call: Promise<Result>): Promise<Result>;
+}
 
 /** The methods of `Api` that return promises. */
 export type Asked<Api> = {
@@ -14,7 +18,7 @@ export type Asked<Api> = {
  * error is a rejection: that includes what `create` throws for a bad argument, and the call of a method that does not exist.
  * A test can replace a method, as on any other object.
  */
-export function asyncFacade<Api extends object>(calls: OpenCalls, create: () => Api): Asked<Api> {
+export function asyncFacade<Api extends object>(calls: CallTracker, create: () => Api): Asked<Api> {
   let api: Api | null = null;
   const call = async (name: string, args: unknown[]): Promise<unknown> => {
     api ??= create();
@@ -29,7 +33,7 @@ export function asyncFacade<Api extends object>(calls: OpenCalls, create: () => 
   const bound =
     (name: string) =>
     (...args: unknown[]) =>
-      requireAwait(calls.track(call(name, args)));
+      requireAwait(calls.trackCall(call(name, args)));
   const facade = {} as Asked<Api>;
   /** Mocking libraries look for a property before they replace it. */
   const defineIfMethod = (name: string | symbol): void => {

@@ -1,7 +1,7 @@
 import { timeoutMsOf } from "../arguments/limits.ts";
 import { endedBy, inDoubt } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
-import { closingError } from "../lifecycle/lifecycle.ts";
+import { closingError } from "../lifecycle/stages.ts";
 import { opened } from "../mirror/mirror.ts";
 import { checkedInstance, type Instance } from "./endpoint.ts";
 import { type RegisterOptions, resolveRegisterOptions, type UseOptions } from "./options.ts";
@@ -49,7 +49,7 @@ export class Services {
     const { signal } = options;
     const checked = checkedInstance(instance);
     if (signal?.aborted) throw endedBy(signal, "not-applied");
-    if (context.lifecycle.isShuttingDown) throw closingError();
+    if (context.lifecycle.stages.hasReached("draining")) throw closingError();
     const registration = new Registration(context, service, checked, settings);
     const what = `registering ${checked.addr} for ${JSON.stringify(service)}`;
     using limit = context.limit(what, { signal, timeoutMs: settings.timeoutMs });

@@ -95,7 +95,10 @@ export async function lead(
   const graceMs = options.grace === undefined ? null : durationMs(options.grace, "grace");
   const settleMs = settleMsOf(options.settle, context.sessions.shared.ttlMs);
   const { signal } = options;
-  using stop = new JointSignal(context.lifecycle.signal, ...(signal ? [signal] : []));
+  using stop = new JointSignal(
+    context.lifecycle.stages.signalOf("grace"),
+    ...(signal ? [signal] : []),
+  );
   const warnings = new ErrorReporter(`leading ${JSON.stringify(name)}`, "CONCLAVE_LEAD");
   const mayBeNested = context.lifecycle.hasHolds;
   const earlyReturns = new EarlyReturns(name);

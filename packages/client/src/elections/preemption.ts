@@ -167,7 +167,7 @@ export class Preemption {
       return;
     }
     using limit = context.limit("transferring", {
-      signal: context.lifecycle.signal,
+      signal: context.lifecycle.stages.signalOf("grace"),
       timeoutMs: context.transport.timeoutMs,
     });
     const { signal } = limit;

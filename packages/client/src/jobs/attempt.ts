@@ -171,7 +171,7 @@ export async function runAttempt<Result>(
     // The record stays "running", so that the next process counts a crash.
     if (!isLate && lock.loss() !== null) return { kind: "interrupted", error };
     // A shutdown does not abort the signal of a job that has started during its grace period.
-    const isGraceOver = context.lifecycle.workInProgress.signal.aborted;
+    const isGraceOver = lock.section.stages.hasReached("extension");
     const wasStopped = !isLate && (stop.signal.aborted || isGraceOver);
     if (wasStopped && attempt.isRestartable) {
       // A caller that has cancelled may never use the name again.

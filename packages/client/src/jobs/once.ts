@@ -90,7 +90,7 @@ async function runOrWait<Result>(
   options: OnceOptions<Result>,
 ): Promise<Result> {
   const limits = limitsOf(options, RULES);
-  const { runtime, lifecycle } = context;
+  const { runtime } = context;
   const { clock } = runtime;
   const retries = jobRetries(options);
   const codec = new ResultCodec(options.codec, RESULT_BYTES_MAX);
@@ -131,7 +131,7 @@ async function runOrWait<Result>(
     });
     if (outcome.kind === "retry") await waitBeforeRetry(context, run, retries, signal);
     if (outcome.kind === "failed") throw outcome.error;
-    const isCancelled = signal.aborted || lifecycle.signal.aborted;
+    const isCancelled = signal.aborted || lock.section.stages.hasReached("grace");
     const isLastCrash = (run.record?.crashes ?? 0) + 1 >= CRASHES_MAX;
     if (outcome.kind === "interrupted" && (isCancelled || isLastCrash)) throw outcome.error;
   }

@@ -37,7 +37,12 @@ export class Runner<Result> {
     this.#planner = new Planner(context, schedule);
     const now = () => new Date(context.singleton(AgreedClock).nowMs());
     this.#reporter = this.#reporterFor(onError, now);
-    const stops = [this.#close.signal, context.lifecycle.signal, context.closed, cancel];
+    const stops = [
+      this.#close.signal,
+      context.lifecycle.stages.signalOf("grace"),
+      context.closed,
+      cancel,
+    ];
     this.#stopped = new JointSignal(...stops).signal;
     // Later, because the `close` of a schedule that this one replaces may not have been awaited.
     queueMicrotask(() => context.singleton(ScheduleNames).add(schedule.name, this.#stopped));

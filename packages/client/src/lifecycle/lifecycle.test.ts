@@ -1,65 +1,76 @@
-import { getEventListeners } from "node:events";
+import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { settle } from "../testing/scripted-caller.ts";
 import { Lifecycle } from "./lifecycle.ts";
 
-test("the shutdown ends with the last hold, or immediately if there is none", async () => {
-  await new Lifecycle().begin();
-  const lifecycle = new Lifecycle();
+const GRACE_MS = 1_000;
+
+function rig() {
+  const [clock, lifecycle] = [new VirtualClock(), new Lifecycle()];
   const told: string[] = [];
-  const leaves = ["a", "b"].map((name) => lifecycle.enter(() => told.push(name)));
-  let isOver = false;
-  void lifecycle.begin().then(() => {
-    isOver = true;
-  });
+  const hold = (name: string) =>
+    lifecycle.openHolder({
+      isEndless: false,
+      describe: () => name,
+      askToStop: () => told.push(name),
+    });
+  const pass = async (durationMs: number) => {
+    for (let passedMs = 0; passedMs < durationMs; passedMs += 50) {
+      clock.advance(50);
+      await settle();
+    }
+  };
+  const shutDown = () => void lifecycle.shutDown(clock, GRACE_MS);
+  return { lifecycle, told, hold, pass, shutDown };
+}
+
+test("the shutdown ends with the last hold, or immediately if there is none", async () => {
+  await new Lifecycle().shutDown(new VirtualClock(), GRACE_MS);
+  const { lifecycle, told, hold, shutDown } = rig();
+  const sections = ["a", "b"].map(hold);
+  shutDown();
   expect(told).toEqual(["a", "b"]);
-  leaves[0]?.();
+  sections[0]!.end();
   await settle();
-  expect(isOver).toBe(false);
-  leaves[1]?.();
+  expect(lifecycle.finished.aborted).toBe(false);
+  sections[1]!.end();
   await settle();
-  expect(isOver).toBe(true);
+  expect(lifecycle.finished.reason).toMatchObject({ code: "CLOSED" });
 });
 
-test("a hold that begins during the shutdown is notified immediately", () => {
-  const lifecycle = new Lifecycle();
-  void lifecycle.begin();
-  const told: string[] = [];
-  lifecycle.enter(() => told.push("late"));
+test("a hold that has ended is not asked to stop, and a late one is asked immediately", () => {
+  const { told, hold, shutDown } = rig();
+  hold("over").end();
+  shutDown();
+  hold("late");
   expect(told).toEqual(["late"]);
 });
 
 test("the holders that have not finished are described in the order of their start", () => {
-  const lifecycle = new Lifecycle();
-  const enter = (name: string) =>
-    lifecycle.enter(
-      () => {},
-      () => name,
-    );
-  const leaves = ["a", "b", "c"].map(enter);
-  leaves[1]!();
+  const { lifecycle, hold } = rig();
+  ["a", "b", "c"].map(hold)[1]!.end();
   expect(lifecycle.holders).toEqual(["a", "c"]);
 });
 
-test("a hold that has ended is not notified", () => {
-  const lifecycle = new Lifecycle();
-  lifecycle.enter(() => expect.unreachable("it is over"))();
-  void lifecycle.begin();
-  expect(lifecycle.signal.reason).toMatchObject({ code: "CLOSED", outcome: "not-applied" });
+test("a close without a grace period ends every wait, but asks and refuses no section", () => {
+  const { lifecycle, told, hold } = rig();
+  const section = hold("a");
+  const { stages, endsAt } = lifecycle.startWait([section], undefined);
+  lifecycle.endWaits();
+  expect(stages.signalOf(endsAt).aborted).toBe(true);
+  expect([told, section.isRefused, lifecycle.finished.aborted]).toEqual([[], false, false]);
 });
 
-test("a session's combined signal aborts with the session or the client, whichever ends first", () => {
-  const lifecycle = new Lifecycle();
-  const [lost, other] = [new AbortController(), new AbortController()];
-  const session = { internalSignal: lost.signal };
-  const onLost = lifecycle.newWork.orEndOf(session);
-  const onOther = lifecycle.newWork.orEndOf({ internalSignal: other.signal });
-  expect(lifecycle.newWork.orEndOf(session)).toBe(onLost);
-  lost.abort("lost");
-  expect(onLost.reason).toBe("lost");
-  expect(onOther.aborted).toBe(false);
-  void lifecycle.begin();
-  expect(onOther.reason).toMatchObject({ code: "CLOSED" });
-  expect(onLost.reason).toBe("lost");
-  expect(getEventListeners(other.signal, "abort")).toHaveLength(0);
+test("an outer holder whose late wait ends after the grace period is not extended", async () => {
+  const { lifecycle, hold, pass, shutDown } = rig();
+  const outer = hold("outer");
+  shutDown();
+  const inner = hold("inner");
+  const wait = lifecycle.startWait([outer, inner], undefined);
+  await pass(GRACE_MS + 100);
+  wait.end();
+  inner.end();
+  await pass(100);
+  // This stage would otherwise start after half of the extension.
+  expect([lifecycle.stages.hasReached("last-sections"), outer.isRefused]).toEqual([true, false]);
 });

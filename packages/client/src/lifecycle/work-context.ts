@@ -8,93 +8,75 @@
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { holderSignals, type JointSignal } from "../async/abort.ts";
-import type { Cutoff } from "./cutoff.ts";
-import type { Holder } from "./extension.ts";
-import type { Lifecycle } from "./lifecycle.ts";
+import type { Lifecycle, Wait } from "./lifecycle.ts";
+import type { Section, Work } from "./section.ts";
 
 /** Only Node gains from disabling async context, and workerd throws. Node 20 has no user agent. */
 const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?: string } };
 export const IS_NODE: boolean = navigator?.userAgent?.startsWith("Node.js") ?? true;
 
-/** One call of a holder's callback. The tasks that it starts can outlive it. */
-export interface Work {
-  readonly lifecycle: Lifecycle;
-  readonly isInProgress: boolean;
-}
-
-const enclosing = new AsyncLocalStorage<readonly Work[]>();
+const enclosing = new AsyncLocalStorage<readonly Section[]>();
 /** The callbacks that need async context. Count. */
 let runningCount = 0;
 let isLingering = false;
 
-/** The work in progress that has started the caller, awaited or not. The innermost is last. */
-export const enclosingWork = (): readonly Work[] =>
-  enclosing.getStore()?.filter(({ isInProgress }) => isInProgress) ?? [];
-
-/** A wait for a lock, a barrier or a retry, as a shutdown sees it. */
-export interface TaskWait {
-  /** The point of a shutdown at which it has to end. */
-  readonly cutoff: Cutoff;
-  readonly onEnded: () => void;
-}
+/** The running callbacks that have started the caller, awaited or not. The innermost is last. */
+export const enclosingSections = (): readonly Section[] =>
+  enclosing.getStore()?.filter(({ isRunning }) => isRunning) ?? [];
 
 /**
- * Starts a wait of the current task.
- * @param within the holds that the caller has declared
+ * Starts a wait of the current task. It belongs to the enclosing callbacks, to the holds in
+ * `within`, and to the hold whose `lost` signal it has.
  */
 export function startTaskWait(
   lifecycle: Lifecycle,
   signal: AbortSignal | undefined,
-  within: readonly { readonly isOver: boolean }[] = [],
-): TaskWait {
-  const holders: Holder[] = enclosingWork().filter((work) => work.lifecycle === lifecycle);
-  for (const hold of within) if (!hold.isOver) holders.push(hold);
+  within: readonly Work[] = [],
+): Wait {
+  const sections = enclosingSections().filter((section) => lifecycle.owns(section));
+  for (const hold of within) if (!hold.isOver) sections.push(lifecycle.sectionOf(hold));
   const ofSignal = signal && holderSignals.get(signal);
-  if (ofSignal) holders.push(ofSignal);
-  if (holders.length === 0) return { cutoff: lifecycle.newWork, onEnded: () => {} };
-  const onEnded = lifecycle.extension.addWait(holders, signal);
-  const isInLateSection = lifecycle.extension.hasLateSection(holders);
-  return { cutoff: isInLateSection ? lifecycle.lateSections : lifecycle.workInProgress, onEnded };
+  if (ofSignal) sections.push(lifecycle.sectionOf(ofSignal));
+  return lifecycle.startWait(sections, signal);
 }
 
 /** Makes a shutdown end a wait of the current task, which lasts as long as `limit`. */
 export function endWithShutdown(lifecycle: Lifecycle, limit: JointSignal): void {
-  const { cutoff, onEnded } = startTaskWait(lifecycle, limit.signal);
-  limit.stopWith(onEnded);
-  limit.alsoEndWith(cutoff.signal);
+  const { stages, endsAt, end } = startTaskWait(lifecycle, limit.signal);
+  limit.stopWith(end);
+  limit.alsoEndWith(stages.signalOf(endsAt));
 }
 
 /**
  * Runs a job. One that catches the error of each item would skip all items after the grace period,
- * and must not count as done. Requires: the caller is the callback of the job's {@link Work}.
- * @throws ConclaveError CLOSED if the job returns although a wait was refused at that point
+ * and must not count as done. Requires: the caller is the callback of the job's section.
+ * @throws ConclaveError CLOSED if the job returns although it was refused
  */
 export async function failIfRefused<Result>(job: () => Result | Promise<Result>): Promise<Result> {
-  const work = enclosing.getStore()?.at(-1);
+  const section = enclosing.getStore()?.at(-1);
   const result = await job();
-  if (work?.lifecycle.extension.hasRefused(work)) throw work.lifecycle.signal.reason;
+  if (section?.isRefused) throw section.stages.reason;
   return result;
 }
 
 /** Runs a callback that can use the whole client during a grace period. */
-export async function runAsWork<Result>(
+export async function runAsSection<Result>(
   lifecycle: Lifecycle,
   callback: () => Result | Promise<Result>,
 ): Promise<Result> {
-  const work = { lifecycle, isInProgress: true };
-  lifecycle.extension.onSectionStarted(work);
+  const section = lifecycle.openCallback(null);
   onCallbackStarted();
   try {
-    return await enterWork(work, callback);
+    return await runInSection(section, callback);
   } finally {
-    work.isInProgress = false;
+    section.end();
     onCallbackEnded();
   }
 }
 
-/** Requires: the work lies between an {@link onCallbackStarted} and its {@link onCallbackEnded}. */
-export const enterWork = <Result>(work: Work, run: () => Result): Result =>
-  enclosing.run([...enclosingWork(), work], run);
+/** Requires: the section lies between an {@link onCallbackStarted} and its {@link onCallbackEnded}. */
+export const runInSection = <Result>(section: Section, run: () => Result): Result =>
+  enclosing.run([...enclosingSections(), section], run);
 
 export function onCallbackStarted(): void {
   runningCount += 1;

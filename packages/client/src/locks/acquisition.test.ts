@@ -23,7 +23,7 @@ const kinds: readonly (readonly [string, CallLimits])[] = [
 
 test.each(kinds)("an acquisition %s ends with its client", (_title, limits) => {
   const { lifecycle, limit } = newLimit(limits);
-  void lifecycle.begin();
+  lifecycle.endWaits();
   expect(limit.signal.reason).toMatchObject({ code: "CLOSED" });
 });
 
@@ -32,7 +32,7 @@ test.each(kinds)("an acquisition %s ends with its session or client", (_title, l
     const { lifecycle, limit, session } = newLimit(limits);
     limit.bindTo(session);
     if (end === "session") session.abort("lost");
-    else void lifecycle.begin();
+    else lifecycle.endWaits();
     const reason = end === "session" ? "lost" : expect.objectContaining({ code: "CLOSED" });
     expect(limit.signal.reason).toEqual(reason);
   }
@@ -62,6 +62,6 @@ test("a finished acquisition is no longer aborted", () => {
   limit[Symbol.dispose]();
   clock.advance(1_000);
   session.abort("lost");
-  void lifecycle.begin();
+  lifecycle.endWaits();
   expect(limit.signal.aborted).toBe(false);
 });

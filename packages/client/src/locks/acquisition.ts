@@ -6,8 +6,7 @@ import type { CallBounds } from "../arguments/limits.ts";
 import { inDoubt, JointSignal, OperationLimit } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError, hasCode, type LossReason, SessionLostError } from "../errors/errors.ts";
-import type { Cutoff } from "../lifecycle/cutoff.ts";
-import { waitAtMost } from "../lifecycle/lifecycle.ts";
+import { type Wait, waitAtMost } from "../lifecycle/lifecycle.ts";
 import { startTaskWait } from "../lifecycle/work-context.ts";
 import { beginWait } from "../observe/diagnostics.ts";
 import { PendingReleases } from "../ownership/mutex/cleanup.ts";
@@ -64,8 +63,7 @@ export class Acquisition implements Disposable {
   hasStolen = false;
   #obstacle: "none" | "awaited" | "found" = "none";
   readonly #options: AcquisitionOptions;
-  readonly #cutoff: Cutoff;
-  readonly #onEnded: () => void;
+  readonly #wait: Wait;
   readonly #own: OperationLimit | null = null;
   readonly #seat: RequestSeat | undefined;
   #attempt: JointSignal | null = null;
@@ -84,22 +82,24 @@ export class Acquisition implements Disposable {
     this.context = context;
     this.#seat = seat;
     this.#options = options;
-    const { cutoff, onEnded } = startTaskWait(context.lifecycle, limits.signal, options.within);
-    this.#cutoff = cutoff;
-    this.#onEnded = onEnded;
+    this.#wait = startTaskWait(context.lifecycle, limits.signal, options.within);
     this.hasTimeout = limits.timeoutMs !== undefined;
     this.isImmediate = limits.isImmediate === true;
     if (limits.signal !== undefined || this.hasTimeout) {
       const what = `${verb} ${options.names.map((name) => JSON.stringify(name)).join(", ")}`;
       this.#own = new OperationLimit(context.runtime.clock, what, limits, seat?.waitedMs);
-      this.#own.alsoEndWith(this.#cutoff.signal);
+      this.#own.alsoEndWith(this.#shutdownSignal);
     }
-    this.signal = this.#own?.signal ?? this.#cutoff.signal;
+    this.signal = this.#own?.signal ?? this.#shutdownSignal;
   }
 
   /** Whether a holder has requested it, so that it continues during a grace period. */
   get isNested(): boolean {
-    return this.#cutoff !== this.context.lifecycle.newWork;
+    return this.#wait.sections.length > 0;
+  }
+
+  get #shutdownSignal(): AbortSignal {
+    return this.#wait.stages.signalOf(this.#wait.endsAt);
   }
 
   /** Opens a session. @returns its lease */
@@ -135,7 +135,8 @@ export class Acquisition implements Disposable {
   /** Ties the current attempt to its session. */
   bindTo(session: { readonly internalSignal: AbortSignal }): void {
     this.#attempt = this.#own && new JointSignal(this.#own.signal, session.internalSignal);
-    this.signal = this.#attempt?.signal ?? this.#cutoff.orEndOf(session);
+    const { stages, endsAt } = this.#wait;
+    this.signal = this.#attempt?.signal ?? stages.signalFor(session, endsAt);
   }
 
   /**
@@ -210,11 +211,11 @@ export class Acquisition implements Disposable {
   /** Undoes {@link bindTo}, so that the end of that session does not end the next attempt. */
   protected unbind(): void {
     this.#attempt?.[Symbol.dispose]();
-    this.signal = this.#own?.signal ?? this.#cutoff.signal;
+    this.signal = this.#own?.signal ?? this.#shutdownSignal;
   }
 
   [Symbol.dispose](): void {
-    this.#onEnded();
+    this.#wait.end();
     this.#seat?.leave();
     this.#attempt?.[Symbol.dispose]();
     this.#own?.[Symbol.dispose]();

@@ -211,7 +211,9 @@ export class Locks {
   ): Promise<TimedLock | null> {
     const names = namesOf(name);
     const id = timedLockIdOf(names, token);
-    return await this.#context.calls.track(TimedLock.resumed(this.#context, names, id, options));
+    return await this.#context.lifecycle.trackCall(
+      TimedLock.resumed(this.#context, names, id, options),
+    );
   }
 
   /**

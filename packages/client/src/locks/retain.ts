@@ -186,7 +186,9 @@ export class RetainedLock {
     this.#forget = forget;
     this.#sinceMs = context.runtime.clock.nowMs();
     this.#watchOwnKeyLater();
-    this.#watches.push({ close: onAbort(context.lifecycle.newWork.orEndOf(session), this.giveUp) });
+    this.#watches.push({
+      close: onAbort(context.lifecycle.stages.signalFor(session, "grace"), this.giveUp),
+    });
     this.#watchForWaiters();
   }
 

@@ -4,13 +4,12 @@
  */
 
 import type { ClientContext } from "../context.ts";
-import type { Lifecycle } from "../lifecycle/lifecycle.ts";
+import type { Work } from "../lifecycle/section.ts";
 import {
-  enclosingWork,
-  enterWork,
+  enclosingSections,
   onCallbackEnded,
   onCallbackStarted,
-  type Work,
+  runInSection,
 } from "../lifecycle/work-context.ts";
 import type { Hold } from "../ownership/holds/hold.ts";
 import type { Body } from "./options.ts";
@@ -34,12 +33,10 @@ interface Wrapper {
 export type Frame = { readonly lock: Hold; readonly isOpen?: boolean };
 
 class WorkUnderLock implements Work {
-  readonly lifecycle: Lifecycle;
   #frame: Frame | null;
 
   constructor(frame: Frame) {
     this.#frame = frame;
-    this.lifecycle = frame.lock.context.lifecycle;
   }
 
   /**
@@ -51,8 +48,8 @@ class WorkUnderLock implements Work {
     return this.#frame;
   }
 
-  get isInProgress(): boolean {
-    return this.frame !== null;
+  get isOver(): boolean {
+    return this.frame === null;
   }
 }
 
@@ -65,9 +62,8 @@ export function runHeld<Result>(lock: Hold, body: Body<Result>): Promise<Result>
   const wrapper = idleWrappers.pop() ?? newWrapper(`conclave holds ${++count}`);
   wrapper.lock = lock;
   onCallbackStarted();
-  const work = new WorkUnderLock({ lock });
-  work.lifecycle.extension.onSectionStarted(work);
-  return enterWork(work, () => wrapper.run(body, lock));
+  const section = lock.context.lifecycle.openCallback(new WorkUnderLock({ lock }));
+  return runInSection(section, () => wrapper.run(body, lock));
 }
 
 function newWrapper(name: string): Wrapper {
@@ -92,9 +88,7 @@ const isIdle = (): boolean => idleWrappers.length === wrappers.size;
 
 /** The bodies that have started the caller, awaited or not. The innermost is last. */
 export const frames = (): readonly Frame[] =>
-  enclosingWork()
-    .filter((work) => work instanceof WorkUnderLock)
-    .flatMap(({ frame }) => frame ?? []);
+  enclosingSections().flatMap(({ work }) => (work instanceof WorkUnderLock && work.frame) || []);
 
 export const enclosingHolds = (): readonly Hold[] =>
   frames().flatMap(({ lock }) => (lock.isOver ? [] : [lock]));
@@ -109,7 +103,7 @@ function encloses({ lock, isOpen }: Frame): boolean {
 
 /** Requires: {@link runHeld} is running a body under the frame's lock. */
 export const runIn = <Result>(frame: Frame, run: () => Result): Result =>
-  enterWork(new WorkUnderLock(frame), run);
+  runInSection(frame.lock.context.lifecycle.openReentry(new WorkUnderLock(frame)), run);
 
 /**
  * If `waiting` takes long, returns the locks whose bodies await the caller; otherwise none. V8's stack trace names the async

@@ -80,7 +80,7 @@ export class Queue<T> {
         return writers.of(keys).removals;
       },
     };
-    this.dead = asyncFacade(context.calls, () => new DeadLetters(this.#parts));
+    this.dead = asyncFacade(context.lifecycle, () => new DeadLetters(this.#parts));
   }
 
   /**
@@ -95,7 +95,7 @@ export class Queue<T> {
     const placement = { job, lane: due === undefined ? priority : null, newId: id };
     const limits = limitsOf(options, ADD_RULES);
     if (limits.timeoutMs === undefined && limits.signal === undefined) {
-      return context.calls.track(adds.place(placement));
+      return context.lifecycle.trackCall(adds.place(placement));
     }
     using limit = context.beginCall("adding a job", limits);
     return await adds.place(placement, limit.signal);

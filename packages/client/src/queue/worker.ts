@@ -6,7 +6,7 @@ import { warnIfLazy } from "../lifecycle/lazy-results.ts";
 import { runCallback, startTimeout } from "../lifecycle/run-callback.ts";
 import { ErrorReporter, type NextStep, supervise } from "../lifecycle/supervisor.ts";
 import { warnOfUnfinishedJob } from "../lifecycle/unfinished-job.ts";
-import { failIfRefused, runAsWork } from "../lifecycle/work-context.ts";
+import { failIfRefused, runAsSection } from "../lifecycle/work-context.ts";
 import { runObserved } from "../observe/diagnostics.ts";
 import { BACKGROUND_DELAY } from "../runtime/retry.ts";
 import { type ClaimedJob, JobClaimer } from "./claimer.ts";
@@ -72,18 +72,19 @@ export class WorkerLoop<T> {
 
   async #run(): Promise<void> {
     const { lifecycle, closed } = this.#queue.context;
-    const leave = lifecycle.enter(
-      () => this.#shutdown.abort(lifecycle.signal.reason),
-      () => `a worker of the queue "${this.#queue.keys.name}"`,
-    );
-    using stop = new JointSignal(this.#closing.signal, lifecycle.signal, closed);
+    const section = lifecycle.openHolder({
+      isEndless: true,
+      describe: () => `a worker of the queue "${this.#queue.keys.name}"`,
+      askToStop: (reason) => this.#shutdown.abort(reason),
+    });
+    using stop = new JointSignal(this.#closing.signal, lifecycle.stages.signalOf("grace"), closed);
     const sweeper = new Sweeper(this.#queue, (header) => this.#resultOfCrash(header));
     await Promise.all([
       this.#supervise(stop.signal, () => this.#registerAndWork(stop.signal)),
       this.#supervise(stop.signal, () => sweeper.run(stop.signal)),
     ]);
     await Promise.all(this.#jobs);
-    leave();
+    section.end();
   }
 
   #supervise(signal: AbortSignal, step: () => Promise<NextStep>): Promise<void> {
@@ -171,7 +172,7 @@ export class WorkerLoop<T> {
       job = current;
       const handle = async (): Promise<unknown> => {
         const call = () => failIfRefused(() => this.#handler(current));
-        const work = () => runAsWork(this.#queue.context.lifecycle, call);
+        const work = () => runAsSection(this.#queue.context.lifecycle, call);
         const end = await runCallback(clock, work, signal, 0);
         timeout?.cancel();
         signal?.throwIfAborted(); // Whatever the handler did afterwards.

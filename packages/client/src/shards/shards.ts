@@ -88,7 +88,7 @@ export class Shards {
   async joined(options: CallOptions = {}): Promise<void> {
     const what = `joining the shards ${JSON.stringify(this.name)}`;
     using limit = this.#context.limit(what, limitsOf(options));
-    limit.alsoEndWith(this.#context.lifecycle.signal);
+    limit.alsoEndWith(this.#context.lifecycle.stages.signalOf("grace"));
     await this.#context.singleton(LocalGroups).untilJoined(this.name, limit.signal);
   }
 
@@ -156,12 +156,16 @@ export class Shards {
    * ```
    */
   drain(worker: string, options: CallOptions = {}): Promise<void> {
-    return this.#context.calls.track(setDrained(this.#context, this.#keys, worker, true, options));
+    return this.#context.lifecycle.trackCall(
+      setDrained(this.#context, this.#keys, worker, true, options),
+    );
   }
 
   /** Lets a drained worker own shards again. @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED */
   undrain(worker: string, options: CallOptions = {}): Promise<void> {
-    return this.#context.calls.track(setDrained(this.#context, this.#keys, worker, false, options));
+    return this.#context.lifecycle.trackCall(
+      setDrained(this.#context, this.#keys, worker, false, options),
+    );
   }
 
   /**
@@ -175,7 +179,7 @@ export class Shards {
    */
   async resize(count: number, options: CallOptions = {}): Promise<void> {
     checkShardCount(count);
-    await this.#context.calls.track(resizeGroup(this.#context, this.#keys, count, options));
+    await this.#context.lifecycle.trackCall(resizeGroup(this.#context, this.#keys, count, options));
   }
 
   /**
@@ -201,7 +205,7 @@ export class Shards {
     const initial = isChange ? (this.#declared.ids ?? []) : checkedIds(ids);
     const { lists } = this.#context.singleton(LocalGroups);
     lists.delete(this.name);
-    await this.#context.calls.track(
+    await this.#context.lifecycle.trackCall(
       replaceIds(this.#context, this.#keys, initial, isChange ? ids : () => initial, options),
     );
     if (!isChange) lists.set(this.name, initial);
@@ -227,7 +231,7 @@ export class Shards {
   async #change(change: IdsChange, limits: CallLimits, wait: boolean | undefined): Promise<void> {
     const what = `changing the ids of the shards ${JSON.stringify(this.name)}`;
     using limit = this.#context.limit(what, limits);
-    await this.#context.calls.track(
+    await this.#context.lifecycle.trackCall(
       changeIds(this.#context, this.#keys, this.#declared.ids ?? [], change, limit.signal),
     );
     if (!wait) return;

@@ -1,4 +1,4 @@
-/** The step of a shutdown that stops the HTTP servers and finishes their requests. */
+/** The part of the stage `draining` that stops the HTTP servers and finishes their requests. */
 import type { Server } from "node:net";
 import { systemClock } from "@conclave/base";
 import { must } from "../arguments/arguments.ts";

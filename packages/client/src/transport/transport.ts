@@ -22,9 +22,9 @@ import {
 } from "@conclave/wire";
 import type { CallBounds } from "../arguments/limits.ts";
 import { endedBy, isJointSignal, orAborted } from "../async/abort.ts";
-import { OpenCalls } from "../async/open-calls.ts";
 import { ConclaveError, type Outcome } from "../errors/errors.ts";
 import { SDK_WORDING, type Wording } from "../errors/wording.ts";
+import type { Section } from "../lifecycle/section.ts";
 import { isKind, isOutage, retryAfter } from "../runtime/retry.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { Admission, seatsFor } from "./admission.ts";
@@ -220,7 +220,8 @@ export class Transport {
       (await this.call(KV.Txn, { success: [{ requestTxn: {} }] }, "idempotent", PRIORITY)).header,
   );
   readonly admission: Admission;
-  readonly calls: OpenCalls = new OpenCalls();
+  /** Makes a graceful `close` wait for a call. Null outside a client. */
+  openCall: (() => Section) | null = null;
   /** Called with null when a member serves a call, or with the reason why none does. */
   onReachability: (failure: ConclaveError | null) => void = () => {};
   readonly #caller: Caller;
@@ -346,13 +347,13 @@ export class Transport {
     limits: CallLimits = {},
   ): Promise<Response> {
     const call = this.#newCall(method, request, effect, limits);
-    const onEnded = isProgramCall(limits) ? this.calls.begin() : null;
+    const section = isProgramCall(limits) ? this.openCall?.() : null;
     try {
       const admitted = this.#admit(call);
       // A call that need not wait is sent before this function returns.
       call.deadlineMs = typeof admitted === "number" ? admitted : await admitted;
     } catch (error) {
-      onEnded?.();
+      section?.end();
       throw error;
     }
     try {
@@ -361,7 +362,7 @@ export class Transport {
       return (await this.#retry(call, error)) as Response;
     } finally {
       leaveQueue(call);
-      onEnded?.();
+      section?.end();
     }
   }
 

@@ -14,6 +14,7 @@ import {
 } from "../../errors/errors.ts";
 import { type Comparison, compare } from "../../kv/compare.ts";
 import { op } from "../../kv/op.ts";
+import type { Section } from "../../lifecycle/section.ts";
 import { beginHold } from "../../observe/diagnostics.ts";
 import { printed } from "../../observe/printed.ts";
 import { Fence } from "../fence.ts";
@@ -90,10 +91,10 @@ export class Hold extends Ownership implements AsyncDisposable {
   readonly settings: HoldSettings;
   /** @internal */
   readonly context: ClientContext;
+  /** Its record for a shutdown. It ends when the keys are released. @internal */
+  readonly section: Section;
   readonly #fence: Fence;
   readonly #entry: Entry;
-  /** Tells the client's lifecycle that the hold is over. */
-  readonly #leaveShutdown: () => void;
   /** Functions that stop its timers and watches. */
   readonly #stops: (() => void)[] = [];
   /** Publishes its end on the diagnostics channel; null without subscribers. */
@@ -118,12 +119,13 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.settings = settings;
     const { lifecycle } = context;
     // A lock that a holder acquires in order to finish would be useless with an aborted signal.
-    const isForFinishing = settings.isNested === true && lifecycle.signal.aborted;
-    this.#leaveShutdown = lifecycle.enter(
-      () => isForFinishing || this.askToStop(() => lifecycle.signal.reason),
-      () => this.#describe(),
-    );
-    if (!this.isTerm) lifecycle.extension.onSectionStarted(this);
+    const isForFinishing = settings.isNested === true && lifecycle.stages.hasReached("grace");
+    this.section = lifecycle.openHolder({
+      work: this,
+      isEndless: this.isTerm,
+      describe: () => this.#describe(),
+      askToStop: isForFinishing ? undefined : (reason) => this.askToStop(() => reason),
+    });
     this.kv = new GuardedKv(context, {
       names: this.names,
       key: this.key,
@@ -400,7 +402,7 @@ export class Hold extends Ownership implements AsyncDisposable {
 
   #cleanUpAfter(removed: Promise<ReleaseResult>): Promise<ReleaseResult> {
     return removed.then((result) => {
-      this.#leaveShutdown();
+      this.section.end();
       return this.settings.onOver(result === "released")?.then(() => result) ?? result;
     });
   }

@@ -106,10 +106,10 @@ export class Claims {
     const lost = deferred<void>();
     const timers: Timer[] = [];
     // A shutdown waits for the shards, which outlast a registration that is deleted.
-    const leaveShutdown = context.lifecycle.enter(
-      () => {},
-      () => this.#describeOwned(),
-    );
+    const section = context.lifecycle.openHolder({
+      isEndless: true,
+      describe: () => this.#describeOwned(),
+    });
     const onLost = () => {
       this.#onSessionLost();
       timers.push(clock.setTimer(DISCARD_MS, () => this.#over.abort()));
@@ -136,7 +136,7 @@ export class Claims {
       for (const timer of timers) timer.cancel();
     });
     await Promise.race([working, lost.promise]);
-    leaveShutdown();
+    section.end();
   }
 
   /** Names the first few shards that are still running. */

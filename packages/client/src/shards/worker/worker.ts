@@ -34,14 +34,17 @@ export async function runWorker(
     if (onError === undefined) warnings.report(error, part);
     else new ErrorReporter(part, WARNING_CODE, () => onError(error, id)).report(error);
   };
-  using stop = new JointSignal(context.lifecycle.signal, ...(given ? [given] : []));
+  using stop = new JointSignal(
+    context.lifecycle.stages.signalOf("grace"),
+    ...(given ? [given] : []),
+  );
   const { signal } = stop;
   const work: ShardBody = async (shard) => {
     try {
       warnIfLazy(await body(shard), "shards", keys.name);
     } catch (error) {
       // A shutdown refuses waits shortly before it stops the shards, and that is no failure.
-      if (isCausedBy(context.lifecycle.signal, error)) await shard.until();
+      if (isCausedBy(context.lifecycle.stages.signalOf("grace"), error)) await shard.until();
       throw error;
     }
   };
