@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * `node test/compat/golden/record.mjs CHECKOUT [alone] [cluster] [backups] [offered] [declarations] [sdk]`: records a commit's data, messages and interfaces in
- * `test/compat/golden/releases/COMMIT`, where the tests in this folder find them. By default it records all six parts.
+ * `node test/compat/golden/record.mjs CHECKOUT [alone] [cluster] [backups] [offered] [declarations] [sdk] [nestjs]`: records a commit's data, messages and interfaces in
+ * `test/compat/golden/releases/COMMIT`, where the tests in this folder find them. By default it records all seven parts.
  *
  * Record each release, and each commit that adds a stored format or a permanent interface:
  *
@@ -18,17 +18,22 @@ import { isAbsolute, join, relative, resolve } from "node:path";
 import { build } from "esbuild";
 import { root, run } from "../../../scripts/commands.mjs";
 import { recordDeclarations } from "./recorder/declarations.mjs";
-import { recordSdk } from "./recorder/sdk.mjs";
+import { recordNestAdapter, recordSdk } from "./recorder/sdk.mjs";
 
 const [checkoutPath = root, ...named] = process.argv.slice(2);
 const parts =
-  named.length > 0 ? named : ["alone", "cluster", "backups", "offered", "declarations", "sdk"];
+  named.length > 0
+    ? named
+    : ["alone", "cluster", "backups", "offered", "declarations", "sdk", "nestjs"];
 const checkout = resolve(checkoutPath);
 const head = execFileSync("git", ["rev-parse", "--short=7", "HEAD"], { cwd: checkout });
 const target = join(root, "test/compat/golden/releases", head.toString().trim());
 mkdirSync(target, { recursive: true });
 if (parts.includes("declarations")) recordDeclarations(checkout, target);
 if (parts.includes("sdk")) await recordSdk(checkout, target);
+if (parts.includes("nestjs")) await recordNestAdapter(checkout, target);
+// The other parts run the checkout's sources, which works only for recent commits.
+if (parts.every((part) => part === "nestjs")) process.exit();
 
 /** @type {import("esbuild").Plugin} */
 const packagesOfCheckout = {

@@ -8,13 +8,15 @@ const SECTION_MS = 900;
 /** From the start of the program to the start of the shutdown. */
 const DEPLOY_AFTER_MS = 200;
 
-interface Signals {
+export interface Signals {
   readonly signal: AbortSignal;
   readonly lost: AbortSignal;
 }
 
+export type Body = (signals: Signals) => Promise<void>;
+
 interface Holder {
-  start(client: Client, body: (signals: Signals) => Promise<void>): Promise<unknown>;
+  start(client: Client, body: Body): Promise<unknown>;
   /** The state of its job. A job that is left `running` counts as a crash. */
   stored?(client: Client): Promise<string>;
 }
@@ -57,8 +59,14 @@ interface Steps {
   work(): Promise<void>;
   /** One section under another lock. */
   locked(name: string): Promise<void>;
+  /** The same, with a lock from `acquire`. */
+  acquired(name: string): Promise<void>;
+  /** The same steps, but each section ends with a request for a second lock. */
+  withLedger(): Steps;
   sleep(durationMs: number): Promise<void>;
 }
+
+type Activity = (steps: Steps, isLast: boolean) => Promise<unknown>;
 
 /** What a program does for each of its items. */
 export const ACTIVITIES = {
@@ -69,7 +77,14 @@ export const ACTIVITIES = {
     locked("account").then(() => sleep(isLast ? 0 : 250)),
   "skips refused locks": ({ locked, sleep }) => locked("account").catch(() => sleep(50)),
   "waits for a lock": ({ locked }, isLast) => (isLast ? locked("taken") : Promise.resolve()),
-} satisfies Record<string, (steps: Steps, isLast: boolean) => Promise<void>>;
+} satisfies Record<string, Activity>;
+
+/** Activities whose sections are opened by `acquire` or need a second lock. */
+export const NESTED_ACTIVITIES = {
+  acquires: ({ acquired }) => acquired("account"),
+  "acquires, then locks": ({ withLedger }) => withLedger().acquired("account"),
+  "requests, then locks": ({ withLedger }) => withLedger().locked("account"),
+} satisfies Record<string, Activity>;
 
 /**
  * The signal that is checked before each section: the holder's `signal` or `lost`, which is also
@@ -79,7 +94,7 @@ export const CHECKS = ["none", "signal", "lost", "inner"] as const;
 
 export interface Cell {
   readonly holder: keyof typeof HOLDERS;
-  readonly activity: keyof typeof ACTIVITIES;
+  readonly activity: keyof typeof ACTIVITIES | keyof typeof NESTED_ACTIVITIES;
   readonly check: (typeof CHECKS)[number];
   /** Whether the whole program can finish within the grace period. */
   readonly fits: boolean;
@@ -95,42 +110,73 @@ export interface Outcome {
   readonly closedMs: number;
 }
 
-/** Runs the program of a cell on `client`, and shuts it down. */
+/** What starts a program and shuts it down. */
+export interface Host {
+  readonly client: Client;
+  start(body: Body): Promise<unknown>;
+  /**
+   * @param finishRequests waits as an HTTP server does when it closes
+   * @param onEnd to be called when the program's database closes, or else its process ends
+   */
+  close(finishRequests: () => Promise<void>, onEnd: () => void): Promise<void>;
+}
+
+/** The recordings lack `closeOnSignals`, which waits for requests through `afterDrain`. */
+export function plainHost(client: Client, { holder }: Cell): Host {
+  return {
+    client,
+    start: (body) => HOLDERS[holder].start(client, body),
+    close: (afterDrain, onEnd) => client.close({ grace: GRACE_MS, afterDrain }).then(onEnd),
+  };
+}
+
+/** Runs the program of a cell, and shuts it down. */
 export async function deploy(
   sim: Simulation,
-  client: Client,
+  host: Host,
   other: Client,
   { holder, activity, check, fits }: Cell,
 ): Promise<Outcome> {
-  const { start, stored }: Holder = HOLDERS[holder];
+  const { client } = host;
+  const { stored }: Holder = HOLDERS[holder];
   const itemCount = fits ? 2 : 10;
   const open = new Set<number>();
   let isComplete = false;
   const sleep = (durationMs: number) => client.sleep(durationMs);
-  const stepsOf = (item: number, signals: Signals): Steps => {
+  const stepsOf = (item: number, signals: Signals, hasLedger = false): Steps => {
     const signal = check === "signal" || check === "lost" ? signals[check] : undefined;
+    const options = signal ? { signal } : {};
     const section = async (checked: AbortSignal | undefined) => {
       checked?.throwIfAborted();
       open.add(item);
       await sleep(SECTION_MS);
+      if (hasLedger) await client.locks.request("ledger", options, () => {});
       open.delete(item);
       isComplete = item === itemCount;
     };
     const locked = (name: string) =>
-      client.locks.request(name, signal ? { signal } : {}, (lock) =>
+      client.locks.request(name, options, (lock) =>
         section(check === "inner" ? lock.signal : signal),
       );
-    return { work: () => section(signal), locked, sleep };
+    const acquired = async (name: string) => {
+      await using lock = await client.locks.acquire(name, options);
+      await section(check === "inner" ? lock.signal : signal);
+    };
+    const withLedger = () => stepsOf(item, signals, true);
+    return { work: () => section(signal), locked, acquired, withLedger, sleep };
   };
 
   const taken = activity === "waits for a lock" ? await other.locks.acquire("taken") : null;
+  const act: Activity = { ...ACTIVITIES, ...NESTED_ACTIVITIES }[activity];
   const started = deferred<void>();
-  const ended = start(client, async (signals) => {
-    started.resolve();
-    for (let item = 1; item <= itemCount; item += 1) {
-      await ACTIVITIES[activity](stepsOf(item, signals), item === itemCount);
-    }
-  }).catch(started.reject);
+  const ended = host
+    .start(async (signals) => {
+      started.resolve();
+      for (let item = 1; item <= itemCount; item += 1) {
+        await act(stepsOf(item, signals), item === itemCount);
+      }
+    })
+    .catch(started.reject);
   await started.promise;
   await sleep(DEPLOY_AFTER_MS);
 
@@ -139,15 +185,14 @@ export async function deploy(
       () => taken?.release(),
       () => {},
     );
-  // The recordings lack `closeOnSignals`, which waits for requests through this option.
-  const afterDrain = async () => {
+  const finishRequests = async () => {
     if (holder === "request") await Promise.race([ended, sim.sleep(GRACE_MS)]);
   };
   const startedMs = sim.nowMs;
-  await client.close({ grace: GRACE_MS, afterDrain });
-  // A real process would end here.
-  const atExit = { cut: [...open], isComplete, closedMs: sim.nowMs - startedMs };
-  const outcome = { ...atExit, stored: (await stored?.(other)) ?? null };
+  const atEnd = deferred<Pick<Outcome, "cut" | "isComplete">>();
+  await host.close(finishRequests, () => atEnd.resolve({ cut: [...open], isComplete }));
+  const closedMs = sim.nowMs - startedMs;
+  const outcome = { ...(await atEnd.promise), closedMs, stored: (await stored?.(other)) ?? null };
   await other.close();
   return outcome;
 }

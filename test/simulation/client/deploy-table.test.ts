@@ -2,36 +2,39 @@
  * Shuts down every kind of program with the recorded SDKs and with the current one. The outcomes
  * are kept in deploy-table/, so that a change to the shutdown shows in the diff. `-u` updates them.
  */
-import { fileURLToPath } from "node:url";
 import { Client } from "@conclave/client";
 import { simulate } from "@conclave/testing";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { loadSdk } from "../../compat/golden/released-sdk.ts";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { closeDuringHang, HANGING_PROGRAMS } from "./deploy-during-hang.ts";
+import { NEST_HOLDERS, NEST_SDKS, nestHost } from "./deploy-nest-host.ts";
+import {
+  expectNoRegression,
+  RELEASES,
+  releasedClient,
+  tableOf,
+  textOf,
+} from "./deploy-outcomes.ts";
 import {
   ACTIVITIES,
   type Cell,
   CHECKS,
   deploy,
-  GRACE_MS,
   HOLDERS,
+  type Host,
+  NESTED_ACTIVITIES,
   type Outcome,
+  plainHost,
 } from "./deploy-programs.ts";
 
-function releasedClient(commit: string): typeof Client {
-  const file = new URL(`../../compat/golden/releases/${commit}/sdk.cjs.gz`, import.meta.url);
-  return Reflect.get(loadSdk(fileURLToPath(file)), "Client");
-}
+const SDKS = [...RELEASES.map(releasedClient), Client];
+const SDK_NAMES = [...RELEASES, "current"];
+const OPTIONS = { timeout: 300_000 };
 
-const SDKS = {
-  "0.5.0": releasedClient("a825f07"),
-  "0.6.0": releasedClient("c6579f6"),
-  current: Client,
-};
-/** Allows for the requests of a shutdown. */
-const LATENCY_MS = 60;
+beforeEach(() => void vi.spyOn(process, "emitWarning").mockReturnValue());
+afterEach(() => vi.restoreAllMocks());
 
-function cellsOf(holder: Cell["holder"]): readonly Cell[] {
-  const activities = Object.keys(ACTIVITIES) as Cell["activity"][];
+function cellsOf(holder: Cell["holder"], byName: object): readonly Cell[] {
+  const activities = Object.keys(byName) as Cell["activity"][];
   const hasSignal = ({ activity, check }: Cell) =>
     check === "inner" ? activity !== "works" : check === "none" || holder !== "request";
   return activities
@@ -41,67 +44,109 @@ function cellsOf(holder: Cell["holder"]): readonly Cell[] {
 }
 
 /** The cells share a cluster, each in its own namespace. */
-function outcomesOf(cells: readonly Cell[], type: typeof Client): Promise<Outcome[]> {
-  return simulate({ members: 1, seed: 1 }, (sim) => {
-    const deploys = cells.map((cell, at) => {
-      const options = { namespace: `${at}/` };
-      return deploy(sim, sim.clientOfType(type, options), sim.client(options), cell);
-    });
-    return Promise.all(deploys);
-  });
-}
-
-/** Whether the job has done all its work, or will run again without a crash or failure on record. */
-const isKept = ({ stored, isComplete }: Outcome): boolean =>
-  stored === "due" || (stored === "done" && isComplete);
-
-/** Whether the rest of the job will never run. */
-const isLost = (outcome: Outcome): boolean => !isKept(outcome) && outcome.stored !== "running";
-
-function expectNoRegression(cell: Cell, outcomes: readonly Outcome[]): void {
-  const name = JSON.stringify(cell);
-  const current = outcomes.at(-1)!;
-  for (const released of outcomes.slice(0, -1)) {
-    expect.soft(released.cut, `cut: ${name}`).toEqual(expect.arrayContaining([...current.cut]));
-    if (released.isComplete) expect.soft(current.isComplete, `complete: ${name}`).toBe(true);
-    if (isKept(released)) expect.soft(isKept(current), `kept: ${name}`).toBe(true);
-    if (!isLost(released)) expect.soft(isLost(current), `lost: ${name}`).toBe(false);
+async function outcomesOf(
+  cells: readonly Cell[],
+  type: typeof Client,
+  hostOf: (client: Client, cell: Cell) => Host | Promise<Host>,
+): Promise<Outcome[]> {
+  await using sim = await simulate({ members: 1, seed: 1 });
+  const deploys: (() => Promise<Outcome>)[] = [];
+  for (const [at, cell] of cells.entries()) {
+    const options = { namespace: `${at}/` };
+    const host = await hostOf(sim.clientOfType(type, options), cell);
+    const other = sim.client(options);
+    deploys.push(() => deploy(sim, host, other, cell));
   }
-  const extensionMs = cell.fits || cell.activity === "works" ? 0 : GRACE_MS;
-  const closedMsMax = outcomes.at(-2)!.closedMs + extensionMs + LATENCY_MS;
-  expect.soft(current.closedMs, `closed: ${name}`).toBeLessThan(closedMsMax);
+  return await sim.run(() => Promise.all(deploys.map((start) => start())));
 }
 
-function textOf({ cut, isComplete, stored, closedMs }: Outcome): string {
-  const end = isComplete ? "complete" : "stopped";
-  const work = cut.length > 0 ? `CUT ${cut.join()}` : end;
-  return [work, stored ?? [], closingOf(closedMs)].flat().join(", ");
+/** Checks a table that has a column for each release. Only a deploy that cut a section may take longer. */
+async function expectTable(
+  name: string,
+  cells: readonly Cell[],
+  columns: readonly Outcome[][],
+): Promise<void> {
+  const rows = cells.map((cell, at) => {
+    const outcomes = columns.map((column) => column[at]!);
+    expectNoRegression(
+      cell,
+      outcomes.slice(-2),
+      ({ cut, stored }) => cut.length > 0 || stored === "running",
+    );
+    return [cell.holder, cell.activity, cell.check, `${cell.fits}`, ...outcomes.map(textOf)];
+  });
+  const heading = ["holder", "activity", "checks", "fits", ...SDK_NAMES];
+  const table = tableOf([10, 22, 8, 7, 28, 28, 28], [heading, ...rows]);
+  await expect(table).toMatchFileSnapshot(`deploy-table/${name}.txt`);
 }
-
-function closingOf(closedMs: number): string {
-  if (closedMs < GRACE_MS - 1) return "early";
-  return closedMs < GRACE_MS + LATENCY_MS ? "at grace" : "later";
-}
-
-const WIDTHS = [22, 8, 7, 28, 28, 0];
-const lineOf = (columns: readonly string[]): string =>
-  `${columns.map((text, at) => text.padEnd(WIDTHS[at]!)).join("")}\n`;
 
 test.each(Object.keys(HOLDERS) as Cell["holder"][])(
   "a deploy of a %s cuts no section and loses no job that a release kept",
-  { timeout: 300_000 },
+  OPTIONS,
   async (holder) => {
-    const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-    onTestFinished(() => warn.mockRestore());
-    const cells = cellsOf(holder);
+    const cells = cellsOf(holder, ACTIVITIES);
     const columns: Outcome[][] = [];
-    for (const type of Object.values(SDKS)) columns.push(await outcomesOf(cells, type));
-    let table = lineOf(["activity", "checks", "fits", ...Object.keys(SDKS)]);
-    for (const [at, cell] of cells.entries()) {
+    // The current column was recorded with 0.7.0.
+    const isShown = (_: unknown, at: number) => SDK_NAMES[at] !== "0.7.0";
+    for (const type of SDKS.filter(isShown)) columns.push(await outcomesOf(cells, type, plainHost));
+    const rows = cells.map((cell, at) => {
       const outcomes = columns.map((column) => column[at]!);
-      expectNoRegression(cell, outcomes);
-      table += lineOf([cell.activity, cell.check, `${cell.fits}`, ...outcomes.map(textOf)]);
-    }
+      expectNoRegression(cell, outcomes, () => !cell.fits && cell.activity !== "works");
+      return [cell.activity, cell.check, `${cell.fits}`, ...outcomes.map(textOf)];
+    });
+    const heading = ["activity", "checks", "fits", ...SDK_NAMES.filter(isShown)];
+    const table = tableOf([22, 8, 7, 28, 28], [heading, ...rows]);
     await expect(table).toMatchFileSnapshot(`deploy-table/${holder}.txt`);
   },
 );
+
+test(
+  "a deploy treats a section alike, whether acquire or request has opened it",
+  OPTIONS,
+  async () => {
+    const holders = ["lock", "leader", "once", "queue"] as const;
+    const cells = holders
+      .flatMap((holder) => cellsOf(holder, NESTED_ACTIVITIES))
+      .filter(({ check }) => check === "none" || check === "lost");
+    const columns: Outcome[][] = [];
+    for (const type of SDKS) columns.push(await outcomesOf(cells, type, plainHost));
+    await expectTable("acquire", cells, columns);
+  },
+);
+
+test(
+  "a deploy in Nest ends the decorated methods before the database closes",
+  OPTIONS,
+  async () => {
+    const { works, "takes locks": takes, "waits for a lock": waits } = ACTIVITIES;
+    const { "acquires, then locks": acquires } = NESTED_ACTIVITIES;
+    const activities = {
+      works,
+      "takes locks": takes,
+      "waits for a lock": waits,
+      "acquires, then locks": acquires,
+    };
+    const cells = NEST_HOLDERS.flatMap((holder) => cellsOf(holder, activities)).filter(
+      ({ holder, check, fits }) =>
+        check !== "inner" && (fits ? check !== "lost" : holder !== "request"),
+    );
+    const columns: Outcome[][] = [];
+    for (const sdk of NEST_SDKS) {
+      columns.push(
+        await outcomesOf(cells, sdk.Client, (client, cell) => nestHost(sdk, client, cell)),
+      );
+    }
+    await expectTable("nest", cells, columns);
+  },
+);
+
+test("while the cluster hangs, a shutdown waits only for the program's work", OPTIONS, async () => {
+  const columns: number[][] = [];
+  for (const type of SDKS) columns.push(await closeDuringHang(type));
+  const rows = Object.keys(HANGING_PROGRAMS).map((name, at) => {
+    const durationsMs = columns.map((column) => column[at]!);
+    return [name, ...durationsMs.map((ms) => `${(ms / 1_000).toFixed(1)} s`)];
+  });
+  const table = tableOf([44, 8, 8, 8], [["program", ...SDK_NAMES], ...rows]);
+  await expect(table).toMatchFileSnapshot("deploy-table/hanging-cluster.txt");
+});

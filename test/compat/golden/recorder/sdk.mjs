@@ -10,9 +10,30 @@ import { build } from "esbuild";
  * @param {string} target the folder of the release
  */
 export async function recordSdk(checkout, target) {
+  const entryPoints = ["packages/client/dist/index.js"];
+  writeFileSync(join(target, "sdk.cjs.gz"), await bundle(checkout, { entryPoints }));
+}
+
+/**
+ * Records the NestJS adapter in one file with its client, because the two share async context.
+ * @param {string} checkout with its packages built
+ * @param {string} target the folder of the release
+ */
+export async function recordNestAdapter(checkout, target) {
+  const contents = 'export { Client } from "./index.js"; export * from "./nestjs.js";';
+  const stdin = { contents, resolveDir: join(checkout, "packages/client/dist") };
+  const supported = { "dynamic-import": false }; // The test passes Nest in through `require`.
+  writeFileSync(join(target, "nestjs.cjs.gz"), await bundle(checkout, { stdin, supported }));
+}
+
+/**
+ * @param {string} checkout
+ * @param {import("esbuild").BuildOptions} options
+ */
+async function bundle(checkout, options) {
   const { outputFiles } = await build({
+    ...options,
     absWorkingDir: checkout,
-    entryPoints: ["packages/client/dist/index.js"],
     bundle: true,
     minify: true,
     keepNames: true,
@@ -21,5 +42,5 @@ export async function recordSdk(checkout, target) {
     platform: "node",
     target: "node20.15",
   });
-  writeFileSync(join(target, "sdk.cjs.gz"), gzipSync(outputFiles[0]?.text ?? "", { level: 9 }));
+  return gzipSync(outputFiles[0]?.text ?? "", { level: 9 });
 }

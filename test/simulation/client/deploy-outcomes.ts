@@ -1,0 +1,71 @@
+/** Compares and prints the outcomes of a deploy with the recorded SDKs and with the current one. */
+import { fileURLToPath } from "node:url";
+import type { Client } from "@conclave/client";
+import { expect } from "vitest";
+import { loadSdk } from "../../compat/golden/released-sdk.ts";
+import { type Cell, GRACE_MS, type Outcome } from "./deploy-programs.ts";
+
+/** Allows for the requests of a shutdown. */
+const LATENCY_MS = 60;
+
+const COMMITS = { "0.5.0": "a825f07", "0.6.0": "c6579f6", "0.7.0": "fa27a82" };
+
+export type Release = keyof typeof COMMITS;
+
+export const RELEASES = Object.keys(COMMITS) as readonly Release[];
+
+export function recordingOf(release: Release, name: string): string {
+  const folder = `../../compat/golden/releases/${COMMITS[release]}`;
+  return fileURLToPath(new URL(`${folder}/${name}`, import.meta.url));
+}
+
+export function releasedClient(release: Release): typeof Client {
+  return Reflect.get(loadSdk(recordingOf(release, "sdk.cjs.gz")), "Client");
+}
+
+/** Whether the job has done all its work, or will run again without a crash or failure on record. */
+const isKept = ({ stored, isComplete }: Outcome): boolean =>
+  stored === "due" || (stored === "done" && isComplete);
+
+/** Whether the rest of the job will never run. */
+const isLost = (outcome: Outcome): boolean => !isKept(outcome) && outcome.stored !== "running";
+
+/**
+ * @param outcomes of the releases in order, and then of the current SDK
+ * @param mayTakeLonger whether the shutdown may last one `grace` longer than in the last of those releases
+ */
+export function expectNoRegression(
+  cell: Cell,
+  outcomes: readonly Outcome[],
+  mayTakeLonger: (previous: Outcome) => boolean,
+): void {
+  const name = JSON.stringify(cell);
+  const current = outcomes.at(-1)!;
+  for (const released of outcomes.slice(0, -1)) {
+    expect.soft(released.cut, `cut: ${name}`).toEqual(expect.arrayContaining([...current.cut]));
+    if (released.isComplete) expect.soft(current.isComplete, `complete: ${name}`).toBe(true);
+    if (isKept(released)) expect.soft(isKept(current), `kept: ${name}`).toBe(true);
+    if (!isLost(released)) expect.soft(isLost(current), `lost: ${name}`).toBe(false);
+  }
+  const previous = outcomes.at(-2)!;
+  const closedMsMax = previous.closedMs + (mayTakeLonger(previous) ? GRACE_MS : 0) + LATENCY_MS;
+  expect.soft(current.closedMs, `closed: ${name}`).toBeLessThan(closedMsMax);
+}
+
+export function textOf({ cut, isComplete, stored, closedMs }: Outcome): string {
+  const end = isComplete ? "complete" : "stopped";
+  const work = cut.length > 0 ? `CUT ${cut.join()}` : end;
+  return [work, stored ?? [], closingOf(closedMs)].flat().join(", ");
+}
+
+function closingOf(closedMs: number): string {
+  if (closedMs < GRACE_MS - 1) return "early";
+  return closedMs < GRACE_MS + LATENCY_MS ? "at grace" : "later";
+}
+
+/** @param widths of all columns but the last */
+export function tableOf(widths: readonly number[], rows: readonly (readonly string[])[]): string {
+  const lineOf = (row: readonly string[]) =>
+    row.map((text, at) => text.padEnd(widths[at] ?? 0)).join("");
+  return rows.map((row) => `${lineOf(row)}\n`).join("");
+}
