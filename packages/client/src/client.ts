@@ -16,8 +16,8 @@ import { removeSchedule, Schedule } from "./jobs/schedule.ts";
 import type { ScheduleOptions } from "./jobs/schedule-options.ts";
 import type { KeyValue } from "./kv/key-value.ts";
 import { type Bytes, checkBytes, type Target } from "./kv/keys.ts";
-import type { Kv } from "./kv/kv.ts";
-import type { Txn } from "./kv/txn.ts";
+import { Kv } from "./kv/kv.ts";
+import { Txn } from "./kv/txn.ts";
 import { type KeyCodec, type KeyTemplate, keyTemplate } from "./kv/typed-key.ts";
 import type { ValueCodec } from "./kv/value-codec.ts";
 import { Locks } from "./locks/locks.ts";
@@ -28,7 +28,7 @@ import type { QueueOptions } from "./queue/options.ts";
 import { Queue } from "./queue/queue.ts";
 import { type Limiter, type LimiterOptions, limiterOf } from "./rate-limits/limiter.ts";
 import type { Runtime } from "./runtime/runtime.ts";
-import type { Leases } from "./session/leases.ts";
+import { Leases } from "./session/leases.ts";
 import type { Session } from "./session/session.ts";
 import type { ShardsOptions } from "./shards/group/options.ts";
 import { Shards } from "./shards/shards.ts";
@@ -87,14 +87,12 @@ export class Client implements AsyncDisposable {
   ) {
     const context = new ClientContext(caller, settings, runtime);
     this.#context = context;
-    this.kv = context.kv;
+    const { transport, namespace, lifecycle } = context;
+    this.kv = new Kv(transport, namespace, lifecycle);
     this.connection = context.connection;
-    this.leases = context.leases;
-    this.admin = asyncFacade(context.lifecycle, () => new Admin(context.transport));
-    this.users = asyncFacade(
-      context.lifecycle,
-      () => new Users(context.transport, context.namespace),
-    );
+    this.leases = new Leases(transport, namespace, runtime, lifecycle);
+    this.admin = asyncFacade(lifecycle, () => new Admin(transport));
+    this.users = asyncFacade(lifecycle, () => new Users(transport, namespace));
     this.locks = new Locks(context);
     this.services = new Services(context);
     this.#stopListening = onAbort(signal, () => void this.close());
@@ -115,7 +113,8 @@ export class Client implements AsyncDisposable {
 
   /** Returns a transaction builder: `txn().if(…).then(…).else(…).commit()`. */
   txn(): Txn {
-    return this.#context.txn();
+    const { transport, namespace, lifecycle } = this.#context;
+    return new Txn(transport, namespace, lifecycle);
   }
 
   /**

@@ -26,6 +26,7 @@ export class ClientContext {
   readonly transport: Transport;
   readonly connection: Connection;
   readonly namespace: Namespace;
+  /** Like {@link leases} and {@link txn}, it is for the SDK's own calls, which no shutdown waits for. */
   readonly kv: Kv;
   readonly leases: Leases;
   readonly hub: WatchHub;
@@ -47,7 +48,6 @@ export class ClientContext {
     this.#caller = caller;
     this.runtime = runtime;
     this.transport = new Transport(caller, runtime, settings.transport);
-    this.transport.openCall = () => this.lifecycle.openCall();
     this.connection = new Connection(this.transport, runtime, settings.session.ttlMs);
     this.namespace = new Namespace(settings.namespace);
     this.hub = new WatchHub(this.transport, runtime, () => this.freeWatches());
@@ -100,7 +100,7 @@ export class ClientContext {
   beginCall(what: string, limits: CallLimits): OperationLimit {
     const limit = this.limit(what, limits);
     const section = this.lifecycle.openCall();
-    limit.stopWith(() => section.end());
+    limit.stopWith(() => section?.end());
     return limit;
   }
 

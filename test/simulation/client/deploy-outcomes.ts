@@ -6,7 +6,7 @@ import { loadSdk } from "../../compat/golden/released-sdk.ts";
 import { type Cell, GRACE_MS, type Outcome } from "./deploy-programs.ts";
 
 /** Allows for the requests of a shutdown. */
-const LATENCY_MS = 60;
+export const LATENCY_MS = 60;
 
 const COMMITS = { "0.5.0": "a825f07", "0.6.0": "c6579f6", "0.7.0": "fa27a82" };
 
@@ -40,14 +40,18 @@ export function expectNoRegression(
   mayTakeLonger: (previous: Outcome) => boolean,
 ): void {
   const name = JSON.stringify(cell);
-  const current = outcomes.at(-1)!;
+  const [previous, current] = [outcomes.at(-2)!, outcomes.at(-1)!];
+  // Work that nothing can stop is cut whenever the time ends, so with more time in a later section.
+  const isCutLater =
+    cell.activity === "works" && cell.check !== "signal" && mayTakeLonger(previous);
   for (const released of outcomes.slice(0, -1)) {
-    expect.soft(released.cut, `cut: ${name}`).toEqual(expect.arrayContaining([...current.cut]));
+    if (!isCutLater || released.cut.length === 0) {
+      expect.soft(released.cut, `cut: ${name}`).toEqual(expect.arrayContaining([...current.cut]));
+    }
     if (released.isComplete) expect.soft(current.isComplete, `complete: ${name}`).toBe(true);
     if (isKept(released)) expect.soft(isKept(current), `kept: ${name}`).toBe(true);
     if (!isLost(released)) expect.soft(isLost(current), `lost: ${name}`).toBe(false);
   }
-  const previous = outcomes.at(-2)!;
   const closedMsMax = previous.closedMs + (mayTakeLonger(previous) ? GRACE_MS : 0) + LATENCY_MS;
   expect.soft(current.closedMs, `closed: ${name}`).toBeLessThan(closedMsMax);
 }

@@ -9,6 +9,7 @@ import { closeDuringHang, HANGING_PROGRAMS } from "./deploy-during-hang.ts";
 import { NEST_HOLDERS, NEST_SDKS, nestHost } from "./deploy-nest-host.ts";
 import {
   expectNoRegression,
+  LATENCY_MS,
   RELEASES,
   releasedClient,
   tableOf,
@@ -68,11 +69,7 @@ async function expectTable(
 ): Promise<void> {
   const rows = cells.map((cell, at) => {
     const outcomes = columns.map((column) => column[at]!);
-    expectNoRegression(
-      cell,
-      outcomes.slice(-2),
-      ({ cut, stored }) => cut.length > 0 || stored === "running",
-    );
+    expectNoRegression(cell, outcomes, ({ cut, stored }) => cut.length > 0 || stored === "running");
     return [cell.holder, cell.activity, cell.check, `${cell.fits}`, ...outcomes.map(textOf)];
   });
   const heading = ["holder", "activity", "checks", "fits", ...SDK_NAMES];
@@ -126,10 +123,13 @@ test(
       "waits for a lock": waits,
       "acquires, then locks": acquires,
     };
-    const cells = NEST_HOLDERS.flatMap((holder) => cellsOf(holder, activities)).filter(
-      ({ holder, check, fits }) =>
-        check !== "inner" && (fits ? check !== "lost" : holder !== "request"),
-    );
+    // A shard is stopped like a leader, and Nest waits for a request however long it takes.
+    const isTelling = ({ holder, check, fits }: Cell) => {
+      if (holder === "request") return fits && check === "none";
+      if (holder === "schedule") return fits ? check === "signal" : check !== "inner";
+      return !fits && (holder === "leader" ? check !== "inner" : check === "lost");
+    };
+    const cells = NEST_HOLDERS.flatMap((holder) => cellsOf(holder, activities)).filter(isTelling);
     const columns: Outcome[][] = [];
     for (const sdk of NEST_SDKS) {
       columns.push(
@@ -145,6 +145,9 @@ test("while the cluster hangs, a shutdown waits only for the program's work", OP
   for (const type of SDKS) columns.push(await closeDuringHang(type));
   const rows = Object.keys(HANGING_PROGRAMS).map((name, at) => {
     const durationsMs = columns.map((column) => column[at]!);
+    // 0.6.0 waited for no call at all.
+    const [withoutCalls, current] = [durationsMs[SDK_NAMES.indexOf("0.6.0")]!, durationsMs.at(-1)!];
+    expect.soft(current > withoutCalls + LATENCY_MS, name).toBe(name.startsWith("has started"));
     return [name, ...durationsMs.map((ms) => `${(ms / 1_000).toFixed(1)} s`)];
   });
   const table = tableOf([44, 8, 8, 8], [["program", ...SDK_NAMES], ...rows]);

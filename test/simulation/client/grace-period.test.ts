@@ -213,6 +213,28 @@ describe("the end of the grace period", () => {
     ["lock", (client, body) => client.locks.request("inner", body)],
     ["once", (client, body) => client.once("inner", body)],
     ["redlock", HOLDERS.redlock!],
+    [
+      "lock from acquire",
+      async (client, body) => {
+        await using lock = await client.locks.acquire("inner");
+        await body(lock);
+      },
+    ],
+    [
+      "lock from try",
+      async (client, body) => {
+        await using lock = await client.locks.try("inner");
+        await body(lock!);
+      },
+    ],
+    [
+      "redlock from acquire",
+      async (client, body) => {
+        const lock = await new Redlock([client]).acquire(["inner"], 60_000);
+        await body(new AbortController());
+        await lock.release();
+      },
+    ],
   ])("grants a further lock to a %s that began within it, but not to its job", (_, section) =>
     simulate({ members: 1 }, async (sim) => {
       const client = sim.client();
@@ -228,6 +250,24 @@ describe("the end of the grace period", () => {
       });
       await client.close({ grace: "10s" });
       expect(results).toEqual(["done", "CLOSED"]);
+    }),
+  );
+
+  test.each<[string, Start]>([
+    ["lock", (client, body) => client.locks.request("inner", body)],
+    ["redlock", HOLDERS.redlock!],
+  ])("refuses a task of a job while another is inside the callback of a late %s", (_, section) =>
+    simulate({ members: 1 }, async (sim) => {
+      const client = sim.client();
+      let result = "";
+      await untilRunning(JOBS.queue!, client, async () => {
+        await client.sleep("9s");
+        const running = section(client, () => client.sleep("3s"));
+        result = await codeOf(client.sleep("2s").then(() => client.locks.acquire("next")));
+        await running;
+      });
+      await client.close({ grace: "10s" });
+      expect(result).toBe("CLOSED");
     }),
   );
 
@@ -282,6 +322,59 @@ describe("a graceful close", () => {
       expect(await results).toEqual(["done", "done", "done"]);
     }),
   );
+
+  /** Each prepares a call, and returns the function that makes it. */
+  const PREPARED: Record<string, (client: Client) => Promise<() => Promise<unknown>>> = {
+    "leases.grant": async (client) => () => client.leases.grant("1m"),
+    async "leases.keepAliveOnce"(client) {
+      const { leaseId } = await client.leases.grant("1m");
+      return () => client.leases.keepAliveOnce(leaseId);
+    },
+    async forgetOnce(client) {
+      await client.once("job", () => 1);
+      return async () => expect(await client.forgetOnce("job")).toBe(true);
+    },
+    async "schedule.runs"(client) {
+      const schedule = client.schedule("job", "0 3 1 1 *", () => {}, { timezone: "UTC" });
+      return () => schedule.runs();
+    },
+    removeSchedule: async (client) => () => client.removeSchedule("job"),
+    "election.leader": async (client) => () => client.election("relay").leader(),
+    "election.candidates": async (client) => () => client.election("relay").candidates(),
+    "queue.counts": async (client) => () => client.queue("jobs").counts(),
+    "queue.pause": async (client) => () => client.queue("jobs").pause(),
+    "queue.resume": async (client) => () => client.queue("jobs").resume(),
+    async "timedLock.verify"(client) {
+      const lock = await client.locks.acquireFor("seat", "1m");
+      return () => lock.verify();
+    },
+    async "timedLock.kv.put"(client) {
+      const lock = await client.locks.acquireFor("seat", "1m");
+      return () => lock.kv.put("state/seat", "");
+    },
+  };
+
+  test.each(Object.entries(PREPARED))("finishes an earlier %s on a slow network", (_, prepare) =>
+    simulate({ members: 1 }, async (sim) => {
+      const client = sim.client();
+      const call = await prepare(client);
+      sim.delay(client, 100);
+      const events: string[] = [];
+      client.context.lifecycle.finished.addEventListener("abort", () => events.push("finished"));
+      const ended = codeOf(call()).then((code) => events.push(code));
+      await Promise.all([client.close({ grace: "20s" }), ended]);
+      expect(events).toEqual(["done", "finished"]);
+    }),
+  );
+
+  test("refuses a later forgetOnce", () =>
+    simulate({ members: 1 }, async (sim) => {
+      const client = sim.client();
+      await untilRunning(HOLDERS.lock!, client, () => client.sleep("1s"));
+      const closing = client.close({ grace: "20s" });
+      expect(await codeOf(client.forgetOnce("job"))).toBe("CLOSED");
+      await closing;
+    }));
 
   test("does not wait for later calls", () =>
     simulate({ members: 1 }, async (sim) => {

@@ -25,6 +25,7 @@ interface Running {
   /** Calls a route that forwards to the method. */
   route(name: "get" | "post" | "sse"): Observable<unknown>;
   heldCount(): Promise<number>;
+  close(): Promise<void>;
 }
 
 /** Runs an application with this method, and routes that call it. */
@@ -63,7 +64,9 @@ async function withMethod(
       await sim.sleep(100);
       return (await client.locks.query()).held.length;
     };
-    await body({ sim, client, call, route, heldCount }).finally(() => app.close());
+    await body({ sim, client, call, route, heldCount, close: () => app.close() }).finally(() =>
+      app.close(),
+    );
   });
 }
 
@@ -213,5 +216,40 @@ test("@ClusterCron records the last value of an Observable", () => {
     await sim.sleep("3s");
     const { items } = await client.kv.getAll({ prefix: "" });
     expect(items.map(({ text }) => text)).toContainEqual(expect.stringMatching(/"done".*sent/));
+  });
+});
+
+test("a long job stops between two sections while the application closes, and requests get their locks", () => {
+  const events: string[] = [];
+  const section = async (client: Client) => {
+    events.push("charged");
+    await client.sleep("3s");
+    await client.locks.request("ledger", () => events.push("recorded"));
+  };
+  const work = async (client: Client) => {
+    for (;;) await client.locks.request("account", () => section(client));
+  };
+  return withMethod([ClusterCron("* * * * * *")], work, async ({ sim, client, close }) => {
+    const { locks } = client;
+    const serve = () =>
+      locks.request("a", () => locks.request("b", ({ signal }) => signal.aborted));
+    while (events.length === 0) await sim.sleep(100);
+    const closing = close().then(() => events.push("closed"));
+    await sim.sleep("11s"); // The grace period has ended, and the last section has not.
+    expect([await serve(), events.at(-1)]).toEqual([false, "charged"]);
+    await closing;
+    await sim.sleep("5s");
+    expect([await serve(), events.slice(-2)]).toEqual([false, ["recorded", "closed"]]);
+  });
+});
+
+test("an application does not wait for a lock that its job has kept after returning", () => {
+  const work = async ({ locks }: Client) => void (await locks.try("kept"));
+  return withMethod([ClusterCron("* * * * * *")], work, async ({ sim, close, heldCount }) => {
+    await sim.sleep(2_500);
+    const startedMs = sim.nowMs;
+    await close();
+    expect(sim.nowMs - startedMs).toBeLessThan(1_000);
+    expect(await heldCount()).toBe(1);
   });
 });

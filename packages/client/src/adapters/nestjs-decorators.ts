@@ -90,7 +90,10 @@ export function OnLeader(
     const { client } = application;
     const candidate = client.election(election, await application.resolve(options));
     const reporter = new ErrorReporter(`@OnLeader(${JSON.stringify(election)})`, "CONCLAVE_NEST");
-    const body = (term: Term) => resultOf(call(term), () => term.signal) as Promise<void>;
+    const body = (term: Term) => {
+      application.adopt(term);
+      return resultOf(call(term), () => term.signal) as Promise<void>;
+    };
     return keepRunning(client, reporter, (signal) => candidate.lead(body, { signal }));
   });
 }
@@ -145,7 +148,10 @@ export function OnShard(
     const subject = `@OnShard(${JSON.stringify(name)})`;
     const report = onError && ((each: unknown) => onError(each, null));
     const reporter = new ErrorReporter(subject, "CONCLAVE_NEST", report);
-    const body = (shard: Shard) => resultOf(call(shard), () => shard.signal);
+    const body = (shard: Shard) => {
+      application.adopt(shard);
+      return resultOf(call(shard), () => shard.signal);
+    };
     return keepRunning(client, reporter, (signal) => shards.run(body, { ...runOptions, signal }));
   });
 }
@@ -176,7 +182,10 @@ export function ClusterCron(
   return startsWithApplication(async (application, call, defaultName) => {
     const { client } = application;
     const { name, ...more } = await application.resolve(options);
-    const job = (run: ScheduledRun) => resultOf(call(run), () => run.lost);
+    const job = (run: ScheduledRun) => {
+      application.adopt();
+      return resultOf(call(run), () => run.lost);
+    };
     const schedule = client.schedule(name ?? defaultName, withRanges(pattern), job, more);
     return { ready: schedule.next(), stop: () => schedule[Symbol.asyncDispose]() };
   });

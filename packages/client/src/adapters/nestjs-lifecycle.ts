@@ -4,7 +4,11 @@ import type { Client } from "../client.ts";
 import { connect } from "../connect.ts";
 import { warn } from "../errors/warn.ts";
 import { waitAtMost } from "../lifecycle/lifecycle.ts";
+import type { Work } from "../lifecycle/section.ts";
 import { warnOfOverrun } from "../lifecycle/shutdown-warnings.ts";
+import type { Stages } from "../lifecycle/stages.ts";
+import { enclosingSections } from "../lifecycle/work-context.ts";
+import { enclosingHolds } from "../locks/task-holds.ts";
 import type { ConnectOptions } from "../options.ts";
 import {
   type Application,
@@ -21,7 +25,7 @@ export interface ConclaveModuleOptions extends ConnectOptions {
   readonly endpoints?: string | readonly string[];
   /** An existing client to use. It is not closed with the application. */
   readonly client?: Client;
-  /** The time that lock holders, leaders and jobs are given to finish when the application closes. Default `"10s"`. */
+  /** The time that lock holders, leaders and jobs are given to finish when the application closes. A section that is still running then can take as long again. Default `"10s"`. */
   readonly grace?: Duration;
 }
 
@@ -67,6 +71,8 @@ export class ClientLifecycle implements Application {
   /** The result of each `useFactory` of a decorator. */
   readonly #resolved = new Map<object, unknown>();
   readonly #started: Started[] = [];
+  /** The part of the client that runs the decorated methods. A client of an earlier release has none. */
+  readonly #part: Stages | undefined;
   readonly #graceMs: number;
   #graceLeftMs: number;
 
@@ -82,8 +88,19 @@ export class ClientLifecycle implements Application {
     this.#discovery = discovery;
     this.#graceMs = durationMs(options.grace ?? "10s", "grace");
     this.#graceLeftMs = this.#graceMs;
+    this.#part = client.context?.lifecycle?.openPart?.();
     running.add(this);
     for (const { metatype } of discovery.getControllers()) wrapRoutes(metatype);
+  }
+
+  adopt(hold?: Work): void {
+    if (this.#part === undefined) return;
+    const { lifecycle } = this.client.context;
+    // A job is a callback under the lock of its run.
+    const held = hold ?? enclosingHolds().at(-1);
+    if (held !== undefined) lifecycle.sectionOf(held).stages = this.#part;
+    const callback = hold === undefined ? enclosingSections().at(-1) : undefined;
+    if (callback !== undefined) callback.stages = this.#part;
   }
 
   async resolve<Options extends object>(
@@ -115,7 +132,8 @@ export class ClientLifecycle implements Application {
 
   /**
    * Nest's first shutdown hook. Registrations have to drain before the port closes, and leaders and
-   * jobs have to end while the providers that they use still work.
+   * jobs have to end while the providers that they use still work. Requests still arrive, so only
+   * the decorated methods pass through the stages of a shutdown here.
    */
   async onModuleDestroy(): Promise<void> {
     const { clock } = this.client.context.runtime;
@@ -125,7 +143,9 @@ export class ClientLifecycle implements Application {
     if (closesClient) lifecycle.startGracePeriod(this.#graceMs);
     const drained = closesClient && lifecycle.drain();
     const stops = this.#started.splice(0).map((started) => started.stop());
-    await waitAtMost(clock, this.#graceLeftMs, Promise.allSettled(stops));
+    const ended = Promise.allSettled(stops);
+    if (this.#part === undefined) await waitAtMost(clock, this.#graceLeftMs, ended);
+    else await lifecycle.shutDownPart(clock, this.#part, this.#graceLeftMs, ended);
     this.#graceLeftMs = Math.max(0, deadlineMs - clock.nowMs());
     await drained;
   }

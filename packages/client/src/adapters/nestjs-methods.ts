@@ -1,5 +1,6 @@
 /** Marks and wraps methods, with standard and with experimental decorators, and finds the marked methods of an instance. */
 import type { Client } from "../client.ts";
+import type { Work } from "../lifecycle/section.ts";
 
 /**
  * Builds the options of a decorator from providers, such as Nest's `ConfigService`. Pass it in place of the options.
@@ -29,6 +30,8 @@ type Method = (this: object, ...args: unknown[]) => unknown;
 /** A running application, as its decorated methods see it. */
 export interface Application {
   readonly client: Client;
+  /** Makes the work under a term or a shard, or else that of the current job, stop with the application. */
+  adopt(hold?: Work): void;
   /** The options of a decorator. */
   resolve<Options extends object>(options: Options | InjectedOptions<Options>): Promise<Options>;
 }

@@ -13,6 +13,8 @@ import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
+import type { Section } from "../lifecycle/section.ts";
+import { sectionsOfTask } from "../lifecycle/work-context.ts";
 import {
   deleteKeys,
   extendKeys,
@@ -48,6 +50,7 @@ interface Tracked {
 }
 
 interface Guard extends Disposable {
+  readonly section: Section;
   /** Call before the release, which deletes the keys too. */
   stopWatching(): void;
 }
@@ -99,7 +102,7 @@ export class RedlockStore {
   /** Until it is disposed of, counts a lock on a session as held, and calls `onDeleted` if one of its keys is deleted. */
   guard(client: Client, names: string[], fence: number, onDeleted: () => void): Guard {
     const stop = new AbortController();
-    const onEnd = this.#enter(names, fence);
+    const { section, onEnd } = this.#enter(names, fence);
     let end = "released";
     const watch = async (name: string): Promise<void> => {
       const options = { from: fence + 1, only: "delete", signal: stop.signal } as const;
@@ -110,7 +113,7 @@ export class RedlockStore {
       }
     };
     for (const name of names) watch(name).catch(() => {}); // The release checks the keys again.
-    return { stopWatching: () => stop.abort(), [Symbol.dispose]: () => onEnd(end) };
+    return { section, stopWatching: () => stop.abort(), [Symbol.dispose]: () => onEnd(end) };
   }
 
   /**
@@ -170,18 +173,24 @@ export class RedlockStore {
     const known = this.#tracked.get(fence);
     known?.timer.cancel();
     this.#revoke(known?.leaseId);
-    this.#tracked.set(fence, { leaseId, timer, onEnd: known?.onEnd ?? this.#enter(names, fence) });
+    this.#tracked.set(fence, {
+      leaseId,
+      timer,
+      onEnd: known?.onEnd ?? this.#enter(names, fence).onEnd,
+    });
   }
 
-  /** Makes `close({ grace })` wait for a lock, and reports it to observers. Returns the function that ends both. */
-  #enter(names: string[], fence: number): (end: string) => void {
+  /** Makes `close({ grace })` wait for a lock, and reports it to observers. `onEnd` ends both. */
+  #enter(names: string[], fence: number): Pick<Guard, "section"> & Pick<Tracked, "onEnd"> {
     const describe = () => `the lock "${names.join(", ")}"`;
-    const section = this.#context.lifecycle.openHolder({ describe, isEndless: false });
+    const { lifecycle } = this.#context;
+    const section = lifecycle.openHolder({ describe, isEndless: false }, sectionsOfTask(lifecycle));
     const observed = beginHold("lock", names, fence);
-    return (end) => {
+    const onEnd = (end: string): void => {
       section.end();
       observed?.(end);
     };
+    return { section, onEnd };
   }
 
   /** @returns the lease of the lock, if it was tracked */

@@ -294,16 +294,17 @@ export class Redlock extends EventEmitter {
         if (session.internalSignal.aborted) session = sessions.shared.fork();
         return this.#store.create(names, await session.open(), isFirst);
       });
+      using guard = this.#store.guard(client, names, fence, () =>
+        held.abort(() => new LockLostError("LOCK_LOST", "unknown", names.join(", "), "deleted")),
+      );
       // A routine that starts during the grace period is not asked to stop.
-      const { stages } = lifecycle;
+      const { stages } = guard.section;
       const shutdown = stages.signalOf(stages.hasReached("grace") ? "finished" : "grace");
       using held = OwnershipSignal.following(session.internalSignal, shutdown);
       const signal: RedlockAbortSignal = held.signal;
       Object.defineProperty(signal, "error", { get: () => signal.reason });
-      using guard = this.#store.guard(client, names, fence, () =>
-        held.abort(() => new LockLostError("LOCK_LOST", "unknown", names.join(", "), "deleted")),
-      );
-      const [outcome] = await Promise.allSettled([runAsSection(lifecycle, () => routine(signal))]);
+      const section = lifecycle.openCallback(null, guard.section);
+      const [outcome] = await Promise.allSettled([runAsSection(section, () => routine(signal))]);
       guard.stopWatching();
       // As in redlock, a lost lock outweighs the result of the routine. In an outage, closing the session releases it.
       const wasHeld =

@@ -43,10 +43,6 @@ function listenTo(signal: AbortSignal): Listeners {
 /** The signals of all {@link JointSignal}s. Their reasons are the errors that the aborted operations reject with. */
 const jointSignals = new WeakSet<AbortSignal>();
 
-/** Whether a call with this signal is one step of a larger operation of the SDK. */
-export const isJointSignal = (signal: AbortSignal | undefined): boolean =>
-  signal !== undefined && jointSignals.has(signal);
-
 /**
  * The hold of each `lost` signal, and of each {@link JointSignal} that includes one. A wait that has
  * such a signal belongs to a holder, and continues during a grace period.

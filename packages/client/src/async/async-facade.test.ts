@@ -1,6 +1,7 @@
 import { mock } from "node:test";
 import { expect, test, vi } from "vitest";
 import { asyncFacade } from "./async-facade.ts";
+import { UNTRACKED } from "./call-tracker.ts";
 
 class Limiter {
   async take(): Promise<string> {
@@ -29,9 +30,7 @@ test.each<[string, (limiter: Limiter) => () => unknown]>([
   ["Vitest", (limiter) => vi.spyOn(limiter, "take").mockImplementation(stub).mockRestore],
 ])("%s replaces a method, and restores it", async (_, replace) => {
   const shared = new Limiter();
-  const [limiter, other] = [1, 2].map(() =>
-    asyncFacade({ trackCall: (call) => call }, () => shared),
-  );
+  const [limiter, other] = [1, 2].map(() => asyncFacade(UNTRACKED, () => shared));
   const restore = replace(limiter!);
   expect([await limiter!.take(), await other!.take()]).toEqual(["stub", "real"]);
   restore();

@@ -1,10 +1,6 @@
 import { nearestOf } from "@conclave/base";
 import { requireAwait } from "../arguments/arguments.ts";
-
-/** Makes a graceful `close` wait for a call. */
-interface CallTracker {
-  trackCall<Result>(call: Promise<Result>): Promise<Result>;
-}
+import type { CallTracker } from "./call-tracker.ts";
 
 /** The methods of `Api` that return promises. */
 export type Asked<Api> = {

@@ -125,7 +125,7 @@ export class Election {
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async leader(options: CallOptions = {}): Promise<Leader | null> {
-    return readFirst(this.#context, this.name, options);
+    return this.#context.lifecycle.trackCall(readFirst(this.#context, this.name, options));
   }
 
   /**
@@ -133,7 +133,8 @@ export class Election {
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async candidates(options: CallOptions = {}): Promise<readonly Leader[]> {
-    return (await readCandidates(this.#context, this.name, options)).map((kv) => new Leader(kv));
+    const reading = readCandidates(this.#context, this.name, options);
+    return (await this.#context.lifecycle.trackCall(reading)).map((kv) => new Leader(kv));
   }
 
   /**

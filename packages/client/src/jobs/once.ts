@@ -11,6 +11,7 @@ import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors/errors.ts";
 import type { KeyCodec } from "../kv/typed-key.ts";
 import { isFromCallback } from "../lifecycle/callback-errors.ts";
+import { runAsSection } from "../lifecycle/work-context.ts";
 import { Locks } from "../locks/locks.ts";
 import type { Lock } from "../locks/options.ts";
 import { retry } from "../runtime/retry.ts";
@@ -162,6 +163,17 @@ async function waitForRunner(
 
 /** See {@link Client.forgetOnce}. */
 export async function forgetOnce(
+  context: ClientContext,
+  name: string,
+  options: CallOptions,
+): Promise<boolean> {
+  const section = context.lifecycle.openCall();
+  const run = () => forgetUnderLock(context, name, options);
+  // Its lock request belongs to the call, and so continues during a grace period.
+  return await (section === null ? run() : runAsSection(section, run));
+}
+
+async function forgetUnderLock(
   context: ClientContext,
   name: string,
   options: CallOptions,

@@ -68,6 +68,7 @@ export class Schedule implements AsyncDisposable {
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async runs(options: RunsOptions = {}): Promise<readonly RunReport[]> {
+    using _call = this.#context.lifecycle.openCall();
     const { keys } = (await this.#runner).schedule;
     const { items } = await this.#context.kv.getAll(
       { prefix: keys.runs },
@@ -143,6 +144,7 @@ export async function removeSchedule(
   name: string,
   options: CallOptions,
 ): Promise<boolean> {
+  using _call = context.lifecycle.openCall();
   const { definition, floor, runs, open, lock } = scheduleKeys(name);
   const done = await context
     .txn()

@@ -1,6 +1,7 @@
 import { KV } from "@conclave/wire";
 import { mustCount, requireAwait } from "../arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../arguments/limits.ts";
+import { type CallTracker, UNTRACKED } from "../async/call-tracker.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { KeyValue } from "./key-value.ts";
 import type { Bytes, Namespace, Target } from "./keys.ts";
@@ -41,11 +42,13 @@ import type { TypedKey, TypedPair, WrittenTo } from "./typed-key.ts";
  */
 export class Kv {
   readonly #transport: Transport;
+  readonly #calls: CallTracker;
   readonly #namespace: Namespace;
 
   /** @internal */
-  constructor(transport: Transport, namespace: Namespace) {
+  constructor(transport: Transport, namespace: Namespace, calls: CallTracker = UNTRACKED) {
     this.#transport = transport;
+    this.#calls = calls;
     this.#namespace = namespace;
   }
 
@@ -70,7 +73,9 @@ export class Kv {
   async getAll(target: Target, options: RangeOptions & CallOptions = {}): Promise<RangeResult> {
     const limits = limitsOf(options, READ_RULES);
     const request = rangeRequest(this.#namespace, target, options);
-    const response = await this.#transport.call(KV.Range, request, "read", limits);
+    const response = await this.#calls.trackCall(
+      this.#transport.call(KV.Range, request, "read", limits),
+    );
     return rangeResult(this.#namespace, response, response.header?.revision ?? 0);
   }
 
@@ -100,7 +105,9 @@ export class Kv {
   ): Promise<PutResult> {
     const limits = limitsOf(options, WRITE_RULES);
     const request = putRequest(this.#namespace, key, value, options);
-    const response = await this.#transport.call(KV.Put, request, "once", limits);
+    const response = await this.#calls.trackCall(
+      this.#transport.call(KV.Put, request, "once", limits),
+    );
     return putResult(this.#namespace, response, response.header?.revision ?? 0);
   }
 
@@ -125,7 +132,9 @@ export class Kv {
   ): Promise<DeleteResult> {
     const limits = limitsOf(options, WRITE_RULES);
     const request = deleteRequest(this.#namespace, target, options);
-    const response = await this.#transport.call(KV.DeleteRange, request, "once", limits);
+    const response = await this.#calls.trackCall(
+      this.#transport.call(KV.DeleteRange, request, "once", limits),
+    );
     return deleteResult(this.#namespace, response, response.header?.revision ?? 0);
   }
 
@@ -135,6 +144,8 @@ export class Kv {
    */
   async compact(revision: number, options: CallOptions = {}): Promise<void> {
     mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
-    await this.#transport.call(KV.Compact, { revision }, "once", limitsOf(options));
+    await this.#calls.trackCall(
+      this.#transport.call(KV.Compact, { revision }, "once", limitsOf(options)),
+    );
   }
 }

@@ -1,6 +1,7 @@
 import { KV, type TxnRequestInit, type TxnResponse } from "@conclave/wire";
 import { must } from "../arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../arguments/limits.ts";
+import { type CallTracker, UNTRACKED } from "../async/call-tracker.ts";
 import { ConclaveError } from "../errors/errors.ts";
 import type { Effect } from "../transport/status-errors.ts";
 import type { CallLimits, Transport } from "../transport/transport.ts";
@@ -52,6 +53,7 @@ export class Txn<
   Else extends readonly Op<unknown>[] = [],
 > {
   readonly #transport: Transport;
+  readonly #calls: CallTracker;
   readonly #namespace: Namespace;
   readonly #conditions: readonly Comparison[];
   readonly #success: Branch;
@@ -61,11 +63,13 @@ export class Txn<
   constructor(
     transport: Transport,
     namespace: Namespace,
+    calls: CallTracker = UNTRACKED,
     conditions: readonly Comparison[] = [],
     success: Branch = [],
     failure: Branch = [],
   ) {
     this.#transport = transport;
+    this.#calls = calls;
     this.#namespace = namespace;
     this.#conditions = conditions;
     this.#success = success;
@@ -77,7 +81,14 @@ export class Txn<
     const areMade = conditions.every((each) => typeof each?.requests === "function");
     must(areMade, "conditions", "created with compare()", conditions[0]);
     const all = [...this.#conditions, ...conditions];
-    return new Txn(this.#transport, this.#namespace, all, this.#success, this.#failure);
+    return new Txn(
+      this.#transport,
+      this.#namespace,
+      this.#calls,
+      all,
+      this.#success,
+      this.#failure,
+    );
   }
 
   /**
@@ -92,13 +103,27 @@ export class Txn<
     } else {
       checkOps(ops);
     }
-    return new Txn(this.#transport, this.#namespace, this.#conditions, ops, this.#failure);
+    return new Txn(
+      this.#transport,
+      this.#namespace,
+      this.#calls,
+      this.#conditions,
+      ops,
+      this.#failure,
+    );
   }
 
   /** Sets the operations to run if any condition is false. Replaces an earlier `else`. */
   else<const Ops extends readonly Op<unknown>[]>(...ops: Ops): Txn<Then, Ops> {
     checkOps(ops);
-    return new Txn(this.#transport, this.#namespace, this.#conditions, this.#success, ops);
+    return new Txn(
+      this.#transport,
+      this.#namespace,
+      this.#calls,
+      this.#conditions,
+      this.#success,
+      ops,
+    );
   }
 
   /**
@@ -116,7 +141,7 @@ export class Txn<
     const request = this.#request(this.#namespace);
     const call = this.#transport.call(KV.Txn, request, effect, limits);
     if (limits.mayBeGuarded) this.#transport.admission.keepAheadOfRelease(request, call);
-    const response = await call;
+    const response = await this.#calls.trackCall(call);
     return this.#result(this.#namespace, response, response.header?.revision ?? 0);
   }
 

@@ -1,30 +1,32 @@
 /**
  * The model of a shutdown. A client passes through these stages, each of which may be empty:
  *
- * | stage | at its start | it lasts until |
- * |---|---|---|
- * | `draining` | registrations drain; everything else still works | they and `afterDrain` are done |
- * | `grace` | holders are asked to stop; waits outside any section reject | no holder is left, or for `grace` |
- * | `extension` | the waits of sections reject, unless they are late | no extended section runs, or for half of `grace` |
- * | `last-sections` | the waits of late sections reject | no extended section runs, or for the other half |
- * | `finished` | loops end without an error | the context has released whatever is still held |
+ * | stage | at its start | it ends when | or after |
+ * |---|---|---|---|
+ * | `draining` | registrations drain; everything else still works | they and `afterDrain` are done | |
+ * | `grace` | holders are asked to stop; waits outside any section reject | no holder or earlier call is left | `grace` |
+ * | `extension` | waits reject, unless one of their sections is late | no extended section runs | half of `grace` |
+ * | `last-sections` | all waits reject | no extended section runs | the other half |
+ * | `finished` | loops end without an error | whatever is still held is released | |
  *
  * A {@link Section} is running work, and a {@link Wait} is its request for a lock, a barrier or a retry.
  *
  * - A section is *late* if it began after the start of the grace period. It has not had the whole
- *   period, and may need a further lock to finish.
+ *   period, and may need a further lock to finish. A lock from `acquire` has no callback, so the
+ *   section that acquired it during the period stands for it, and is late while that lock is held.
  * - A section is *refused* if the start of `extension` or a later stage has rejected one of its waits.
  *   A job that is refused has skipped work, and does not count as done.
  * - A section is *extended* if it is late or refused, or if one of its waits ended during the grace
  *   period: it is inside an inner section, or about to stop at its next request. Any other section
  *   has had the whole period already.
+ * - A hold that a section acquires from `grace` on is not asked to stop: it is needed to finish.
  *
- * The calls that the program made before `grace` have that stage's time too. A `close()` without a
- * grace period goes straight to `last-sections`, asks nobody to stop, and never reaches `finished`.
+ * A *part* of a client, such as the jobs of a framework, can pass through the stages before the rest.
+ * A `close()` without a grace period goes straight to `last-sections`, and asks nobody to stop.
  */
 import { type Clock, deferred } from "@conclave/base";
 import { Callbacks } from "../async/callbacks.ts";
-import { OpenSections, Section, type Work } from "./section.ts";
+import { type Holder, OpenSections, Section, type Work } from "./section.ts";
 import { type Stage, Stages } from "./stages.ts";
 
 /** How often the extension checks whether it is still needed. ms */
@@ -43,20 +45,10 @@ export interface Wait {
   end(): void;
 }
 
-/** A section that a shutdown waits for: a hold or a worker. */
-export interface Holder {
-  /** Names it in a warning if it does not finish in time. */
-  describe(): string;
-  /** Called with the CLOSED error at the start of `grace`, or at once if that has passed. Default: it is not told. */
-  readonly askToStop?: ((reason: unknown) => void) | undefined;
-  /** Default: it runs until its section is ended. */
-  readonly work?: Work;
-  /** Whether its work has no end of its own, as for a term or a worker. Then it is never late. */
-  readonly isEndless: boolean;
-}
-
 export class Lifecycle {
   readonly stages: Stages = new Stages();
+  /** The stages of its parts, which are never behind its own. */
+  readonly #parts: Stages[] = [];
   readonly #holders = new OpenSections();
   readonly #calls = new OpenSections();
   /** Grows only during a shutdown. */
@@ -70,8 +62,6 @@ export class Lifecycle {
   /** What `draining` still has to wait for. */
   readonly #afterDrains: (() => Promise<void>)[] = [];
   #graceMs = 0;
-  /** The length of `extension` and `last-sections` together. 0 until the grace period starts. */
-  #extensionMs = 0;
   #graceOver: Promise<void> | undefined;
 
   /** The signal of `finished`. Other versions of the SDK read it. */
@@ -86,7 +76,7 @@ export class Lifecycle {
 
   /** Describes each holder that has not finished. Other versions of the SDK read it. */
   get holders(): readonly string[] {
-    return this.#holders.all.map((section) => section.describe!());
+    return this.#holders.all.map((section) => section.holder!.describe());
   }
 
   /** Whether this client holds anything. */
@@ -99,58 +89,69 @@ export class Lifecycle {
     return this.#graceOver;
   }
 
-  /** Opens the section of a holder. End it when everything is released. */
-  openHolder({ describe, askToStop, work, isEndless }: Holder): Section {
-    const section = this.#open(work ?? null, !isEndless && this.#hasGraceStarted);
-    section.describe = describe;
-    const onGrace = askToStop && (() => askToStop(this.stages.reason));
-    this.#holders.add(section, onGrace);
-    if (this.stages.hasReached("grace")) onGrace?.();
+  /**
+   * Opens the section of a holder. End it when everything is released.
+   * @param requesters the sections of the wait that has acquired it
+   */
+  openHolder(holder: Holder, requesters: readonly Section[] = []): Section {
+    const stages = this.#stagesOf(requesters);
+    const section = this.#open(stages, holder.work ?? null, !holder.isEndless);
+    section.holder = holder;
+    this.#holders.add(section);
+    if (section.isLate && !stages.hasReached("extension")) {
+      for (const requester of requesters) requester.addLateHold(section);
+    }
+    if (!stages.hasReached("grace")) return section;
+    if (requesters.length > 0) section.holder = { ...holder, askToStop: undefined };
+    else holder.askToStop?.(stages.reason);
     return section;
   }
 
   /** Opens the section of a callback or a job. A shutdown waits for the holder that runs it. */
-  openCallback(work: Work | null): Section {
-    return this.#open(work, this.#hasGraceStarted);
+  openCallback(work: Work | null, holder: Section): Section {
+    holder.hasCallback = true;
+    return this.#open(holder.stages, work, true);
   }
 
-  /** Opens the section of a callback that acquires nothing, because its task has the lock already. */
-  openReentry(work: Work): Section {
-    return this.#open(work, false);
+  /** Opens the section of a callback that acquires nothing, because its task has `hold` already. */
+  openReentry(work: Work, hold: Section): Section {
+    return this.#open(hold.stages, work, false);
   }
 
-  /** Opens the section of a call. A program that keeps making calls does not delay its shutdown. */
-  openCall(): Section {
-    const section = this.#open(null, false);
-    if (!this.stages.hasReached("grace")) this.#calls.add(section);
+  /** Opens the section of a call. Null from `grace` on: a program cannot delay its shutdown by calls. */
+  openCall(): Section | null {
+    if (this.stages.hasReached("grace")) return null;
+    const section = this.#open(this.stages, null, false);
+    this.#calls.add(section);
     return section;
   }
 
-  /** Runs a call of several requests as one section. */
+  /** Makes a graceful `close` wait for a call of the program. The SDK's own calls are not sections. */
   async trackCall<Result>(call: Promise<Result>): Promise<Result> {
     using _section = this.openCall();
     return await call; // Deadlock detection follows the async stack trace.
   }
 
-  /** The section of a hold that a wait names, which may come from another client or SDK. */
+  /** The section of a hold, which may be a shard, or come from another client or SDK. */
   sectionOf(hold: Work & { readonly section?: Section }): Section {
     if (hold.section !== undefined && this.owns(hold.section)) return hold.section;
-    const section = this.#otherSections.get(hold) ?? this.#open(hold, false);
+    const section = this.#otherSections.get(hold) ?? this.#open(this.stages, hold, false);
     this.#otherSections.set(hold, section);
     return section;
   }
 
-  owns(section: Section): boolean {
-    return section.stages === this.stages;
+  owns({ stages }: Section): boolean {
+    return stages === this.stages || this.#parts.includes(stages);
   }
 
   /** @param signal the caller's. A wait that it has ended does not extend its sections */
   startWait(sections: readonly Section[], signal: AbortSignal | undefined): Wait {
     if (sections.length === 0) return this.#waitOfNewWork;
-    const { stages } = this;
-    const endsAt = sections.some(({ isLate }) => isLate) ? "last-sections" : "extension";
+    const stages = this.#stagesOf(sections);
+    const isLate = sections.some((section) => section.isLate || section.hasLateHold);
+    const endsAt = isLate ? "last-sections" : "extension";
     const refuseIfDue = (): void => {
-      if (!this.#hasGraceStarted || !stages.hasReached(endsAt)) return;
+      if (!stages.hasGraceStarted || !stages.hasReached(endsAt)) return;
       for (const section of sections) section.isRefused = true;
       this.#extend(sections);
     };
@@ -158,7 +159,7 @@ export class Lifecycle {
     const remove = this.#waits.add(refuseIfDue, () => {});
     const end = (): void => {
       remove();
-      const isInGracePeriod = this.#hasGraceStarted && !stages.hasReached("extension");
+      const isInGracePeriod = stages.hasGraceStarted && !stages.hasReached("extension");
       if (isInGracePeriod && !signal?.aborted) this.#extend(sections);
     };
     return { sections, stages, endsAt, end };
@@ -190,12 +191,13 @@ export class Lifecycle {
    * period before the stage `grace` calls this then, with the whole length.
    */
   startGracePeriod(graceMs: number): void {
-    this.#extensionMs = Math.max(this.#extensionMs, graceMs);
+    for (const stages of [this.stages, ...this.#parts]) stages.startGracePeriod(graceMs);
   }
 
   /** Runs all stages. `grace` starts synchronously if there is nothing to drain. */
   async shutDown(clock: Clock, graceMs: number): Promise<void> {
-    this.#advance("draining");
+    const { stages } = this;
+    this.#advance(stages, "draining");
     this.#graceMs = Math.max(this.#graceMs, graceMs);
     // Even without a registration, this lets the other listeners of a signal extend the shutdown.
     if (this.#drains.size > 0 || this.#afterDrains.length > 0) await this.drain();
@@ -203,74 +205,126 @@ export class Lifecycle {
       await Promise.all(this.#afterDrains.splice(0).map((afterDrain) => afterDrain()));
     }
     this.startGracePeriod(this.#graceMs);
-    if (this.#hasGraceStarted) {
-      const callsOver = waitAtMost(clock, this.#graceMs, this.#calls.untilEmpty());
-      this.#graceOver = this.#waitForHolders(clock);
-      await Promise.all([this.#graceOver, callsOver]);
+    if (stages.hasGraceStarted) {
+      this.#graceOver = this.#runGraceAndExtension(clock);
+      await this.#graceOver;
     }
-    this.#advance("finished");
+    this.#advance(stages, "finished");
   }
 
   /** For a `close()` without a grace period. The holders lose their holds with the session. */
   endWaits(): void {
-    this.#advance("last-sections");
+    this.#advance(this.stages, "last-sections");
   }
 
-  async #waitForHolders(clock: Clock): Promise<void> {
-    const untilReleased = (limitMs: number) =>
-      waitAtMost(clock, Math.max(0, limitMs), this.#holders.untilEmpty());
-    const whileExtended = async (deadlineMs: number) => {
-      while (this.hasHolds && this.#isExtensionNeeded && clock.nowMs() < deadlineMs) {
-        await untilReleased(Math.min(EXTENSION_CHECK_MS, deadlineMs - clock.nowMs()));
+  /** Creates a part. A section joins it by taking these stages, and so does whatever it then opens. */
+  openPart(): Stages {
+    const part = new Stages();
+    this.#parts.push(part);
+    return part;
+  }
+
+  /**
+   * Shuts a part down while the rest of the client keeps working. Its work has the grace period to
+   * end by itself. Only then is it asked to stop, so all of it is extended.
+   * @param ended resolves when that work has ended. Requires: it never rejects
+   */
+  async shutDownPart(
+    clock: Clock,
+    part: Stages,
+    graceMs: number,
+    ended: Promise<unknown>,
+  ): Promise<void> {
+    part.startGracePeriod(graceMs);
+    if (await waitAtMost(clock, graceMs, ended)) return;
+    this.#startGrace(part);
+    this.#extend(this.#holdersOf(part).filter(({ holder }) => !holder!.isEndless));
+    await this.#runExtension(clock, part, () => ended);
+    this.#advance(part, "finished");
+  }
+
+  async #runGraceAndExtension(clock: Clock): Promise<void> {
+    const untilReleased = () => this.#holders.untilEmpty();
+    this.#startGrace(this.stages);
+    await waitAtMost(clock, this.#graceMs, this.#calls.untilEmpty().then(untilReleased));
+    await this.#runExtension(clock, this.stages, untilReleased);
+  }
+
+  #startGrace(stages: Stages): void {
+    this.#advance(stages, "grace");
+    for (const { holder } of this.#holdersOf(stages)) holder!.askToStop?.(stages.reason);
+  }
+
+  async #runExtension(
+    clock: Clock,
+    stages: Stages,
+    untilEnded: () => Promise<unknown>,
+  ): Promise<void> {
+    const isNeeded = () =>
+      [...this.#extended].some((each) => each.isRunning && this.#isIn(stages, each));
+    const waitUpTo = (limitMs: number, deadlineMs: number) =>
+      waitAtMost(clock, Math.max(0, Math.min(limitMs, deadlineMs - clock.nowMs())), untilEnded());
+    const waitWhileNeeded = async (deadlineMs: number) => {
+      while (isNeeded() && clock.nowMs() < deadlineMs) {
+        if (await waitUpTo(EXTENSION_CHECK_MS, deadlineMs)) return;
       }
     };
 
-    this.#advance("grace");
-    this.#holders.askAllToStop();
-    await untilReleased(this.#graceMs);
-
-    this.#advance("extension");
-    if (!this.#isExtensionNeeded) return;
-    const endMs = clock.nowMs() + this.#extensionMs;
-    await whileExtended(endMs - this.#extensionMs / 2);
+    this.#advance(stages, "extension");
+    if (!isNeeded()) return;
+    const endMs = clock.nowMs() + stages.extensionMs;
+    await waitWhileNeeded(endMs - stages.extensionMs / 2);
 
     // A section may acquire locks in a loop, and the last of those needs time to finish too.
-    this.#advance("last-sections");
-    await whileExtended(endMs);
-    await untilReleased(Math.min(RECORDING_MS_MAX, endMs - clock.nowMs()));
+    this.#advance(stages, "last-sections");
+    await waitWhileNeeded(endMs);
+    await waitUpTo(RECORDING_MS_MAX, endMs);
   }
 
-  #advance(stage: Stage): void {
-    this.stages.advance(stage, () => this.#waits.callAll());
+  #advance(stages: Stages, stage: Stage): void {
+    const all = stages === this.stages ? [stages, ...this.#parts] : [stages];
+    for (const each of all) each.advance(stage, () => this.#waits.callAll());
   }
 
-  #open(work: Work | null, isLate: boolean): Section {
-    const section = new Section(this.stages, work, isLate);
-    if (isLate) this.#extend([section]);
+  /** Whether the shutdown of `stages` includes a section. That of a client omits a finished part. */
+  #isIn(stages: Stages, section: Section): boolean {
+    if (section.stages === stages) return true;
+    return stages === this.stages && !section.stages.hasReached("finished");
+  }
+
+  #holdersOf(stages: Stages): readonly Section[] {
+    return this.#holders.all.filter((section) => this.#isIn(stages, section));
+  }
+
+  #stagesOf(sections: readonly Section[]): Stages {
+    return sections.find(({ stages }) => stages !== this.stages)?.stages ?? this.stages;
+  }
+
+  #open(stages: Stages, work: Work | null, mayBeLate: boolean): Section {
+    const section = new Section(stages, work, mayBeLate && stages.hasGraceStarted);
+    if (section.isLate) this.#extend([section]);
     return section;
   }
 
   #extend(sections: readonly Section[]): void {
     for (const section of sections) this.#extended.add(section);
   }
-
-  get #hasGraceStarted(): boolean {
-    return this.#extensionMs > 0;
-  }
-
-  get #isExtensionNeeded(): boolean {
-    return [...this.#extended].some(({ isRunning }) => isRunning);
-  }
 }
 
-/** Waits for `work`, but for at most `limitMs`. Requires: `work` never rejects. */
+const EXPIRED = Symbol("expired");
+
+/**
+ * Waits for `work`, but for at most `limitMs`. Requires: `work` never rejects.
+ * @returns whether it has ended
+ */
 export async function waitAtMost(
   clock: Clock,
   limitMs: number,
   work: Promise<unknown>,
-): Promise<void> {
-  const expired = deferred<void>();
-  const timer = clock.setTimer(limitMs, () => expired.resolve(), true);
-  await Promise.race([work, expired.promise]);
+): Promise<boolean> {
+  const expired = deferred<typeof EXPIRED>();
+  const timer = clock.setTimer(limitMs, () => expired.resolve(EXPIRED), true);
+  const first = await Promise.race([work, expired.promise]);
   timer.cancel();
+  return first !== EXPIRED;
 }

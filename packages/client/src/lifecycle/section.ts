@@ -8,20 +8,36 @@ export interface Work {
   readonly isOver: boolean;
 }
 
+/** What a shutdown waits for: a hold or a worker. */
+export interface Holder {
+  /** Names it in a warning if it does not finish in time, as in `the lock "order/42"`. */
+  describe(): string;
+  /** Receives the CLOSED error at the start of `grace`, maybe more than once. Default: it is not told. */
+  readonly askToStop?: ((reason: unknown) => void) | undefined;
+  /** Default: it runs until its section is ended. */
+  readonly work?: Work;
+  /** Whether its work has no end of its own, as for a term or a worker. */
+  readonly isEndless: boolean;
+}
+
 const ignore = (): void => {};
 
 /** A hold, a worker, one call of a callback or a job, or a call of the program. */
 export class Section implements Disposable {
-  /** The stages that apply to it. */
-  readonly stages: Stages;
+  /** The stages of its client, or those of the part of the client that it belongs to. */
+  stages: Stages;
   /** Null if only {@link end} ends it. */
   readonly work: Work | null;
   /** Whether it began after the start of the grace period. */
   readonly isLate: boolean;
   /** Whether the end of the grace period, or of its extension, has rejected one of its waits. */
   isRefused = false;
-  /** Names a holder in a warning, as in `the lock "order/42"`. Null for other sections. */
-  describe: (() => string) | null = null;
+  /** Null for a callback or a call. */
+  holder: Holder | null = null;
+  /** For a hold: whether a callback has run under it, which then is a section of its own. */
+  hasCallback = false;
+  /** The holds that it has acquired during the grace period. Null if there are none. */
+  #lateHolds: Section[] | null = null;
   #hasEnded = false;
   #onEnded = ignore;
 
@@ -36,16 +52,18 @@ export class Section implements Disposable {
     return !this.#hasEnded && this.work?.isOver !== true;
   }
 
-  /** Requires: it has not ended. */
+  /** Whether it still has a lock without a callback that it acquired during the grace period. */
+  get hasLateHold(): boolean {
+    return this.#lateHolds?.some((hold) => hold.isRunning && !hold.hasCallback) ?? false;
+  }
+
+  addLateHold(hold: Section): void {
+    this.#lateHolds = [...(this.#lateHolds?.filter(({ isRunning }) => isRunning) ?? []), hold];
+  }
+
+  /** Requires: it has not ended, and has no such callback yet. */
   onEnded(callback: () => void): void {
-    const earlier = this.#onEnded;
-    if (earlier === ignore) this.#onEnded = callback;
-    else {
-      this.#onEnded = () => {
-        earlier();
-        callback();
-      };
-    }
+    this.#onEnded = callback;
   }
 
   end(): void {
@@ -76,13 +94,8 @@ export class OpenSections {
     return this.#sections.tags as readonly Section[];
   }
 
-  /** @param askToStop is called by {@link askAllToStop} */
-  add(section: Section, askToStop: () => void = ignore): void {
-    section.onEnded(this.#sections.add(askToStop, this.#onEmpty, section));
-  }
-
-  askAllToStop(): void {
-    this.#sections.callAll();
+  add(section: Section): void {
+    section.onEnded(this.#sections.add(ignore, this.#onEmpty, section));
   }
 
   untilEmpty(): Promise<void> {

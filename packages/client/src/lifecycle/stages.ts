@@ -13,6 +13,8 @@ export function closingError(): ConclaveError {
 
 /** The current stage, which only moves forward, and a signal for the start of each. */
 export class Stages {
+  /** 0 until the grace period starts. */
+  #extensionMs = 0;
   /** The position in {@link STAGES}. */
   #current = 0;
   #reason: ConclaveError | null = null;
@@ -21,6 +23,21 @@ export class Stages {
 
   hasReached(stage: Stage): boolean {
     return this.#current >= STAGES.indexOf(stage);
+  }
+
+  /** A framework can start the grace period before the stage `grace`. A plain `close` has none. */
+  get hasGraceStarted(): boolean {
+    return this.#extensionMs > 0;
+  }
+
+  /** The length of `extension` and `last-sections` together. */
+  get extensionMs(): number {
+    return this.#extensionMs;
+  }
+
+  /** The longest period applies. */
+  startGracePeriod(graceMs: number): void {
+    this.#extensionMs = Math.max(this.#extensionMs, graceMs);
   }
 
   /** The CLOSED error with which the signals of all stages abort. */

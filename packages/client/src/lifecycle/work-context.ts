@@ -24,6 +24,10 @@ let isLingering = false;
 export const enclosingSections = (): readonly Section[] =>
   enclosing.getStore()?.filter(({ isRunning }) => isRunning) ?? [];
 
+/** Those of them that belong to one client. */
+export const sectionsOfTask = (lifecycle: Lifecycle): Section[] =>
+  enclosingSections().filter((section) => lifecycle.owns(section));
+
 /**
  * Starts a wait of the current task. It belongs to the enclosing callbacks, to the holds in
  * `within`, and to the hold whose `lost` signal it has.
@@ -33,7 +37,7 @@ export function startTaskWait(
   signal: AbortSignal | undefined,
   within: readonly Work[] = [],
 ): Wait {
-  const sections = enclosingSections().filter((section) => lifecycle.owns(section));
+  const sections = sectionsOfTask(lifecycle);
   for (const hold of within) if (!hold.isOver) sections.push(lifecycle.sectionOf(hold));
   const ofSignal = signal && holderSignals.get(signal);
   if (ofSignal) sections.push(lifecycle.sectionOf(ofSignal));
@@ -59,12 +63,11 @@ export async function failIfRefused<Result>(job: () => Result | Promise<Result>)
   return result;
 }
 
-/** Runs a callback that can use the whole client during a grace period. */
+/** Runs the work of a section, which can use the whole client during a grace period, and ends it. */
 export async function runAsSection<Result>(
-  lifecycle: Lifecycle,
+  section: Section,
   callback: () => Result | Promise<Result>,
 ): Promise<Result> {
-  const section = lifecycle.openCallback(null);
   onCallbackStarted();
   try {
     return await runInSection(section, callback);

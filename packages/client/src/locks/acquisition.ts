@@ -7,6 +7,7 @@ import { inDoubt, JointSignal, OperationLimit } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError, hasCode, type LossReason, SessionLostError } from "../errors/errors.ts";
 import { type Wait, waitAtMost } from "../lifecycle/lifecycle.ts";
+import type { Section } from "../lifecycle/section.ts";
 import { startTaskWait } from "../lifecycle/work-context.ts";
 import { beginWait } from "../observe/diagnostics.ts";
 import { PendingReleases } from "../ownership/mutex/cleanup.ts";
@@ -93,9 +94,9 @@ export class Acquisition implements Disposable {
     this.signal = this.#own?.signal ?? this.#shutdownSignal;
   }
 
-  /** Whether a holder has requested it, so that it continues during a grace period. */
-  get isNested(): boolean {
-    return this.#wait.sections.length > 0;
+  /** The sections that have requested it. With any, it continues during a grace period. */
+  get requesters(): readonly Section[] {
+    return this.#wait.sections;
   }
 
   get #shutdownSignal(): AbortSignal {

@@ -220,7 +220,7 @@ export class AttemptSteps {
     // Tasks wait for a shared lock one after the other, and then hold it together.
     if (claim.kind !== "exclusive") tickets.leave();
     return new Hold(grant, {
-      isNested: this.#acquisition.isNested,
+      requesters: this.#acquisition.requesters,
       maxHoldMs,
       // A caller with `retain` has accepted that the lock outlasts its request.
       releasesInBackground: releasesInBackground || retainMs > 0,
@@ -242,7 +242,7 @@ export class AttemptSteps {
 
   /** Makes the lock for one use of a retained entry. */
   use(retained: RetainedLock): Lock {
-    return retained.use(this.#options, this.#acquisition.isNested, (isClean) =>
+    return retained.use(this.#options, this.#acquisition.requesters, (isClean) =>
       this.#close(isClean),
     );
   }

@@ -232,14 +232,18 @@ export class RetainedLock {
   }
 
   /** Starts a use. After it, the lock is kept for `retainMs`. */
-  use(options: ResolvedLockOptions, isNested: boolean, onOver: HoldSettings["onOver"]): Hold {
+  use(
+    options: ResolvedLockOptions,
+    requesters: HoldSettings["requesters"],
+    onOver: HoldSettings["onOver"],
+  ): Hold {
     assert(this.#state.kind === "new" || this.isIdle, "a retained lock has one use at a time");
     const { retainMs, maxHoldMs, releasesInBackground } = options;
     this.#useCount += 1;
     const hold: Hold = new Hold(this.grant, {
       maxHoldMs,
       releasesInBackground,
-      isNested,
+      requesters,
       isWatched: true,
       release: (isQuiet) => this.#endUse(isQuiet, retainMs),
       onOver: (isClean) => {

@@ -62,7 +62,7 @@ export function runHeld<Result>(lock: Hold, body: Body<Result>): Promise<Result>
   const wrapper = idleWrappers.pop() ?? newWrapper(`conclave holds ${++count}`);
   wrapper.lock = lock;
   onCallbackStarted();
-  const section = lock.context.lifecycle.openCallback(new WorkUnderLock({ lock }));
+  const section = lock.context.lifecycle.openCallback(new WorkUnderLock({ lock }), lock.section);
   return runInSection(section, () => wrapper.run(body, lock));
 }
 
@@ -102,8 +102,10 @@ function encloses({ lock, isOpen }: Frame): boolean {
 }
 
 /** Requires: {@link runHeld} is running a body under the frame's lock. */
-export const runIn = <Result>(frame: Frame, run: () => Result): Result =>
-  runInSection(frame.lock.context.lifecycle.openReentry(new WorkUnderLock(frame)), run);
+export function runIn<Result>(frame: Frame, run: () => Result): Result {
+  const { context, section } = frame.lock;
+  return runInSection(context.lifecycle.openReentry(new WorkUnderLock(frame), section), run);
+}
 
 /**
  * If `waiting` takes long, returns the locks whose bodies await the caller; otherwise none. V8's stack trace names the async

@@ -135,6 +135,9 @@ export function revokeEventually(
 }
 
 /** Waits briefly for a cleanup, because the caller may close its client or be frozen next. In an outage, the cleanup continues in the background. */
-export function awaitCleanup({ runtime }: ClientContext, cleanup: Promise<void>): Promise<void> {
-  return waitAtMost(runtime.clock, CLEANUP_WAIT_MS, cleanup);
+export async function awaitCleanup(
+  { runtime }: ClientContext,
+  cleanup: Promise<void>,
+): Promise<void> {
+  await waitAtMost(runtime.clock, CLEANUP_WAIT_MS, cleanup);
 }

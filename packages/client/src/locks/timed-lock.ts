@@ -211,6 +211,7 @@ export class TimedLock {
    * @throws LockLostError if it has ended; ConclaveError if the server cannot be reached
    */
   async verify(options: CallOptions = {}): Promise<void> {
+    using _call = this.#context.lifecycle.openCall();
     if ((await this.#find(limitsOf(options))).length === 0) throw this.#onLost();
   }
 

@@ -44,7 +44,6 @@ export class HistorySample {
     try {
       const { kvs } = await transport.call(KV.Range, request, "read", {
         signal,
-        isBackground: true,
       });
       return !areSame(seen, kvs[0] ?? null);
     } catch (error) {

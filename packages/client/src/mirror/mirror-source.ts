@@ -40,7 +40,7 @@ async function readSnapshot(
   signal: AbortSignal,
 ): Promise<Snapshot> {
   const first = { ...range, limit: PAGE_PAIRS_MIN };
-  const limits = { signal, isBackground: true };
+  const limits = { signal };
   let page = await transport.call(KV.Range, first, "read", limits);
   const cluster = page.header ?? UNKNOWN_CLUSTER;
   const revision = page.header?.revision ?? 0;

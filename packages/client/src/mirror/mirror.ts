@@ -253,7 +253,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
       this.#confirming ??= this.#confirm().finally(() => {
         this.#confirming = null;
       });
-      await orAborted(this.#confirming, limit.signal);
+      await this.#context.lifecycle.trackCall(orAborted(this.#confirming, limit.signal));
     }
   }
 

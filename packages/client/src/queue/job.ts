@@ -150,7 +150,9 @@ export class Job<T> {
   /** Checks {@link guard} at the server. @throws LockLostError if it is false; ConclaveError if the server is unreachable */
   async verify(options: CallOptions = {}): Promise<void> {
     this.assert();
-    const { succeeded } = await this.#owner.queue.context
+    const { context } = this.#owner.queue;
+    using _call = context.lifecycle.openCall();
+    const { succeeded } = await context
       .txn()
       .if(this.guard)
       .then(op.getAll({ key: this.#claimed.key }, { countOnly: true }))

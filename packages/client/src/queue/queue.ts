@@ -199,6 +199,7 @@ export class Queue<T> {
   /** Counts the jobs in each state, in one read whose cost does not depend on their number. @throws ConclaveError */
   async counts(options: CallOptions = {}): Promise<QueueCounts> {
     const { context, keys } = this.#parts;
+    using _call = context.lifecycle.openCall();
     const { results } = await context.readAll(
       limitsOf(options),
       op.getAll(keys.of("count/")),
@@ -236,12 +237,14 @@ export class Queue<T> {
   /** Stops all workers from claiming jobs until {@link resume}. Running jobs continue. @throws ConclaveError */
   async pause(options: CallOptions = {}): Promise<void> {
     const { context, keys } = this.#parts;
+    using _call = context.lifecycle.openCall();
     await context.kv.put(keys.of("paused"), pausedText(wallNowMs(context.runtime)), options);
   }
 
   /** Ends {@link pause}. @throws ConclaveError */
   async resume(options: CallOptions = {}): Promise<void> {
     const { context, keys } = this.#parts;
+    using _call = context.lifecycle.openCall();
     await context.kv.delete(keys.of("paused"), options);
   }
 

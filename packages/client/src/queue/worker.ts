@@ -4,6 +4,7 @@ import { JointSignal } from "../async/abort.ts";
 import { ConclaveError } from "../errors/errors.ts";
 import { warnIfLazy } from "../lifecycle/lazy-results.ts";
 import { runCallback, startTimeout } from "../lifecycle/run-callback.ts";
+import type { Section } from "../lifecycle/section.ts";
 import { ErrorReporter, type NextStep, supervise } from "../lifecycle/supervisor.ts";
 import { warnOfUnfinishedJob } from "../lifecycle/unfinished-job.ts";
 import { failIfRefused, runAsSection } from "../lifecycle/work-context.ts";
@@ -48,6 +49,7 @@ export class WorkerLoop<T> {
   readonly #closing = new AbortController();
   /** Asks running handlers to stop, when the client's grace period begins. */
   readonly #shutdown = new AbortController();
+  readonly #section: Section;
   readonly #ended: Promise<void>;
   /** Jobs whose result is not recorded yet. */
   readonly #jobs = new Set<Promise<void>>();
@@ -62,6 +64,11 @@ export class WorkerLoop<T> {
     const subject = `a worker of the queue "${queue.keys.name}"`;
     this.#reporter = new ErrorReporter(subject, "CONCLAVE_WORKER", options.onError);
     this.#gate = queue.context.singleton(IsolationGate);
+    this.#section = queue.context.lifecycle.openHolder({
+      isEndless: true,
+      describe: () => `a worker of the queue "${this.#queue.keys.name}"`,
+      askToStop: (reason) => this.#shutdown.abort(reason),
+    });
     this.#ended = this.#run();
   }
 
@@ -72,11 +79,6 @@ export class WorkerLoop<T> {
 
   async #run(): Promise<void> {
     const { lifecycle, closed } = this.#queue.context;
-    const section = lifecycle.openHolder({
-      isEndless: true,
-      describe: () => `a worker of the queue "${this.#queue.keys.name}"`,
-      askToStop: (reason) => this.#shutdown.abort(reason),
-    });
     using stop = new JointSignal(this.#closing.signal, lifecycle.stages.signalOf("grace"), closed);
     const sweeper = new Sweeper(this.#queue, (header) => this.#resultOfCrash(header));
     await Promise.all([
@@ -84,7 +86,7 @@ export class WorkerLoop<T> {
       this.#supervise(stop.signal, () => sweeper.run(stop.signal)),
     ]);
     await Promise.all(this.#jobs);
-    section.end();
+    this.#section.end();
   }
 
   #supervise(signal: AbortSignal, step: () => Promise<NextStep>): Promise<void> {
@@ -172,7 +174,8 @@ export class WorkerLoop<T> {
       job = current;
       const handle = async (): Promise<unknown> => {
         const call = () => failIfRefused(() => this.#handler(current));
-        const work = () => runAsSection(this.#queue.context.lifecycle, call);
+        const { lifecycle } = this.#queue.context;
+        const work = () => runAsSection(lifecycle.openCallback(null, this.#section), call);
         const end = await runCallback(clock, work, signal, 0);
         timeout?.cancel();
         signal?.throwIfAborted(); // Whatever the handler did afterwards.

@@ -121,7 +121,9 @@ export class Bindings {
     const first = deferred<void>();
     const binding = {
       reason: "connecting" as Reason,
-      settled: () => waitAtMost(this.#runtime.clock, SETTLE_MS_MAX, first.promise),
+      settled: async () => {
+        await waitAtMost(this.#runtime.clock, SETTLE_MS_MAX, first.promise);
+      },
     };
     const report = (reason: Reason): void => {
       binding.reason = reason;

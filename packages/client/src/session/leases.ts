@@ -9,6 +9,7 @@ import {
   limitsOf,
 } from "../arguments/limits.ts";
 import { inDoubt, OperationLimit, orAborted } from "../async/abort.ts";
+import { type CallTracker, UNTRACKED } from "../async/call-tracker.ts";
 import { ConclaveError } from "../errors/errors.ts";
 import type { Namespace } from "../kv/keys.ts";
 import { printed } from "../observe/printed.ts";
@@ -56,12 +57,19 @@ const RULES: Rules<CallOptions & { leaseId?: bigint; keys?: boolean }> = {
  */
 export class Leases {
   readonly #transport: Transport;
+  readonly #calls: CallTracker;
   readonly #namespace: Namespace;
   readonly #runtime: Runtime;
 
   /** @internal */
-  constructor(transport: Transport, namespace: Namespace, runtime: Runtime) {
+  constructor(
+    transport: Transport,
+    namespace: Namespace,
+    runtime: Runtime,
+    calls: CallTracker = UNTRACKED,
+  ) {
     this.#transport = transport;
+    this.#calls = calls;
     this.#namespace = namespace;
     this.#runtime = runtime;
   }
@@ -88,14 +96,18 @@ export class Leases {
     const TTL = Math.ceil(lenientLeaseTtlMs(ttl, "ttl") / 1_000);
     const limits = limitsOf(options, RULES);
     const ID = options.leaseId ?? drawLeaseId(this.#runtime.prng);
-    const granted = await this.#transport.call(Lease.LeaseGrant, { TTL, ID }, "once", limits);
+    const granted = await this.#calls.trackCall(
+      this.#transport.call(Lease.LeaseGrant, { TTL, ID }, "once", limits),
+    );
     return printed({ leaseId: granted.ID, ttl: granted.TTL * 1_000 });
   }
 
   /** Revokes a lease and deletes its keys. @throws ConclaveError LEASE_NOT_FOUND */
   async revoke(leaseId: bigint, options: CallOptions = {}): Promise<void> {
     const request = { ID: checkedId(leaseId) };
-    await this.#transport.call(Lease.LeaseRevoke, request, "once", limitsOf(options));
+    await this.#calls.trackCall(
+      this.#transport.call(Lease.LeaseRevoke, request, "once", limitsOf(options)),
+    );
   }
 
   /**
@@ -106,11 +118,13 @@ export class Leases {
     leaseId: bigint,
     options: CallOptions & { readonly keys?: boolean } = {},
   ): Promise<LeaseTime | null> {
-    const answer = await this.#transport.call(
-      Lease.LeaseTimeToLive,
-      { ID: checkedId(leaseId), keys: options.keys },
-      "read",
-      limitsOf(options, RULES),
+    const answer = await this.#calls.trackCall(
+      this.#transport.call(
+        Lease.LeaseTimeToLive,
+        { ID: checkedId(leaseId), keys: options.keys },
+        "read",
+        limitsOf(options, RULES),
+      ),
     );
     if (answer.TTL < 0) return null;
     return printed({
@@ -122,7 +136,9 @@ export class Leases {
 
   /** Renews a lease once, and returns its TTL in milliseconds. @throws ConclaveError LEASE_NOT_FOUND, UNAVAILABLE, TIMEOUT */
   async keepAliveOnce(leaseId: bigint, options: CallOptions = {}): Promise<number> {
-    return renewOnce(this.#transport, this.#runtime, checkedId(leaseId), limitsOf(options));
+    return this.#calls.trackCall(
+      renewOnce(this.#transport, this.#runtime, checkedId(leaseId), limitsOf(options)),
+    );
   }
 
   /**
@@ -137,7 +153,9 @@ export class Leases {
    * ```
    */
   async list(options: CallOptions = {}): Promise<readonly bigint[]> {
-    const answer = await this.#transport.call(Lease.LeaseLeases, {}, "read", limitsOf(options));
+    const answer = await this.#calls.trackCall(
+      this.#transport.call(Lease.LeaseLeases, {}, "read", limitsOf(options)),
+    );
     return printed(answer.leases.map((lease) => lease.ID));
   }
 }

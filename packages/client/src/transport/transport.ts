@@ -21,10 +21,9 @@ import {
   Watch,
 } from "@conclave/wire";
 import type { CallBounds } from "../arguments/limits.ts";
-import { endedBy, isJointSignal, orAborted } from "../async/abort.ts";
+import { endedBy, orAborted } from "../async/abort.ts";
 import { ConclaveError, type Outcome } from "../errors/errors.ts";
 import { SDK_WORDING, type Wording } from "../errors/wording.ts";
-import type { Section } from "../lifecycle/section.ts";
 import { isKind, isOutage, retryAfter } from "../runtime/retry.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { Admission, seatsFor } from "./admission.ts";
@@ -111,8 +110,6 @@ export interface CallLimits extends CallBounds {
    * hold then does not pass it. Default false.
    */
   readonly mayBeGuarded?: boolean;
-  /** Whether a graceful `close` need not wait for it. Default false. */
-  readonly isBackground?: boolean;
   readonly metadata?: Readonly<Record<string, string>>;
   readonly onTrailers?: (trailers: CallStatus["trailers"]) => void;
 }
@@ -167,10 +164,6 @@ const reportedMethodPathOf = ({ method, limits }: Call): string => limits.report
 const destinationOf = ({ serializable }: RangeRequestInit): "near" | "leader" =>
   serializable ? "near" : "leader";
 
-/** The SDK's own requests are not counted. An operation of several requests counts as a whole. */
-const isProgramCall = ({ hasPriority, isBackground, signal }: CallLimits): boolean =>
-  !hasPriority && !isBackground && !isJointSignal(signal);
-
 function strand(call: Call): void {
   if (call.phase !== "running") return;
   call.phase = "stranded";
@@ -220,8 +213,6 @@ export class Transport {
       (await this.call(KV.Txn, { success: [{ requestTxn: {} }] }, "idempotent", PRIORITY)).header,
   );
   readonly admission: Admission;
-  /** Makes a graceful `close` wait for a call. Null outside a client. */
-  openCall: (() => Section) | null = null;
   /** Called with null when a member serves a call, or with the reason why none does. */
   onReachability: (failure: ConclaveError | null) => void = () => {};
   readonly #caller: Caller;
@@ -347,22 +338,15 @@ export class Transport {
     limits: CallLimits = {},
   ): Promise<Response> {
     const call = this.#newCall(method, request, effect, limits);
-    const section = isProgramCall(limits) ? this.openCall?.() : null;
-    try {
-      const admitted = this.#admit(call);
-      // A call that need not wait is sent before this function returns.
-      call.deadlineMs = typeof admitted === "number" ? admitted : await admitted;
-    } catch (error) {
-      section?.end();
-      throw error;
-    }
+    const admitted = this.#admit(call);
+    // A call that need not wait is sent before this function returns.
+    call.deadlineMs = typeof admitted === "number" ? admitted : await admitted;
     try {
       return (await this.#attempt(call)) as Response;
     } catch (error) {
       return (await this.#retry(call, error)) as Response;
     } finally {
       leaveQueue(call);
-      section?.end();
     }
   }
 

@@ -1,4 +1,5 @@
 import { type CallOptions, limitsOf } from "../../arguments/limits.ts";
+import type { CallTracker } from "../../async/call-tracker.ts";
 import type { ClientContext } from "../../context.ts";
 import type { Bytes, Target } from "../../kv/keys.ts";
 import {
@@ -45,11 +46,13 @@ export class GuardedKv {
   /** @internal */
   readonly writes: OrderedWrites;
   readonly #hold: Guarded;
+  readonly #calls: CallTracker;
 
   /** @internal */
   constructor(context: ClientContext, hold: Guarded) {
     this.writes = new OrderedWrites(context, hold);
     this.#hold = hold;
+    this.#calls = context.lifecycle;
   }
 
   /** Writes one pair if the hold is still valid. @throws LockLostError if not; ConclaveError */
@@ -89,6 +92,7 @@ export class GuardedKv {
   ): Promise<Results<Ops>> {
     this.#hold.assert();
     warnOfKeysBelow(this.#hold.names, ops);
-    return (await this.writes.commit(ops, limitsOf(options, WRITE_RULES))) as Results<Ops>;
+    const writing = this.writes.commit(ops, limitsOf(options, WRITE_RULES));
+    return (await this.#calls.trackCall(writing)) as Results<Ops>;
   }
 }

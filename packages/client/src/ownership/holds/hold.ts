@@ -14,7 +14,7 @@ import {
 } from "../../errors/errors.ts";
 import { type Comparison, compare } from "../../kv/compare.ts";
 import { op } from "../../kv/op.ts";
-import type { Section } from "../../lifecycle/section.ts";
+import type { Holder, Section } from "../../lifecycle/section.ts";
 import { beginHold } from "../../observe/diagnostics.ts";
 import { printed } from "../../observe/printed.ts";
 import { Fence } from "../fence.ts";
@@ -59,8 +59,8 @@ export interface HoldSettings {
   readonly onOver: (isClean: boolean) => Promise<void> | undefined;
   /** Whether the caller watches its keys, and calls {@link Hold.onKeyLost}. Default false. */
   readonly isWatched?: boolean;
-  /** Whether another holder has requested it. Default false. */
-  readonly isNested?: boolean;
+  /** The sections that have requested it. Default: none. */
+  readonly requesters?: readonly Section[] | undefined;
   /** It is lost after this long, whatever the holder does. Null: never. */
   readonly maxHoldMs?: number | null;
   /** Whether `Locks.request` settles without waiting for the release. Default false. */
@@ -117,15 +117,13 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.#fence = new Fence(entry.createRevision);
     this.#entry = entry;
     this.settings = settings;
-    const { lifecycle } = context;
-    // A lock that a holder acquires in order to finish would be useless with an aborted signal.
-    const isForFinishing = settings.isNested === true && lifecycle.stages.hasReached("grace");
-    this.section = lifecycle.openHolder({
+    const holder: Holder = {
       work: this,
       isEndless: this.isTerm,
       describe: () => this.#describe(),
-      askToStop: isForFinishing ? undefined : (reason) => this.askToStop(() => reason),
-    });
+      askToStop: (reason) => this.askToStop(() => reason),
+    };
+    this.section = context.lifecycle.openHolder(holder, settings.requesters);
     this.kv = new GuardedKv(context, {
       names: this.names,
       key: this.key,
@@ -193,7 +191,9 @@ export class Hold extends Ownership implements AsyncDisposable {
   /** @internal */
   protected async isStored(options: CallOptions): Promise<boolean> {
     const reads = this.keys.map((key) => op.get(key));
-    const { results } = await this.context.readAll(limitsOf(options), ...reads);
+    const { results } = await this.context.lifecycle.trackCall(
+      this.context.readAll(limitsOf(options), ...reads),
+    );
     const { createRevision, leaseId } = this.#entry;
     return results.every(
       (own) => own?.createRevision === createRevision && own.leaseId === leaseId,

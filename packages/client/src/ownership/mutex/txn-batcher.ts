@@ -57,7 +57,6 @@ export class TxnBatcher {
     const limits = {
       signal,
       isReroutable: true,
-      isBackground: true,
       hasPriority: this.#hasPriority,
     };
     return this.#transport.call(KV.Txn, request, "once", limits);

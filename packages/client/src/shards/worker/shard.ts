@@ -113,7 +113,8 @@ export class Shard extends Ownership {
   protected async isStored(options: CallOptions): Promise<boolean> {
     const read = op.get(this.#parts.keys.owner(this.id));
     const txn = this.#context.txn().if(this.guard).then(read);
-    return (await txn.commitAs("read", limitsOf(options))).succeeded;
+    const reading = txn.commitAs("read", limitsOf(options));
+    return (await this.#context.lifecycle.trackCall(reading)).succeeded;
   }
 
   protected onGuardFailed(): Error {
