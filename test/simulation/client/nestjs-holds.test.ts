@@ -5,15 +5,21 @@ import { type Simulation, simulate } from "@conclave/testing";
 import { Controller, Get, Module, Post, Sse } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
 import {
+  BehaviorSubject,
+  concatMap,
   defer,
+  filter,
   finalize,
   from,
   lastValueFrom,
   mergeAll,
+  mergeMap,
   NEVER,
   type Observable,
   of,
   Subject,
+  take,
+  tap,
   throwError,
 } from "rxjs";
 import { expect, test, vi } from "vitest";
@@ -162,6 +168,81 @@ test("@Lock returns the read-only view of a Subject unchanged", () => {
     () => events,
     async ({ call }) => expect(await call()).toBe(events),
   );
+});
+
+test.each<[string, () => Observable<unknown>, RegExp | null, number]>([
+  [
+    "a pipe from a Subject",
+    () => new BehaviorSubject(1).pipe(filter(Boolean)),
+    /does not cover it/,
+    0,
+  ],
+  [
+    "a pipe from its view",
+    () => new Subject().asObservable().pipe(take(1)),
+    /"order" covers it/,
+    1,
+  ],
+  ["a Subject", () => new Subject(), null, 0],
+  ["its view", () => new Subject().asObservable(), null, 0],
+  ["another pipe", () => NEVER.pipe(take(1)), null, 1],
+])("@Lock warns once about %s only if its intent is unclear", async (_, method, effect, held) => {
+  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  await withMethod([Lock("order")], method, async ({ call, heldCount }) => {
+    await call();
+    const subscription = (await call()).subscribe();
+    expect(await heldCount()).toBe(held);
+    subscription.unsubscribe();
+  });
+  const warnings =
+    effect === null ? [] : [[expect.stringMatching(effect), { code: "CONCLAVE_NEST" }]];
+  expect(warn.mock.calls).toEqual(warnings);
+});
+
+test.each([
+  ["the method of the route", [Lock("events"), Sse()]],
+  ["a method that it calls", [Lock("events")]],
+])("a pipe from a Subject causes no warning in an @Sse route, from %s", async (_, decorators) => {
+  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  const events = () => new Subject().pipe(filter(Boolean));
+  await withMethod(decorators, events, async ({ sim, call, route }) => {
+    const subscription = (decorators.length === 2 ? await call() : route("sse")).subscribe();
+    await sim.sleep("1s");
+    subscription.unsubscribe();
+  });
+  expect(warn.mock.calls).toEqual([]);
+});
+
+test("an Observable that needs its own @Lock fails with DEADLOCK, and releases", () => {
+  const work = ({ locks }: Client) => of(1).pipe(concatMap(() => locks.request("order", () => {})));
+  return withMethod([Lock("order")], work, async ({ call, heldCount }) => {
+    await expect(lastValueFrom(await call())).rejects.toMatchObject({ code: "DEADLOCK" });
+    expect(await heldCount()).toBe(0);
+  });
+});
+
+test("a request for its own @Lock that a short Observable does not need gets the lock afterwards", () => {
+  let later: Promise<string> | undefined;
+  const work = (client: Client) =>
+    defer(() => client.sleep(10)).pipe(
+      tap(() => {
+        later = client.locks.request("order", () => "granted");
+      }),
+      concatMap(() => client.sleep(2_500)),
+    );
+  return withMethod([Lock("order")], work, async ({ call }) => {
+    await lastValueFrom(await call());
+    expect(await later).toBe("granted");
+  });
+});
+
+test("the subscriber of a long Observable can wait for the same @Lock", () => {
+  const work = (client: Client) => of(10, 20_000).pipe(concatMap((ms) => client.sleep(ms)));
+  return withMethod([Lock("order")], work, async ({ client, call }) => {
+    using _warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+    const request = () => client.locks.request("order", () => "granted");
+    expect(await lastValueFrom((await call()).pipe(mergeMap(request)))).toBe("granted");
+  });
 });
 
 test("the retry of a POST whose caller has hung up waits for the work under @Lock", () => {

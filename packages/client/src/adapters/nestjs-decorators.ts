@@ -24,7 +24,8 @@ import { onLockDeclared } from "./nestjs-routes.ts";
 
 /**
  * Runs a method under a lock: one call at a time across all processes. A call rejects as `Locks.request` does.
- * If the method returns an Observable, the lock also covers each subscription, except that of an `@Sse()` route.
+ * If the method returns an Observable, the lock also covers each subscription, except that of an `@Sse()` route or of a
+ * Subject. Awaiting `lastValueFrom` in the method is always covered. Put it above a transaction decorator.
  * @param name the name of the lock, or a function that computes it from the method's arguments
  * @example
  * ```typescript
@@ -51,7 +52,7 @@ export function Lock(
         const lockName = typeof name === "function" ? name(...(args as string[])) : name;
         const resolved = isInjected(options) ? await application.resolve(options) : options;
         const request = lockRequestOf(application.client, lockName, resolved);
-        return await callLocked(request, () => method.apply(this, args));
+        return await callLocked(request, () => method.apply(this, args), method);
       },
   );
 }

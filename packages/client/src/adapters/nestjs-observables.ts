@@ -1,15 +1,18 @@
 /** Runs the work of an Observable that a decorated method returns under that method's hold. */
 import { deferred } from "@conclave/base";
 import { JointSignal, orAborted } from "../async/abort.ts";
+import { warn } from "../errors/warn.ts";
 import {
   isColdObservable,
   isObservable,
+  isPipeFromSubject,
   type Observable,
   type Observer,
 } from "../lifecycle/lazy-results.ts";
 import { waitAtMost } from "../lifecycle/lifecycle.ts";
 import type { Lock } from "../locks/options.ts";
-import { enclosingRoute, type RouteSubscription } from "./nestjs-routes.ts";
+import { runAsSubscription, runOutsideSubscription } from "../locks/task-holds.ts";
+import { enclosingRoute, isInEventStream, type RouteSubscription } from "./nestjs-routes.ts";
 
 /** Runs `body` under the method's lock. `signal` also cancels the wait for it. */
 export type RequestLock = <Result>(
@@ -43,11 +46,18 @@ export async function resultOf(returned: unknown, ending: () => AbortSignal): Pr
  * Calls a method under its lock. If it returns an Observable, the lock is kept for a caller that
  * subscribes at once, as Nest does: the work usually depends on what the method has just read. Any
  * other subscription acquires the lock again.
+ * @param declared the method as it was written
  */
-export function callLocked(request: RequestLock, method: () => unknown): Promise<unknown> {
+export function callLocked(
+  request: RequestLock,
+  method: () => unknown,
+  declared: { readonly name: string },
+): Promise<unknown> {
+  const isEventStream = isInEventStream();
   const observable = deferred<Observable>();
   const held: Promise<unknown> = request(async (lock) => {
     const source = await method();
+    if (!isEventStream && isPipeFromSubject(source)) warnOfPipe(declared, lock, source);
     if (!isColdObservable(source)) return source;
     lock.assert();
     const first = deferred<Subscriber | null>();
@@ -68,6 +78,19 @@ export function callLocked(request: RequestLock, method: () => unknown): Promise
     return subscriber && (await forward(source, lock, subscriber));
   });
   return Promise.race([observable.promise, held]);
+}
+
+/** Nothing shows whether such a pipe is work or an endless stream, so the program has to say. */
+function warnOfPipe(declared: { readonly name: string }, lock: Lock, pipe: Observable): void {
+  const effect = isColdObservable(pipe)
+    ? "covers it, so other callers wait for as long as it has a subscriber"
+    : "does not cover it, so its work runs after the release";
+  const message =
+    `the method ${declared.name}() with @Lock returned an Observable that starts from a Subject. ` +
+    `The lock ${JSON.stringify(lock.name)} ${effect}. If it is work, make the method async and ` +
+    "await lastValueFrom(observable) in it. If it is a stream, return it from a method without " +
+    "@Lock, which first awaits the one with @Lock";
+  warn("CONCLAVE_NEST", message, { owner: declared });
 }
 
 /** An Observable that calls `run` for each subscriber, and ends as the result of that call does. */
@@ -97,7 +120,9 @@ async function forward(source: Observable, lock: Lock, subscriber: Subscriber): 
   const { observer, unsubscribed, route } = subscriber;
   route?.locks.add(lock);
   try {
-    await consume(source, [lock.lost, unsubscribed], (value) => observer.next(value));
+    // What the subscriber does with a value is not a part of the method's work.
+    const next = (value: unknown) => runOutsideSubscription(lock, () => observer.next(value));
+    await runAsSubscription(lock, () => consume(source, [lock.lost, unsubscribed], next));
   } finally {
     route?.locks.delete(lock);
   }

@@ -25,6 +25,10 @@ export interface RouteSubscription {
 
 const current = new AsyncLocalStorage<RouteSubscription>();
 const open = new Set<RouteSubscription>();
+/** Set in the handler of an `@Sse` route, which may call a method before anything subscribes. */
+const inStreamHandler = new AsyncLocalStorage<true>();
+/** Those handlers whose Observable may still call one. Count. */
+let streamHandlerCount = 0;
 const wrappedPrototypes = new WeakSet<object>();
 let isLockDeclared = false;
 
@@ -37,6 +41,11 @@ export function onLockDeclared(): void {
 export function enclosingRoute(): RouteSubscription | undefined {
   const route = current.getStore();
   return route && open.has(route) ? route : undefined;
+}
+
+/** Whether an `@Sse` route has started the current task, by its handler or its subscription. */
+export function isInEventStream(): boolean {
+  return inStreamHandler.getStore() === true || enclosingRoute()?.isEventStream === true;
 }
 
 /** Requires: Nest has not registered the routes of this class yet. */
@@ -53,20 +62,55 @@ function maybeWrapRoute(prototype: object, key: string): boolean {
   const descriptor = Object.getOwnPropertyDescriptor(prototype, key)!;
   const isEventStream = metadataOf(descriptor.value, "__sse__") !== undefined;
   if (!isEventStream && !CHANGING_METHODS.has(metadataOf(descriptor.value, "method"))) return false;
-  const wrap = (result: unknown) =>
-    isColdObservable(result) ? withRouteContext(result, isEventStream) : result;
   const decorate = methodDecorator(
     (handler) =>
       function (...args) {
-        const result = handler.apply(this, args);
-        return result instanceof Promise ? result.then(wrap) : wrap(result);
+        const call = () => handler.apply(this, args);
+        return isEventStream ? runStreamHandler(call) : runHandler(call);
       },
   );
   decorate(prototype, key, descriptor);
   return Reflect.defineProperty(prototype, key, descriptor);
 }
 
-function withRouteContext(source: Observable, isEventStream: boolean): Observable {
+function runHandler(call: () => unknown): unknown {
+  const wrap = (result: unknown): unknown =>
+    isColdObservable(result) ? withRouteContext(result, false, () => {}) : result;
+  const result = call();
+  return result instanceof Promise ? result.then(wrap) : wrap(result);
+}
+
+function runStreamHandler(call: () => unknown): unknown {
+  let hasEnded = false;
+  const end = (): void => {
+    if (hasEnded) return;
+    hasEnded = true;
+    streamHandlerCount -= 1;
+    if (IS_NODE && streamHandlerCount === 0) inStreamHandler.disable();
+  };
+  const wrap = (result: unknown): unknown => {
+    if (isColdObservable(result)) return withRouteContext(result, true, end);
+    end();
+    return result;
+  };
+  const onError = (error: unknown): never => {
+    end();
+    throw error;
+  };
+  streamHandlerCount += 1;
+  try {
+    const result = inStreamHandler.run(true, call);
+    return result instanceof Promise ? result.then(wrap, onError) : wrap(result);
+  } catch (error) {
+    return onError(error);
+  }
+}
+
+function withRouteContext(
+  source: Observable,
+  isEventStream: boolean,
+  onClosed: () => void,
+): Observable {
   return source.lift({
     call(observer) {
       const route: RouteSubscription = { isEventStream, locks: new Set() };
@@ -90,6 +134,7 @@ function withRouteContext(source: Observable, isEventStream: boolean): Observabl
         open.delete(route);
         // Before Node 24, async context slows down every `await`.
         if (IS_NODE && open.size === 0) current.disable();
+        onClosed();
         subscription.unsubscribe();
       };
       return () => {

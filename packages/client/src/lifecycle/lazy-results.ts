@@ -17,6 +17,8 @@ export interface Observable {
 
 /** Distinct warnings of one process. Count. Further ones are dropped. */
 const WARNED_MAX = 20;
+/** How much of a pipe is examined. Count. */
+const PIPE_STEPS_MAX = 1_000;
 
 export function isObservable(result: unknown): result is Observable {
   // `in` comes first, because a proxy may answer every name, or throw for an unknown one.
@@ -30,6 +32,19 @@ export function isColdObservable(result: unknown): result is Observable {
   if (!isObservable(result) || "next" in result || "connect" in result) return false;
   const { source, operator } = result as { source?: unknown; operator?: unknown };
   return source === undefined || operator !== undefined || isColdObservable(source);
+}
+
+/** Whether operators were applied to a Subject. The result may be work or an endless stream. */
+export function isPipeFromSubject(result: unknown): result is Observable {
+  let hasOperator = false;
+  let step = result;
+  for (let count = 0; count < PIPE_STEPS_MAX && isObservable(step); count += 1) {
+    const { source, operator } = step as { source?: unknown; operator?: unknown };
+    if (source === undefined) return hasOperator && "next" in step;
+    hasOperator ||= operator !== undefined;
+    step = source;
+  }
+  return false;
 }
 
 /** @param kind and `name` identify the callback, as in `the lock "order/42"` */

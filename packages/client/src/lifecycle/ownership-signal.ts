@@ -1,6 +1,6 @@
 import { onAbort } from "../async/abort.ts";
 import { enableGuard } from "../runtime/stall-guard.ts";
-import { abortAndObserve } from "./unfinished-job.ts";
+import { hasListener } from "./unfinished-job.ts";
 
 const { prototype } = AbortSignal;
 const abortedOf = Object.getOwnPropertyDescriptor(prototype, "aborted")!.get!;
@@ -89,8 +89,10 @@ export class OwnershipSignal implements Disposable {
   }
 
   #dispatch(controller: AbortController, reason: unknown): void {
+    const isNoticed = hasListener(controller.signal);
+    controller.abort(reason);
     // The assignment discards the reads by the runtime and by stale listeners.
-    this.#wasAbortSeen = abortAndObserve(controller, reason);
+    this.#wasAbortSeen = isNoticed;
   }
 
   #endGuard(): void {

@@ -2,23 +2,22 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { abortAndObserve } from "./unfinished-job.ts";
+import { OwnershipSignal } from "./ownership-signal.ts";
 
-test.each([
-  ["in progress", true],
-  ["finished", false],
-])("the abort of a fetch that is %s counts as noticed: %s", async (_, isInProgress) => {
-  const server = createServer();
+test("the program's listener sees an abort", () => {
+  const source = new OwnershipSignal(() => {});
+  source.internalSignal.addEventListener("abort", () => {});
+  source.abort(() => new Error("stop"));
+  expect(source.wasAbortSeen).toBe(true);
+});
+
+test("a response that was left unread does not see an abort", async () => {
+  const server = createServer((_, response) => response.end(Buffer.alloc(1_000_000)));
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => server.close().closeAllConnections());
-  const controller = new AbortController();
+  const source = new OwnershipSignal(() => {});
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const settled = Promise.allSettled([fetch(url, { signal: controller.signal })]);
-  const [, response] = await once(server, "request");
-  if (!isInProgress) {
-    response.end("a body that nobody reads");
-    await settled;
-  }
-  expect(abortAndObserve(controller, new Error("stop"))).toBe(isInProgress);
-  await settled;
+  const response = await fetch(url, { signal: source.internalSignal });
+  source.abort(() => new Error("stop"));
+  expect([response.status, source.wasAbortSeen]).toEqual([200, false]);
 });

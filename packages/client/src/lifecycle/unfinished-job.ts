@@ -1,31 +1,14 @@
 /** Detects a job that returns because its signal has aborted, and so counts as done too early. */
-import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { getEventListeners } from "node:events";
 import { warn } from "../errors/warn.ts";
 
-/** Node's `fetch` publishes a request here when it is aborted on an open connection. */
-const REQUEST_ERROR = "undici:request:error";
-
-/** Aborts a signal. @returns whether that has notified running code, or interrupted a `fetch` */
-export function abortAndObserve(controller: AbortController, reason: unknown): boolean {
-  const names = listenerNamesOf(controller.signal);
-  // `fetch` leaves a listener of this name until its finished request is garbage collected.
-  const hasFetched = names.includes("abort");
-  let isNoticed = names.some((name) => name !== "abort");
-  const onInterrupted = (): void => {
-    isNoticed = true;
-  };
-  if (hasFetched) subscribe(REQUEST_ERROR, onInterrupted);
-  controller.abort(reason);
-  if (hasFetched) unsubscribe(REQUEST_ERROR, onInterrupted);
-  return isNoticed;
-}
-
-function listenerNamesOf(signal: AbortSignal): readonly string[] {
+/** Whether an abort of the signal would notify running code. */
+export function hasListener(signal: AbortSignal): boolean {
   try {
-    return getEventListeners(signal, "abort").map(({ name }) => name);
+    // `fetch` leaves a listener of this name until its finished request is garbage collected.
+    return getEventListeners(signal, "abort").some(({ name }) => name !== "abort");
   } catch {
-    return []; // Node cannot inspect the signals of jsdom.
+    return false; // Node cannot inspect the signals of jsdom.
   }
 }
 
