@@ -6,7 +6,7 @@ export const COMMON_EXPORTS = [
   ...["Election", "LeadOptions", "Term", "Shards", "ShardRunOptions", "Shard", "ShardOwners"],
   ...["Locks", "LockOptions", "Hold", "Fence", "TimedLock"],
   ...["Services", "RegisterOptions", "Registration", "Service"],
-  ...["sqlFence", "StaleFenceError"],
+  ...["presentFence", "POSTGRES_FENCE_MIGRATION", "sqlFence", "StaleFenceError"],
   ...["createClient", "Client", "ConnectOptions", "closeOnSignals", "ShutdownOptions", "Leases"],
   ...["ConclaveError", "LockLostError"],
   ...["Kv", "KeyValue", "Watch", "WatchEvent", "Live", "Mirror", "Transaction"],

@@ -17,6 +17,8 @@ export {
   honoFence,
 } from "./http-fence.ts";
 export { type FoundObject, type ObjectPrecondition, objectPrecondition } from "./object-fence.ts";
+export { presentFence } from "./postgres-fence.ts";
+export { POSTGRES_FENCE_MIGRATION } from "./postgres-migration.ts";
 export {
   type SqlDialect,
   type SqlFence,

@@ -8,7 +8,7 @@ import { ONCE, warn } from "../errors/warn.ts";
 import { allOf, type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
-import { Fence } from "../ownership/fence.ts";
+import { type Fence, holderFence } from "../ownership/fence.ts";
 import { GuardedKv } from "../ownership/guarded-writes/guarded-kv.ts";
 import { STOLEN } from "../ownership/mutex/entry.ts";
 import type { TimedLockChange } from "../runtime/runtime.ts";
@@ -28,6 +28,9 @@ import { type TimedLockId, timedTokenOf } from "./token.ts";
  * out. After that, the time is evidently too short for this connection.
  */
 export const LATE_RESPONSES_MAX = 3;
+
+const UNCONFIRMED =
+  "the server has not confirmed its token, which may have been changed. Use await locks.resume(name, token) instead of fromToken";
 
 /**
  * An exclusive lock that lasts for a given time, even if its process exits. Any process that has
@@ -76,7 +79,14 @@ export class TimedLock {
   private constructor(context: ClientContext, names: readonly string[], id: TimedLockId) {
     this.name = names.join(", ");
     this.#names = names;
-    this.fence = new Fence(id.createRevision);
+    const isConfirmed = () => this.#isConfirmed;
+    this.fence = holderFence(id.createRevision, {
+      namespace: context.namespace,
+      names,
+      get refusal() {
+        return isConfirmed() ? null : UNCONFIRMED;
+      },
+    });
     this.#context = context;
     this.#id = id;
   }

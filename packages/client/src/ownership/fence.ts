@@ -1,4 +1,5 @@
 import { ONCE, warn } from "../errors/warn.ts";
+import { FENCE_SCOPE, type FenceScope } from "../fencing/fence-scope.ts";
 
 /** Enough digits for every safe integer, so that fences of equal width sort as text. */
 const TEXT_DIGITS = 16;
@@ -52,6 +53,22 @@ export class Fence {
   valueOf(): number {
     return this.revision;
   }
+}
+
+/** Kept outside the fences, so that a holder's fence equals the same fence in a query's result. */
+const scopes = new WeakMap<Fence, FenceScope>();
+
+Object.defineProperty(Fence.prototype, FENCE_SCOPE, {
+  get(this: Fence): FenceScope | undefined {
+    return scopes.get(this);
+  },
+});
+
+/** The fence of a holder, from which `presentFence` learns what is held. */
+export function holderFence(revision: number, scope: FenceScope): Fence {
+  const fence = new Fence(revision);
+  scopes.set(fence, scope);
+  return fence;
 }
 
 function warnOfJsonParameter(): void {

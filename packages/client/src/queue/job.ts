@@ -5,7 +5,7 @@ import { absentAsOutcome, allOf, type Comparison, compare } from "../kv/compare.
 import { type Op, op } from "../kv/op.ts";
 import { OwnershipSignal } from "../lifecycle/ownership-signal.ts";
 import { printed } from "../observe/printed.ts";
-import { Fence } from "../ownership/fence.ts";
+import { type Fence, holderFence } from "../ownership/fence.ts";
 import { GuardedKv } from "../ownership/guarded-writes/guarded-kv.ts";
 import type { ClaimedJob } from "./claimer.ts";
 import type { QueueParts } from "./parts.ts";
@@ -79,7 +79,12 @@ export class Job<T> {
     this.lastError = header.error ?? null;
     this.priority = header.priority;
     this.addedAt = new Date(header.at);
-    this.fence = new Fence(claimed.fence);
+    this.fence = holderFence(claimed.fence, {
+      namespace: owner.queue.context.namespace,
+      // Not the id, which a later job may have while this one is still running.
+      names: [owner.queue.keys.of(`fence/${uid}`)],
+      refusal: null,
+    });
     this.#owner = owner;
     this.#claimed = claimed;
     this.#timeout = timeout;

@@ -17,7 +17,7 @@ import { op } from "../../kv/op.ts";
 import type { Holder, Section } from "../../lifecycle/section.ts";
 import { beginHold } from "../../observe/diagnostics.ts";
 import { printed } from "../../observe/printed.ts";
-import { Fence } from "../fence.ts";
+import { type Fence, holderFence } from "../fence.ts";
 import { GuardedKv } from "../guarded-writes/guarded-kv.ts";
 import { entryGuards, type ReleaseResult } from "../mutex/entry.ts";
 import type { Entry, Grant } from "../mutex/mutex.ts";
@@ -28,6 +28,8 @@ import { WATCH_AFTER_MS, watchOwnKeys } from "./own-key-watch.ts";
 import { Ownership } from "./ownership.ts";
 
 const ALREADY_LOST: ReleaseResult = "already-lost";
+const NOT_EXCLUSIVE =
+  "the holders of a shared lock or a semaphore run concurrently, and would refuse each other. Use an exclusive lock";
 
 type Lost = { readonly kind: "lost"; readonly reason: LossReason; readonly cause?: unknown };
 
@@ -114,7 +116,11 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.context = context;
     this.names = entry.names;
     this.keys = entry.keys;
-    this.#fence = new Fence(entry.createRevision);
+    this.#fence = holderFence(entry.createRevision, {
+      namespace: context.namespace,
+      names: entry.names,
+      refusal: entry.claim.kind === "exclusive" ? null : NOT_EXCLUSIVE,
+    });
     this.#entry = entry;
     this.settings = settings;
     const holder: Holder = {

@@ -10,7 +10,7 @@ import { type Comparison, compare } from "../../kv/compare.ts";
 import { op } from "../../kv/op.ts";
 import { beginHold } from "../../observe/diagnostics.ts";
 import { printed } from "../../observe/printed.ts";
-import { Fence } from "../../ownership/fence.ts";
+import { type Fence, holderFence } from "../../ownership/fence.ts";
 import { GuardedKv } from "../../ownership/guarded-writes/guarded-kv.ts";
 import { Ownership } from "../../ownership/holds/ownership.ts";
 import type { Session } from "../../session/session.ts";
@@ -74,7 +74,11 @@ export class Shard extends Ownership {
     this.#parts = parts;
     this.id = parts.id;
     this.count = parts.count;
-    this.fence = new Fence(parts.revision);
+    this.fence = holderFence(parts.revision, {
+      namespace: context.namespace,
+      names: [key],
+      refusal: null,
+    });
     this.guard = compare({ key }).createRevision.eq(parts.revision);
     this.kv = new GuardedKv(context, {
       names: [],
