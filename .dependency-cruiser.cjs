@@ -167,8 +167,8 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: "node_modules" },
-    // The shop's packages are installed only when it runs.
-    exclude: { path: "(^|/)dist/|^examples/ticket-shop/" },
+    // The packages of the shop and of the programs with ORMs are installed only when they run.
+    exclude: { path: "(^|/)dist/|^examples/ticket-shop/|^test/compat/postgresql/programs/" },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: "tsconfig.json" },
     enhancedResolveOptions: {

@@ -47,8 +47,8 @@ export function packageManagerEnvironment() {
 
 /**
  * pnpm is run through npx, so that only Node and git are required.
- * @param {"." | "site" | "test/compat/hosts/programs" | "examples/ticket-shop"} [folder] all
- * but the first are workspaces of their own, installed only by their users
+ * @param {"." | "site" | `test/compat/${"hosts" | "postgresql"}/programs` | "examples/ticket-shop"} [folder]
+ * all but the first are workspaces of their own, installed only by their users
  */
 export async function install(folder = ".") {
   const stamp = join(root, folder, "node_modules/.conclave-installed");

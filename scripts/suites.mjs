@@ -83,7 +83,11 @@ const GUARDS = [
 
 const MIGRATIONS = "test/compat/upgrade/from-etcd.test.ts";
 
+/** The SQL that refuses fences. The other tests of its folder install packages of their own. */
+const FENCE_SQL = "test/compat/postgresql/{concurrency,holders,migration}.test.ts";
+
 const PROCESSES = [
+  FENCE_SQL,
   "test/system/client/buffer-pool.test.ts",
   ...GUARDS,
   ...FULL_PROCESSES,
@@ -101,6 +105,7 @@ const RELEASE_PROCESSES = [
 const HEAVY = testsIn([
   ...["test/fuzz", "test/system/overload"],
   ...["test/compat/differential", "test/compat/hosts", "test/compat/published"],
+  "test/compat/postgresql",
 ]);
 
 /** Locks then confirm every grant after a wait with a read. See packages/client/src/ownership/waiting/shortcuts.ts. */
@@ -220,7 +225,7 @@ export const SUITES = [
     name: "heavy",
     group: "release",
     include: [...HEAVY, ...RELEASE_PROCESSES, BIT_FLIPS, MOCKING, "examples/**/*.slow.test.ts"],
-    exclude: [...FULL_PROCESSES, DECLARATIONS],
+    exclude: [...FULL_PROCESSES, DECLARATIONS, FENCE_SQL],
     workers: 2,
     isIsolated: true,
     minutesMax: 30,

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Client, connect, type Fence } from "@conclave/client";
-import { sqlFence } from "@conclave/client/fencing";
+import { type Client, connect } from "@conclave/client";
+import { POSTGRES_FENCE_MIGRATION, sqlFence } from "@conclave/client/fencing";
 import { startTestServer } from "@conclave/testing";
 import pg from "pg";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -10,16 +10,14 @@ import { missingOf, postgresql } from "../support/tools.ts";
 import { blocksIn, javaScriptOf, POSTGRESQL_GUIDE, programIn, SEAT_GUIDE } from "./examples.ts";
 
 const program = programIn(POSTGRESQL_GUIDE);
-const [ordersTable, otherTables, resetFences] = blocksIn(POSTGRESQL_GUIDE, "sql");
+const [invoicesTable, present, bypass, removeOldNames, ordersTable, resetFences] = blocksIn(
+  POSTGRESQL_GUIDE,
+  "sql",
+);
 
 interface Guide {
   readonly pool: pg.Pool;
   changePrice(id: number, newPrice: (cents: number) => Promise<number>): Promise<void>;
-  fencedTransaction(
-    name: string,
-    fence: Fence,
-    work: (db: pg.PoolClient) => Promise<unknown>,
-  ): Promise<void>;
 }
 
 interface SeatGuide {
@@ -50,7 +48,8 @@ describe.skipIf(missing !== "")(`the guide to fencing in PostgreSQL${missing}`, 
     client = await connectTo(server.endpoint);
     const setup = new pg.Client(postgres.url);
     await setup.connect();
-    await setup.query(`${ordersTable}${otherTables}${blocksIn(SEAT_GUIDE, "sql")[0]}`);
+    await setup.query(POSTGRES_FENCE_MIGRATION);
+    await setup.query(`${invoicesTable}${ordersTable}${blocksIn(SEAT_GUIDE, "sql")[0]}`);
     await setup.end();
     vi.stubEnv("DATABASE_URL", postgres.url);
     vi.stubGlobal("client", client);
@@ -76,8 +75,6 @@ describe.skipIf(missing !== "")(`the guide to fencing in PostgreSQL${missing}`, 
     connect(endpoint, { timeout: "30s", session: { ttl: "2m" } });
   const rows = async (query: string) => (await guide.pool.query(query)).rows;
   const fenceOf = (name: string) => client.locks.request(name, async ({ fence }) => fence);
-  const invoice = (month: string) => (db: pg.PoolClient) =>
-    db.query("INSERT INTO invoices VALUES ($1, 1)", [month]);
 
   test("a previous holder's write is rejected as soon as its successor has read the row", async () => {
     const previous = sqlFence({ dialect: "postgres", table: "orders" }, await fenceOf("order/42"));
@@ -163,19 +160,20 @@ describe.skipIf(missing !== "")(`the guide to fencing in PostgreSQL${missing}`, 
     expect(await rows("SELECT cents FROM orders WHERE id = 44")).toEqual([{ cents: 5 }]);
   });
 
-  test("a successor waits for an open transaction, and later ones of the previous holder are rejected", async () => {
-    const [previous, next] = [await fenceOf("billing"), await fenceOf("billing")];
-    let successor: Promise<void> | undefined;
-    await guide.fencedTransaction("billing", previous, async (db) => {
-      successor = guide.fencedTransaction("billing", next, invoice("2027-01"));
-      const waiters = () => rows("SELECT pid FROM pg_locks WHERE NOT granted");
-      await expect.poll(waiters, { timeout: 30_000 }).toHaveLength(1);
-      await invoice("2026-12")(db);
-    });
-    await successor;
-    const late = guide.fencedTransaction("billing", previous, invoice("2027-02"));
-    await expect(late).rejects.toMatchObject({ code: "STALE_FENCE" });
-    const invoices = await rows("SELECT month FROM invoices ORDER BY month");
-    expect(invoices.map(({ month }) => month)).toEqual(["2026-11", "2026-12", "2027-01"]);
+  test("the invoice is written with a fence, and an operator changes it only with a bypass", async () => {
+    await expect(rows("DELETE FROM invoices")).rejects.toMatchObject({ code: "ZF002" });
+    await rows(bypass!);
+    expect(await rows("SELECT * FROM invoices")).toEqual([{ month: "2026-11", cents: 990 }]);
+  });
+
+  test("the statement for other languages is rejected until its name is removed or reset", async () => {
+    const makeOld = "UPDATE conclave_fencing.fences SET stored_at = now() - interval '31 days'";
+    for (const remedy of [`${makeOld}; ${removeOldNames}`, resetFences!]) {
+      await rows("SELECT conclave_fencing.present('invoices', 1000)");
+      await rows(removeOldNames!);
+      await expect(rows(present!)).rejects.toMatchObject({ code: "ZF001" });
+      await rows(remedy);
+      await rows(present!);
+    }
   });
 });

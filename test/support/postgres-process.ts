@@ -14,7 +14,7 @@ export interface PostgresProcess extends AsyncDisposable {
 }
 
 /** PostgreSQL refuses to run as root. */
-function unprivilegedUser(): { readonly uid?: number; readonly gid?: number } {
+export function unprivilegedUser(): { readonly uid?: number; readonly gid?: number } {
   if (process.getuid?.() !== 0) return {};
   const idOf = (flag: string) => Number(execFileSync("id", [flag, "postgres"]));
   return { uid: idOf("-u"), gid: idOf("-g") };

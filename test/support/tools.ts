@@ -85,6 +85,8 @@ export const postgresql = foreign(
   ["--version"],
 );
 
+export const pgbouncer = foreign("pgbouncer", "/usr/sbin/pgbouncer", ["--version"]);
+
 /** The built command line; `npm test` builds it before the tests run. */
 export const conclaveServer = tool("conclave", conclavePath, () => existsSync(conclavePath));
 

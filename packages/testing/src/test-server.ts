@@ -31,6 +31,7 @@ export interface TestServerOptions
 
 /**
  * Starts a real server, with real time and sockets. Use it to test code that has its own client, such as etcd3 or a Go or Python client.
+ * The fences of each server start again, so reset those that an earlier test has stored in a database.
  *
  * @throws ConfigError for an invalid option
  * @example

@@ -1,0 +1,246 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe, expect, test } from "vitest";
+import { missingOf, postgresql } from "../../support/tools.ts";
+import { type Connection, Database, failureOf, LEVELS, MUST_RETRY, STALE } from "./database.ts";
+
+const missing = missingOf([postgresql]);
+
+describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () => {
+  const database = new Database();
+  let nameCount = 0;
+
+  /** Three connections, and a new name, of which each of `fences` has been presented in a transaction of its own. */
+  async function setUp(...fences: readonly number[]) {
+    const [a, b, c] = await Promise.all([
+      database.connect(),
+      database.connect(),
+      database.connect(),
+    ]);
+    const name = `name_${++nameCount}`;
+    await a.query(`CREATE TABLE ${name} (id serial, fence bigint, seen bigint)`);
+    for (const fence of fences) await a.present(name, fence);
+    return { a, b, c, name };
+  }
+
+  describe.each(LEVELS)("%s", (level) => {
+    const hasOneSnapshot = level !== "READ COMMITTED";
+
+    /** Expects that a presentation that had to wait has succeeded, or succeeds in one retry if its snapshot is outdated. */
+    async function proceed(waiting: Promise<unknown>, retry: () => Promise<void>): Promise<void> {
+      if (!hasOneSnapshot) return expect(await waiting).toBeNull();
+      expect(await waiting).toMatchObject(MUST_RETRY);
+      await retry();
+    }
+
+    test("an equal or higher fence is accepted, and a lower one is refused", async () => {
+      const { a, name } = await setUp();
+      for (const fence of [7, 7, Number.MAX_SAFE_INTEGER]) {
+        await a.begin(level, name, fence);
+        await a.query("COMMIT");
+      }
+      await expect(a.begin(level, name, 7)).rejects.toMatchObject({
+        ...STALE,
+        message: `fence 7 of "${name}" is stale: the highest fence is ${Number.MAX_SAFE_INTEGER}`,
+      });
+      expect((await a.query("COMMIT")).command).toBe("ROLLBACK");
+    });
+
+    test("the transactions of one holder are open together, and all commit", async () => {
+      const { a, b, c, name } = await setUp(7);
+      for (let round = 0; round < 3; round += 1) {
+        for (const each of [a, b, c]) await each.begin(level, name, 7);
+        for (const each of [b, a, c]) expect((await each.query("COMMIT")).command).toBe("COMMIT");
+      }
+    });
+
+    test.each([[[]], [[6]]])(
+      "those that waited for the holder's first transaction then run together, after the fences %j",
+      async (earlier) => {
+        const { a, b, c, name } = await setUp(...earlier);
+        await a.begin(level, name, 7);
+        const waiting = [b, c].map((each) => failureOf(each.begin(level, name, 7)));
+        await database.untilWaiting(2);
+        await a.query("COMMIT");
+        await proceed(waiting[0]!, () => b.begin(level, name, 7));
+        await proceed(waiting[1]!, () => c.begin(level, name, 7));
+      },
+    );
+
+    test("transactions of a successor that all waited for the previous holder then run together", async () => {
+      const { a, b, c, name } = await setUp(6);
+      const first = await database.connect();
+      await a.begin(level, name, 6);
+      const storing = first.begin(level, name, 7);
+      await database.untilWaiting(1);
+      const waiting = [b, c].map((each) => failureOf(each.begin(level, name, 7)));
+      await database.untilWaiting(3);
+      await a.query("ROLLBACK");
+      await storing;
+      await first.query("COMMIT");
+      await proceed(waiting[0]!, () => b.begin(level, name, 7));
+      await proceed(waiting[1]!, () => c.begin(level, name, 7));
+    });
+
+    test("the holders of new names neither wait nor conflict", async () => {
+      const { a, b, name } = await setUp();
+      await a.begin(level, `${name}/a`, 7);
+      await b.begin(level, `${name}/b`, 7);
+      for (const each of [a, b]) expect((await each.query("COMMIT")).command).toBe("COMMIT");
+    });
+
+    describe.each([
+      { which: "first transaction of a new name", earlier: [] },
+      { which: "first transaction", earlier: [6] },
+      { which: "second transaction", earlier: [7] },
+      { which: "third transaction", earlier: [7, 7] },
+    ])("the previous holder's $which", ({ earlier }) => {
+      test("is awaited by a successor, which then reads what it wrote", async () => {
+        const { a, b, name } = await setUp(...earlier);
+        await a.begin(level, name, 7);
+        const waiting = failureOf(b.begin(level, name, 8));
+        await database.untilWaiting(1);
+        await a.query(`INSERT INTO ${name} (fence) VALUES (7); COMMIT`);
+        await proceed(waiting, () => b.begin(level, name, 8));
+        expect(await b.rows(`SELECT fence FROM ${name}`)).toEqual(["7"]);
+      });
+
+      test("is read by a successor whose snapshot is older, even if it used a savepoint", async () => {
+        const { a, b, name } = await setUp(...earlier);
+        await b.query(`BEGIN ISOLATION LEVEL ${level}; SELECT 1`);
+        await a.query("BEGIN; SAVEPOINT inner_work");
+        await a.present(name, 7);
+        await a.query(`INSERT INTO ${name} (fence) VALUES (7); RELEASE inner_work; COMMIT`);
+        await proceed(failureOf(b.present(name, 8)), () => b.begin(level, name, 8));
+        expect(await b.rows(`SELECT fence FROM ${name}`)).toEqual(["7"]);
+      });
+
+      test("is refused if its snapshot is older than the successor's commit", async () => {
+        const { a, b, name } = await setUp(...earlier);
+        await a.query(`BEGIN ISOLATION LEVEL ${level}; SELECT 1`);
+        await b.present(name, 8);
+        await expect(a.present(name, 7)).rejects.toMatchObject(hasOneSnapshot ? MUST_RETRY : STALE);
+        await expect(a.begin(level, name, 7)).rejects.toMatchObject(STALE);
+      });
+
+      test("is refused if it starts during the successor's first one", async () => {
+        const { a, b, name } = await setUp(...earlier);
+        await b.begin(level, name, 8);
+        const late = failureOf(a.begin(level, name, 7));
+        await database.untilWaiting(1);
+        await b.query("COMMIT");
+        expect(await late).toMatchObject(hasOneSnapshot ? MUST_RETRY : STALE);
+      });
+    });
+
+    test("a later transaction of the previous holder does not overtake a waiting successor", async () => {
+      const { a, b, c, name } = await setUp(7);
+      await a.begin(level, name, 7);
+      const successor = failureOf(b.begin(level, name, 8));
+      await database.untilWaiting(1);
+      const late = failureOf(c.begin(level, name, 7));
+      await database.untilWaiting(2);
+      await a.present(name, 7); // An open transaction may present again.
+      await a.query("COMMIT");
+      await proceed(successor, () => b.begin(level, name, 8));
+      await b.query("COMMIT");
+      expect(await late).toMatchObject(STALE);
+    });
+
+    test("rolling back to a savepoint undoes only the presentations after it", async () => {
+      const { a, b, name } = await setUp(7);
+      await a.begin(level, name, 7);
+      await a.query("SAVEPOINT s");
+      await a.present(name, 9);
+      await a.query("ROLLBACK TO s");
+      const successor = b.begin(level, name, 8);
+      await database.untilWaiting(1);
+      await a.query("ROLLBACK");
+      await successor;
+    });
+
+    test("locks of several names do not deadlock, and one stale name refuses all", async () => {
+      const { a, b, c, name } = await setUp();
+      const [x, y, z] = [`${name}/x`, `${name}/y`, `${name}/z`];
+      await c.begin(level, y, 6);
+      const first = a.begin(level, [x, y, z], 7);
+      await database.untilWaiting(1);
+      const second = failureOf(b.begin(level, [z, y, x], 8));
+      await database.untilWaiting(2);
+      await c.query("ROLLBACK");
+      await first;
+      await a.query("COMMIT");
+      await proceed(second, () => b.begin(level, [z, y, x], 8));
+      await b.query("COMMIT");
+      await expect(a.begin(level, [name, z], 7)).rejects.toMatchObject(STALE);
+      await c.begin(level, name, 1);
+    });
+
+    test("with overlapping transactions of four holders, each reads all earlier ones, and none commits late", async () => {
+      const { a, name } = await setUp();
+      const commitCounts = new Map<number, number>();
+      const insert = `INSERT INTO ${name} (fence, seen) SELECT $1, count(*) FROM ${name} WHERE fence < $1`;
+      const LAST = 4;
+      async function work(connection: Connection, fence: number): Promise<void> {
+        while ((commitCounts.get(LAST) ?? 0) < 10) {
+          try {
+            await connection.begin(level, name, fence);
+            await sleep(3);
+            await connection.query(insert, [fence]);
+            await connection.query("COMMIT");
+            commitCounts.set(fence, (commitCounts.get(fence) ?? 0) + 1);
+          } catch (error) {
+            const { code } = error as { code: string };
+            if (code === STALE.code) return;
+            if (code !== MUST_RETRY.code || !hasOneSnapshot) throw error;
+          }
+        }
+      }
+      const working: Promise<void>[] = [];
+      for (let fence = 1; fence <= LAST; fence += 1) {
+        for (let count = 0; count < 3; count += 1)
+          working.push(work(await database.connect(), fence));
+        await expect
+          .poll(() => commitCounts.get(fence) ?? 0, { timeout: 30_000 })
+          .toBeGreaterThan(5);
+      }
+      await Promise.all(working);
+      const fences = await a.rows(`SELECT fence FROM ${name} ORDER BY id`);
+      expect(fences).toEqual(fences.toSorted());
+      const missed = `SELECT id FROM ${name} own WHERE seen <> (SELECT count(*) FROM ${name} WHERE fence < own.fence)`;
+      expect(await a.rows(missed)).toEqual([]);
+    });
+  });
+
+  test("deleting a name waits for its open transactions, and its fences then start again", async () => {
+    const { a, b, name } = await setUp(7);
+    await a.begin("READ COMMITTED", name, 7);
+    const deleting = b.query("DELETE FROM conclave_fencing.fences WHERE name = $1", [name]);
+    await database.untilWaiting(1);
+    await a.query("COMMIT");
+    await deleting;
+    await a.present(name, 2);
+    await expect(a.present(name, 1)).rejects.toMatchObject(STALE);
+  });
+
+  test("a holder that was superseded before a reset does not affect one with the same fence after it", async () => {
+    const { a, b, name } = await setUp(7);
+    await b.query("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+    await a.present(name, 7);
+    await expect(b.present(name, 8)).rejects.toMatchObject(MUST_RETRY);
+    await expect(a.present(name, 7)).rejects.toMatchObject(STALE);
+    await a.query("DELETE FROM conclave_fencing.fences");
+    for (let count = 0; count < 2; count += 1) await a.present(name, 7);
+  });
+
+  test("the rows of closed connections are removed while the holder continues", async () => {
+    const { a, b, c, name } = await setUp(7);
+    for (const each of [b, c]) await each.present(name, 7);
+    await c.end();
+    const pids = `SELECT pid FROM conclave_fencing.connections JOIN conclave_fencing.fences USING (digest) WHERE name = $1`;
+    const afterMore = async () => {
+      for (let count = 0; count < 101; count += 1) await a.present(name, 7);
+      return await a.rows(pids, [name]);
+    };
+    await expect.poll(afterMore, { timeout: 30_000 }).toHaveLength(2);
+  });
+});
