@@ -4,7 +4,7 @@ import { client } from "./conclave.ts";
 import { db, fenced } from "./database.ts";
 import { PAYMENT_TIME_MAX, settle } from "./payments.ts";
 import { Refusal } from "./refusal.ts";
-import { checkForSale, lockNames, seatFences } from "./seats.ts";
+import { checkForSale, lockNames } from "./seats.ts";
 
 interface Purchase {
   readonly seats: string[];
@@ -24,7 +24,7 @@ export function buy(
   const options = { timeout: "30s", maxHold: PAYMENT_TIME_MAX } as const;
   return client.locks.request(`account/${account}`, options, async (lock) => {
     // Fenced, or a previous holder could store the order after this request has refused it.
-    const earlier = await fenced({ [lock.name]: lock.fence }, (tx) =>
+    const earlier = await fenced([lock], (tx) =>
       tx.selectFrom("orders").selectAll().where("reservation", "=", token).executeTakeFirst(),
     );
     const order = earlier ?? (await placeOrder(purchase, pricing, lock));
@@ -46,8 +46,7 @@ async function placeOrder({ seats, token, account }: Purchase, pricing: Service,
   if (reservation === null) throw new Refusal("the reservation has expired");
   const priceCents = await quote(seats, pricing);
 
-  const fences = { [lock.name]: lock.fence, ...seatFences(seats, reservation.fence) };
-  const order = await fenced(fences, async (tx) => {
+  const order = await fenced([lock, reservation], async (tx) => {
     await checkForSale(tx, seats);
     const accounts = tx.selectFrom("accounts").selectAll();
     const customer = await accounts.where("id", "=", account).executeTakeFirst();

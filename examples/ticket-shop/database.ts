@@ -1,13 +1,12 @@
 import type { Fence } from "conclave/client";
-import { StaleFenceError } from "conclave/client/fencing";
-import { type Generated, Kysely, PostgresDialect, type Selectable } from "kysely";
+import { presentFence } from "conclave/client/fencing";
+import { type Generated, Kysely, PostgresDialect, type Selectable, sql } from "kysely";
 import pg from "pg";
 import { required } from "./settings.ts";
 
 /** The tables of migration.ts and schema.sql. */
 interface Tables {
   migrations: { id: number };
-  fences: { name: string; fence: number };
   accounts: { id: number; credit_cents: Generated<number>; rewarded_at: Date | null };
   orders: {
     reservation: string;
@@ -46,27 +45,18 @@ pool.on("error", () => {});
 export const db = new Kysely<Tables>({ dialect: new PostgresDialect({ pool }) });
 
 /**
- * Runs a transaction that first stores the fence of each name. Use it for reads too: from then
+ * Runs a transaction that first presents the fence of each holder. Use it for reads too: from then
  * on, no previous holder can change what was read.
- * @throws StaleFenceError if a later holder has stored a higher fence
+ * @param holders an account's lock before a reservation, so that two transactions cannot deadlock
+ * @throws StaleFenceError if a later holder has presented its fence
  */
 export function fenced<Result>(
-  fences: Readonly<Record<string, Fence>>,
+  holders: readonly { readonly fence: Fence }[],
   work: (tx: Database) => Promise<Result>,
 ): Promise<Result> {
   return db.transaction().execute(async (tx) => {
-    // Sorted, so that two transactions cannot deadlock.
-    for (const name of Object.keys(fences).sort()) {
-      const fence = fences[name].revision;
-      const stored = await tx
-        .insertInto("fences")
-        .values({ name, fence })
-        .onConflict((row) =>
-          row.column("name").doUpdateSet({ fence }).where("fences.fence", "<=", fence),
-        )
-        .returning("name")
-        .executeTakeFirst();
-      if (stored === undefined) throw new StaleFenceError(name, fence, null);
+    for (const holder of holders) {
+      await presentFence(holder, (query) => sql(...query.template).execute(tx));
     }
     return work(tx);
   });

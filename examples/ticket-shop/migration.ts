@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { op } from "conclave/client";
+import { POSTGRES_FENCE_MIGRATION } from "conclave/client/fencing";
 import { sql } from "kysely";
 import { client } from "./conclave.ts";
 import { db } from "./database.ts";
@@ -19,6 +20,7 @@ export async function migrate(): Promise<void> {
 
 /** Every step is safe to repeat. */
 async function migrateDatabase(signal: AbortSignal): Promise<void> {
+  await sql.raw(POSTGRES_FENCE_MIGRATION).execute(db);
   await sql`CREATE SCHEMA IF NOT EXISTS ticket_shop`.execute(db);
   await sql`CREATE TABLE IF NOT EXISTS migrations (id integer PRIMARY KEY)`.execute(db);
   if (await db.selectFrom("migrations").selectAll().where("id", "=", 1).executeTakeFirst()) return;

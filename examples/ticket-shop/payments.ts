@@ -14,8 +14,7 @@ export const PAYMENT_TIME_MAX = "30s";
  * repeat after any failure, because every attempt sends the same key and the same amount.
  */
 export async function settle(reservation: string, lock: Lock): Promise<Order["state"]> {
-  const fences = { [lock.name]: lock.fence };
-  const order = await fenced(fences, (tx) =>
+  const order = await fenced([lock], (tx) =>
     tx
       .selectFrom("orders")
       .selectAll()
@@ -26,7 +25,7 @@ export async function settle(reservation: string, lock: Lock): Promise<Order["st
 
   const state = await charge(order, lock.lost); // a deploy aborts lock.signal, but not lock.lost
   if (state === "pending") return state;
-  await fenced(fences, async (tx) => {
+  await fenced([lock], async (tx) => {
     await tx.updateTable("orders").set({ state }).where("reservation", "=", reservation).execute();
     if (state === "paid") await recordSale(tx, order);
     else await returnCredit(tx, order);

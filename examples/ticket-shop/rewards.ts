@@ -25,9 +25,8 @@ export async function rewardAccounts({ moment, signal }: ScheduledRun): Promise<
 
 /** Pays back 5% of an account's new purchases as credit. */
 async function reward(account: number, moment: Date): Promise<void> {
-  const name = `account/${account}`;
-  await client.locks.request(name, (lock) =>
-    fenced({ [name]: lock.fence }, async (tx) => {
+  await client.locks.request(`account/${account}`, (lock) =>
+    fenced([lock], async (tx) => {
       const sales = await tx
         .updateTable("sales")
         .set({ is_rewarded: true })

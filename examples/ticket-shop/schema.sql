@@ -1,5 +1,3 @@
-CREATE TABLE IF NOT EXISTS fences (name text PRIMARY KEY, fence bigint NOT NULL);
-
 CREATE TABLE IF NOT EXISTS accounts (
   id integer PRIMARY KEY,
   credit_cents integer NOT NULL DEFAULT 0,

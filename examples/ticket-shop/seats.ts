@@ -1,18 +1,15 @@
-import type { Fence } from "conclave/client";
 import { client } from "./conclave.ts";
 import { type Database, db, fenced } from "./database.ts";
 import { Refusal } from "./refusal.ts";
 
 export const lockNames = (seats: string[]): string[] => seats.map((seat) => `seat/${seat}`);
-export const seatFences = (seats: string[], fence: Fence): Record<string, Fence> =>
-  Object.fromEntries(lockNames(seats).map((name) => [name, fence]));
 
 /** Reserves all seats or none. The reservation outlives this process. */
 export async function reserve(seats: string[]): Promise<{ token: string }> {
   const reservation = await client.locks.tryFor(lockNames(seats), "10m");
   if (reservation === null) throw new Refusal("a seat is already reserved");
   try {
-    await fenced(seatFences(seats, reservation.fence), (tx) => checkForSale(tx, seats));
+    await fenced([reservation], (tx) => checkForSale(tx, seats));
     return { token: reservation.token };
   } catch (error) {
     await reservation.release();

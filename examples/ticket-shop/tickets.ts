@@ -6,7 +6,7 @@ import { fenced } from "./database.ts";
 /** Issues the tickets of one shard's accounts. Endless work may return when its signal aborts. */
 export async function issueTickets(shard: Shard): Promise<void> {
   while (!shard.signal.aborted) {
-    await fenced({ [`tickets/${shard.id}`]: shard.fence }, (tx) =>
+    await fenced([shard], (tx) =>
       tx
         .updateTable("sales")
         .set({ ticket: sql`gen_random_uuid()` })
