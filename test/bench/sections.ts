@@ -6,6 +6,7 @@ import { proxySection } from "./network/proxy-section.ts";
 import { networkSection } from "./network/section.ts";
 import { tenfoldSection } from "./pairs/tenfold.ts";
 import { zookeeperSection } from "./pairs/zookeeper.ts";
+import { postgresqlSection } from "./postgresql/section.ts";
 import { sdkSection } from "./sdk/section.ts";
 import type { Section } from "./section.ts";
 import { backupSection } from "./servers/backup.ts";
@@ -19,6 +20,7 @@ import { takeoverSection } from "./takeover/section.ts";
 export const sections: readonly Section[] = [
   clusterSection,
   locksSection,
+  postgresqlSection,
   productionSection,
   requestsSection,
   millionSection,
