@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { missingOf, postgresql } from "../../support/tools.ts";
-import { type Connection, Database, failureOf, LEVELS, MUST_RETRY, STALE } from "./database.ts";
+import { Database, failureOf, LEVELS, MUST_RETRY, STALE } from "./database.ts";
+import { checkOverlappingHolders } from "./overlapping-holders.ts";
 
 const missing = missingOf([postgresql]);
 
@@ -176,38 +176,7 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
     });
 
     test("with overlapping transactions of four holders, each reads all earlier ones, and none commits late", async () => {
-      const { a, name } = await setUp();
-      const commitCounts = new Map<number, number>();
-      const insert = `INSERT INTO ${name} (fence, seen) SELECT $1, count(*) FROM ${name} WHERE fence < $1`;
-      const LAST = 4;
-      async function work(connection: Connection, fence: number): Promise<void> {
-        while ((commitCounts.get(LAST) ?? 0) < 10) {
-          try {
-            await connection.begin(level, name, fence);
-            await sleep(3);
-            await connection.query(insert, [fence]);
-            await connection.query("COMMIT");
-            commitCounts.set(fence, (commitCounts.get(fence) ?? 0) + 1);
-          } catch (error) {
-            const { code } = error as { code: string };
-            if (code === STALE.code) return;
-            if (code !== MUST_RETRY.code || !hasOneSnapshot) throw error;
-          }
-        }
-      }
-      const working: Promise<void>[] = [];
-      for (let fence = 1; fence <= LAST; fence += 1) {
-        for (let count = 0; count < 3; count += 1)
-          working.push(work(await database.connect(), fence));
-        await expect
-          .poll(() => commitCounts.get(fence) ?? 0, { timeout: 30_000 })
-          .toBeGreaterThan(5);
-      }
-      await Promise.all(working);
-      const fences = await a.rows(`SELECT fence FROM ${name} ORDER BY id`);
-      expect(fences).toEqual(fences.toSorted());
-      const missed = `SELECT id FROM ${name} own WHERE seen <> (SELECT count(*) FROM ${name} WHERE fence < own.fence)`;
-      expect(await a.rows(missed)).toEqual([]);
+      await checkOverlappingHolders(database.url, level);
     });
   });
 

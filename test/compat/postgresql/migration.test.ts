@@ -139,9 +139,9 @@ describe.skipIf(missing !== "")(`the migration for fences${missing}`, () => {
     test("refuses COPY", async () => {
       const { table } = await setUp();
       const copy = (before: string) =>
-        run("psql", [database.url, "-c", `${before} COPY ${table} FROM STDIN`], "2\n");
-      expect(() => copy("")).toThrow("requires a fence");
-      expect(copy("SELECT conclave_fencing.bypass();")).toContain("COPY 1");
+        run("psql", [database.url, "-1", "-c", before, "-c", `COPY ${table} FROM STDIN`], "2\n");
+      expect(() => copy("SELECT 1")).toThrow("requires a fence");
+      expect(copy("SELECT conclave_fencing.bypass()")).toContain("COPY 1");
     });
 
     test("refuses a write after a fence that was presented outside its transaction", async () => {
