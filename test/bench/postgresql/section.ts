@@ -4,6 +4,7 @@ import { startTestServer } from "@conclave/testing";
 import pg from "pg";
 import { startPostgres } from "../../support/postgres-process.ts";
 import { postgresql } from "../../support/tools.ts";
+import { cpuMicrosOf } from "../process-cost.ts";
 import type { Effort, Section } from "../section.ts";
 import { ascending, figureText, median } from "../statistics.ts";
 
@@ -55,10 +56,12 @@ function contestantsOf(db: pg.Client, holderOf: (name: string) => Promise<Holder
   ];
 }
 
-/** The median time of the contestant's transactions in one round, and the round trips of each. */
+/** The median time of the contestant's transactions in one round, and the round trips and server CPU time of each. */
 async function roundOf(db: pg.Client, contestant: Contestant, count: number) {
   const starts = [];
   for (let at = 0; at < count; at += 1) starts.push(await contestant.prepare());
+  const { pid } = (await db.query("SELECT pg_backend_pid() AS pid")).rows[0];
+  const cpuMicrosBefore = cpuMicrosOf(pid);
   let responseCount = 0;
   const onResponse = () => (responseCount += 1);
   db.connection.on("readyForQuery", onResponse);
@@ -72,7 +75,8 @@ async function roundOf(db: pg.Client, contestant: Contestant, count: number) {
     timesMs.push(performance.now() - startedMs);
   }
   db.connection.off("readyForQuery", onResponse);
-  return { ms: median(timesMs), roundTrips: responseCount / count };
+  const cpuMs = (cpuMicrosOf(pid) - cpuMicrosBefore) / 1_000 / count;
+  return { ms: median(timesMs), roundTrips: responseCount / count, cpuMs };
 }
 
 async function tableOf(effort: Effort): Promise<string[]> {
@@ -88,23 +92,26 @@ async function tableOf(effort: Effort): Promise<string[]> {
     SELECT conclave_fencing.require('required')`);
   const contestants = contestantsOf(db, (name) => client.locks.request(name, async (lock) => lock));
   const count = Math.ceil((TRANSACTIONS_PER_SECOND * effort.durationMs) / 1_000);
-  const results = contestants.map(() => ({ timesMs: [] as number[], roundTrips: 0 }));
+  const results = contestants.map(() => ({ timesMs: [] as number[], roundTrips: 0, cpuMs: 0 }));
   // Round 0 is the warm-up.
   for (let round = 0; round <= effort.rounds; round += 1) {
     for (const [at, contestant] of contestants.entries()) {
-      const { ms, roundTrips } = await roundOf(db, contestant, count);
-      if (round > 0) results[at]!.timesMs.push(ms);
-      results[at]!.roundTrips = roundTrips;
+      const { ms, roundTrips, cpuMs } = await roundOf(db, contestant, count);
+      if (round === 0) continue;
+      const result = results[at]!;
+      result.timesMs.push(ms);
+      result.roundTrips = roundTrips;
+      result.cpuMs += cpuMs / effort.rounds;
     }
   }
   const { rows } = await db.query("SHOW server_version");
   return [
-    "| | median (range of the rounds), ms | round trips |",
-    "| --- | --: | --: |",
-    ...results.map(({ timesMs, roundTrips }, at) => {
+    "| | median (range of the rounds), ms | round trips | CPU time of PostgreSQL, ms |",
+    "| --- | --: | --: | --: |",
+    ...results.map(({ timesMs, roundTrips, cpuMs }, at) => {
       const sorted = ascending(timesMs);
       const range = `${figureText(sorted[0]!)} to ${figureText(sorted.at(-1)!)}`;
-      return `| ${contestants[at]!.title} | ${figureText(median(sorted))} (${range}) | ${figureText(roundTrips)} |`;
+      return `| ${contestants[at]!.title} | ${figureText(median(sorted))} (${range}) | ${figureText(roundTrips)} | ${figureText(cpuMs)} |`;
     }),
     "",
     `PostgreSQL ${rows[0].server_version.split(" ")[0]}; ${effort.rounds} alternating rounds of ${count} transactions.`,
@@ -121,7 +128,7 @@ export const postgresqlSection: Section = {
       `## ${TITLE}`,
       "",
       "One connection of `pg` over loopback runs `BEGIN`, `presentFence`, an `INSERT` and `COMMIT`, which syncs to disk. The locks are acquired",
-      "beforehand. `SELECT $1` shows the cost of a round trip alone.",
+      "beforehand. `SELECT $1` shows the cost of a round trip alone. On a busy machine, the CPU time of the server's process is the more reliable figure.",
       "",
     ];
     const table = postgresql.present
