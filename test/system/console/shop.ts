@@ -1,5 +1,6 @@
 import { type Client, connect } from "@conclave/client";
 import { type ServerOptions, startServer } from "@conclave/server";
+import { drainedValue } from "@conclave/wire";
 import { onTestFinished } from "vitest";
 import { IN_MEMORY } from "../../../packages/server/src/testing/running-member.ts";
 
@@ -63,4 +64,30 @@ export async function fillShop(client: Client): Promise<void> {
   for (const [name, entries] of Object.entries(QUEUES)) {
     for (const entry of entries) await addEntry(client, name, entry);
   }
+}
+
+/** Adds elections, shard groups and services, of which one each has no leader, no owners or no instance that is up. */
+export async function fillIncident(client: Client): Promise<void> {
+  const billing = client.election("billing");
+  await (await billing.campaign({ value: { host: "worker-eu-1", pid: 39_118 } })).resign();
+  // These leaders have crashed.
+  for (const [name, host, pid] of [
+    ["outbox-relay", "mailer-7", 5_512],
+    ["billing", "worker-eu-3", 41_207],
+  ] as const) {
+    const { leaseId } = await client.leases.grant("2s");
+    const key = `${name}/${leaseId.toString(16)}-${"0".repeat(16)}c`;
+    await client.kv.put(key, JSON.stringify({ host, pid }), { leaseId });
+  }
+  await billing.campaign({ value: { host: "worker-eu-4", pid: 40_031 } });
+
+  void client.shards("feeds", { count: 64 }).run((shard) => shard.until());
+  await client.kv.put("conclave.shards/tenants/group/config", JSON.stringify({ count: 12 }));
+
+  for (const addr of ["10.0.3.17:8080", "10.0.3.18:8080"]) {
+    await client.services.register("catalog", { addr });
+  }
+  await client.services.register("pricing", { addr: "10.0.4.2:8080" });
+  const { key, text } = (await client.kv.get("pricing/10.0.4.2:8080"))!;
+  await client.kv.put(key, drainedValue(text, true), { keepLease: true });
 }
