@@ -23,6 +23,7 @@ import {
   throwError,
 } from "rxjs";
 import { expect, test, vi } from "vitest";
+import { RELEASES, releasedClient } from "./deploy-outcomes.ts";
 
 interface Running {
   readonly sim: Simulation;
@@ -39,9 +40,10 @@ async function withMethod(
   decorators: MethodDecorator[],
   method: (client: Client) => unknown,
   body: (running: Running) => Promise<void>,
+  clientType?: typeof Client,
 ): Promise<void> {
   await using sim = await simulate({ members: 1 });
-  const client = sim.client();
+  const client = clientType ? sim.clientOfType(clientType) : sim.client();
   class Service {
     work() {
       return method(client);
@@ -333,4 +335,19 @@ test("an application does not wait for a lock that its job has kept after return
     expect(sim.nowMs - startedMs).toBeLessThan(1_000);
     expect(await heldCount()).toBe(1);
   });
+});
+
+test.each(RELEASES)("the decorators work with a client of %s", (release) => {
+  const work = vi.fn((client: Client) => defer(() => client.sleep(100).then(() => "paid")));
+  const check = async ({ sim, call }: Running) => {
+    expect(await lastValueFrom(await call())).toBe("paid");
+    await sim.sleep("2s");
+    expect(work.mock.calls.length).toBeGreaterThan(1);
+  };
+  return withMethod(
+    [Lock("order"), ClusterCron("* * * * * *")],
+    work,
+    check,
+    releasedClient(release),
+  );
 });

@@ -297,7 +297,8 @@ export class Lifecycle {
   }
 
   #stagesOf(sections: readonly Section[]): Stages {
-    return sections.find(({ stages }) => stages !== this.stages)?.stages ?? this.stages;
+    for (const { stages } of sections) if (stages !== this.stages) return stages;
+    return this.stages;
   }
 
   #open(stages: Stages, work: Work | null, mayBeLate: boolean): Section {

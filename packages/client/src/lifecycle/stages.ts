@@ -7,6 +7,11 @@ const STAGES = ["open", "draining", "grace", "extension", "last-sections", "fini
 
 export type Stage = (typeof STAGES)[number];
 
+const POSITIONS = Object.fromEntries(STAGES.map((stage, at) => [stage, at])) as Record<
+  Stage,
+  number
+>;
+
 export function closingError(): ConclaveError {
   return new ConclaveError("CLOSED", "not-applied", "the client is shutting down");
 }
@@ -22,7 +27,7 @@ export class Stages {
   readonly #sessionSignals = new WeakMap<object, Map<Stage, AbortSignal>>();
 
   hasReached(stage: Stage): boolean {
-    return this.#current >= STAGES.indexOf(stage);
+    return this.#current >= POSITIONS[stage];
   }
 
   /** A framework can start the grace period before the stage `grace`. A plain `close` has none. */

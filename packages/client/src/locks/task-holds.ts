@@ -119,10 +119,12 @@ export function runIn<Result>(frame: Frame, run: () => Result): Result {
 
 /**
  * Subscribes to an Observable under a lock. No stack trace leads from its work to the lock's body.
- * Requires: as for {@link runIn}.
  */
-export const runAsSubscription = <Result>(lock: Hold, subscribe: () => Result): Result =>
-  runIn({ lock, isSubscription: true }, subscribe);
+export function runAsSubscription<Result>(lock: Hold, subscribe: () => Result): Result {
+  // The lock of another copy of the SDK has its own async context.
+  const isKnown = enclosingHolds().includes(lock);
+  return isKnown ? runIn({ lock, isSubscription: true }, subscribe) : subscribe();
+}
 
 export function runOutsideSubscription(lock: Hold, run: () => void): void {
   const isOfLock = (frame: Frame | null) => frame?.isSubscription === true && frame.lock === lock;
