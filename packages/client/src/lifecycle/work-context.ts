@@ -15,6 +15,8 @@ import type { Section, Work } from "./section.ts";
 const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?: string } };
 export const IS_NODE: boolean = navigator?.userAgent?.startsWith("Node.js") ?? true;
 
+const NONE: readonly Section[] = [];
+
 const enclosing = new AsyncLocalStorage<readonly Section[]>();
 /** The callbacks that need async context. Count. */
 let runningCount = 0;
@@ -22,11 +24,13 @@ let isLingering = false;
 
 /** The running callbacks that have started the caller, awaited or not. The innermost is last. */
 export const enclosingSections = (): readonly Section[] =>
-  enclosing.getStore()?.filter(({ isRunning }) => isRunning) ?? [];
+  enclosing.getStore()?.filter(({ isRunning }) => isRunning) ?? NONE;
 
 /** Those of them that belong to one client. */
-export const sectionsOfTask = (lifecycle: Lifecycle): Section[] =>
-  enclosingSections().filter((section) => lifecycle.owns(section));
+export function sectionsOfTask(lifecycle: Lifecycle): readonly Section[] {
+  const sections = enclosingSections();
+  return sections.length === 0 ? NONE : sections.filter((section) => lifecycle.owns(section));
+}
 
 /**
  * Starts a wait of the current task. It belongs to the enclosing callbacks, to the holds in
@@ -37,10 +41,10 @@ export function startTaskWait(
   signal: AbortSignal | undefined,
   within: readonly Work[] = [],
 ): Wait {
-  const sections = sectionsOfTask(lifecycle);
-  for (const hold of within) if (!hold.isOver) sections.push(lifecycle.sectionOf(hold));
+  let sections = sectionsOfTask(lifecycle);
+  for (const hold of within) if (!hold.isOver) sections = [...sections, lifecycle.sectionOf(hold)];
   const ofSignal = signal && holderSignals.get(signal);
-  if (ofSignal) sections.push(lifecycle.sectionOf(ofSignal));
+  if (ofSignal) sections = [...sections, lifecycle.sectionOf(ofSignal)];
   return lifecycle.startWait(sections, signal);
 }
 

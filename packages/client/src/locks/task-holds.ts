@@ -97,11 +97,20 @@ function newWrapper(name: string): Wrapper {
 const isIdle = (): boolean => idleWrappers.length === wrappers.size;
 
 /** The bodies that have started the caller, awaited or not. The innermost is last. */
-export const frames = (): readonly Frame[] =>
-  enclosingSections().flatMap(({ work }) => (work instanceof WorkUnderLock && work.frame) || []);
+export function frames(): readonly Frame[] {
+  const found: Frame[] = [];
+  // Every lock request comes here, and `flatMap` is slow even for an empty array.
+  for (const { work } of enclosingSections()) {
+    const frame = work instanceof WorkUnderLock ? work.frame : null;
+    if (frame !== null) found.push(frame);
+  }
+  return found;
+}
 
 export const enclosingHolds = (): readonly Hold[] =>
-  frames().flatMap(({ lock }) => (lock.isOver ? [] : [lock]));
+  frames()
+    .map(({ lock }) => lock)
+    .filter(({ isOver }) => !isOver);
 
 /**
  * A reentrant body still counts after a loss. Otherwise its nested requests would acquire the lock
