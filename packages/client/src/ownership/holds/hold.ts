@@ -95,12 +95,15 @@ export class Hold extends Ownership implements AsyncDisposable {
   readonly context: ClientContext;
   /** Its record for a shutdown. It ends when the keys are released. @internal */
   readonly section: Section;
-  readonly #fence: Fence;
   readonly #entry: Entry;
+  /** The revision of its fence. */
+  readonly #createRevision: number;
   /** Functions that stop its timers and watches. */
   readonly #stops: (() => void)[] = [];
   /** Publishes its end on the diagnostics channel; null without subscribers. */
   readonly #observed: ((end: string) => void) | null;
+  /** Created on first use, because many holders never read it. */
+  #fence: Fence | null = null;
   #contended: Promise<void> | null = null;
   /** The pending result of a transaction that gives it up. */
   #givingUp: Promise<ReleaseResult> | null = null;
@@ -116,12 +119,8 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.context = context;
     this.names = entry.names;
     this.keys = entry.keys;
-    this.#fence = holderFence(entry.createRevision, {
-      namespace: context.namespace,
-      names: entry.names,
-      refusal: entry.claim.kind === "exclusive" ? null : NOT_EXCLUSIVE,
-    });
     this.#entry = entry;
+    this.#createRevision = entry.createRevision;
     this.settings = settings;
     const holder: Holder = {
       work: this,
@@ -154,6 +153,11 @@ export class Hold extends Ownership implements AsyncDisposable {
   /** Increases with every holder of the name, except between uses of a retained lock. Pass it to the resource that the hold protects. */
   get fence(): Fence {
     this.isObserved = true;
+    this.#fence ??= holderFence(this.#createRevision, {
+      namespace: this.context.namespace,
+      names: this.#entry.names,
+      refusal: this.#entry.claim.kind === "exclusive" ? null : NOT_EXCLUSIVE,
+    });
     return this.#fence;
   }
 
