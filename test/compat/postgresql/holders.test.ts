@@ -56,6 +56,13 @@ describe.skipIf(missing !== "")(`presentFence${missing}`, () => {
     await expectRefusal(await twice(() => held("a\0")), "\\x6100");
   });
 
+  test("a name that looks like such a name is kept apart from it", async () => {
+    const { present, held } = await setUp("");
+    const earlier = await held("b\0");
+    await present(await held("\\x6200"));
+    await present(earlier);
+  });
+
   test("refuses a lock of several names after a later holder of any of them", async () => {
     const { expectRefusal, held } = await setUp();
     await expectRefusal([await held(["b", "a"]), await held(["c", "b"])], "shop/b");

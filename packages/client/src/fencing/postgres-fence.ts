@@ -70,12 +70,15 @@ function namesOf(holder: unknown): string[] {
   return scope.names.map((name) => asText(scope.namespace.keyOf(name)));
 }
 
-/** PostgreSQL's `text` cannot store NUL or invalid UTF-8, so such a name is written in hexadecimal. */
+/**
+ * PostgreSQL's `text` cannot store NUL or invalid UTF-8, so such a name is written in hexadecimal.
+ * So is a name that starts like the result, because two locks must not share a fence.
+ */
 function asText(name: Uint8Array): string {
   const bytes = Buffer.from(name);
   const text = bytes.toString();
   const isStorable = !bytes.includes(0) && bytes.equals(Buffer.from(text));
-  return isStorable ? text : `\\x${bytes.toString("hex")}`;
+  return isStorable && !text.startsWith("\\x") ? text : `\\x${bytes.toString("hex")}`;
 }
 
 /** Each name is a parameter of its own, because libraries treat an array in different ways. */
