@@ -166,6 +166,26 @@ describe.skipIf(missing !== "")(`the guide to fencing in PostgreSQL${missing}`, 
     expect(await rows("SELECT * FROM invoices")).toEqual([{ month: "2026-11", cents: 990 }]);
   });
 
+  test("removing old names skips a name that is in use, instead of waiting for its holder", async () => {
+    await rows(`SELECT conclave_fencing.present(ARRAY['old/busy', 'old/idle'], 7);
+      UPDATE conclave_fencing.fences SET stored_at = now() - interval '31 days' WHERE name LIKE 'old/%'`);
+    const holder = await guide.pool.connect();
+    onTestFinished(() => holder.release(true));
+    await holder.query("BEGIN; SELECT conclave_fencing.present('old/busy', 7)");
+    await rows(`SET LOCAL lock_timeout = '1s'; ${removeOldNames}`);
+    const left = await rows("SELECT name FROM conclave_fencing.fences WHERE name LIKE 'old/%'");
+    expect(left).toEqual([{ name: "old/busy" }]);
+  });
+
+  test("another role can remove old names with the grants of the reference", async () => {
+    const grants = blocksIn("docs/reference/postgresql.md", "sql").join("");
+    await rows(`CREATE ROLE app; ${grants} SET LOCAL ROLE app;
+      SELECT conclave_fencing.present('granted', 7); RESET ROLE;
+      UPDATE conclave_fencing.fences SET stored_at = now() - interval '31 days' WHERE name = 'granted'`);
+    await rows(`SET LOCAL ROLE app; ${removeOldNames}`);
+    expect(await rows("SELECT FROM conclave_fencing.fences WHERE name = 'granted'")).toEqual([]);
+  });
+
   test("the statement for other languages is rejected until its name is removed or reset", async () => {
     const makeOld = "UPDATE conclave_fencing.fences SET stored_at = now() - interval '31 days'";
     for (const remedy of [`${makeOld}; ${removeOldNames}`, resetFences!]) {
