@@ -53,6 +53,13 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
       }
     });
 
+    test("a holder that has presented outside a transaction stays ahead after a rollback", async () => {
+      const { a, b, c, name } = await setUp(6, 7);
+      for (const each of [a, b]) await each.begin(level, name, 7);
+      for (const each of [a, b]) await each.query("ROLLBACK");
+      await expect(c.begin(level, name, 6)).rejects.toMatchObject(STALE);
+    });
+
     test.each([[[]], [[6]]])(
       "those that waited for the holder's first transaction then run together, after the fences %j",
       async (earlier) => {
@@ -179,6 +186,26 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
       await checkOverlappingHolders(database.url, level);
     });
   });
+
+  test.each([
+    { which: "first transaction", earlier: [], successors: [] },
+    { which: "later transaction that a successor waits for", earlier: [7], successors: [8] },
+  ])(
+    "a $which cannot wait for another of its holder, until it times out",
+    async ({ earlier, successors }) => {
+      const { a: outer, b: inner, c, name } = await setUp(...earlier);
+      const closed = new Promise((resolve) => outer.on("error", resolve));
+      await outer.begin("READ COMMITTED", name, 7);
+      const presented = successors.map((fence) => c.present(name, fence));
+      await database.untilWaiting(successors.length);
+      const waiting = failureOf(inner.present(name, 7));
+      await database.untilWaiting(successors.length + 1);
+      await outer.query("SET idle_in_transaction_session_timeout = '10ms'");
+      expect(await closed).toMatchObject({ code: "25P03" });
+      await Promise.all(presented);
+      expect(await waiting).toEqual(successors.length > 0 ? expect.objectContaining(STALE) : null);
+    },
+  );
 
   test("deleting a name waits for its open transactions, and its fences then start again", async () => {
     const { a, b, name } = await setUp(7);
