@@ -61,8 +61,9 @@ async function placeOrder({ seats, token, account }: Purchase, pricing: Service,
     return tx
       .insertInto("orders")
       .values({ reservation: reservation.token, account, seats, cents, credit_cents })
+      .onConflict((row) => row.doNothing()) // two accounts can present one reservation at once
       .returningAll()
-      .executeTakeFirstOrThrow();
+      .executeTakeFirstOrThrow(() => new Refusal("the token was used for another purchase"));
   });
   await reservation.release().catch(console.error); // the order stands, and the lock will expire
   return order;

@@ -196,6 +196,27 @@ describe.skipIf(missing !== "")(`the ticket shop${missing}`, { timeout: 5 * PATI
     expect(signal ?? code).toBeOneOf(["SIGINT", 130]);
   });
 
+  test("refuses one of two accounts that buy with the same token at the same time", async () => {
+    await using postgres = await startPostgres();
+    await using shop = new Program("development", { DATABASE_URL: postgres.url });
+    const url = await shop.urlOf("shop");
+    const seats = ["A1"];
+    const { token } = await post<{ token: string }>(`${url}/reservations`, { seats });
+
+    const database = new pg.Client(postgres.url);
+    await database.connect();
+    // Keeps the first purchase from storing its order until the second one is waiting too.
+    await database.query("BEGIN; LOCK ticket_shop.orders IN SHARE MODE");
+    const purchases = [1, 2].map((account) =>
+      post(`${url}/purchases`, { seats, token, account }).then(() => "sold", String),
+    );
+    const waiting = async () =>
+      (await database.query("SELECT FROM pg_locks WHERE NOT granted")).rows;
+    await expect.poll(waiting, PATIENTLY).toHaveLength(2);
+    await database.end();
+    expect((await Promise.all(purchases)).sort()).toEqual([expect.stringContaining("409"), "sold"]);
+  });
+
   test("loses no work and prints no warning when it is deployed repeatedly under load", async () => {
     const production = await startProduction();
     const { client, start } = production;
