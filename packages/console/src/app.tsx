@@ -74,9 +74,12 @@ function Status() {
   const update = useSignal(latest);
   const viewer = update?.viewer;
   const shown = state === "live" && update?.leader === null ? "stale" : state;
-  const text = { connecting: "Connecting", live: "Live", stale: "Stale", lost: "Disconnected" }[
-    shown
-  ];
+  const text = {
+    connecting: "Connecting",
+    live: "Live",
+    stale: "Stale data",
+    lost: "Disconnected",
+  }[shown];
   return (
     <footer class="status">
       <p role="status">

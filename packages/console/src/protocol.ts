@@ -114,6 +114,7 @@ export interface Moment {
 /**
  * - `resigned`: the leader gave up or transferred the leadership
  * - `expired`: its lease was not renewed in time
+ * - `lost`: the leader gave up its session before the lease expired, because it could not renew it in time
  * - `exited`: its lease was revoked because its process exited
  * - `revoked`: its lease was revoked, by its own client or by an operator
  * - `removed`: by the console, `conclave unlock` or a request with `steal`
@@ -123,6 +124,7 @@ export interface Moment {
 export type TermEnding =
   | "resigned"
   | "expired"
+  | "lost"
   | "exited"
   | "revoked"
   | "removed"

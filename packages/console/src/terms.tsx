@@ -8,6 +8,7 @@ import { useSignal } from "./signal.ts";
 const ENDINGS = {
   resigned: { tone: "plain", label: "resigned", detail: "" },
   expired: { tone: "bad", label: "expired", detail: "lease not renewed" },
+  lost: { tone: "bad", label: "session lost", detail: "paused or cut off" },
   exited: { tone: "warning", label: "exited", detail: "process ended" },
   revoked: { tone: "plain", label: "session ended", detail: "closed or revoked" },
   removed: { tone: "warning", label: "removed", detail: "by force" },

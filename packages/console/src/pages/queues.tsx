@@ -4,7 +4,7 @@ import { count, plural } from "../format.ts";
 import { useLive } from "../live.ts";
 import { LongTable } from "../long-table.tsx";
 import { Badge, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
-import type { QueueKind, QueueRow } from "../protocol.ts";
+import type { QueueKind, QueueList, QueueRow } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
 import { Choice, InternalToggle, Search } from "../search.tsx";
 import { QueuePage } from "./queue.tsx";
@@ -66,7 +66,7 @@ function List({ kind }: { readonly kind: QueueKind }) {
     <Page
       title={title}
       about={
-        list && (isSearched ? `${count(list.total)} of ${count(list.all)}` : plural(list.all, kind))
+        list && (isSearched ? `${count(list.total)} of ${count(list.all)}` : totalText(list, kind))
       }
       tools={
         <>
@@ -126,6 +126,10 @@ function List({ kind }: { readonly kind: QueueKind }) {
       )}
     </Page>
   );
+}
+
+function totalText({ all, leaderless }: QueueList, kind: QueueKind): string {
+  return `${plural(all, kind)}${leaderless.length > 0 ? " with a leader" : ""}`;
 }
 
 function Row({ row, kind }: { readonly row: QueueRow; readonly kind: QueueKind }) {

@@ -18,12 +18,18 @@ export function forcedRemovalOf(key: Uint8Array, createRevision: number): TxnReq
 
 /**
  * Who deleted a queue entry in a transaction. The SDK, Go's `concurrency` package and the election
- * service all release an entry on the condition of its create revision.
+ * service all release an entry on the condition of its create revision. An SDK client that has lost
+ * its session deletes its entries on the condition of their lease alone.
  */
-export function deleterOf(key: ByteString, txn: TxnRequest): "operator" | "owner" | "unknown" {
+export function deleterOf(
+  key: ByteString,
+  txn: TxnRequest,
+): "operator" | "owner" | "former owner" | "unknown" {
   const targets = targetsOf(key, txn);
-  if (!targets.includes(CompareTarget.CREATE)) return "unknown";
-  return targets.includes(CompareTarget.VERSION) ? "operator" : "owner";
+  if (targets.includes(CompareTarget.CREATE)) {
+    return targets.includes(CompareTarget.VERSION) ? "operator" : "owner";
+  }
+  return targets.includes(CompareTarget.LEASE) ? "former owner" : "unknown";
 }
 
 /** What a transaction compares of a key. The SDK nests the releases of concurrent tasks. */

@@ -25,7 +25,12 @@ const LEASE_LENGTH_MAX = 17;
 /** What the SDK writes into the entry that it steals. */
 const STOLEN = "stolen";
 
-const ENDINGS = { operator: "removed", owner: "resigned", unknown: "deleted" } as const;
+const ENDINGS = {
+  operator: "removed",
+  owner: "resigned",
+  "former owner": "lost",
+  unknown: "deleted",
+} as const;
 
 type RecordedMember = Pick<Member, "clock" | "consensus" | "leases" | "onTick" | "state">;
 

@@ -1,0 +1,21 @@
+import type { ByteString } from "@conclave/base";
+import { CompareTarget, TxnRequest, type TxnRequestInit } from "@conclave/wire";
+import { expect, test } from "vitest";
+import { deleterOf, forcedRemovalOf } from "./forced-removal.ts";
+
+const key = Buffer.from("billing/1");
+const comparing = (...targets: readonly CompareTarget[]): TxnRequestInit => ({
+  compare: targets.map((target) => ({ key, target })),
+});
+const release = comparing(CompareTarget.CREATE, CompareTarget.LEASE);
+
+test.each([
+  { txn: forcedRemovalOf(key, 7), deleter: "operator" },
+  { txn: release, deleter: "owner" },
+  { txn: { success: [{ requestTxn: {} }, { requestTxn: release }] }, deleter: "owner" },
+  { txn: comparing(CompareTarget.LEASE), deleter: "former owner" },
+  { txn: forcedRemovalOf(Buffer.from("other/1"), 7), deleter: "unknown" },
+])("the conditions of a transaction identify the $deleter", ({ txn, deleter }) => {
+  const request = TxnRequest.decode(TxnRequest.encode(txn));
+  expect(deleterOf("billing/1" as ByteString, request)).toBe(deleter);
+});
