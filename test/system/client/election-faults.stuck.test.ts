@@ -50,7 +50,11 @@ describeEachServer(
       const { client, timedOut } = await impatient();
       const term = await client.election("e").campaign({ value: "host-a" });
       const campaign = client.election("e").campaign({ timeout: "1m" });
-      expect(await timedOut(campaign)).toContain(`held by "host-a" (fence ${term.fence.revision})`);
+      expect(await timedOut(campaign)).toMatch(
+        new RegExp(
+          `held by "host-a" (on \\S+ \\(this process, |\\()fence ${term.fence.revision}\\)`,
+        ),
+      );
       const { leaseId } = await client.leases.grant("1m");
       await client.kv.put(`go/${leaseId.toString(16)}`, "", { leaseId });
       const wait = client.locks.acquire("go", { timeout: "1m" });
