@@ -90,16 +90,16 @@ export async function connectWithWording(
   wording: Wording,
 ): Promise<Client> {
   const prepared = prepareFor(endpoints, options, { wording });
-  // Closing the client makes it forget the outage.
-  let outage = null as ConclaveError | null;
+  // Read before the abort cancels the attempt in progress, which would replace the failure.
+  let failure = null as ConclaveError | null;
   const stopListening = onAbort(options.signal, () => {
-    outage = prepared.client.connection.outage;
+    const lasting = prepared.detector?.current;
+    failure = lasting ? errorOf(prepared, lasting) : prepared.client.connection.outage;
   });
   try {
     return await connected(prepared, options.signal);
   } catch (error) {
-    const failure = options.signal?.aborted && prepared.detector?.current;
-    throw failure ? errorOf(prepared, failure) : (outage ?? error);
+    throw failure ?? error;
   } finally {
     stopListening();
   }
