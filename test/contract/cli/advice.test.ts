@@ -6,7 +6,6 @@ import { Transport } from "../../../packages/client/src/transport/transport.ts";
 import { runConclave } from "../../../packages/server/src/testing/run-conclave.ts";
 import { CertificateAuthority } from "../../support/certificates.ts";
 import { runCommand } from "../../support/run-command.ts";
-import { missingOf, openssl } from "../../support/tools.ts";
 import {
   type Access,
   flagsOf,
@@ -14,7 +13,8 @@ import {
   PASSWORD,
   type SecuredMember,
   startSecuredMember,
-} from "./secured-member.ts";
+} from "../../support/secured-member.ts";
+import { missingOf, openssl } from "../../support/tools.ts";
 
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 

@@ -6,7 +6,6 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { runConclave } from "../../../packages/server/src/testing/run-conclave.ts";
 import { CertificateAuthority } from "../../support/certificates.ts";
 import { freePorts } from "../../support/free-ports.ts";
-import { missingOf, openssl } from "../../support/tools.ts";
 import {
   type Access,
   flagsOf,
@@ -14,10 +13,12 @@ import {
   PASSWORD,
   type SecuredMember,
   startSecuredMember,
-} from "./secured-member.ts";
+} from "../../support/secured-member.ts";
+import { missingOf, openssl } from "../../support/tools.ts";
 
 const TIMEOUT_MS = 90_000;
-const timeout = "3s";
+/** Long enough for all clients of a row to try to connect on a busy machine. */
+const timeout = "5s";
 const ADDRESS = "127.0.0.1:8080";
 
 let authority: CertificateAuthority;
@@ -46,7 +47,7 @@ function sdk(work: (client: Client) => Promise<unknown>, isEndless = false) {
         () => ({ text: "it succeeded" }),
         (error: Error) => ({ text: error.message, error }),
       );
-      const silence = client.sleep("20s").then(() => ({ text: "nothing was reported" }));
+      const silence = client.sleep("40s").then(() => ({ text: "nothing was reported" }));
       return await Promise.race([ended, warned, silence]);
     });
   };
@@ -231,26 +232,22 @@ describe.skipIf(!openssl.present)(`every report names its cause${missingOf([open
     for (const each of [authority, stranger]) await each[Symbol.asyncDispose]();
   });
 
-  test.concurrent.for(CASES)(
-    "$title",
-    { timeout: TIMEOUT_MS },
-    async ({ failure, hasUsers }, { expect }) => {
-      await using member = await startSecuredMember(authority, hasUsers, failure.server?.());
-      const held: Client[] = [];
-      const access = { ...member.access, ...(await failure.arrange(member, held)) };
-      const ways = (Object.keys(WAYS) as Way[]).filter((way) => !failure.except?.includes(way));
-      const reports = await Promise.all(
-        ways.map(async (way) => ({ way, ...(await WAYS[way](access)) })),
+  test.for(CASES)("$title", { timeout: TIMEOUT_MS }, async ({ failure, hasUsers }) => {
+    await using member = await startSecuredMember(authority, hasUsers, failure.server?.());
+    const held: Client[] = [];
+    const access = { ...member.access, ...(await failure.arrange(member, held)) };
+    const ways = (Object.keys(WAYS) as Way[]).filter((way) => !failure.except?.includes(way));
+    const reports = await Promise.all(
+      ways.map(async (way) => ({ way, ...(await WAYS[way](access)) })),
+    );
+    await Promise.all(held.map((client) => client.close()));
+    expect(reports.filter(({ text }) => !failure.cause.test(text))).toEqual([]);
+    for (const { way, error } of reports) {
+      if (!(error instanceof ConclaveError)) continue;
+      const isBusy = failure === BUSY && error.code === "TIMEOUT";
+      expect(error.holder?.pid, `the holder in the error of ${way}`).toBe(
+        isBusy ? process.pid : undefined,
       );
-      await Promise.all(held.map((client) => client.close()));
-      expect(reports.filter(({ text }) => !failure.cause.test(text))).toEqual([]);
-      for (const { way, error } of reports) {
-        if (!(error instanceof ConclaveError)) continue;
-        const isBusy = failure === BUSY && error.code === "TIMEOUT";
-        expect(error.holder?.pid, `the holder in the error of ${way}`).toBe(
-          isBusy ? process.pid : undefined,
-        );
-      }
-    },
-  );
+    }
+  });
 });

@@ -1,9 +1,9 @@
 import { type ConnectOptions, connect } from "@conclave/client";
 import { type RunningServer, type ServerOptions, startServer } from "@conclave/server";
 import { vi } from "vitest";
-import { IN_MEMORY } from "../../../packages/server/src/testing/running-member.ts";
-import type { CertificateAuthority } from "../../support/certificates.ts";
-import { freePorts } from "../../support/free-ports.ts";
+import { IN_MEMORY } from "../../packages/server/src/testing/running-member.ts";
+import type { CertificateAuthority } from "./certificates.ts";
+import { freePorts } from "./free-ports.ts";
 
 export const PASSWORD = "secret";
 
