@@ -37,12 +37,13 @@ export { DAMAGED_SUFFIX } from "./storage/log/wal-segments.ts";
 export type { StorageOptions } from "./storage/open-log.ts";
 export { openLog, type RecoveredMember } from "./storage/open-log.ts";
 export { MemberStorage, type StoragePlace } from "./storage/recovery.ts";
-export type {
-  LevelBatch,
-  LevelDatabase,
-  LevelIterator,
-  LevelView,
-} from "./storage/state/level-database.ts";
+export {
+  firstRecordsOf,
+  type HeldRecords,
+  type KeyRange,
+  recordsInMemory,
+} from "./storage/state/held-records.ts";
+export type { LevelBatch, LevelDatabase } from "./storage/state/level-database.ts";
 export { LevelStore } from "./storage/state/level-store.ts";
 export type { DurableStateStore, StateSnapshot } from "./storage/state/state-store.ts";
 export { TokenFile } from "./storage/token-file.ts";

@@ -41,7 +41,7 @@ export {
 } from "./mvcc/txn-check.ts";
 export type { StoredBytes, UsageSegment } from "./mvcc/usage.ts";
 export type { ApplyObserver, WriteCause } from "./observers.ts";
-export { VALUE_CACHE_BYTES_MAX_DEFAULT } from "./replicated-state.ts";
+export { hashOfStoredRecord, VALUE_CACHE_BYTES_MAX_DEFAULT } from "./replicated-state.ts";
 export type {
   AlarmResult,
   AuthResult,
@@ -74,9 +74,11 @@ export {
   idAt,
   leaseKey,
   META,
+  mainOfRevisionKeyBytes,
   REVISION_KEY_BYTES,
   removedMemberKey,
   revisionKey,
+  subOfRevisionKeyBytes,
   TABLE,
 } from "./store/records.ts";
 export { errorOfRefusal, type Refusal } from "./store/refusal.ts";

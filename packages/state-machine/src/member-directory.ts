@@ -140,9 +140,8 @@ export class MemberDirectory {
 
   /** Loads one record of the member table. */
   load(key: string, value: Uint8Array): void {
-    const { name, clientURLs, peerURLs, isLearner } = Member.decode(value);
     const id = idAt(key, TABLE.member.length);
-    const record = { name, clientUrls: clientURLs, peerUrls: peerURLs, isLearner };
+    const record = decodeMember(value);
     this.#records.set(id, record);
     this.#digest.add(hashOfMember(id, record));
     this.#members.set(id, this.#complete(id, record));
@@ -171,6 +170,11 @@ function founderAsMember({ name, peerUrls }: Founder): ClusterMember {
   return { ...NOTHING_KNOWN, name, peerUrls };
 }
 
+function decodeMember(value: Uint8Array): ClusterMember {
+  const { name, clientURLs, peerURLs, isLearner } = Member.decode(value);
+  return { name, clientUrls: clientURLs, peerUrls: peerURLs, isLearner };
+}
+
 function encodeMember(id: bigint, { name, clientUrls, peerUrls, isLearner }: ClusterMember) {
   return Member.encode({
     ID: id,
@@ -179,6 +183,11 @@ function encodeMember(id: bigint, { name, clientUrls, peerUrls, isLearner }: Clu
     peerURLs: peerUrls,
     isLearner,
   });
+}
+
+/** What the digest adds when a member's record is loaded. */
+export function hashOfMemberRecord(key: string, value: Uint8Array): number {
+  return hashOfMember(idAt(key, TABLE.member.length), decodeMember(value));
 }
 
 function hashOfMember(id: bigint, member: ClusterMember): number {

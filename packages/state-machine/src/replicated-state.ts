@@ -5,13 +5,14 @@ import { UserDirectory } from "./auth/user-directory.ts";
 import { encodeClusterIdentity, IdentityRecord } from "./cluster-identity.ts";
 import { Downgrade } from "./downgrade.ts";
 import { Lessor } from "./lessor.ts";
-import { type Founder, MemberDirectory } from "./member-directory.ts";
+import { type Founder, hashOfMemberRecord, MemberDirectory } from "./member-directory.ts";
 import { NO_SLOT } from "./mvcc/revision.ts";
 import { MvccStore } from "./mvcc/store.ts";
-import type { StateDigest } from "./store/digest.ts";
+import { hashOfRecord, type StateDigest } from "./store/digest.ts";
 import {
   encodeCounts,
   idKey,
+  META,
   mainOfRevisionKey,
   subOfRevisionKey,
   TABLE,
@@ -98,6 +99,12 @@ export function maybeLoadRecord(state: ReplicatedState, key: string, value: Uint
       return false;
   }
   return true;
+}
+
+/** What the digest contains for a record that is not a revision. */
+export function hashOfStoredRecord(key: string, value: Uint8Array): number {
+  if (key[0] === TABLE.meta && key !== META.identity) return 0;
+  return key[0] === TABLE.member ? hashOfMemberRecord(key, value) : hashOfRecord(key, value);
 }
 
 export function clearState(state: ReplicatedState): void {

@@ -184,6 +184,11 @@ export class StateMachine {
     return this.#state.mvcc.index.revisions.sumOfHashes(after, upTo);
   }
 
+  /** The sum of the hashes of all stored records: {@link sumOfHashes} for the revisions, and `hashOfStoredRecord` for the others. */
+  get sumOfAllHashes(): number {
+    return this.#digest.sum;
+  }
+
   /** Divides {@link sizeBytes} among consecutive ranges of revisions, given by their ends. Yields periodically so that the caller can pause. */
   bytesByRange(ends: readonly number[]): Generator<void, number[]> {
     return this.#state.mvcc.index.revisions.bytesByRange(ends);

@@ -25,8 +25,8 @@ import { decodeLeaseIds, encodeLeaseIds } from "../../../packages/server/src/pee
 import {
   decodeRecords,
   encodeRecords,
-  type StateRecord,
 } from "../../../packages/server/src/peer/snapshot-transfer.ts";
+import type { StateRecord } from "../../../packages/server/src/storage/state/state-store.ts";
 
 /** How one kind of message is read and written. */
 interface Codec<Value> {

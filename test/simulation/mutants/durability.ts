@@ -186,4 +186,21 @@ export const DURABILITY_MUTANTS: readonly Mutant[] = [
       },
     ],
   },
+  {
+    id: "iterator-open-during-writes",
+    bug: "google/leveldb#320",
+    title:
+      "A LevelDB iterator stays open during a backup, so a merge splits the versions of a record",
+    simulator: "cluster",
+    heldBy: "packages/server/src/storage/state/store-model.slow.test.ts",
+    edits: [
+      {
+        file: `${STORAGE}/state/level-database.ts`,
+        find: "return recordsInTables(await this.#holds.hold(currentTables));",
+        replace: `const { tables, release } = await this.#holds.hold(currentTables);
+          const iterator = this.#level.iterator();
+          return recordsInTables({ tables, release: () => iterator.close().then(release) });`,
+      },
+    ],
+  },
 ];

@@ -1,6 +1,6 @@
 import { crc32c, Status } from "@conclave/base";
 import type { UnaryCall } from "@conclave/rpc";
-import { CommandKind, countAt, errorOfRefusal, META } from "@conclave/state-machine";
+import { CommandKind, countAt, errorOfRefusal } from "@conclave/state-machine";
 import {
   AlarmAction,
   AlarmRequest,
@@ -125,8 +125,8 @@ async function hash(member: Member): Promise<Uint8Array> {
       for (const [key, value] of chunk)
         crc = crc32c(value, crc32c(Buffer.from(key, "latin1"), crc));
     }
-    const applied = snapshot.get(META.applied);
-    const revision = applied === undefined ? 1 : countAt(applied, 2);
+    const { applied } = snapshot;
+    const revision = applied === null ? 1 : countAt(applied, 2);
     return HashResponse.encode({ header: member.state.header(revision), hash: crc });
   } finally {
     await snapshot.close();

@@ -28,10 +28,8 @@ export interface ThreadedFile extends EtcdFile {
 }
 
 /** Produces a backup on a worker thread, because reading and hashing a large state would delay clients. */
-export async function etcdFileOnThread({ state, facts }: BackupSource): Promise<ThreadedFile> {
-  const { tables, applied } = state;
+export async function etcdFileOnThread(source: BackupSource): Promise<ThreadedFile> {
   const ring = new RingReader();
-  const source = { state: { tables, applied }, facts };
   const worker = threadFor({ kind: "send", source, ring: ring.memory });
   worker.on("error", () => {}); // reported through `reports` while it is being read
   const reports = on(worker, "message", { close: ["exit"] });
@@ -75,20 +73,11 @@ export interface SaveOptions extends CheckOptions {
 
 /** Writes and verifies a backup. @throws the verification error, or the signal's reason */
 export function saveOnThread(
-  { state, facts }: BackupSource,
+  source: BackupSource,
   path: string,
   options: SaveOptions,
 ): Promise<BackupEnd> {
-  const { tables, applied } = state;
-  return endFrom(
-    {
-      kind: "save",
-      source: { state: { tables, applied }, facts },
-      path,
-      floorBytes: options.floorBytes,
-    },
-    options,
-  );
+  return endFrom({ kind: "save", source, path, floorBytes: options.floorBytes }, options);
 }
 
 /** Verifies a backup, and returns what the next increment needs to know about it. @throws the verification error */

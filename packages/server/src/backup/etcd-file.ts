@@ -28,6 +28,7 @@ import {
 } from "./etcd-records.ts";
 import { etcdUsers } from "./etcd-users.ts";
 import { type BackupBase, baseRecords, IncrementWriter } from "./increment-file.ts";
+import { checkOtherRecords, RevisionsCheck } from "./records-check.ts";
 
 /** A backup ends with the SHA-256 of its preceding bytes. */
 export const CHECKSUM_BYTES = 32;
@@ -40,6 +41,8 @@ export interface StateFacts {
   readonly voters: readonly bigint[];
   readonly learners: readonly bigint[];
   readonly origin: BackupOrigin;
+  /** The sum of the member's in-memory hashes of all records that are not revisions. */
+  readonly otherRecordsHash: number;
   /** Hexadecimal id of the writer of a scheduled backup. */
   readonly writer?: string;
   /** -1: nothing was ever compacted. */
@@ -49,10 +52,7 @@ export interface StateFacts {
 }
 
 /** The part of a snapshot's interface that a backup uses. */
-export interface StateSource extends Pick<StateSnapshot, "get" | "scan"> {
-  /** Visits the records in [from, to) without copying, and yields periodically. Absent if unsupported. */
-  visit?(from: string, to: string, visit: RecordVisitor): AsyncIterable<void>;
-}
+export type StateSource = Pick<StateSnapshot, "applied" | "visit" | "scan">;
 
 /** A state as the file that `etcdctl snapshot save` writes, or as an increment. */
 export interface EtcdFile {
@@ -62,9 +62,13 @@ export interface EtcdFile {
   readonly pieces: AsyncIterable<Uint8Array>;
 }
 
-/** Streams a snapshot in etcd's format. The caller closes the snapshot after the last piece. */
+/**
+ * Streams a snapshot in etcd's format. If its records differ from the member's memory, this fails before the checksum, without which the
+ * file is not a backup. The caller closes the snapshot after the last piece.
+ */
 export async function etcdFileOf(snapshot: StateSource, facts: StateFacts): Promise<EtcdFile> {
   const { base } = facts;
+  await checkOtherRecords(snapshot, facts.otherRecordsHash);
   const small = await smallBuckets(snapshot, facts);
   const ready: Uint8Array[] = [];
   const write = (piece: Uint8Array) => ready.push(piece);
@@ -87,11 +91,14 @@ export async function etcdFileOf(snapshot: StateSource, facts: StateFacts): Prom
     writer.beginBucket(Bucket.key);
     const record = new RevisionRecord();
     const first = base === null ? TABLE.revision : revisionKey(base.revision + 1, 0);
-    const visiting = visitFrom(snapshot, first, (key, _, source, start, end) => {
+    const check = new RevisionsCheck(facts.revisions.bytes);
+    const addRevision: RecordVisitor = (key, _, source, start, end) => {
+      check.add(key, source, start, end);
       record.read(key, source, start, end);
       writer.put(record.key, record.source, record.start, record.end);
-    });
-    for await (const _ of visiting) yield* ready.splice(0);
+    };
+    for await (const _ of snapshot.visit(addRevision, first)) yield* ready.splice(0);
+    check.end(facts.origin.revisionsHash);
     // A restore or a compaction can leave the store's revision without a record. etcd's
     // `--bump-revision` counts from the last record, so it would issue fences again.
     if (base === null && facts.compactRevision > record.main) {
@@ -111,23 +118,11 @@ const tableAfter = (key: string): string => String.fromCharCode(key.charCodeAt(0
 
 const scan = (snapshot: StateSource, table: string) => snapshot.scan(table, tableAfter(table));
 
-/** Visits the records of a table from `first` on, without copying if possible. */
-async function* visitFrom(
-  snapshot: StateSource,
-  first: string,
-  visit: RecordVisitor,
-): AsyncGenerator<void> {
-  const end = tableAfter(first);
-  if (snapshot.visit !== undefined) {
-    yield* snapshot.visit(first, end, visit);
-    return;
+async function identityOf(snapshot: StateSource): Promise<Uint8Array | null> {
+  for await (const chunk of scan(snapshot, TABLE.meta)) {
+    for (const [key, value] of chunk) if (key === META.identity) return value;
   }
-  for await (const chunk of snapshot.scan(first, end)) {
-    for (const [key, value] of chunk) {
-      visit(Buffer.from(key, "latin1"), key.length, value, 0, value.length);
-    }
-    yield;
-  }
+  return null;
 }
 
 /** The buckets that grow only with members and users. Includes empty ones, which etcd cannot create in a file opened read-only. */
@@ -139,10 +134,10 @@ async function smallBuckets(
   for await (const chunk of scan(snapshot, TABLE.alarm)) {
     for (const [key] of chunk) alarms.push(etcdAlarm(alarmAt(key)));
   }
-  const applied = snapshot.get(META.applied);
+  const { applied } = snapshot;
   const meta = new Map<string, Buffer>([
-    [MetaKey.index, encodeUint64(applied === undefined ? 0 : countAt(applied, 0))],
-    [MetaKey.term, encodeUint64(applied === undefined ? 0 : countAt(applied, 1))],
+    [MetaKey.index, encodeUint64(applied === null ? 0 : countAt(applied, 0))],
+    [MetaKey.term, encodeUint64(applied === null ? 0 : countAt(applied, 1))],
     [MetaKey.membership, etcdMembership(voters, learners)],
   ]);
   if (compactRevision >= 0) {
@@ -152,8 +147,8 @@ async function smallBuckets(
     meta.set(MetaKey.finishedCompact, revision);
   }
   meta.set(MetaKey.origin, encodeOrigin(origin, meta));
-  const identity = snapshot.get(META.identity);
-  if (identity !== undefined) meta.set(MetaKey.identity, Buffer.from(identity));
+  const identity = await identityOf(snapshot);
+  if (identity !== null) meta.set(MetaKey.identity, Buffer.from(identity));
   if (writer !== undefined) meta.set(MetaKey.writer, Buffer.from(writer, "hex"));
   const users: (readonly [string, Uint8Array])[] = [];
   for (const table of [TABLE.auth, TABLE.user, TABLE.role, TABLE.limits]) {

@@ -1,8 +1,8 @@
 import { open } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { countAt, hashOfBytes, META, revisionKey } from "@conclave/state-machine";
+import { countAt, hashOfBytes, revisionKey } from "@conclave/state-machine";
 import type { Member } from "../member/member.ts";
-import type { StateSnapshot, TableSnapshot } from "../storage/state/state-store.ts";
+import type { StateSnapshot } from "../storage/state/state-store.ts";
 import { leavingFree } from "./backup-space.ts";
 import {
   checkOnThread,
@@ -12,7 +12,9 @@ import {
   type ThreadedFile,
 } from "./backup-thread.ts";
 import { type EtcdFile, etcdFileOf, type StateFacts } from "./etcd-file.ts";
+import { isFilesDiffer } from "./records-check.ts";
 import type { BackupEnd } from "./snapshot-survey.ts";
+import type { BackupSource } from "./thread-messages.ts";
 
 /** A backup that is being read. */
 export interface MemberBackup extends ThreadedFile {
@@ -21,22 +23,21 @@ export interface MemberBackup extends ThreadedFile {
 }
 
 /** A point-in-time view of a member's state. */
-export interface HeldState {
-  readonly state: TableSnapshot | StateSnapshot;
+interface HeldState {
+  /** Must be closed. */
+  readonly snapshot: StateSnapshot;
   readonly facts: StateFacts;
   /** Why a requested increment became a full backup; otherwise null. */
   readonly whyFull: string | null;
-  /** Call it once. */
-  release(): Promise<void>;
 }
 
 /**
  * Takes a snapshot of this member's state. Writes continue, and are not included.
  * @param since the end of an earlier backup, for an increment; null for a full backup
  */
-export async function holdState(member: Member, since: BackupEnd | null): Promise<HeldState> {
+async function holdState(member: Member, since: BackupEnd | null): Promise<HeldState> {
   await new Promise<void>((resolve) => member.state.whenLoaded(resolve));
-  const { machine, store, sweeper } = member.state;
+  const { machine, store, sweeper, loadCount } = member.state;
   const { raft } = member.consensus;
   // Only a sweep removes revisions, so while it is held, every revision in the snapshot is also in memory.
   const resume = sweeper.hold();
@@ -44,30 +45,52 @@ export async function holdState(member: Member, since: BackupEnd | null): Promis
     const whyFull = since === null ? null : whyNotSince(member, since);
     const base = whyFull === null ? since : null;
     const { compactRevision } = machine;
-    const state = (await store.snapshotTables?.()) ?? (await store.snapshot());
-    const release = () => ("release" in state ? state.release() : state.close());
+    let allHash = 0;
+    const snapshot = await store.snapshot(() => {
+      allHash = machine.sumOfAllHashes;
+    });
     try {
-      const applied = "applied" in state ? state.applied : (state.get(META.applied) ?? null);
-      const revision = applied === null ? 0 : countAt(applied, 2);
-      const adding = machine.sumOfHashes(base?.revision ?? 0, revision);
-      let step = adding.next();
-      for (; step.done !== true; step = adding.next()) await nextTurn();
+      const revision = snapshot.applied === null ? 0 : countAt(snapshot.applied, 2);
+      const revisionsHash = await inTurns(machine.sumOfHashes(base?.revision ?? 0, revision));
+      const baseHash = base === null ? 0 : await inTurns(machine.sumOfHashes(0, base.revision));
+      if (!machine.isLoaded || member.state.loadCount !== loadCount) {
+        throw new Error("the member's state was replaced by the leader's");
+      }
       const facts = {
         revisions: { records: machine.revisionCount, bytes: machine.sizeBytes },
         members: machine.members(),
         ...raft.membership,
-        origin: { clusterId: member.clusterId, revisionsHash: step.value },
+        origin: { clusterId: member.clusterId, revisionsHash },
+        otherRecordsHash: (allHash - revisionsHash - baseHash) | 0,
         compactRevision,
         base,
       };
-      return { state, facts, whyFull, release };
+      return { snapshot, facts, whyFull };
     } catch (error) {
-      await release();
+      await snapshot.close();
       throw error;
     }
   } finally {
     resume();
   }
+}
+
+async function inTurns<T>(steps: Generator<void, T>): Promise<T> {
+  let step = steps.next();
+  for (; step.done !== true; step = steps.next()) await nextTurn();
+  return step.value;
+}
+
+/** Null for a state in memory, which no other thread can read. */
+function sourceForThread(snapshot: StateSnapshot, facts: StateFacts): BackupSource | null {
+  const { tables, appliedIndex, applied } = snapshot;
+  return tables === null ? null : { state: { appliedIndex, applied }, tables, facts };
+}
+
+/** Rethrows the error of a backup, after it has told the member if its files are the cause. */
+function reportFailure(member: Member, error: unknown): never {
+  if (isFilesDiffer(error)) member.state.onFilesDiffer(error.message);
+  throw error;
 }
 
 /** @returns why this member cannot produce an increment for the given backup, or null */
@@ -92,16 +115,24 @@ function whyNotSince(
 
 /** Starts a streamed backup. See {@link holdState}. */
 export async function beginBackup(member: Member, since: BackupEnd | null): Promise<MemberBackup> {
-  const { state, facts, release } = await holdState(member, since);
+  const { snapshot, facts } = await holdState(member, since);
   try {
-    if (!("tables" in state)) {
-      return { ...(await etcdFileOf(state, facts)), keepLast() {}, close: release };
+    const source = sourceForThread(snapshot, facts);
+    const file: ThreadedFile =
+      source === null
+        ? { ...(await etcdFileOf(snapshot, facts)), keepLast() {}, close: async () => {} }
+        : await etcdFileOnThread(source);
+    async function* pieces(): AsyncGenerator<Uint8Array> {
+      try {
+        yield* file.pieces;
+      } catch (error) {
+        reportFailure(member, error);
+      }
     }
-    const { close, ...file } = await etcdFileOnThread({ state, facts });
-    return { ...file, close: () => close().finally(release) };
+    return { ...file, pieces: pieces(), close: () => file.close().finally(() => snapshot.close()) };
   } catch (error) {
-    await release();
-    throw error;
+    await snapshot.close();
+    reportFailure(member, error);
   }
 }
 
@@ -120,29 +151,28 @@ export async function saveBackup(
   path: string,
   options: SaveOptions,
 ): Promise<SavedBackup> {
-  const { state, facts: held, whyFull, release } = await holdState(member, since);
+  const { snapshot, facts: held, whyFull } = await holdState(member, since);
   const facts = { ...held, writer };
   try {
+    const source = sourceForThread(snapshot, facts);
     const end =
-      "tables" in state
-        ? await saveOnThread({ state, facts }, path, options)
-        : await saveHere(
-            leavingFree(await etcdFileOf(state, facts), path, options.floorBytes),
-            path,
-            options,
-          );
+      source === null
+        ? await saveHere(await etcdFileOf(snapshot, facts), path, options)
+        : await saveOnThread(source, path, options);
     return { end, whyFull, isIncrement: facts.base !== null };
+  } catch (error) {
+    reportFailure(member, error);
   } finally {
-    await release();
+    await snapshot.close();
   }
 }
 
-/** For a state in memory, which no other thread can read. */
 async function saveHere(
-  { pieces }: EtcdFile,
+  etcdFile: EtcdFile,
   path: string,
   options: SaveOptions,
 ): Promise<BackupEnd> {
+  const { pieces } = leavingFree(etcdFile, path, options.floorBytes);
   {
     await using file = await open(path, "w", 0o600); // contains all keys
     for await (const piece of pieces) {

@@ -1,17 +1,21 @@
 import { parentPort, workerData } from "node:worker_threads";
+import { recordsInTables } from "../storage/state/held-records.ts";
+import { StoreSnapshot } from "../storage/state/store-snapshot.ts";
 import { labelOf } from "./backup-label.ts";
 import { leavingFree } from "./backup-space.ts";
 import { RingWriter } from "./byte-ring.ts";
-import { etcdFileOf } from "./etcd-file.ts";
-import { openTableState } from "./table-state.ts";
+import { type EtcdFile, etcdFileOf } from "./etcd-file.ts";
 import type { BackupSource, BackupTask, SaveReport, SendReport } from "./thread-messages.ts";
 import { lowerThreadPriority } from "./thread-priority.ts";
 import { checkFile, writeFile } from "./write-file.ts";
 
 const port = parentPort!;
 
-const fileOf = async ({ state, facts }: BackupSource) =>
-  etcdFileOf(await openTableState(state), facts);
+/** The main thread releases the tables. */
+function fileOf({ state, tables, facts }: BackupSource): Promise<EtcdFile> {
+  const records = recordsInTables({ tables, release: async () => {} });
+  return etcdFileOf(new StoreSnapshot(records, state), facts);
+}
 
 async function send(source: BackupSource, memory: SharedArrayBuffer): Promise<void> {
   const report = (message: SendReport): void => port.postMessage(message);

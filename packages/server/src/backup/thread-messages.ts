@@ -1,10 +1,12 @@
-import type { TableSnapshot } from "../storage/state/state-store.ts";
+import type { TableOnDisk } from "../storage/level-files/table-file.ts";
+import type { StateSnapshot } from "../storage/state/state-store.ts";
 import type { StateFacts } from "./etcd-file.ts";
 import type { BackupEnd } from "./snapshot-survey.ts";
 
 /** The input of a backup. */
 export interface BackupSource {
-  readonly state: Pick<TableSnapshot, "tables" | "applied">;
+  readonly state: Pick<StateSnapshot, "appliedIndex" | "applied">;
+  readonly tables: readonly TableOnDisk[];
   readonly facts: StateFacts;
 }
 

@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { silentLogger } from "../observe/logger.ts";
 import type { MemberStorage } from "../storage/recovery.ts";
 import { openVolatileStorage } from "../storage/recovery.ts";
+import type { StateRecord } from "../storage/state/state-store.ts";
 import { DamagedFrames, sealFrame } from "./peer-frame.ts";
 import { PeerPath } from "./peer-protocol.ts";
 import { openingFrames } from "./peer-service.ts";
@@ -14,7 +15,6 @@ import {
   encodeRecords,
   SnapshotReceiver,
   SnapshotSender,
-  type StateRecord,
 } from "./snapshot-transfer.ts";
 
 const MEMBERSHIP = { voters: [1n, 2n], learners: [] };

@@ -12,7 +12,11 @@ import type { Caller, ClientStream, ServerStream, ServerStreamHandler } from "@c
 import type { Logger } from "../observe/logger.ts";
 import type { MemberStorage } from "../storage/recovery.ts";
 import type { StateInstall } from "../storage/state/state-install.ts";
-import type { DurableStateStore, StateSnapshot } from "../storage/state/state-store.ts";
+import type {
+  DurableStateStore,
+  StateRecord,
+  StateSnapshot,
+} from "../storage/state/state-store.ts";
 import { sealFrame } from "./peer-frame.ts";
 import { formatId, PeerPath } from "./peer-protocol.ts";
 import type { PeerTraffic, PeerTraffics } from "./peer-traffic.ts";
@@ -21,8 +25,6 @@ import type { PeerTraffic, PeerTraffics } from "./peer-traffic.ts";
 
 /** A frame is closed once it holds this many bytes; one larger record still fits alone. */
 const FRAME_BYTES = 256 * 1024;
-
-export type StateRecord = readonly [key: string, value: Uint8Array];
 
 interface SnapshotReceiverOptions {
   readonly self: MemberId;

@@ -38,6 +38,7 @@ export async function findState(
   const path = generations.pathOf(generation);
   try {
     await checkIntact(path, options);
+    await prepare(path, options);
     const store = await openState(path, options);
     const { appliedIndex } = store;
     const members = await membersOfState(store, founders);
@@ -96,9 +97,16 @@ async function readPointer(
 async function checkIntact(path: string, options: StorageOptions): Promise<void> {
   const { databases = levelDatabases } = options;
   const damage = await databases.findDamage(path);
-  if (damage === null) return databases.removeLeftovers(path);
+  if (damage === null) return;
   const { file, offset } = damage;
   throw new StateCorruption(`the state is damaged (file ${path}/${file}, offset ${offset})`);
+}
+
+async function prepare(path: string, options: StorageOptions): Promise<void> {
+  const { databases = levelDatabases, onRepair } = options;
+  const count = await databases.prepare(path);
+  if (count === 0) return;
+  onRepair?.(`${path}: rewrote ${count} records that an earlier release had split between tables`);
 }
 
 export async function openState(path: string, options: StorageOptions): Promise<LevelStore> {

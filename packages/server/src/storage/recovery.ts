@@ -12,7 +12,8 @@ import { openLog, type RecoveredMember, type StorageOptions } from "./open-log.t
 import { levelDatabases } from "./state/level-database.ts";
 import { StateGenerations, type StatePointer } from "./state/state-generations.ts";
 import { StateInstall } from "./state/state-install.ts";
-import { type DurableStateStore, SwitchableStore, VolatileStore } from "./state/state-store.ts";
+import { type DurableStateStore, SwitchableStore } from "./state/state-store.ts";
+import { VolatileStore } from "./state/volatile-store.ts";
 import { TokenFile } from "./token-file.ts";
 
 /**

@@ -15,6 +15,10 @@ export class StateDigest {
     this.#sum = (this.#sum - recordHash) | 0;
   }
 
+  get sum(): number {
+    return this.#sum;
+  }
+
   clear(): void {
     this.#sum = 0;
   }

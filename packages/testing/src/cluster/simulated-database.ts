@@ -1,9 +1,11 @@
 import { nextBelow, type Prng } from "@conclave/base";
-import type {
-  LevelBatch,
-  LevelDatabase,
-  LevelIterator,
-  LevelView,
+import {
+  firstRecordsOf,
+  type HeldRecords,
+  type KeyRange,
+  type LevelBatch,
+  type LevelDatabase,
+  recordsInMemory,
 } from "@conclave/server/simulation";
 import type { IncarnationClock } from "./clock.ts";
 import type { Steps } from "./failpoints.ts";
@@ -24,11 +26,6 @@ export interface DatabaseSettings {
 
 type Changes = readonly (readonly [key: string, value: Uint8Array | null])[];
 
-/** A point-in-time view. Later writes go to a copy. */
-interface SimulatedView extends LevelView {
-  readonly records: StateRecords;
-}
-
 /**
  * A database with the guarantees of LevelDB, on the disk and clock of a simulated member. A batch is applied atomically and
  * asynchronously, or fails. After a power failure during a write, the batch may or may not be present.
@@ -36,8 +33,8 @@ interface SimulatedView extends LevelView {
 export class SimulatedDatabase implements LevelDatabase {
   readonly #o: DatabaseSettings;
   #records: Map<string, Uint8Array>;
-  /** The open views of the current records. If there are any, the next write copies the records. */
-  readonly #views = new Set<SimulatedView>();
+  /** The holds of the current records. If there are any, the next write copies the records. */
+  readonly #holds = new Set<HeldRecords>();
   #inFlight: Changes = [];
   /** Whether it is receiving a snapshot. */
   isIncoming: boolean;
@@ -59,8 +56,8 @@ export class SimulatedDatabase implements LevelDatabase {
     return this.#records;
   }
 
-  getSync(key: string, options?: { readonly snapshot: LevelView }): Uint8Array | undefined {
-    return this.#recordsOf(options?.snapshot).get(key);
+  getSync(key: string): Uint8Array | undefined {
+    return this.#records.get(key);
   }
 
   batch(): LevelBatch {
@@ -84,50 +81,36 @@ export class SimulatedDatabase implements LevelDatabase {
     if (!clock.isAlive) await clock.after(0);
     this.#inFlight = [];
     if (troubles.isFull) throw troubles.fail("ENOSPC", name);
-    if (this.#views.size > 0) {
+    if (this.#holds.size > 0) {
       this.#records = new Map(this.#records);
-      this.#views.clear();
+      this.#holds.clear();
     }
     apply(changes, this.#records);
     await this.#reach(`${name}: after`);
   }
 
-  snapshot(): LevelView {
-    const view: SimulatedView = {
-      records: this.#records,
-      close: async () => void this.#views.delete(view),
-    };
-    this.#views.add(view);
-    return view;
-  }
-
-  iterator(range: {
-    readonly gte: string;
-    readonly lt?: string;
-    readonly reverse?: boolean;
-    readonly snapshot?: LevelView;
-  }): LevelIterator {
-    const { gte, lt, reverse = false, snapshot } = range;
+  async hold(): Promise<HeldRecords> {
     const { clock, steps } = this.#o;
-    const records = this.#recordsOf(snapshot);
-    const keys = [...records.keys()].filter((key) => key >= gte && (lt === undefined || key < lt));
-    keys.sort();
-    if (reverse) keys.reverse();
-    let at = 0;
-    return {
-      nextv: async (size) => {
+    const records = recordsInMemory(this.#records, SNAPSHOT_CHUNK_RECORDS);
+    const held: HeldRecords = {
+      tables: null,
+      async *visit(from, to, visit) {
+        for await (const _ of records.visit(from, to, visit)) {
+          yield;
+          await clock.after(0);
+          steps.reach("snapshot scan");
+        }
         await clock.after(0);
-        if (snapshot !== undefined && at < keys.length) steps.reach("snapshot scan");
-        const from = at;
-        at += snapshot === undefined ? size : Math.min(size, SNAPSHOT_CHUNK_RECORDS);
-        return keys.slice(from, at).map((key) => [key, records.get(key) ?? new Uint8Array(0)]);
       },
-      close: async () => {},
+      release: async () => void this.#holds.delete(held),
     };
+    this.#holds.add(held);
+    return held;
   }
 
-  #recordsOf(view: LevelView | undefined): StateRecords {
-    return (view as SimulatedView | undefined)?.records ?? this.#records;
+  async firstRecords(range: KeyRange, count: number): Promise<[string, Uint8Array][]> {
+    await this.#o.clock.after(0);
+    return firstRecordsOf(this.#records, range, count);
   }
 
   async compactRange(): Promise<void> {}

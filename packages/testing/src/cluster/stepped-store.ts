@@ -109,8 +109,8 @@ export class SteppedStore implements DurableStateStore {
     this.#store.whenBelowLimit(callback);
   }
 
-  snapshot(): Promise<StateSnapshot> {
-    return this.#store.snapshot();
+  snapshot(onTaken?: () => void): Promise<StateSnapshot> {
+    return this.#store.snapshot(onTaken);
   }
 
   compactRange(from: string, to: string): Promise<void> {

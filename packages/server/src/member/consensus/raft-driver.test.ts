@@ -10,7 +10,7 @@ import {
 import { CommandKind, StateMachine } from "@conclave/state-machine";
 import { PutRequest } from "@conclave/wire";
 import { expect, test, vi } from "vitest";
-import { VolatileStore } from "../../storage/state/state-store.ts";
+import { VolatileStore } from "../../storage/state/volatile-store.ts";
 import { DEFAULT_PROPOSER_LIMITS, type ProposalBatch, Proposer } from "../requests/proposer.ts";
 import { ReadGate } from "../requests/read-gate.ts";
 import { APPLY_QUEUE_BYTES_MAX, RaftDriver } from "./raft-driver.ts";

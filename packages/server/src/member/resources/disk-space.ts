@@ -7,6 +7,17 @@ export interface DiskSpace {
   readonly totalBytes: number;
 }
 
+/** The fuller of a member's volumes. */
+export interface MemberSpace extends DiskSpace {
+  /** The volume of the state, if that is another one, because the log has its own. */
+  readonly stateVolume?: DiskSpace;
+}
+
+/** The volume on which compacting and reclaiming need space, and free it. */
+export function stateVolumeOf(space: MemberSpace): DiskSpace {
+  return space.stateVolume ?? space;
+}
+
 const MIB = 1024 * 1024;
 
 /** Interval between free space checks while little is written. Milliseconds. */
@@ -27,7 +38,7 @@ export interface ReservedSpace {
 }
 
 export interface DiskSpaceWatchOptions {
-  readonly check: () => Promise<DiskSpace>;
+  readonly check: () => Promise<MemberSpace>;
   /** Size of the state, which grows with what is written. */
   readonly stateBytes: () => number;
   /** Raises the NOSPACE alarm for this member. @returns false if it is raised already */
@@ -54,14 +65,14 @@ export class DiskSpaceWatch {
   #isChecking = false;
   #reserveBytes = RESERVE_BYTES;
   #stateBytes = 0;
-  #space: DiskSpace | null = null;
+  #space: MemberSpace | null = null;
 
   constructor(options: DiskSpaceWatchOptions) {
     this.#o = options;
   }
 
   /** The last reading. */
-  get space(): DiskSpace | null {
+  get space(): MemberSpace | null {
     return this.#space;
   }
 
@@ -92,9 +103,10 @@ export class DiskSpaceWatch {
       .finally(done);
   }
 
-  #onSpace({ availableBytes, totalBytes }: DiskSpace, nowMs: number): void {
+  #onSpace(space: MemberSpace, nowMs: number): void {
+    const { availableBytes, totalBytes } = space;
     const { logger, ballast } = this.#o;
-    this.#space = { availableBytes, totalBytes };
+    this.#space = space;
     this.#reserveBytes = reserveOf(totalBytes);
     const availableMiB = Math.floor(availableBytes / MIB);
     if (availableBytes < this.#reserveBytes && this.#o.raise()) {

@@ -37,8 +37,7 @@ type Refusal = string | null;
 
 /**
  * Rewrites the whole store on request, to free all disk space of compacted records.
- * LevelDB can drop a record only after the sweep has deleted it, and while no snapshot reads it.
- * A rewrite under a snapshot must be avoided: it takes more space, and moves the records to the last level, which LevelDB does not rewrite again.
+ * LevelDB can drop a record only after the sweep has deleted it. A snapshot keeps the old tables, so a rewrite beside one would double the store.
  * One rewrite runs at a time, because each occupies a thread that the store's writes also need.
  */
 export class Defragmenter {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { systemClock } from "@conclave/base";
 import { CommandBatch, CommandKind, revisionKey, StateMachine } from "@conclave/state-machine";
 import { CompactionRequest, PutRequest } from "@conclave/wire";
+import { Level } from "level";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { silentLogger } from "../../observe/logger.ts";
 import { LevelStore } from "../../storage/state/level-store.ts";
@@ -87,12 +88,22 @@ describe("reclaiming", { timeout: 120_000 }, () => {
     expect(compactRange).not.toHaveBeenCalled();
   });
 
-  test("waits for a snapshot, and frees what a merge has kept for it in the last level", async () => {
+  test("continues beside a snapshot, whose tables are freed when it is closed", async () => {
     const { store, write, compact, reclaim } = await setUp();
     await write(40);
     const snapshot = await store.snapshot();
     await compact();
-    await store.compactRange("", RESERVED_KEYS);
+    expect(await reclaim()).toBeGreaterThan(40);
+    await snapshot.close();
+    expect((await store.filesBytes()) / MIB).toBeLessThan(3);
+  });
+
+  test("waits for a snapshot if the disk is nearly full", async () => {
+    const { store, space, ballast, write, compact, reclaim } = await setUp();
+    await write(40);
+    const snapshot = await store.snapshot();
+    await compact();
+    space.availableBytes = 40 * MIB;
     const compactRange = vi.spyOn(store, "compactRange");
     const checks = vi.spyOn(store, "hasOpenSnapshots", "get");
     const reclaiming = reclaim();
@@ -100,6 +111,21 @@ describe("reclaiming", { timeout: 120_000 }, () => {
     expect(compactRange).not.toHaveBeenCalled();
     await snapshot.close();
     expect(await reclaiming).toBeLessThan(3);
+    expect(ballast.dropToFree).not.toHaveBeenCalled();
+  });
+
+  test("frees what an earlier release has kept in the last level for a snapshot", async () => {
+    const iterator = vi.spyOn(Level.prototype, "iterator");
+    const { store, write, compact, reclaim } = await setUp();
+    const level = iterator.mock.contexts[0] as Level;
+    iterator.mockRestore();
+    await write(40);
+    const snapshot = level.snapshot();
+    await compact();
+    await store.compactRange("", RESERVED_KEYS);
+    await snapshot.close();
+    expect((await store.filesBytes()) / MIB).toBeGreaterThan(40);
+    expect(await reclaim()).toBeLessThan(3);
   });
 
   test("waits for the turn of the member before it", async () => {

@@ -20,8 +20,8 @@ const RUN_BYTES_MAX = 256 * MIB;
 const RUN_KEPT_BYTES_MAX = 16 * MIB;
 /** Enough for a few rewrites. */
 const TURN_MS = 2_000;
-/** Below this many reserves, besides room for as much garbage again, no member waits its turn. */
-const TURN_RESERVES_MIN = 4;
+/** Space is short below this many reserves. */
+const SPARE_RESERVES = 4;
 const POLL_MS = 100;
 const PAUSE_MS_MAX = 500;
 const RETRY_MS = 30_000;
@@ -106,7 +106,7 @@ export class SpaceReclaimer {
     const pieces = all.filter(isWasteful);
     const garbageBytes = pieces.reduce((sum, piece) => sum + garbageBytesOf(piece), 0);
     if (garbageBytes < garbageBytesMin) return;
-    const canWait = availableBytes >= TURN_RESERVES_MIN * reserveBytes + garbageBytes;
+    const canWait = hasSpare({ availableBytes, totalBytes }, garbageBytes);
     this.#turnsStartMs = canWait ? startedMs : null;
     const costOf = (run: Piece): number =>
       rewriteBytesOf(run, all, machine.sizeBytes, reserveBytes);
@@ -139,8 +139,8 @@ export class SpaceReclaimer {
   }
 
   /**
-   * A merge during a snapshot keeps both a record and its deletion. In the last level, LevelDB rewrites them only if a newer table
-   * overlaps them. Deleting two keys that cannot exist creates that table.
+   * A table that was never merged, or that a release up to 0.7.0 merged during a backup, may contain both a record and its deletion. In
+   * the last level, LevelDB rewrites it only if a newer table overlaps it. Deleting two keys that cannot exist creates that table.
    */
   #touch({ from, to }: Piece): void {
     const { store } = this.#o;
@@ -160,20 +160,14 @@ export class SpaceReclaimer {
     return Math.floor((clock.nowMs() - this.#turnsStartMs) / TURN_MS) % count === index;
   }
 
-  /** A snapshot keeps the old tables, so a rewrite would only take more space. */
   get #mustWait(): boolean {
-    const { store, defragmenter } = this.#o;
-    if (this.#isCancelled) return false;
-    return store.hasOpenSnapshots === true || defragmenter.isRewriting || !this.#hasTurn;
+    return !this.#isCancelled && (this.#o.defragmenter.isRewriting || !this.#hasTurn);
   }
 
   async #rewrite({ from, to }: Piece, neededBytes: number): Promise<void> {
     const { store, clock } = this.#o;
     await store.sync();
-    do {
-      while (this.#mustWait) await this.#sleep(POLL_MS);
-      if (!this.#isCancelled) await this.#requireSpace(neededBytes);
-    } while (this.#mustWait);
+    while (!(await this.#mayRewrite(neededBytes))) await this.#sleep(POLL_MS);
     if (this.#isCancelled) return;
     const startedMs = clock.nowMs();
     await store.compactRange(revisionKey(from, 0), revisionKey(to, 0));
@@ -181,10 +175,23 @@ export class SpaceReclaimer {
     await this.#sleep(Math.min(clock.nowMs() - startedMs, PAUSE_MS_MAX));
   }
 
+  /** Also true once the pass is cancelled. @throws Error if the disk is too full */
+  async #mayRewrite(neededBytes: number): Promise<boolean> {
+    if (this.#isCancelled) return true;
+    if (this.#mustWait) return false;
+    const space = await this.#o.diskSpace();
+    // A snapshot keeps the old tables, so the rewrite would only take space until that is closed.
+    if (this.#o.store.hasOpenSnapshots === true && !hasSpare(space, neededBytes)) return false;
+    await this.#requireSpace(space, neededBytes);
+    return !this.#mustWait;
+  }
+
   /** LevelDB writes new tables before it deletes the old ones, and a failed write stops the member. */
-  async #requireSpace(neededBytes: number): Promise<void> {
-    const { diskSpace, ballast } = this.#o;
-    const { availableBytes, totalBytes } = await diskSpace();
+  async #requireSpace(
+    { availableBytes, totalBytes }: DiskSpace,
+    neededBytes: number,
+  ): Promise<void> {
+    const { ballast } = this.#o;
     const missingBytes = neededBytes - availableBytes;
     if (missingBytes <= 0 || totalBytes === 0) return;
     if (await ballast?.dropToFree(missingBytes)) return;
@@ -209,6 +216,11 @@ export class SpaceReclaimer {
       if (this.#phase !== "stopped") this.#timer = this.#o.clock.setTimer(ms, resolve);
     });
   }
+}
+
+/** Whether space would not be short after `bytes` more were written. True for a file system that reports no size. */
+function hasSpare({ availableBytes, totalBytes }: DiskSpace, bytes: number): boolean {
+  return totalBytes === 0 || availableBytes >= SPARE_RESERVES * reserveOf(totalBytes) + bytes;
 }
 
 function garbageBytesOf({ diskBytes, keptBytes }: Piece): number {

@@ -3,11 +3,8 @@ import { CommandBatch, CommandKind, StateMachine } from "@conclave/state-machine
 import { PutRequest } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { type LogFields, silentLogger } from "../../observe/logger.ts";
-import {
-  type DurableStateStore,
-  type StateSnapshot,
-  VolatileStore,
-} from "../../storage/state/state-store.ts";
+import type { DurableStateStore } from "../../storage/state/state-store.ts";
+import { VolatileStore } from "../../storage/state/volatile-store.ts";
 import { StateLoading } from "./state-loading.ts";
 
 const KEYS = 50;
@@ -25,29 +22,6 @@ function filled(): { readonly store: VolatileStore; readonly digest: number | nu
     store.seal(index);
   }
   return { store, digest: machine.digest };
-}
-
-/** The same store, with a fast path that fails after the given number of records. */
-function withQuickWay(store: VolatileStore, recordsMax: number): DurableStateStore {
-  const snapshot = store.snapshot.bind(store);
-  store.snapshot = async () => {
-    const taken: StateSnapshot = await snapshot();
-    taken.visitAll = async (visit) => {
-      let left = recordsMax;
-      for await (const chunk of taken.scan()) {
-        for (const [key, value] of chunk) {
-          if (left === 0) return false;
-          left -= 1;
-          const bytes = Buffer.concat([Buffer.from("before"), value, Buffer.from("behind")]);
-          visit(Buffer.from(`${key}behind`, "latin1"), key.length, bytes, 6, 6 + value.length);
-          bytes.fill(0);
-        }
-      }
-      return true;
-    };
-    return taken;
-  };
-  return store;
 }
 
 async function load(store: DurableStateStore) {
@@ -68,23 +42,13 @@ async function load(store: DurableStateStore) {
   return { machine, loading, logged };
 }
 
-test.each([
-  { why: "no fast path", recordsMax: null, way: "scan" },
-  { why: "a complete fast path", recordsMax: Number.POSITIVE_INFINITY, way: "tables" },
-  { why: "a fast path that fails midway", recordsMax: KEYS / 2, way: "scan" },
-  { why: "an unavailable fast path", recordsMax: 0, way: "scan" },
-])(
-  "every record is loaded exactly once with $why, and the log names the method",
-  async ({ recordsMax, way }) => {
-    const { store, digest } = filled();
-    const { machine, logged } = await load(
-      recordsMax === null ? store : withQuickWay(store, recordsMax),
-    );
-    expect(machine).toMatchObject({ digest, keyCount: KEYS, revisionCount: KEYS });
-    expect(machine.appliedIndex).toBe(KEYS);
-    expect(logged).toEqual([{ index: KEYS, revision: 1 + KEYS, tookMs: 0, way }]);
-  },
-);
+test("every record is loaded exactly once, and the log names the index", async () => {
+  const { store, digest } = filled();
+  const { machine, logged } = await load(store);
+  expect(machine).toMatchObject({ digest, keyCount: KEYS, revisionCount: KEYS });
+  expect(machine.appliedIndex).toBe(KEYS);
+  expect(logged).toEqual([{ index: KEYS, revision: 1 + KEYS, tookMs: 0 }]);
+});
 
 // The index of the old state names records that the new one does not hold.
 test("a state that is being replaced is unreadable until the new one is loaded", async () => {

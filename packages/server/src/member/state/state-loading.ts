@@ -5,29 +5,18 @@ import type { StateInstall } from "../../storage/state/state-install.ts";
 import type { DurableStateStore } from "../../storage/state/state-store.ts";
 import type { CompactionSweeper } from "./compaction-sweeper.ts";
 
-/**
- * Loads the store into an empty state machine.
- * @returns whether the faster path was used, which reads LevelDB's tables directly
- */
-export async function readState(store: DurableStateStore, machine: StateMachine): Promise<boolean> {
+/** Loads the store into an empty state machine. */
+export async function readState(store: DurableStateStore, machine: StateMachine): Promise<void> {
   const snapshot = await store.snapshot();
-  let isDirect = false;
   try {
-    const visiting = snapshot.visitAll?.((key, keyLength, source, start, end) =>
+    const visiting = snapshot.visit((key, keyLength, source, start, end) =>
       machine.loadInPlace(key, keyLength, source, start, end),
     );
-    isDirect = (await visiting) ?? false;
-    if (!isDirect) {
-      machine.reset();
-      for await (const chunk of snapshot.scan()) {
-        for (const [key, value] of chunk) machine.load(key, value);
-      }
-    }
+    for await (const _ of visiting);
   } finally {
     await snapshot.close();
   }
   machine.finishLoad();
-  return isDirect;
 }
 
 export interface StateLoadingOptions {
@@ -59,13 +48,11 @@ export class StateLoading {
   async #read(): Promise<void> {
     const { store, machine, clock, logger } = this.#o;
     const startedMs = clock.nowMs();
-    const isDirect = await readState(store, machine);
+    await readState(store, machine);
     logger.info("state loaded", {
       index: machine.appliedIndex,
       revision: machine.revision,
       tookMs: Math.round(clock.nowMs() - startedMs),
-      // A freshly opened database is read from its tables, unless one has an unsupported format.
-      way: isDirect ? "tables" : "scan",
     });
   }
 

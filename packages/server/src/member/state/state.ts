@@ -9,9 +9,10 @@ import {
 } from "@conclave/state-machine";
 import type { ResponseHeader } from "@conclave/wire";
 import type { StateInstall } from "../../storage/state/state-install.ts";
-import type { DurableStateStore } from "../../storage/state/state-store.ts";
+import type { DurableStateStore, StateSnapshot } from "../../storage/state/state-store.ts";
 import type { MemberOptions } from "../member-options.ts";
 import type { SlowRequests } from "../requests/slow-requests.ts";
+import { type DiskSpace, stateVolumeOf } from "../resources/disk-space.ts";
 import { CompactionSweeper } from "./compaction-sweeper.ts";
 import { Defragmenter } from "./defragmenter.ts";
 import { LONG_READ_LIMITS, LongReads } from "./long-reads.ts";
@@ -78,6 +79,8 @@ export class MemberState {
   #progressTimer: Timer | null = null;
   #isCatchingUp = false;
   #isStopped = false;
+  #loadCount = 0;
+  #hasDifferentFiles = false;
 
   constructor(
     options: MemberStateOptions,
@@ -112,14 +115,16 @@ export class MemberState {
       defer,
       onStep: () => this.reclaimer?.wake(),
     });
+    const { diskSpace } = options;
+    const stateSpace = diskSpace === undefined ? null : () => diskSpace().then(stateVolumeOf);
     this.defragmenter = new Defragmenter({
       store,
       machine: this.machine,
       clock,
       logger: options.logger,
-      diskSpace: options.diskSpace ?? null,
+      diskSpace: stateSpace,
     });
-    this.reclaimer = this.#makeReclaimer();
+    this.reclaimer = stateSpace === null ? null : this.#makeReclaimer(stateSpace);
     const { gatheredBytesMax: bytesMax } = LONG_READ_LIMITS;
     // Twice the usual share, because one sorted range may take half of the default.
     const gatheredBytesMax = 2 * (options.capacity?.bufferBytes(bytesMax / 2) ?? bytesMax / 2);
@@ -141,9 +146,8 @@ export class MemberState {
     });
   }
 
-  #makeReclaimer(): SpaceReclaimer | null {
-    const { id, diskSpace, ballast = null, clock, defer, logger } = this.#o;
-    if (diskSpace === undefined) return null;
+  #makeReclaimer(diskSpace: () => Promise<DiskSpace>): SpaceReclaimer {
+    const { id, ballast = null, clock, defer, logger } = this.#o;
     const { store, machine, defragmenter } = this;
     return new SpaceReclaimer({
       store,
@@ -205,6 +209,24 @@ export class MemberState {
     return { inUse, total: Math.max(onDisk, inUse) };
   }
 
+  /** How often a state was loaded: at startup, and at each replacement. */
+  get loadCount(): number {
+    return this.#loadCount;
+  }
+
+  /** Whether a backup has found that the files of this state differ from it. */
+  get hasDifferentFiles(): boolean {
+    return this.#hasDifferentFiles;
+  }
+
+  onFilesDiffer(reason: string): void {
+    this.#hasDifferentFiles = true;
+    this.#o.logger.error(
+      "backup refused: this member's files are damaged, so its state would not survive a restart; replace this member, or restore the last backup if it is the only one",
+      { reason },
+    );
+  }
+
   /** See {@link ConsensusListener}. */
   onApplied(): void {
     this.sweeper.wake();
@@ -229,6 +251,8 @@ export class MemberState {
   }
 
   #onLoaded(): void {
+    this.#loadCount += 1;
+    this.#hasDifferentFiles = false;
     this.reclaimer?.onLoaded();
     for (const part of this.#listeners) part.onLoaded();
     this.#wakeReaders();
@@ -256,15 +280,16 @@ export class MemberState {
     const hash = this.machine.hashKv(revision);
     if (!(hash instanceof KeyValueHash)) return hash;
     const release = this.sweeper.hold();
-    const snapshot = await this.store.snapshot();
+    let snapshot: StateSnapshot | undefined;
     try {
+      snapshot = await this.store.snapshot();
       const end = String.fromCharCode(TABLE.revision.charCodeAt(0) + 1);
       for await (const chunk of snapshot.scan(TABLE.revision, end)) {
         for (const [key, pair] of chunk) if (!hash.add(key, pair)) break;
       }
       return hash;
     } finally {
-      await snapshot.close();
+      await snapshot?.close();
       release();
     }
   }

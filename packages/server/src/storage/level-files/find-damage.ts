@@ -37,11 +37,11 @@ export async function currentManifest(disk: Disk, directory: string): Promise<st
   return /^(MANIFEST-\d{6,})\n$/.exec(current)?.[1];
 }
 
-export function tableName(number: number): string {
-  return `${String(number).padStart(6, "0")}.ldb`;
+export function fileName(number: number, extension: "ldb" | "log"): string {
+  return `${String(number).padStart(6, "0")}.${extension}`;
 }
 
-async function readWhole(disk: Disk, directory: string, name: string): Promise<Buffer> {
+export async function readWhole(disk: Disk, directory: string, name: string): Promise<Buffer> {
   const file = await disk.open(`${directory}/${name}`, { create: false });
   try {
     const bytes = await file.read(0, await file.size());
@@ -96,7 +96,7 @@ async function findInTables(
   live: LiveFiles,
 ): Promise<LevelDamage | null> {
   const tables = [...live.tables].map(([number, { sizeBytes }]) => ({
-    file: tableName(number),
+    file: fileName(number, "ldb"),
     sizeBytes,
   }));
   const read = (nth: number): Promise<Buffer> | undefined => {
@@ -134,7 +134,8 @@ async function namesIn(disk: Disk, directory: string): Promise<readonly string[]
   });
 }
 
-function numberOf(name: string, extension: "ldb" | "log"): number | null {
+/** The inverse of {@link fileName}; null for any other name. */
+export function numberOf(name: string, extension: "ldb" | "log"): number | null {
   const digits = /^(\d{6,})\.(ldb|log)$/.exec(name);
   return digits?.[2] === extension ? Number(digits[1]) : null;
 }

@@ -12,6 +12,7 @@ export const BLOCK_BYTES = 32 * 1024;
 const HEADER_BYTES = 7;
 const FULL = 1;
 const FIRST = 2;
+const MIDDLE = 3;
 const LAST = 4;
 
 /** The location of damage in a log file. */
@@ -67,6 +68,23 @@ export function readLogRecords(bytes: Buffer, lastWrite: LastWrite, from = 0): L
     at = end;
   }
   return result(null);
+}
+
+/** Encodes a log file that consists of one record. */
+export function encodeLog(record: Buffer): Buffer {
+  const fragmentBytesMax = BLOCK_BYTES - HEADER_BYTES;
+  const fragments: Buffer[] = [];
+  for (let at = 0; at < record.length; at += fragmentBytesMax) {
+    const part = record.subarray(at, at + fragmentBytesMax);
+    const isLast = at + part.length === record.length;
+    const fragment = Buffer.concat([Buffer.alloc(HEADER_BYTES), part]);
+    fragment.writeUInt16LE(part.length, 4);
+    if (at === 0) fragment[6] = isLast ? FULL : FIRST;
+    else fragment[6] = isLast ? LAST : MIDDLE;
+    fragment.writeUInt32LE(maskedCrc32c(fragment, 6, fragment.length), 0);
+    fragments.push(fragment);
+  }
+  return Buffer.concat(fragments);
 }
 
 /** @returns null unless a valid fragment starts at `at` */
@@ -154,6 +172,8 @@ export const KEY_TRAILER_BYTES = 8;
 
 /** A table, as the MANIFEST describes it. */
 interface LiveTable {
+  /** 0 for the newest tables, which may overlap each other. */
+  readonly level: number;
   readonly sizeBytes: number;
   /** First and last key in it. */
   readonly firstKey: Buffer;
@@ -166,6 +186,8 @@ export interface LiveFiles {
   readonly tables: ReadonlyMap<number, LiveTable>;
   /** Logs of this number and above are read at opening. */
   readonly logNumber: number;
+  /** No record in a table has a greater sequence number. */
+  readonly lastSequence: number;
 }
 
 /** A copy outside Node's buffer pool, because it may be kept for as long as its table. */
@@ -179,13 +201,15 @@ function userKeyOf(key: Buffer): Buffer {
 export function liveFiles(edits: readonly Buffer[], before?: LiveFiles): LiveFiles {
   const tables = new Map<number, LiveTable>(before?.tables);
   let logNumber = before?.logNumber ?? 0;
+  let lastSequence = before?.lastSequence ?? 0;
   for (const edit of edits) {
     const reader = new VarintReader(edit);
     while (!reader.isAtEnd) {
       const tag = reader.number();
       if (tag === 1) reader.text();
       else if (tag === 2) logNumber = reader.number();
-      else if (tag === 3 || tag === 4 || tag === 9) reader.number();
+      else if (tag === 4) lastSequence = reader.number();
+      else if (tag === 3 || tag === 9) reader.number();
       else if (tag === 5) {
         reader.number();
         reader.text();
@@ -193,14 +217,14 @@ export function liveFiles(edits: readonly Buffer[], before?: LiveFiles): LiveFil
         reader.number();
         tables.delete(reader.number());
       } else if (tag === 7) {
-        reader.number();
+        const level = reader.number();
         const number = reader.number();
         const sizeBytes = reader.number();
         const firstKey = userKeyOf(reader.text());
         const lastKey = userKeyOf(reader.text());
-        tables.set(number, { sizeBytes, firstKey, lastKey });
+        tables.set(number, { level, sizeBytes, firstKey, lastKey });
       } else throw new RangeError(`unknown MANIFEST tag ${tag}`);
     }
   }
-  return { tables, logNumber };
+  return { tables, logNumber, lastSequence };
 }

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { nodeDisk } from "../disk/node-disk.ts";
 import { openLevel } from "../state/level-database.ts";
+import { findLiveFiles } from "./find-damage.ts";
 import { ManifestFollower } from "./manifest-follower.ts";
-import { liveTables } from "./read-tables.ts";
 
 async function opened() {
   const directory = await mkdtemp(join(tmpdir(), "conclave-manifest-"));
@@ -25,11 +25,10 @@ test("following a MANIFEST finds the same tables as reading all of it, with reco
     batch.put(key, Buffer.of(nth));
     await batch.write({ sync: false });
     await level.compactRange(key, key);
-    const expected = await liveTables(nodeDisk, directory);
-    const paths = expected.map(({ path }) => path);
+    const { live } = await findLiveFiles(nodeDisk, directory, await nodeDisk.list(directory));
     const others = [follower, follower, new ManifestFollower(nodeDisk, directory)];
-    for (const tables of await Promise.all(others.map((each) => each.tables()))) {
-      expect(tables.map(({ path }) => path)).toEqual(paths);
+    for (const { tables } of await Promise.all(others.map((each) => each.liveFiles()))) {
+      expect([...tables.keys()]).toEqual([...live!.tables.keys()]);
     }
   }
 }, 120_000);

@@ -1,14 +1,13 @@
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import { currentManifest } from "./find-damage.ts";
 import { BLOCK_BYTES, type LiveFiles, liveFiles, readLogRecords } from "./formats.ts";
-import { type TableOnDisk, tablesOf } from "./read-tables.ts";
 import { TableUnreadable } from "./table-file.ts";
 
 /** How much is decoded in one turn of the event loop: about ten milliseconds. */
 const SLICE_BYTES = 8 * BLOCK_BYTES;
 
 /**
- * Lists the tables of an open database. LevelDB appends to its MANIFEST until it is opened again, and decoding that of a year at once
+ * Lists the files of an open database. LevelDB appends to its MANIFEST until it is opened again, and decoding that of a year at once
  * would block the event loop for longer than an election timeout. So only new records are read, in slices.
  */
 export class ManifestFollower {
@@ -25,13 +24,13 @@ export class ManifestFollower {
   }
 
   /** @throws TableUnreadable if the MANIFEST is damaged */
-  tables(): Promise<readonly TableOnDisk[]> {
+  liveFiles(): Promise<LiveFiles> {
     const reading = this.#previous.then(() => this.#read());
     this.#previous = reading.catch(() => {});
     return reading;
   }
 
-  async #read(): Promise<readonly TableOnDisk[]> {
+  async #read(): Promise<LiveFiles> {
     const name = await currentManifest(this.#disk, this.#directory);
     if (name === undefined) throw damaged();
     const file = await this.#disk.open(`${this.#directory}/${name}`, { create: false });
@@ -40,7 +39,7 @@ export class ManifestFollower {
     } finally {
       await file.close();
     }
-    return tablesOf(this.#live, this.#directory);
+    return this.#live;
   }
 
   async #applyNewRecords(file: DiskFile): Promise<void> {

@@ -1,36 +1,37 @@
-import { readdirSync } from "node:fs";
-import { readdir, readlink, realpath, rm } from "node:fs/promises";
+import fs, { readdirSync } from "node:fs";
+import { mkdir, readdir, readlink, realpath, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { nextBelow, nextChance, type Prng, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { Level } from "level";
-import { expect, test } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
+import { systemError } from "../disk/memory-disk.ts";
+import type { HeldRecords } from "../state/held-records.ts";
 import { type LevelDatabase, openLevel } from "../state/level-database.ts";
 import { RESERVED_KEYS } from "../state/state-store.ts";
 import { temporaryDirectory } from "../testing/directory-run.ts";
+import { fileName } from "./find-damage.ts";
+import { isHeldTable } from "./table-holds.ts";
 
 type Records = readonly (readonly [key: string, value: string])[];
 
-/** The records in the tables; null if they are unreadable. */
-async function readPastLevel(level: LevelDatabase): Promise<Records | null> {
+async function recordsOf(held: HeldRecords): Promise<Records> {
   const records: [string, string][] = [];
-  const isRead = await level.readTables?.(RESERVED_KEYS, (key, keyLength, source, start, end) => {
+  const visiting = held.visit("", RESERVED_KEYS, (key, keyLength, source, start, end) => {
     records.push([textOf(key.subarray(0, keyLength)), textOf(source.subarray(start, end))]);
   });
-  return isRead === true ? records : null;
+  for await (const _ of visiting);
+  return records;
+}
+
+async function readPastLevel(level: LevelDatabase): Promise<Records> {
+  const held = await level.hold();
+  return recordsOf(held).finally(held.release);
 }
 
 async function readByLevel(level: LevelDatabase): Promise<Records> {
-  const records: [string, string][] = [];
-  const range = { gte: "", lt: RESERVED_KEYS };
-  const iterator = level.iterator({ ...range, fillCache: false, highWaterMarkBytes: 65_536 });
-  for (;;) {
-    const chunk = await iterator.nextv(100);
-    if (chunk.length === 0) break;
-    for (const [key, value] of chunk) records.push([key, textOf(value)]);
-  }
-  await iterator.close();
-  return records;
+  const records = await level.firstRecords({ gte: "", lt: RESERVED_KEYS }, 1_000_000);
+  return records.map(([key, value]) => [key, textOf(value)]);
 }
 
 function textOf(value: Uint8Array): string {
@@ -85,13 +86,6 @@ async function openFilesIn(path: string): Promise<readonly string[]> {
   return (await Promise.all(links)).filter((file) => file.startsWith(directory));
 }
 
-/** Blocks this thread while LevelDB's thread continues. */
-function waitUntil(isSo: () => boolean): void {
-  const cell = new Int32Array(new SharedArrayBuffer(4));
-  for (let waits = 0; waits < 1000 && !isSo(); waits += 1) Atomics.wait(cell, 0, 0, 10);
-  Atomics.wait(cell, 0, 0, 100); // obsolete tables are removed afterwards
-}
-
 test.each(testSeeds(1, 6))(
   "reading the tables matches LevelDB after any overwrites, deletions and compactions (seed %i)",
   async (seed) => {
@@ -117,40 +111,91 @@ test("an empty database has no records", async () => {
   await level.close();
 });
 
-test("tables are read to the end even if a compaction replaces them meanwhile", async () => {
-  const path = await temporaryDirectory();
-  for (const key of ["a", "b", "c", "d", "e"]) {
-    const writing = await openLevel(path);
-    const batch = writing.batch();
-    batch.put(key, Buffer.alloc(1000, key));
-    await batch.write({ sync: false });
-    await writing.close();
-  }
-  const level = await openLevel(path);
-  const before = tablesIn(path);
-  const visited: string[] = [];
-  let compaction: Promise<void> | null = null;
-  const isRead = await level.readTables?.(RESERVED_KEYS, (key, keyLength) => {
-    visited.push(textOf(key.subarray(0, keyLength)));
-    if (compaction !== null) return;
-    compaction = level.compactRange("", "z");
-    waitUntil(() => tablesIn(path).some((name) => !before.includes(name)));
+describe.each([
+  { by: "links", linkError: null },
+  { by: "descriptors, without support for links", linkError: "EPERM" },
+  { by: "descriptors, on a full volume", linkError: "ENOSPC" },
+])("tables that are held by $by", ({ linkError }) => {
+  beforeEach(() => {
+    if (linkError === null) return;
+    const link = vi.spyOn(fs.promises, "link").mockRejectedValue(systemError(linkError, "link"));
+    return () => link.mockRestore();
   });
-  expect([isRead, visited]).toEqual([true, ["a", "b", "c", "d", "e"]]);
-  await compaction;
+
+  test("stay readable after a merge has deleted them, and leave nothing behind", async () => {
+    const path = await temporaryDirectory();
+    const prng = seededPrng(3);
+    await usedDatabase(path, prng, 3);
+    const level = await openLevel(path);
+    await writeSome(level, prng);
+    const expected = await readByLevel(level);
+    const held = await level.hold();
+    const before = tablesIn(path);
+    await writeSome(level, prng);
+    await level.compactRange("", RESERVED_KEYS);
+    expect(tablesIn(path).filter((name) => before.includes(name))).toEqual([]);
+    expect(await recordsOf(held)).toEqual(expected);
+    const heldBytes = held.tables!.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    const filesBytes = await level.filesBytes!();
+    await held.release();
+    expect(filesBytes - (await level.filesBytes!())).toBe(heldBytes);
+    expect(readdirSync(path).filter(isHeldTable)).toEqual([]);
+    await level.close();
+    expect(await openFilesIn(path)).toEqual([]);
+  });
+});
+
+test.skipIf(process.platform !== "linux")(
+  "links take no descriptors, and end with the database",
+  async () => {
+    const path = await temporaryDirectory();
+    await usedDatabase(path, seededPrng(3), 3);
+    const level = await openLevel(path);
+    const held = await level.hold();
+    expect((await openFilesIn(path)).filter((file) => file.includes(".ldb"))).toEqual([]);
+    expect(readdirSync(path).filter(isHeldTable)).toHaveLength(held.tables!.length);
+    await level.close();
+    expect(readdirSync(path).filter(isHeldTable)).toEqual([]);
+    await held.release();
+  },
+);
+
+test("a write while an iterator is open or a hold is being taken violates an assertion", async () => {
+  const level = await openLevel(await temporaryDirectory());
+  const reads = [() => readByLevel(level), () => level.hold().then((held) => held.release())];
+  for (const read of reads) {
+    const batch = level.batch();
+    batch.put("key", Buffer.of(1));
+    const reading = read();
+    expect(() => batch.write({ sync: false })).toThrow("must not be written");
+    await reading;
+    const writing = batch.write({ sync: false });
+    await expect(read()).rejects.toThrow("must not begin");
+    await writing;
+  }
   await level.close();
 });
 
-test("a missing table causes a fallback to LevelDB instead of reading as empty", async () => {
+test("a hold fails if LevelDB cannot move its log into a table", async () => {
+  const path = await temporaryDirectory();
+  const level = await openLevel(path);
+  await writeSome(level, seededPrng(1));
+  for (let number = 4; number < 10; number += 1) await mkdir(join(path, fileName(number, "ldb")));
+  await expect(level.hold()).rejects.toThrow("cannot write a table");
+  await level.close();
+});
+
+test("a missing table is an error, and does not read as empty", async () => {
   const path = await temporaryDirectory();
   await usedDatabase(path, seededPrng(4), 3);
   const level = await openLevel(path);
   await rm(join(path, tablesIn(path)[0] ?? ""));
-  expect(await readPastLevel(level)).toBeNull();
+  await expect(readPastLevel(level)).rejects.toThrow("ENOENT");
+  expect(readdirSync(path).filter(isHeldTable)).toEqual([]);
   await level.close();
 });
 
-test("compressed tables are left to LevelDB, and closed", async () => {
+test("compressed tables are refused, and closed", async () => {
   const path = await temporaryDirectory();
   for (const key of ["a", "b"]) {
     const packed = new Level<string, string>(path, { compression: true });
@@ -158,8 +203,7 @@ test("compressed tables are left to LevelDB, and closed", async () => {
     await packed.close();
   }
   const level = await openLevel(path);
-  expect(await readPastLevel(level)).toBeNull();
-  expect(await readByLevel(level)).toHaveLength(2);
+  await expect(readPastLevel(level)).rejects.toThrow("compressed block");
   await level.close();
   expect(await openFilesIn(path)).toEqual([]);
 });
@@ -168,10 +212,15 @@ test("a visitor's error is passed on unchanged, and leaves no file open", async 
   const path = await temporaryDirectory();
   await usedDatabase(path, seededPrng(5), 3);
   const level = await openLevel(path);
-  const reading = level.readTables?.(RESERVED_KEYS, () => {
+  const held = await level.hold();
+  const visiting = held.visit("", RESERVED_KEYS, () => {
     throw new Error("not mine");
   });
-  await expect(reading).rejects.toThrow("not mine");
+  const reading = async (): Promise<void> => {
+    for await (const _ of visiting);
+  };
+  await expect(reading()).rejects.toThrow("not mine");
+  await held.release();
   await level.close();
   expect(await openFilesIn(path)).toEqual([]);
 });

@@ -1,5 +1,6 @@
-import { readSync } from "node:fs";
-import { type FileHandle, open } from "node:fs/promises";
+import { read, readSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { promisify } from "node:util";
 import { isMainThread } from "node:worker_threads";
 import { KEY_TRAILER_BYTES, maskedCrc32c, VarintReader } from "./formats.ts";
 
@@ -7,6 +8,17 @@ import { KEY_TRAILER_BYTES, maskedCrc32c, VarintReader } from "./formats.ts";
 const TRAILER_BYTES = 5;
 const FOOTER_BYTES = 48;
 const MAGIC = Buffer.from("57fb808b247547db", "hex");
+
+/** An immutable table file. LevelDB removes it once newer tables contain all of its data. */
+export interface TableOnDisk {
+  readonly path: string;
+  /** If present, the table is read through this descriptor, which the reader leaves open. The path may no longer exist. */
+  readonly descriptor?: number;
+  readonly level: number;
+  readonly sizeBytes: number;
+  readonly firstKey: Uint8Array;
+  readonly lastKey: Uint8Array;
+}
 
 interface BlockHandle {
   readonly offset: number;
@@ -82,7 +94,7 @@ function blocksNamedIn(bytes: Buffer, { offset, size }: BlockHandle): BlockHandl
 /** Size of one read, unless a single block is larger. Bytes. */
 const WINDOW_BYTES = 256 * 1024;
 
-/** A table is missing or has a format that this reader does not support. The caller falls back to LevelDB. */
+/** A table is missing or has a format that this reader does not support, such as compression, which no release has used. */
 export class TableUnreadable extends Error {
   override readonly name = "TableUnreadable";
 }
@@ -94,24 +106,34 @@ interface TableWindow {
   readonly blocks: readonly BlockHandle[];
 }
 
+interface OpenFile {
+  readonly fd: number;
+  close(): Promise<void>;
+}
+
+async function openFileOf({ path, descriptor }: TableOnDisk): Promise<OpenFile> {
+  return descriptor === undefined ? open(path, "r") : { fd: descriptor, close: async () => {} };
+}
+
 /** Reads a table of an open database one window at a time, prefetching the next window. */
 class TableFile {
-  readonly #file: FileHandle;
+  readonly #file: OpenFile;
   readonly #blocks: readonly BlockHandle[];
   #nextBlock = 0;
   /** Two buffers, used alternately. */
   #buffers: Buffer[] = [];
   #ahead: Promise<TableWindow> | null = null;
 
-  private constructor(file: FileHandle, blocks: readonly BlockHandle[]) {
+  private constructor(file: OpenFile, blocks: readonly BlockHandle[]) {
     this.#file = file;
     this.#blocks = blocks;
     this.#readAhead();
   }
 
   /** @throws TableUnreadable */
-  static async open(path: string, sizeBytes: number): Promise<TableFile> {
-    const file = await open(path, "r").catch((cause: unknown) => {
+  static async open(table: TableOnDisk): Promise<TableFile> {
+    const { path, sizeBytes } = table;
+    const file = await openFileOf(table).catch((cause: unknown) => {
       throw new TableUnreadable(`cannot open the LevelDB table ${path}`, { cause });
     });
     try {
@@ -168,7 +190,7 @@ class TableFile {
   }
 }
 
-async function dataBlocks(file: FileHandle, sizeBytes: number): Promise<readonly BlockHandle[]> {
+async function dataBlocks(file: OpenFile, sizeBytes: number): Promise<readonly BlockHandle[]> {
   const footerAt = sizeBytes - FOOTER_BYTES;
   const footer = await readExactly(file, Buffer.alloc(FOOTER_BYTES), footerAt, FOOTER_BYTES);
   const index = readFooter(footer, 0)?.index;
@@ -186,9 +208,11 @@ async function dataBlocks(file: FileHandle, sizeBytes: number): Promise<readonly
   return blocks;
 }
 
+const readAsync = promisify(read);
+
 /** Worker threads read synchronously: on a busy machine, each trip through the thread pool waits twice for a CPU. */
 async function readExactly(
-  file: FileHandle,
+  file: OpenFile,
   target: Buffer,
   from: number,
   length: number,
@@ -197,7 +221,7 @@ async function readExactly(
     const place = [target, done, length - done, from + done] as const;
     let bytesRead = 0;
     try {
-      if (isMainThread) ({ bytesRead } = await file.read(...place));
+      if (isMainThread) ({ bytesRead } = await readAsync(file.fd, ...place));
       else bytesRead = readSync(file.fd, ...place);
     } catch (cause) {
       throw new TableUnreadable("cannot read a LevelDB table", { cause });
@@ -218,6 +242,7 @@ const VALUE = 1;
  * the current record.
  */
 export class TableCursor {
+  readonly table: TableOnDisk;
   /** The first {@link keyLength} bytes are the user key, followed by LevelDB's trailer. */
   key: Buffer = Buffer.alloc(64);
   keyLength = 0;
@@ -232,16 +257,17 @@ export class TableCursor {
   #at = 0;
   #blockEnd = 0;
 
-  private constructor(file: TableFile) {
+  private constructor(table: TableOnDisk, file: TableFile) {
+    this.table = table;
     this.#file = file;
   }
 
   /** Opens a cursor at the first record. @throws TableUnreadable */
-  static async open(path: string, sizeBytes: number): Promise<TableCursor> {
-    const cursor = new TableCursor(await TableFile.open(path, sizeBytes));
+  static async open(table: TableOnDisk): Promise<TableCursor> {
+    const cursor = new TableCursor(table, await TableFile.open(table));
     try {
       if (await cursor.nextOfNextWindow()) return cursor;
-      throw new TableUnreadable(`the LevelDB table ${path} is empty`);
+      throw new TableUnreadable(`the LevelDB table ${table.path} is empty`);
     } catch (error) {
       await cursor.close();
       throw error;

@@ -1,16 +1,18 @@
 import type { Stats } from "node:fs";
 import { readdir, rename, rm, stat, truncate } from "node:fs/promises";
+import { assert } from "@conclave/base";
+import type { Level } from "level";
 import { errorCode, textOf } from "../disk/errors.ts";
 import { checkDirectoryAccess, nodeDisk } from "../disk/node-disk.ts";
 import type { LevelDamage } from "../level-files/find-damage.ts";
 import { findLevelDamage } from "../level-files/find-damage.ts";
+import { LogFlusher } from "../level-files/log-flusher.ts";
 import { ManifestFollower } from "../level-files/manifest-follower.ts";
-import type { RecordVisitor, TableOnDisk } from "../level-files/read-tables.ts";
-import { readTables } from "../level-files/read-tables.ts";
-import { removeLeftovers } from "../level-files/remove-leftovers.ts";
-import { TableUnreadable } from "../level-files/table-file.ts";
+import { prepareFiles } from "../level-files/prepare-files.ts";
+import { tablesOf } from "../level-files/read-tables.ts";
+import { isHeldTable, TableHolds } from "../level-files/table-holds.ts";
+import { type HeldRecords, type KeyRange, recordsInTables } from "./held-records.ts";
 import { loadLevel } from "./load-level.ts";
-import type { HeldTables } from "./state-store.ts";
 
 /** An atomic chained batch. Much faster than an array batch (1.9 µs per operation instead of 8). */
 export interface LevelBatch {
@@ -20,45 +22,15 @@ export interface LevelBatch {
   close(): Promise<void>;
 }
 
-export interface LevelView {
-  close(): Promise<void>;
-}
-
-export interface LevelIterator {
-  /** Up to `size` records; none at the end. */
-  nextv(size: number): Promise<[string, Uint8Array][]>;
-  close(): Promise<void>;
-}
-
-/** The subset of LevelDB's API that the store uses. */
+/** What the store needs of LevelDB. */
 export interface LevelDatabase {
-  getSync(
-    key: string,
-    options?: { readonly snapshot: LevelView; readonly fillCache: boolean },
-  ): Uint8Array | undefined;
+  getSync(key: string): Uint8Array | undefined;
   batch(): LevelBatch;
-  snapshot(): LevelView;
-  iterator(options: {
-    readonly gte: string;
-    readonly lt?: string;
-    /** From the last record to the first. Default false. */
-    readonly reverse?: boolean;
-    readonly snapshot?: LevelView;
-    readonly fillCache: boolean;
-    readonly highWaterMarkBytes: number;
-  }): LevelIterator;
-  /**
-   * Visits all records below `end` in order, directly from the table files. Absent if the database has no such files.
-   * Requires: nothing was written since the database was opened, which moves the contents of its log into tables.
-   * @returns false, possibly after some visits, if the caller must fall back to an iterator
-   */
-  readTables?(end: string, visit: RecordVisitor): Promise<boolean>;
-  /**
-   * Flushes all data to tables and keeps them until they are released, so that another thread can read them. Null if they change too often.
-   * Absent if the database has no table files. Requires: no concurrent writes.
-   */
-  holdTables?(): Promise<HeldTables | null>;
-  /** The size of all its files. Absent if the database has no table files. */
+  /** The first `count` records of a range. Requires: no concurrent writes. */
+  firstRecords(range: KeyRange, count: number): Promise<[string, Uint8Array][]>;
+  /** Keeps the current records readable until they are released. Requires: no writes until it has settled. */
+  hold(): Promise<HeldRecords>;
+  /** The size of all its files, including held tables. Absent if the database has no table files. */
   filesBytes?(): Promise<number>;
   /** Empties LevelDB's diagnostic log if it is large. Never rejects. Absent if there is no such log. */
   trimDiagnostics?(): Promise<void>;
@@ -71,8 +43,19 @@ const MIB = 1024 * 1024;
 const DIAGNOSTICS_BYTES_MAX = 4 * MIB;
 /** Sorts after every key. */
 const BEYOND_KEYS = "\xff\xff\xff";
-/** An attempt fails if a compaction finishes during it. Count. */
-const HOLD_ATTEMPTS_MAX = 10;
+
+/** The package's types cover only the API shared with browsers. In Node this is classic-level, which has further methods. */
+type ClassicLevel = Level<string, Uint8Array> &
+  Pick<LevelDatabase, "compactRange" | "approximateSize">;
+
+/** Bytes. Tests reduce them, so that merges are frequent. */
+export interface LevelSizes {
+  readonly writeBufferSize: number;
+  readonly blockSize: number;
+  readonly maxFileSize: number;
+}
+
+const SIZES: LevelSizes = { writeBufferSize: 8 * MIB, blockSize: 32 * 1024, maxFileSize: 8 * MIB };
 
 /**
  * Opens or creates a database. Keys are latin1 byte strings stored as UTF-8. This preserves their order and avoids a buffer per key, at the
@@ -84,35 +67,121 @@ const HOLD_ATTEMPTS_MAX = 10;
  * an uncached read takes 5.0 µs with both. Compression is off, because it adds a tenth to that cost and makes each uncached read decompress
  * a block on the main thread.
  */
-export async function openLevel(directory: string): Promise<LevelDatabase> {
+export async function openLevel(
+  directory: string,
+  sizes: LevelSizes = SIZES,
+): Promise<LevelDatabase> {
   const { Level } = await loadLevel();
   const level = new Level<string, Uint8Array>(directory, {
     keyEncoding: "utf8",
     valueEncoding: "buffer",
     compression: false,
-    writeBufferSize: 8 * MIB,
     cacheSize: 32 * MIB,
-    blockSize: 32 * 1024,
-    maxFileSize: 8 * MIB,
+    ...sizes,
   });
   await level.open();
-  // The package's types cover only the API shared with browsers. In Node this is classic-level, which has the remaining methods.
-  const database = level as unknown as LevelDatabase;
-  database.readTables = (end, visit) => readHeldTables(database, directory, end, visit);
-  const manifest = new ManifestFollower(nodeDisk, directory);
-  database.holdTables = () => holdTables(database, manifest);
-  database.trimDiagnostics = () => trimDiagnostics(`${directory}/LOG`).catch(() => {});
-  database.filesBytes = () => filesBytes(directory);
-  return database;
+  return new OpenLevel(level as ClassicLevel, directory);
 }
 
-/** LevelDB may remove a file meanwhile, and a received snapshot the whole directory. */
-async function filesBytes(directory: string): Promise<number> {
-  const names = await readdir(directory).catch((): string[] => []);
-  const files = await Promise.all(
-    names.map((name) => stat(`${directory}/${name}`).catch(() => null)),
-  );
-  return files.reduce((sum, file) => sum + (file === null ? 0 : usedBytesOf(file)), 0);
+/**
+ * The only code with access to LevelDB. It never writes while a snapshot or an iterator, which is a snapshot too, is open, because LevelDB
+ * 1.20 could then bring deleted records back (see split-records.ts). Readers hold the table files instead.
+ */
+class OpenLevel implements LevelDatabase {
+  readonly #level: ClassicLevel;
+  readonly #directory: string;
+  readonly #manifest: ManifestFollower;
+  readonly #flusher: LogFlusher;
+  readonly #holds = new TableHolds();
+  /** Iterators that are open, and holds that are being taken. Count. */
+  #reads = 0;
+  /** Batches that are being written. Count. */
+  #writes = 0;
+
+  constructor(level: ClassicLevel, directory: string) {
+    this.#level = level;
+    this.#directory = directory;
+    this.#manifest = new ManifestFollower(nodeDisk, directory);
+    // Compacting an empty range makes LevelDB flush its log to a table.
+    const requestFlush = (): Promise<void> => level.compactRange(BEYOND_KEYS, BEYOND_KEYS);
+    this.#flusher = new LogFlusher(directory, this.#manifest, requestFlush);
+  }
+
+  getSync(key: string): Uint8Array | undefined {
+    return this.#level.getSync(key);
+  }
+
+  batch(): LevelBatch {
+    const batch = this.#level.batch();
+    return {
+      put: (key, value) => batch.put(key, value),
+      del: (key) => batch.del(key),
+      close: () => batch.close(),
+      write: (options) => {
+        assert(
+          this.#reads === 0,
+          "LevelDB must not be written while an iterator is open or a hold is being taken",
+        );
+        this.#writes += 1;
+        return batch.write(options).finally(() => {
+          this.#writes -= 1;
+        });
+      },
+    };
+  }
+
+  firstRecords(range: KeyRange, count: number): Promise<[string, Uint8Array][]> {
+    return this.#withoutWrites(() => this.#level.iterator({ ...range, limit: count }).all());
+  }
+
+  hold(): Promise<HeldRecords> {
+    const currentTables = async () => tablesOf(await this.#manifest.liveFiles(), this.#directory);
+    return this.#withoutWrites(async () => {
+      await this.#flusher.flush();
+      // Merges continue, but without writes every version of the database has the same records.
+      return recordsInTables(await this.#holds.hold(currentTables));
+    });
+  }
+
+  async #withoutWrites<T>(read: () => Promise<T>): Promise<T> {
+    assert(this.#writes === 0, "an iterator or a hold must not begin while LevelDB is written");
+    this.#reads += 1;
+    try {
+      return await read();
+    } finally {
+      this.#reads -= 1;
+    }
+  }
+
+  /** LevelDB may remove a file meanwhile, and a received snapshot the whole directory. */
+  async filesBytes(): Promise<number> {
+    const sizes = new Map(this.#holds.sizesBytes());
+    const names = await readdir(this.#directory).catch((): string[] => []);
+    const paths = names
+      .filter((name) => !isHeldTable(name))
+      .map((name) => `${this.#directory}/${name}`);
+    await Promise.allSettled(
+      paths.map(async (path) => sizes.set(path, usedBytesOf(await stat(path)))),
+    );
+    return [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0);
+  }
+
+  trimDiagnostics(): Promise<void> {
+    return trimDiagnostics(`${this.#directory}/LOG`).catch(() => {});
+  }
+
+  compactRange(from: string, to: string): Promise<void> {
+    return this.#level.compactRange(from, to);
+  }
+
+  approximateSize(from: string, to: string): Promise<number> {
+    return this.#level.approximateSize(from, to);
+  }
+
+  async close(): Promise<void> {
+    await this.#level.close();
+    await this.#holds.removeLinks();
+  }
 }
 
 /** LevelDB rotates this file only when it is opened. It keeps writing at its old offset, which leaves a hole that takes no space. */
@@ -123,51 +192,14 @@ async function trimDiagnostics(path: string): Promise<void> {
 /** Without holes. */
 const usedBytesOf = ({ size, blocks }: Stats): number => Math.min(size, 512 * blocks);
 
-/** An open iterator keeps LevelDB from removing the tables that were live when it was created, so compactions can continue. */
-async function readHeldTables(
-  database: LevelDatabase,
-  directory: string,
-  end: string,
-  visit: RecordVisitor,
-): Promise<boolean> {
-  const hold = database.iterator({ gte: end, fillCache: false, highWaterMarkBytes: 1 });
-  try {
-    await readTables(nodeDisk, directory, end, visit);
-    return true;
-  } catch (error) {
-    if (error instanceof TableUnreadable) return false;
-    throw error;
-  } finally {
-    await hold.close();
-  }
-}
-
-/** Compacting an empty range makes LevelDB flush its log to a table. */
-async function holdTables(
-  database: LevelDatabase,
-  manifest: ManifestFollower,
-): Promise<HeldTables | null> {
-  await database.compactRange(BEYOND_KEYS, BEYOND_KEYS);
-  const numbers = (tables: readonly TableOnDisk[]) => tables.map(({ path }) => path).join();
-  for (let attempt = 0; attempt < HOLD_ATTEMPTS_MAX; attempt += 1) {
-    const before = await manifest.tables();
-    const hold = database.iterator({ gte: BEYOND_KEYS, fillCache: false, highWaterMarkBytes: 1 });
-    const tables = await manifest.tables();
-    // If the list is unchanged, these are the tables that the iterator holds.
-    if (numbers(before) === numbers(tables)) return { tables, release: () => hold.close() };
-    await hold.close();
-  }
-  return null;
-}
-
 /** Operations on whole databases. LevelDB bypasses `Disk`, so tests substitute this interface instead. */
 export interface DatabaseHost {
   /** Opens or creates a database. */
   open(path: string): Promise<LevelDatabase>;
   /** Verifies a closed database. @returns the location of the first damage, or null */
   findDamage(path: string): Promise<LevelDamage | null>;
-  /** Frees space in a closed database. See {@link removeLeftovers}. */
-  removeLeftovers(path: string): Promise<void>;
+  /** Prepares a closed database for opening. See {@link prepareFiles}. */
+  prepare(path: string): Promise<number>;
   remove(path: string): Promise<void>;
   rename(from: string, to: string): Promise<void>;
   /** Rejects unless this user, and no other, can create databases in the directory. */
@@ -184,7 +216,7 @@ export function isCorruption(error: unknown): boolean {
 export const levelDatabases: DatabaseHost = {
   open: openLevel,
   findDamage: (path) => findLevelDamage(nodeDisk, path),
-  removeLeftovers: (path) => removeLeftovers(nodeDisk, path),
+  prepare: (path) => prepareFiles(nodeDisk, path),
   remove: (path) => rm(path, { recursive: true }),
   rename,
   checkAccess: checkDirectoryAccess,

@@ -6,7 +6,7 @@ import { temporaryDirectory } from "../testing/directory-run.ts";
 import { type LevelBatch, openLevel } from "./level-database.ts";
 import { LevelStore, type LevelStoreOptions } from "./level-store.ts";
 import type { DurableStateStore, StateSnapshot } from "./state-store.ts";
-import { VolatileStore } from "./state-store.ts";
+import { VolatileStore } from "./volatile-store.ts";
 
 function openStore(directory: string, overrides: Partial<LevelStoreOptions> = {}) {
   return LevelStore.open(directory, {
@@ -66,8 +66,6 @@ describe.each(implementations)("the $kind store", ({ open }) => {
         expect(await recordsOf(taken)).toEqual(expected);
         const inside = expected.filter(([key]) => key >= "\x20" && key < "\x80");
         expect(await recordsOf(taken, "\x20", "\x80")).toEqual(inside);
-        const [first] = expected;
-        if (first) expect(Buffer.from(taken.get(first[0]) ?? "").toString("latin1")).toBe(first[1]);
         await taken.close();
         snapshot = null;
       }

@@ -3,16 +3,12 @@ import type { LogIndex } from "@conclave/raft";
 import { META } from "@conclave/state-machine";
 import { diskDurations } from "../disk/disk-durations.ts";
 import { StorageFailure } from "../disk/errors.ts";
+import type { HeldRecords } from "./held-records.ts";
 import { type LevelBatch, type LevelDatabase, openLevel } from "./level-database.ts";
-import { LevelSnapshot } from "./level-snapshot.ts";
 import { Overlay } from "./overlay.ts";
 import { RangeCompactions } from "./range-compactions.ts";
-import {
-  type DurableStateStore,
-  RESERVED_KEYS,
-  type StateSnapshot,
-  type TableSnapshot,
-} from "./state-store.ts";
+import { type DurableStateStore, RESERVED_KEYS, type StateSnapshot } from "./state-store.ts";
+import { StoreSnapshot } from "./store-snapshot.ts";
 import { WriteChain } from "./write-chain.ts";
 
 export interface LevelStoreOptions {
@@ -80,14 +76,13 @@ export class LevelStore implements DurableStateStore {
   #durableApplied: Uint8Array | null;
   /** Number of durable writes since the database was created. */
   #durableWrites: number;
-  /** The same number when the database was opened. */
-  readonly #openedWrites: number;
   readonly writeDurations = diskDurations();
   #wantsWrite = false;
   /** Callers that have temporarily suspended writes. Count. */
   #writesHeld = 0;
-  /** One token for each open snapshot of either kind. */
-  readonly #snapshots = new Set<object>();
+  #openSnapshots = 0;
+  /** Called when the next write starts. */
+  #onNextWrite: (() => void)[] = [];
   #flushTimer: Timer | null = null;
   #durableWaiters: DurableWaiter[] = [];
   #limitWaiters: (() => void)[] = [];
@@ -107,7 +102,6 @@ export class LevelStore implements DurableStateStore {
     this.#startedIndex = chain.appliedIndex;
     this.#durableIndex = chain.appliedIndex;
     this.#durableApplied = chain.applied;
-    this.#openedWrites = chain.write;
     this.#durableWrites = chain.write;
   }
 
@@ -146,7 +140,7 @@ export class LevelStore implements DurableStateStore {
   }
 
   get hasOpenSnapshots(): boolean {
-    return this.#snapshots.size > 0;
+    return this.#openSnapshots > 0;
   }
 
   get(key: string): Uint8Array | undefined {
@@ -198,39 +192,17 @@ export class LevelStore implements DurableStateStore {
     this.#maybeStartWrite();
   }
 
-  snapshot(): Promise<StateSnapshot> {
-    return this.#onceSealedIsDurable(() => {
-      const isAsOpened = this.#chain.write === this.#openedWrites;
-      const [appliedIndex, applied] = [this.#durableIndex, this.#durableApplied];
-      const facts = { appliedIndex, applied, isAsOpened };
-      return new LevelSnapshot(this.#level, facts, this.#chain, this.#trackSnapshot());
-    });
-  }
-
-  async snapshotTables(): Promise<TableSnapshot | null> {
-    // It counts as open from now on, so that no further range is compacted.
-    const onTaken = this.#trackSnapshot();
-    try {
-      // LevelDB compacts one range at a time, so writes would be suspended until this one has ended too.
-      await this.#compactions.idle();
-      return await this.#holdTables();
-    } finally {
-      onTaken();
-    }
-  }
-
-  /** Suspends writes until LevelDB has flushed everything to tables. New data accumulates in memory meanwhile. */
-  async #holdTables(): Promise<TableSnapshot | null> {
-    if (this.#level.holdTables === undefined) return null;
-    const applied = await this.#onceSealedIsDurable(() => {
+  /** Suspends writes until the database holds its records. New data accumulates in memory meanwhile. */
+  async snapshot(onTaken: () => void = () => {}): Promise<StateSnapshot> {
+    if (this.#hasSealedWork) this.#onNextWrite.push(onTaken);
+    else onTaken();
+    const position = await this.#onceSealedIsDurable(() => {
       this.#writesHeld += 1;
-      return this.#durableApplied;
+      return { appliedIndex: this.#durableIndex, applied: this.#durableApplied };
     });
     try {
-      const held = await this.#level.holdTables();
-      if (held === null) return null;
-      const onClosed = this.#trackSnapshot();
-      return { tables: held.tables, applied, release: () => held.release().finally(onClosed) };
+      const held = this.#counted(await this.#level.hold());
+      return new StoreSnapshot(held, position, (key) => this.#chain.onMilestoneRead(key));
     } finally {
       this.#writesHeld -= 1;
       if (this.#wantsWrite) this.#maybeStartWrite();
@@ -265,11 +237,13 @@ export class LevelStore implements DurableStateStore {
     await this.#level.close();
   }
 
-  /** @returns a function to call when the snapshot is closed */
-  #trackSnapshot(): () => void {
-    const token = {};
-    this.#snapshots.add(token);
-    return () => void this.#snapshots.delete(token);
+  #counted(held: HeldRecords): HeldRecords {
+    this.#openSnapshots += 1;
+    const release = async (): Promise<void> => {
+      await held.release();
+      this.#openSnapshots -= 1;
+    };
+    return { ...held, release };
   }
 
   #openBatch(key: string): LevelBatch {
@@ -316,6 +290,7 @@ export class LevelStore implements DurableStateStore {
     this.#filling = new Overlay();
     this.#fillingBytes = 0;
     this.#writeStartedMs = this.#clock.nowMs();
+    for (const callback of this.#onNextWrite.splice(0)) callback();
     batch.write({ sync: true }).then(
       () => {
         this.writeDurations.observe((this.#clock.nowMs() - this.#writeStartedMs) / 1_000);

@@ -1,6 +1,12 @@
 import { crc32 } from "node:zlib";
 import type { Disk, DiskFile } from "../disk/disk.ts";
-import type { DatabaseHost, LevelBatch, LevelDatabase, LevelIterator } from "./level-database.ts";
+import {
+  firstRecordsOf,
+  type HeldRecords,
+  type KeyRange,
+  recordsInMemory,
+} from "./held-records.ts";
+import type { DatabaseHost, LevelBatch, LevelDatabase } from "./level-database.ts";
 
 const HEADER_BYTES = 8;
 
@@ -14,7 +20,7 @@ export function memoryDatabases(disk: Disk): DatabaseHost {
   return {
     open: (path) => MemoryDatabase.open(disk, path),
     findDamage: async () => null,
-    removeLeftovers: async () => {},
+    prepare: async () => 0,
     remove: (path) => disk.remove(path),
     rename: (from, to) => disk.rename(from, to),
     checkAccess: async () => {},
@@ -72,24 +78,12 @@ class MemoryDatabase implements LevelDatabase {
     };
   }
 
-  snapshot() {
-    return { close: async () => {} };
+  async hold(): Promise<HeldRecords> {
+    return recordsInMemory(new Map(this.#records));
   }
 
-  iterator(range: {
-    readonly gte: string;
-    readonly lt?: string;
-    readonly reverse?: boolean;
-  }): LevelIterator {
-    const { gte, lt, reverse = false } = range;
-    const keys = [...this.#records.keys()].sort();
-    const wanted = keys.filter((key) => key >= gte && (lt === undefined || key < lt));
-    if (reverse) wanted.reverse();
-    return {
-      nextv: async (size) =>
-        wanted.splice(0, size).map((key) => [key, this.#records.get(key) ?? new Uint8Array()]),
-      close: async () => {},
-    };
+  async firstRecords(range: KeyRange, count: number): Promise<[string, Uint8Array][]> {
+    return firstRecordsOf(this.#records, range, count);
   }
 
   async compactRange(): Promise<void> {}

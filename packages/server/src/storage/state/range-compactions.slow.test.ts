@@ -41,7 +41,7 @@ test("a compaction of a range ends although leases and revisions are written at 
   await reopened.close();
 }, 120_000);
 
-test("writes continue while a backup waits for the compaction of a range", async () => {
+test("a snapshot neither waits for the compaction of a range, nor suspends writes for it", async () => {
   const directory = await mkdtemp(join(tmpdir(), "conclave-compaction-"));
   const slowDisk = deferred<void>();
   const openDatabase = async (path: string): Promise<LevelDatabase> => {
@@ -57,15 +57,14 @@ test("writes continue while a backup waits for the compaction of a range", async
   });
   onTestFinished(() => store.close().then(() => rm(directory, { recursive: true })));
   const compaction = store.compactRange(revisionKey(0, 0), revisionKey(5, 0));
-  const snapshot = store.snapshotTables();
-  expect(store.hasOpenSnapshots).toBe(true);
   for (const index of [1, 2]) {
     store.put(revisionKey(index, 0), Buffer.of(index));
     store.seal(index);
-    expect(await store.sync()).toBe(index);
+    const snapshot = await store.snapshot();
+    expect([snapshot.appliedIndex, store.hasOpenSnapshots]).toEqual([index, true]);
+    await snapshot.close();
   }
   slowDisk.resolve();
   await compaction;
-  await (await snapshot)?.release();
   expect(store.hasOpenSnapshots).toBe(false);
 }, 60_000);

@@ -36,11 +36,6 @@ export class RangeCompactions {
     }
   }
 
-  /** Resolves when no compaction is in progress. */
-  async idle(): Promise<void> {
-    while (this.#running.size > 0) await Promise.allSettled(this.#running);
-  }
-
   /** Called for each key that is added to the open batch. */
   onKey(key: string): void {
     if (this.#end !== null && key <= this.#end) this.#isOverlapping = true;

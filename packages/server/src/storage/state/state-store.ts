@@ -1,8 +1,8 @@
-import { assert, type Histogram } from "@conclave/base";
+import type { Histogram } from "@conclave/base";
 import type { LogIndex } from "@conclave/raft";
-import { MemoryStateStore, type StateStore } from "@conclave/state-machine";
-import { diskDurations } from "../disk/disk-durations.ts";
-import type { RecordVisitor, TableOnDisk } from "../level-files/read-tables.ts";
+import type { StateStore } from "@conclave/state-machine";
+import type { RecordVisitor } from "../level-files/read-tables.ts";
+import type { TableOnDisk } from "../level-files/table-file.ts";
 
 /** This key and all greater ones are reserved for the store. */
 export const RESERVED_KEYS = "\xff";
@@ -35,11 +35,12 @@ export interface DurableStateStore extends StateStore {
    * Requires: the open batch is sealed. Otherwise it is never written, and the overlay stays full.
    */
   whenBelowLimit(callback: () => void): void;
-  /** A point-in-time view that includes the last seal. Must be closed. */
-  snapshot(): Promise<StateSnapshot>;
-  /** Like {@link snapshot}, as files that another thread can read. Null or absent if unavailable. Must be released. */
-  snapshotTables?(): Promise<TableSnapshot | null>;
-  /** Whether a snapshot of either kind keeps deleted records on disk. Absent if snapshots take no disk space. */
+  /**
+   * A point-in-time view that includes the last seal, and possibly later ones. Must be closed.
+   * @param onTaken called at the moment when {@link get} reads exactly the records of the view
+   */
+  snapshot(onTaken?: () => void): Promise<StateSnapshot>;
+  /** Whether a snapshot keeps old files on disk. Absent if snapshots take no disk space. */
   readonly hasOpenSnapshots?: boolean;
   /** Frees the disk space of deleted records in [from, to). May be slow; writes continue meanwhile. */
   compactRange(from: string, to: string): Promise<void>;
@@ -53,132 +54,20 @@ export interface DurableStateStore extends StateStore {
   close(): Promise<void>;
 }
 
-export interface HeldTables {
-  readonly tables: readonly TableOnDisk[];
-  release(): Promise<void>;
-}
+export type StateRecord = readonly [key: string, value: Uint8Array];
 
-/** A consistent view of the store as LevelDB tables, plus the applied record, which they do not contain. */
-export interface TableSnapshot extends HeldTables {
-  /** See META.applied; null: there is none yet. */
-  readonly applied: Uint8Array | null;
-}
-
-/** A consistent view of the store that later writes do not change. */
+/** A consistent view of the store that later writes do not change. Its ranges are [from, to), and default to all records. */
 export interface StateSnapshot {
   readonly appliedIndex: LogIndex;
-  get(key: string): Uint8Array | undefined;
-  /** Records with keys in [from, to), in order, in chunks of bounded size; an absent end means to the last. */
-  scan(from?: string, to?: string): AsyncIterable<readonly (readonly [string, Uint8Array])[]>;
-  /**
-   * Visits all records in order, faster than {@link scan}. Absent if unsupported.
-   * @returns false, possibly after some visits, if the caller must scan from the beginning instead
-   */
-  visitAll?(visit: RecordVisitor): Promise<boolean>;
+  /** See META.applied; null: there is none yet. */
+  readonly applied: Uint8Array | null;
+  /** The files with all other records, which another thread can read. Null if the store has none. */
+  readonly tables: readonly TableOnDisk[] | null;
+  /** Visits records in order, without copying them. Yields periodically, so that the caller can pause. */
+  visit(visit: RecordVisitor, from?: string, to?: string): AsyncIterable<void>;
+  /** Copies of the records in order, in chunks of bounded size. */
+  scan(from?: string, to?: string): AsyncIterable<readonly StateRecord[]>;
   close(): Promise<void>;
-}
-
-const CHUNK_RECORDS_MAX = 1000;
-
-/** The state store of an in-memory member. Sealed data counts as durable. */
-export class VolatileStore implements DurableStateStore {
-  readonly #records = new MemoryStateStore();
-  #appliedIndex: LogIndex = 0;
-  /** Nothing waits for a disk here, so nothing piles up. */
-  readonly overlayBytes = 0;
-  readonly isOverlayFull = false;
-  readonly writeDurations = diskDurations();
-  readonly stalledMs = 0;
-  #bytes = 0;
-
-  get appliedIndex(): LogIndex {
-    return this.#appliedIndex;
-  }
-
-  get durableIndex(): LogIndex {
-    return this.#appliedIndex;
-  }
-
-  get(key: string): Uint8Array | undefined {
-    return this.#records.get(key);
-  }
-
-  put(key: string, value: Uint8Array): void {
-    assert(key < RESERVED_KEYS, "this key is reserved");
-    this.#forgetSize(key);
-    this.#bytes += key.length + value.length;
-    this.#records.put(key, value);
-  }
-
-  delete(key: string): void {
-    this.#forgetSize(key);
-    this.#records.delete(key);
-  }
-
-  #forgetSize(key: string): void {
-    const before = this.#records.get(key);
-    if (before !== undefined) this.#bytes -= key.length + before.length;
-  }
-
-  seal(appliedIndex: LogIndex): void {
-    assert(appliedIndex >= this.#appliedIndex, "the applied index must not decrease");
-    this.#appliedIndex = appliedIndex;
-    this.#records.seal();
-  }
-
-  async sync(): Promise<LogIndex> {
-    return this.#appliedIndex;
-  }
-
-  whenBelowLimit(callback: () => void): void {
-    queueMicrotask(callback);
-  }
-
-  /** Copies the keys and references to the values. */
-  async snapshot(): Promise<StateSnapshot> {
-    return new VolatileSnapshot(new Map(this.#records.entries()), this.#appliedIndex);
-  }
-
-  async compactRange(): Promise<void> {}
-
-  async sizeBytes(): Promise<number> {
-    return this.#bytes;
-  }
-
-  async rangeBytes(): Promise<number> {
-    return 0;
-  }
-
-  async close(): Promise<void> {}
-}
-
-class VolatileSnapshot implements StateSnapshot {
-  readonly appliedIndex: LogIndex;
-  /** In key order. */
-  readonly #records: ReadonlyMap<string, Uint8Array>;
-
-  constructor(records: ReadonlyMap<string, Uint8Array>, appliedIndex: LogIndex) {
-    this.#records = records;
-    this.appliedIndex = appliedIndex;
-  }
-
-  get(key: string): Uint8Array | undefined {
-    return this.#records.get(key);
-  }
-
-  async *scan(from = "", to = RESERVED_KEYS): AsyncGenerator<[string, Uint8Array][]> {
-    let chunk: [string, Uint8Array][] = [];
-    for (const record of this.#records) {
-      if (record[0] < from || record[0] >= to) continue;
-      chunk.push(record);
-      if (chunk.length < CHUNK_RECORDS_MAX) continue;
-      yield chunk;
-      chunk = [];
-    }
-    if (chunk.length > 0) yield chunk;
-  }
-
-  async close(): Promise<void> {}
 }
 
 /** A stable handle for the state machine, whose underlying store is replaced when a snapshot is installed. */
@@ -236,11 +125,8 @@ export class SwitchableStore implements DurableStateStore {
   whenBelowLimit(callback: () => void): void {
     this.#store.whenBelowLimit(callback);
   }
-  snapshot(): Promise<StateSnapshot> {
-    return this.#store.snapshot();
-  }
-  async snapshotTables(): Promise<TableSnapshot | null> {
-    return (await this.#store.snapshotTables?.()) ?? null;
+  snapshot(onTaken?: () => void): Promise<StateSnapshot> {
+    return this.#store.snapshot(onTaken);
   }
   compactRange(from: string, to: string): Promise<void> {
     return this.#store.compactRange(from, to);

@@ -84,13 +84,7 @@ async function checkHolds(store: LevelStore, expected: ReadonlyMap<string, strin
     for (const [key, value] of chunk) found.push([key, Buffer.from(value).toString()]);
   }
   expect(found).toEqual(inOrder);
-  const visited: [string, string][] = [];
-  const isVisited = await snapshot.visitAll?.((key, keyLength, source, start, end) => {
-    const name = Buffer.from(key.subarray(0, keyLength)).toString("latin1");
-    visited.push([name, Buffer.from(source.subarray(start, end)).toString()]);
-  });
-  if (isVisited === true) expect(visited).toEqual(inOrder);
-  const applied = snapshot.get(META.applied);
+  const applied = snapshot.applied ?? undefined;
   expect(applied && Buffer.from(applied).toString()).toBe(expected.get(META.applied));
   expect(store.get(META.applied)).toEqual(applied);
   await snapshot.close();
@@ -190,9 +184,7 @@ test.each([1, 2, 3, 4])("the loss of write %i of five is detected, for any sizes
 
 async function milestonesIn(openDatabase: OpenDatabase): Promise<number> {
   const level = await openDatabase(PATH);
-  const records = await level
-    .iterator({ gte: "k", fillCache: false, highWaterMarkBytes: 64 * KIB * KIB })
-    .nextv(10_000);
+  const records = await level.firstRecords({ gte: "k" }, 10_000);
   await level.close();
   return records.filter(([key]) => isMilestone(key)).length;
 }
@@ -252,7 +244,7 @@ describe("milestones", () => {
     await store.close();
     store = await openStore(path, {});
     const snapshot = await store.snapshot();
-    expect(await snapshot.visitAll?.(() => {})).toBe(true);
+    for await (const _ of snapshot.visit(() => {}));
     await snapshot.close();
     store.delete(revisionKey(MANY));
     await putRevisions(store, MANY + 1, MANY + 1);

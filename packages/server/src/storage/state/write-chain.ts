@@ -176,8 +176,8 @@ export class WriteChain {
 
   /** @throws StateCorruption if a write is missing */
   static async read(level: LevelDatabase, directory: string): Promise<WriteChain> {
-    const [marker, second] = await firstRecords(level, { gte: MARKER_PREFIX }, 2);
-    const [last] = await firstRecords(level, { gte: "", lt: RESERVED_KEYS, reverse: true }, 1);
+    const [marker, second] = await level.firstRecords({ gte: MARKER_PREFIX }, 2);
+    const [last] = await level.firstRecords({ gte: "", lt: RESERVED_KEYS, reverse: true }, 1);
     if (second !== undefined) throw lostWrite(directory);
     const traces: WriteTrace[] = [];
     if (marker !== undefined) traces.push(markerTrace(level, directory, marker));
@@ -274,17 +274,4 @@ function lostWrite(directory: string): StateCorruption {
   return new StateCorruption(
     `the state store in ${directory} is missing a write that later writes depend on`,
   );
-}
-
-async function firstRecords(
-  level: LevelDatabase,
-  range: { readonly gte: string; readonly lt?: string; readonly reverse?: boolean },
-  count: number,
-): Promise<[string, Uint8Array][]> {
-  const iterator = level.iterator({ ...range, fillCache: false, highWaterMarkBytes: 4096 });
-  try {
-    return await iterator.nextv(count);
-  } finally {
-    await iterator.close();
-  }
 }

@@ -1,0 +1,110 @@
+import { existsSync } from "node:fs";
+import { open, readdir, readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { KV, Lease, Maintenance } from "@conclave/wire";
+import { expect, test } from "vitest";
+import type { ServerOptions } from "../config/options.ts";
+import { temporaryDirectory } from "../storage/testing/directory-run.ts";
+import { runConclave } from "../testing/run-conclave.ts";
+import { bytes, runningMember } from "../testing/running-member.ts";
+
+const PATIENCE_MS = 60_000;
+const VALUE = "a value that is stored once";
+const TTL = 0x12345;
+
+const DAMAGES = [
+  { what: "its keys", stored: Buffer.from(VALUE) },
+  { what: "its leases", stored: Buffer.from("0000000000012345", "hex") },
+];
+
+/** The only member of a cluster, with a key and a lease in its tables. */
+async function memberWithTables(options: ServerOptions = {}) {
+  const dataDirectory = await temporaryDirectory();
+  const { server, call } = await runningMember({ dataDirectory, ...options });
+  await call(Lease.LeaseGrant, { ID: 7n, TTL });
+  await call(KV.Put, { key: bytes("k"), value: bytes(VALUE) });
+  await call(Maintenance.Defragment, {});
+  const conclave = (...args: string[]) =>
+    runConclave(...args, "--endpoints", server.clientUrls[0]!);
+  /** Changes the last of these bytes in the tables, behind the member's back. */
+  const damage = async (stored: Buffer): Promise<void> => {
+    const directory = join(dataDirectory, "member/state/state-1");
+    for (const name of (await readdir(directory)).filter((each) => each.endsWith(".ldb"))) {
+      const at = (await readFile(join(directory, name))).indexOf(stored);
+      if (at < 0) continue;
+      await using file = await open(join(directory, name), "r+");
+      await file.write(Buffer.of(0), 0, 1, at + stored.length - 1);
+    }
+  };
+  return { call, conclave, damage };
+}
+
+test.each(DAMAGES)(
+  "a backup fails, and the status says why, if a member's files differ in $what",
+  async ({ what, stored }) => {
+    const { call, conclave, damage } = await memberWithTables();
+    const directory = await temporaryDirectory();
+    const [good, bad] = [join(directory, "good.db"), join(directory, "bad.db")];
+    expect(await conclave("snapshot", "save", good)).toMatchObject({ code: 0 });
+    expect((await conclave("status")).errors).not.toContain("differ");
+    await damage(stored);
+    const before = await readFile(good);
+    for (const path of [good, bad]) {
+      const { code, errors } = await conclave("snapshot", "save", path);
+      expect(errors).toContain(`files differ from the state that it serves, in ${what}`);
+      expect(code).not.toBe(0);
+    }
+    expect([existsSync(bad), before.equals(await readFile(good))]).toEqual([false, true]);
+    expect((await conclave("status")).errors).toContain("differ from the state that it serves");
+    expect((await call(KV.Range, { key: bytes("k") })).kvs).toHaveLength(1);
+  },
+  PATIENCE_MS,
+);
+
+test.each(DAMAGES)(
+  "scheduled backups stop, and the earlier one is kept, if a member's files differ in $what",
+  async ({ stored }) => {
+    const snapshotDirectory = await temporaryDirectory();
+    const { conclave, damage } = await memberWithTables({
+      snapshotDirectory,
+      snapshotScheduleMs: 300,
+      snapshotKeep: 1,
+    });
+    const backups = async () =>
+      (await readdir(snapshotDirectory)).filter((name) => name.endsWith(".db"));
+    await expect.poll(backups, { timeout: PATIENCE_MS }).not.toEqual([]);
+    await damage(stored);
+    const warnings = async () => (await conclave("status")).errors;
+    await expect.poll(warnings, { timeout: PATIENCE_MS }).toContain("differ");
+    const kept = await backups();
+    expect(kept).toHaveLength(1);
+    const checked = await runConclave("snapshot", "status", join(snapshotDirectory, kept[0]!));
+    expect(checked).toMatchObject({ code: 0 });
+  },
+  2 * PATIENCE_MS,
+);
+
+test(
+  "backups succeed while leases, keys and compactions change the state",
+  async () => {
+    const { call, conclave } = await memberWithTables();
+    const directory = await temporaryDirectory();
+    let isDone = false;
+    const changing = Array.from({ length: 4 }, async (_, task) => {
+      while (!isDone) {
+        const { ID } = await call(Lease.LeaseGrant, { TTL: 60 });
+        await call(KV.Put, { key: bytes(`${task}`), value: bytes("v"), lease: ID });
+        const { header } = await call(Lease.LeaseRevoke, { ID });
+        if (task === 0) await call(KV.Compact, { revision: header!.revision });
+      }
+    });
+    for (let nth = 0; nth < 8; nth += 1) {
+      const since = nth % 2 === 0 ? [] : ["--since", join(directory, `${nth - 1}`)];
+      const saved = await conclave("snapshot", "save", ...since, join(directory, `${nth}`));
+      expect(saved).toMatchObject({ code: 0, errors: "" });
+    }
+    isDone = true;
+    await Promise.all(changing);
+  },
+  PATIENCE_MS,
+);

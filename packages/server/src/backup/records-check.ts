@@ -1,0 +1,74 @@
+import {
+  hashOfBytes,
+  hashOfStoredRecord,
+  KeyValueView,
+  mainOfRevisionKeyBytes,
+  REVISION_KEY_BYTES,
+  subOfRevisionKeyBytes,
+  TABLE,
+} from "@conclave/state-machine";
+import type { StateSnapshot } from "../storage/state/state-store.ts";
+
+const NAME = "FilesDiffer";
+
+/** The records on disk are not those that the member serves, so a backup of them would be wrong, or would be refused by a restore. */
+class FilesDiffer extends Error {
+  override readonly name = NAME;
+
+  constructor(what: string) {
+    super(`the member's files differ from the state that it serves, in ${what}`);
+  }
+}
+
+/** Also recognizes the copy that arrives from a thread. */
+export function isFilesDiffer(error: unknown): error is Error {
+  return error instanceof Error && error.name === NAME;
+}
+
+/**
+ * Compares all records except the revisions with the member's memory.
+ * @param expectedHash the sum of their {@link hashOfStoredRecord}
+ */
+export async function checkOtherRecords(
+  snapshot: Pick<StateSnapshot, "scan">,
+  expectedHash: number,
+): Promise<void> {
+  let hash = 0;
+  for await (const chunk of snapshot.scan("", TABLE.revision)) {
+    for (const [key, value] of chunk) hash = (hash + hashOfStoredRecord(key, value)) | 0;
+  }
+  if (hash !== expectedHash) throw new FilesDiffer("its leases, users, members or alarms");
+}
+
+/** Compares the revisions that a backup reads with the member's memory, as a restore does with the file. */
+export class RevisionsCheck {
+  readonly #view = new KeyValueView();
+  #hash = 0;
+  #bytesLeft: number;
+
+  /** @param bytesMax the space that the backup has reserved for revisions, including their keys */
+  constructor(bytesMax: number) {
+    this.#bytesLeft = bytesMax;
+  }
+
+  /** Adds the record with `key` and the value `source[start, end)`. */
+  add(key: Uint8Array, source: Uint8Array, start: number, end: number): void {
+    this.#bytesLeft -= REVISION_KEY_BYTES + end - start;
+    const isInPlace = this.#modRevisionOf(source, start, end) === mainOfRevisionKeyBytes(key);
+    if (this.#bytesLeft < 0 || !isInPlace) throw new FilesDiffer("its keys");
+    this.#hash = (this.#hash + hashOfBytes(source, subOfRevisionKeyBytes(key), start, end)) | 0;
+  }
+
+  end(expectedHash: number): void {
+    if (this.#hash !== expectedHash) throw new FilesDiffer("its keys");
+  }
+
+  /** Null if the value is malformed. */
+  #modRevisionOf(source: Uint8Array, start: number, end: number): number | null {
+    try {
+      return this.#view.read(source, start, end).modRevision;
+    } catch {
+      return null;
+    }
+  }
+}

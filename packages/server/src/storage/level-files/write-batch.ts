@@ -1,0 +1,47 @@
+import { VarintReader } from "./formats.ts";
+
+/** LevelDB's batch (write_batch.cc), which is one record of its log: sequence number u64, count u32, then the changes. */
+const HEADER_BYTES = 12;
+const DELETION = 0;
+const VALUE = 1;
+
+export interface BatchChange {
+  readonly key: Buffer;
+  /** Null for a deletion. */
+  readonly value: Buffer | null;
+}
+
+export interface WriteBatch {
+  /** The sequence number of the first change. The others follow it. */
+  readonly sequence: number;
+  readonly changes: readonly BatchChange[];
+}
+
+/** The keys and values are views of the record. @throws RangeError if it is malformed */
+export function decodeBatch(record: Buffer): WriteBatch {
+  const changes: BatchChange[] = [];
+  for (const reader = new VarintReader(record, HEADER_BYTES); !reader.isAtEnd; ) {
+    const isDeletion = reader.number() === DELETION;
+    changes.push({ key: reader.text(), value: isDeletion ? null : reader.text() });
+  }
+  return { sequence: Number(record.readBigUInt64LE(0)), changes };
+}
+
+export function encodeBatch({ sequence, changes }: WriteBatch): Buffer {
+  const header = Buffer.alloc(HEADER_BYTES);
+  header.writeBigUInt64LE(BigInt(sequence), 0);
+  header.writeUInt32LE(changes.length, 8);
+  const parts = changes.flatMap(({ key, value }) =>
+    value === null
+      ? [Buffer.of(DELETION), withLength(key)]
+      : [Buffer.of(VALUE), withLength(key), withLength(value)],
+  );
+  return Buffer.concat([header, ...parts]);
+}
+
+function withLength(bytes: Buffer): Buffer {
+  const varint: number[] = [];
+  let rest = bytes.length;
+  for (; rest >= 0x80; rest >>>= 7) varint.push((rest & 0x7f) | 0x80);
+  return Buffer.concat([Buffer.of(...varint, rest), bytes]);
+}
