@@ -65,6 +65,8 @@ describe.skipIf(!conclaveServer.present)("without an operator", { timeout: 300_0
     await eventually(() => expect(log()).toContain("the NOSPACE alarm was cleared"), WAIT_MS);
     expect(await client.locks.request("order", () => "held")).toBe("held");
     expect(log()).toContain("compacted history early, because the space quota");
+    const metrics = await (await fetch(`${cluster.urls[0]}/metrics`)).text();
+    expect(metrics).toMatch(/^conclave_early_compaction_age_seconds \d/m);
   });
 
   test.skipIf(probe === null)(

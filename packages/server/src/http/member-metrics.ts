@@ -254,6 +254,12 @@ const METRICS: readonly MemberMetric[] = [
     read: ({ health }) => health.stateCheck.repairs,
   },
   {
+    name: "conclave_state_files_differ",
+    type: "gauge",
+    help: "1 if a backup has found that this member's files differ from the state that it serves.",
+    read: ({ state }) => Number(state.hasDifferentFiles),
+  },
+  {
     name: "conclave_peer_frames_damaged_total",
     type: "gauge",
     help: "Damaged frames received from other members; each closes its connection.",
@@ -320,7 +326,7 @@ export function registerMemberMetrics(
 
 function registerSizes(
   registry: MetricsRegistry,
-  { state }: Member,
+  { state, health, clock }: Member,
   { quotaBytes }: MemberSettings,
 ): void {
   let sizes = { inUse: 0, total: 0 };
@@ -340,6 +346,14 @@ function registerSizes(
   }
   registry.gauge("conclave_store_disk_bytes", "Size of the state store on disk, in bytes.", () =>
     Math.max(filesBytes, sizes.total),
+  );
+  registry.gauge(
+    "conclave_early_compaction_age_seconds",
+    "Seconds since this member last compacted history within the retention, for lack of space or memory. Absent if it never did.",
+    () => {
+      const { lastEarlyMs } = health.compaction;
+      return lastEarlyMs === null ? null : (clock.nowMs() - lastEarlyMs) / 1_000;
+    },
   );
   const quota =
     "Size of all revisions, in bytes, at which writes are refused; +Inf if there is no quota.";

@@ -104,7 +104,12 @@ async function openDisk(startup: Startup, options: StorageOptions): Promise<Memb
         failure.report(loss);
         parts.assembled?.member.stop();
       }
-      return diskSpaceOf(path, join(path, MEMBER, "wal"));
+      const [stateVolume, logVolume] = await Promise.all([
+        diskSpaceOf(path),
+        diskSpaceOf(join(path, MEMBER, "wal")),
+      ]);
+      const isLogFuller = logVolume.availableBytes < stateVolume.availableBytes;
+      return isLogFuller ? { ...logVolume, stateVolume } : stateVolume;
     },
     diskAlarmMark: await DiskAlarmMark.open(nodeDisk, join(path, MEMBER)),
     ...(prepared && { ballast: prepared.ballast }),

@@ -6,7 +6,7 @@ import type { Dial } from "../peer/peer-transport.ts";
 import type { KnownMember } from "../storage/member-profile.ts";
 import type { MemberStorage } from "../storage/recovery.ts";
 import type { Capacity } from "./resources/capacity.ts";
-import type { BallastController, DiskSpace } from "./resources/disk-space.ts";
+import type { BallastController, MemberSpace } from "./resources/disk-space.ts";
 import type { LogLimits } from "./resources/log-truncator.ts";
 import type { AlarmMark } from "./resources/space-alarm.ts";
 
@@ -53,7 +53,7 @@ export interface MemberOptions {
   /** Size of the cache of recently used values. Bytes. Default: the state machine's. */
   readonly valueCacheBytesMax?: number;
   /** Reports the free space of the data directory. If absent, free space is not monitored. */
-  readonly diskSpace?: () => Promise<DiskSpace>;
+  readonly diskSpace?: () => Promise<MemberSpace>;
   /** Persists the origin of the NOSPACE alarm. Default: kept in memory. */
   readonly diskAlarmMark?: AlarmMark;
   /** Reserves space for when the disk is full. Default: none. */

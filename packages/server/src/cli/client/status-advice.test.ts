@@ -6,6 +6,8 @@ const backups = (ageSeconds: number): string =>
   `conclave_backup_age_seconds ${ageSeconds}\nconclave_backup_interval_seconds 900\n`;
 const expiry = (days: number): string =>
   `${backups(0)}conclave_certificate_end_timestamp_seconds{to="peers"} ${days * DAY_SECONDS}\n`;
+const early = (ageSeconds: number): string =>
+  `${backups(0)}conclave_early_compaction_age_seconds ${ageSeconds}\n`;
 const voter = { clientUrls: ["http://127.0.0.1:2379", "http://[::1]:2379"], isLearner: false };
 const remote = { ...voter, clientUrls: ["http://10.0.0.1:2379"] };
 const SOUND: Findings = { metrics: backups(1_800), members: [voter], isOpen: false };
@@ -21,6 +23,8 @@ test.each<[string, Partial<Findings>, string | null]>([
   ["a certificate for 15 days", { metrics: expiry(15) }, null],
   ["a certificate for 3 days", { metrics: expiry(2.5) }, "for peers expires within 3 d"],
   ["an expired certificate", { metrics: expiry(-1) }, "has expired"],
+  ["an early compaction", { metrics: early(130) }, "history of the whole cluster 2 min ago"],
+  ["an early compaction long ago", { metrics: early(4_000) }, null],
   ["two voters", { members: [voter, voter] }, "2 voting members"],
   ["a voter and a learner", { members: [voter, { ...voter, isLearner: true }] }, null],
   ["no response", { metrics: "", members: [] }, null],

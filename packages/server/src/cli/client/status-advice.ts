@@ -6,6 +6,8 @@ import { AUTHORITY_WARNING_DAYS, CERTIFICATE_WARNING_DAYS } from "../../tls/expi
 const DAY_SECONDS = 86_400;
 /** Time for an upload, as in the example alert. */
 const COPY_SECONDS = 900;
+/** How long an early compaction is reported. */
+const EARLY_COMPACTION_SECONDS = 3_600;
 
 /** What an endpoint has revealed. */
 export interface Findings {
@@ -72,6 +74,18 @@ export function warningsFor(
   if (numberIn(metrics, "conclave_backup_ahead") === 1) {
     warnings.push(
       `${endpoint} has earlier backups with later revisions than its data started with, so data may be lost and fences may repeat; restore one, or move them away if they are not needed`,
+    );
+  }
+  if (numberIn(metrics, "conclave_state_files_differ") === 1) {
+    warnings.push(
+      `the files of ${endpoint} differ from the state that it serves, so its backups fail and that state would not survive a restart; replace that member, or restore the last backup if it is the only one`,
+    );
+  }
+  const earlySeconds = numberIn(metrics, "conclave_early_compaction_age_seconds");
+  if (earlySeconds < EARLY_COMPACTION_SECONDS) {
+    const minutes = Math.floor(earlySeconds / 60);
+    warnings.push(
+      `${endpoint} shortened the history of the whole cluster ${minutes} min ago; its log says whether it lacks quota, disk space or memory`,
     );
   }
   // One member with a schedule is enough, and etcd has no schedules.

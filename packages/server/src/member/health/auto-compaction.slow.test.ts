@@ -4,7 +4,7 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { describe, expect, test } from "vitest";
 import type { HistoryRetention } from "../../config/options.ts";
 import { createLogger } from "../../observe/logger.ts";
-import type { DiskSpace } from "../resources/disk-space.ts";
+import type { MemberSpace } from "../resources/disk-space.ts";
 import { AutoCompaction } from "./auto-compaction.ts";
 import { RevisionAges } from "./revision-ages.ts";
 
@@ -23,7 +23,7 @@ class Compacted {
   readonly lines: Line[] = [];
   readonly #compaction: AutoCompaction;
   isLeading = true;
-  diskSpace: DiskSpace | null = null;
+  diskSpace: MemberSpace | null = null;
   isReclaiming = false;
   isAlarmRaised = false;
   roomBytes = Number.POSITIVE_INFINITY;
@@ -372,6 +372,52 @@ describe("when space is short", () => {
     member.isReclaiming = false;
     member.pass(MINUTE);
     expect(warningsOf(member)).toEqual([expect.stringContaining("the disk is almost full")]);
+  });
+
+  test("a member whose quota is smaller than the current keys keeps the history", () => {
+    const member = new Compacted({ kind: "time", ms: HOUR });
+    member.isLeading = false;
+    member.roomBytes = 100_000;
+    member.put("large", 110_000);
+    fill(member, 30);
+    expect(member.machine.compactRevision).toBe(-1);
+  });
+
+  test.each([{ isAlarmRaised: false }, { isAlarmRaised: true }])(
+    "a full volume that has only the log does not shorten the history (alarm: $isAlarmRaised)",
+    ({ isAlarmRaised }) => {
+      const member = new Compacted({ kind: "time", ms: HOUR });
+      const stateVolume = { availableBytes: 800_000, totalBytes: 1_000_000 };
+      member.diskSpace = { availableBytes: 90_000, totalBytes: 1_000_000, stateVolume };
+      member.isAlarmRaised = isAlarmRaised;
+      fill(member, 30);
+      expect(member.machine.compactRevision).toBe(-1);
+    },
+  );
+
+  test("a volume that another program has nearly filled shortens the history only once the store takes the rest", () => {
+    const member = new Compacted({ kind: "time", ms: HOUR });
+    const [ample, short] = [500_000, 150_000];
+    for (const availableBytes of [ample, short, ample, short]) {
+      member.diskSpace = { availableBytes, totalBytes: 1_000_000 };
+      if (availableBytes === ample) fill(member, 10);
+      else member.pass(MINUTE, SECOND, 10);
+    }
+    expect(member.machine.compactRevision).toBe(-1);
+    fill(member, 1);
+    expect(warningsOf(member)[0]).toContain("the disk is almost full");
+  });
+
+  test("during the alarm for a disk, history is removed only if that can end it", () => {
+    const member = new Compacted({ kind: "time", ms: HOUR });
+    fill(member, 8);
+    member.isAlarmRaised = true;
+    member.diskSpace = { availableBytes: 10_000, totalBytes: 1_000_000 };
+    member.pass(MINUTE);
+    expect(member.machine.compactRevision).toBe(-1);
+    member.diskSpace = { availableBytes: 90_000, totalBytes: 1_000_000 };
+    member.pass(MINUTE);
+    expect(warningsOf(member)[0]).toContain("the disk is almost full");
   });
 
   test("during the alarm, history is removed only once that ends it", () => {

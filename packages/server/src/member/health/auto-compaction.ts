@@ -3,8 +3,8 @@ import { CompactionRequest } from "@conclave/wire";
 import type { HistoryRetention } from "../../config/options.ts";
 import type { Logger } from "../../observe/logger.ts";
 import type { ProposalWaiter } from "../requests/proposer.ts";
-import type { DiskSpace } from "../resources/disk-space.ts";
-import { diskPressure, quotaPressure, type SpacePressure } from "../resources/space-pressure.ts";
+import { type MemberSpace, stateVolumeOf } from "../resources/disk-space.ts";
+import { DiskPressure, quotaPressure, type SpacePressure } from "../resources/space-pressure.ts";
 import { RevisionAges } from "./revision-ages.ts";
 
 const SECOND_MS = 1_000;
@@ -70,7 +70,7 @@ export interface AutoCompactionOptions {
   /** The space quota. Bytes; Infinity if unlimited. */
   readonly roomBytes: () => number;
   /** The last reading of this member's disk; null if unknown. */
-  readonly diskSpace: () => DiskSpace | null;
+  readonly diskSpace: () => MemberSpace | null;
   /** Whether the disk space of an earlier compaction is still being freed. */
   readonly isReclaiming: () => boolean;
   /** Whether this member's NOSPACE alarm is raised. */
@@ -90,6 +90,8 @@ export class AutoCompaction {
   readonly #ages: RevisionAges;
   /** Finer than `#ages` if the retention is long. */
   readonly #recentAges = new RevisionAges(SECOND_MS, WATCH_AGE_MS);
+  readonly #diskPressure = new DiskPressure();
+  #earlyMs: number | null = null;
   #warnedMs = Number.NEGATIVE_INFINITY;
   /** When space was last seen being reclaimed. */
   #reclaimingMs = Number.NEGATIVE_INFINITY;
@@ -103,6 +105,11 @@ export class AutoCompaction {
     this.#ages = agesFor(options.retention);
     // In revision mode the first compaction follows the first interval, as in etcd. In other modes it depends on the ages.
     this.#lastMs = options.retention.kind === "revisions" ? nowMs : Number.NEGATIVE_INFINITY;
+  }
+
+  /** When this member last removed history that the retention would have kept; null if it never did. */
+  get lastEarlyMs(): number | null {
+    return this.#earlyMs;
   }
 
   /** Called at every heartbeat interval. */
@@ -144,7 +151,7 @@ export class AutoCompaction {
     const space = nowMs - this.#reclaimingMs < DISK_READING_MS ? null : diskSpace();
     return {
       quota: quotaPressure(use, roomBytes()),
-      disk: space === null ? "none" : diskPressure(use, space),
+      disk: space === null ? "none" : this.#diskPressure.next(use, stateVolumeOf(space)),
     };
   }
 
@@ -261,9 +268,10 @@ export class AutoCompaction {
         this.#isUnderWay = false;
         this.#lastMs = nowMs;
         if (isRefused) return;
-        if (isEarly)
+        if (isEarly) {
+          this.#earlyMs = nowMs;
           logger.warn(`compacted history early, because ${reason}`, { revision, revisions });
-        else logger.info("automatic compaction done", { revision, revisions, reason });
+        } else logger.info("automatic compaction done", { revision, revisions, reason });
       },
       onRefused: ({ message }) => onFailed(message),
     });

@@ -30,6 +30,7 @@ export class Health implements ConsensusListener, StateListener {
   readonly loop: LoopWatchdog;
   readonly terms: TermWatch;
   readonly stall: StallMonitor;
+  readonly compaction: AutoCompaction;
   /** Heartbeats that this member sent late as the leader, because its event loop was blocked. Count. */
   lateHeartbeats = 0;
   readonly #o: MemberOptions;
@@ -42,7 +43,6 @@ export class Health implements ConsensusListener, StateListener {
   readonly #leader: LeaderWatch;
   /** Null if free space is not monitored. */
   readonly #diskSpace: DiskSpaceWatch | null;
-  readonly #compaction: AutoCompaction;
   /** Members whose NOSPACE alarm has already been logged. */
   #full: ReadonlySet<MemberId> = new Set();
   readonly #onRefusing: ((error: EtcdError) => void)[] = [];
@@ -87,7 +87,7 @@ export class Health implements ConsensusListener, StateListener {
       peers.missingVoters(),
     );
     this.#diskSpace = this.#watchDiskSpace();
-    this.#compaction = this.#makeAutoCompaction();
+    this.compaction = this.#makeAutoCompaction();
   }
 
   stop(): void {
@@ -106,7 +106,7 @@ export class Health implements ConsensusListener, StateListener {
     this.#leader.onTick(nowMs, this.#consensus.raft.leader !== 0n);
     this.#diskSpace?.onTick(nowMs);
     this.#spaceAlarm.onTick(nowMs);
-    this.#compaction.onTick(nowMs);
+    this.compaction.onTick(nowMs);
     this.stateCheck.onTick(nowMs);
   }
 
