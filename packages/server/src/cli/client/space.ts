@@ -7,14 +7,31 @@ import type { ArgumentsOf } from "./usage.ts";
 
 /** Enough to rewrite a store of several gigabytes on a slow disk. */
 const DEFRAG_TIMEOUT = "10m";
+/** Several heartbeats, after which every member that is reachable has learned of a change by itself. */
+const APPLY_WAIT_MS = 500;
 
 /** `conclave alarm` */
-export async function runAlarm({ client, args, print }: Connected<"alarm">): Promise<number> {
-  for (const alarm of await client.admin.alarms()) {
-    if (args.words[0] === "disarm") await client.admin.disarm(alarm);
+export async function runAlarm(context: Connected<"alarm">): Promise<number> {
+  const { client, args, print } = context;
+  const isDisarming = args.words[0] === "disarm";
+  const alarms = await client.admin.alarms();
+  for (const alarm of alarms) {
+    if (isDisarming) await client.admin.disarm(alarm);
     await print(`memberID:${alarm.memberId} alarm:${alarm.kind}`);
   }
+  if (isDisarming && alarms.length > 0) await waitForEndpoints(context);
   return exitCodes.succeeded;
+}
+
+/** A member refuses writes until it has applied the disarm, which a linearizable read waits for. One that does not answer is ignored. */
+async function waitForEndpoints({ args, host, stop }: Connected<"alarm">): Promise<void> {
+  const signal = AbortSignal.any([stop, AbortSignal.timeout(APPLY_WAIT_MS)]);
+  const reads = args.endpoints.map(async (endpoint) => {
+    const connection = await connectInTime({ ...args, endpoints: [endpoint] }, host, signal);
+    await using client = connection.client;
+    await client.kv.getAll({ key: "\0" }, { signal });
+  });
+  await Promise.allSettled(reads);
 }
 
 /** `conclave compaction` */
