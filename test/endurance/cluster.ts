@@ -28,6 +28,7 @@ export async function startCluster(
       mkdirSync(backups, { recursive: true });
       const env = {
         ...files.envOf(name),
+        MALLOC_ARENA_MAX: "2", // as in the unit and the image
         ETCD_DATA_DIR: join(dataDir, name),
         ETCD_LISTEN_CLIENT_URLS: urlOf(clientPort),
         ETCD_ADVERTISE_CLIENT_URLS: urlOf(clientPort),

@@ -19,6 +19,8 @@ Wants=network-online.target
 ExecStart=/usr/bin/env conclave serve
 Environment=PATH=${SERVICE_PATH}
 Environment=ETCD_DATA_DIR=/var/lib/conclave
+# Otherwise glibc keeps freed memory separately for each thread, and the process keeps growing.
+Environment=MALLOC_ARENA_MAX=2
 # ETCD_CONFIG_FILE replaces all other variables, so a configuration file must set data-dir itself.
 EnvironmentFile=-/etc/default/conclave
 Type=notify
