@@ -13,10 +13,11 @@ export const SOURCE_MOUNT = [ROOT, "/src"] as const;
 
 export function dockerfileSettings() {
   const dockerfile = readFileSync(join(DEPLOY, "Dockerfile"), "utf8");
-  const lastOf = (instruction: string): string =>
-    [...dockerfile.matchAll(new RegExp(`^${instruction} (.*)$`, "gm"))].at(-1)![1]!;
+  const allOf = (instruction: string): string[] =>
+    [...dockerfile.matchAll(new RegExp(`^${instruction} (.*)$`, "gm"))].map(([, text]) => text!);
+  const lastOf = (instruction: string): string => allOf(instruction).at(-1)!;
   const entryPoint: [string] = JSON.parse(lastOf("ENTRYPOINT"));
-  return { entryPoint, workingDirectory: lastOf("WORKDIR"), variable: lastOf("ENV") };
+  return { entryPoint, workingDirectory: lastOf("WORKDIR"), variables: allOf("ENV") };
 }
 
 /**
@@ -24,13 +25,13 @@ export function dockerfileSettings() {
  * deploy.slow.test.ts runs the installation.
  */
 export function linkedImage(root: string): Image {
-  const { entryPoint, workingDirectory, variable } = dockerfileSettings();
+  const { entryPoint, workingDirectory, variables } = dockerfileSettings();
   mkdirSync(join(root, dirname(entryPoint[0])), { recursive: true });
   symlinkSync("/src/packages/server/dist/cli.js", join(root, entryPoint[0]));
   symlinkSync("/src", join(root, workingDirectory, "node_modules/conclave"));
   if (isAbsolute(rclone.path) && rclone.present)
     copyFileSync(rclone.path, join(root, dirname(entryPoint[0]), "rclone"));
-  const env = Object.fromEntries([variable.split("=")]);
+  const env = Object.fromEntries(variables.map((variable) => variable.split("=")));
   const PATH = `/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:${dirname(entryPoint[0])}`;
   return { root, entryPoint, workingDirectory, env: { PATH, ...env } };
 }

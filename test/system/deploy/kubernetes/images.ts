@@ -97,7 +97,7 @@ export function writeImages(
   const pause = addLayer((root) => copy(pathOf(catatonit.path), join(root, "pause")));
   addImage([PAUSE_IMAGE], [pause], { Entrypoint: ["/pause", "-P"] });
   const system = addLayer(writeSystem);
-  const { entryPoint, workingDirectory, variable } = dockerfileSettings();
+  const { entryPoint, workingDirectory, variables } = dockerfileSettings();
   for (const [checkout, names] of Object.entries(tags)) {
     const layers = [system, addLayer((root) => writePackage(root, checkout))];
     addImage(
@@ -106,7 +106,7 @@ export function writeImages(
       {
         User: `${IMAGE_USER}`,
         WorkingDir: workingDirectory,
-        Env: ["PATH=/usr/local/bin:/usr/bin:/bin", variable],
+        Env: ["PATH=/usr/local/bin:/usr/bin:/bin", ...variables],
         Entrypoint: entryPoint,
       },
     );
