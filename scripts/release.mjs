@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * `node scripts/release.mjs STEP …`: turns a version tag into a release. See "Release" in CONTRIBUTING.md.
+ * `node scripts/release.mjs STEP …`: turns a version tag into a release. See docs/inside/releasing.md.
  * Names and URLs come from the variables of GitHub Actions. After a failure, all steps can be run again.
  */
 import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -13,6 +13,11 @@ import { notesOf, releaseOf, withImage } from "./release-texts.mjs";
 const FOLDER = join(root, ".cache/release");
 const NOTES = join(FOLDER, "notes.md");
 const MANIFEST = join(root, "package.json");
+/** Takes the place of the Dockerfile's stage `build`, which would pack the sources again. */
+const BUILD_STAGE = join(FOLDER, "build-stage");
+const PLATFORMS = ["linux/amd64", "linux/arm64"];
+/** A container registry answers "denied" for a repository that does not exist yet. */
+const ABSENT = /not found|(name|manifest) unknown|denied/i;
 
 /** @param {Release} release */
 const packageOf = ({ name, version }) =>
@@ -46,6 +51,30 @@ async function isPublished({ name, version, commit }) {
   }
   console.log(`${spec} is already published`);
   return true;
+}
+
+/**
+ * A version in the container registry may be in use, so it is never replaced.
+ * @param {string} name @param {string} command @param {readonly string[]} args of a command that fails unless it exists
+ * @throws if the registry does not answer
+ */
+async function isInRegistry(name, command, ...args) {
+  const { code, output } = await run(command, args, { isQuiet: true });
+  if (code === 0) console.log(`${name} is already published`);
+  else if (!ABSENT.test(output)) {
+    throw new CommandFailed(`cannot tell whether ${name} is published`, output);
+  }
+  return code === 0;
+}
+
+/** Builds the image from the package's tarball. @param {Release} release @param {readonly string[]} args */
+async function buildImage(release, ...args) {
+  const tarball = packageOf(release);
+  rmSync(BUILD_STAGE, { recursive: true, force: true });
+  cpSync(tarball, join(BUILD_STAGE, "tmp", basename(tarball)));
+  const inputs = ["--file=examples/deploy/Dockerfile", `--build-context=build=${BUILD_STAGE}`];
+  const source = `--label=org.opencontainers.image.source=${release.url}`;
+  await succeed("docker", "buildx", "build", ...inputs, source, ...args, ".");
 }
 
 /** npm verifies the provenance against `repository`, and resolves the README's links with it. @param {Release} release */
@@ -88,27 +117,40 @@ const STEPS = {
     await packPackage(release);
   },
 
-  async image(release) {
-    // The image precedes the package. Another build would replace it while it may be in use.
-    if (await isPublished(release)) return;
-    const { image, version, url } = release;
-    const tag = `${image}:${version}`;
-    const source = `--label=org.opencontainers.image.source=${url}`;
-    await succeed(
-      "docker",
-      "build",
-      "--file=examples/deploy/Dockerfile",
-      `--tag=${tag}`,
-      source,
-      ".",
-    );
-    await succeed("docker", "run", "--rm", tag, "version");
-    await succeed("docker", "push", tag);
+  /** Runs the image on each platform. Publishes nothing. */
+  async check(release) {
+    const tag = `${release.image}:check`;
+    for (const platform of PLATFORMS) {
+      await buildImage(release, `--platform=${platform}`, `--tag=${tag}`, "--load");
+      await succeed("docker", "run", "--rm", `--platform=${platform}`, tag, "version");
+    }
   },
 
+  /** If npm does not show a new version yet, publishing it again fails, and so nothing follows. */
   async npm(release) {
-    if (await isPublished(release)) return;
+    if (await isPublished(release)) {
+      // The image is built from the published tarball, not from the one that this run has packed.
+      const spec = `${release.name}@${release.version}`;
+      await succeed("npm", "pack", spec, "--loglevel=warn", `--pack-destination=${FOLDER}`);
+      return;
+    }
     await succeed("npm", "publish", packageOf(release), "--access=public", "--loglevel=warn");
+  },
+
+  async image(release) {
+    const tag = `${release.image}:${release.version}`;
+    if (await isInRegistry(tag, "docker", "buildx", "imagetools", "inspect", tag)) return;
+    // The version comes last, because its presence means that this step is complete.
+    const tags = [`--tag=${release.image}:latest`, `--tag=${tag}`];
+    await buildImage(release, `--platform=${PLATFORMS.join()}`, ...tags, "--push");
+  },
+
+  async chart(release) {
+    const charts = `oci://${release.image}/charts`;
+    const chart = `${charts}/conclave`;
+    const version = `--version=${release.version}`;
+    if (await isInRegistry(chart, "helm", "show", "chart", chart, version)) return;
+    await succeed("helm", "push", chartOf(release), charts);
   },
 
   async github(release) {

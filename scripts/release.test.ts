@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -8,13 +8,28 @@ import { readJson, root } from "./commands.mjs";
 const { version } = readJson(join(root, "package.json"));
 const COMMIT = "c0ffee";
 
-/** Runs the publishing steps with only stand-ins on the path. `views` are their shell responses. */
-function publish(views: { npm: string; gh: string }) {
+/** The shell commands with which stand-ins answer questions about what is published. */
+interface Views {
+  readonly npm: string;
+  readonly registry: string;
+  readonly gh: string;
+  /** The exit code of `npm publish`. Default 0. */
+  readonly publishCode?: number;
+}
+
+/** Runs the publishing steps in a copy of the scripts, with only stand-ins on the path. */
+function publish({ publishCode = 0, ...views }: Views) {
   const folder = mkdtempSync(join(tmpdir(), "conclave-release-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const path of ["scripts", "package.json"]) {
+    cpSync(join(root, path), join(folder, path), { recursive: true });
+  }
+  mkdirSync(join(folder, ".cache/release"), { recursive: true });
+  writeFileSync(join(folder, `.cache/release/conclave-${version}.tgz`), "");
   const programs = {
-    docker: 'echo "$1" >> "$CALLS"',
-    npm: `if [ "$1" = view ]; then ${views.npm}; else echo "$1" >> "$CALLS"; fi`,
+    docker: `if [ "$2" = imagetools ]; then ${views.registry}; else echo image >> "$CALLS"; fi`,
+    helm: `if [ "$1" = show ]; then ${views.registry}; else echo chart >> "$CALLS"; fi`,
+    npm: `if [ "$1" = view ]; then ${views.npm}; else echo "$1" >> "$CALLS"; exit ${publishCode}; fi`,
     gh: `if [ "$2" = view ]; then ${views.gh}; else echo "$2" >> "$CALLS"; fi`,
   };
   for (const [name, body] of Object.entries(programs)) {
@@ -30,7 +45,7 @@ function publish(views: { npm: string; gh: string }) {
     IMAGE_REGISTRY: "images.example",
   };
   writeFileSync(env.CALLS, "");
-  const args = [join(root, "scripts/release.mjs"), "image", "npm", "github"];
+  const args = [join(folder, "scripts/release.mjs"), "npm", "image", "chart", "github"];
   const { status, stderr } = spawnSync(process.execPath, args, { env, encoding: "utf8" });
   return { status, stderr, calls: readFileSync(env.CALLS, "utf8").match(/\w+/g) ?? [] };
 }
@@ -38,13 +53,16 @@ function publish(views: { npm: string; gh: string }) {
 const withShell = test.skipIf(process.platform === "win32");
 const PUBLISHED = `echo ${COMMIT}`;
 
+const UNPUBLISHED = "echo E404; exit 1";
+const ABSENT = "echo not found; exit 1";
+
 withShell.each([
-  ["nothing", "echo E404; exit 1", "exit 1", ["build", "run", "push", "publish", "create"]],
-  ["the package", PUBLISHED, "exit 1", ["create"]],
-  ["a draft", PUBLISHED, "exit 0", ["upload", "edit"]],
-  ["everything", PUBLISHED, `echo conclave-chart-${version}.tgz`, []],
-])("a release publishes only the missing parts when %s exists", (_, npm, gh, calls) => {
-  expect(publish({ npm, gh })).toEqual({ status: 0, stderr: "", calls });
+  ["nothing", UNPUBLISHED, ABSENT, "exit 1", ["publish", "image", "chart", "create"]],
+  ["the package", PUBLISHED, ABSENT, "exit 1", ["pack", "image", "chart", "create"]],
+  ["a draft", PUBLISHED, "exit 0", "exit 0", ["pack", "upload", "edit"]],
+  ["everything", PUBLISHED, "exit 0", `echo conclave-chart-${version}.tgz`, ["pack"]],
+])("a release publishes only the missing parts when %s exists", (_, npm, registry, gh, calls) => {
+  expect(publish({ npm, registry, gh })).toEqual({ status: 0, stderr: "", calls });
 });
 
 withShell.each([
@@ -52,5 +70,20 @@ withShell.each([
   ["the registry fails", "echo E503; exit 1", "cannot tell whether"],
 ])("a release publishes nothing when %s", (_, npm, message) => {
   const stderr = expect.stringContaining(message);
-  expect(publish({ npm, gh: "exit 1" })).toEqual({ status: 1, stderr, calls: [] });
+  expect(publish({ npm, registry: ABSENT, gh: "exit 1" })).toEqual({
+    status: 1,
+    stderr,
+    calls: [],
+  });
+});
+
+withShell("a release stops if npm has the package, but does not show it yet", () => {
+  const views = { npm: UNPUBLISHED, publishCode: 1, registry: ABSENT, gh: "exit 1" };
+  expect(publish(views)).toMatchObject({ status: 1, calls: ["publish"] });
+});
+
+withShell("a release does not replace the image when the container registry fails", () => {
+  const stderr = expect.stringContaining("cannot tell whether");
+  const views = { npm: PUBLISHED, registry: "echo 503; exit 1", gh: "exit 1" };
+  expect(publish(views)).toEqual({ status: 1, stderr, calls: ["pack"] });
 });

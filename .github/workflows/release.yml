@@ -1,4 +1,4 @@
-# Turns a version tag into a release. CONTRIBUTING.md lists the one-time steps.
+# Turns a version tag into a release. docs/inside/releasing.md lists the one-time steps.
 name: Release
 
 on:
@@ -7,7 +7,7 @@ on:
 
 permissions:
   contents: write # the release and its notes
-  packages: write # the image
+  packages: write # the image and the chart
   id-token: write # npm's provenance and trusted publishing
 
 concurrency: release
@@ -26,20 +26,23 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 24 # trusted publishing needs npm 11.5.1
+      - uses: docker/setup-qemu-action@v3
+      - uses: docker/setup-buildx-action@v3
 
-      - name: Build the notes, the chart and the package
-        run: node scripts/release.mjs pack
-      - name: Publish the image
-        env:
-          GH_TOKEN: ${{ github.token }}
-        run: |
-          docker login "$IMAGE_REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-          node scripts/release.mjs image
-      # After the image, because a published version of a package cannot be replaced.
+      - name: Build the notes, the chart and the package, and check the image
+        run: node scripts/release.mjs pack check
+      # First, because a published package cannot be replaced, and so ties the version to its commit.
       - name: Publish the package
         env:
           NPM_CONFIG_PROVENANCE: "true"
         run: node scripts/release.mjs npm
+      - name: Publish the image and the chart
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          docker login "$IMAGE_REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
+          helm registry login "$IMAGE_REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
+          node scripts/release.mjs image chart
       - name: Publish the notes and the chart
         env:
           GH_TOKEN: ${{ github.token }}
