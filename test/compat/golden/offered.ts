@@ -8,6 +8,8 @@ import { foreignFlags } from "../../../packages/server/src/config/foreign-flags.
 import { serverDefaults } from "../../../packages/server/src/config/options.ts";
 import { refusalOf } from "../../../packages/server/src/process/exit.ts";
 import { RawClient, RpcError } from "../../support/raw-client.ts";
+import { offeredCommands } from "./offered-commands.ts";
+import { offeredWarnings } from "./offered-warnings.ts";
 
 /** Names that users rely on, each with a description of its behavior. */
 export type Names = Readonly<Record<string, string>>;
@@ -28,9 +30,30 @@ export interface Offered {
   /** The implemented methods. */
   readonly grpcMethods: Names;
   readonly errorCodes: Names;
+  /** This and the following are recorded since 0.7.0. */
+  readonly commands?: Names;
+  readonly warningCodes?: Names;
+  /** Those that only a member with production's settings has. */
+  readonly productionMetrics?: Names;
 }
 
-export async function offeredToday(): Promise<Offered> {
+export const REMEDY =
+  "Users rely on these. Keep them, and add an alternative instead. " +
+  "If the old result was wrong, correct it in test/compat/golden/releases too, and say why in the commit.";
+
+/** The recorded names that are missing now, or have another meaning. */
+export function changes(before: Names, now: Names): readonly string[] {
+  return Object.entries(before)
+    .filter(([name, meaning]) => now[name] !== meaning)
+    .map(([name, meaning]) => `${name} was "${meaning}", ${changeOf(now[name])}`);
+}
+
+function changeOf(meaning: string | undefined): string {
+  return meaning === undefined ? "is missing now" : `is "${meaning}" now`;
+}
+
+/** Everything but the production metrics, which need a process. */
+export async function offeredToday(checkout: string): Promise<Offered> {
   await using server = await startServer({
     dataDirectory: { inMemory: true },
     listenClientUrls: ["http://127.0.0.1:0"],
@@ -56,6 +79,8 @@ export async function offeredToday(): Promise<Offered> {
     metrics: await metrics(server), // after the calls above, because labels appear only once a metric has a sample
     grpcMethods,
     errorCodes: Object.fromEntries(ERROR_CODES.map((code) => [code, "offered"])),
+    commands: offeredCommands(),
+    warningCodes: offeredWarnings(checkout),
   };
 }
 
@@ -130,7 +155,10 @@ async function httpRoutes({ clientUrls: [url = ""] }: RunningServer): Promise<Na
 }
 
 async function metrics({ clientUrls: [url = ""] }: RunningServer): Promise<Names> {
-  const text = await (await fetch(`${url}/metrics`)).text();
+  return metricsIn(await (await fetch(`${url}/metrics`)).text());
+}
+
+export function metricsIn(text: string): Names {
   const types = [...text.matchAll(/^# TYPE (\S+) (\S+)$/gm)];
   return Object.fromEntries(
     types.map(([, name = "", type = ""]) => {
