@@ -203,9 +203,9 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/client/src/ownership/holds/hold.ts",
-        find: "this.#fence = holderFence(entry.createRevision, {",
+        find: "this.#createRevision = entry.createRevision;",
         replace:
-          "const first = entry.session as unknown as { fence?: number };\n    first.fence ??= entry.createRevision;\n    this.#fence = holderFence(first.fence, {",
+          "const first = entry.session as unknown as { fence?: number };\n    first.fence ??= entry.createRevision;\n    this.#createRevision = first.fence;",
       },
     ],
   },
