@@ -19,7 +19,6 @@ import {
   of,
   Subject,
   take,
-  tap,
   throwError,
 } from "rxjs";
 import { expect, test, vi } from "vitest";
@@ -215,25 +214,41 @@ test.each([
   expect(warn.mock.calls).toEqual([]);
 });
 
-test("an Observable that needs its own @Lock fails with DEADLOCK, and releases", () => {
-  const work = ({ locks }: Client) => of(1).pipe(concatMap(() => locks.request("order", () => {})));
-  return withMethod([Lock("order")], work, async ({ call, heldCount }) => {
-    await expect(lastValueFrom(await call())).rejects.toMatchObject({ code: "DEADLOCK" });
+test("an Observable that needs its own @Lock is reported as a possible deadlock", async () => {
+  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  const work = ({ locks }: Client) =>
+    of(1).pipe(concatMap(() => locks.request("order", { timeout: "10s" }, () => {})));
+  await withMethod([Lock("order")], work, async ({ call, heldCount }) => {
+    await expect(lastValueFrom(await call())).rejects.toMatchObject({ code: "TIMEOUT" });
     expect(await heldCount()).toBe(0);
+  });
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('"order"'), {
+    code: "CONCLAVE_DEADLOCK",
   });
 });
 
-test("a request for its own @Lock that a short Observable does not need gets the lock afterwards", () => {
+test("an Observable can use its own @Lock if both requests are reentrant", () => {
+  const options = { reentrant: true };
+  const work = ({ locks }: Client) =>
+    of(1).pipe(concatMap(() => locks.request("order", options, () => "paid")));
+  return withMethod([Lock("order", options)], work, async ({ call }) => {
+    expect(await lastValueFrom(await call())).toBe("paid");
+  });
+});
+
+test.each<[string, (step: () => Promise<void>) => unknown]>([
+  ["an async method", (step) => step()],
+  ["an Observable", (step) => defer(step)],
+])("a request for its own @Lock that %s does not await is granted afterwards", (_, resultOf) => {
   let later: Promise<string> | undefined;
   const work = (client: Client) =>
-    defer(() => client.sleep(10)).pipe(
-      tap(() => {
-        later = client.locks.request("order", () => "granted");
-      }),
-      concatMap(() => client.sleep(2_500)),
-    );
+    resultOf(async () => {
+      later = client.locks.request("order", () => "granted");
+      await client.sleep("20s");
+    });
   return withMethod([Lock("order")], work, async ({ call }) => {
-    await lastValueFrom(await call());
+    using _warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+    await lastValueFrom((await call()) ?? of(null));
     expect(await later).toBe("granted");
   });
 });

@@ -11,7 +11,6 @@ import {
 } from "../lifecycle/lazy-results.ts";
 import { waitAtMost } from "../lifecycle/lifecycle.ts";
 import type { Lock } from "../locks/options.ts";
-import { runAsSubscription, runOutsideSubscription } from "../locks/task-holds.ts";
 import { enclosingRoute, isInEventStream, type RouteSubscription } from "./nestjs-routes.ts";
 
 /** Runs `body` under the method's lock. `signal` also cancels the wait for it. */
@@ -120,9 +119,7 @@ async function forward(source: Observable, lock: Lock, subscriber: Subscriber): 
   const { observer, unsubscribed, route } = subscriber;
   route?.locks.add(lock);
   try {
-    // What the subscriber does with a value is not a part of the method's work.
-    const next = (value: unknown) => runOutsideSubscription(lock, () => observer.next(value));
-    await runAsSubscription(lock, () => consume(source, [lock.lost, unsubscribed], next));
+    await consume(source, [lock.lost, unsubscribed], (value) => observer.next(value));
   } finally {
     route?.locks.delete(lock);
   }

@@ -85,14 +85,6 @@ export async function runAsSection<Result>(
 export const runInSection = <Result>(section: Section, run: () => Result): Result =>
   enclosing.run([...enclosingSections(), section], run);
 
-/** Runs code that the current task calls, but that does not belong to one of its sections. */
-export function runOutside<Result>(section: Section, run: () => Result): Result {
-  return enclosing.run(
-    enclosingSections().filter((each) => each !== section),
-    run,
-  );
-}
-
 export function onCallbackStarted(): void {
   runningCount += 1;
 }

@@ -48,7 +48,7 @@ export class AttemptTickets {
     const { context, signal } = this.#acquisition;
     this.#acquisition.onWaitingForOthers();
     const ready = ticket.untilChanged(signal);
-    this.awaitedHolds = await awaitedHolds(context, this.#names, ready);
+    this.awaitedHolds = await awaitedHolds(context, ready);
     // A wait inside a client is invisible to deadlock detection, so a task that holds other locks
     // gives up its tickets, and waits at the server instead.
     const holdsOthers = this.awaitedHolds.length > 0;

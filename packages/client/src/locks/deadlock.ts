@@ -96,8 +96,7 @@ export class Deadlocks {
    * @throws DeadlockError
    */
   async detect(entry: Entry, waiting: Promise<Grant>, within: readonly Hold[]): Promise<Grant> {
-    const held =
-      within.length > 0 ? within : await awaitedHolds(this.#context, entry.names, waiting);
+    const held = within.length > 0 ? within : await awaitedHolds(this.#context, waiting);
     // No search could come back to a wait that is announced in no entry.
     if (entry.keys.length === 1 && held.every(({ isTerm }) => isTerm)) return await waiting;
     const { clock, prng } = this.#context.runtime;

@@ -10,18 +10,12 @@ import {
   onCallbackEnded,
   onCallbackStarted,
   runInSection,
-  runOutside,
 } from "../lifecycle/work-context.ts";
 import type { Hold } from "../ownership/holds/hold.ts";
 import type { Body } from "./options.ts";
 
 /** The stack is inspected only for waits that last longer than this, ms. */
 const INSPECT_AFTER_MS = 300;
-/**
- * The same for a request that an Observable makes for its own lock. The wait ends by itself if the
- * Observable does not need the result, and only time can show that. ms
- */
-const SUBSCRIPTION_WAIT_MS = 3_000;
 /** The most stack frames that are inspected. */
 const FRAMES_MAX = 200;
 /** Wrappers are reused, because creating a function with a new name is slow. At most this many are kept. */
@@ -36,11 +30,7 @@ interface Wrapper {
 }
 
 /** A body that encloses a task. One that is reentrant can close before its lock ends. */
-export type Frame = {
-  readonly lock: Hold;
-  readonly isOpen?: boolean;
-  readonly isSubscription?: true;
-};
+export type Frame = { readonly lock: Hold; readonly isOpen?: boolean };
 
 class WorkUnderLock implements Work {
   #frame: Frame | null;
@@ -127,47 +117,19 @@ export function runIn<Result>(frame: Frame, run: () => Result): Result {
 }
 
 /**
- * Subscribes to an Observable under a lock. No stack trace leads from its work to the lock's body.
- */
-export function runAsSubscription<Result>(lock: Hold, subscribe: () => Result): Result {
-  // The lock of another copy of the SDK has its own async context.
-  const isKnown = enclosingHolds().includes(lock);
-  return isKnown ? runIn({ lock, isSubscription: true }, subscribe) : subscribe();
-}
-
-export function runOutsideSubscription(lock: Hold, run: () => void): void {
-  const isOfLock = (frame: Frame | null) => frame?.isSubscription === true && frame.lock === lock;
-  const section = enclosingSections().find(
-    ({ work }) => work instanceof WorkUnderLock && isOfLock(work.frame),
-  );
-  if (section === undefined) run();
-  else runOutside(section, run);
-}
-
-/**
  * If `waiting` takes long, returns the locks whose bodies await the caller; otherwise none. V8's stack trace names the async
  * functions that await the running one (https://v8.dev/docs/stack-trace-api, "Async stack traces"). A request that a body
  * started but does not await is not on its stack, and cannot block it. Bun omits these names, so there every enclosing body counts.
- * @param names those that the caller is waiting for
  */
 export async function awaitedHolds(
   context: ClientContext,
-  names: readonly string[],
   waiting: Promise<unknown>,
 ): Promise<readonly Hold[]> {
   if (!(await lasts(context, waiting, INSPECT_AFTER_MS)) || isIdle()) return [];
   const locks = process.versions.bun
     ? enclosingHolds().filter((lock) => [...wrappers.values()].some((it) => it.lock === lock))
     : functionsOnStack().flatMap((name) => wrappers.get(name)?.lock ?? []);
-  const awaiting = locks.filter((lock) => lock.context === context);
-  const subscribed = frames()
-    .flatMap(({ lock, isSubscription }) =>
-      isSubscription && lock.context === context ? [lock] : [],
-    )
-    .filter((lock) => !awaiting.includes(lock) && lock.names.some((name) => names.includes(name)));
-  if (subscribed.length === 0) return awaiting;
-  const isStuck = await lasts(context, waiting, SUBSCRIPTION_WAIT_MS - INSPECT_AFTER_MS);
-  return isStuck ? [...awaiting, ...subscribed.filter(({ isOver }) => !isOver)] : awaiting;
+  return locks.filter((lock) => lock.context === context);
 }
 
 /** Whether `waiting` is still pending after `durationMs`. */
