@@ -1,6 +1,6 @@
 /** What the hold of a decorated method covers. */
 import type { Client } from "@conclave/client";
-import { ClusterCron, ConclaveModule, Lock, OnLeader, OnShard } from "@conclave/client/nestjs";
+import { ClusterCron, CONCLAVE, ConclaveModule, Lock, OnLeader, OnShard } from "@conclave/client/nestjs";
 import { type Simulation, simulate } from "@conclave/testing";
 import { Controller, Get, Module, Post, Sse } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
@@ -34,12 +34,18 @@ interface Running {
   close(): Promise<void>;
 }
 
+interface ClientChoice {
+  readonly clientType?: typeof Client;
+  /** Whether the module takes the client for one that it has created, and closes it. */
+  readonly isOwned?: boolean;
+}
+
 /** Runs an application with this method, and routes that call it. */
 async function withMethod(
   decorators: MethodDecorator[],
   method: (client: Client) => unknown,
   body: (running: Running) => Promise<void>,
-  clientType?: typeof Client,
+  { clientType, isOwned = false }: ClientChoice = {},
 ): Promise<void> {
   await using sim = await simulate({ members: 1 });
   const client = clientType ? sim.clientOfType(clientType) : sim.client();
@@ -61,7 +67,10 @@ async function withMethod(
   const controllers = [Service, Routes];
   for (const controller of controllers) Controller()(controller);
   class App {}
-  Module({ imports: [await ConclaveModule.forRoot({ client })], controllers })(App);
+  const conclave = await ConclaveModule.forRoot(isOwned ? {} : { client });
+  const others = conclave.providers.filter(({ provide }) => provide !== CONCLAVE);
+  const providers = [...others, { provide: CONCLAVE, useValue: client }];
+  Module({ imports: [{ ...conclave, providers }], controllers })(App);
   // Nest loads modules, which virtual time does not wait for. Only `init` needs the cluster.
   const app = await NestFactory.create(App, { logger: false });
   await sim.run(async () => {
@@ -327,7 +336,7 @@ test("a long job stops between two sections while the application closes, and re
   const work = async (client: Client) => {
     for (;;) await client.locks.request("account", () => section(client));
   };
-  return withMethod([ClusterCron("* * * * * *")], work, async ({ sim, client, close }) => {
+  const check = async ({ sim, client, close }: Running) => {
     const { locks } = client;
     const serve = () =>
       locks.request("a", () => locks.request("b", ({ signal }) => signal.aborted));
@@ -336,8 +345,26 @@ test("a long job stops between two sections while the application closes, and re
     await sim.sleep("11s"); // The grace period has ended, and the last section has not.
     expect([await serve(), events.at(-1)]).toEqual([false, "charged"]);
     await closing;
-    await sim.sleep("5s");
-    expect([await serve(), events.slice(-2)]).toEqual([false, ["recorded", "closed"]]);
+    expect(events.slice(-2)).toEqual(["recorded", "closed"]);
+  };
+  return withMethod([ClusterCron("* * * * * *")], work, check, { isOwned: true });
+});
+
+test("a long job on a given client continues after the application has closed", () => {
+  const steps: number[] = [];
+  const work = async (client: Client) => {
+    for (const step of [1, 2, 3, 4, 5]) {
+      await client.locks.request("account", ({ signal }) => client.sleep("5s", { signal }));
+      steps.push(step);
+    }
+  };
+  return withMethod([ClusterCron("* * * * * *")], work, async ({ sim, close }) => {
+    await sim.sleep("2s");
+    const startedMs = sim.nowMs;
+    await close();
+    expect(sim.nowMs - startedMs).toBeLessThan(10_100);
+    await sim.sleep("20s");
+    expect(steps).toEqual([1, 2, 3, 4, 5]);
   });
 });
 
@@ -363,6 +390,6 @@ test.each(RELEASES)("the decorators work with a client of %s", (release) => {
     [Lock("order"), ClusterCron("* * * * * *")],
     work,
     check,
-    releasedClient(release),
+    { clientType: releasedClient(release) },
   );
 });

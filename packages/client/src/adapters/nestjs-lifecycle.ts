@@ -71,7 +71,7 @@ export class ClientLifecycle implements Application {
   /** The result of each `useFactory` of a decorator. */
   readonly #resolved = new Map<object, unknown>();
   readonly #started: Started[] = [];
-  /** The part of the client that runs the decorated methods. A client of an earlier release has none. */
+  /** The part of the client that runs the decorated methods. None for a given client, whose owner ends its work. */
   readonly #part: Stages | undefined;
   readonly #graceMs: number;
   #graceLeftMs: number;
@@ -88,7 +88,7 @@ export class ClientLifecycle implements Application {
     this.#discovery = discovery;
     this.#graceMs = durationMs(options.grace ?? "10s", "grace");
     this.#graceLeftMs = this.#graceMs;
-    this.#part = client.context?.lifecycle?.openPart?.();
+    if (options.client === undefined) this.#part = client.context?.lifecycle?.openPart?.();
     running.add(this);
     for (const { metatype } of discovery.getControllers()) wrapRoutes(metatype);
   }
