@@ -367,6 +367,22 @@ describe("a graceful close", () => {
     }),
   );
 
+  test("does not delay the failure of a leader until earlier calls have ended", () =>
+    simulate({ members: 1 }, async (sim) => {
+      const client = sim.client();
+      const leading = client.election("relay").lead(async ({ signal }) => {
+        await once(signal, "abort");
+        throw new Error("failed");
+      });
+      await sim.sleep("1s");
+      const call = client.transact(() => client.sleep("3s"));
+      const startedMs = sim.nowMs;
+      const closing = client.close({ grace: "20s" });
+      await expect(leading).rejects.toThrow("failed");
+      expect(sim.nowMs - startedMs).toBeLessThan(1_000);
+      await Promise.all([call, closing]);
+    }));
+
   test("refuses a later forgetOnce", () =>
     simulate({ members: 1 }, async (sim) => {
       const client = sim.client();

@@ -206,8 +206,9 @@ export class Lifecycle {
     }
     this.startGracePeriod(this.#graceMs);
     if (stages.hasGraceStarted) {
-      this.#graceOver = this.#runGraceAndExtension(clock);
-      await this.#graceOver;
+      const stagesOver = this.#runGraceAndExtension(clock);
+      this.#graceOver = Promise.race([stagesOver, this.#holders.untilEmpty()]);
+      await stagesOver;
     }
     this.#advance(stages, "finished");
   }
