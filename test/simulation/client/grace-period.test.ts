@@ -256,7 +256,15 @@ describe("the end of the grace period", () => {
   test.each<[string, Start]>([
     ["lock", (client, body) => client.locks.request("inner", body)],
     ["redlock", HOLDERS.redlock!],
-  ])("refuses a task of a job while another is inside the callback of a late %s", (_, section) =>
+    [
+      "lock from acquire",
+      async (client, body) => {
+        await client.sleep(1);
+        await using lock = await client.locks.acquire("inner");
+        await body(lock);
+      },
+    ],
+  ])("refuses a task of a job while another holds a late %s", (_, section) =>
     simulate({ members: 1 }, async (sim) => {
       const client = sim.client();
       let result = "";
@@ -270,6 +278,53 @@ describe("the end of the grace period", () => {
       expect(result).toBe("CLOSED");
     }),
   );
+
+  test.each([...Object.entries(JOBS), ...Object.entries(ENDLESS)])(
+    "starts no section in the concurrent tasks of a %s that use acquire, and lets each finish",
+    (_, start) =>
+      simulate({ members: 1 }, async (sim) => {
+        const client = sim.client();
+        const open = new Set<number>();
+        const startsMs: number[] = [];
+        await untilRunning(start, client, async ({ lost }) => {
+          const options = { signal: lost! };
+          const task = async (id: number) => {
+            for (;;) {
+              await using _lock = await client.locks.acquire(`account-${id}`, options);
+              open.add(id);
+              startsMs.push(sim.nowMs);
+              await client.sleep(3_500 + id * 300);
+              await client.locks.request("ledger", options, () => {});
+              await client.sleep("3s");
+              open.delete(id);
+            }
+          };
+          await Promise.allSettled([0, 1, 2].map(task));
+        });
+        await sim.sleep(100);
+        const graceEndMs = sim.nowMs + 10_000;
+        await client.close({ grace: "10s" });
+        expect([[...open], startsMs.length]).toEqual([[], 6]);
+        expect(Math.max(...startsMs)).toBeLessThan(graceEndMs);
+      }),
+  );
+
+  test("grants a further lock under a lock from acquire that was requested before the shutdown", () =>
+    simulate({ members: 1 }, async (sim) => {
+      const client = sim.client();
+      const taken = await sim.client().locks.acquire("account");
+      let result = "";
+      await untilRunning(JOBS.queue!, client, async () => {
+        await using _lock = await client.locks.acquire("account");
+        await client.sleep("3s");
+        result = await codeOf(client.locks.request("ledger", () => {}));
+      });
+      const closing = client.close({ grace: "10s" });
+      await sim.sleep("9s");
+      await taken.release();
+      await closing;
+      expect(result).toBe("done");
+    }));
 
   test("stops a section that waits for another process in time to keep its job", () =>
     simulate({ members: 1 }, async (sim) => {

@@ -46,6 +46,7 @@ const queueOf = (name: string): string => `${name}:waiting`;
 interface Tracked {
   readonly leaseId: bigint;
   readonly timer: Timer;
+  readonly section: Section;
   readonly onEnd: (end: string) => void;
 }
 
@@ -81,6 +82,11 @@ export class RedlockStore {
     const written = await putOnNewLease(this.#context, writeFor, durationMs, PRIORITY);
     if (written !== null) this.#track(names, written.revision, written.leaseId, endMs);
     return written?.revision ?? null;
+  }
+
+  /** The section of a lock from {@link createFor}, unless it has ended. */
+  sectionOf(fence: number): Section | undefined {
+    return this.#tracked.get(fence)?.section;
   }
 
   /** Waits behind earlier waiters, then calls `attempt` whenever all resources are free, until it returns a result. */
@@ -173,15 +179,12 @@ export class RedlockStore {
     const known = this.#tracked.get(fence);
     known?.timer.cancel();
     this.#revoke(known?.leaseId);
-    this.#tracked.set(fence, {
-      leaseId,
-      timer,
-      onEnd: known?.onEnd ?? this.#enter(names, fence).onEnd,
-    });
+    const { section, onEnd } = known ?? this.#enter(names, fence);
+    this.#tracked.set(fence, { leaseId, timer, section, onEnd });
   }
 
   /** Makes `close({ grace })` wait for a lock, and reports it to observers. `onEnd` ends both. */
-  #enter(names: string[], fence: number): Pick<Guard, "section"> & Pick<Tracked, "onEnd"> {
+  #enter(names: string[], fence: number): Pick<Tracked, "section" | "onEnd"> {
     const describe = () => `the lock "${names.join(", ")}"`;
     const { lifecycle } = this.#context;
     const section = lifecycle.openHolder({ describe, isEndless: false }, sectionsOfTask(lifecycle));

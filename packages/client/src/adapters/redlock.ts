@@ -7,7 +7,7 @@ import { LockLostError } from "../errors/errors.ts";
 import { fenceText } from "../fencing/fence-token.ts";
 import { warnIfLazy } from "../lifecycle/lazy-results.ts";
 import { OwnershipSignal } from "../lifecycle/ownership-signal.ts";
-import { endWithShutdown, runAsSection } from "../lifecycle/work-context.ts";
+import { acquireForTask, endWithShutdown, runAsSection } from "../lifecycle/work-context.ts";
 import { isKind } from "../runtime/retry.ts";
 import { namesOf, RedlockStore } from "./redlock-store.ts";
 
@@ -221,10 +221,15 @@ export class Redlock extends EventEmitter {
     checkDuration(duration);
     const names = namesOf(resources);
     let expiration = 0;
-    const { fence, attempts } = await this.#take(names, settings, (isFirst) => {
-      expiration = Date.now() + duration;
-      return this.#store.createFor(names, duration, isFirst);
-    });
+    const take = () =>
+      this.#take(names, settings, (isFirst) => {
+        expiration = Date.now() + duration;
+        return this.#store.createFor(names, duration, isFirst);
+      });
+    const { lifecycle } = this.#client.context;
+    const { fence, attempts } = await acquireForTask(lifecycle, take, (taken) =>
+      this.#store.sectionOf(taken.fence),
+    );
     return new Lock(this, resources, fenceText(fence), attempts, expiration);
   }
 

@@ -12,8 +12,8 @@
  * A {@link Section} is running work, and a {@link Wait} is its request for a lock, a barrier or a retry.
  *
  * - A section is *late* if it began after the start of the grace period. It has not had the whole
- *   period, and may need a further lock to finish. A lock from `acquire` has no callback, so the
- *   section that acquired it during the period stands for it, and is late while that lock is held.
+ *   period, and may need a further lock to finish. A lock from `acquire` has no callback, so it makes
+ *   the waits of the task that has acquired it late, but not those of the job's other tasks.
  * - A section is *refused* if the start of `extension` or a later stage has rejected one of its waits.
  *   A job that is refused has skipped work, and does not count as done.
  * - A section is *extended* if it is late or refused, or if one of its waits ended during the grace
@@ -98,9 +98,6 @@ export class Lifecycle {
     const section = this.#open(stages, holder.work ?? null, !holder.isEndless);
     section.holder = holder;
     this.#holders.add(section);
-    if (section.isLate && !stages.hasReached("extension")) {
-      for (const requester of requesters) requester.addLateHold(section);
-    }
     if (!stages.hasReached("grace")) return section;
     if (requesters.length > 0) section.holder = { ...holder, askToStop: undefined };
     else holder.askToStop?.(stages.reason);
@@ -144,11 +141,18 @@ export class Lifecycle {
     return stages === this.stages || this.#parts.includes(stages);
   }
 
-  /** @param signal the caller's. A wait that it has ended does not extend its sections */
-  startWait(sections: readonly Section[], signal: AbortSignal | undefined): Wait {
+  /**
+   * @param signal the caller's. A wait that it has ended does not extend its sections
+   * @param hasLateLock whether the caller's task holds a late lock from `acquire`
+   */
+  startWait(
+    sections: readonly Section[],
+    signal: AbortSignal | undefined,
+    hasLateLock = false,
+  ): Wait {
     if (sections.length === 0) return this.#waitOfNewWork;
     const stages = this.#stagesOf(sections);
-    const isLate = sections.some((section) => section.isLate || section.hasLateHold);
+    const isLate = hasLateLock || sections.some((section) => section.isLate);
     const endsAt = isLate ? "last-sections" : "extension";
     const refuseIfDue = (): void => {
       if (!stages.hasGraceStarted || !stages.hasReached(endsAt)) return;

@@ -36,8 +36,6 @@ export class Section implements Disposable {
   holder: Holder | null = null;
   /** For a hold: whether a callback has run under it, which then is a section of its own. */
   hasCallback = false;
-  /** The holds that it has acquired during the grace period. Null if there are none. */
-  #lateHolds: Section[] | null = null;
   #hasEnded = false;
   #onEnded = ignore;
 
@@ -52,18 +50,17 @@ export class Section implements Disposable {
     return !this.#hasEnded && this.work?.isOver !== true;
   }
 
-  /** Whether it still has a lock without a callback that it acquired during the grace period. */
-  get hasLateHold(): boolean {
-    return this.#lateHolds?.some((hold) => hold.isRunning && !hold.hasCallback) ?? false;
-  }
-
-  addLateHold(hold: Section): void {
-    this.#lateHolds = [...(this.#lateHolds?.filter(({ isRunning }) => isRunning) ?? []), hold];
-  }
-
-  /** Requires: it has not ended, and has no such callback yet. */
+  /** Requires: it has not ended. */
   onEnded(callback: () => void): void {
-    this.#onEnded = callback;
+    const earlier = this.#onEnded;
+    if (earlier === ignore) {
+      this.#onEnded = callback;
+      return;
+    }
+    this.#onEnded = () => {
+      earlier();
+      callback();
+    };
   }
 
   end(): void {

@@ -15,10 +15,17 @@ import type { Section, Work } from "./section.ts";
 const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?: string } };
 export const IS_NODE: boolean = navigator?.userAgent?.startsWith("Node.js") ?? true;
 
+interface TaskLock {
+  /** Null unless it has been granted during the grace period. */
+  lateSection: Section | null;
+}
+
 const NONE: readonly Section[] = [];
 
 const enclosing = new AsyncLocalStorage<readonly Section[]>();
-/** The callbacks that need async context. Count. */
+/** The locks without a callback that the current task has requested. */
+const taskLocks = new AsyncLocalStorage<readonly TaskLock[]>();
+/** The callbacks and the locks of tasks that need async context. Count. */
 let runningCount = 0;
 let isLingering = false;
 
@@ -45,7 +52,51 @@ export function startTaskWait(
   for (const hold of within) if (!hold.isOver) sections = [...sections, lifecycle.sectionOf(hold)];
   const ofSignal = signal && holderSignals.get(signal);
   if (ofSignal) sections = [...sections, lifecycle.sectionOf(ofSignal)];
-  return lifecycle.startWait(sections, signal);
+  const hasLateLock =
+    lifecycle.stages.hasGraceStarted &&
+    lateLocksOfTask().some(({ lateSection }) => lifecycle.owns(lateSection!));
+  return lifecycle.startWait(sections, signal, hasLateLock);
+}
+
+const lateLocksOfTask = (): readonly TaskLock[] =>
+  taskLocks.getStore()?.filter(({ lateSection: it }) => it?.isRunning && !it.hasCallback) ?? [];
+
+/**
+ * Acquires a lock that has no callback, and records it in the async context of the caller, whose
+ * code after the `await` is the section. Requires: the program has called this synchronously.
+ */
+export function acquireForTask<Held>(
+  lifecycle: Lifecycle,
+  acquire: () => Promise<Held>,
+  sectionOf: (held: Held) => Section | undefined,
+): Promise<Held> {
+  // Outside a callback, async context is turned on only for a shutdown.
+  const isNeeded = lifecycle.stages.hasGraceStarted || enclosingSections().length > 0;
+  if (!IS_NODE || !isNeeded) return acquire();
+  const lock: TaskLock = { lateSection: null };
+  // An earlier request that is still waiting is omitted: it belongs to a task that began in this tick.
+  taskLocks.enterWith([...lateLocksOfTask(), lock]);
+  return recordIfLate(lock, acquire, sectionOf);
+}
+
+async function recordIfLate<Held>(
+  lock: TaskLock,
+  acquire: () => Promise<Held>,
+  sectionOf: (held: Held) => Section | undefined,
+): Promise<Held> {
+  onCallbackStarted();
+  try {
+    const held = await acquire();
+    const section = sectionOf(held);
+    // Not after the grace period, or a task whose locks overlap would never stop.
+    if (section?.isLate && section.isRunning && !section.stages.hasReached("extension")) {
+      lock.lateSection = section;
+    }
+    return held;
+  } finally {
+    if (lock.lateSection === null) onCallbackEnded();
+    else lock.lateSection.onEnded(onCallbackEnded);
+  }
 }
 
 /** Makes a shutdown end a wait of the current task, which lasts as long as `limit`. */
@@ -99,6 +150,8 @@ export function onCallbackEnded(): void {
   isLingering = true;
   process.nextTick(() => {
     isLingering = false;
-    if (runningCount === 0) enclosing.disable();
+    if (runningCount > 0) return;
+    enclosing.disable();
+    taskLocks.disable();
   });
 }

@@ -6,6 +6,7 @@ import type { Outcome } from "../errors/errors.ts";
 import { checkBytes } from "../kv/keys.ts";
 import { noteCallbackError } from "../lifecycle/callback-errors.ts";
 import { warnIfLazy } from "../lifecycle/lazy-results.ts";
+import { acquireForTask } from "../lifecycle/work-context.ts";
 import { Hold } from "../ownership/holds/hold.ts";
 import type { ReleaseResult } from "../ownership/mutex/entry.ts";
 import { queuePrefix } from "../ownership/mutex/order.ts";
@@ -39,6 +40,8 @@ import { timedLockIdOf } from "./token.ts";
 export type { Lock, LockName } from "./options.ts";
 
 const QUERY_LIMIT_DEFAULT = 10_000;
+
+const sectionOf = (lock: Lock | null) => lock?.section;
 
 /**
  * Named locks, granted in the order of the requests, across processes and clients. Go's `concurrency.Mutex`, `etcdctl lock`
@@ -99,7 +102,7 @@ export class Locks {
     const options = (given ?? {}) as RequestOptions;
     if (typeof body !== "function" || options.reentrant)
       return this.#reenter(name, options, body as Body<Result>);
-    return this.runUnder(this.acquire(name, options), body as Body<Result>);
+    return this.runUnder(this.#acquire(name, options), body as Body<Result>);
   }
 
   /**
@@ -115,6 +118,10 @@ export class Locks {
   acquire(name: LockName, options?: LockOptions): Promise<Lock>;
   acquire(name: LockName, options: LockOptions = {}, extra?: unknown): Promise<Lock> {
     warnOfCallback("acquire", extra);
+    return acquireForTask(this.#context.lifecycle, () => this.#acquire(name, options), sectionOf);
+  }
+
+  #acquire(name: LockName, options: LockOptions): Promise<Lock> {
     // Neither this nor `request` is an async function, which would cost each lock two more promises.
     try {
       const resolved = resolveLockOptions(this.#context.runtime, name, options);
@@ -132,8 +139,12 @@ export class Locks {
    * @throws ConclaveError if the server cannot be reached
    */
   try(name: LockName, options?: LockOptions): Promise<Lock | null>;
-  async try(name: LockName, options: LockOptions = {}, extra?: unknown): Promise<Lock | null> {
+  try(name: LockName, options: LockOptions = {}, extra?: unknown): Promise<Lock | null> {
     warnOfCallback("try", extra);
+    return acquireForTask(this.#context.lifecycle, () => this.#try(name, options), sectionOf);
+  }
+
+  async #try(name: LockName, options: LockOptions): Promise<Lock | null> {
     const resolved = resolveLockOptions(this.#context.runtime, name, options);
     const limits = acquisitionLimitsOf(limitsOf(options, LOCK_RULES));
     const seat = freeSeat(this.#context) ?? (await waitForSeat(this.#context, limits, "try"));
@@ -318,7 +329,7 @@ export class Locks {
       return await runInside(outer, resolved, body, limitsOf(options, LOCK_RULES));
     }
     const run = (lock: Lock) => runOutermost(lock, resolved, body);
-    return await this.runUnder(this.acquire(name, options), run);
+    return await this.runUnder(this.#acquire(name, options), run);
   }
 
   async #acquireAfterWait(resolved: ResolvedLockOptions, limits: AcquisitionLimits): Promise<Lock> {
