@@ -4,7 +4,7 @@ import { Namespace } from "./kv/keys.ts";
 import { Kv } from "./kv/kv.ts";
 import type { Op } from "./kv/op.ts";
 import { type Results, Txn } from "./kv/txn.ts";
-import { Lifecycle } from "./lifecycle/lifecycle.ts";
+import { SharedLifecycle } from "./lifecycle/other-releases.ts";
 import type { ClientSettings } from "./options.ts";
 import { isCertificateFailure, isOutage, retryAfter } from "./runtime/retry.ts";
 import type { Runtime } from "./runtime/runtime.ts";
@@ -31,7 +31,7 @@ export class ClientContext {
   readonly leases: Leases;
   readonly hub: WatchHub;
   readonly sessions: Sessions;
-  readonly lifecycle: Lifecycle = new Lifecycle();
+  readonly lifecycle: SharedLifecycle = new SharedLifecycle();
   /** Whether the client was created without waiting for the cluster. */
   isLazy = false;
   /**

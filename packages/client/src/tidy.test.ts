@@ -38,7 +38,7 @@ test.each([
   {
     what: "a change of a shutdown's stage, or the creation of a section",
     pattern: /[sS]tages\.advance\(|new Section\(/,
-    only: ["lifecycle/lifecycle.ts"],
+    only: ["lifecycle/lifecycle.ts", "lifecycle/other-releases.ts"],
   },
   {
     what: "async context",

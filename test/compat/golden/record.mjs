@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * `node test/compat/golden/record.mjs CHECKOUT [alone] [cluster] [backups] [offered] [declarations] [sdk] [nestjs]`: records a commit's data, messages and interfaces in
+ * `node test/compat/golden/record.mjs CHECKOUT [alone] [cluster] [backups] [offered] [declarations] [sdk] [nestjs] [redlock]`: records a commit's data, messages and interfaces in
  * `test/compat/golden/releases/COMMIT`, where the tests in this folder find them. By default it records all seven parts.
  *
  * Record each release, and each commit that adds a stored format or a permanent interface:
@@ -18,13 +18,13 @@ import { isAbsolute, join, relative, resolve } from "node:path";
 import { build } from "esbuild";
 import { root, run } from "../../../scripts/commands.mjs";
 import { recordDeclarations } from "./recorder/declarations.mjs";
-import { recordNestAdapter, recordSdk } from "./recorder/sdk.mjs";
+import { recordNestAdapter, recordRedlockAdapter, recordSdk } from "./recorder/sdk.mjs";
 
 const [checkoutPath = root, ...named] = process.argv.slice(2);
 const parts =
   named.length > 0
     ? named
-    : ["alone", "cluster", "backups", "offered", "declarations", "sdk", "nestjs"];
+    : ["alone", "cluster", "backups", "offered", "declarations", "sdk", "nestjs", "redlock"];
 const checkout = resolve(checkoutPath);
 const head = execFileSync("git", ["rev-parse", "--short=7", "HEAD"], { cwd: checkout });
 const target = join(root, "test/compat/golden/releases", head.toString().trim());
@@ -32,8 +32,9 @@ mkdirSync(target, { recursive: true });
 if (parts.includes("declarations")) recordDeclarations(checkout, target);
 if (parts.includes("sdk")) await recordSdk(checkout, target);
 if (parts.includes("nestjs")) await recordNestAdapter(checkout, target);
+if (parts.includes("redlock")) await recordRedlockAdapter(checkout, target);
 // The other parts run the checkout's sources, which works only for recent commits.
-if (parts.every((part) => part === "nestjs")) process.exit();
+if (parts.every((part) => part === "nestjs" || part === "redlock")) process.exit();
 
 /** @type {import("esbuild").Plugin} */
 const packagesOfCheckout = {

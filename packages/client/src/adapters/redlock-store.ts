@@ -13,6 +13,7 @@ import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
+import { lifecycleOf } from "../lifecycle/other-releases.ts";
 import type { Section } from "../lifecycle/section.ts";
 import { sectionsOfTask } from "../lifecycle/work-context.ts";
 import {
@@ -186,7 +187,7 @@ export class RedlockStore {
   /** Makes `close({ grace })` wait for a lock, and reports it to observers. `onEnd` ends both. */
   #enter(names: string[], fence: number): Pick<Tracked, "section" | "onEnd"> {
     const describe = () => `the lock "${names.join(", ")}"`;
-    const { lifecycle } = this.#context;
+    const lifecycle = lifecycleOf(this.#context);
     const section = lifecycle.openHolder({ describe, isEndless: false }, sectionsOfTask(lifecycle));
     const observed = beginHold("lock", names, fence);
     const onEnd = (end: string): void => {

@@ -6,6 +6,8 @@ import type { Client } from "../client.ts";
 import { LockLostError } from "../errors/errors.ts";
 import { fenceText } from "../fencing/fence-token.ts";
 import { warnIfLazy } from "../lifecycle/lazy-results.ts";
+import type { Lifecycle } from "../lifecycle/lifecycle.ts";
+import { lifecycleOf } from "../lifecycle/other-releases.ts";
 import { OwnershipSignal } from "../lifecycle/ownership-signal.ts";
 import { acquireForTask, endWithShutdown, runAsSection } from "../lifecycle/work-context.ts";
 import { isKind } from "../runtime/retry.ts";
@@ -183,6 +185,7 @@ export class Redlock extends EventEmitter {
   /** The settings of this instance, including defaults. */
   readonly settings: Settings;
   readonly #client: Client;
+  readonly #lifecycle: Lifecycle;
   readonly #store: RedlockStore;
 
   constructor(clients: Client | Iterable<Client>, settings: Partial<Settings> = {}) {
@@ -198,6 +201,7 @@ export class Redlock extends EventEmitter {
     }
     this.on("error", () => {}); // Without a listener, an "error" event would end the process.
     this.#client = client;
+    this.#lifecycle = lifecycleOf(client.context);
     this.#store = client.context.singleton(RedlockStore);
     checkOptions(settings, RULES);
     const given = Object.entries(settings).filter(([, value]) => typeof value === "number");
@@ -226,8 +230,7 @@ export class Redlock extends EventEmitter {
         expiration = Date.now() + duration;
         return this.#store.createFor(names, duration, isFirst);
       });
-    const { lifecycle } = this.#client.context;
-    const { fence, attempts } = await acquireForTask(lifecycle, take, (taken) =>
+    const { fence, attempts } = await acquireForTask(this.#lifecycle, take, (taken) =>
       this.#store.sectionOf(taken.fence),
     );
     return new Lock(this, resources, fenceText(fence), attempts, expiration);
@@ -255,7 +258,7 @@ export class Redlock extends EventEmitter {
       throw new ExecutionError("Cannot extend an already-expired lock.", []);
     }
     const extending = this.#store.extend(namesOf(resources), Number(value), duration);
-    const attempts = await this.#applied(extending, resources);
+    const attempts = await this.#applied(this.#lifecycle.trackCall(extending), resources);
     existing.expiration = 0;
     return new Lock(this, resources, value, attempts, nowMs + duration);
   }
@@ -292,7 +295,7 @@ export class Redlock extends EventEmitter {
     }
     const names = namesOf(resources);
     const client = this.#client;
-    const { sessions, lifecycle } = client.context;
+    const { sessions } = client.context;
     let session = sessions.shared.fork();
     try {
       const { fence } = await this.#take(names, settings, async (isFirst) => {
@@ -308,7 +311,7 @@ export class Redlock extends EventEmitter {
       using held = OwnershipSignal.following(session.internalSignal, shutdown);
       const signal: RedlockAbortSignal = held.signal;
       Object.defineProperty(signal, "error", { get: () => signal.reason });
-      const section = lifecycle.openCallback(null, guard.section);
+      const section = this.#lifecycle.openCallback(null, guard.section);
       const [outcome] = await Promise.allSettled([runAsSection(section, () => routine(signal))]);
       guard.stopWatching();
       // As in redlock, a lost lock outweighs the result of the routine. In an outage, closing the session releases it.
@@ -331,11 +334,11 @@ export class Redlock extends EventEmitter {
     create: (isFirst: boolean) => Promise<number | null>,
   ): Promise<{ fence: number; attempts: Attempts }> {
     const settings = { ...this.settings, ...given };
-    const { runtime, lifecycle } = this.#client.context;
+    const { runtime } = this.#client.context;
     const attempts: Promise<ExecutionStats>[] = [];
     const exhausted = new AbortController();
     using ending = new JointSignal(exhausted.signal);
-    endWithShutdown(lifecycle, ending);
+    endWithShutdown(this.#lifecycle, ending);
     const { signal } = ending;
     const delayMs = (): number => {
       const jitter = (runtime.prng.nextUint32() / 2 ** 31 - 1) * settings.retryJitter;

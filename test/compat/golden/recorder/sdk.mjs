@@ -27,6 +27,16 @@ export async function recordNestAdapter(checkout, target) {
 }
 
 /**
+ * Records the Redlock adapter, to use it with the client of a later release.
+ * @param {string} checkout with its packages built
+ * @param {string} target the folder of the release
+ */
+export async function recordRedlockAdapter(checkout, target) {
+  const entryPoints = ["packages/client/dist/redlock.js"];
+  writeFileSync(join(target, "redlock.cjs.gz"), await bundle(checkout, { entryPoints }));
+}
+
+/**
  * @param {string} checkout
  * @param {import("esbuild").BuildOptions} options
  */
