@@ -309,6 +309,23 @@ describe("the end of the grace period", () => {
       }),
   );
 
+  test("grants no further permit to a job that acquires one for each of its tasks", () =>
+    simulate({ members: 1 }, async (sim) => {
+      const client = sim.client();
+      const events: string[] = [];
+      await untilRunning(JOBS.queue!, client, async () => {
+        for (;;) {
+          const permit = await client.locks.acquire("pool", { permits: 1, of: 2 });
+          events.push("began");
+          const task = client.sleep("7s").then(() => events.push("ended"));
+          task.then(() => permit.release()).catch(() => {});
+        }
+      });
+      await sim.sleep(100);
+      await client.close({ grace: "10s" });
+      expect(events.toSorted()).toEqual([...Array(4).fill("began"), ...Array(4).fill("ended")]);
+    }));
+
   test("grants a further lock under a lock from acquire that was requested before the shutdown", () =>
     simulate({ members: 1 }, async (sim) => {
       const client = sim.client();

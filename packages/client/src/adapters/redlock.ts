@@ -230,7 +230,7 @@ export class Redlock extends EventEmitter {
         expiration = Date.now() + duration;
         return this.#store.createFor(names, duration, isFirst);
       });
-    const { fence, attempts } = await acquireForTask(this.#lifecycle, take, (taken) =>
+    const { fence, attempts } = await acquireForTask(this.#lifecycle, resources, take, (taken) =>
       this.#store.sectionOf(taken.fence),
     );
     return new Lock(this, resources, fenceText(fence), attempts, expiration);

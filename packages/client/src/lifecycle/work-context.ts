@@ -16,6 +16,7 @@ const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?
 export const IS_NODE: boolean = navigator?.userAgent?.startsWith("Node.js") ?? true;
 
 interface TaskLock {
+  readonly name: unknown;
   /** Null unless it has been granted during the grace period. */
   lateSection: Section | null;
 }
@@ -64,18 +65,21 @@ const lateLocksOfTask = (): readonly TaskLock[] =>
 /**
  * Acquires a lock that has no callback, and records it in the async context of the caller, whose
  * code after the `await` is the section. Requires: the program has called this synchronously.
+ * @param name as the caller has given it. A task that requests one name again, as of a semaphore,
+ *   is starting another section
  */
 export function acquireForTask<Held>(
   lifecycle: Lifecycle,
+  name: unknown,
   acquire: () => Promise<Held>,
   sectionOf: (held: Held) => Section | undefined,
 ): Promise<Held> {
   // Outside a callback, async context is turned on only for a shutdown.
   const isNeeded = lifecycle.stages.hasGraceStarted || enclosingSections().length > 0;
   if (!IS_NODE || !isNeeded) return acquire();
-  const lock: TaskLock = { lateSection: null };
+  const lock: TaskLock = { name, lateSection: null };
   // An earlier request that is still waiting is omitted: it belongs to a task that began in this tick.
-  taskLocks.enterWith([...lateLocksOfTask(), lock]);
+  taskLocks.enterWith([...lateLocksOfTask().filter((each) => each.name !== name), lock]);
   return recordIfLate(lock, acquire, sectionOf);
 }
 

@@ -118,7 +118,8 @@ export class Locks {
   acquire(name: LockName, options?: LockOptions): Promise<Lock>;
   acquire(name: LockName, options: LockOptions = {}, extra?: unknown): Promise<Lock> {
     warnOfCallback("acquire", extra);
-    return acquireForTask(this.#context.lifecycle, () => this.#acquire(name, options), sectionOf);
+    const { lifecycle } = this.#context;
+    return acquireForTask(lifecycle, name, () => this.#acquire(name, options), sectionOf);
   }
 
   #acquire(name: LockName, options: LockOptions): Promise<Lock> {
@@ -141,7 +142,7 @@ export class Locks {
   try(name: LockName, options?: LockOptions): Promise<Lock | null>;
   try(name: LockName, options: LockOptions = {}, extra?: unknown): Promise<Lock | null> {
     warnOfCallback("try", extra);
-    return acquireForTask(this.#context.lifecycle, () => this.#try(name, options), sectionOf);
+    return acquireForTask(this.#context.lifecycle, name, () => this.#try(name, options), sectionOf);
   }
 
   async #try(name: LockName, options: LockOptions): Promise<Lock | null> {
