@@ -62,9 +62,9 @@ function asText(given: unknown, name: string): unknown {
 const joined = (blocks: readonly { readonly text: string }[]): string =>
   blocks.map(({ text }) => text).join("");
 
-/** A file is read again for every connection, and should be reported once. */
+/** A file is read again for every connection, and should be reported once. The program's files bound the texts. */
 function warnOnce(warning: string): void {
-  warn("CONCLAVE_TLS", warning, { key: warning });
+  warn("CONCLAVE_TLS", warning, { key: warning, keysMax: Number.POSITIVE_INFINITY });
 }
 
 /**
