@@ -1,6 +1,13 @@
 /** What the hold of a decorated method covers. */
 import type { Client } from "@conclave/client";
-import { ClusterCron, CONCLAVE, ConclaveModule, Lock, OnLeader, OnShard } from "@conclave/client/nestjs";
+import {
+  ClusterCron,
+  CONCLAVE,
+  ConclaveModule,
+  Lock,
+  OnLeader,
+  OnShard,
+} from "@conclave/client/nestjs";
 import { type Simulation, simulate } from "@conclave/testing";
 import { Controller, Get, Module, Post, Sse } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
@@ -386,10 +393,7 @@ test.each(RELEASES)("the decorators work with a client of %s", (release) => {
     await sim.sleep("2s");
     expect(work.mock.calls.length).toBeGreaterThan(1);
   };
-  return withMethod(
-    [Lock("order"), ClusterCron("* * * * * *")],
-    work,
-    check,
-    { clientType: releasedClient(release) },
-  );
+  return withMethod([Lock("order"), ClusterCron("* * * * * *")], work, check, {
+    clientType: releasedClient(release),
+  });
 });
