@@ -12,7 +12,7 @@ import {
   type ThreadedFile,
 } from "./backup-thread.ts";
 import { type EtcdFile, etcdFileOf, type StateFacts } from "./etcd-file.ts";
-import { isFilesDiffer } from "./records-check.ts";
+import { differenceIn } from "./records-check.ts";
 import type { BackupEnd } from "./snapshot-survey.ts";
 import type { BackupSource } from "./thread-messages.ts";
 
@@ -29,6 +29,8 @@ interface HeldState {
   readonly facts: StateFacts;
   /** Why a requested increment became a full backup; otherwise null. */
   readonly whyFull: string | null;
+  /** Rethrows the error of a backup, after it has told the member if its files are the cause. */
+  readonly fail: (error: unknown) => never;
 }
 
 /**
@@ -39,6 +41,14 @@ async function holdState(member: Member, since: BackupEnd | null): Promise<HeldS
   await new Promise<void>((resolve) => member.state.whenLoaded(resolve));
   const { machine, store, sweeper, loadCount } = member.state;
   const { raft } = member.consensus;
+  const isReplaced = (): boolean => !machine.isLoaded || member.state.loadCount !== loadCount;
+  const fail = (error: unknown): never => {
+    // The files of a replaced state are removed, and say nothing about the new one.
+    const difference = isReplaced() ? null : differenceIn(error);
+    if (difference === null) throw error;
+    member.state.onFilesDiffer(difference.message);
+    throw difference;
+  };
   // Only a sweep removes revisions, so while it is held, every revision in the snapshot is also in memory.
   const resume = sweeper.hold();
   try {
@@ -46,16 +56,15 @@ async function holdState(member: Member, since: BackupEnd | null): Promise<HeldS
     const base = whyFull === null ? since : null;
     const { compactRevision } = machine;
     let allHash = 0;
-    const snapshot = await store.snapshot(() => {
+    const onTaken = (): void => {
       allHash = machine.sumOfAllHashes;
-    });
+    };
+    const snapshot = await store.snapshot(onTaken).catch(fail);
     try {
       const revision = snapshot.applied === null ? 0 : countAt(snapshot.applied, 2);
       const revisionsHash = await inTurns(machine.sumOfHashes(base?.revision ?? 0, revision));
       const baseHash = base === null ? 0 : await inTurns(machine.sumOfHashes(0, base.revision));
-      if (!machine.isLoaded || member.state.loadCount !== loadCount) {
-        throw new Error("the member's state was replaced by the leader's");
-      }
+      if (isReplaced()) throw new Error("the member's state was replaced by the leader's");
       const facts = {
         revisions: { records: machine.revisionCount, bytes: machine.sizeBytes },
         members: machine.members(),
@@ -65,7 +74,7 @@ async function holdState(member: Member, since: BackupEnd | null): Promise<HeldS
         compactRevision,
         base,
       };
-      return { snapshot, facts, whyFull };
+      return { snapshot, facts, whyFull, fail };
     } catch (error) {
       await snapshot.close();
       throw error;
@@ -85,12 +94,6 @@ async function inTurns<T>(steps: Generator<void, T>): Promise<T> {
 function sourceForThread(snapshot: StateSnapshot, facts: StateFacts): BackupSource | null {
   const { tables, appliedIndex, applied } = snapshot;
   return tables === null ? null : { state: { appliedIndex, applied }, tables, facts };
-}
-
-/** Rethrows the error of a backup, after it has told the member if its files are the cause. */
-function reportFailure(member: Member, error: unknown): never {
-  if (isFilesDiffer(error)) member.state.onFilesDiffer(error.message);
-  throw error;
 }
 
 /** @returns why this member cannot produce an increment for the given backup, or null */
@@ -115,7 +118,7 @@ function whyNotSince(
 
 /** Starts a streamed backup. See {@link holdState}. */
 export async function beginBackup(member: Member, since: BackupEnd | null): Promise<MemberBackup> {
-  const { snapshot, facts } = await holdState(member, since);
+  const { snapshot, facts, fail } = await holdState(member, since);
   try {
     const source = sourceForThread(snapshot, facts);
     const file: ThreadedFile =
@@ -126,13 +129,13 @@ export async function beginBackup(member: Member, since: BackupEnd | null): Prom
       try {
         yield* file.pieces;
       } catch (error) {
-        reportFailure(member, error);
+        fail(error);
       }
     }
     return { ...file, pieces: pieces(), close: () => file.close().finally(() => snapshot.close()) };
   } catch (error) {
     await snapshot.close();
-    reportFailure(member, error);
+    return fail(error);
   }
 }
 
@@ -151,7 +154,7 @@ export async function saveBackup(
   path: string,
   options: SaveOptions,
 ): Promise<SavedBackup> {
-  const { snapshot, facts: held, whyFull } = await holdState(member, since);
+  const { snapshot, facts: held, whyFull, fail } = await holdState(member, since);
   const facts = { ...held, writer };
   try {
     const source = sourceForThread(snapshot, facts);
@@ -161,7 +164,7 @@ export async function saveBackup(
         : await saveOnThread(source, path, options);
     return { end, whyFull, isIncrement: facts.base !== null };
   } catch (error) {
-    reportFailure(member, error);
+    return fail(error);
   } finally {
     await snapshot.close();
   }

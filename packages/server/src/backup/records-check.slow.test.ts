@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { open, readdir, readFile } from "node:fs/promises";
+import { open, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { KV, Lease, Maintenance } from "@conclave/wire";
 import { expect, test } from "vitest";
@@ -16,6 +16,8 @@ const DAMAGES = [
   { what: "its keys", stored: Buffer.from(VALUE) },
   { what: "its leases", stored: Buffer.from("0000000000012345", "hex") },
 ];
+/** The last bytes of every table. */
+const TABLE_MAGIC = Buffer.from("57fb808b247547db", "hex");
 
 /** The only member of a cluster, with a key and a lease in its tables. */
 async function memberWithTables(options: ServerOptions = {}) {
@@ -26,20 +28,24 @@ async function memberWithTables(options: ServerOptions = {}) {
   await call(Maintenance.Defragment, {});
   const conclave = (...args: string[]) =>
     runConclave(...args, "--endpoints", server.clientUrls[0]!);
+  const tables = async (): Promise<string[]> => {
+    const directory = join(dataDirectory, "member/state/state-1");
+    const names = (await readdir(directory)).filter((name) => name.endsWith(".ldb"));
+    return names.map((name) => join(directory, name));
+  };
   /** Changes the last of these bytes in the tables, behind the member's back. */
   const damage = async (stored: Buffer): Promise<void> => {
-    const directory = join(dataDirectory, "member/state/state-1");
-    for (const name of (await readdir(directory)).filter((each) => each.endsWith(".ldb"))) {
-      const at = (await readFile(join(directory, name))).indexOf(stored);
+    for (const path of await tables()) {
+      const at = (await readFile(path)).indexOf(stored);
       if (at < 0) continue;
-      await using file = await open(join(directory, name), "r+");
+      await using file = await open(path, "r+");
       await file.write(Buffer.of(0), 0, 1, at + stored.length - 1);
     }
   };
-  return { call, conclave, damage };
+  return { call, conclave, damage, tables };
 }
 
-test.each(DAMAGES)(
+test.each([...DAMAGES, { what: "their structure", stored: TABLE_MAGIC }])(
   "a backup fails, and the status says why, if a member's files differ in $what",
   async ({ what, stored }) => {
     const { call, conclave, damage } = await memberWithTables();
@@ -57,6 +63,20 @@ test.each(DAMAGES)(
     expect([existsSync(bad), before.equals(await readFile(good))]).toEqual([false, true]);
     expect((await conclave("status")).errors).toContain("differ from the state that it serves");
     expect((await call(KV.Range, { key: bytes("k") })).kvs).toHaveLength(1);
+  },
+  PATIENCE_MS,
+);
+
+test(
+  "a backup fails, and the status says why, if a table is missing",
+  async () => {
+    const { conclave, tables } = await memberWithTables();
+    const path = join(await temporaryDirectory(), "backup.db");
+    await rm((await tables())[0]!);
+    const { code, errors } = await conclave("snapshot", "save", path);
+    expect(errors).toMatch(/files differ from the state that it serves, .*\.ldb is missing/);
+    expect([code === 0, existsSync(path)]).toEqual([false, false]);
+    expect((await conclave("status")).errors).toContain("differ from the state that it serves");
   },
   PATIENCE_MS,
 );

@@ -7,9 +7,11 @@ import {
   subOfRevisionKeyBytes,
   TABLE,
 } from "@conclave/state-machine";
+import { isTableDamage } from "../storage/level-files/table-file.ts";
 import type { StateSnapshot } from "../storage/state/state-store.ts";
 
 const NAME = "FilesDiffer";
+const OTHER_RECORDS = "its leases, users, members or alarms";
 
 /** The records on disk are not those that the member serves, so a backup of them would be wrong, or would be refused by a restore. */
 class FilesDiffer extends Error {
@@ -20,9 +22,13 @@ class FilesDiffer extends Error {
   }
 }
 
-/** Also recognizes the copy that arrives from a thread. */
-export function isFilesDiffer(error: unknown): error is Error {
-  return error instanceof Error && error.name === NAME;
+/**
+ * Also recognizes the copy of an error that arrives from a thread.
+ * @returns the error to report if the member's files caused a backup to fail; otherwise null
+ */
+export function differenceIn(error: unknown): Error | null {
+  if (isTableDamage(error)) return new FilesDiffer(`their structure: ${error.message}`);
+  return error instanceof Error && error.name === NAME ? error : null;
 }
 
 /**
@@ -35,9 +41,18 @@ export async function checkOtherRecords(
 ): Promise<void> {
   let hash = 0;
   for await (const chunk of snapshot.scan("", TABLE.revision)) {
-    for (const [key, value] of chunk) hash = (hash + hashOfStoredRecord(key, value)) | 0;
+    for (const [key, value] of chunk) hash = (hash + hashOfOtherRecord(key, value)) | 0;
   }
-  if (hash !== expectedHash) throw new FilesDiffer("its leases, users, members or alarms");
+  if (hash !== expectedHash) throw new FilesDiffer(OTHER_RECORDS);
+}
+
+/** @throws FilesDiffer if the value is malformed */
+function hashOfOtherRecord(key: string, value: Uint8Array): number {
+  try {
+    return hashOfStoredRecord(key, value);
+  } catch {
+    throw new FilesDiffer(OTHER_RECORDS);
+  }
 }
 
 /** Compares the revisions that a backup reads with the member's memory, as a restore does with the file. */

@@ -1,7 +1,7 @@
 import fs from "node:fs";
 import { promisify } from "node:util";
 import { errorCode } from "../disk/errors.ts";
-import type { TableOnDisk } from "./table-file.ts";
+import { type TableOnDisk, TableUnreadable } from "./table-file.ts";
 
 const openDescriptor = promisify(fs.open);
 const closeDescriptor = promisify(fs.close);
@@ -81,8 +81,11 @@ export class TableHolds {
       const failedAt = results.findIndex(({ status }) => status === "rejected");
       if (failedAt < 0) return version.map(({ path }) => hold.get(path)!);
       version = await currentTables();
-      const isStillLive = version.some(({ path }) => path === added[failedAt]!.path);
-      if (isStillLive) throw (results[failedAt] as PromiseRejectedResult).reason;
+      const failedPath = added[failedAt]!.path;
+      if (!version.some(({ path }) => path === failedPath)) continue;
+      const { reason } = results[failedAt] as PromiseRejectedResult;
+      if (errorCode(reason) !== "ENOENT") throw reason;
+      throw new TableUnreadable(`the LevelDB table ${failedPath} is missing (ENOENT)`);
     }
   }
 
