@@ -1,5 +1,7 @@
+import { join } from "node:path";
 import { type RunningServer, startServer } from "@conclave/server";
 import { describe, expect, test } from "vitest";
+import { runConclave } from "../../../packages/server/src/testing/run-conclave.ts";
 import { RawClient } from "../../support/raw-client.ts";
 import { answersOf } from "./answers.ts";
 import { unpacked } from "./packed-directory.ts";
@@ -9,10 +11,14 @@ describe.each(recordedDirectories())(
   "the data directory $name",
   { timeout: 60_000 },
   ({ file, answers }) => {
-    test("is served completely, accepts writes, and keeps both across a restart", async () => {
+    test("is served and backed up completely, accepts writes, and keeps both across a restart", async () => {
       await using directory = await unpacked(file);
-      const written = await served(directory.path, async (client) => {
+      const written = await served(directory.path, async (client, url) => {
         expect(await answersOf(client), DATA_REMEDY).toEqual(answers);
+        const backup = join(directory.path, "backup.db");
+        const saved = await runConclave("snapshot", "save", backup, "--endpoints", url);
+        expect(saved).toMatchObject({ code: 0, errors: "" });
+        expect(await runConclave("snapshot", "status", backup)).toMatchObject({ code: 0 });
         await writeOn(client);
         return answersOf(client);
       });
@@ -30,15 +36,16 @@ describe.each(recordedDirectories())(
 
 async function served<T>(
   dataDirectory: string,
-  use: (client: RawClient) => Promise<T>,
+  use: (client: RawClient, url: string) => Promise<T>,
 ): Promise<T> {
   await using server: RunningServer = await startServer({
     dataDirectory,
     listenClientUrls: ["http://127.0.0.1:0"],
     listenPeerUrls: ["http://127.0.0.1:0"],
   });
-  using client = new RawClient(new URL(server.clientUrls[0] ?? "").host);
-  return await use(client);
+  const url = server.clientUrls[0] ?? "";
+  using client = new RawClient(new URL(url).host);
+  return await use(client, url);
 }
 
 /** Modifies data that the release wrote: a key with history, a lease with its keys, and an alarm. */
