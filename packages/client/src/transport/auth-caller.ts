@@ -221,11 +221,20 @@ export function withAuth(
   const tokens = new TokenRefresher(fetch, runtime, refreshMsOf, () => signedIn.reopenStreams());
   transport.onReachability = (failure) => {
     const isKnown = failure?.code === "TIMEOUT" && tokens.failure !== null;
-    if (!isKnown) tokens.failure = failure && transport.explained(failure, "Auth/Authenticate", {});
+    if (!isKnown) tokens.failure = failure && descriptionOf(failure, transport);
   };
   const signInsMax = "token" in auth ? 1 : PASSWORD_SIGN_INS_MAX;
   const signedIn = new AuthCaller(caller, tokens, runtime.clock, signInsMax);
   return { caller: signedIn, tokens };
+}
+
+/**
+ * Keeps only the text of a failed attempt. As a CertificateError, it would end the start of a mirror
+ * or a registration while the sign-in is still trying.
+ */
+function descriptionOf(failure: ConclaveError, transport: Transport): ConclaveError {
+  const { code, outcome, message } = transport.explained(failure, "Auth/Authenticate", {});
+  return new ConclaveError(code, outcome, message);
 }
 
 /** Exchanges a username and password for a token. Returns "" if authentication is disabled. */

@@ -542,7 +542,8 @@ export class Transport {
     const message = method.response.decode(response);
     this.#learn(method.path, status, message as Headed);
     limits.onTrailers?.(status.trailers);
-    const hasLeader = options.destination === "leader" || !!options.metadata?.hasleader;
+    const { destination, metadata, isSignIn = false } = options;
+    const hasLeader = destination === "leader" || isSignIn || !!metadata?.hasleader;
     this.#onAnswered(status.endpoint, message as Headed, hasLeader, options);
     if (effect !== "read") this.restores.observe(message);
     else this.restores.observeRead(message, method.path, request);
