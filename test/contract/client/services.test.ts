@@ -1,6 +1,7 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type Client, compare, type Endpoint, FOREVER, type Service } from "@conclave/client";
+import { Lease } from "@conclave/wire";
 import { afterEach, expect, test } from "vitest";
 import { clientsOf, idle } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
@@ -158,6 +159,22 @@ describeEachServer(
       await first.close();
       await using second = await waiting;
       expect((await client.kv.get(second.key))!.text).toContain('"weight":7');
+    });
+
+    test("a conflict is reported although the other process cannot be looked up in time", async () => {
+      const { client, faults, clock } = await clients.connectSkipping();
+      const other = await clients.connect();
+      await using _first = await other.services.register("catalog", { addr: ADDR }, { drain: 0 });
+      const refused = client.services.register("catalog", { addr: ADDR }, { timeout: "1m" });
+      await new Promise<void>((onAsked) => {
+        faults.faultOf = (path) => {
+          if (path !== Lease.LeaseTimeToLive.path) return undefined;
+          onAsked();
+          return "hang";
+        };
+      });
+      clock.advance(60_000);
+      await expect(refused).rejects.toMatchObject({ code: "ALREADY_EXISTS" });
     });
 
     test("with replace, a crashed predecessor is taken over immediately", async () => {

@@ -20,7 +20,7 @@ import {
 } from "./registration-machine.ts";
 import { findRival } from "./traefik-names.ts";
 
-/** How long the search for the process of another registration may delay the error that names it. ms */
+/** How long the process of another registration is searched for. ms */
 const LOOKUP_TIMEOUT_MS = 500;
 
 interface WriterParts {
@@ -135,15 +135,7 @@ export class RegistrationWriter {
     const { revision, isOurs } = written;
     if (isOurs || isSibling(machine(), written.holder))
       dispatch({ kind: "written", version, isOurs });
-    else {
-      const { transport } = this.#context;
-      const limits = { signal: superseded, timeoutMs: LOOKUP_TIMEOUT_MS };
-      const process = await processOfLease(transport, written.leaseId, limits);
-      const where = process === null ? "" : ` on ${process.host} (pid ${process.pid})`;
-      const message = `${name} is already registered by another client${where}; to take it over, ${transport.wording.replaceInstance}`;
-      const error = new ConclaveError("ALREADY_EXISTS", "not-applied", message);
-      dispatch({ kind: "blocked", error });
-    }
+    else void this.#reportConflict(written.leaseId, superseded);
     let isTaken = isOurs;
     using ended = new JointSignal(superseded, session.internalSignal);
     await untilEvent(ended.signal, (resolve, onFailed) => {
@@ -170,6 +162,23 @@ export class RegistrationWriter {
     const error = new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
     dispatch({ kind: "failed", error });
     return true;
+  }
+
+  /** The conflict is reported at once, and again with the other process if that becomes known. */
+  async #reportConflict(leaseId: bigint, superseded: AbortSignal): Promise<void> {
+    const { key, machine, dispatch } = this.#parts;
+    const { transport } = this.#context;
+    const block = (where: string): void => {
+      const message = `${JSON.stringify(key.key)} is already registered by another client${where}; to take it over, ${transport.wording.replaceInstance}`;
+      const error = new ConclaveError("ALREADY_EXISTS", "not-applied", message);
+      dispatch({ kind: "blocked", error });
+    };
+    block("");
+    const { outcome } = machine();
+    const limits = { signal: superseded, timeoutMs: LOOKUP_TIMEOUT_MS };
+    const process = await processOfLease(transport, leaseId, limits);
+    if (process !== null && machine().outcome === outcome)
+      block(` on ${process.host} (pid ${process.pid})`);
   }
 
   async #checkNames(): Promise<void> {
