@@ -7,7 +7,7 @@ import type {
   UnaryHandler,
 } from "@conclave/rpc";
 import { errorOfRefusal, type UserDirectory } from "@conclave/state-machine";
-import type { EtcdError } from "@conclave/wire";
+import { Cluster, type EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Caller, Callers } from "../auth/callers.ts";
 import type { Member } from "../member/member.ts";
@@ -32,7 +32,7 @@ export class Access implements Layer {
     this.#o = options;
   }
 
-  wrapUnary(handler: UnaryHandler, { access, rate, isDiagnostic }: ClientMethod): UnaryHandler {
+  wrapUnary(handler: UnaryHandler, { access, rate, path }: ClientMethod): UnaryHandler {
     if (access === "anybody") return handler;
     const { users, callers, limits, hasLeader } = this.#o;
     const serve = (call: UnaryCall, message: Uint8Array, caller: Caller): void => {
@@ -42,8 +42,8 @@ export class Access implements Layer {
         this.#refusal(caller, access) ?? limits.checkRequest(call.user, rate, message);
       if (refusal !== null) {
         // A client cannot sign in without a leader, and takes a denied probe for a sign of health.
-        const isProbeInOutage = isDiagnostic && requiresLeader(call.metadata) && !hasLeader();
-        failWith(call, isProbeInOutage ? EtcdErrors.noLeader : refusal);
+        const isProbe = path === Cluster.MemberList.path && requiresLeader(call.metadata);
+        failWith(call, isProbe && !hasLeader() ? EtcdErrors.noLeader : refusal);
         return;
       }
       handler(call, message);

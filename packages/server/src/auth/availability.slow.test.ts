@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@conclave/client";
-import { Auth, KV } from "@conclave/wire";
+import { Auth, Cluster, KV, Maintenance } from "@conclave/wire";
 import { expect, test, vi } from "vitest";
 import { eventually } from "../../../../test/support/eventually.ts";
 import { clusterOf, KEY, type RestorableCluster } from "../testing/restorable-cluster.ts";
@@ -105,4 +105,17 @@ test("an idle client replaces its token according to the member's TTL", async ()
   await using _client = await connect(cluster.clientUrl(0), { auth, timeout: "60s" });
   // Without the TTL, it would wait for four minutes.
   await eventually(() => expect(password).toHaveBeenCalledTimes(2), 60_000);
+});
+
+test("without a leader, only the probe of a client that cannot sign in is told so", async () => {
+  const cluster = await clusterOf(2, OPTIONS);
+  await enableUsers(cluster);
+  await cluster.stop([1]);
+  const call = cluster.callAt(0);
+  const options = { metadata: { hasleader: "true" } };
+  await eventually(() =>
+    expect(call(Cluster.MemberList, {}, options)).rejects.toThrow("no leader"),
+  );
+  await expect(call(Cluster.MemberList, {})).rejects.toThrow("user name is empty");
+  await expect(call(Maintenance.Status, {}, options)).rejects.toThrow("user name is empty");
 });
