@@ -14,7 +14,6 @@ export { withHolder } from "./locks/explain-timeout.ts";
 export {
   entryFacts,
   isDelay,
-  isSdkCandidate,
   lockQueryOf,
   ownerOf,
   type QueuedEntry,

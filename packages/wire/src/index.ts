@@ -23,6 +23,7 @@ export {
   claimOf,
   EXCLUSIVE,
   isDelayValue,
+  isSdkCandidate,
   MARKER_PREFIX,
   OWN_PREFIX,
   permitsOf,

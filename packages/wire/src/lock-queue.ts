@@ -22,9 +22,6 @@ export const OWN_PREFIX = "conclave.transact/";
 /** The prefix of commit markers. They look like queue entries, because they end with the id of their lease. */
 export const MARKER_PREFIX: string = `${OWN_PREFIX}commit/`;
 
-/** The priority that precedes the lease id in the key of a candidate. Lease ids have no leading zero. */
-const PRIORITY_MARK = /^0\d{3}(?=[0-9a-f]+-[0-9a-f]{16}c$)/;
-
 /** Ends the key of a lock that is held for a given time. */
 export const TIMED_SUFFIX = "t";
 const TIMED_KEY = /\/([0-9a-f]{1,16})-[0-9a-f]{16}t$/;
@@ -35,18 +32,26 @@ export function timedEntryLease(key: string): bigint | null {
   return match && BigInt(`0x${match[1]}`);
 }
 
+const CANDIDATE_KEY = /\/[0-9a-f]+-[0-9a-f]{16}c$/;
+
+/** Whether a key is that of a candidate of the SDK. It stays the same if its term is resumed on another lease. */
+export function isSdkCandidate(key: string): boolean {
+  return key.endsWith("c") && CANDIDATE_KEY.test(key);
+}
+
 /** The name of the queue that a key belongs to, or null if the key is not an entry. */
 export function queueOf(key: string, leaseId: bigint): string | null {
   const slash = key.lastIndexOf("/");
   if (slash <= 0 || leaseId === 0n) return null;
-  if (timedEntryLease(key) !== null) return key.slice(0, slash); // It is held on other leases.
-  const entry = key.slice(slash + 1).replace(PRIORITY_MARK, "");
+  if (key.endsWith(MARKER_PREFIX, slash + 1)) return null;
+  // These may be held on other leases.
+  if (timedEntryLease(key) !== null || isSdkCandidate(key)) return key.slice(0, slash);
+  const entry = key.slice(slash + 1);
   // Go prints a negative id with its sign.
   const isOn = (id: string): boolean => entry === id || entry.startsWith(`${id}-`);
   const isEntry =
     isOn(leaseId.toString(16)) || (leaseId < 0n && isOn(BigInt.asUintN(64, leaseId).toString(16)));
-  if (!isEntry || key.slice(0, slash + 1).endsWith(MARKER_PREFIX)) return null;
-  return key.slice(0, slash);
+  return isEntry ? key.slice(0, slash) : null;
 }
 
 /** Parses the claim in an entry's value. An unrecognized value is treated as exclusive, which is always safe. */

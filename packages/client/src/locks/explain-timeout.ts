@@ -1,3 +1,4 @@
+import { isSdkCandidate } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
 import { type BlockingHolder, ConclaveError } from "../errors/errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
@@ -6,15 +7,7 @@ import { LocalQueues } from "../ownership/waiting/local-queue.ts";
 import { originOf, type Runtime, wallNowMs } from "../runtime/runtime.ts";
 import { processOfLease } from "../session/lease-process.ts";
 import { AbandonedKeys } from "./abandoned-keys.ts";
-import {
-  dateOf,
-  entryFacts,
-  isDelay,
-  isSdkCandidate,
-  ownerOf,
-  type QueuedEntry,
-  queuedEntries,
-} from "./query.ts";
+import { dateOf, entryFacts, isDelay, ownerOf, type QueuedEntry, queuedEntries } from "./query.ts";
 
 /** How long the explanation may delay a timeout, ms. */
 export const DIAGNOSIS_TIMEOUT_MS = 500;

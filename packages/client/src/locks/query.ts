@@ -10,7 +10,6 @@ import type { CallOptions } from "../arguments/limits.ts";
 import { jsonOrNull, type KeyValue } from "../kv/key-value.ts";
 import { printed } from "../observe/printed.ts";
 import { Fence } from "../ownership/fence.ts";
-import { CANDIDATE_SUFFIX } from "../ownership/mutex/entry.ts";
 import { blocks } from "../ownership/mutex/order.ts";
 
 /** An entry and its status in its queue. */
@@ -68,10 +67,6 @@ export function queuedIn(name: string, pairs: readonly KeyValue[]): QueuedEntry[
     };
   });
 }
-
-const SDK_CANDIDATE = new RegExp(`-[0-9a-f]{16}${CANDIDATE_SUFFIX}$`);
-
-export const isSdkCandidate = (key: string): boolean => SDK_CANDIDATE.test(key);
 
 export function isDelay(kv: Pick<KeyValue, "text">): boolean {
   return isDelayValue(kv.text);

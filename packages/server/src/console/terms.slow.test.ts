@@ -36,6 +36,7 @@ test("an election's terms say how each ended, although no page was open", async 
   await (await client.locks.acquire("billing", { steal: true })).release();
   const resumed = await election.resume((await lead("g")).token);
   await resumed!.proclaim("h");
+  expect((await read("queue", { name: "billing" })).held).toHaveLength(1);
   const key = Buffer.from(resumed!.key).toString("base64");
   await act({ kind: "delete-key", key, createRevision: resumed!.fence.revision });
 

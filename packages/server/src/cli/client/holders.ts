@@ -1,7 +1,7 @@
 /** Who holds a name, for `conclave why`, `locks` and `unlock`. */
 import { type Client, ConclaveError, type QueuedLock } from "@conclave/client";
-import { isSdkCandidate, lockQueryOf, processOfLease } from "@conclave/client/internal";
-import { type LeaseProcess, queueOf } from "@conclave/wire";
+import { lockQueryOf, processOfLease } from "@conclave/client/internal";
+import { isSdkCandidate, type LeaseProcess, queueOf } from "@conclave/wire";
 import { escaped } from "./escaped.ts";
 
 /** Maximum length of a candidate's value in the output. Characters. */

@@ -2,7 +2,7 @@ import { type ByteString, bytesOf, type Timer } from "@conclave/base";
 import { KeyValue, Namespace, type QueuedEntry, queuedIn } from "@conclave/client/internal";
 import { INTERNAL_PREFIX } from "@conclave/console";
 import { OrderedMap } from "@conclave/state-machine";
-import { queueOf, timedEntryLease, KeyValue as WireKeyValue } from "@conclave/wire";
+import { isSdkCandidate, queueOf, timedEntryLease, KeyValue as WireKeyValue } from "@conclave/wire";
 import type { Member } from "../../member/member.ts";
 import { IDLE_CHECK_MS, IDLE_MS } from "./idle.ts";
 import { prefixOf } from "./term-history.ts";
@@ -18,8 +18,6 @@ const VERSION_MS = 400;
 
 /** The last part of an SDK candidate's key: its priority and lease, a nonce, and `c`. */
 const CANDIDATE = /^[0-9a-f]+-[0-9a-f]{16}c$/;
-/** A candidate's priority precedes its lease id and, unlike a lease id, begins with a zero. */
-const PRIORITY_DIGITS = 4;
 
 const NO_NAMESPACE = new Namespace("");
 
@@ -237,9 +235,10 @@ export class QueueFeed {
 
   #queueOf(key: ByteString, pair: WireKeyValue): Queue | null {
     const prefix = prefixOf(key);
-    const leaseAt = prefix.length + (key[prefix.length] === "0" ? PRIORITY_DIGITS : 0);
     const mayBeEntry =
-      key.startsWith(leaseText(pair.lease), leaseAt) || timedEntryLease(key) !== null;
+      key.startsWith(leaseText(pair.lease), prefix.length) ||
+      timedEntryLease(key) !== null ||
+      isSdkCandidate(key);
     if (!mayBeEntry) return null;
     const known = this.queues.get(prefix);
     if (known?.pairs.has(key)) return known;
