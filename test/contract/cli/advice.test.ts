@@ -1,6 +1,6 @@
 /** `conclave unlock`, and the advice that commands print, on a member with TLS and users. */
 import { hostname } from "node:os";
-import { type Client, createClient, LockLostError } from "@conclave/client";
+import { type Client, ConclaveError, createClient, LockLostError } from "@conclave/client";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Transport } from "../../../packages/client/src/transport/transport.ts";
 import { runConclave } from "../../../packages/server/src/testing/run-conclave.ts";
@@ -34,6 +34,11 @@ const as = (access: Access, ...words: readonly string[]) =>
   runConclave(...flagsOf(access), ...words);
 const conclave = (...words: readonly string[]) => as(member.access, ...words);
 
+/** Whether a call is the transaction of `unlock`, which none of the `applications` makes. */
+function isRemoval(caller: Transport, { path }: { path: string }, applications: readonly Client[]) {
+  return path.endsWith("/Txn") && applications.every(({ context }) => context.transport !== caller);
+}
+
 /** Splits a text as a shell does. */
 async function wordsOf(text: string): Promise<readonly string[]> {
   const { stdout } = await runCommand("sh", ["-c", `printf '%s\\n' ${text}`], { input: "" });
@@ -61,7 +66,9 @@ describe.skipIf(!openssl.present)(`with TLS, users and a namespace${missingOf([o
     const code = /^TypeScript +(.*)$/m.exec(output)![1];
     await using client: Client = new Function("createClient", `return ${code}`)(createClient);
     await client.kv.put("balance", "7");
-    const flags = await wordsOf(/^Command line +(.*)$/m.exec(output)![1]!);
+    const [, user, others] = /^Command line +(.*)\n +together with +(.*)$/m.exec(output)!;
+    expect(user).toMatch(/^--user bank:\S+$/);
+    const flags = await wordsOf(`${user} ${others}`);
     expect(await runConclave("get", "balance", ...flags)).toMatchObject({ output: "balance\n7\n" });
   });
 
@@ -157,7 +164,7 @@ describe.skipIf(!openssl.present)(`with TLS, users and a namespace${missingOf([o
     const spy = vi.spyOn(Transport.prototype, "call");
     onTestFinished(() => spy.mockRestore());
     spy.mockImplementation(async function (this: Transport, ...args) {
-      if (this !== client.context.transport && args[0].path.endsWith("/Txn")) {
+      if (isRemoval(this, args[0], [client])) {
         await lock.release();
         lock = await client.locks.acquire("raced");
       }
@@ -169,6 +176,60 @@ describe.skipIf(!openssl.present)(`with TLS, users and a namespace${missingOf([o
     });
     expect(lock.key).toBe(key);
     await lock.verify();
+  });
+
+  test("unlock does not remove a process that resumes the term while it runs", async () => {
+    const [first, second] = [application(), application()];
+    const { token } = await first.election("resumed").campaign();
+    const { call } = Transport.prototype;
+    const spy = vi.spyOn(Transport.prototype, "call");
+    onTestFinished(() => spy.mockRestore());
+    spy.mockImplementation(async function (this: Transport, ...args) {
+      if (isRemoval(this, args[0], [first, second])) {
+        expect(await second.election("resumed").resume(token)).not.toBeNull();
+      }
+      return call.apply(this, args);
+    });
+    expect(await conclave("unlock", "resumed")).toMatchObject({
+      code: 1,
+      errors: expect.stringContaining("nothing was removed"),
+    });
+    expect((await second.locks.query("resumed/")).held).toHaveLength(1);
+  });
+
+  test("a leader that has resumed its term is the holder, and not the next candidate", async () => {
+    const [first, second, third] = [application(), application(), application()];
+    const { token, fence } = await first.election("restarted").campaign();
+    await second.election("restarted").resume(token);
+    const next = third.election("restarted").campaign();
+    await vi.waitUntil(async () => (await third.kv.count("restarted/")) === 2, 30_000);
+    const { held, pending } = await third.locks.query("restarted/");
+    expect([held.map((each) => each.fence.revision), pending.length]).toEqual([
+      [fence.revision],
+      1,
+    ]);
+    expect((await conclave("unlock", "restarted")).output).toContain(`fence ${fence.revision} `);
+    await next;
+  });
+
+  test("after a lost response, unlock suggests a command that spares the successor", async () => {
+    const [first, second] = [application(), application()];
+    await first.locks.acquire("unsure");
+    const next = second.locks.acquire("unsure");
+    const { call } = Transport.prototype;
+    const spy = vi.spyOn(Transport.prototype, "call");
+    onTestFinished(() => spy.mockRestore());
+    spy.mockImplementation(async function (this: Transport, ...args) {
+      const response = await call.apply(this, args);
+      if (!isRemoval(this, args[0], [first, second])) return response;
+      throw new ConclaveError("UNAVAILABLE", "unknown", "the connection closed");
+    });
+    const { code, errors } = await conclave("unlock", "unsure");
+    spy.mockRestore();
+    expect([code, errors]).toEqual([1, expect.stringContaining("may have been removed")]);
+    const successor = await next;
+    expect((await follow(errors)).errors).toContain("nothing was removed");
+    await successor.verify();
   });
 
   test("unlock does not choose among several holders or nested names, and its advice does", async () => {

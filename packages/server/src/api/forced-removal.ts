@@ -5,12 +5,19 @@ import { CompareResult, CompareTarget, type TxnRequest, type TxnRequestInit } fr
 /**
  * Deletes a key unless it has been deleted and created again. The condition on its version is
  * implied by the other one. It only distinguishes the request from a release by the key's owner.
+ * @param lease if given, the key must still have it. A process that resumes a term keeps the key, but changes its lease.
  */
-export function forcedRemovalOf(key: Uint8Array, createRevision: number): TxnRequestInit {
+export function forcedRemovalOf(
+  key: Uint8Array,
+  createRevision: number,
+  lease?: bigint,
+): TxnRequestInit {
+  const isOnLease = { key, target: CompareTarget.LEASE, result: CompareResult.EQUAL };
   return {
     compare: [
       { key, target: CompareTarget.CREATE, result: CompareResult.EQUAL, createRevision },
       { key, target: CompareTarget.VERSION, result: CompareResult.GREATER, version: 0 },
+      ...(lease === undefined ? [] : [{ ...isOnLease, lease }]),
     ],
     success: [{ requestDeleteRange: { key } }],
   };

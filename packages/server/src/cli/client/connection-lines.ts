@@ -37,12 +37,13 @@ export function connectionLines(
     ...files.flatMap(({ flag, path }) => [flag, path]),
     ...(isUnverified ? ["--insecure-skip-tls-verify"] : []),
     ...(namespace === "" ? [] : ["--namespace", namespace]),
-    ...["--user", `${name}:${password}`],
   ];
   const address = JSON.stringify(endpoints.length === 1 ? endpoints[0] : endpoints);
   return [
     `TypeScript       createClient(${address}, { ${options.join(", ")} })`,
-    `Command line     ${shellWords(flags)}`,
+    // This line also suits etcdctl, and commands that give whole keys.
+    `Command line     ${shellWords(["--user", `${name}:${password}`])}`,
+    `  together with  ${shellWords(flags)}`,
     ...(tls.cert === undefined
       ? []
       : [

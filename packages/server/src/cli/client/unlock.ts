@@ -24,9 +24,7 @@ export async function runUnlock(context: Connected<"unlock">): Promise<number> {
   const holder = await chosenOf(context, name, holders);
   // The process of a candidate can no longer be found once its key is gone.
   const who = await holderText(client, holder);
-  const { namespace, transport } = client.context;
-  const removal = forcedRemovalOf(namespace.keyOf(holder.key), holder.fence.revision);
-  if (!(await transport.call(KV.Txn, removal, "once")).succeeded) {
+  if (!(await remove(context, holder))) {
     const remedy = `see ${commandAbout(args, ["why"], name)}`;
     throw refusal([`nothing was removed: ${who} no longer holds "${name}"; ${remedy}`]);
   }
@@ -36,6 +34,23 @@ export async function runUnlock(context: Connected<"unlock">): Promise<number> {
     await print(`Its lock delay still blocks the lock. To end that too: ${command}`);
   }
   return exitCodes.succeeded;
+}
+
+/** @returns false if the key is gone, or belongs to another holder by now */
+async function remove({ client, args }: Connected<"unlock">, holder: Holder): Promise<boolean> {
+  const { namespace, transport } = client.context;
+  const { name, key, fence, leaseId, isTimed } = holder;
+  // A timed lock has the same holder on whichever lease it is extended.
+  const lease = isTimed ? undefined : leaseId;
+  const removal = forcedRemovalOf(namespace.keyOf(key), fence.revision, lease);
+  try {
+    return (await transport.call(KV.Txn, removal, "once")).succeeded;
+  } catch (error) {
+    if (!(error instanceof ConclaveError) || error.outcome !== "unknown") throw error;
+    const command = commandAbout(args, ["unlock", "--fence", `${fence.revision}`], name);
+    const message = `${error.message}; the holder may have been removed. To try again without removing its successor: ${command}`;
+    throw new ConclaveError(error.code, error.outcome, message, { cause: error });
+  }
 }
 
 /** Includes the holders of the names that are nested under `name`. */
