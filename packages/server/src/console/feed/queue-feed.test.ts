@@ -50,14 +50,15 @@ test("the feed stops observing changes when it is idle", () => {
   expect(counts()).toEqual({ queues: 0, shared: 0 });
 });
 
-test("a candidate with a priority is in the queue of its election", () => {
+test("a candidate with a priority, or with a resumed term, is in the queue of its election", () => {
   const { member, feed } = usedFeed();
   member.put("billing/0042a-0123456789abcdefc", "ada", { lease: 10n });
-  member.put("billing/0042b-0123456789abcdefc", "on another lease", { lease: 10n });
+  member.put("billing/0042b-0123456789abcdefc", "resumed", { lease: 10n });
+  member.put("billing/c-0123456789abcdef", "a lock on another lease", { lease: 10n });
   member.put("billing/b-0123456789abcdefc", "bob", { lease: 11n });
   const queue = [...feed.shared].find(({ name }) => name === "billing");
   expect(queue?.isElection).toBe(true);
-  expect(queue?.entries.map(({ kv }) => kv.text)).toEqual(["ada", "bob"]);
+  expect(queue?.entries.map(({ kv }) => kv.text)).toEqual(["ada", "resumed", "bob"]);
 });
 
 test("a timed lock stays in its queue on any lease", () => {
