@@ -1,7 +1,7 @@
 import { CONNECTION_OPTIONS } from "../../../packages/server/src/cli/client/connection-options.ts";
 import { clientCommands } from "../../../packages/server/src/cli/client/usage.ts";
 import { commandHelpText, commandNames } from "../../../packages/server/src/cli/help.ts";
-import type { Names } from "./offered.ts";
+import type { Names } from "./names.ts";
 
 /** Every command and subcommand, and each of their options as `COMMAND --option`. */
 export function offeredCommands(): Names {

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Names } from "./offered.ts";
+import type { Names } from "./names.ts";
 
 /** The documented codes that the SDK of a checkout emits. Their type does not count, because it would outlast the last use of a code. */
 export function offeredWarnings(checkout: string): Names {

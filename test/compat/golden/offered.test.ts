@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { changes, isAccepted, type Offered, offeredToday, REMEDY } from "./offered.ts";
+import { changes, REMEDY } from "./names.ts";
+import { isAccepted, type Offered, offeredToday } from "./offered.ts";
 import { recordedOffers } from "./releases.ts";
 
 const KINDS = [

@@ -8,11 +8,9 @@ import { foreignFlags } from "../../../packages/server/src/config/foreign-flags.
 import { serverDefaults } from "../../../packages/server/src/config/options.ts";
 import { refusalOf } from "../../../packages/server/src/process/exit.ts";
 import { RawClient, RpcError } from "../../support/raw-client.ts";
+import type { Names } from "./names.ts";
 import { offeredCommands } from "./offered-commands.ts";
 import { offeredWarnings } from "./offered-warnings.ts";
-
-/** Names that users rely on, each with a description of its behavior. */
-export type Names = Readonly<Record<string, string>>;
 
 /** The interfaces that scripts, dashboards and clients in other languages rely on. */
 export interface Offered {
@@ -35,21 +33,6 @@ export interface Offered {
   readonly warningCodes?: Names;
   /** Those that only a member with production's settings has. */
   readonly productionMetrics?: Names;
-}
-
-export const REMEDY =
-  "Users rely on these. Keep them, and add an alternative instead. " +
-  "If the old result was wrong, correct it in test/compat/golden/releases too, and say why in the commit.";
-
-/** The recorded names that are missing now, or have another meaning. */
-export function changes(before: Names, now: Names): readonly string[] {
-  return Object.entries(before)
-    .filter(([name, meaning]) => now[name] !== meaning)
-    .map(([name, meaning]) => `${name} was "${meaning}", ${changeOf(now[name])}`);
-}
-
-function changeOf(meaning: string | undefined): string {
-  return meaning === undefined ? "is missing now" : `is "${meaning}" now`;
 }
 
 /** Everything but the production metrics, which need a process. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
-import { changes, REMEDY } from "./offered.ts";
+import { changes, REMEDY } from "./names.ts";
 import { productionMetrics } from "./production-metrics.ts";
 import { recordedOffers } from "./releases.ts";
 

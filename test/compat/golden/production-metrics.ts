@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { InitFiles } from "../../chaos/init-files.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { metricsIn, type Names } from "./offered.ts";
+import type { Names } from "./names.ts";
+import { metricsIn } from "./offered.ts";
 
 const urlOf = (port: number): string => `https://127.0.0.1:${port}`;
 
