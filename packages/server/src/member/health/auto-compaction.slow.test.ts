@@ -387,7 +387,7 @@ describe("when space is short", () => {
     "a full volume that has only the log does not shorten the history (alarm: $isAlarmRaised)",
     ({ isAlarmRaised }) => {
       const member = new Compacted({ kind: "time", ms: HOUR });
-      const stateVolume = { availableBytes: 800_000, totalBytes: 1_000_000 };
+      const stateVolume = { availableBytes: 250_000, totalBytes: 1_000_000 };
       member.diskSpace = { availableBytes: 90_000, totalBytes: 1_000_000, stateVolume };
       member.isAlarmRaised = isAlarmRaised;
       fill(member, 30);

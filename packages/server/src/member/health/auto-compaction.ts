@@ -4,7 +4,12 @@ import type { HistoryRetention } from "../../config/options.ts";
 import type { Logger } from "../../observe/logger.ts";
 import type { ProposalWaiter } from "../requests/proposer.ts";
 import { type MemberSpace, stateVolumeOf } from "../resources/disk-space.ts";
-import { DiskPressure, quotaPressure, type SpacePressure } from "../resources/space-pressure.ts";
+import {
+  DiskPressure,
+  isWellBelowQuota,
+  quotaPressure,
+  type SpacePressure,
+} from "../resources/space-pressure.ts";
 import { RevisionAges } from "./revision-ages.ts";
 
 const SECOND_MS = 1_000;
@@ -149,10 +154,13 @@ export class AutoCompaction {
     };
     if (isReclaiming()) this.#reclaimingMs = nowMs;
     const space = nowMs - this.#reclaimingMs < DISK_READING_MS ? null : diskSpace();
-    return {
-      quota: quotaPressure(use, roomBytes()),
-      disk: space === null ? "none" : this.#diskPressure.next(use, stateVolumeOf(space)),
-    };
+    const quota = quotaPressure(use, roomBytes());
+    if (space === null) return { quota, disk: "none" };
+    // Room on the volume of the state does not end an alarm for the quota or for the log's volume.
+    const hasOtherCause =
+      space.stateVolume !== undefined || !isWellBelowQuota(sizeBytes, roomBytes());
+    const diskUse = { ...use, isAlarmRaised: use.isAlarmRaised && !hasOtherCause };
+    return { quota, disk: this.#diskPressure.next(diskUse, stateVolumeOf(space)) };
   }
 
   /** Removes what is beyond the retention, which otherwise stays for up to another hour. */
