@@ -165,3 +165,12 @@ test.each<[what: string, tls: TlsOptions, complaint: string]>([
   expect(check).toThrow(TypeError);
   expect(check).toThrow(complaint);
 });
+
+test("each damaged bundle causes one warning, however many there are", () => {
+  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  const damaged = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
+  // The warning names the position of the damaged certificate.
+  const bundles = Array.from({ length: 110 }, (_, count) => `${ca}${damaged.repeat(count + 1)}`);
+  for (const bundle of [...bundles, ...bundles]) checkedTls({ ca: bundle });
+  expect(warn).toHaveBeenCalledTimes(bundles.length);
+});
