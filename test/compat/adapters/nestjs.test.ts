@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { deferred } from "@conclave/base";
 import type { Client } from "@conclave/client";
@@ -7,17 +7,16 @@ import { type INestApplication, Module } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
 import ts from "typescript";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { EXAMPLE_ADDRESS } from "../../docs/examples.ts";
+import { EXAMPLE_ADDRESS, programIn } from "../../docs/examples.ts";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 
-const GUIDE = new URL("../../../docs/guides/with-your-framework.md", import.meta.url);
+const GUIDE = "docs/guides/with-your-framework.md";
 
 /** The application from the guide, compiled as the Nest CLI compiles it. */
-async function compiledApp(address: string, namespace: string): Promise<string> {
-  const [, source = ""] = /```typescript\n([\s\S]*?)```/.exec(await readFile(GUIDE, "utf8")) ?? [];
-  const here = source
-    .replaceAll(/from "conclave\/client/g, 'from "@conclave/client')
+function compiledApp(address: string, namespace: string): string {
+  const here = programIn(GUIDE)
+    .source.replaceAll(/from "conclave\/client/g, 'from "@conclave/client')
     .replace(`http://${EXAMPLE_ADDRESS}`, address)
     .replace('namespace: "shop/"', `namespace: ${JSON.stringify(namespace)}`);
   const compilerOptions = {
@@ -43,13 +42,29 @@ describeEachServer(
     const start = async (name: string): Promise<{ app: INestApplication; url: string }> => {
       const file = join(directory, `${name}.mjs`);
       const [endpoint = ""] = server.deployment.endpoints;
-      await writeFile(file, await compiledApp(endpoint, clients.namespace));
+      await writeFile(file, compiledApp(endpoint, clients.namespace));
       const { AppModule } = await import(file);
       const app = await NestFactory.create<INestApplication>(AppModule, { logger: ["error"] });
       onTestFinished(() => app.close());
       await app.listen(0, "127.0.0.1");
       return { app, url: await app.getUrl() };
     };
+
+    test("runs the guide's forms for Observables without a warning, and keeps no lock for a stream", async () => {
+      using _log = vi.spyOn(console, "log").mockReturnValue();
+      await start("observables");
+      const { Checkout } = await import(join(directory, "observables.mjs"));
+      const checkout = new Checkout();
+      using warn = vi.spyOn(process, "emitWarning");
+      expect(await checkout.pay()).toBe("charged with token");
+      const events: unknown[] = [];
+      for (const room of ["a", "a", "b"]) {
+        (await checkout.join(room)).subscribe((event: unknown) => events.push(event));
+      }
+      checkout.events$.next({ room: "a" });
+      expect(events).toEqual([{ room: "a" }, { room: "a" }]);
+      expect(warn).not.toHaveBeenCalled();
+    });
 
     test("runs methods under locks, on the leader and on a schedule, and hands over when it is closed", async () => {
       const log = vi.spyOn(console, "log").mockReturnValue();
