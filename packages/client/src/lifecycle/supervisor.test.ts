@@ -61,7 +61,9 @@ test("a reporter warns once per error code, and about an onError that throws", a
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   const plain = new ErrorReporter("the work", "CONCLAVE_JOB");
   for (const code of ["NO_SPACE", "NO_SPACE"] as const) plain.report(failure(code));
-  new ErrorReporter("the work", "CONCLAVE_JOB", () => Promise.reject(new Error("broken"))).report("any");
+  new ErrorReporter("the work", "CONCLAVE_JOB", () => Promise.reject(new Error("broken"))).report(
+    "any",
+  );
   await turn();
   expect(warn.mock.calls.map(([message]) => message)).toEqual([
     "the work failed and will be retried: NO_SPACE",
