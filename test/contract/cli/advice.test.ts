@@ -246,8 +246,9 @@ describe.skipIf(!openssl.present)(`with TLS, users and a namespace${missingOf([o
   });
 
   test("unlock leaves a lock delay, and says how to end it", async () => {
+    // Not the holder's client, which refuses the name by itself until it has noticed the loss.
     const client = application();
-    await client.locks.acquire("delayed", { delay: "1m" });
+    await application().locks.acquire("delayed", { delay: "1m" });
     const { output } = await conclave("unlock", "delayed");
     expect(await client.locks.try("delayed")).toBeNull();
     expect((await follow(output)).output).toContain("Removed the lock delay");
