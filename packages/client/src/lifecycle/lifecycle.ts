@@ -55,7 +55,7 @@ export class Lifecycle {
   readonly #extended = new Set<Section>();
   /** The waits of sections, each with the function that records its refusal if that is due. */
   readonly #waits = new Callbacks();
-  readonly #waitOfNewWork: Wait = { sections: [], stages: this.stages, endsAt: "grace", end() {} };
+  readonly #waitOfNewWork: Wait;
   /** The sections of shards, and of the holds of other clients, that waits have named. */
   readonly #otherSections = new WeakMap<Work, Section>();
   readonly #drains = new Set<() => Promise<void>>();
@@ -63,6 +63,10 @@ export class Lifecycle {
   readonly #afterDrains: (() => Promise<void>)[] = [];
   #graceMs = 0;
   #graceOver: Promise<void> | undefined;
+
+  constructor() {
+    this.#waitOfNewWork = { sections: [], stages: this.stages, endsAt: "grace", end() {} };
+  }
 
   /** The signal of `finished`. Other versions of the SDK read it. */
   get finished(): AbortSignal {
