@@ -64,7 +64,12 @@ export {
   StateMachine,
   type StateMachineOptions,
 } from "./state-machine.ts";
-export { CHECKPOINT_ENTRIES, hashOfBytes, type StateCheckpoint } from "./store/digest.ts";
+export {
+  CHECKPOINT_ENTRIES,
+  hashOfBytes,
+  hashOfView,
+  type StateCheckpoint,
+} from "./store/digest.ts";
 export { MemoryStateStore } from "./store/memory-state-store.ts";
 export { OrderedMap } from "./store/ordered-map.ts";
 export {

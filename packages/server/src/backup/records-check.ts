@@ -1,6 +1,6 @@
 import {
-  hashOfBytes,
   hashOfStoredRecord,
+  hashOfView,
   KeyValueView,
   mainOfRevisionKeyBytes,
   REVISION_KEY_BYTES,
@@ -58,6 +58,9 @@ function hashOfOtherRecord(key: string, value: Uint8Array): number {
 /** Compares the revisions that a backup reads with the member's memory, as a restore does with the file. */
 export class RevisionsCheck {
   readonly #view = new KeyValueView();
+  /** Consecutive records usually share their source. */
+  #source: Uint8Array = new Uint8Array(0);
+  #words: DataView = new DataView(new ArrayBuffer(0));
   #hash = 0;
   #bytesLeft: number;
 
@@ -71,7 +74,11 @@ export class RevisionsCheck {
     this.#bytesLeft -= REVISION_KEY_BYTES + end - start;
     const isInPlace = this.#modRevisionOf(source, start, end) === mainOfRevisionKeyBytes(key);
     if (this.#bytesLeft < 0 || !isInPlace) throw new FilesDiffer("its keys");
-    this.#hash = (this.#hash + hashOfBytes(source, subOfRevisionKeyBytes(key), start, end)) | 0;
+    if (source !== this.#source) {
+      this.#source = source;
+      this.#words = new DataView(source.buffer, source.byteOffset, source.length);
+    }
+    this.#hash = (this.#hash + hashOfView(this.#words, subOfRevisionKeyBytes(key), start, end)) | 0;
   }
 
   end(expectedHash: number): void {

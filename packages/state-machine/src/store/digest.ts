@@ -42,7 +42,10 @@ const VIEWED_BYTES_MIN = 512;
  * in two lanes, at less than half the cost of CRC-32C. Members and backups compare its results.
  */
 export function hashOfBytes(bytes: Uint8Array, seed: number, from = 0, to = bytes.length): number {
-  if (to - from >= VIEWED_BYTES_MIN) return hashOfLongBytes(bytes, seed, from, to);
+  if (to - from >= VIEWED_BYTES_MIN) {
+    const view = new DataView(bytes.buffer, bytes.byteOffset + from, to - from);
+    return hashOfView(view, seed, 0, to - from);
+  }
   let even = seed | 0;
   let odd = ~seed;
   let at = from;
@@ -54,17 +57,17 @@ export function hashOfBytes(bytes: Uint8Array, seed: number, from = 0, to = byte
   return combineLanes(even, odd, to - from);
 }
 
-function hashOfLongBytes(bytes: Uint8Array, seed: number, from: number, to: number): number {
+/** The same as {@link hashOfBytes}, and faster for a caller that has many records in one view. */
+export function hashOfView(view: DataView, seed: number, from: number, to: number): number {
   const length = (to - from) | 0;
-  const view = new DataView(bytes.buffer, bytes.byteOffset + from, length);
   let even = seed | 0;
   let odd = ~seed;
-  let at = 0;
-  for (const wordsEnd = length & ~7; at < wordsEnd; at = (at + 8) | 0) {
+  let at = from | 0;
+  for (const wordsEnd = (at + (length & ~7)) | 0; at < wordsEnd; at = (at + 8) | 0) {
     even = round(even, view.getInt32(at, true));
     odd = round(odd, view.getInt32((at + 4) | 0, true));
   }
-  for (; at < length; at += 1) even = round(even, view.getUint8(at));
+  for (; at < to; at += 1) even = round(even, view.getUint8(at));
   return combineLanes(even, odd, length);
 }
 
