@@ -26,7 +26,12 @@ export { LEASE_TTL_SECONDS_MAX, type LeaseEnd, type LeaseObserver } from "./less
 export type { ClusterMember, Founder, MembershipCommand } from "./member-directory.ts";
 export { KeyValueHash } from "./mvcc/compaction.ts";
 export { type KeyRange, keyRangeOf, rangeContains } from "./mvcc/key-range.ts";
-export { encodeTombstone, isSurelyLive, KeyValueView } from "./mvcc/key-value.ts";
+export {
+  encodeTombstone,
+  isSurelyLive,
+  isSurelyOfRevision,
+  KeyValueView,
+} from "./mvcc/key-value.ts";
 export { PendingResponse } from "./mvcc/pending-response.ts";
 export { type RangeAnswer, RangeReading } from "./mvcc/range-reading.ts";
 export type { RequestCosts } from "./mvcc/request-cost.ts";

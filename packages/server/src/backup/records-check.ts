@@ -1,6 +1,7 @@
 import {
   hashOfStoredRecord,
   hashOfView,
+  isSurelyOfRevision,
   KeyValueView,
   mainOfRevisionKeyBytes,
   REVISION_KEY_BYTES,
@@ -72,7 +73,9 @@ export class RevisionsCheck {
   /** Adds the record with `key` and the value `source[start, end)`. */
   add(key: Uint8Array, source: Uint8Array, start: number, end: number): void {
     this.#bytesLeft -= REVISION_KEY_BYTES + end - start;
-    const isInPlace = this.#modRevisionOf(source, start, end) === mainOfRevisionKeyBytes(key);
+    const main = mainOfRevisionKeyBytes(key);
+    const isInPlace =
+      isSurelyOfRevision(source, start, main) || this.#modRevisionOf(source, start, end) === main;
     if (this.#bytesLeft < 0 || !isInPlace) throw new FilesDiffer("its keys");
     if (source !== this.#source) {
       this.#source = source;

@@ -1,8 +1,8 @@
-import { byteStringOf, nextBelow, nextUint64, seededPrng } from "@conclave/base";
+import { type ByteString, byteStringOf, nextBelow, nextUint64, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { KeyValue } from "@conclave/wire";
 import { expect, test } from "vitest";
-import { encodeKeyValue, encodeTombstone, KeyValueView } from "./key-value.ts";
+import { encodeKeyValue, encodeTombstone, isSurelyOfRevision, KeyValueView } from "./key-value.ts";
 
 const COUNTS = [1, 127, 128, 2 ** 31 - 1, 2 ** 31, 2 ** 32, 2 ** 35 + 7, Number.MAX_SAFE_INTEGER];
 
@@ -28,3 +28,22 @@ test("hand-encoded pairs match the generated codec, and can be read back", () =>
     expect(new KeyValueView().read(tombstone).isTombstone).toBe(true);
   }
 });
+
+test.each([2, 127, 128, 2 ** 31, 2 ** 52 + 1])(
+  "the mod revision %d is recognized without decoding",
+  (revision) => {
+    const pair = encodeKeyValue(
+      "key" as ByteString,
+      revision - 1,
+      revision,
+      2,
+      Buffer.from("v"),
+      0,
+      1,
+      7n,
+    );
+    const source = Buffer.concat([Buffer.from("before"), pair]);
+    const answers = [-1, 0, 1].map((step) => isSurelyOfRevision(source, 6, revision + step));
+    expect(answers).toEqual([false, true, false]);
+  },
+);

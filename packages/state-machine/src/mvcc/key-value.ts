@@ -81,6 +81,21 @@ export function isSurelyLive(source: Uint8Array, start: number): boolean {
   );
 }
 
+/** A fast check that the pair at `start` is live, and has this mod revision. False is inconclusive. */
+export function isSurelyOfRevision(source: Uint8Array, start: number, revision: number): boolean {
+  if (!isSurelyLive(source, start)) return false;
+  let at = start + 3 + source[start + 1]!;
+  while (source[at]! >= 0x80) at += 1; // the create revision
+  if (source[at + 1] !== TAG_MOD_REVISION) return false;
+  let found = 0;
+  at += 2;
+  for (let factor = 1; at < source.length; at += 1, factor *= 128) {
+    found += (source[at]! & 0x7f) * factor;
+    if (source[at]! < 0x80) break;
+  }
+  return found === revision;
+}
+
 const EMPTY = new Uint8Array(0);
 
 /** The fields of a stored pair, read in place. Reused: valid until the next `read`. */
