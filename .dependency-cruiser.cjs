@@ -168,7 +168,14 @@ module.exports = {
   options: {
     doNotFollow: { path: "node_modules" },
     // The packages of the shop and of the programs with ORMs are installed only when they run.
-    exclude: { path: "(^|/)dist/|^examples/ticket-shop/|^test/compat/postgresql/programs/" },
+    exclude: {
+      path: [
+        "(^|/)(dist|\\.cache)/",
+        "^examples/ticket-shop/",
+        "^test/compat/golden/releases/",
+        "^test/compat/postgresql/programs/",
+      ],
+    },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: "tsconfig.json" },
     enhancedResolveOptions: {

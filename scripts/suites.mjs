@@ -47,6 +47,10 @@ const FULL_PROCESSES = [
   "test/compat/published/package.test.ts",
 ];
 
+const FULL_RECORDINGS = [
+  "test/compat/golden/{backups,data,offered,peers,sdk-keys}.test.ts",
+  "test/compat/golden/*.slow.test.ts",
+];
 const FULL_SDK = [
   "test/simulation/client/retain.test.ts",
   "test/compat/golden/*side-by-side.test.ts",
@@ -273,7 +277,7 @@ export const SUITES = [
   {
     name: "full",
     group: "release",
-    include: [...FULL_SDK, ...FULL_PROCESSES, ...FULL_SIMULATION, ...FULL_ONLY],
+    include: [...FULL_RECORDINGS, ...FULL_SDK, ...FULL_PROCESSES, ...FULL_SIMULATION, ...FULL_ONLY],
     exclude: [],
     workers: 2,
     isIsolated: true,

@@ -3,13 +3,12 @@ import { pathToFileURL } from "node:url";
 import type * as Sdk from "@conclave/client";
 import { connect } from "@conclave/client";
 import { releaseFolder } from "../../support/built-release.ts";
+import { LAST_RELEASE } from "../../support/releases.mjs";
 import { lockRow, newName, TTL_MS } from "../locks/rows.ts";
 import { conclave, loadOf, redlock, uniqueName } from "../sdk/libraries.ts";
 import type { Load, Row } from "../sdk/row.ts";
 import type { Target } from "./report.ts";
 
-/** The release with which the rows are compared. Not imported from `test/compat`, whose recordings each worker would load. */
-export const RELEASE = "fa27a82";
 const HANDOVER_NAME = "bench/handover";
 
 export type ClusterRow = Row & { readonly target?: Target };
@@ -35,7 +34,7 @@ function releasedRow(
   const prepare = (client: Sdk.Client) => () =>
     client.locks.request(nextName(), options ?? {}, body);
   const release = async (address: string): Promise<Load> => {
-    const entry = join(releaseFolder(RELEASE), "packages/client/dist/index.js");
+    const entry = join(releaseFolder(LAST_RELEASE.commit), "packages/client/dist/index.js");
     const sdk: typeof Sdk = await import(pathToFileURL(entry).href);
     const client = await sdk.connect(address.split(","));
     return loadOf(prepare(client), () => client.close());

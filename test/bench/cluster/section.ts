@@ -1,5 +1,6 @@
 import { buildReleasedSdk, builtRelease, isInHistory } from "../../support/built-release.ts";
 import { separateHosts } from "../../support/hosts/network.ts";
+import { LAST_RELEASE } from "../../support/releases.mjs";
 import { conclaveServer, etcdServer, python, redisServer } from "../../support/tools.ts";
 import { postgres } from "../locks/section.ts";
 import { versionOf } from "../sdk/plan.ts";
@@ -10,7 +11,7 @@ import { floor, member, redis } from "../sdk/servers.ts";
 import type { Effort, Section } from "../section.ts";
 import { ROUND_TRIP_MS, roundTrips } from "./measurements.ts";
 import { type Figures, type Line, rangesOf, ratiosOf, summaryOf, targetsOf } from "./report.ts";
-import { type ClusterRow, clusterRows, RELEASE } from "./rows.ts";
+import { type ClusterRow, clusterRows } from "./rows.ts";
 
 const KINDS = [
   ["Conclave", "conclave"],
@@ -44,7 +45,7 @@ const plan: Plan = {
     { title: "without retain", library: "unretained", server: "conclave", isReference: true },
     { title: "PostgreSQL", library: "advisory", server: "postgres", isReference: true },
     { title: "floor", library: "floor", server: "floor", isReference: true },
-    { title: RELEASE, library: "release", server: "release", isReference: true },
+    { title: LAST_RELEASE.version, library: "release", server: "release", isReference: true },
   ],
   servers: {
     conclave: member("conclave", conclaveServer, 3),
@@ -60,9 +61,9 @@ const plan: Plan = {
 
 /** The first run builds the release. */
 async function release(): Promise<BenchServer | null> {
-  if (!isInHistory(RELEASE)) return null;
-  const command = [process.execPath, await builtRelease(RELEASE), "serve"];
-  await buildReleasedSdk(RELEASE);
+  if (!isInHistory(LAST_RELEASE.commit)) return null;
+  const command = [process.execPath, await builtRelease(LAST_RELEASE.commit), "serve"];
+  await buildReleasedSdk(LAST_RELEASE.commit);
   return member("conclave", conclaveServer, 3, command)();
 }
 
@@ -133,7 +134,7 @@ export const clusterSection: Section = {
     const details = [
       page,
       targetsOf(columns[0]!, lines),
-      ratiosOf(columns[0]!, RELEASE, lines),
+      ratiosOf(columns[0]!, LAST_RELEASE.version, lines),
       ...rowTables(ordered, results),
       ...others.map(rangesOf),
     ].join("\n");

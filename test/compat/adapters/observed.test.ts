@@ -166,7 +166,7 @@ describeEachServer(
     });
 
     test.each(recordedSdks())(
-      "every attempt at a job links to its producer, and release $commit can read such a job",
+      "every attempt at a job links to its producer, and release $version can read such a job",
       async ({ sdk }) => {
         const { tracer, finished } = spans();
         context.setGlobalContextManager(new Contexts());

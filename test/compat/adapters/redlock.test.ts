@@ -151,7 +151,7 @@ describeEachServer(
     });
 
     test.each(recordedSdks())(
-      "an extended lock and a lock of release $commit exclude each other",
+      "an extended lock and a lock of release $version exclude each other",
       async ({ sdk }) => {
         const { namespace } = clients;
         await using earlier = await sdk.connect(server.deployment.endpoints, { namespace });
@@ -169,7 +169,7 @@ describeEachServer(
       },
     );
 
-    test.each(recordedSdks())("release $commit waits for a timed lock", async ({ sdk }) => {
+    test.each(recordedSdks())("release $version waits for a timed lock", async ({ sdk }) => {
       const { namespace } = clients;
       await using earlier = await sdk.connect(server.deployment.endpoints, { namespace });
       const lock = await (await clients.connect()).locks.acquireFor("job", "10m");

@@ -12,7 +12,7 @@ import { releasedSdks } from "../golden/releases.ts";
 import { type Fault, LARGE, NESTED, PATIENT, type Program, TOLERANT } from "./programs.ts";
 import { slowLink } from "./slow-link.ts";
 
-const SDKS = [...releasedSdks(), { commit: "current", sdk: current as Sdk }];
+const SDKS = [...releasedSdks(), { version: "current", sdk: current as Sdk }];
 const CLIENT_OPTIONS = { timeout: "60s", session: { ttl: "60s" } } as const;
 const PROGRAM_TIMEOUT_MS = 90_000;
 const PAUSE_MS = 3_000;
@@ -101,7 +101,7 @@ async function expectSameSuccess(
     const outcomes = await Promise.all(
       SDKS.map(({ sdk }) => outcomeOf(program, sdk, endpoints, fault)),
     );
-    const report = SDKS.map(({ commit }, at) => `\n  ${commit}: ${outcomes[at]}`).join("");
+    const report = SDKS.map(({ version }, at) => `\n  ${version}: ${outcomes[at]}`).join("");
     expect
       .soft(outcomes.slice(0, -1), `no release runs the program that ${name}:${report}\n`)
       .toContain(SUCCEEDED);

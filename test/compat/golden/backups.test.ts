@@ -1,4 +1,3 @@
-import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { startServer } from "@conclave/server";
 import { describe, expect, test } from "vitest";
@@ -6,20 +5,12 @@ import { runConclave } from "../../../packages/server/src/testing/run-conclave.t
 import { RawClient } from "../../support/raw-client.ts";
 import { type Answers, answersOf } from "./answers.ts";
 import { unpacked } from "./packed-directory.ts";
-
-const releases = join(import.meta.dirname, "releases");
-const recorded = readdirSync(releases, { recursive: true, encoding: "utf8" })
-  .filter((file) => file.endsWith(".backups.gz"))
-  .map((file) => join(releases, file));
+import { recordedBackups } from "./releases.ts";
 
 /** The data that a restore preserves. The new cluster has its own members, no alarms and no downgrade. */
 const restoredPart = ({ members, alarms, clusterVersion, ...rest }: Answers) => rest;
 
-describe.each(recorded)("the backups in %s", (file) => {
-  const answers: Readonly<Record<string, Answers>> = JSON.parse(
-    readFileSync(file.replace(".backups.gz", ".json"), "utf8"),
-  );
-
+describe.each(recordedBackups())("the backups $name", ({ file, answers }) => {
   test.each(Object.keys(answers))("%s restores the saved data", async (name) => {
     await using directory = await unpacked(file);
     const dataDirectory = join(directory.path, "new");

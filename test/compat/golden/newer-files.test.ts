@@ -8,6 +8,7 @@ import { profileOf } from "../../../packages/server/src/storage/data-directory.t
 import { nodeDisk } from "../../../packages/server/src/storage/disk/node-disk.ts";
 import { runConclave } from "../../../packages/server/src/testing/run-conclave.ts";
 import { dataPlace } from "../../support/data-place.ts";
+import { releaseIndex } from "../../support/releases.mjs";
 import { unpacked } from "./packed-directory.ts";
 
 const OPTIONS = {
@@ -64,9 +65,7 @@ test("a member whose directory has only the file rejected tries to join instead 
 
 test("the parent of a restored member is read from a backup and from its identity file", async () => {
   const parent = { parentId: 0x6b3440a914656b98n, parentRevision: 68 };
-  await using saved = await unpacked(
-    join(import.meta.dirname, "releases/c829a81/saved.backups.gz"),
-  );
+  await using saved = await unpacked(releaseIndex.pathOf("0.4.0+identity", "saved.backups.gz"));
   const restored = join(saved.path, "restored");
   const args = ["restore", "--data-dir", restored, join(saved.path, "full.db")];
   expect(await runConclave("snapshot", ...args)).toMatchObject({ code: 0 });

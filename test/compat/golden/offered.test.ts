@@ -21,14 +21,14 @@ beforeAll(async () => {
   today = await offeredToday(join(import.meta.dirname, "../../.."));
 }, 120_000);
 
-describe.each(recordedOffers())("compatibility with $commit", ({ commit, offered }) => {
+describe.each(recordedOffers())("compatibility with $version", ({ version, offered }) => {
   const recorded = KINDS.filter(({ kind }) => kind in offered);
   test.each(recorded)("the $title are unchanged", ({ kind, title }) => {
-    expect(changes(offered[kind]!, today[kind]!), `${title} of ${commit}: ${REMEDY}`).toEqual([]);
+    expect(changes(offered[kind]!, today[kind]!), `${title} of ${version}: ${REMEDY}`).toEqual([]);
   });
 
   test("the server accepts the same arguments", () => {
     const refused = offered.acceptedArguments.filter((argument) => !isAccepted(argument));
-    expect(refused, `arguments that ${commit} accepted: ${REMEDY}`).toEqual([]);
+    expect(refused, `arguments that ${version} accepted: ${REMEDY}`).toEqual([]);
   });
 });

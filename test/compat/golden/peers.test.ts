@@ -10,7 +10,7 @@ const REMEDY =
   "This release and the current code could not run in one cluster during an upgrade. " +
   "Keep reading and writing these messages. A new protocol needs a new PEER_PROTOCOL_VERSION.";
 
-describe.each(recordedConversations())("members of $commit", ({ messages }) => {
+describe.each(recordedConversations())("members of $version", ({ messages }) => {
   test("send headers that current members understand", () => {
     const headers = messages.flatMap((message) => Object.keys(message.headers));
     const known: readonly string[] = Object.values(PeerHeader);

@@ -12,8 +12,8 @@ test.skipIf(missing !== "")(
     const today = await productionMetrics(conclaveServer.path);
     const recorded = recordedOffers().filter(({ offered }) => offered.productionMetrics);
     expect(recorded).not.toEqual([]);
-    for (const { commit, offered } of recorded) {
-      expect(changes(offered.productionMetrics!, today), `${commit}: ${REMEDY}`).toEqual([]);
+    for (const { version, offered } of recorded) {
+      expect(changes(offered.productionMetrics!, today), `${version}: ${REMEDY}`).toEqual([]);
     }
   },
   120_000,

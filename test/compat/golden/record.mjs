@@ -1,88 +1,90 @@
 // @ts-check
 /**
- * `node test/compat/golden/record.mjs CHECKOUT [alone] [cluster] [backups] [offered] [declarations] [sdk] [nestjs] [redlock]`: records a commit's data, messages and interfaces in
- * `test/compat/golden/releases/COMMIT`, where the tests in this folder find them. By default it records all seven parts.
+ * `npm run record -- [--format KIND=NAME …]`: records the data, messages and interfaces of the current commit as the release that
+ * package.json names, and adds it to releases/index.json. Each `--format` names a format that is new, such as `data="command batch 7"`.
  *
- * Record each release, and each commit that adds a stored format or a permanent interface:
- *
- *     git worktree add ../release COMMIT
- *     cd ../release && npm run build && cd -
- *     node test/compat/golden/record.mjs ../release
- *     git worktree remove --force ../release
- *
- * The recorder's imports from `packages/` resolve to the checkout, so it runs that commit's code.
+ * `--label LABEL [PART …]` records a commit between two releases instead, such as one that adds a stored format: all its parts, or the named ones.
+ * `--checkout DIRECTORY` records another checkout, which must be built.
  */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, rmSync } from "node:fs";
-import { isAbsolute, join, relative, resolve } from "node:path";
-import { build } from "esbuild";
-import { root, run } from "../../../scripts/commands.mjs";
-import { recordDeclarations } from "./recorder/declarations.mjs";
-import { recordNestAdapter, recordRedlockAdapter, recordSdk } from "./recorder/sdk.mjs";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, relative, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { CommandFailed, main, readJson, root } from "../../../scripts/commands.mjs";
+import { FORMAT_KINDS, releaseIndex } from "../../support/releases.mjs";
+import { addRecording } from "./recorder/add-recording.mjs";
+import { PARTS, recordParts } from "./recorder/parts.mjs";
 
-const [checkoutPath = root, ...named] = process.argv.slice(2);
-const parts =
-  named.length > 0
-    ? named
-    : ["alone", "cluster", "backups", "offered", "declarations", "sdk", "nestjs", "redlock"];
-const checkout = resolve(checkoutPath);
-const head = execFileSync("git", ["rev-parse", "--short=7", "HEAD"], { cwd: checkout });
-const target = join(root, "test/compat/golden/releases", head.toString().trim());
-mkdirSync(target, { recursive: true });
-if (parts.includes("declarations")) recordDeclarations(checkout, target);
-if (parts.includes("sdk")) await recordSdk(checkout, target);
-if (parts.includes("nestjs")) await recordNestAdapter(checkout, target);
-if (parts.includes("redlock")) await recordRedlockAdapter(checkout, target);
-// The other parts run the checkout's sources, which works only for recent commits.
-if (parts.every((part) => part === "nestjs" || part === "redlock")) process.exit();
-
-/** @type {import("esbuild").Plugin} */
-const packagesOfCheckout = {
-  name: "packages-of-checkout",
-  setup({ onResolve, resolve: resolveFurther }) {
-    onResolve({ filter: /./ }, async ({ path, pluginData, ...args }) => {
-      if (pluginData === "asked" || args.kind === "entry-point") return undefined;
-      const found = await resolveFurther(path, { ...args, pluginData: "asked" });
-      if (found.errors.length > 0 || !isAbsolute(found.path)) return found;
-      // Installed packages stay external, because some load files relative to their code.
-      if (found.path.includes("/node_modules/")) return { path: found.path, external: true };
-      const place = relative(root, found.path);
-      return place.startsWith("packages/") ? { path: join(checkout, place) } : found;
+function parseOptions() {
+  try {
+    const { values, positionals: parts } = parseArgs({
+      allowPositionals: true,
+      options: {
+        format: { type: "string", multiple: true, default: [] },
+        label: { type: "string" },
+        checkout: { type: "string", default: root },
+      },
     });
-  },
-};
-
-/**
- * The recorded servers run as separate processes, so the recorder needs no worker scripts or console page.
- * @type {import("esbuild").Plugin}
- */
-const noThreads = {
-  name: "no-threads",
-  setup({ onResolve, onLoad }) {
-    onResolve({ filter: /\?(script|page)$/ }, ({ path }) => ({ path, namespace: "thread" }));
-    onLoad({ filter: /./, namespace: "thread" }, () => ({
-      contents: "export default ''; export const script = '', style = '';",
-    }));
-  },
-};
-
-// At the same depth as its source, because it loads files by relative path.
-const program = join(root, `test/dist/record-${process.pid}.mjs`);
-try {
-  await build({
-    entryPoints: [join(root, "test/compat/golden/recorder/main.ts")],
-    outfile: program,
-    bundle: true,
-    platform: "node",
-    format: "esm",
-    target: "node20.15",
-    conditions: ["conclave-source"],
-    plugins: [noThreads, packagesOfCheckout],
-    sourcemap: "inline",
-  });
-  const args = ["--enable-source-maps", program, checkout, target, ...parts];
-  const { code } = await run(process.execPath, args);
-  process.exitCode = code;
-} finally {
-  rmSync(program, { force: true });
+    const { format, label, checkout } = values;
+    if (label !== undefined && !/^[a-z][a-z-]*$/.test(label)) {
+      throw new Error(`--label must consist of lowercase letters and hyphens; received "${label}"`);
+    }
+    const unknown = parts.find((part) => !PARTS.includes(part));
+    if (unknown) throw new Error(`unknown part "${unknown}"; expected ${PARTS.join(", ")}`);
+    if (parts.length > 0 && label === undefined) {
+      throw new Error("a release needs all parts; to record only some, add --label");
+    }
+    return {
+      checkout: resolve(checkout),
+      label,
+      newFormats: formatsOf(format),
+      parts: parts.length > 0 ? parts : PARTS,
+    };
+  } catch (error) {
+    throw new CommandFailed(error instanceof Error ? error.message : String(error));
+  }
 }
+
+/** @param {readonly string[]} options the values of `--format` */
+function formatsOf(options) {
+  /** @type {Record<string, string[]>} */
+  const formats = {};
+  for (const option of options) {
+    const kind = FORMAT_KINDS.find((each) => option.startsWith(`${each}=`));
+    const name = option.slice(`${kind}=`.length);
+    if (kind === undefined || name === "") {
+      const kinds = FORMAT_KINDS.join(", ");
+      throw new Error(`--format must be KIND=NAME, with one of ${kinds}; received "${option}"`);
+    }
+    formats[kind] = [...(formats[kind] ?? []), name];
+  }
+  return formats;
+}
+
+/** @param {string} checkout */
+function commitOf(checkout) {
+  const git = (/** @type {string[]} */ ...args) =>
+    execFileSync("git", args, { cwd: checkout, encoding: "utf8" }).trim();
+  const changes = git("status", "--porcelain", "--", "packages", "package.json");
+  if (changes !== "") throw new CommandFailed(`commit these changes first:\n${changes}`);
+  return git("rev-parse", "--short=7", "HEAD");
+}
+
+await main(async () => {
+  const { checkout, label, newFormats, parts } = parseOptions();
+  const number = readJson(join(checkout, "package.json")).version;
+  const version = label === undefined ? number : `${number}+${label}`;
+  if (releaseIndex.recordings.some((recording) => recording.version === version)) {
+    throw new CommandFailed(`${version} is recorded already; set a new version, or a new --label`);
+  }
+  const recording = { version, commit: commitOf(checkout), isRelease: !label, newFormats };
+  const recorded = mkdtempSync(join(tmpdir(), "conclave-recording-"));
+  try {
+    await recordParts(checkout, recorded, parts);
+    addRecording(releaseIndex, recording, recorded);
+  } finally {
+    rmSync(recorded, { recursive: true, force: true });
+  }
+  console.log(`added ${version} to ${relative(root, releaseIndex.file)}`);
+});

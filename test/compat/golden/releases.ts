@@ -1,6 +1,7 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+/** The contents of the recordings. */
+import { readFileSync } from "node:fs";
+import { isFullSuite } from "../../support/full.ts";
+import { type FormatKind, LAST_RELEASE, releaseIndex } from "../../support/releases.mjs";
 import type { Answers } from "./answers.ts";
 import type { Offered } from "./offered.ts";
 import type { KeptMessage } from "./peer-messages.ts";
@@ -8,85 +9,126 @@ import { loadSdk, type Sdk } from "./released-sdk.ts";
 import type { StoredData } from "./replayed-log.ts";
 import type { StoredKey } from "./sdk-keys.ts";
 
-const releases = fileURLToPath(new URL("releases/", import.meta.url));
-
-/** A data directory that another commit wrote. */
-export interface RecordedDirectory {
-  /** `<commit>/<name>` */
-  readonly name: string;
-  readonly file: string;
-  /** What that commit made of it. */
-  readonly stored: StoredData;
-  readonly answers: Answers;
+/** The last release, and the first recording of each format of one kind. The full suite checks all recordings. */
+function checkedVersions(kind?: FormatKind): readonly string[] {
+  return releaseIndex.recordings
+    .filter((each) => isFullSuite || each === LAST_RELEASE || (kind && each.newFormats[kind]))
+    .map(({ version }) => version);
 }
 
-export function recordedDirectories(): readonly RecordedDirectory[] {
-  return readdirSync(releases).flatMap((commit) =>
-    readdirSync(join(releases, commit))
-      .filter((file) => file.endsWith(".data.gz"))
-      .map((packed) => {
-        const file = join(releases, commit, packed);
-        const name = `${commit}/${packed.slice(0, -".data.gz".length)}`;
-        return { name, file, ...JSON.parse(readFileSync(join(releases, `${name}.json`), "utf8")) };
+const ALL_VERSIONS: readonly string[] = releaseIndex.recordings.map(({ version }) => version);
+
+function having(file: string, versions: readonly string[]): readonly string[] {
+  return versions.filter((version) => releaseIndex.filesOf(version).includes(file));
+}
+
+function jsonOf<Content>(version: string, file: string): Content {
+  return JSON.parse(readFileSync(releaseIndex.pathOf(version, file), "utf8"));
+}
+
+interface PackedDirectory {
+  /** `<version>/<name>` */
+  readonly name: string;
+  readonly file: string;
+}
+
+/** The packed directories whose names have this ending, each with the JSON file of the same name. */
+function packedWith<Content>(ending: string, kind: FormatKind): [PackedDirectory, Content][] {
+  return checkedVersions(kind).flatMap((version) =>
+    releaseIndex
+      .filesOf(version)
+      .filter((packed) => packed.endsWith(ending))
+      .map((packed): [PackedDirectory, Content] => {
+        const name = packed.slice(0, -ending.length);
+        const file = releaseIndex.pathOf(version, packed);
+        return [{ name: `${version}/${name}`, file }, jsonOf(version, `${name}.json`)];
       }),
   );
 }
 
+/** What a recorded commit made of its data directory. */
+interface DirectoryContent {
+  readonly stored: StoredData;
+  readonly answers: Answers;
+}
+
+export function recordedDirectories(): readonly (PackedDirectory & DirectoryContent)[] {
+  const directories = packedWith<DirectoryContent>(".data.gz", "data");
+  return directories.map(([packed, content]) => ({ ...packed, ...content }));
+}
+
+export interface RecordedBackups extends PackedDirectory {
+  /** The member's responses at the time of each backup, by the name of its file. */
+  readonly answers: Readonly<Record<string, Answers>>;
+}
+
+export function recordedBackups(): readonly RecordedBackups[] {
+  const backups = packedWith<RecordedBackups["answers"]>(".backups.gz", "backups");
+  return backups.map(([packed, answers]) => ({ ...packed, answers }));
+}
+
 /** What members of a release said to each other. */
 export interface RecordedConversation {
-  readonly commit: string;
+  readonly version: string;
   readonly messages: readonly KeptMessage[];
 }
 
 export function recordedConversations(): readonly RecordedConversation[] {
-  return readdirSync(releases)
-    .map((commit) => ({ commit, file: join(releases, commit, "peers.json") }))
-    .filter(({ file }) => existsSync(file))
-    .map(({ commit, file }) => ({ commit, messages: JSON.parse(readFileSync(file, "utf8")) }));
+  return having("peers.json", checkedVersions("peers")).map((version) => ({
+    version,
+    messages: jsonOf(version, "peers.json"),
+  }));
 }
 
 /** What a release offered to scripts, dashboards and clients. */
 export interface RecordedOffer {
-  readonly commit: string;
+  readonly version: string;
   readonly offered: Offered;
 }
 
 export function recordedOffers(): readonly RecordedOffer[] {
-  return readdirSync(releases)
-    .map((commit) => ({ commit, file: join(releases, commit, "offered.json") }))
-    .filter(({ file }) => existsSync(file))
-    .map(({ commit, file }) => ({ commit, offered: JSON.parse(readFileSync(file, "utf8")) }));
-}
-
-export interface ReleasedSdk {
-  readonly commit: string;
-  readonly sdk: Sdk;
-}
-
-/** The SDKs of all releases. The first has no queues, jobs or rate limits. */
-export function releasedSdks(): readonly ReleasedSdk[] {
-  return commitsWith("sdk.cjs.gz").map(sdkOf);
-}
-
-/** The SDK of a release, and what it stores for each recipe. */
-export interface RecordedSdk extends ReleasedSdk {
-  readonly keys: Readonly<Record<string, readonly StoredKey[]>>;
-}
-
-/** The SDKs since 0.2.0. */
-export function recordedSdks(): readonly RecordedSdk[] {
-  return commitsWith("sdk-keys.json").map((commit) => ({
-    ...sdkOf(commit),
-    keys: JSON.parse(readFileSync(join(releases, commit, "sdk-keys.json"), "utf8")),
+  return having("offered.json", checkedVersions()).map((version) => ({
+    version,
+    offered: jsonOf(version, "offered.json"),
   }));
 }
 
-function sdkOf(commit: string): ReleasedSdk {
-  return { commit, sdk: loadSdk(join(releases, commit, "sdk.cjs.gz")) };
+/** What the SDK of a release stores for each recipe. */
+export interface RecordedKeys {
+  readonly version: string;
+  readonly keys: Readonly<Record<string, readonly StoredKey[]>>;
 }
 
-function commitsWith(file: string): readonly string[] {
-  return readdirSync(releases).filter((commit) => existsSync(join(releases, commit, file)));
+function keysOf(version: string): RecordedKeys {
+  return { version, keys: jsonOf(version, "sdk-keys.json") };
+}
+
+export function recordedKeys(): readonly RecordedKeys[] {
+  return having("sdk-keys.json", checkedVersions("sdk")).map(keysOf);
+}
+
+export interface ReleasedSdk {
+  readonly version: string;
+  readonly sdk: Sdk;
+}
+
+export function releasedSdk(version: string): ReleasedSdk {
+  return { version, sdk: loadSdk(releaseIndex.pathOf(version, "sdk.cjs.gz")) };
+}
+
+/** The SDKs of all releases, in every suite. The first has no queues, jobs or rate limits. */
+export function releasedSdks(): readonly ReleasedSdk[] {
+  return having("sdk.cjs.gz", ALL_VERSIONS).map(releasedSdk);
+}
+
+export type RecordedSdk = ReleasedSdk & RecordedKeys;
+
+/** The SDKs since 0.2.0: all, or those among some versions. */
+export function recordedSdks(versions = ALL_VERSIONS): readonly RecordedSdk[] {
+  return having("sdk-keys.json", versions).map((version) => ({
+    ...releasedSdk(version),
+    ...keysOf(version),
+  }));
 }
 
 /** The message of a failed comparison with a recorded data directory. */

@@ -1,6 +1,6 @@
 import { connect } from "@conclave/client";
-import { describe, expect, test } from "vitest";
-import { recordedSdks } from "./releases.ts";
+import { expect, test } from "vitest";
+import { recordedKeys } from "./releases.ts";
 import { keysStoredFor, type StoredKey } from "./sdk-keys.ts";
 
 const REMEDY =
@@ -22,10 +22,19 @@ function isSubset(recorded: StoredKey, stored: StoredKey): boolean {
   }
 }
 
-describe.each(recordedSdks())("the current SDK stores what $commit stored", ({ keys }) => {
-  test.each(Object.entries(keys))("for %s", async (recipe, recorded) => {
+const recorded = recordedKeys();
+const recipes = new Set(recorded.flatMap(({ keys }) => Object.keys(keys)));
+
+test.each([...recipes])(
+  "the current SDK stores what the releases stored for %s",
+  async (recipe) => {
     const stored = await keysStoredFor(recipe, { connect });
-    const missing = recorded.filter((key) => !stored.some((each) => isSubset(key, each)));
-    expect(missing, `${REMEDY}\nStored now: ${JSON.stringify(stored)}\nMissing`).toEqual([]);
-  });
-});
+    for (const { version, keys } of recorded) {
+      const missing = (keys[recipe] ?? []).filter(
+        (key) => !stored.some((each) => isSubset(key, each)),
+      );
+      const message = `${REMEDY}\nStored now: ${JSON.stringify(stored)}\nMissing of ${version}`;
+      expect.soft(missing, message).toEqual([]);
+    }
+  },
+);

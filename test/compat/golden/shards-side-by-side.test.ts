@@ -2,13 +2,13 @@
 import { type Client, connect, type Shard } from "@conclave/client";
 import { startTestServer, type TestServer } from "@conclave/testing";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { sideBySideSdks } from "./side-by-side-sdks.ts";
+import { EARLY_RELEASE, sideBySideSdks } from "./side-by-side-sdks.ts";
 
 const directions = sideBySideSdks()
   .filter(({ keys }) => "shards" in keys)
-  .flatMap(({ commit, sdk }) => [
-    { title: `${commit} first`, commit, connects: [sdk.connect, connect] },
-    { title: `the current SDK before ${commit}`, commit, connects: [connect, sdk.connect] },
+  .flatMap(({ version, sdk }) => [
+    { title: `${version} first`, version, connects: [sdk.connect, connect] },
+    { title: `the current SDK before ${version}`, version, connects: [connect, sdk.connect] },
   ]);
 
 const poll = <Value>(read: () => Value) => expect.poll(read, { interval: 10, timeout: 60_000 });
@@ -20,15 +20,15 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-describe.each(directions)("$title", ({ commit, connects }) => {
-  /** Work moves only after a renewal, so the TTL sets the test's duration. 384c1d0 has no `settle`. */
+describe.each(directions)("$title", ({ version, connects }) => {
+  /** Work moves only after a renewal, so the TTL sets the test's duration. The early release has no `settle`. */
   async function open(at: number, namespace: string) {
     const client: Client = await connects[at]!(server.endpoint, {
       namespace,
       session: { ttl: "15s" },
     });
     onTestFinished(() => client.close({ grace: 0 }));
-    const hasSettle = connects[at] === connect || commit !== "384c1d0";
+    const hasSettle = connects[at] === connect || version !== EARLY_RELEASE;
     return { client, own: hasSettle ? { settle: 200 } : {} };
   }
 

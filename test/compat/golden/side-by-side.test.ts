@@ -5,9 +5,10 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { recordedSdks } from "./releases.ts";
 import { sideBySideSdks } from "./side-by-side-sdks.ts";
 
-const directions = sideBySideSdks().flatMap(({ commit, sdk }) => [
-  { title: `a runs ${commit}, b the current SDK`, connectA: sdk.connect, connectB: connect },
-  { title: `a runs the current SDK, b ${commit}`, connectA: connect, connectB: sdk.connect },
+const sdks = sideBySideSdks();
+const directions = sdks.flatMap(({ version, sdk }) => [
+  { title: `a runs ${version}, b the current SDK`, connectA: sdk.connect, connectB: connect },
+  { title: `a runs the current SDK, b ${version}`, connectA: connect, connectB: sdk.connect },
 ]);
 
 const poll = <Value>(read: () => Value) => expect.poll(read, { interval: 5, timeout: 15_000 });
@@ -45,11 +46,9 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-const withTimedLocks = recordedSdks().filter(({ commit }) =>
-  ["7f385ef", "a825f07"].includes(commit),
-);
+const withTimedLocks = recordedSdks(["0.4.0", "0.5.0"]);
 
-test.each(withTimedLocks)("$commit shares timed locks, but cannot split one", async ({ sdk }) => {
+test.each(withTimedLocks)("$version shares timed locks, but cannot split one", async ({ sdk }) => {
   const options = { namespace: `${++namespaces}/` };
   await using released = await sdk.connect(server.endpoint, options);
   await using current = await connect(server.endpoint, options);
@@ -406,7 +405,7 @@ describe.each(directions)("$title", ({ connectA, connectB }) => {
   });
 });
 
-test.each(recordedSdks())("a party of $commit counts a restarted name once", async ({ sdk }) => {
+test.each(sdks)("a party of $version counts a restarted name once", async ({ sdk }) => {
   const options = { namespace: `${++namespaces}/`, session: { ttl: "60s" } } as const;
   await using earlier = await sdk.connect(server.endpoint, options);
   await using current = await connect(server.endpoint, options);

@@ -1,11 +1,11 @@
 import { isInHistory } from "../../support/built-release.ts";
-import { recordedOffers } from "../golden/releases.ts";
+import { releaseIndex } from "../../support/releases.mjs";
 
 export { builtRelease } from "../../support/built-release.ts";
 
-export const RELEASES = recordedOffers().map(({ commit }) => ({
+/** All releases. `missing` is empty, or the reason for skipping a test that builds the release. */
+export const RELEASES = releaseIndex.releases.map(({ version, commit }) => ({
+  version,
   commit,
-  title: isInHistory(commit) ? commit : `${commit} (not in this clone's history)`,
+  missing: isInHistory(commit) ? "" : " (not in this clone's history)",
 }));
-
-export const LAST_RELEASE = "fa27a82";

@@ -8,19 +8,20 @@ import { isInHistory } from "../../support/built-release.ts";
 import { eventually } from "../../support/eventually.ts";
 import { isFullSuite } from "../../support/full.ts";
 import type { MemberProcess } from "../../support/member-process.ts";
+import { LAST_RELEASE, releaseIndex } from "../../support/releases.mjs";
 import { conclaveServer } from "../../support/tools.ts";
 import { Witness } from "../../support/witness.ts";
-import { releasedSdks } from "../golden/releases.ts";
-import { builtRelease, LAST_RELEASE } from "./releases.ts";
+import { releasedSdk } from "../golden/releases.ts";
+import { builtRelease } from "./releases.ts";
 import { type SecuredCluster, SNAPSHOT_COUNT, securedCluster, succeed } from "./secured-cluster.ts";
 
 /** Includes building the release. */
 const TIMEOUT_MS = 600_000;
 const PATIENCE_MS = 120_000;
-/** 0.4.0, which cannot read the identity of a cluster. */
-const RESTORING_RELEASE = "7f385ef";
+/** It cannot read the identity of a cluster. */
+const RESTORING_RELEASE = releaseIndex.get("0.4.0").commit;
 const current = conclaveServer.path;
-const missing = isInHistory(LAST_RELEASE) ? "" : " (not in this clone's history)";
+const missing = isInHistory(LAST_RELEASE.commit) ? "" : " (not in this clone's history)";
 
 function startWith({ cluster }: SecuredCluster, name: string, cli: string): Promise<void> {
   const member = cluster.reconfigure(name, { command: [process.execPath, cli, "serve"] });
@@ -63,12 +64,12 @@ async function restore(secured: SecuredCluster, backups: string, cli: string): P
 }
 
 describe.skipIf(missing !== "")(
-  `a rollback to ${LAST_RELEASE}${missing}`,
+  `a rollback to ${LAST_RELEASE.version}${missing}`,
   { timeout: TIMEOUT_MS },
   () => {
     test("after an upgrade keeps the writes and sessions of both SDKs, the users and the backups", async () => {
-      const previous = await builtRelease(LAST_RELEASE);
-      const { sdk } = releasedSdks().find(({ commit }) => commit === LAST_RELEASE)!;
+      const previous = await builtRelease(LAST_RELEASE.commit);
+      const { sdk } = releasedSdk(LAST_RELEASE.version);
       const secured = await securedCluster(previous, 3);
       const { cluster, urls, signIn } = secured;
       await cluster.startAll();
@@ -123,7 +124,7 @@ describe.skipIf(missing !== "")(
     });
 
     test("is possible for a member that the current release has created or restored, also after a crash", async () => {
-      const previous = await builtRelease(LAST_RELEASE);
+      const previous = await builtRelease(LAST_RELEASE.commit);
       const secured = await securedCluster(current, 1);
       const { cluster, urls, signIn } = secured;
       const { dataDirectory, settings } = cluster.member("m1");

@@ -5,12 +5,13 @@ import { eventually } from "../../support/eventually.ts";
 import { isFullSuite } from "../../support/full.ts";
 import type { MemberProcess } from "../../support/member-process.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { builtRelease, LAST_RELEASE, RELEASES } from "./releases.ts";
+import { LAST_RELEASE } from "../../support/releases.mjs";
+import { builtRelease, RELEASES } from "./releases.ts";
 
 /** Releases that lack some of the current log commands. */
-const WITHOUT_COMMANDS: readonly string[] = ["4fce948"];
-const WITHOUT_USER_LIMITS: readonly string[] = ["4fce948", "7c6e8af"];
-const WITHOUT_IDENTITY: readonly string[] = ["4fce948", "7c6e8af", "384c1d0", "6dfbb14", "7f385ef"];
+const WITHOUT_COMMANDS: readonly string[] = ["0.1.0"];
+const WITHOUT_USER_LIMITS: readonly string[] = ["0.1.0", "0.2.0"];
+const WITHOUT_IDENTITY: readonly string[] = ["0.1.0", "0.2.0", "0.2.0+shards", "0.3.0", "0.4.0"];
 /** Includes building the release. */
 const TIMEOUT_MS = 600_000;
 const SNAPSHOT_COUNT = isFullSuite ? 200 : 40;
@@ -93,13 +94,13 @@ async function expectNoWayBack(
   await cluster.reconfigure("m1", { command: undefined }).restart();
 }
 
-for (const { commit, title } of RELEASES.filter(
-  (each) => isFullSuite || each.commit === LAST_RELEASE,
+for (const { version, commit, missing } of RELEASES.filter(
+  (each) => isFullSuite || each.version === LAST_RELEASE.version,
 )) {
-  test.skipIf(title !== commit)(
-    `a rolling upgrade from ${title} under writes loses nothing and keeps a lock, all members agree, and new commands wait for the last member`,
+  test.skipIf(missing !== "")(
+    `a rolling upgrade from ${version}${missing} under writes loses nothing and keeps a lock, all members agree, and new commands wait for the last member`,
     async () => {
-      const isLacking = WITHOUT_COMMANDS.includes(commit);
+      const isLacking = WITHOUT_COMMANDS.includes(version);
       const command = [process.execPath, await builtRelease(commit), "serve"];
       const flags = [`--snapshot-count=${SNAPSHOT_COUNT}`];
       await using cluster = await ProcessCluster.start({ members: 3, command, flags });
@@ -118,9 +119,9 @@ for (const { commit, title } of RELEASES.filter(
       };
       await goOn();
       const identityBefore = (await client.admin.status()).clusterIdentity;
-      expect(identityBefore === undefined).toBe(WITHOUT_IDENTITY.includes(commit));
+      expect(identityBefore === undefined).toBe(WITHOUT_IDENTITY.includes(version));
       for (const [at, member] of cluster.members.entries()) {
-        if (WITHOUT_USER_LIMITS.includes(commit) && at > 0) {
+        if (WITHOUT_USER_LIMITS.includes(version) && at > 0) {
           // The refusal has another reason until the old members have connected to m1.
           const limiting = () => limitUser(cluster.member("m1"));
           await eventually(() => expect(limiting()).rejects.toThrow("runs an earlier release"));

@@ -106,9 +106,9 @@ async function answersOf(
   return answers;
 }
 
-for (const { commit, title } of RELEASES) {
-  test.skipIf(title !== commit)(
-    `a member of ${title} and a current one return the same bytes for random requests, and store the same data`,
+for (const { version, commit, missing } of RELEASES) {
+  test.skipIf(missing !== "")(
+    `a member of ${version}${missing} and a current one return the same bytes for random requests, and store the same data`,
     async () => {
       const seed = testSeed(1);
       printReplayOnFailure(seed);

@@ -1,22 +1,20 @@
 /** Compares and prints the outcomes of a deploy with the recorded SDKs and with the current one. */
-import { fileURLToPath } from "node:url";
 import type { Client } from "@conclave/client";
 import { expect } from "vitest";
 import { loadSdk } from "../../compat/golden/released-sdk.ts";
+import { releaseIndex } from "../../support/releases.mjs";
 import { type Cell, GRACE_MS, type Outcome } from "./deploy-programs.ts";
 
 /** Allows for the requests of a shutdown. */
 export const LATENCY_MS = 60;
 
-const COMMITS = { "0.5.0": "a825f07", "0.6.0": "c6579f6", "0.7.0": "fa27a82" };
+/** The columns of the tables. A later release needs none, because the tables keep the outcomes that it had as the current SDK. */
+export const RELEASES = ["0.5.0", "0.6.0", "0.7.0"] as const;
 
-export type Release = keyof typeof COMMITS;
-
-export const RELEASES = Object.keys(COMMITS) as readonly Release[];
+export type Release = (typeof RELEASES)[number];
 
 export function recordingOf(release: Release, name: string): string {
-  const folder = `../../compat/golden/releases/${COMMITS[release]}`;
-  return fileURLToPath(new URL(`${folder}/${name}`, import.meta.url));
+  return releaseIndex.pathOf(release, name);
 }
 
 export function releasedClient(release: Release): typeof Client {

@@ -10,9 +10,9 @@ import { connect } from "node:tls";
 import { type Client, connect as connectClient } from "@conclave/client";
 import { afterAll, beforeAll, describe, expect, onTestFailed, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { LAST_RELEASE } from "../../compat/upgrade/releases.ts";
 import { builtRelease, isInHistory, releaseFolder } from "../../support/built-release.ts";
 import type { ControlPlane } from "../../support/kubernetes.ts";
+import { LAST_RELEASE, releaseIndex } from "../../support/releases.mjs";
 import type { CommandResult } from "../../support/run-command.ts";
 import { builtClient, helm, kubectl, missingOf, rclone, seaweedfs } from "../../support/tools.ts";
 import { startBucket } from "./bucket.ts";
@@ -28,10 +28,10 @@ const TIMEOUT_MS = 10 * PATIENCE_MS;
 const INSTALL =
   "helm install conclave examples/deploy/chart --set image.repository=conclave,image.tag=v1,readinessDelaySeconds=0";
 const UPGRADE = "helm upgrade conclave examples/deploy/chart --reset-then-reuse-values --set";
-/** 0.3.0, whose chart lacks most of the current values. */
-const EARLY_RELEASE = "6dfbb143";
-/** 0.4.0, whose pods have a preStop hook and a grace period of a day. */
-const HOOK_RELEASE = "7f385ef";
+/** Its chart lacks most of the current values. */
+const EARLY_RELEASE = releaseIndex.get("0.3.0").commit;
+/** Its pods have a preStop hook and a grace period of a day. */
+const HOOK_RELEASE = releaseIndex.get("0.4.0").commit;
 const READY = { type: "Ready", status: "True" };
 const missing = missingOf([...CLUSTER_TOOLS, helm, builtClient]);
 
@@ -355,7 +355,10 @@ const lastFence = (): number =>
 describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: TIMEOUT_MS }, () => {
   beforeAll(async () => {
     const tags = { [ROOT]: ["v1", "v2", "local"] };
-    for (const [tag, commit] of Object.entries({ "0.4.0": HOOK_RELEASE, last: LAST_RELEASE })) {
+    for (const [tag, commit] of Object.entries({
+      "0.4.0": HOOK_RELEASE,
+      last: LAST_RELEASE.commit,
+    })) {
       if (!isInHistory(commit)) continue;
       await builtRelease(commit);
       tags[releaseFolder(commit)] = [tag];
@@ -478,11 +481,11 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
     await removeAll();
   });
 
-  test.skipIf(!isInHistory(LAST_RELEASE))(
+  test.skipIf(!isInHistory(LAST_RELEASE.commit))(
     "an installation of the last release is upgraded and rolled back without losing a lock or a write",
     async () => {
       await enter("returning");
-      const released = INSTALL.replace("examples/deploy", releasedChart(LAST_RELEASE));
+      const released = INSTALL.replace("examples/deploy", releasedChart(LAST_RELEASE.commit));
       const notes = await run(`${released},image.tag=last,backups.incrementalInterval=10s`);
       await settled(3);
       await startApplication(notes);

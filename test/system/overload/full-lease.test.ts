@@ -1,10 +1,10 @@
 import * as current from "@conclave/client";
 import { expect, test } from "vitest";
-import { recordedSdks } from "../../compat/golden/releases.ts";
+import { releasedSdk } from "../../compat/golden/releases.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 
 const JOBS = 400;
-const released = recordedSdks().find(({ commit }) => commit === "7c6e8af")!;
+const released = releasedSdk("0.2.0");
 
 test("queues of the current and the released SDK remember more ids than one lease may hold", {
   timeout: 180_000,

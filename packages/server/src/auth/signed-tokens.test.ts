@@ -7,7 +7,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { silentLogger } from "../observe/logger.ts";
 import { SignedTokens } from "./signed-tokens.ts";
 
-/** A CA that release 7c6e8af created, and a token that it signed with the CA's key. */
+/** A CA that release 0.2.0 created, and a token that it signed with the CA's key. */
 const released = JSON.parse(
   await readFile(new URL("../testing/released-credentials.json", import.meta.url), "utf8"),
 );

@@ -72,7 +72,7 @@ export const PEER_PROTOCOL_VERSION = "2";
 
 /**
  * Interval between the keep-alives that a member sends on each incoming link. They travel against the direction of the data, so unlike a
- * ping they never wait behind appends or a snapshot. Releases up to 384c1d0a ignore them, and send none. Milliseconds.
+ * ping they never wait behind appends or a snapshot. Releases before 0.3.0 ignore them, and send none. Milliseconds.
  *
  * A keep-alive is empty, or one byte if the connection has stalled: it has received nothing for two ping intervals. TCP retransmits each
  * direction on its own schedule, so after an outage the keep-alives can resume long before the data.
