@@ -1,6 +1,7 @@
 import { clusterSection } from "./cluster/section.ts";
 import { burstSection } from "./fleet/burst-section.ts";
 import { fleetSection } from "./fleet/section.ts";
+import { instructionsSection } from "./instructions/section.ts";
 import { locksSection } from "./locks/section.ts";
 import { proxySection } from "./network/proxy-section.ts";
 import { networkSection } from "./network/section.ts";
@@ -20,6 +21,7 @@ import { takeoverSection } from "./takeover/section.ts";
 export const sections: readonly Section[] = [
   clusterSection,
   locksSection,
+  instructionsSection,
   postgresqlSection,
   productionSection,
   requestsSection,

@@ -181,6 +181,9 @@ export const strace = tool("strace", "strace", () =>
   answers("strace", ["-o", "/dev/null", "true"]),
 );
 
+/** Counts instructions. Comes with `vgdb`. */
+export const valgrind = foreign("valgrind", "valgrind", ["--version"]);
+
 /** Runs a command on a new terminal; part of util-linux. */
 export const script = tool("script", "script", () =>
   answers("script", ["-qec", "true", "/dev/null"]),

@@ -1,0 +1,75 @@
+import { execFile } from "node:child_process";
+import { mkdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { eventually } from "../../support/eventually.ts";
+import { valgrind } from "../../support/tools.ts";
+import { instructionsByFunction } from "./profile.ts";
+
+const PROBE = fileURLToPath(new URL("../bench/instructions/probe.mjs", import.meta.url));
+const PROBE_TIMEOUT_MS = 120_000;
+
+/** The work of all threads of a process in user mode, except for the optimization of code. */
+export interface Work {
+  readonly instructions: number;
+  /** On V8's heap, so without the contents of large buffers. */
+  readonly allocatedBytes: number;
+  readonly instructionsByFunction: ReadonlyMap<string, number>;
+}
+
+/** Counts the work of one Node process between two points in time, with Valgrind's Callgrind. */
+export class WorkCounter {
+  readonly #directory: string;
+
+  /** @param directory for the files of this process alone */
+  constructor(directory: string) {
+    this.#directory = directory;
+    mkdirSync(directory, { recursive: true });
+  }
+
+  /** Takes the place of `node` in the command of the process. */
+  get node(): string[] {
+    return [
+      ...["env", `CONCLAVE_PROBE=${this.#directory}`],
+      ...[valgrind.path, "--quiet", "--tool=callgrind", "--smc-check=all-non-file"],
+      // The warm-up is several times as fast without instrumentation.
+      ...["--instr-atstart=no", `--vgdb-prefix=${join(this.#directory, "vgdb")}`],
+      ...["--dump-instr=yes", "--dump-line=no", "--compress-pos=no", "--compress-strings=no"],
+      // Optimizing one function can take as many instructions as hundreds of cycles.
+      ...["--toggle-collect=v8::internal::Compiler::CompileOptimized*", "--collect-atstart=yes"],
+      `--callgrind-out-file=${join(this.#directory, "counts")}`,
+      ...[process.execPath, "--predictable", "--expose-gc", "--import", PROBE],
+      // These give names to compiled JavaScript, and to V8's built-in functions.
+      ...["--perf-basic-prof", "--no-short-builtin-calls"],
+      ...[`--logfile=${join(this.#directory, "v8.log")}`, "--no-logfile-per-isolate"],
+    ];
+  }
+
+  async start(pid: number): Promise<void> {
+    await this.#askProbe(pid, "started");
+    await this.#askCallgrind(pid, "instrumentation", "on");
+  }
+
+  async stop(pid: number): Promise<Work> {
+    await this.#askCallgrind(pid, "dump");
+    const allocatedBytes = Number(await this.#askProbe(pid, "allocated"));
+    const counts = readFileSync(join(this.#directory, "counts.1"), "utf8");
+    const namesPath = `/tmp/perf-${pid}.map`; // V8 chooses this path
+    const byFunction = instructionsByFunction(counts, readFileSync(namesPath, "utf8"));
+    rmSync(namesPath);
+    const instructions = Number(/^totals: (\d+)$/m.exec(counts)?.[1]);
+    return { instructions, allocatedBytes, instructionsByFunction: byFunction };
+  }
+
+  async #askCallgrind(pid: number, ...command: string[]): Promise<void> {
+    const place = [`--vgdb-prefix=${join(this.#directory, "vgdb")}`, `--pid=${pid}`];
+    await promisify(execFile)("vgdb", [...place, ...command]);
+  }
+
+  async #askProbe(pid: number, file: string): Promise<string> {
+    const path = join(this.#directory, file);
+    process.kill(pid, "SIGUSR2");
+    return eventually(() => readFileSync(path, "utf8"), PROBE_TIMEOUT_MS);
+  }
+}

@@ -1,0 +1,89 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { buildReleasedSdk, builtRelease, releaseFolder } from "../../support/built-release.ts";
+import { strace, type Tool, valgrind } from "../../support/tools.ts";
+import type { Order, Section } from "../section.ts";
+import { figureText } from "../statistics.ts";
+import type { Work } from "./callgrind.ts";
+import { ROLES, type Role } from "./roles.ts";
+import { ROUNDS, TASKS, workPerCycle } from "./work.ts";
+import { writesPerCycle } from "./writes.ts";
+
+const TITLE = "The work of a lock cycle";
+const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const PROFILES = join(ROOT, ".cache/instructions");
+const QUICK_ROUNDS = { warmUp: 1, counted: 1 };
+const CYCLES_OF_ONE_CALLER = 500;
+
+const ROLE_ROWS = [
+  { name: "sdk-work", title: `The SDK with ${TASKS} tasks`, role: "sdk" },
+  { name: "leader-work", title: `The leader with ${TASKS} tasks`, role: "leader" },
+  { name: "follower-work", title: `A follower with ${TASKS} tasks`, role: "follower" },
+] as const;
+const WRITES_ROW = { name: "lock-writes", title: "System calls that write, with one task" };
+
+async function rootOf({ against }: Order): Promise<string> {
+  if (against === undefined) return ROOT;
+  await builtRelease(against);
+  await buildReleasedSdk(against);
+  return releaseFolder(against);
+}
+
+const notMeasured = (tool: Tool): string => `Not measured: ${tool.name} is not installed.`;
+
+function saveProfile(role: Role, { instructionsByFunction }: Work): void {
+  const lines = [...instructionsByFunction]
+    .filter(([, count]) => count >= 1)
+    .sort(([, a], [, b]) => b - a)
+    .map(([name, count]) => `${count.toFixed(0).padStart(7)} ${name}\n`);
+  mkdirSync(PROFILES, { recursive: true });
+  writeFileSync(join(PROFILES, `${role}.txt`), lines.join(""));
+}
+
+async function workParts(root: string, { rows, effort }: Order): Promise<string[]> {
+  const chosen = ROLE_ROWS.filter(({ name }) => rows.includes(name));
+  if (chosen.length === 0 || !valgrind.present) {
+    return chosen.map(({ title }) => `### ${title}\n\n${notMeasured(valgrind)}`);
+  }
+  const roles = chosen.map(({ role }) => role);
+  const works = await workPerCycle(root, roles, effort.isQuick ? QUICK_ROUNDS : ROUNDS);
+  return chosen.map(({ title, role }) => {
+    const work = works.get(role)!;
+    saveProfile(role, work);
+    return [
+      `### ${title}\n`,
+      "| instructions | allocated bytes |",
+      "|--:|--:|",
+      `| ${figureText(work.instructions)} | ${figureText(work.allocatedBytes)} |`,
+    ].join("\n");
+  });
+}
+
+async function writesPart(root: string, { effort }: Order): Promise<string> {
+  const heading = `### ${WRITES_ROW.title}\n`;
+  if (!strace.present) return `${heading}\n${notMeasured(strace)}`;
+  const writes = await writesPerCycle(root, effort.isQuick ? 5 : CYCLES_OF_ONE_CALLER);
+  const lines = ROLES.map((role) => {
+    const { socket, disk } = writes.get(role)!;
+    return `| ${socket.toFixed(1)} | ${disk.toFixed(1)} | ${role} |`;
+  });
+  return [heading, "| to sockets | to files | process |", "|--:|--:|---|", ...lines].join("\n");
+}
+
+/** Counts instead of timing, so that a change of a few percent can be seen on a busy machine. */
+export const instructionsSection: Section = {
+  name: "instructions",
+  title: TITLE,
+  rows: [...ROLE_ROWS, WRITES_ROW],
+  isOmitted: true,
+  acceptsServers: true,
+  async run(order) {
+    if (order.nodeFlags.length > 0) throw new Error("--node-flag does not apply to counts");
+    const root = await rootOf(order);
+    const parts = [`## ${TITLE}`, ...(await workParts(root, order))];
+    if (order.rows.includes(WRITES_ROW.name)) parts.push(await writesPart(root, order));
+    const page = `${parts.join("\n\n")}\n`;
+    return { page, details: page, drawings: new Map() };
+  },
+};

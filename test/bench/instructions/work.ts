@@ -1,0 +1,93 @@
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { connect } from "@conclave/client";
+import { eventually } from "../../support/eventually.ts";
+import type { MemberProcess } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
+import { CallerProcess } from "./caller-process.ts";
+import { type Work, WorkCounter } from "./callgrind.ts";
+import { type Role, serverOf } from "./roles.ts";
+
+const SLOW_CLOCK = fileURLToPath(new URL("../bench/instructions/slow-clock.mjs", import.meta.url));
+const START_TIMEOUT_MS = 600_000;
+
+export const TASKS = 64;
+
+export interface Rounds {
+  /** Enough for V8 to optimize the functions that run once for each cycle. */
+  readonly warmUp: number;
+  readonly counted: number;
+}
+
+export const ROUNDS: Rounds = { warmUp: 300, counted: 40 };
+
+/**
+ * The work of one warm lock cycle among {@link TASKS} concurrent ones, for each of these roles.
+ * @param root a checkout in which the server and the SDK have been built
+ */
+export async function workPerCycle(
+  root: string,
+  roles: readonly Role[],
+  rounds: Rounds = ROUNDS,
+): Promise<Map<Role, Work>> {
+  const counters = new Map<Role, WorkCounter>();
+  const nodeOf = (role: Role, directory: string): string[] => {
+    // The other processes are fast enough without the expensive compiler.
+    if (!roles.includes(role)) return [process.execPath, "--no-turbofan", "--import", SLOW_CLOCK];
+    const counter = new WorkCounter(join(directory, `${role}-counts`));
+    counters.set(role, counter);
+    return [...counter.node, "--import", SLOW_CLOCK];
+  };
+  await using cluster = await ProcessCluster.create({
+    members: ["leader"],
+    each: ({ name, dataDir }) => ({
+      command: [...nodeOf(name as Role, dataDir), ...serverOf(root)],
+    }),
+  });
+  const leader = cluster.member("leader");
+  await startMember(leader);
+  if (roles.some((role) => role !== "sdk")) await addFollower(cluster, leader);
+  using sdk = new CallerProcess(nodeOf("sdk", cluster.directory), root, leader.endpoint);
+  const pidOf = (role: Role): number => (role === "sdk" ? sdk : cluster.member(role)).pid;
+
+  await sdk.run(TASKS, rounds.warmUp);
+  for (const [role, counter] of counters) await counter.start(pidOf(role));
+  await sdk.run(TASKS, rounds.counted);
+  const work = new Map<Role, Work>();
+  for (const [role, counter] of counters) {
+    work.set(role, divided(await counter.stop(pidOf(role)), TASKS * rounds.counted));
+  }
+  return work;
+}
+
+/** Reads the log, because health checks would take much of the member's time. */
+async function startMember(member: MemberProcess): Promise<void> {
+  member.start();
+  await eventually(() => {
+    const isSettled = !member.running || member.log().includes("ready to serve clients");
+    if (!isSettled) throw new Error(`${member.name} has not started\n${member.logTail()}`);
+  }, START_TIMEOUT_MS);
+  if (!member.running) throw new Error(`${member.name} has exited\n${member.logTail()}`);
+}
+
+/**
+ * The follower joins, because an election would take minutes on the slow clock. There is no third
+ * member, with which the follower could fall behind and receive larger batches.
+ */
+async function addFollower(cluster: ProcessCluster, leader: MemberProcess): Promise<void> {
+  const follower = await cluster.add("follower");
+  const client = await connect(leader.endpoint, { timeout: START_TIMEOUT_MS });
+  await client.admin.addMember([`http://127.0.0.1:${follower.settings.peerPort}`]);
+  await client.close();
+  await startMember(follower);
+}
+
+function divided(work: Work, by: number): Work {
+  return {
+    instructions: Math.round(work.instructions / by),
+    allocatedBytes: Math.round(work.allocatedBytes / by),
+    instructionsByFunction: new Map(
+      [...work.instructionsByFunction].map(([name, count]) => [name, count / by]),
+    ),
+  };
+}
