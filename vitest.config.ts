@@ -6,6 +6,7 @@ import { readJson } from "./scripts/commands.mjs";
 import { keepExtraCertificatesForPackageManagers } from "./scripts/install.mjs";
 import { scriptModulesOfSources } from "./scripts/script-modules.ts";
 import { type FileRecord, PORTABLE, recordOf, SUITES, type Suite } from "./scripts/suites.mjs";
+import { TAGS } from "./scripts/test-tags.mjs";
 import { editOf, removalsOf } from "./test/contract/client/failure-modes/removals.ts";
 import { MUTANTS } from "./test/simulation/mutants/all.ts";
 import { mutantsNamed } from "./test/simulation/mutants/choice.ts";
@@ -116,6 +117,7 @@ export default defineConfig(({ mode }) => {
     test: {
       include: isPlanted ? [PLANTED] : [...include],
       exclude: ["**/node_modules/**", "**/dist/**", ...exclude],
+      tags: Object.entries(TAGS).map(([name, description]) => ({ name, description })),
       // A simulation without a seed would draw a random one. Child processes inherit the variable.
       env: {
         CONCLAVE_DEFAULT_SEED: "1",

@@ -1,3 +1,7 @@
+// @module-tag docs
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

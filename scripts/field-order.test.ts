@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/node
+
 /**
  * tsup converts chunks to CommonJS with Sucrase, which initializes public fields in the constructor, after all private ones.
  * A private field that is computed from a public one then reads `undefined`, but only under `require`.

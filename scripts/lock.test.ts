@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/node
+
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,3 +1,7 @@
+// @module-tag packaging
+// @module-tag tooling
+// @module-tag needs/node
+
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "yaml";

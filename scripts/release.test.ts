@@ -1,3 +1,7 @@
+// @module-tag packaging
+// @module-tag tooling
+// @module-tag needs/node
+
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,3 +1,7 @@
+// @module-tag deploy
+// @module-tag docs
+// @module-tag needs/cores
+
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,8 @@
+// @module-tag shards
+// @module-tag docs
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/processes
+
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { goWithEtcd } from "../support/go-program.ts";

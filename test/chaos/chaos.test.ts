@@ -1,3 +1,7 @@
+// @module-tag consensus
+// @module-tag needs/cores
+// @module-tag ci
+
 import { join } from "node:path";
 import { testSeeds } from "@conclave/base/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/cores
+
 import { seededPrng } from "@conclave/base";
 import { expect, test } from "vitest";
 import { conclaveServer } from "../support/tools.ts";

@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/cores
+
 /**
  * One kind of fault at a time, repeated on real processes. These tests assert no times. `npm run chaos` reports them, and the simulation asserts
  * the limits: members/failover.test.ts and client/bad-member.test.ts.

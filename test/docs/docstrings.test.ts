@@ -1,3 +1,7 @@
+// @module-tag docs
+// @module-tag needs/processes
+// @module-tag ci
+
 import { expect, test } from "vitest";
 import { coverageOf } from "./coverage.ts";
 import {

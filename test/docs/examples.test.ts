@@ -1,3 +1,7 @@
+// @module-tag docs
+// @module-tag needs/processes
+// @module-tag ci
+
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { testSeed } from "@conclave/base/testing";

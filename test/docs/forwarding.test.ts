@@ -1,3 +1,8 @@
+// @module-tag network
+// @module-tag docs
+// @module-tag needs/processes
+// @module-tag ci
+
 /** Deploys the servers of the guides that route requests to a leader or to the owner of a shard. */
 import { once } from "node:events";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";

@@ -1,3 +1,8 @@
+// @module-tag http
+// @module-tag docs
+// @module-tag needs/processes
+// @module-tag ci
+
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { ALLOWED_PREFIX, AuthServer, PASSWORD, USER } from "../support/auth-server.ts";

@@ -1,3 +1,7 @@
+// @module-tag docs
+// @module-tag needs/processes
+// @module-tag ci
+
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";

@@ -1,3 +1,7 @@
+// @module-tag deploy
+// @module-tag docs
+// @module-tag needs/cores
+
 import { describe, expect, test } from "vitest";
 import { conclaveServer, curl, etcdctl, missingOf } from "../support/tools.ts";
 import { matchesPage, proceduresOf, runSteps, stepsOf } from "./shell-steps.ts";

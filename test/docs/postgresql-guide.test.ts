@@ -1,3 +1,8 @@
+// @module-tag fencing
+// @module-tag docs
+// @module-tag needs/processes
+// @module-tag ci
+
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, connect } from "@conclave/client";

@@ -1,3 +1,7 @@
+// @module-tag deploy
+// @module-tag docs
+// @module-tag needs/cores
+
 import { readFileSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";

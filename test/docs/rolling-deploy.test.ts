@@ -1,3 +1,8 @@
+// @module-tag shutdown
+// @module-tag docs
+// @module-tag needs/processes
+// @module-tag ci
+
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { request } from "node:http";

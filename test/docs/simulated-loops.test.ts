@@ -1,3 +1,7 @@
+// @module-tag docs
+// @module-tag needs/processes
+// @module-tag ci
+
 /** The work loops of the guides run in `simulate` as they do in production. */
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";

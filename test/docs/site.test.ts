@@ -1,3 +1,6 @@
+// @module-tag docs
+// @module-tag needs/cores
+
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

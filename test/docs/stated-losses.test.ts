@@ -1,3 +1,7 @@
+// @module-tag docs
+// @module-tag needs/processes
+// @module-tag ci
+
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 

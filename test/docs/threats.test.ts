@@ -1,3 +1,7 @@
+// @module-tag docs
+// @module-tag needs/processes
+// @module-tag ci
+
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";

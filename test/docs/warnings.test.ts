@@ -1,3 +1,7 @@
+// @module-tag docs
+// @module-tag needs/processes
+// @module-tag ci
+
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

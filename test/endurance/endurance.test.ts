@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/idle-machine
+
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { dataPlace } from "../support/data-place.ts";

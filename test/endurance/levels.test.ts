@@ -1,3 +1,7 @@
+// @module-tag limits
+// @module-tag tooling
+// @module-tag needs/idle-machine
+
 import { expect, test } from "vitest";
 import { levelsOf } from "./levels.ts";
 

@@ -1,3 +1,7 @@
+// @module-tag limits
+// @module-tag network
+// @module-tag needs/cores
+
 import { seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { afterAll, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cores
+
 import { spawnSync } from "node:child_process";
 import { seededPrng } from "@conclave/base";
 import { afterAll, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/cores
+
 import { seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeed } from "@conclave/base/testing";
 import { DecodeError, TxnRequest, TxnRequestView } from "@conclave/wire";

@@ -1,3 +1,7 @@
+// @module-tag consensus
+// @module-tag needs/cpu
+// @module-tag repeat/full
+
 import { testSeedRange } from "./seeds.ts";
 
 const FIRST_SEED = 26;

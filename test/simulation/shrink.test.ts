@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import { expect, test } from "vitest";
 import { FaultScript, formatScript, parseScript, type ScriptedFault } from "./fault-script.ts";
 import { shrink } from "./shrink.ts";

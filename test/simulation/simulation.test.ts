@@ -1,3 +1,7 @@
+// @module-tag consensus
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import { expect, test } from "vitest";
 import { FAILPOINT_ACTIONS, FAULT_KINDS, type FaultCounts } from "./faults.ts";
 import { PROBES, type ProbeName } from "./probes.ts";

@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/processes
+
 import { expect, test } from "vitest";
 import { editSource } from "./source-edit.ts";
 

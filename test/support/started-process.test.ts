@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/processes
+
 import { once } from "node:events";
 import { expect, test } from "vitest";
 import { isAlive, Started } from "./started-process.ts";

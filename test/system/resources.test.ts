@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/processes
+
 import { once } from "node:events";
 import { accessSync, constants, existsSync, readFileSync } from "node:fs";
 import { mkdir, rmdir, writeFile } from "node:fs/promises";

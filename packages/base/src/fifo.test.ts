@@ -1,3 +1,6 @@
+// @module-tag basics
+// @module-tag needs/node
+
 import assert from "node:assert";
 import { expect, test } from "vitest";
 import { Fifo } from "./fifo.ts";

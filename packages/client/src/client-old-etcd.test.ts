@@ -1,3 +1,7 @@
+// @module-tag network
+// @module-tag compatibility
+// @module-tag needs/node
+
 import { Status } from "@conclave/base";
 import { Auth, KV, Watch } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 /** Which responses prove that a write had no effect. test/system/proxies has the real proxies. */
 import { once } from "node:events";
 import { constants, createServer, type ServerHttp2Stream } from "node:http2";

@@ -1,3 +1,7 @@
+// @module-tag leases
+// @module-tag network
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { connect } from "./connect.ts";
 import type { Session } from "./session/session.ts";

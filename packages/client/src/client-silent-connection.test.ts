@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { type AddressInfo, createServer, connect as dial, type Socket } from "node:net";
 import { KV } from "@conclave/wire";

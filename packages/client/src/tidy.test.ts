@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/node
+
 /** Keeps each shared concern of the SDK in its one module: see docs/inside/sdk.md. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,6 @@
+// @module-tag console
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { bytes, exact, rate, span } from "./format.ts";
 

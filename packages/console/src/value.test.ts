@@ -1,3 +1,6 @@
+// @module-tag console
+// @module-tag needs/node
+
 import { describe, expect, test } from "vitest";
 import type { Value } from "./protocol.ts";
 import { difference, formsOf, shownAs } from "./value.ts";

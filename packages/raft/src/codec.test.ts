@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { nextBelow, nextUint64, type Prng, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag consensus
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import type { Message } from "./message.ts";
 import {

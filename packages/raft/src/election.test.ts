@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { InvariantViolation } from "@conclave/base";
 import { expect, test } from "vitest";
 import { electionResult, hasQuorum, membershipOf, quorumOf, quorumValue } from "./membership.ts";

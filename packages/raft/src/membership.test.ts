@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { changedMembership, MEMBERS_MAX, MembershipHistory, membershipOf } from "./membership.ts";
 import { Cluster } from "./testing/cluster.ts";

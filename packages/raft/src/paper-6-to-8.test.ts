@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { membershipOf } from "./membership.ts";
 import type { MemberId, Message } from "./message.ts";

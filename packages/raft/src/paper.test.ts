@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import type { MemberId, Message } from "./message.ts";
 import type { Raft } from "./raft.ts";

@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { seededPrng } from "@conclave/base";
 import { expect, test } from "vitest";
 import { membershipOf } from "./membership.ts";

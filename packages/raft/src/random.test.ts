@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { testSeeds } from "@conclave/base/testing";
 import { expect, test } from "vitest";
 import { type RunReport, runSeed } from "./testing/random-run.ts";

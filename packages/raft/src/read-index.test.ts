@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { seededPrng } from "@conclave/base";
 import { expect, test } from "vitest";
 import type { MemberId } from "./message.ts";

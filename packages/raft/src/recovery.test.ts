@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag consensus
+// @module-tag needs/node
+
 import { describe, expect, test } from "vitest";
 import type { LogIndex, Message, MessageOf } from "./message.ts";
 import {

@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import type { MemberId } from "./message.ts";
 import { Inflight, Progress } from "./progress.ts";

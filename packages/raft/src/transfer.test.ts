@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { Cluster } from "./testing/cluster.ts";
 import { acknowledge, drain, only, soloLeader } from "./testing/solo.ts";

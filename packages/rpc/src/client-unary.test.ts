@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { getEventListeners } from "node:events";
 import { Status } from "@conclave/base";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { Status } from "@conclave/base";
 import { describe, expect, test } from "vitest";
 import type { CallStatus } from "./grpc/call.ts";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 // Both directions against @grpc/grpc-js over real sockets. Bytes go through as they are, no protobuf involved.
 
 import { Status, type StatusCode, systemClock } from "@conclave/base";

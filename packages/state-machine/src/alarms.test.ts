@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { AlarmAction, AlarmRequest } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { CommandKind } from "./command.ts";

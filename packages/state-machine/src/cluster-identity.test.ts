@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { type ClusterIdentity, encodeClusterIdentity } from "./cluster-identity.ts";
 import { CommandKind } from "./command.ts";

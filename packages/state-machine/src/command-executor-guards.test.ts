@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { nextBelow, type Prng, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { AlarmAction, AlarmRequest, AlarmType } from "@conclave/wire";

@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { InvariantViolation, utf8ByteString } from "@conclave/base";
 import { PutRequest } from "@conclave/wire";
 import { expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag consensus
+// @module-tag compatibility
+// @module-tag needs/node
+
 import { DowngradeAction, DowngradeRequest } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { CommandKind } from "./command.ts";

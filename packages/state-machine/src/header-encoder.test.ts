@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import { PutResponse } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { HeaderEncoder, type HeaderFacts } from "./header-encoder.ts";

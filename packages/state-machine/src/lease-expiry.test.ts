@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/node
+
 import { InvariantViolation, nextBelow, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/node
+
 import { AlarmAction, AlarmRequest, AlarmType, Member as MemberMessage } from "@conclave/wire";
 import { describe, expect, test } from "vitest";
 import { WHOLE_CLUSTER } from "./alarms.ts";

@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import { AlarmAction, AlarmRequest, AlarmType, Member as MemberMessage } from "@conclave/wire";
 import { describe, expect, test } from "vitest";
 import { CommandKind } from "./command.ts";

@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/cpu
+
 import { nextBelow, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import {

@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { monotonicFences, mutualExclusion, watchComplete } from "./checks.ts";
 import type { ChangeRecord, HoldRecord, Recorded, WatchRecord } from "./history.ts";

@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/node
+
 import type { Client } from "@conclave/client";
 import { describe, expect, test } from "vitest";
 import { mutualExclusion, watchComplete } from "./checks.ts";

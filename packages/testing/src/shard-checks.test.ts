@@ -1,3 +1,7 @@
+// @module-tag shards
+// @module-tag tooling
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import type { HoldRecord, Recorded, StopRecord } from "./history.ts";
 import { balancedShards, exclusiveShards } from "./shard-checks.ts";

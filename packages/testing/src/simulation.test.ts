@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/node
+
 import { Client } from "@conclave/client";
 import { expect, test } from "vitest";
 import { monotonicFences, mutualExclusion, watchComplete } from "./checks.ts";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";

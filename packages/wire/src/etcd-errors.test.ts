@@ -1,3 +1,7 @@
+// @module-tag network
+// @module-tag compatibility
+// @module-tag needs/node
+
 import { codeName, Status } from "@conclave/base";
 import { describe, expect, test } from "vitest";
 import * as EtcdErrors from "./etcd-errors.ts";

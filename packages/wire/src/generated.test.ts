@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { readdirSync, readFileSync } from "node:fs";
 import { type Root, Service, Type } from "protobufjs";
 import { describe, expect, test } from "vitest";

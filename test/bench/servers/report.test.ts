@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/processes
+
 import { expect, test } from "vitest";
 import { compared, workloadsTable } from "./report.ts";
 import type { ServerRow } from "./row.ts";

@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/processes
+
 import { describe, expect, test } from "vitest";
 import { element, textAt } from "./element.ts";
 import { lineChart } from "./line-chart.ts";

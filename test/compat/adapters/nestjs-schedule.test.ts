@@ -1,3 +1,8 @@
+// @module-tag shutdown
+// @module-tag jobs
+// @module-tag adapters
+// @module-tag needs/processes
+
 import "reflect-metadata";
 import { setTimeout as sleep } from "node:timers/promises";
 import { deferred } from "@conclave/base";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag adapters
+// @module-tag needs/processes
+
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { deferred } from "@conclave/base";

@@ -1,3 +1,7 @@
+// @module-tag jobs
+// @module-tag adapters
+// @module-tag needs/processes
+
 import { nodeCronCoordinator } from "@conclave/client/node-cron";
 import cron from "node-cron";
 import { expect, onTestFinished, test } from "vitest";

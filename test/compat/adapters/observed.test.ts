@@ -1,3 +1,7 @@
+// @module-tag monitoring
+// @module-tag adapters
+// @module-tag needs/processes
+
 import { AsyncLocalStorage } from "node:async_hooks";
 import { traceConclave, traceJobs } from "@conclave/client/opentelemetry";
 import { meterConclave } from "@conclave/client/prometheus";

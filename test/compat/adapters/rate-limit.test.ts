@@ -1,3 +1,7 @@
+// @module-tag rate-limits
+// @module-tag adapters
+// @module-tag needs/processes
+
 import "reflect-metadata";
 import type { AddressInfo } from "node:net";
 import type { Client } from "@conclave/client";

@@ -1,3 +1,7 @@
+// @module-tag locks
+// @module-tag adapters
+// @module-tag needs/processes
+
 import { inspect } from "node:util";
 import { ExecutionError, Lock, Redlock, RedlockV4 } from "@conclave/client/redlock";
 import { simulate } from "@conclave/testing";

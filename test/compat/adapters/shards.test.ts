@@ -1,3 +1,7 @@
+// @module-tag shards
+// @module-tag adapters
+// @module-tag needs/processes
+
 import "reflect-metadata";
 import type { Client, Shard } from "@conclave/client";
 import { ConclaveModule, OnShard } from "@conclave/client/nestjs";

@@ -1,3 +1,7 @@
+// @module-tag locks
+// @module-tag adapters
+// @module-tag needs/processes
+
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";

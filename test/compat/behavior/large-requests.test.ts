@@ -1,3 +1,7 @@
+// @module-tag limits
+// @module-tag compatibility
+// @module-tag needs/processes
+
 /** Requests that 0.2.0 accepted, against a member with the default size limits. `test/system/overload` tests the limits that flags set. */
 import { type Client, connect, op } from "@conclave/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag compatibility
+// @module-tag needs/processes
+
 /**
  * What succeeded with a released SDK succeeds with the current one. All SDKs run the same programs at the same time, through the same fault.
  * The time limits are far longer than the faults, so a busy machine can hide a regression but does not report one.

@@ -1,3 +1,7 @@
+// @module-tag tls
+// @module-tag compatibility
+// @module-tag needs/cores
+
 import { readFile } from "node:fs/promises";
 import { Status } from "@conclave/base";
 import { createChannel } from "@conclave/rpc";

@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag compatibility
+// @module-tag needs/cores
+
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";

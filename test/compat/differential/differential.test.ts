@@ -1,3 +1,6 @@
+// @module-tag compatibility
+// @module-tag needs/cores
+
 import { isDeepStrictEqual } from "node:util";
 import { nextBelow, type Prng, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

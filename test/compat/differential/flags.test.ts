@@ -1,3 +1,7 @@
+// @module-tag config
+// @module-tag compatibility
+// @module-tag needs/cores
+
 import { describe, expect, test } from "vitest";
 import { parseCommandLine } from "../../../packages/server/src/config/command-line.ts";
 import { resolveServerConfig } from "../../../packages/server/src/config/resolve.ts";

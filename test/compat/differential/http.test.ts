@@ -1,3 +1,7 @@
+// @module-tag http
+// @module-tag compatibility
+// @module-tag needs/cores
+
 import { expect, test } from "vitest";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { conclaveServer, etcdServer, missingOf } from "../../support/tools.ts";

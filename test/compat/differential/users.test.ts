@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag compatibility
+// @module-tag needs/cores
+
 import { type Channel, createChannel } from "@conclave/rpc";
 import { startServer } from "@conclave/server";
 import {

@@ -1,3 +1,8 @@
+// @module-tag backup
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag repeat/full
+
 import { join } from "node:path";
 import { startServer } from "@conclave/server";
 import { describe, expect, test } from "vitest";

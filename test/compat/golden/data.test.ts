@@ -1,3 +1,8 @@
+// @module-tag storage
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag repeat/full
+
 import { describe, expect, test } from "vitest";
 import { FORMAT_VERSION } from "../../../packages/server/src/storage/log/wal-format.ts";
 import { unpacked } from "./packed-directory.ts";

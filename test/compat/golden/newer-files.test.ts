@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag compatibility
+// @module-tag needs/node
+
 /** Files that the recorded data directories lack. Their contents are literal, and later servers must keep reading them. */
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";

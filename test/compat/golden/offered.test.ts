@@ -1,3 +1,7 @@
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag repeat/full
+
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { changes, REMEDY } from "./names.ts";

@@ -1,3 +1,8 @@
+// @module-tag consensus
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag repeat/full
+
 import { describe, expect, test } from "vitest";
 import {
   PEER_PROTOCOL_VERSION,

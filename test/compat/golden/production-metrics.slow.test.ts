@@ -1,3 +1,8 @@
+// @module-tag monitoring
+// @module-tag compatibility
+// @module-tag needs/cpu
+// @module-tag repeat/full
+
 import { expect, test } from "vitest";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
 import { changes, REMEDY } from "./names.ts";

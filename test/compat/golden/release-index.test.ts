@@ -1,3 +1,6 @@
+// @module-tag compatibility
+// @module-tag needs/node
+
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

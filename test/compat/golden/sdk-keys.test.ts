@@ -1,3 +1,7 @@
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag repeat/full
+
 import { connect } from "@conclave/client";
 import { expect, test } from "vitest";
 import { recordedKeys } from "./releases.ts";

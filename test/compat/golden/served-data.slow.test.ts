@@ -1,3 +1,8 @@
+// @module-tag storage
+// @module-tag compatibility
+// @module-tag needs/cpu
+// @module-tag repeat/full
+
 import { join } from "node:path";
 import { type RunningServer, startServer } from "@conclave/server";
 import { describe, expect, test } from "vitest";

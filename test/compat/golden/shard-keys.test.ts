@@ -1,3 +1,7 @@
+// @module-tag shards
+// @module-tag compatibility
+// @module-tag needs/node
+
 /** The stored format of shard groups. Keys, values and hashes are literal, and later SDKs must keep reading and writing them. */
 import { readFileSync } from "node:fs";
 import { shardOf } from "@conclave/client";

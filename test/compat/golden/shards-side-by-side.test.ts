@@ -1,3 +1,8 @@
+// @module-tag shards
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag repeat/full
+
 /** A rolling deploy: workers and candidates of a release and of the current SDK share a group and an election. */
 import { type Client, connect, type Shard } from "@conclave/client";
 import { startTestServer, type TestServer } from "@conclave/testing";

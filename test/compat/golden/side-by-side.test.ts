@@ -1,3 +1,7 @@
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag repeat/full
+
 /** A rolling deploy: the SDK of a release and the current one use the same names on one server. Each test runs in both directions. */
 import { type Client, connect, type LockOptions } from "@conclave/client";
 import { startTestServer, type TestServer } from "@conclave/testing";

@@ -1,3 +1,7 @@
+// @module-tag watch
+// @module-tag adapters
+// @module-tag needs/cores
+
 import { expect, test } from "vitest";
 import { freePorts } from "../../support/free-ports.ts";
 import { Application, isListening, PATIENCE_MS, PATIENTLY } from "./application.ts";

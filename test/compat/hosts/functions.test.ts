@@ -1,3 +1,6 @@
+// @module-tag adapters
+// @module-tag needs/cores
+
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { connect } from "@conclave/client";

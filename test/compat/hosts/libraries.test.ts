@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag adapters
+// @module-tag needs/cores
+
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";

@@ -1,3 +1,6 @@
+// @module-tag adapters
+// @module-tag needs/cores
+
 import { appendFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { type Client, connect } from "@conclave/client";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag adapters
+// @module-tag needs/cores
+
 import { spawnSync } from "node:child_process";
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";

@@ -1,3 +1,6 @@
+// @module-tag adapters
+// @module-tag needs/cores
+
 import { dirname, join } from "node:path";
 import { connect } from "@conclave/client";
 import { expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag adapters
+// @module-tag tooling
+// @module-tag needs/cores
+
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ProcessCluster } from "../../support/process-cluster.ts";

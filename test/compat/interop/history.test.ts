@@ -1,3 +1,6 @@
+// @module-tag compatibility
+// @module-tag needs/processes
+
 import { describe, expect, test } from "vitest";
 import { type Change, overlaps, readHistory } from "./history.ts";
 

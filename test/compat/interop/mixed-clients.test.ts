@@ -1,3 +1,6 @@
+// @module-tag compatibility
+// @module-tag needs/processes
+
 import { fileURLToPath } from "node:url";
 import { seededPrng } from "@conclave/base";
 import { chooseSeed, replayCommand } from "@conclave/base/testing";

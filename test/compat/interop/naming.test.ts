@@ -1,3 +1,6 @@
+// @module-tag compatibility
+// @module-tag needs/processes
+
 import { beforeAll, expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";

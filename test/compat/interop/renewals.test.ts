@@ -1,3 +1,7 @@
+// @module-tag leases
+// @module-tag compatibility
+// @module-tag needs/processes
+
 import { beforeAll, expect, test } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";
 import { buildGoProgram, goWithEtcd } from "../../support/go-program.ts";

@@ -1,3 +1,7 @@
+// @module-tag fencing
+// @module-tag needs/cores
+// @module-tag ci
+
 import { describe, expect, test } from "vitest";
 import { missingOf, postgresql } from "../../support/tools.ts";
 import { Database, failureOf, LEVELS, MUST_RETRY, STALE } from "./database.ts";

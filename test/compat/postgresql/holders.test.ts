@@ -1,3 +1,8 @@
+// @module-tag fencing
+// @module-tag locks
+// @module-tag needs/cores
+// @module-tag ci
+
 import { randomBytes } from "node:crypto";
 import { connect, type Fence } from "@conclave/client";
 import { presentFence, StaleFenceError } from "@conclave/client/fencing";

@@ -1,3 +1,7 @@
+// @module-tag fencing
+// @module-tag adapters
+// @module-tag needs/cores
+
 import { readFileSync } from "node:fs";
 import { type Client, connect } from "@conclave/client";
 import { presentFence } from "@conclave/client/fencing";

@@ -1,3 +1,7 @@
+// @module-tag fencing
+// @module-tag needs/cores
+// @module-tag ci
+
 import { execFileSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { POSTGRES_FENCE_MIGRATION } from "@conclave/client/fencing";

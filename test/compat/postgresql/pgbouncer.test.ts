@@ -1,3 +1,6 @@
+// @module-tag fencing
+// @module-tag needs/cores
+
 import { describe, test } from "vitest";
 import { missingOf, pgbouncer, postgresql } from "../../support/tools.ts";
 import { Database, LEVELS } from "./database.ts";

@@ -1,3 +1,6 @@
+// @module-tag fencing
+// @module-tag needs/cores
+
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag compatibility
+// @module-tag packaging
+// @module-tag needs/cores
+
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { releaseIndex } from "../../support/releases.mjs";

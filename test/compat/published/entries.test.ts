@@ -1,3 +1,6 @@
+// @module-tag packaging
+// @module-tag needs/cores
+
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";

@@ -1,3 +1,7 @@
+// @module-tag packaging
+// @module-tag needs/cores
+// @module-tag ci
+
 /** The declarations that `npm run build` publishes, compared with the code beside them. */
 import { existsSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";

@@ -1,3 +1,6 @@
+// @module-tag packaging
+// @module-tag needs/cores
+
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,6 @@
+// @module-tag packaging
+// @module-tag needs/cores
+
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,3 +1,6 @@
+// @module-tag packaging
+// @module-tag needs/cores
+
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { run } from "../../../scripts/commands.mjs";

@@ -1,3 +1,8 @@
+// @module-tag packaging
+// @module-tag needs/cores
+// @module-tag ci
+// @module-tag repeat/full
+
 import { existsSync } from "node:fs";
 import {
   mkdir,

@@ -1,3 +1,6 @@
+// @module-tag packaging
+// @module-tag needs/cores
+
 import { execFile } from "node:child_process";
 import { copyFile, mkdir, mkdtemp, realpath, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";

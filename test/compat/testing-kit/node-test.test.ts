@@ -1,3 +1,7 @@
+// @module-tag packaging
+// @module-tag tooling
+// @module-tag needs/processes
+
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { runCommand } from "../../support/run-command.ts";

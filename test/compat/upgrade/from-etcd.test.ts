@@ -1,3 +1,6 @@
+// @module-tag compatibility
+// @module-tag needs/servers
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";

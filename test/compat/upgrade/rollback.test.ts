@@ -1,3 +1,8 @@
+// @module-tag compatibility
+// @module-tag needs/processes
+// @module-tag ci
+// @module-tag repeat/full
+
 /** The previous release must read all that a member writes by itself. See CONTRIBUTING.md. */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,3 +1,6 @@
+// @module-tag compatibility
+// @module-tag needs/time
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@conclave/client";
 import { expect, onTestFailed, test } from "vitest";

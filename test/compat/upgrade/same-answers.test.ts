@@ -1,3 +1,6 @@
+// @module-tag compatibility
+// @module-tag needs/processes
+
 import { nextBelow, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeed } from "@conclave/base/testing";
 import { KV, Lease, Maintenance, type MethodDescriptor } from "@conclave/wire";

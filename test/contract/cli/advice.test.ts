@@ -1,3 +1,6 @@
+// @module-tag cli
+// @module-tag needs/servers
+
 /** `conclave unlock`, and the advice that commands print, on a member with TLS and users. */
 import { hostname } from "node:os";
 import { type Client, ConclaveError, createClient, LockLostError } from "@conclave/client";

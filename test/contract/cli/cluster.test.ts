@@ -1,3 +1,7 @@
+// @module-tag membership
+// @module-tag cli
+// @module-tag needs/servers
+
 import { expect, test } from "vitest";
 import { ClusterAdmin } from "../../support/cluster-admin.ts";
 import { freePorts } from "../../support/free-ports.ts";

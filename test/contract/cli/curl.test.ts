@@ -1,3 +1,7 @@
+// @module-tag http
+// @module-tag cli
+// @module-tag needs/servers
+
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";

@@ -1,3 +1,7 @@
+// @module-tag cli
+// @module-tag compatibility
+// @module-tag needs/servers
+
 import { describe, expect, test } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";
 import { Etcdctl } from "../../support/etcdctl.ts";

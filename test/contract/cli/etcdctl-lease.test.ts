@@ -1,3 +1,8 @@
+// @module-tag leases
+// @module-tag cli
+// @module-tag compatibility
+// @module-tag needs/servers
+
 import { expect, test } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";
 import { Etcdctl } from "../../support/etcdctl.ts";

@@ -1,3 +1,9 @@
+// @module-tag elections
+// @module-tag locks
+// @module-tag cli
+// @module-tag compatibility
+// @module-tag needs/servers
+
 import { expect, test } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";
 import { Etcdctl } from "../../support/etcdctl.ts";

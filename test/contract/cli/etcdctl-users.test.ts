@@ -1,3 +1,8 @@
+// @module-tag auth
+// @module-tag cli
+// @module-tag compatibility
+// @module-tag needs/servers
+
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { serverKinds } from "../../support/each-server.ts";
 import { LONG_TIMEOUTS } from "../../support/etcdctl.ts";

@@ -1,3 +1,8 @@
+// @module-tag shutdown
+// @module-tag locks
+// @module-tag cli
+// @module-tag needs/servers
+
 import { expect, test } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";
 import { type CommandOptions, RunningCommand, runCommand } from "../../support/run-command.ts";

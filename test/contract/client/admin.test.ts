@@ -1,3 +1,7 @@
+// @module-tag monitoring
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,7 @@
+// @module-tag basics
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import {
   type Client,
   compare,

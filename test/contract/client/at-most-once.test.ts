@@ -1,3 +1,7 @@
+// @module-tag network
+// @module-tag needs/node
+// @module-tag needs/servers
+
 /** A request is sent again only with proof that it had no effect, whatever other clients write in the meantime. */
 import { type Client, connect, op } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";

@@ -1,3 +1,7 @@
+// @module-tag basics
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { connect } from "@conclave/client";
 import { expect, test } from "vitest";
 import { AuthServer, PASSWORD, USER } from "../../support/auth-server.ts";

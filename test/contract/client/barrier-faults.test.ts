@@ -1,3 +1,7 @@
+// @module-tag barriers
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@conclave/client";
 import { expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag barriers
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { setImmediate } from "node:timers/promises";
 import type { CyclicBarrier } from "@conclave/client";
 import { KV } from "@conclave/wire";

@@ -1,3 +1,7 @@
+// @module-tag kv
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { nextChance, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag network
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { inspect } from "node:util";
 import { Status } from "@conclave/base";
 import { connect, createClient, FOREVER, type OpenTransport } from "@conclave/client";

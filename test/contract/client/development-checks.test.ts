@@ -1,3 +1,7 @@
+// @module-tag locks
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { once } from "node:events";
 import { LockLostError } from "@conclave/client";
 import { expect, test, vi } from "vitest";

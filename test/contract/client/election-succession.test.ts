@@ -1,3 +1,8 @@
+// @module-tag shutdown
+// @module-tag elections
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, Term } from "@conclave/client";
 import { expect, test } from "vitest";

@@ -1,3 +1,8 @@
+// @module-tag elections
+// @module-tag needs/node
+// @module-tag needs/servers
+// @module-tag repeat/no-shortcuts
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Leader } from "@conclave/client";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag discovery
+// @module-tag needs/node
+// @module-tag needs/servers
+
 /** `service.fetch` sends a POST again only if it cannot have arrived, on every runtime. */
 import { execFile } from "node:child_process";
 import { createServer } from "node:http";

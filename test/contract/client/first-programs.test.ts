@@ -1,3 +1,7 @@
+// @module-tag docs
+// @module-tag needs/node
+// @module-tag needs/servers
+
 /** Programs that users of redlock, node-cron and Consul write first. None may fail silently. */
 import type { Client } from "@conclave/client";
 import { expect, onTestFinished, test, vi } from "vitest";

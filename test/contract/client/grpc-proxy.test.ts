@@ -1,3 +1,7 @@
+// @module-tag network
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { type ChildProcess, spawn } from "node:child_process";
 import { type Client, connect } from "@conclave/client";
 import { grpcTransport } from "@conclave/client/grpc-js";

@@ -1,3 +1,7 @@
+// @module-tag discovery
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { registerGrpcResolver } from "@conclave/client/grpc-js";
 import {
   type ChannelOptions,

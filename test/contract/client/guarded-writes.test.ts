@@ -1,3 +1,7 @@
+// @module-tag fencing
+// @module-tag needs/node
+// @module-tag needs/servers
+
 /** A holder's writes take effect in order and once, whatever happens to their requests and responses. */
 import { deferred } from "@conclave/base";
 import { type Client, compare, type GuardedKv, op } from "@conclave/client";

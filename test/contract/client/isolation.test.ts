@@ -1,3 +1,8 @@
+// @module-tag locks
+// @module-tag kv
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { nextBelow, type Prng, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import type { Client, Isolation } from "@conclave/client";

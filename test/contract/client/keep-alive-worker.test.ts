@@ -1,3 +1,7 @@
+// @module-tag leases
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import type { Worker } from "node:worker_threads";
 import { connect, type SessionOptions } from "@conclave/client";
 import { describe, expect, test, vi } from "vitest";

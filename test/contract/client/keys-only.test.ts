@@ -1,3 +1,7 @@
+// @module-tag kv
+// @module-tag needs/node
+// @module-tag needs/servers
+
 /** etcd 3.7 omits the lease from a read of keys only (https://github.com/etcd-io/etcd/issues/22209). */
 import { deferred } from "@conclave/base";
 import { KV } from "@conclave/wire";

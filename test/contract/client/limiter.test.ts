@@ -1,3 +1,7 @@
+// @module-tag rate-limits
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";

@@ -1,3 +1,8 @@
+// @module-tag locks
+// @module-tag needs/node
+// @module-tag needs/servers
+// @module-tag repeat/no-shortcuts
+
 /** etcd 3.4 omits the deletions of the compacted revision from a watch that starts there. */
 import { describe, expect, test } from "vitest";
 import { aborted, clientsOf } from "../../support/client-support.ts";

@@ -1,3 +1,7 @@
+// @module-tag locks
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, type Lock, type LockOptions, op } from "@conclave/client";
 import { describe, expect, test } from "vitest";

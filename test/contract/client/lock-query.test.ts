@@ -1,3 +1,7 @@
+// @module-tag locks
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { type Client, DeadlockError, type Lock, type LockOptions } from "@conclave/client";
 import { describe, expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";

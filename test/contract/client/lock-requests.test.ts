@@ -1,3 +1,8 @@
+// @module-tag locks
+// @module-tag needs/node
+// @module-tag needs/servers
+// @module-tag repeat/no-shortcuts
+
 import { promiseHooks } from "node:v8";
 import { connect } from "@conclave/client";
 import { expect, test } from "vitest";

@@ -1,3 +1,8 @@
+// @module-tag locks
+// @module-tag needs/node
+// @module-tag needs/servers
+// @module-tag repeat/no-shortcuts
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { deferred, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

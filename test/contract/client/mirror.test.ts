@@ -1,3 +1,7 @@
+// @module-tag watch
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,7 @@
+// @module-tag jobs
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { deferred, nextChance, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

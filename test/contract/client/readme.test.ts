@@ -1,3 +1,7 @@
+// @module-tag docs
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";

@@ -1,3 +1,7 @@
+// @module-tag kv
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { runInNewContext } from "node:vm";
 import { type Client, compare, op } from "@conclave/client";
 import { simulate } from "@conclave/testing";

@@ -1,3 +1,7 @@
+// @module-tag limits
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { type Client, DeadlockError, op } from "@conclave/client";
 import { describe, expect, test, vi } from "vitest";
 import { clientsOf, idle } from "../../support/client-support.ts";

@@ -1,3 +1,7 @@
+// @module-tag jobs
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import type { Client, ScheduledRun, ScheduleOptions } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag discovery
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type Client, compare, type Endpoint, FOREVER, type Service } from "@conclave/client";

@@ -1,3 +1,8 @@
+// @module-tag shutdown
+// @module-tag leases
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { VirtualClock } from "@conclave/base";
 import { type Client, connect } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";

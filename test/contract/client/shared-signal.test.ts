@@ -1,3 +1,7 @@
+// @module-tag locks
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { getEventListeners } from "node:events";
 import type { Client } from "@conclave/client";
 import { afterEach, beforeEach, expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import type { Client } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { expect, test } from "vitest";

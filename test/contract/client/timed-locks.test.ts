@@ -1,3 +1,7 @@
+// @module-tag locks
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { seededPrng } from "@conclave/base";
 import { type Client, op } from "@conclave/client";
 import { expect, test } from "vitest";

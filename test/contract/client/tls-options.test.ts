@@ -1,3 +1,7 @@
+// @module-tag tls
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";

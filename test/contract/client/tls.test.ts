@@ -1,3 +1,7 @@
+// @module-tag tls
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { once } from "node:events";
 import { copyFile, mkdtemp, readFile, rm } from "node:fs/promises";
 import { get } from "node:https";

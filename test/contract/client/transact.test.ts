@@ -1,3 +1,7 @@
+// @module-tag kv
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { type Client, ConclaveError } from "@conclave/client";
 import { expect, expectTypeOf, test } from "vitest";
 import { z } from "zod";

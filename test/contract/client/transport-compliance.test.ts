@@ -1,3 +1,7 @@
+// @module-tag network
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { Status } from "@conclave/base";

@@ -1,3 +1,7 @@
+// @module-tag kv
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { type Client, op, type StandardSchema } from "@conclave/client";
 import * as v from "valibot";
 import { expect, expectTypeOf, test } from "vitest";

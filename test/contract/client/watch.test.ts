@@ -1,3 +1,7 @@
+// @module-tag watch
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { compare, op, type WatchEvent } from "@conclave/client";
 import { expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";

@@ -1,3 +1,8 @@
+// @module-tag locks
+// @module-tag adapters
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { deferred } from "@conclave/base";
 import { webLocks } from "@conclave/client/web-locks";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,8 @@
+// @module-tag tls
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag needs/servers
+
 /** Which clients a CA file admits. The reference is `openssl verify -partial_chain`. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

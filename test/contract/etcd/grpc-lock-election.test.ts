@@ -1,3 +1,9 @@
+// @module-tag elections
+// @module-tag locks
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { describe, expect, test } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";
 import { MemberClients, prefixEnd } from "../../support/member-clients.ts";

@@ -1,3 +1,8 @@
+// @module-tag consensus
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";

@@ -1,3 +1,8 @@
+// @module-tag kv
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { describe, expect, test } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";
 import type { RangeRequest } from "../../support/etcd-messages.ts";

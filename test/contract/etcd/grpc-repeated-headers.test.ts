@@ -1,3 +1,8 @@
+// @module-tag network
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { expect, test } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";
 import { RawClient, refusalOf } from "../../support/raw-client.ts";

@@ -1,3 +1,7 @@
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import "../../support/exact-integers.ts";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,3 +1,8 @@
+// @module-tag kv
+// @module-tag compatibility
+// @module-tag needs/node
+// @module-tag needs/servers
+
 /** KV.RangeStream. The expectations follow etcd 3.7's rpc.proto; the etcd that the other suites run is older. */
 import { connect } from "@conclave/client";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,3 +1,8 @@
+// @module-tag http
+// @module-tag monitoring
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { readFile } from "node:fs/promises";
 import { request as request1 } from "node:http";
 import { connect } from "node:http2";

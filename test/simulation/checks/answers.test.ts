@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import {
   DeleteRangeRequest,
   type KeyValue,

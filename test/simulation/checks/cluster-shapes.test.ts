@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import type { Cluster, SimulatedMember } from "@conclave/testing/cluster";
 import { expect, test } from "vitest";
 import { type ProbeName, Probes } from "../probes.ts";

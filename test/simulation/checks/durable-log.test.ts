@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import type { LogPosition, Raft } from "@conclave/raft";
 import { describe, expect, test } from "vitest";
 import {

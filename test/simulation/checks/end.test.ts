@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import { CommandKind } from "@conclave/state-machine";
 import { CompactionRequest, LeaseGrantRequest, PutRequest } from "@conclave/wire";
 import { describe, expect, test } from "vitest";

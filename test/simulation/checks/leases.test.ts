@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import { expect, test } from "vitest";
 import type { LeaseLife } from "../history.ts";
 import { checkLeases, type LeaseTimes } from "./leases.ts";

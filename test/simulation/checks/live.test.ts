@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import { CommandKind } from "@conclave/state-machine";
 import type { Cluster, ClusterOptions, SimulatedMember } from "@conclave/testing/cluster";
 import { PutRequest } from "@conclave/wire";

@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import { DeleteRangeRequest, PutRequest } from "@conclave/wire";
 import { describe, expect, test } from "vitest";
 import { ReferenceModel } from "../../../packages/state-machine/src/testing/reference-model.ts";

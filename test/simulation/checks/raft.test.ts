@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import type { MemberId, Message, Raft } from "@conclave/raft";
 import type { Forgotten } from "@conclave/testing/cluster";
 import { describe, expect, test } from "vitest";

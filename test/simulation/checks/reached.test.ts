@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import { expect, test } from "vitest";
 import { FAULT_KINDS, type FaultCounts } from "../faults.ts";
 import { History, type Operation, type Watched } from "../history.ts";

@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import { byteStringOf } from "@conclave/base";
 import { CommandBatch, CommandKind, encodeLeaseExpire } from "@conclave/state-machine";
 import {

@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import { CommandBatch, CommandKind } from "@conclave/state-machine";
 import { PutRequest } from "@conclave/wire";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/cpu
+
 import { deferred, nextBelow, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { simulate } from "@conclave/testing";

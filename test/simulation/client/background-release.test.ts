@@ -1,3 +1,8 @@
+// @module-tag shutdown
+// @module-tag locks
+// @module-tag needs/cpu
+// @module-tag repeat/no-shortcuts
+
 import { mutualExclusion, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
 

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/time
+
 import { testSeeds } from "@conclave/base/testing";
 import { type Client, ConclaveError } from "@conclave/client";
 import { mutualExclusion, type Simulation, simulate } from "@conclave/testing";

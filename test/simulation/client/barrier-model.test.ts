@@ -1,3 +1,6 @@
+// @module-tag barriers
+// @module-tag needs/cpu
+
 import { nextBelow, nextChance, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import type { Client, ConclaveError } from "@conclave/client";

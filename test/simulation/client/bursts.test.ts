@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/cpu
+
 /** More requests at once than a client has seats: what waits, and what passes the queues. */
 import { type Client, type Lock, op, type Shard } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";

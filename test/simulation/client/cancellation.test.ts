@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/cpu
+
 /** A cancelled guarded write rejects with an error that has an outcome. */
 import type { CallOptions, Client } from "@conclave/client";
 import { simulate } from "@conclave/testing";

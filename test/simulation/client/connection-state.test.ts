@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/cpu
+
 import type { Client, ConnectionState } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test, vi } from "vitest";

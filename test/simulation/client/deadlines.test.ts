@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/cpu
+
 /** Calls end at their timeout, or when their signal aborts, at whichever step the network fails. */
 import { type Client, ConclaveError } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag compatibility
+// @module-tag needs/cpu
+
 /**
  * Shuts down every kind of program with the recorded SDKs and with the current one. The outcomes
  * are kept in deploy-table/, so that a change to the shutdown shows in the diff. `-u` updates them.

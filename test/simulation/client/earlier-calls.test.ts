@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag compatibility
+// @module-tag needs/cpu
+
 /** `close({ grace })` waits only for the methods that say so, so every declared method is listed here. */
 import { readFileSync } from "node:fs";
 import { Client, op } from "@conclave/client";

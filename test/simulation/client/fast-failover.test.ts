@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/cpu
+
 import { nextBelow, seededPrng } from "@conclave/base";
 import type { Client } from "@conclave/client";
 import type { ByteLink, RpcServer } from "@conclave/rpc";

@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/cpu
+
 /** A fleet in the simulator. Each client has a default session, a registration and a campaign. */
 
 import { testSeed } from "@conclave/base/testing";

@@ -1,3 +1,6 @@
+// @module-tag shutdown
+// @module-tag needs/cpu
+
 /** What work in progress can do after a shutdown has asked it to stop. */
 import { once } from "node:events";
 import { deferred } from "@conclave/base";

@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/cpu
+
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { simulate } from "@conclave/testing";
 import { expect, onTestFinished, test, vi } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag locks
+// @module-tag needs/cpu
+
 import { simulate } from "@conclave/testing";
 import { expect, test } from "vitest";
 import { QueueKeys } from "../../../packages/client/src/queue/format.ts";

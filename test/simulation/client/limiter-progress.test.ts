@@ -1,3 +1,6 @@
+// @module-tag rate-limits
+// @module-tag needs/cpu
+
 /** The progress guarantees of docs/guides/limit-a-rate.md. The model is the list of times at which calls were allowed. */
 import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeeds } from "@conclave/base/testing";

@@ -1,3 +1,6 @@
+// @module-tag rate-limits
+// @module-tag needs/cpu
+
 import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeeds } from "@conclave/base/testing";
 import type { Client } from "@conclave/client";

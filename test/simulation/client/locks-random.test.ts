@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/cpu
+
 /**
  * Tasks of several clients request every kind of lock, while the network and the members fail. The
  * simulation checks the invariants of the SDK after each step.

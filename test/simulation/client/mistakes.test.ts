@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/cpu
+
 /** Common mistakes cause a warning that names the cause, and do not end the process. */
 import type { Client } from "@conclave/client";
 import { simulate } from "@conclave/testing";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag compatibility
+// @module-tag needs/cpu
+
 /** A process has two versions of the SDK, and passes the client of one to the adapter of the other. */
 import { Client } from "@conclave/client";
 import { Redlock } from "@conclave/client/redlock";

@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/cpu
+
 /** Requests inside the body of another request: deadlocks that cannot be proved, and reentrant tasks side by side. */
 import { deferred } from "@conclave/base";
 import type { Client, RequestOptions } from "@conclave/client";

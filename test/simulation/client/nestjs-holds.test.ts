@@ -1,3 +1,8 @@
+// @module-tag shutdown
+// @module-tag locks
+// @module-tag adapters
+// @module-tag needs/cpu
+
 /** What the hold of a decorated method covers. */
 import type { Client } from "@conclave/client";
 import {

@@ -1,3 +1,6 @@
+// @module-tag jobs
+// @module-tag needs/cpu
+
 import { nextBelow, nextChance, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { type Client, ConclaveError, DeadlockError, op } from "@conclave/client";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/cpu
+
 /** Clients that reach three members through one endpoint, and clients whose connections go silent. */
 import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeeds } from "@conclave/base/testing";

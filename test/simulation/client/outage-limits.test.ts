@@ -1,3 +1,7 @@
+// @module-tag limits
+// @module-tag network
+// @module-tag needs/cpu
+
 import { readFileSync } from "node:fs";
 import type { Client } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/cpu
+
 /** A call with several steps reports "not-applied" only if none of them has a lasting effect. */
 import { type Client, ConclaveError, LockLostError } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag elections
+// @module-tag needs/cpu
+
 /** A leader steps down only for a preferred candidate that has proved itself. */
 import { nextBelow, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";

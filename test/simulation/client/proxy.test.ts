@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/cpu
+
 /** Clients behind a proxy that speaks HTTP/2, and behind a load balancer with several addresses. */
 import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeeds } from "@conclave/base/testing";

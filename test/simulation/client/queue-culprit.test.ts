@@ -1,3 +1,6 @@
+// @module-tag jobs
+// @module-tag needs/cpu
+
 import type { Client, Job } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { expect, test } from "vitest";

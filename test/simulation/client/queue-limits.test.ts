@@ -1,3 +1,7 @@
+// @module-tag jobs
+// @module-tag limits
+// @module-tag needs/cpu
+
 import { simulate } from "@conclave/testing";
 import { expect, test } from "vitest";
 

@@ -1,3 +1,6 @@
+// @module-tag jobs
+// @module-tag needs/cpu
+
 import { isDeepStrictEqual } from "node:util";
 import { nextBelow, nextChance, seededPrng } from "@conclave/base";
 import { testSeeds } from "@conclave/base/testing";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag jobs
+// @module-tag needs/cpu
+
 import { deferred } from "@conclave/base";
 import { compare, connect, type Job, op } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";

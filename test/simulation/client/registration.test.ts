@@ -1,3 +1,6 @@
+// @module-tag discovery
+// @module-tag needs/cpu
+
 import type { Client, RegisterOptions } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { describe, expect, onTestFinished, test, vi } from "vitest";

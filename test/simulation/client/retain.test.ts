@@ -1,3 +1,7 @@
+// @module-tag locks
+// @module-tag needs/cpu
+// @module-tag repeat/full
+
 /** Locks that a client keeps at the server between uses. */
 import { type Client, ConclaveError, type Lock, op, type RequestOptions } from "@conclave/client";
 import { monotonicFences, mutualExclusion, type Simulation, simulate } from "@conclave/testing";

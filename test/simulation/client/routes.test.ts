@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/cpu
+
 /** Which member serves a call. */
 import type { Client } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";

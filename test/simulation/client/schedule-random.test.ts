@@ -1,3 +1,6 @@
+// @module-tag jobs
+// @module-tag needs/cpu
+
 /** Schedules under random faults. */
 
 import { nextBelow, nextChance, seededPrng } from "@conclave/base";

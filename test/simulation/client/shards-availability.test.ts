@@ -1,3 +1,6 @@
+// @module-tag shards
+// @module-tag needs/cpu
+
 /** One sick worker does not harm the fleet: the promises of docs/guides/spread-work.md, with default options. */
 import { nextBelow, type Prng, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";

@@ -1,3 +1,6 @@
+// @module-tag shards
+// @module-tag needs/cpu
+
 /** Random mixtures of deploys, scaling, crashes and outages, with the invariants of the planner checked after every step. */
 import assert from "node:assert/strict";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";

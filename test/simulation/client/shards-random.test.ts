@@ -1,3 +1,6 @@
+// @module-tag shards
+// @module-tag needs/cpu
+
 /** Workers under random faults: no shard has two owners, no checkpoint is lost, and the group settles afterwards. */
 import { nextBelow, type Prng, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";

@@ -1,3 +1,6 @@
+// @module-tag shards
+// @module-tag needs/cpu
+
 /**
  * The life of six workers with 60 shards and default options. `CONCLAVE_REPORT=1` prints the figures of each scenario, and a
  * `CONCLAVE_SCALE` above 1 adds the variants.

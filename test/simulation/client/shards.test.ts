@@ -1,3 +1,6 @@
+// @module-tag shards
+// @module-tag needs/cpu
+
 import { deferred } from "@conclave/base";
 import { type Shard, shardOf } from "@conclave/client";
 import { exclusiveShards, type Simulation, simulate } from "@conclave/testing";

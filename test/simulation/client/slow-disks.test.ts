@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cpu
+
 import { testSeeds } from "@conclave/base/testing";
 import { type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test, vi } from "vitest";

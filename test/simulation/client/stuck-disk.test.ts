@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cpu
+
 /** A member whose disk does not return from a write, while its process and its network work. */
 import { testSeeds } from "@conclave/base/testing";
 import type { Client } from "@conclave/client";

@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/cpu
+
 import { monotonicFences, mutualExclusion, simulate } from "@conclave/testing";
 import { afterEach, expect, test, vi } from "vitest";
 

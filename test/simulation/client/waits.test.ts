@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/cpu
+
 /** Locks and elections in the simulator: waits across outages, leaders that cannot spin, and names shared with a service. */
 import { type Client, FOREVER } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";

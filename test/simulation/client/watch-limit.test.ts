@@ -1,3 +1,7 @@
+// @module-tag watch
+// @module-tag limits
+// @module-tag needs/cpu
+
 /** A client that holds more locks than its member allows watches. */
 import { type Simulation, simulate } from "@conclave/testing";
 import { afterEach, expect, test, vi } from "vitest";

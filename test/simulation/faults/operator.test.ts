@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/cpu
+
 import type { SimulatedMember } from "@conclave/testing/cluster";
 import { describe, expect, test } from "vitest";
 import { threeMembers } from "../checks/three-members.ts";

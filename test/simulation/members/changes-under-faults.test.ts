@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/cpu
+
 import { nextBelow, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/cpu
+
 import { expect, test } from "vitest";
 import { ThreeMembers } from "./three-members.ts";
 

@@ -1,3 +1,6 @@
+// @module-tag shutdown
+// @module-tag needs/cpu
+
 import { RpcServer } from "@conclave/rpc";
 import { simulate } from "@conclave/testing";
 import { expect, onTestFinished, test, vi } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/cpu
+
 import { expect, test, vi } from "vitest";
 import { ThreeMembers } from "./three-members.ts";
 

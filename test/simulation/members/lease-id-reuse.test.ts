@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/cpu
+
 import { CommandKind } from "@conclave/state-machine";
 import type { SimulatedMember } from "@conclave/testing/cluster";
 import { LeaseRevokeRequest } from "@conclave/wire";

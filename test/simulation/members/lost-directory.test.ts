@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag membership
+// @module-tag needs/cpu
+
 import { expect, test } from "vitest";
 import { SmallCluster } from "./small-cluster.ts";
 

@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/cpu
+
 import { expect, test } from "vitest";
 import { SmallCluster } from "./small-cluster.ts";
 

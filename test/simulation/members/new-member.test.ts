@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/cpu
+
 import { JOIN_WAIT_MS, type MembershipRequest } from "@conclave/server/simulation";
 import { Cluster, type SimulatedMember } from "@conclave/testing/cluster";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/cpu
+
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import type { SimulatedMember } from "@conclave/testing/cluster";
 import { describe, expect, test } from "vitest";

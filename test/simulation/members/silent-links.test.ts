@@ -1,3 +1,7 @@
+// @module-tag consensus
+// @module-tag network
+// @module-tag needs/cpu
+
 import { Status } from "@conclave/base";
 import { PeerPath } from "@conclave/server/simulation";
 import { expect, test } from "vitest";

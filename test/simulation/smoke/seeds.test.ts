@@ -1,3 +1,7 @@
+// @module-tag consensus
+// @module-tag needs/node
+// @module-tag repeat/full
+
 import { testSeedRange } from "../seeds.ts";
 
 // Short runs: three members without users, and one and five members with users.

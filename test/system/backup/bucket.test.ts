@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/processes
+
 import { readFileSync } from "node:fs";
 import { copyFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";

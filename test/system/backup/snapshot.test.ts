@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/processes
+
 import { mkdtemp, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, connect } from "@conclave/client";

@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/processes
+
 import { chown, lstat, mkdir, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag auth
+// @module-tag needs/processes
+
 import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,3 +1,7 @@
+// @module-tag locks
+// @module-tag kv
+// @module-tag needs/processes
+
 import { nextBelow, nextChance, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { type Client, ConclaveError, connect } from "@conclave/client";

@@ -1,3 +1,6 @@
+// @module-tag barriers
+// @module-tag needs/processes
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { nextBelow, nextChance, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

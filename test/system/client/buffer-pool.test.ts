@@ -1,3 +1,7 @@
+// @module-tag limits
+// @module-tag needs/processes
+// @module-tag ci
+
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { type Client, connect } from "@conclave/client";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/processes
+
 import { type Client, ConclaveError, connect } from "@conclave/client";
 import { grpcTransport } from "@conclave/client/grpc-js";
 import { afterAll, beforeAll, expect, test } from "vitest";

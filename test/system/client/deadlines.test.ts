@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/processes
+
 import { nextBelow, type Prng, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { type Client, ConclaveError, connect } from "@conclave/client";

@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag elections
+// @module-tag needs/processes
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";

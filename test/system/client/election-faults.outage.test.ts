@@ -1,3 +1,6 @@
+// @module-tag elections
+// @module-tag needs/processes
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@conclave/client";
 import { expect, test } from "vitest";

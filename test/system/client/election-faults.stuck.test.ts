@@ -1,3 +1,6 @@
+// @module-tag elections
+// @module-tag needs/processes
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { clientsOf, idle } from "../../support/client-support.ts";

@@ -1,3 +1,6 @@
+// @module-tag elections
+// @module-tag needs/processes
+
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { fileURLToPath } from "node:url";
 import { ConclaveError } from "@conclave/client";

@@ -1,3 +1,6 @@
+// @module-tag elections
+// @module-tag needs/processes
+
 import { deferred } from "@conclave/base";
 import type { Client, Term } from "@conclave/client";
 import { expect, test } from "vitest";

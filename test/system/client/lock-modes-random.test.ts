@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/processes
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { nextBelow, nextChance, type Prng, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

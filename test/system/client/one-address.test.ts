@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/processes
+
 /** The SDK on a real network, where packets are dropped and TCP backs off. The simulator covers more faults. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, Lock } from "@conclave/client";

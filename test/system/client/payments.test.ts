@@ -1,3 +1,6 @@
+// @module-tag jobs
+// @module-tag needs/processes
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag limits
+// @module-tag needs/isolation
+// @module-tag ci
+
 /** When the SDK installs the promise hook, which slows down every `await` of the process. */
 import { promiseHooks } from "node:v8";
 import { connect } from "@conclave/client";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag locks
+// @module-tag needs/processes
+
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { deferred } from "@conclave/base";

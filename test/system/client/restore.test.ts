@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/processes
+
 /** Clients that keep running while their cluster is restored. */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/processes
+
 import { connect } from "@conclave/client";
 import { KV } from "@conclave/wire";
 import { describe, expect, test } from "vitest";

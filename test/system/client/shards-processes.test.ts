@@ -1,3 +1,6 @@
+// @module-tag shards
+// @module-tag needs/processes
+
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { rm } from "node:fs/promises";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag needs/processes
+// @module-tag ci
+
 import { fileURLToPath } from "node:url";
 import { closeOnSignals } from "@conclave/client/shutdown";
 import { afterAll, beforeAll, expect, test } from "vitest";

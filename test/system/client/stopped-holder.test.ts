@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/processes
+
 import { fileURLToPath } from "node:url";
 import { fenceHeaders } from "@conclave/client/fencing";
 import { Redis } from "ioredis";

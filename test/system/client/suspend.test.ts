@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/processes
+
 /** In a suspend of a Linux machine, only the wall clock and the uptime advance. */
 import { execFile } from "node:child_process";
 import { join } from "node:path";

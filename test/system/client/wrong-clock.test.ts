@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/processes
+
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createChannel } from "@conclave/rpc";

@@ -1,3 +1,6 @@
+// @module-tag cli
+// @module-tag needs/processes
+
 /** Every ordinary mistake and outage, met in every way, on a member with TLS, with and without users. */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type Client, ConclaveError, connect, createClient } from "@conclave/client";

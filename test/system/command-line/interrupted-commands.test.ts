@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag cli
+// @module-tag needs/processes
+
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import {

@@ -1,3 +1,8 @@
+// @module-tag shutdown
+// @module-tag locks
+// @module-tag cli
+// @module-tag needs/processes
+
 import { openSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag cli
+// @module-tag needs/processes
+
 import { statSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Client, connect } from "@conclave/client";

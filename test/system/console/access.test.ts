@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag console
+// @module-tag needs/processes
+
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

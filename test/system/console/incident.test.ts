@@ -1,3 +1,6 @@
+// @module-tag console
+// @module-tag needs/processes
+
 import { describe, expect, test } from "vitest";
 import { clusterOf } from "../../../packages/server/src/testing/restorable-cluster.ts";
 import { chromium, missingOf } from "../../support/tools.ts";

@@ -1,3 +1,7 @@
+// @module-tag jobs
+// @module-tag console
+// @module-tag needs/processes
+
 import { describe, expect, onTestFinished, test } from "vitest";
 import { chromium, missingOf } from "../../support/tools.ts";
 import { accessibilityProblems, browserOfSuite, openPage, takeScreenshots } from "./browser.ts";

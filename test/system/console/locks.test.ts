@@ -1,3 +1,7 @@
+// @module-tag locks
+// @module-tag console
+// @module-tag needs/processes
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";

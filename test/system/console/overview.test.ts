@@ -1,3 +1,6 @@
+// @module-tag console
+// @module-tag needs/processes
+
 import { describe, expect, test } from "vitest";
 import { chromium, missingOf } from "../../support/tools.ts";
 import { accessibilityProblems, browserOfSuite, openPage, takeScreenshots } from "./browser.ts";

@@ -1,3 +1,6 @@
+// @module-tag console
+// @module-tag needs/processes
+
 import { createChannel } from "@conclave/rpc";
 import { encodeRevokeAfterExit, Lease } from "@conclave/wire";
 import { describe, expect, onTestFinished, test } from "vitest";

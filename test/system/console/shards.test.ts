@@ -1,3 +1,7 @@
+// @module-tag shards
+// @module-tag console
+// @module-tag needs/processes
+
 import { connect } from "@conclave/client";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { chromium, missingOf } from "../../support/tools.ts";

@@ -1,3 +1,7 @@
+// @module-tag monitoring
+// @module-tag deploy
+// @module-tag needs/processes
+
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

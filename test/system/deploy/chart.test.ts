@@ -1,3 +1,6 @@
+// @module-tag deploy
+// @module-tag needs/processes
+
 import { readFileSync, writeFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

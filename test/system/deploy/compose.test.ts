@@ -1,3 +1,6 @@
+// @module-tag deploy
+// @module-tag needs/processes
+
 import { chownSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

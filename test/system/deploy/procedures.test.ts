@@ -1,3 +1,6 @@
+// @module-tag deploy
+// @module-tag needs/kubelet
+
 /**
  * Runs the documented commands with Helm and kubectl on real Kubernetes, in namespaces with the
  * `restricted` policy.

@@ -1,3 +1,7 @@
+// @module-tag backup
+// @module-tag deploy
+// @module-tag needs/processes
+
 import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";

@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag backup
+// @module-tag needs/processes
+
 import { randomBytes } from "node:crypto";
 import { readdir, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/processes
+
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { connect } from "@conclave/client";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/processes
+
 import { randomBytes } from "node:crypto";
 import { OUTCOME_VERSION } from "@conclave/wire";
 import { describe, expect, test } from "vitest";

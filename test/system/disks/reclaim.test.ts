@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/processes
+
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { type Client, createClient, op } from "@conclave/client";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/processes
+
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { dayAndMachine } from "../../support/page-section.ts";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/processes
+
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";

@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/processes
+
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";

@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/processes
+
 import { once } from "node:events";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { type AddressInfo, connect as connectTcp, createServer, type Socket } from "node:net";

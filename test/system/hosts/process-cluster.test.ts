@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/processes
+
 import type { Client } from "@conclave/client";
 import { expect, test } from "vitest";
 import { separateHosts } from "../../support/hosts/network.ts";

@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag consensus
+// @module-tag needs/processes
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFailed, test } from "vitest";
 import { ClusterWorkload } from "../../support/cluster-workload.ts";

@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/processes
+
 /** TLS, users, backups, compaction and every recipe of the SDK at the same time, through a rolling restart and a restore. */
 import { copyFile, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/processes
+
 import { connect } from "@conclave/client";
 import { describe, expect, onTestFailed, test } from "vitest";
 import { ClusterAdmin } from "../../support/cluster-admin.ts";

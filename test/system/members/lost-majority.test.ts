@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/processes
+
 import { cp, readdir, readFile, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, onTestFailed, test } from "vitest";

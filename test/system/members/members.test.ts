@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/processes
+
 import { rm } from "node:fs/promises";
 import { describe, expect, onTestFailed, test } from "vitest";
 import { ClusterAdmin } from "../../support/cluster-admin.ts";

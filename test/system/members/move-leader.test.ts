@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/processes
+
 import { describe, expect, onTestFailed, test } from "vitest";
 import { ClusterAdmin } from "../../support/cluster-admin.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";

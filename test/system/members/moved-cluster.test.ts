@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/processes
+
 import { createClient } from "@conclave/client";
 import { expect, test } from "vitest";
 import { freePorts } from "../../support/free-ports.ts";

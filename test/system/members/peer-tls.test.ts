@@ -1,3 +1,6 @@
+// @module-tag tls
+// @module-tag needs/processes
+
 import { describe, expect, onTestFailed, test } from "vitest";
 import { CertificateAuthority, type KeyPair } from "../../support/certificates.ts";
 import { ClusterAdmin } from "../../support/cluster-admin.ts";

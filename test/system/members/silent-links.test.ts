@@ -1,3 +1,7 @@
+// @module-tag consensus
+// @module-tag network
+// @module-tag needs/processes
+
 import { describe, expect, onTestFailed, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { separateHosts } from "../../support/hosts/network.ts";

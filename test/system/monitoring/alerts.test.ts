@@ -1,3 +1,6 @@
+// @module-tag monitoring
+// @module-tag needs/processes
+
 import { readFile, rm } from "node:fs/promises";
 import { connect } from "node:http2";
 import { dirname } from "node:path";

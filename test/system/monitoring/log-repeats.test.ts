@@ -1,3 +1,6 @@
+// @module-tag monitoring
+// @module-tag needs/processes
+
 import { readFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,3 +1,6 @@
+// @module-tag monitoring
+// @module-tag needs/processes
+
 import { readFile } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ProcessCluster } from "../../support/process-cluster.ts";

@@ -1,3 +1,6 @@
+// @module-tag monitoring
+// @module-tag needs/processes
+
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 

@@ -1,3 +1,6 @@
+// @module-tag monitoring
+// @module-tag needs/processes
+
 import { connect, op } from "@conclave/client";
 import { startServer } from "@conclave/server";
 import { expect, onTestFinished, test, vi } from "vitest";

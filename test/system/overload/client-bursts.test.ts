@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/cores
+
 /** One client starts more requests at once than can wait for a connection, with each transport. */
 import { type Client, createClient } from "@conclave/client";
 import { grpcTransport } from "@conclave/client/grpc-js";

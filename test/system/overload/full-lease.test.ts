@@ -1,3 +1,7 @@
+// @module-tag leases
+// @module-tag limits
+// @module-tag needs/cores
+
 import * as current from "@conclave/client";
 import { expect, test } from "vitest";
 import { releasedSdk } from "../../compat/golden/releases.ts";

@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/cores
+
 /** Small requests with large effects, against members whose data segment is limited to 1 GB. */
 import { once } from "node:events";
 import { readFileSync } from "node:fs";

@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/cores
+
 import { expect, onTestFailed, test } from "vitest";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient } from "../../support/raw-client.ts";

@@ -1,3 +1,7 @@
+// @module-tag limits
+// @module-tag needs/cores
+// @module-tag repeat/overload
+
 import { connect } from "node:net";
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { KV, Lease, SortOrder, SortTarget, Watch } from "@conclave/wire";

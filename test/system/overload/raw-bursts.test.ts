@@ -1,3 +1,7 @@
+// @module-tag limits
+// @module-tag needs/cores
+// @module-tag repeat/overload
+
 /** A client without a queue of its own, like etcd's Go client, sends a burst on one connection. */
 import { DeleteRangeRequest, KV, Lease, Lock, LockRequest, PutRequest } from "@conclave/wire";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag deploy
+// @module-tag needs/processes
+
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

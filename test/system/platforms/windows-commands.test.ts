@@ -1,3 +1,8 @@
+// @module-tag shutdown
+// @module-tag cli
+// @module-tag deploy
+// @module-tag needs/processes
+
 import { cpSync, existsSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";

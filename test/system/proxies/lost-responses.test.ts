@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/processes
+
 /** A real proxy loses its connection to the member after the member has applied a write. */
 import { once } from "node:events";
 import { type AddressInfo, createConnection, createServer } from "node:net";

@@ -1,3 +1,7 @@
+// @module-tag discovery
+// @module-tag monitoring
+// @module-tag needs/processes
+
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

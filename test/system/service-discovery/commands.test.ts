@@ -1,3 +1,8 @@
+// @module-tag shutdown
+// @module-tag discovery
+// @module-tag cli
+// @module-tag needs/processes
+
 import { execFileSync, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";

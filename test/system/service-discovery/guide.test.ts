@@ -1,3 +1,7 @@
+// @module-tag discovery
+// @module-tag docs
+// @module-tag needs/processes
+
 /** Runs the commands and configuration files of the guide with the real Traefik, CoreDNS and Prometheus. */
 import { Resolver } from "node:dns/promises";
 import { readFileSync } from "node:fs";

@@ -1,3 +1,6 @@
+// @module-tag discovery
+// @module-tag needs/processes
+
 import { op } from "@conclave/client";
 import { expect, test } from "vitest";
 import { startRegistry } from "./support.ts";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag discovery
+// @module-tag needs/processes
+
 import { type Client, connect, type Instance, type PublishOptions } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag discovery
+// @module-tag needs/processes
+
 /** Runs the documented configuration of HAProxy, Traefik, CoreDNS and Prometheus on a host of its own, while members hang and die. */
 import { readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";

@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/processes
+
 import { fileURLToPath } from "node:url";
 import { simulate } from "@conclave/testing";
 import { expect, type RunnerTestCase, test } from "vitest";

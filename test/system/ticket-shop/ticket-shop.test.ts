@@ -1,3 +1,6 @@
+// @module-tag docs
+// @module-tag needs/processes
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag limits
+// @module-tag needs/processes
+
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";

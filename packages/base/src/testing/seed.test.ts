@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/node
+
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { chooseSeed, replayCommand, testSeeds } from "./seed.ts";
 

@@ -1,3 +1,6 @@
+// @module-tag monitoring
+// @module-tag needs/node
+
 import { userNotFound } from "@conclave/wire/etcd-errors";
 import { expect, test } from "vitest";
 import { ConclaveError } from "../errors/errors.ts";

@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/node
+
 import { Status } from "@conclave/base";
 import { Maintenance } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";

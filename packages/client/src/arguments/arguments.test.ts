@@ -1,3 +1,6 @@
+// @module-tag basics
+// @module-tag needs/node
+
 import { expect, test, vi } from "vitest";
 
 test("the unknown option prefix suggests namespace, if that is an option", async () => {

@@ -1,3 +1,7 @@
+// @module-tag limits
+// @module-tag basics
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { clientSettings } from "../options.ts";
 import { type Duration, durationMs, FOREVER } from "./limits.ts";

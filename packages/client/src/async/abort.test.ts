@@ -1,3 +1,6 @@
+// @module-tag basics
+// @module-tag needs/node
+
 import { getEventListeners } from "node:events";
 import { expect, test } from "vitest";
 import { JointSignal, onAbort } from "./abort.ts";

@@ -1,3 +1,6 @@
+// @module-tag basics
+// @module-tag needs/node
+
 import { mock } from "node:test";
 import { expect, test, vi } from "vitest";
 import { asyncFacade } from "./async-facade.ts";

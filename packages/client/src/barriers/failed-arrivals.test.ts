@@ -1,3 +1,6 @@
+// @module-tag barriers
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { FAILED_ARRIVALS_MAX, FailedArrivals } from "./failed-arrivals.ts";
 

@@ -1,3 +1,6 @@
+// @module-tag barriers
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { type Arrival, nextStep, Rounds } from "./rounds.ts";
 

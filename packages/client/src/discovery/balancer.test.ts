@@ -1,3 +1,6 @@
+// @module-tag discovery
+// @module-tag needs/node
+
 import { Heap, seededPrng, VirtualClock } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import fc from "fast-check";

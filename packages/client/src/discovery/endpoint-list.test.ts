@@ -1,3 +1,6 @@
+// @module-tag discovery
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import type { Endpoint } from "./endpoint.ts";
 import { EndpointList } from "./endpoint-list.ts";

@@ -1,3 +1,6 @@
+// @module-tag discovery
+// @module-tag needs/node
+
 import { getEventListeners, once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";

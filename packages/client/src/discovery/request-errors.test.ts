@@ -1,3 +1,6 @@
+// @module-tag discovery
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";

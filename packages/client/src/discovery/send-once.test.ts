@@ -1,3 +1,6 @@
+// @module-tag discovery
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";

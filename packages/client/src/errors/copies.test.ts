@@ -1,3 +1,6 @@
+// @module-tag basics
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { recognizeCopies } from "./copies.ts";
 

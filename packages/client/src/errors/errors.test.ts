@@ -1,3 +1,6 @@
+// @module-tag basics
+// @module-tag needs/node
+
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { ERROR_CODES, LockLostError, MainThreadStall, SessionLostError } from "./errors.ts";

@@ -1,3 +1,6 @@
+// @module-tag basics
+// @module-tag needs/node
+
 import { expect, test, vi } from "vitest";
 import { ONCE, type Once, warn } from "./warn.ts";
 

@@ -1,3 +1,6 @@
+// @module-tag fencing
+// @module-tag needs/node
+
 import { spawnSync } from "node:child_process";
 import { seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

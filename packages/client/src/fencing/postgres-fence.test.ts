@@ -1,3 +1,6 @@
+// @module-tag fencing
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { FENCE_SCOPE, type FenceScope } from "./fence-scope.ts";
 import { StaleFenceError } from "./fence-token.ts";

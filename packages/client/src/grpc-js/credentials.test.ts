@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag network
+// @module-tag needs/node
+
 import { credentials } from "@grpc/grpc-js";
 import { expect, test } from "vitest";
 import { withoutAddressAsName } from "./credentials.ts";

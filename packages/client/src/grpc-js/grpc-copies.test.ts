@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { cp, mkdtemp, readdir, realpath, rm, symlink } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";

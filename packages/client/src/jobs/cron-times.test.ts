@@ -1,3 +1,6 @@
+// @module-tag jobs
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { CronTimes } from "./cron-times.ts";
 

@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { type Bytes, bytesFrom, bytesToSend } from "./keys.ts";
 

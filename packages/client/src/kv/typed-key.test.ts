@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import { describe, expect, expectTypeOf, test } from "vitest";
 import { type KeyTemplate, keyTemplate } from "./typed-key.ts";
 

@@ -1,3 +1,6 @@
+// @module-tag shutdown
+// @module-tag needs/node
+
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
 import { ConclaveError } from "../errors/errors.ts";

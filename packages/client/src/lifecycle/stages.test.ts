@@ -1,3 +1,6 @@
+// @module-tag shutdown
+// @module-tag needs/node
+
 import { getEventListeners } from "node:events";
 import { expect, test } from "vitest";
 import { Stages } from "./stages.ts";

@@ -1,3 +1,6 @@
+// @module-tag shutdown
+// @module-tag needs/node
+
 import { setImmediate as turn } from "node:timers/promises";
 import { seededPrng, VirtualClock } from "@conclave/base";
 import { afterEach, expect, test, vi } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag jobs
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/node
+
 import { seededPrng, VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import type { ClientContext } from "../context.ts";

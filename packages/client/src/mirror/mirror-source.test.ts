@@ -1,3 +1,6 @@
+// @module-tag watch
+// @module-tag needs/node
+
 import { seededPrng, VirtualClock } from "@conclave/base";
 import { KV } from "@conclave/wire";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag watch
+// @module-tag needs/node
+
 import { EventType, type Event as WireEvent, type KeyValue as WireKeyValue } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { bytesFrom, Namespace } from "../kv/keys.ts";

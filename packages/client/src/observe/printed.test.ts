@@ -1,3 +1,6 @@
+// @module-tag monitoring
+// @module-tag needs/node
+
 import { inspect } from "node:util";
 import { EventType, type KeyValue as WireKeyValue } from "@conclave/wire";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag fencing
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { Fence } from "./fence.ts";
 

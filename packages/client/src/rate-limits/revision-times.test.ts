@@ -1,3 +1,6 @@
+// @module-tag rate-limits
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { RevisionTimes } from "./revision-times.ts";
 

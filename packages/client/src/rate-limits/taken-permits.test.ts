@@ -1,3 +1,6 @@
+// @module-tag rate-limits
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { type CountedPermits, countOf, merged } from "./taken-permits.ts";
 

@@ -1,3 +1,7 @@
+// @module-tag leases
+// @module-tag needs/isolation
+// @module-tag ci
+
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { OwnershipSignal } from "../lifecycle/ownership-signal.ts";

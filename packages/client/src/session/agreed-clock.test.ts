@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { CLOCKS } from "@conclave/wire";
 import { expect, onTestFinished, test, vi } from "vitest";

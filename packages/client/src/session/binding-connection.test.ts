@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/node
+
 import { expect, onTestFinished, test } from "vitest";
 import { systemNetwork } from "./binding-connection.ts";
 import type { WorkerConnection } from "./shared-cells.ts";

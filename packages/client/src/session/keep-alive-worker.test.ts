@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import type { KeepAlive, LeaseToKeep } from "./keep-alive.ts";
 import { WorkerKeepAlive } from "./keep-alive-worker.ts";

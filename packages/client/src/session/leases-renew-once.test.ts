@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/node
+
 import { Status } from "@conclave/base";
 import { Lease } from "@conclave/wire";
 import { expect, test } from "vitest";

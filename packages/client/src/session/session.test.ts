@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/node
+
 import { Status, seededPrng } from "@conclave/base";
 import { KV, Lease } from "@conclave/wire";
 import { expect, test } from "vitest";

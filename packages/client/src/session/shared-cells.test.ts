@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { Heartbeat, SharedLease } from "./shared-cells.ts";
 

@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { Validity } from "./validity.ts";
 

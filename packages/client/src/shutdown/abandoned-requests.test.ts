@@ -1,3 +1,6 @@
+// @module-tag shutdown
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { expect, test, vi } from "vitest";
 import { settle } from "../testing/scripted-caller.ts";

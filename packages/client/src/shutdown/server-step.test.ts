@@ -1,3 +1,6 @@
+// @module-tag shutdown
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { Agent, createServer, get, type IncomingMessage, type ServerResponse } from "node:http";
 import http2 from "node:http2";

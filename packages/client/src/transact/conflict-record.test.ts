@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { byteStringOf } from "@conclave/base";
 import { expect, test, vi } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { resolveTransactOptions } from "./options.ts";
 

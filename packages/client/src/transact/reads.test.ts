@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import { KV } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { connect } from "../connect.ts";

@@ -1,3 +1,7 @@
+// @module-tag limits
+// @module-tag network
+// @module-tag needs/node
+
 import { Status, seededPrng, VirtualClock } from "@conclave/base";
 import { clockTurn } from "@conclave/rpc";
 import { KV } from "@conclave/wire";

@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag network
+// @module-tag needs/node
+
 import { Status, seededPrng, VirtualClock } from "@conclave/base";
 import type { CallStatus, ClientStreamHandler } from "@conclave/rpc";
 import { Auth, KV, Watch } from "@conclave/wire";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { Status, seededPrng, VirtualClock } from "@conclave/base";
 import { Auth, KV } from "@conclave/wire";
 import { expect, test, vi } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { Status } from "@conclave/base";
 import { Watch } from "@conclave/wire";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { Status } from "@conclave/base";
 import { expect, test } from "vitest";
 import { ConclaveError } from "../errors/errors.ts";

@@ -1,3 +1,7 @@
+// @module-tag backup
+// @module-tag network
+// @module-tag needs/node
+
 import { KV, Maintenance } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { type ClusterMark, RestoreDetector } from "./restore-detector.ts";

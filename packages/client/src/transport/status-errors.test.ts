@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import type { StatusCode } from "@conclave/base";
 import { Status } from "@conclave/base";
 import type { EtcdError } from "@conclave/wire";

@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag network
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { refreshAfterMs } from "./token-life.ts";
 

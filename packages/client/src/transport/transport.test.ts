@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { Status, type StatusCode, seededPrng, VirtualClock } from "@conclave/base";
 import { Auth, KV, Lease } from "@conclave/wire";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag watch
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { WatchCursor } from "./cursor.ts";
 

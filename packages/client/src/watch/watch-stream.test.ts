@@ -1,3 +1,6 @@
+// @module-tag watch
+// @module-tag needs/node
+
 import { Status } from "@conclave/base";
 import { KV, Maintenance, Watch as WatchService } from "@conclave/wire";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { inspect } from "node:util";
 import { Status, seededPrng, VirtualClock } from "@conclave/base";
 import { describe, expect, test } from "vitest";

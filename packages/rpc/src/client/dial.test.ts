@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";

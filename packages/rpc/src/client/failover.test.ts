@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { Status, seededPrng, VirtualClock } from "@conclave/base";
 import { describe, expect, test, vi } from "vitest";
 import type { CallStatus, ClientStream, Prober } from "../grpc/call.ts";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import dns from "node:dns";
 import { isIP } from "node:net";
 import { VirtualClock } from "@conclave/base";

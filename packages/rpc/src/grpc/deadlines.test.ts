@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { type Clock, nextBelow, seededPrng, VirtualClock } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";

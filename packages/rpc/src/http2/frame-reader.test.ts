@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { Flag, FRAME_HEADER_BYTES, FrameType, writeFrameHeader } from "./frame.ts";
 import { FrameReader, type FrameSink } from "./frame-reader.ts";

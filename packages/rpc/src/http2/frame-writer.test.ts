@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { Output } from "./frame-writer.ts";
 import type { ByteLink } from "./link.ts";

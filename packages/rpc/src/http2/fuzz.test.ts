@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 // Random frames and header blocks. For a longer run: CONCLAVE_SEEDS=100000.
 import assert from "node:assert/strict";
 import { nextBelow, nextChance, type Prng, seededPrng, VirtualClock } from "@conclave/base";

@@ -1,3 +1,7 @@
+// @module-tag limits
+// @module-tag network
+// @module-tag needs/node
+
 import { describe, expect, test } from "vitest";
 import {
   DEFERRED_PINGS_MAX,

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { OutputBudget, type OutputHolder } from "./output-budget.ts";

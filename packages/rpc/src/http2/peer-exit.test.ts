@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag network
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { systemClock, VirtualClock } from "@conclave/base";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { describe, expect, test } from "vitest";
 import {
   frame,

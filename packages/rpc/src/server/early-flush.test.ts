@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import type { UnaryCall } from "../grpc/call.ts";

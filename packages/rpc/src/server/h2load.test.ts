@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 // Checks the responses to a third-party client under load, as in the benchmark. Skipped if h2load is not installed.
 import { execFile, execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { Flag, FrameType } from "../http2/frame.ts";
 import { frame, greetedClient, message, requestFields } from "../testing/raw-peer.ts";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { Status, VirtualClock } from "@conclave/base";
 import { describe, expect, test, vi } from "vitest";
 import type { ServerStream, UnaryCall } from "../grpc/call.ts";

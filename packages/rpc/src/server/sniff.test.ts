@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer as createHttpServer, get, request } from "node:http";
 import { request as requestTls } from "node:https";

@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/node
+
 import { KV } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { startServer } from "../lifecycle/server.ts";

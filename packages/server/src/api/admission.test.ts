@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { clockTurn, type PeerAddress } from "@conclave/rpc";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag auth
+// @module-tag needs/node
+
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { clockTurn, createRpcServer, memoryChannel, type ServerStream } from "@conclave/rpc";
 import { Cluster, type EtcdError, KV, quarantined, Watch } from "@conclave/wire";

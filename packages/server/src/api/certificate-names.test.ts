@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag tls
+// @module-tag needs/node
+
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import { Cluster, PROBE_INTERVAL_TRAILER, Watch } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { runningMember } from "../testing/running-member.ts";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { type ExitWatch, routeText, type ServerStream, type StreamOpener } from "@conclave/rpc";
 import type { LeaseEnd } from "@conclave/state-machine";

@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import type { ByteString } from "@conclave/base";
 import { CompareTarget, TxnRequest, type TxnRequestInit } from "@conclave/wire";
 import { expect, test } from "vitest";

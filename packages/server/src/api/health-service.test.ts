@@ -1,3 +1,6 @@
+// @module-tag monitoring
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { clockTurn, createRpcServer, memoryChannel } from "@conclave/rpc";
 import { Health, HealthCheckRequest, HealthCheckResponse, ServingStatus } from "@conclave/wire";

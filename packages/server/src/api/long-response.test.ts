@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import type { StatusCode } from "@conclave/base";
 import type { UnaryCall } from "@conclave/rpc";
 import {

@@ -1,3 +1,6 @@
+// @module-tag jobs
+// @module-tag needs/node
+
 import { Status, VirtualClock } from "@conclave/base";
 import { Election, KV, Lease, Lock } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";

@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { connect } from "node:http2";
 import { type AddressInfo, createServer } from "node:net";

@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/node
+
 import { createHash } from "node:crypto";
 import { Status } from "@conclave/base";
 import { type CallStatus, createChannel } from "@conclave/rpc";

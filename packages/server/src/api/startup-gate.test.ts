@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { type CallOptions, clockTurn, createRpcServer, memoryChannel } from "@conclave/rpc";
 import { KV, Maintenance, RangeRequest, Watch } from "@conclave/wire";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { hostname } from "node:os";
 import { VirtualClock } from "@conclave/base";
 import { CLOCKS } from "@conclave/wire";

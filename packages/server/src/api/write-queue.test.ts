@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/node
+
 import type { ByteString } from "@conclave/base";
 import {
   CommandBatch,

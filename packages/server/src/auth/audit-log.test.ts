@@ -1,3 +1,6 @@
+// @module-tag auth
+// @module-tag needs/node
+
 import { execFileSync } from "node:child_process";
 import { constants, openSync } from "node:fs";
 import { mkdir, mkdtemp, readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";

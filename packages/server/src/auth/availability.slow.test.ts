@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag needs/processes
+// @module-tag ci
+
 /** A cluster with users is as available as one without. */
 import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";

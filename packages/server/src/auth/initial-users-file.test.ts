@@ -1,3 +1,6 @@
+// @module-tag auth
+// @module-tag needs/node
+
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag auth
+// @module-tag needs/processes
+
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Auth, Cluster, KV, Maintenance } from "@conclave/wire";

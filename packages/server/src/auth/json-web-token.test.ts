@@ -1,3 +1,6 @@
+// @module-tag auth
+// @module-tag needs/node
+
 import {
   createPublicKey,
   createSecretKey,

@@ -1,3 +1,6 @@
+// @module-tag auth
+// @module-tag needs/node
+
 import { Worker } from "node:worker_threads";
 import { utf8ByteString } from "@conclave/base";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";

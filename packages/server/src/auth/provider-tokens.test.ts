@@ -1,3 +1,6 @@
+// @module-tag auth
+// @module-tag needs/node
+
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";

@@ -1,3 +1,7 @@
+// @module-tag backup
+// @module-tag auth
+// @module-tag needs/processes
+
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { KV } from "@conclave/wire";

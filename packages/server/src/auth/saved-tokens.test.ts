@@ -1,3 +1,6 @@
+// @module-tag auth
+// @module-tag needs/node
+
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { nextBelow, seededPrng, utf8ByteString } from "@conclave/base";
 import type { UserDirectory } from "@conclave/state-machine";

@@ -1,3 +1,6 @@
+// @module-tag auth
+// @module-tag needs/node
+
 import { generateKeyPairSync } from "node:crypto";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { type ClusterBackup, chooseCluster, endOfLine, NO_IDENTITY } from "./backup-clusters.ts";
 

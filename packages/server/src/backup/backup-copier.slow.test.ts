@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/processes
+
 import {
   copyFile,
   readdir,

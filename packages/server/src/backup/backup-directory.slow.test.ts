@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/processes
+
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { KV } from "@conclave/wire";

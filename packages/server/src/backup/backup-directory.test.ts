@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/node
+
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { backupsAmong, copyNameOf, parseName, stemOf } from "./backup-names.ts";
 

@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag backup
+// @module-tag needs/isolation
+
 import { copyFile, readdir, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { VirtualClock } from "@conclave/base";

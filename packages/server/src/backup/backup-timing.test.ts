@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/node
+
 import { writeFile } from "node:fs/promises";
 import { type Clock, systemClock } from "@conclave/base";
 import { expect, test } from "vitest";

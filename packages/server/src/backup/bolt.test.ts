@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/node
+
 import { createHash } from "node:crypto";
 import { nextBelow, type Prng, seededPrng } from "@conclave/base";
 import { testSeed, testSeeds } from "@conclave/base/testing";

@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/node
+
 import { createHash, randomBytes } from "node:crypto";
 import { Worker } from "node:worker_threads";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/processes
+
 import { copyFile, cp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { KV, Lease } from "@conclave/wire";

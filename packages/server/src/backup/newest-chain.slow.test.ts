@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/processes
+
 import { existsSync } from "node:fs";
 import { copyFile, open, rm, truncate, utimes } from "node:fs/promises";
 import { join } from "node:path";

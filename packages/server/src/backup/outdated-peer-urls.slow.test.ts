@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/processes
+
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { clusterOf } from "../testing/restorable-cluster.ts";

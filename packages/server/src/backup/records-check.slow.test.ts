@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/processes
+
 import { existsSync } from "node:fs";
 import { open, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/processes
+
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { deferred } from "@conclave/base";

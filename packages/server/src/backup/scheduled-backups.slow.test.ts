@@ -1,3 +1,6 @@
+// @module-tag backup
+// @module-tag needs/processes
+
 import { readdir, writeFile } from "node:fs/promises";
 import { get } from "node:http";
 import { join } from "node:path";

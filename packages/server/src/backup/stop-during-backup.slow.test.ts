@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag backup
+// @module-tag needs/processes
+
 import { Maintenance } from "@conclave/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { temporaryDirectory } from "../storage/testing/directory-run.ts";

@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import type { ServerOptions } from "../config/options.ts";
 import { initialIds, resolveServerConfig } from "../config/resolve.ts";

@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import { systemClock, VirtualClock } from "@conclave/base";
 import { describe, expect, test } from "vitest";
 import { resolveServerConfig } from "../config/resolve.ts";

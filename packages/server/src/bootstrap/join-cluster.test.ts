@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import { describe, expect, test } from "vitest";
 import { initialIds, resolveServerConfig } from "../config/resolve.ts";
 import type { KnownMember } from "../storage/member-profile.ts";

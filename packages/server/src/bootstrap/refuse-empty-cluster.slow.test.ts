@@ -1,3 +1,7 @@
+// @module-tag membership
+// @module-tag needs/processes
+// @module-tag ci
+
 import { existsSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";

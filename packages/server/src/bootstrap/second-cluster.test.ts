@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { separateAmong } from "./second-cluster.ts";
 

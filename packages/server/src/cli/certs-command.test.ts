@@ -1,3 +1,7 @@
+// @module-tag tls
+// @module-tag cli
+// @module-tag needs/node
+
 import { X509Certificate } from "node:crypto";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

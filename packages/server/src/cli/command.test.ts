@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag cli
+// @module-tag needs/node
+
 import { resolve } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { flags } from "../config/flags.ts";

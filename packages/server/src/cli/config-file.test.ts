@@ -1,3 +1,7 @@
+// @module-tag config
+// @module-tag cli
+// @module-tag needs/node
+
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,6 @@
+// @module-tag cli
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { OPTIMIZE_AFTER_MS, optimizeEarly } from "./early-optimization.ts";

@@ -1,3 +1,8 @@
+// @module-tag storage
+// @module-tag cli
+// @module-tag compatibility
+// @module-tag needs/node
+
 import { mkdir } from "node:fs/promises";
 import { resolve } from "node:path";
 import { beforeEach, expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag config
+// @module-tag cli
+// @module-tag needs/node
+
 import { execFileSync } from "node:child_process";
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";

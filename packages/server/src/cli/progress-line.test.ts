@@ -1,3 +1,6 @@
+// @module-tag cli
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import type { ProcessHost } from "../process/process-host.ts";
 import { ProgressLine } from "./progress-line.ts";

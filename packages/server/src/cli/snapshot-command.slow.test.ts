@@ -1,3 +1,7 @@
+// @module-tag backup
+// @module-tag cli
+// @module-tag needs/processes
+
 import {
   copyFile,
   mkdir,

@@ -1,3 +1,6 @@
+// @module-tag config
+// @module-tag needs/node
+
 import { expect, test, vi } from "vitest";
 import { startServer } from "../lifecycle/server.ts";
 import { silentLogger } from "../observe/logger.ts";

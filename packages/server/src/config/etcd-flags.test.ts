@@ -1,3 +1,7 @@
+// @module-tag config
+// @module-tag compatibility
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { ETCD_FLAGS, type EtcdFlag } from "../testing/etcd-flags.ts";
 import { isSetting, parseCommandLine } from "./command-line.ts";

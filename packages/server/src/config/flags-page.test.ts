@@ -1,3 +1,7 @@
+// @module-tag config
+// @module-tag docs
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { type Flag, flags } from "./flags.ts";
 import { foreignFlags, formerFlags } from "./foreign-flags.ts";

@@ -1,3 +1,6 @@
+// @module-tag config
+// @module-tag needs/node
+
 import { describe, expect, test } from "vitest";
 import { parseCommandLine } from "./command-line.ts";
 import { historyRetentionOf } from "./history-retention.ts";

@@ -1,3 +1,6 @@
+// @module-tag config
+// @module-tag needs/node
+
 import { describe, expect, test } from "vitest";
 import { clusterIdOf, idText, memberIdOf } from "./initial-cluster.ts";
 import { initialIds, resolveServerConfig } from "./resolve.ts";

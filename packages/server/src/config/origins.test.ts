@@ -1,3 +1,6 @@
+// @module-tag config
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { parseOrigins } from "./origins.ts";
 

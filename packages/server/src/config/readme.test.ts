@@ -1,3 +1,7 @@
+// @module-tag config
+// @module-tag docs
+// @module-tag needs/node
+
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { isSetting } from "./command-line.ts";

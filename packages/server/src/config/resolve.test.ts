@@ -1,3 +1,6 @@
+// @module-tag config
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { describe, expect, test } from "vitest";
 import { checkOwnPlace } from "./initial-cluster.ts";

@@ -1,3 +1,7 @@
+// @module-tag jobs
+// @module-tag console
+// @module-tag needs/processes
+
 import { type Client, connect, op } from "@conclave/client";
 import type { Action, Update, ViewName, Views } from "@conclave/console";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag console
+// @module-tag needs/processes
+
 import { connect, op } from "@conclave/client";
 import type { ViewName, Views } from "@conclave/console";
 import { expect, onTestFinished, test } from "vitest";

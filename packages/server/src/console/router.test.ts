@@ -1,3 +1,6 @@
+// @module-tag console
+// @module-tag needs/node
+
 import type { WebAnswer, WebRequest } from "@conclave/rpc";
 import { expect, test } from "vitest";
 import { ConsoleRouter } from "./router.ts";

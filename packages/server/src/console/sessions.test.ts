@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag console
+// @module-tag needs/node
+
 import { type ByteString, VirtualClock } from "@conclave/base";
 import type { UserDirectory } from "@conclave/state-machine";
 import { expect, test } from "vitest";

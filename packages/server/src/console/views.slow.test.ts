@@ -1,3 +1,6 @@
+// @module-tag console
+// @module-tag needs/processes
+
 import { hostname } from "node:os";
 import { type Client, op } from "@conclave/client";
 import { ShardKeys } from "@conclave/client/internal";

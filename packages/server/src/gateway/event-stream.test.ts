@@ -1,3 +1,7 @@
+// @module-tag watch
+// @module-tag http
+// @module-tag needs/node
+
 import { type StatusCode, VirtualClock } from "@conclave/base";
 import type { DirectCaller, WebRequest } from "@conclave/rpc";
 import { WatchRequest, WatchResponse } from "@conclave/wire";

@@ -1,3 +1,6 @@
+// @module-tag http
+// @module-tag needs/node
+
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { connect as connectHttp2 } from "node:http2";

@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag http
+// @module-tag needs/node
+
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type RunningServer, startServer } from "../lifecycle/server.ts";
 

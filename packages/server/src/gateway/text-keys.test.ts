@@ -1,3 +1,6 @@
+// @module-tag http
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { connect } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

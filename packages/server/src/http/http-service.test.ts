@@ -1,3 +1,6 @@
+// @module-tag http
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { setFlagsFromString } from "node:v8";

@@ -1,3 +1,7 @@
+// @module-tag http
+// @module-tag monitoring
+// @module-tag needs/node
+
 import { connect } from "@conclave/client";
 import { expect, test } from "vitest";
 import { startServer } from "../lifecycle/server.ts";

@@ -1,3 +1,7 @@
+// @module-tag http
+// @module-tag limits
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { UnreadOutput } from "./unread-output.ts";
 

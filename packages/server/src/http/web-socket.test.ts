@@ -1,3 +1,6 @@
+// @module-tag http
+// @module-tag needs/node
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";

@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/processes
+
 import { join } from "node:path";
 import { KV, Lease, Maintenance } from "@conclave/wire";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag membership
+// @module-tag needs/processes
+// @module-tag ci
+
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { KV } from "@conclave/wire";

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag membership
+// @module-tag needs/node
+
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,7 @@
+// @module-tag limits
+// @module-tag network
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { VirtualClock } from "@conclave/base";

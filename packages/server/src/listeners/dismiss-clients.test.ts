@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag network
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { expect, test, vi } from "vitest";
 import { dismissGradually } from "./dismiss-clients.ts";

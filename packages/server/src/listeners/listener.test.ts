@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";

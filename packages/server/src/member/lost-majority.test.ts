@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../../../test/support/free-ports.ts";
 import { startServer } from "../lifecycle/server.ts";

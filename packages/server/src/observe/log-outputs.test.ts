@@ -1,3 +1,6 @@
+// @module-tag monitoring
+// @module-tag needs/node
+
 import { execFileSync } from "node:child_process";
 import { readdirSync, rmSync, statSync } from "node:fs";
 import { mkdtemp, open, readdir, readFile, rm } from "node:fs/promises";

@@ -1,3 +1,6 @@
+// @module-tag monitoring
+// @module-tag needs/node
+
 import { InvariantViolation } from "@conclave/base";
 import { describe, expect, test } from "vitest";
 import {

@@ -1,3 +1,6 @@
+// @module-tag monitoring
+// @module-tag needs/node
+
 import { deferred, exponentialBounds, Histogram, InvariantViolation } from "@conclave/base";
 import { expect, test } from "vitest";
 import { MetricsRegistry, SERIES_MAX } from "./metrics.ts";

@@ -1,3 +1,6 @@
+// @module-tag monitoring
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { createLogger } from "./logger.ts";

@@ -1,3 +1,7 @@
+// @module-tag membership
+// @module-tag needs/processes
+// @module-tag ci
+
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";

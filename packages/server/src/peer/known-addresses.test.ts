@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import type { LookupAddress } from "node:dns";
 import { deferred, VirtualClock } from "@conclave/base";
 import { parseTarget } from "@conclave/rpc";

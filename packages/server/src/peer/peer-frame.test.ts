@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { encodeMessage, type Message } from "@conclave/raft";

@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { Status, VirtualClock } from "@conclave/base";
 import { DEFAULT_RAFT_CONFIG, decodeMessage, type Message } from "@conclave/raft";
 import {

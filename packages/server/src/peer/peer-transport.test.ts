@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { Status, VirtualClock } from "@conclave/base";
 import { clockTurn, createRpcServer, memoryChannel, memoryDial } from "@conclave/rpc";
 import { expect, test } from "vitest";

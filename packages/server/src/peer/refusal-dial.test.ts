@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { type DialResult, parseTarget, socketDial } from "@conclave/rpc";

@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag consensus
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { encodeMessage, type Message, type Raft } from "@conclave/raft";
 import { type CallStatus, clockTurn, createRpcServer, memoryChannel } from "@conclave/rpc";

@@ -1,3 +1,6 @@
+// @module-tag shutdown
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { refusalOf } from "./exit.ts";
 

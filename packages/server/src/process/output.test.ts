@@ -1,3 +1,6 @@
+// @module-tag monitoring
+// @module-tag needs/node
+
 import { execFileSync } from "node:child_process";
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { describe, expect, test } from "vitest";
 import { DiskImage } from "./disk/disk-image.ts";
 import { systemError } from "./disk/memory-disk.ts";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cores
+
 import { cp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { nextBelow, seededPrng, VirtualClock } from "@conclave/base";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { cp, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { KV } from "@conclave/wire";

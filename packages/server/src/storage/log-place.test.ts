@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cpu
+
 import { spawn } from "node:child_process";
 import { symlink } from "node:fs/promises";
 import { dirname, join } from "node:path";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { systemClock } from "@conclave/base";

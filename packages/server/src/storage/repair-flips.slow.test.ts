@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cores
+
 import { nextBelow, seededPrng, VirtualClock } from "@conclave/base";
 import { printReplayOnFailure, testSeed } from "@conclave/base/testing";
 import type { LogPosition } from "@conclave/raft";

@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag tls
+// @module-tag needs/node
+
 import { copyFile } from "node:fs/promises";
 import { describe, expect, test, vi } from "vitest";
 import { CertificateAuthority } from "../../../../test/support/certificates.ts";

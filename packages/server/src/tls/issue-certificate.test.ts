@@ -1,3 +1,6 @@
+// @module-tag tls
+// @module-tag needs/node
+
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";

@@ -1,3 +1,6 @@
+// @module-tag tls
+// @module-tag needs/node
+
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag limits
+// @module-tag needs/node
+
 import { utf8ByteString } from "@conclave/base";
 import {
   Auth,

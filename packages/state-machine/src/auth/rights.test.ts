@@ -1,3 +1,6 @@
+// @module-tag auth
+// @module-tag needs/node
+
 import { type ByteString, byteStringOf } from "@conclave/base";
 import { DeleteRangeRequest, PermissionType, PutRequest, TxnRequest } from "@conclave/wire";
 import { expect, test } from "vitest";

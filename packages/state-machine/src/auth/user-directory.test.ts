@@ -1,3 +1,6 @@
+// @module-tag auth
+// @module-tag needs/node
+
 import { utf8ByteString } from "@conclave/base";
 import { Auth, type MethodDescriptor, PermissionType, PutRequest } from "@conclave/wire";
 import { beforeEach, expect, test, vi } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag kv
+// @module-tag needs/node
+
 import { describe, expect, test } from "vitest";
 import { bytes, Member } from "../testing/member.ts";
 import { CATCH_UP_BYTES_MAX } from "../watch/catch-up.ts";

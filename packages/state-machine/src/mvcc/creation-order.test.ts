@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import assert from "node:assert/strict";
 import { nextBelow, nextChance, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import { type ByteString, byteStringOf, nextBelow, nextUint64, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { KeyValue } from "@conclave/wire";

@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import { deepStrictEqual, equal } from "node:assert";
 import { seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

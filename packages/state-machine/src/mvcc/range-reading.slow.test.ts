@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/cpu
+
 import assert from "node:assert/strict"; // in loops, where expect() would take most of the time
 import { nextBelow, nextChance, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import { expect, test, vi } from "vitest";
 import { Member } from "../testing/member.ts";
 

@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import {
   type CompareInit,
   CompareResult,

@@ -1,3 +1,6 @@
+// @module-tag kv
+// @module-tag needs/node
+
 import { deepEqual } from "node:assert/strict";
 import { seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag kv
+// @module-tag needs/cpu
+
 import assert from "node:assert/strict";
 import { nextBelow, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cpu
+
 import { nextBelow, nextChance, type Prng, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { AlarmAction, AlarmRequest, AlarmType, Member as MemberMessage } from "@conclave/wire";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { hashOfBytes } from "./digest.ts";
 

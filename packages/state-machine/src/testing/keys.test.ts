@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/node
+
 import { SortOrder, SortTarget } from "@conclave/wire";
 import { describe, expect, test } from "vitest";
 import { kvsOf, Member, text } from "./member.ts";

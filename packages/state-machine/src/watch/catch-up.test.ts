@@ -1,3 +1,6 @@
+// @module-tag watch
+// @module-tag needs/node
+
 import { FilterType } from "@conclave/wire";
 import { describe, expect, test, vi } from "vitest";
 import { Member, memberWithHistory } from "../testing/member.ts";

@@ -1,3 +1,6 @@
+// @module-tag watch
+// @module-tag needs/node
+
 import { type ByteString, nextBelow, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { WatchCreateRequest } from "@conclave/wire";

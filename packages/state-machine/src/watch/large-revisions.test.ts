@@ -1,3 +1,6 @@
+// @module-tag watch
+// @module-tag needs/node
+
 import { WatchCreateRequest, type WatchCreateRequestInit } from "@conclave/wire";
 import { expect, test, vi } from "vitest";
 import { bytes, Member, type TestStream } from "../testing/member.ts";

@@ -1,3 +1,6 @@
+// @module-tag watch
+// @module-tag needs/node
+
 import { FilterType, WatchResponse } from "@conclave/wire";
 import { describe, expect, test } from "vitest";
 import { Member, memberWithHistory } from "../testing/member.ts";

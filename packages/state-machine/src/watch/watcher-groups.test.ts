@@ -1,3 +1,6 @@
+// @module-tag watch
+// @module-tag needs/node
+
 import { nextBelow, nextChance, seededPrng } from "@conclave/base";
 import { testSeeds } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag tooling
+// @module-tag needs/node
+
 import { seededPrng } from "@conclave/base";
 import { Channel, clockTurn } from "@conclave/rpc";
 import { Auth, KV, type MethodDescriptor } from "@conclave/wire";

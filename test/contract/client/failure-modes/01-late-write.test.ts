@@ -1,3 +1,7 @@
+// @module-tag fencing
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import type { Clock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { systemRuntime } from "../../../../packages/client/src/runtime/runtime.ts";

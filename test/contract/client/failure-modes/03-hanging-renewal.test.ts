@@ -1,3 +1,7 @@
+// @module-tag leases
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { LockLostError } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";
 import { afterEach, beforeEach, expect, test } from "vitest";

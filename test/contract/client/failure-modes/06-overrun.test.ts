@@ -1,3 +1,7 @@
+// @module-tag locks
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { deferred } from "@conclave/base";
 import type { Term } from "@conclave/client";

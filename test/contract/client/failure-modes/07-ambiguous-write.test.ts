@@ -1,3 +1,7 @@
+// @module-tag kv
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { op } from "@conclave/client";
 import { expect, test } from "vitest";
 import { clientsOf } from "../../../support/client-support.ts";

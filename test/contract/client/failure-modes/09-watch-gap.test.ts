@@ -1,3 +1,7 @@
+// @module-tag watch
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { createChannel } from "@conclave/rpc";
 import { expect, test } from "vitest";
 import { connectOver } from "../../../../packages/client/src/connect.ts";

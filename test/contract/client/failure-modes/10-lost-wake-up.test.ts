@@ -1,3 +1,8 @@
+// @module-tag locks
+// @module-tag needs/node
+// @module-tag needs/servers
+// @module-tag repeat/no-shortcuts
+
 import { expect, test } from "vitest";
 import { clientsOf } from "../../../support/client-support.ts";
 import { describeEachServer } from "../../../support/each-server.ts";

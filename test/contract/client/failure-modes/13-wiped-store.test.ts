@@ -1,3 +1,7 @@
+// @module-tag membership
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

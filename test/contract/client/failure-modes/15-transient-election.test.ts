@@ -1,3 +1,7 @@
+// @module-tag elections
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { expect, test } from "vitest";
 import { clientsOf } from "../../../support/client-support.ts";
 import { describeEachServer } from "../../../support/each-server.ts";

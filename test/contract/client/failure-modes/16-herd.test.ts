@@ -1,3 +1,8 @@
+// @module-tag locks
+// @module-tag needs/node
+// @module-tag needs/servers
+// @module-tag repeat/no-shortcuts
+
 import type { Client, Lock } from "@conclave/client";
 import { expect, test } from "vitest";
 import type { FaultyCaller } from "../../../../packages/client/src/testing/faulty-caller.ts";

@@ -1,3 +1,7 @@
+// @module-tag locks
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { deferred } from "@conclave/base";
 import { expect, test } from "vitest";
 import { clientsOf } from "../../../support/client-support.ts";

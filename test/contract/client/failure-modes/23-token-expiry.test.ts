@@ -1,3 +1,7 @@
+// @module-tag auth
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type Duration } from "@conclave/client";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag jobs
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import type { ScheduledRun } from "@conclave/client";
 import { expect, test } from "vitest";
 import { systemRuntime } from "../../../../packages/client/src/runtime/runtime.ts";

@@ -1,3 +1,7 @@
+// @module-tag kv
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { fenceRevision } from "@conclave/client/fencing";
 import { KV } from "@conclave/wire";
 import { expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag locks
+// @module-tag needs/node
+// @module-tag needs/servers
+
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag fencing
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { expect, test, vi } from "vitest";
 import { op } from "../../kv/op.ts";

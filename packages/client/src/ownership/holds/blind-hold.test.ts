@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/node
+
 import { seededPrng, VirtualClock } from "@conclave/base";
 import { KV, Lease } from "@conclave/wire";
 import { afterEach, expect, test, vi } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/node
+
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { HoldScope } from "./hold-scope.ts";

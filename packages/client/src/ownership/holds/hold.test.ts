@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/node
+
 import { Status, seededPrng } from "@conclave/base";
 import {
   CompareTarget,

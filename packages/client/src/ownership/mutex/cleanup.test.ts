@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/node
+
 import { setImmediate as turn } from "node:timers/promises";
 import { deferred, VirtualClock } from "@conclave/base";
 import { expect, test, vi } from "vitest";

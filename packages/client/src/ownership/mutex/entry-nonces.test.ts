@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/node
+
 import { seededPrng } from "@conclave/base";
 import { expect, test } from "vitest";
 import type { Session } from "../../session/session.ts";

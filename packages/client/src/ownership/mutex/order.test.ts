@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/node
+
 import { utf8ByteString } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { type Claim, claimOf, EXCLUSIVE, whichWait } from "@conclave/wire";

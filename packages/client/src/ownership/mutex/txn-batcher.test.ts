@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/node
+
 import { type TxnRequestInit, TxnResponse } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { ConclaveError } from "../../errors/errors.ts";

@@ -1,3 +1,6 @@
+// @module-tag locks
+// @module-tag needs/node
+
 import { utf8ByteString } from "@conclave/base";
 import { expect, test } from "vitest";
 import { settle } from "../../testing/scripted-caller.ts";

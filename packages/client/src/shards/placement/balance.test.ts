@@ -1,3 +1,6 @@
+// @module-tag shards
+// @module-tag needs/node
+
 import assert from "node:assert/strict";
 import { testSeed } from "@conclave/base/testing";
 import fc from "fast-check";

@@ -1,3 +1,6 @@
+// @module-tag network
+// @module-tag needs/node
+
 import { seededPrng } from "@conclave/base";
 import { describe, expect, test } from "vitest";
 import type { CallOptions } from "../../grpc/call.ts";

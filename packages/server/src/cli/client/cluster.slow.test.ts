@@ -1,3 +1,7 @@
+// @module-tag membership
+// @module-tag cli
+// @module-tag needs/processes
+
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";

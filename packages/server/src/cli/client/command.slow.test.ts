@@ -1,3 +1,6 @@
+// @module-tag cli
+// @module-tag needs/processes
+
 import { fileURLToPath } from "node:url";
 import { connect } from "@conclave/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

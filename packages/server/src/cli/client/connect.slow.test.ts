@@ -1,3 +1,6 @@
+// @module-tag cli
+// @module-tag needs/processes
+
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:tls";

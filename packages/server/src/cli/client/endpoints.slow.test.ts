@@ -1,3 +1,6 @@
+// @module-tag cli
+// @module-tag needs/processes
+
 import { connect } from "@conclave/client";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { freePorts } from "../../../../../test/support/free-ports.ts";

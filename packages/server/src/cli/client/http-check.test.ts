@@ -1,3 +1,6 @@
+// @module-tag cli
+// @module-tag needs/node
+
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

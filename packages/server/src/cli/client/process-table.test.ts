@@ -1,3 +1,6 @@
+// @module-tag cli
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { parsePsOutput } from "./process-table.ts";
 

@@ -1,3 +1,7 @@
+// @module-tag shutdown
+// @module-tag cli
+// @module-tag needs/node
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Lock } from "@conclave/client";

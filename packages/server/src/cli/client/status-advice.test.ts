@@ -1,3 +1,6 @@
+// @module-tag cli
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { type Findings, warningsFor } from "./status-advice.ts";
 

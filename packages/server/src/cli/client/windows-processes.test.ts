@@ -1,3 +1,6 @@
+// @module-tag cli
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { parseProcessList, runningTrees, type WindowsProcess } from "./windows-processes.ts";
 

@@ -1,3 +1,7 @@
+// @module-tag cli
+// @module-tag deploy
+// @module-tag needs/node
+
 import { X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
 import { readdir, readFile, stat, writeFile } from "node:fs/promises";

@@ -1,3 +1,6 @@
+// @module-tag console
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import type { ReadWaiter } from "../../member/requests/read-gate.ts";

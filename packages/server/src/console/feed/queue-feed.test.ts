@@ -1,3 +1,7 @@
+// @module-tag jobs
+// @module-tag console
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { Member } from "../../../../state-machine/src/testing/member.ts";

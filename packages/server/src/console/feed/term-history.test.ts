@@ -1,3 +1,6 @@
+// @module-tag console
+// @module-tag needs/node
+
 import type { ByteString } from "@conclave/base";
 import { expect, test } from "vitest";
 import { ALL_TERMS_MAX, type Candidate, TERMS_MAX, TermHistory } from "./term-history.ts";

@@ -1,3 +1,6 @@
+// @module-tag console
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { KeyValue } from "@conclave/wire";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { byteStringOf } from "@conclave/base";
 import type { Entry } from "@conclave/raft";
 import { CommandBatch, CommandKind } from "@conclave/state-machine";

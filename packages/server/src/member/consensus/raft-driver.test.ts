@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { seededPrng, VirtualClock } from "@conclave/base";
 import {
   type Entry,

@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag monitoring
+// @module-tag needs/node
+
 import { CommandBatch, CommandKind, MemoryStateStore, StateMachine } from "@conclave/state-machine";
 import {
   AlarmAction,

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/processes
+
 import { CommandBatch, CommandKind, MemoryStateStore, StateMachine } from "@conclave/state-machine";
 import { DeleteRangeRequest, PutRequest } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";

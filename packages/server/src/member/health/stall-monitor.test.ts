@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { silentLogger } from "../../observe/logger.ts";
 import { StallMonitor, type StallStage } from "./stall-monitor.ts";

@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag consensus
+// @module-tag needs/node
+
 import { describe, expect, test } from "vitest";
 import { compareStates, type MemberReport } from "./state-comparison.ts";
 

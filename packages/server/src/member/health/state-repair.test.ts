@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag consensus
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import type { SnapshotMark } from "@conclave/raft";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { deferred, VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { createLogger, silentLogger } from "../../observe/logger.ts";

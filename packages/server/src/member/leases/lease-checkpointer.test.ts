@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { CHECKPOINT_LEASES_MAX, LeaseCheckpointer } from "./lease-checkpointer.ts";
 

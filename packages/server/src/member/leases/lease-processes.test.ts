@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/node
+
 import { Status, VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { LeaseProcesses, LOOKUP_MS, PROCESSES_MAX, QUERIES_MAX } from "./lease-processes.ts";

@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/node
+
 import { Status, seededPrng, VirtualClock } from "@conclave/base";
 import { CommandBatch, CommandKind, MemoryStateStore, StateMachine } from "@conclave/state-machine";
 import { LeaseGrantRequest, LeaseRevokeRequest } from "@conclave/wire";

@@ -1,3 +1,6 @@
+// @module-tag leases
+// @module-tag needs/node
+
 import { Status, type StatusCode, VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { PeerPath } from "../../peer/peer-protocol.ts";

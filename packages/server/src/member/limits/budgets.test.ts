@@ -1,3 +1,6 @@
+// @module-tag limits
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { StorageBudget } from "./storage-budget.ts";
 import { TokenBucket } from "./token-bucket.ts";

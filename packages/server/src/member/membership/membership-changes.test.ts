@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import { Status, seededPrng, VirtualClock } from "@conclave/base";
 import type {
   MemberId,

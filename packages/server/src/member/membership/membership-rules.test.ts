@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import type { ClusterMember } from "@conclave/state-machine";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { describe, expect, test } from "vitest";

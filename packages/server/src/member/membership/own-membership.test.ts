@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { CommandKind, type StateMachine } from "@conclave/state-machine";
 import { Member } from "@conclave/wire";

@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import type { MembershipChanges } from "./membership-changes.ts";

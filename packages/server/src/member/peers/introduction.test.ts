@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { describe, expect, test } from "vitest";
 import {

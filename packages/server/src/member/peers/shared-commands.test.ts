@@ -1,3 +1,7 @@
+// @module-tag consensus
+// @module-tag compatibility
+// @module-tag needs/node
+
 import { Status } from "@conclave/base";
 import { type ClusterMember, CommandKind } from "@conclave/state-machine";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag membership
+// @module-tag needs/processes
+
 import { readdir, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { KV } from "@conclave/wire";

@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { EntryTimes } from "./entry-times.ts";
 

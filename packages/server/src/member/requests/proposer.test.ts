@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import assert from "node:assert/strict"; // in loops, where expect() would take most of the time
 import { nextBelow, nextChance, seededPrng, VirtualClock } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";

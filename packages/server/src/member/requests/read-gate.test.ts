@@ -1,3 +1,6 @@
+// @module-tag consensus
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { expect, test } from "vitest";

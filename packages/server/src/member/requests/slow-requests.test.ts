@@ -1,3 +1,7 @@
+// @module-tag consensus
+// @module-tag monitoring
+// @module-tag needs/node
+
 import { CommandBatch, CommandKind } from "@conclave/state-machine";
 import { DeleteRangeRequest, PutRequest, TxnRequest } from "@conclave/wire";
 import { expect, test } from "vitest";

@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag limits
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { embeddedResources, hostResources } from "../../observe/host-resources.ts";

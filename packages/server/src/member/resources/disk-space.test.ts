@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { silentLogger } from "../../observe/logger.ts";
 import { Ballast } from "../../storage/disk/ballast.ts";

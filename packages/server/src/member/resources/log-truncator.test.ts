@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { seededPrng } from "@conclave/base";
 import { type Entry, type Message, membershipOf, Raft, type SnapshotMark } from "@conclave/raft";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { expect, test, vi } from "vitest";
 import { silentLogger } from "../../observe/logger.ts";
 import { SpaceAlarm, volatileMark } from "./space-alarm.ts";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { deferred } from "@conclave/base";
 import { CommandBatch, CommandKind, MemoryStateStore, StateMachine } from "@conclave/state-machine";
 import { CompactionRequest, PutRequest } from "@conclave/wire";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { expect, test, vi } from "vitest";
 import { silentLogger } from "../../observe/logger.ts";

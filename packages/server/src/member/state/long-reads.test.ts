@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag kv
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import type { EtcdError } from "@conclave/wire";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { MemoryStateStore, StateMachine } from "@conclave/state-machine";
 import { expect, test } from "vitest";
 import { applyEntry } from "./apply-entry.ts";

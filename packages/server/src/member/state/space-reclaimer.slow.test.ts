@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag needs/processes
+// @module-tag ci
+
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

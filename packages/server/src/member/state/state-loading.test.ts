@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { CommandBatch, CommandKind, StateMachine } from "@conclave/state-machine";
 import { PutRequest } from "@conclave/wire";

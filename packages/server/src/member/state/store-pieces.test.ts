@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { expect, test } from "vitest";
 import { joined, type Piece, rewriteBytesOf } from "./store-pieces.ts";
 

@@ -1,3 +1,7 @@
+// @module-tag storage
+// @module-tag watch
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { describe, expect, test } from "vitest";
 import { BURST_RESPONSES, HOLD_MS_MAX, QUIET_MS, WatchThrottle } from "./watch-throttle.ts";

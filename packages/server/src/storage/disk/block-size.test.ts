@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { statfs } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { blockBytesOf, FUSE_TYPE } from "./block-size.ts";

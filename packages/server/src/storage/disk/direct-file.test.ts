@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { constants, existsSync, statfsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { execFileSync } from "node:child_process";
 import { closeSync, constants, openSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

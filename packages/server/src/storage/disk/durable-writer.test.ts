@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import type { DiskFile } from "./disk.ts";

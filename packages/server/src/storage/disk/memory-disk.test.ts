@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { seededPrng } from "@conclave/base";
 import { describe, expect, test } from "vitest";
 import type { CrashMode } from "./disk-image.ts";

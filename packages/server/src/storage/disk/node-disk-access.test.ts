@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { chmod, mkdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

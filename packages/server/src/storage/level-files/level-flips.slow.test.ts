@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cores
+
 import { cp, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { nextBelow, seededPrng, systemClock } from "@conclave/base";

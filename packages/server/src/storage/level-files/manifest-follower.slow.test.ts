@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cpu
+
 import { randomBytes } from "node:crypto";
 import { mkdtemp, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cpu
+
 import fs, { readdirSync } from "node:fs";
 import { mkdir, readdir, readlink, realpath, rm } from "node:fs/promises";
 import { join } from "node:path";

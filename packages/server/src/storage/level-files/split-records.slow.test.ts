@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cpu
+
 import { appendFile, cp, readdir, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { Level } from "level";

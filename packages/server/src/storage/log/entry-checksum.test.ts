@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { crc32 } from "node:zlib";
 import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { seededPrng } from "@conclave/base";
 import { expect, test } from "vitest";
 import { DiskImage } from "../disk/disk-image.ts";

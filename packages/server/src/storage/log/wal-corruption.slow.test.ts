@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cores
+
 import { isDeepStrictEqual } from "node:util";
 import { nextBelow, seededPrng } from "@conclave/base";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cpu
+
 import { nextBelow, nextChance, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import type { Entry } from "@conclave/raft";
 import { describe, expect, test } from "vitest";
 import { entries, FOUNDING, mark } from "../testing/wal-fixture.ts";

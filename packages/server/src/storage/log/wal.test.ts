@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { type Clock, VirtualClock } from "@conclave/base";
 import type { Entry } from "@conclave/raft";
 import { describe, expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { nextBelow, nextChance, seededPrng, systemClock, VirtualClock } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";

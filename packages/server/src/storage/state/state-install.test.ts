@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/node
+
 import { systemClock } from "@conclave/base";
 import { membershipOf } from "@conclave/raft";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cpu
+
 /** The simulator assumes that LevelDB is correct. This test compares the real one with a map, under everything that a member does to it. */
 import assert from "node:assert/strict";
 import { join } from "node:path";

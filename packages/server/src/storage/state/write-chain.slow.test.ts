@@ -1,3 +1,6 @@
+// @module-tag storage
+// @module-tag needs/cpu
+
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { nextBelow, nextChance, type Prng, seededPrng, systemClock } from "@conclave/base";
