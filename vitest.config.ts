@@ -6,7 +6,7 @@ import { readJson } from "./scripts/commands.mjs";
 import { keepExtraCertificatesForPackageManagers } from "./scripts/install.mjs";
 import { scriptModulesOfSources } from "./scripts/script-modules.ts";
 import { type FileRecord, PORTABLE, recordOf, SUITES, type Suite } from "./scripts/suites.mjs";
-import { TAGS } from "./scripts/test-tags.mjs";
+import { TAGS, TEST_FOLDERS, testFiles } from "./scripts/test-tags.mjs";
 import { editOf, removalsOf } from "./test/contract/client/failure-modes/removals.ts";
 import { MUTANTS } from "./test/simulation/mutants/all.ts";
 import { mutantsNamed } from "./test/simulation/mutants/choice.ts";
@@ -41,6 +41,15 @@ function notPassedInQuickSuite(): RegExp {
   for (const { name, state } of tests) if (state !== "passed") passed.delete(name);
   const literals = [...passed].map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
   return new RegExp(`^(?!(?:${literals.join("|")})$)`);
+}
+
+/** Paths or globs. */
+function filesOf(suite: Suite | undefined): string[] {
+  if (isPlanted) return [PLANTED];
+  if (suite === undefined) return TEST_FOLDERS.map((folder) => `${folder}/**/*.test.ts`);
+  return testFiles()
+    .filter(suite.selects)
+    .map(({ path }) => path);
 }
 
 function optionsOf({ name, workers, isIsolated, env }: Suite): TestUserConfig {
@@ -104,7 +113,6 @@ keepExtraCertificatesForPackageManagers();
 export default defineConfig(({ mode }) => {
   // Without a suite, Vitest runs the named files, or all files, on every kind of server.
   const suite = [...SUITES, PORTABLE].find(({ name }) => name === mode);
-  const { include = SUITES.flatMap((each) => each.include), exclude = [] } = suite ?? {};
   return {
     plugins: [
       scriptModulesOfSources(),
@@ -115,8 +123,8 @@ export default defineConfig(({ mode }) => {
     resolve: { conditions },
     ssr: { resolve: { conditions } },
     test: {
-      include: isPlanted ? [PLANTED] : [...include],
-      exclude: ["**/node_modules/**", "**/dist/**", ...exclude],
+      include: filesOf(suite),
+      exclude: ["**/node_modules/**", "**/dist/**"],
       tags: Object.entries(TAGS).map(([name, description]) => ({ name, description })),
       // A simulation without a seed would draw a random one. Child processes inherit the variable.
       env: {

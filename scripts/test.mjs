@@ -2,6 +2,7 @@
 /**
  * `npm test`: checks formatting, types and import rules, then runs the quick suite.
  * `npm test -- FOLDER …`: runs only the tests in these folders or files. Other arguments are passed to Vitest.
+ * `npm test -- --topic TOPIC`: runs all tests about a topic, whatever their suites.
  * On Windows, only the portable tests run.
  */
 import { relative } from "node:path";
@@ -9,7 +10,8 @@ import { build } from "./build.mjs";
 import { CommandFailed, main, root, run, runNpm } from "./commands.mjs";
 import { PUBLISHED } from "./entries.mjs";
 import { install } from "./install.mjs";
-import { PORTABLE_FOLDERS, QUICK_FOLDERS } from "./suites.mjs";
+import { PORTABLE_FOLDERS, QUICK } from "./suites.mjs";
+import { TOPICS, testFiles } from "./test-tags.mjs";
 
 /** @param {string} script of package.json */
 async function check(script) {
@@ -18,19 +20,44 @@ async function check(script) {
   console.log(`passed: npm run ${script}`);
 }
 
-/** Whether an argument names tests that the quick suite does not contain. @param {string} argument */
-function isSlowPath(argument) {
+/** @typedef {import("./test-tags.mjs").TestFile} TestFile */
+
+/** Replaces each `--topic TOPIC` with the paths of its files. @param {readonly string[]} args @param {readonly TestFile[]} files */
+function withFilesOfTopics(args, files) {
+  const words = args.flatMap((word) => (word.startsWith("--topic=") ? word.split("=") : word));
+  return words.flatMap((word, at) => {
+    if (words[at - 1] === "--topic") return [];
+    if (word !== "--topic") return [word];
+    const topic = words[at + 1] ?? "";
+    if (!Object.hasOwn(TOPICS, topic)) {
+      throw new CommandFailed(
+        `unknown topic "${topic}"; expected ${Object.keys(TOPICS).join(", ")}`,
+      );
+    }
+    return files.filter(({ tags }) => tags.includes(topic)).map(({ path }) => path);
+  });
+}
+
+/**
+ * Whether an argument asks for tests that the quick suite does not contain. A folder of a package stands for its quick tests, if it has any.
+ * @param {string} argument
+ * @param {readonly TestFile[]} files
+ */
+function isSlowPath(argument, files) {
   const path = relative(root, argument);
-  const isQuick = QUICK_FOLDERS.some((folder) => path.startsWith(folder));
-  return path.includes(".slow.") || (path.startsWith("test/") && !isQuick);
+  const named = files.filter((file) => file.path.startsWith(path));
+  const isSlow = (/** @type {TestFile} */ file) => !QUICK.selects(file);
+  if (path.startsWith("test/")) return named.some(isSlow);
+  return path.includes(".slow.") || (named.length > 0 && named.every(isSlow));
 }
 
 const isWindows = process.platform === "win32";
 const PORTABLE_NOTICE = `On Windows, only the tests in ${PORTABLE_FOLDERS.join(", ")} run. The others need Linux or macOS.`;
 
 await main(async () => {
-  const args = process.argv.slice(2);
-  const isSlow = !isWindows && args.some(isSlowPath);
+  const files = testFiles();
+  const args = withFilesOfTopics(process.argv.slice(2), files);
+  const isSlow = !isWindows && args.some((argument) => isSlowPath(argument, files));
   if (isWindows) console.log(PORTABLE_NOTICE);
   await install();
   // Declarations take most of the build's time, and no quick test needs them.
