@@ -51,11 +51,11 @@ export const PORTABLE = {
   selects: (file) => QUICK.selects(file) && isIn(file, ...PORTABLE_FOLDERS),
 };
 
-/** `npm test` on another Node. @param {22 | 26} node @param {Suite["group"]} group @returns {Suite} */
-const quickOn = (node, group) => ({
+/** `npm test` on another Node. @param {string} name @param {22 | 26} node @returns {Suite} */
+const quickOn = (name, node) => ({
   ...QUICK,
-  name: `node-${node}`,
-  group,
+  name,
+  group: "release",
   node,
   isRepeat: true,
   command: ["npm", "test", "--silent"],
@@ -74,7 +74,15 @@ const CONTRACT = {
 /** @type {readonly Suite[]} */
 export const SUITES = [
   { ...QUICK, command: ["node", "scripts/beside-member.mjs"] },
-  quickOn(26, "ci"),
+  {
+    // The image runs Node 26, and the versions of Node differ most in their sockets.
+    ...QUICK,
+    name: "node-26",
+    node: 26,
+    isRepeat: true,
+    selects: (file) => QUICK.selects(file) && has(file, "network", "http", "tls"),
+    env: { CONCLAVE_QUICK: "1" },
+  },
   { ...CONTRACT, node: 24, etcd: "3.5" },
   {
     name: "simulation",
@@ -108,7 +116,7 @@ export const SUITES = [
   {
     // It compares latencies, so nothing else may run beside it.
     name: "endurance",
-    group: "ci",
+    group: "release",
     node: 24,
     selects: (file) => has(file, "needs/idle-machine"),
     workers: 1,
@@ -158,7 +166,8 @@ export const SUITES = [
     env: { CONCLAVE_QUICK: "1" },
     command: ["test/support/platforms/macos-tests.sh", "npx", "vitest", "run", "--mode", "macos"],
   },
-  quickOn(22, "release"),
+  quickOn("node-22", 22),
+  quickOn("node-26-full", 26),
   { ...CONTRACT, name: "installed-etcd", group: "release" },
   {
     name: "no-shortcuts-full",

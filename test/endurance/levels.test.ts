@@ -1,6 +1,6 @@
 // @module-tag limits
 // @module-tag tooling
-// @module-tag needs/idle-machine
+// @module-tag needs/node
 
 import { expect, test } from "vitest";
 import { levelsOf } from "./levels.ts";
