@@ -10,7 +10,7 @@ export type SpacePressure = "none" | "low" | "critical";
 /** Space under the quota is low, or critical, if history takes this many times as much as is free. */
 const LOW_FACTOR = 3;
 const CRITICAL_FACTOR = 15;
-/** Users with a limit are refused from here on. See "History" in docs/reference/limits.md. */
+/** Users with a limit are refused from here on. See docs/inside/thresholds.md. */
 const CRITICAL_FACTOR_WITH_LIMITS = 7;
 /** Disk space is low below this many reserves. The alarm is raised below one. */
 const LOW_RESERVES = 4;
