@@ -1,48 +1,98 @@
 // @ts-check
 /**
- * `npm run soak -- [--minutes N] [--from SEED] [FILE …]`: runs the random tests with fresh seeds until the time is up or one fails, and
- * prints the command that replays the failure. Without files it runs every seeded test file and the simulation in turn.
+ * `npm run soak -- [--minutes N] [--rounds N] [--from SEED] [--skip JOBS] [FILE | FOLDER …]`: runs the random tests with fresh seeds. A round
+ * gives one seed to every seeded test file and 200 to the simulation, or one seed to each of the named files and the seeded files of the named folders.
+ * It ends with the commands that replay the failures, and the one that continues the run. See test/README.md.
  */
 import { randomInt } from "node:crypto";
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
+import { join, relative } from "node:path";
 import { parseArgs } from "node:util";
 import { CommandFailed, main, root, run } from "./commands.mjs";
+import { testFiles } from "./test-tags.mjs";
 
-/** Seeds that one run of the simulation covers. Count. */
-const SIMULATED_SEEDS = 100;
-/** The simulation runs once per this many other jobs, which gives it about half of the time. Count. */
-const JOBS_PER_SIMULATION = 2;
+/** Seeds of the simulation in one round. Count. */
+const SIMULATED_SEEDS = 200;
+/** Test files that share one start of Vitest. Count. */
+const FILES_PER_JOB = 10;
+/** Without `--minutes` and `--rounds`. */
+const DEFAULT_MINUTES = 10;
 /** Matches the test files that use a seed. */
 const SEEDED = /\b(testSeeds?|chooseSeed)\(|\/cut-sweep\.ts"/;
+/** Stands for the simulation among the paths of test files. */
+const SIMULATION = "simulation";
 
-/** @typedef {(seed: number) => readonly string[]} Job the command that runs with CONCLAVE_SEED set */
+/**
+ * @typedef {object} Outcome
+ * @property {string} summary one line
+ * @property {string} output
+ * @property {readonly string[]} failed the paths of the job that failed
+ * @property {readonly string[]} replays the commands that replay their failures
+ */
 
-/** @param {string} file @returns {Job} */
-const testFile = (file) => () => ["npx", "vitest", "run", file];
-/** @type {Job} */
-const simulation = (seed) =>
-  `node scripts/run.mjs sim --quiet --from ${seed} --count ${SIMULATED_SEEDS}`.split(" ");
-
-/** @param {string} folder @returns {string[]} */
-function testFilesIn(folder) {
-  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
-    const path = `${folder}/${entry.name}`;
-    if (entry.isDirectory())
-      return /^(node_modules|dist)/.test(entry.name) ? [] : testFilesIn(path);
-    return path.endsWith(".test.ts") ? [path] : [];
-  });
+/** @param {number} from @returns {Promise<Outcome>} */
+async function simulate(from) {
+  const command = `scripts/run.mjs sim --quiet --from ${from} --count ${SIMULATED_SEEDS}`;
+  console.log(`node ${command}`);
+  const { code, output } = await run(process.execPath, command.split(" "), { isQuiet: true });
+  const summary = lastLineOf(output);
+  if (code === 0) return { summary, output, failed: [], replays: [] };
+  const printed = output.match(/(?<=FAILED\. replay: ).*/g);
+  return { summary, output, failed: [SIMULATION], replays: printed ?? [`node ${command}`] };
 }
 
-/** The list is rotated by the seed, so that short soaks do not all run the same files. @param {number} seed */
-function allJobs(seed) {
-  const files = ["packages", "test"]
-    .flatMap(testFilesIn)
-    .filter((file) => SEEDED.test(readFileSync(join(root, file), "utf8")));
-  const first = seed % files.length;
-  return [...files.slice(first), ...files.slice(0, first)].flatMap((file, at) =>
-    at % JOBS_PER_SIMULATION === 0 ? [simulation, testFile(file)] : [testFile(file)],
-  );
+/** @param {readonly string[]} paths @param {number} seed @returns {Promise<Outcome>} */
+async function runTests(paths, seed) {
+  const commandOf = (/** @type {readonly string[]} */ some) =>
+    `CONCLAVE_SEED=${seed} npx vitest run ${some.join(" ")}`;
+  console.log(commandOf(paths));
+  const reporters = ["--reporter=default", "--reporter=./scripts/test-summary.mjs"];
+  const args = ["node_modules/vitest/vitest.mjs", "run", ...reporters, ...paths];
+  const env = { ...process.env, CONCLAVE_SEED: String(seed) };
+  const { code, output } = await run(process.execPath, args, { env, isQuiet: true });
+  const summary = output.match(/^\d+ passed, \d+ failed, \d+ skipped$/gm)?.at(-1) ?? "no result";
+  if (code === 0) return { summary, output, failed: [], replays: [] };
+  const failed = paths.filter((path) => output.includes(`\nfailed: ${path}`));
+  // An error outside of any test names no file.
+  if (failed.length === 0) return { summary, output, failed: paths, replays: [commandOf(paths)] };
+  return { summary, output, failed, replays: failed.map((path) => commandOf([path])) };
+}
+
+/** @param {string} output */
+const lastLineOf = (output) => output.trim().split("\n").at(-1) ?? "";
+
+/**
+ * The jobs of one round, each a list of paths. They are rotated by the first seed, so that short soaks do not all run the same files.
+ * @param {readonly string[]} named
+ * @param {number} from
+ */
+function jobsOf(named, from) {
+  const seeded = testFiles()
+    .map(({ path }) => path)
+    .filter((path) => SEEDED.test(readFileSync(join(root, path), "utf8")))
+    .sort();
+  /** @param {string} name */
+  function pathsOf(name) {
+    const path = relative(root, name);
+    const paths = path.endsWith(".ts")
+      ? [path]
+      : seeded.filter((each) => each.startsWith(`${path}/`));
+    if (paths.length === 0) throw new CommandFailed(`no test file in ${name} uses a seed`);
+    return paths;
+  }
+  const paths = named.length > 0 ? named.flatMap(pathsOf) : seeded;
+  const jobs = named.length > 0 ? [] : [[SIMULATION]];
+  for (let at = 0; at < paths.length; at += FILES_PER_JOB) {
+    jobs.push(paths.slice(at, at + FILES_PER_JOB));
+  }
+  const first = from % jobs.length;
+  return [...jobs.slice(first), ...jobs.slice(0, first)];
+}
+
+/** @param {string} name @param {string} text @param {number} min */
+function integerOf(name, text, min) {
+  if (/^\d+$/.test(text) && Number(text) >= min) return Number(text);
+  throw new Error(`--${name} must be an integer of at least ${min}; received "${text}"`);
 }
 
 function parseOptions() {
@@ -50,38 +100,59 @@ function parseOptions() {
     const { values, positionals } = parseArgs({
       allowPositionals: true,
       options: {
-        minutes: { type: "string", default: "10" },
-        from: { type: "string", default: String(randomInt(1_000_000, 2 ** 31)) },
+        minutes: { type: "string" },
+        rounds: { type: "string" },
+        from: { type: "string", default: String(randomInt(1_000_000, 2 ** 30)) },
+        skip: { type: "string", default: "0" },
       },
     });
-    const minutes = Number(values.minutes);
+    const hasRounds = values.rounds !== undefined;
+    const minutes = Number(values.minutes ?? (hasRounds ? Infinity : DEFAULT_MINUTES));
     if (!(minutes > 0)) throw new Error(`--minutes must be positive; received "${values.minutes}"`);
-    if (!/^\d+$/.test(values.from)) {
-      throw new Error(`--from must be a non-negative integer; received "${values.from}"`);
-    }
-    return { minutes, from: Number(values.from), files: positionals };
+    return {
+      minutes,
+      rounds: values.rounds === undefined ? Infinity : integerOf("rounds", values.rounds, 1),
+      from: integerOf("from", values.from, 0),
+      skip: integerOf("skip", values.skip, 0),
+      named: positionals,
+    };
   } catch (error) {
     throw new CommandFailed(error instanceof Error ? error.message : String(error));
   }
 }
 
 await main(async () => {
-  const { minutes, from, files } = parseOptions();
-  const jobs = files.length > 0 ? files.map(testFile) : allJobs(from);
-  console.log(`soak for ${minutes} minutes, --from ${from}`);
+  const { minutes, rounds, from, skip, named } = parseOptions();
+  const jobs = jobsOf(named, from);
+  const limits = Object.entries({ rounds, minutes }).filter(([, limit]) => limit !== Infinity);
+  const options = [...limits.map(([name, limit]) => `--${name} ${limit}`), `--from ${from}`];
+  const commandFrom = (/** @type {number} */ job) =>
+    ["npm run soak --", ...options, `--skip ${job}`, ...named].join(" ");
+
   const endMs = performance.now() + minutes * 60_000;
-  const count = { passed: 0, failed: 0 };
-  for (let seed = from; count.failed === 0 && performance.now() < endMs; ) {
-    const job = /** @type {Job} */ (jobs[count.passed % jobs.length]);
-    const [command = "", ...args] = job(seed);
-    const line = `CONCLAVE_SEED=${seed} ${command} ${args.join(" ")}`;
-    console.log(line);
-    const env = { ...process.env, CONCLAVE_SEED: String(seed) };
-    const { code, output } = await run(command, args, { env, isQuiet: true });
-    count[code === 0 ? "passed" : "failed"] += 1;
-    if (code !== 0) console.log(`${output}\nfailed: replay with: ${line}`);
-    seed += job === simulation ? SIMULATED_SEEDS : 1;
+  /** These get no further seeds, so that one bug does not fill the log. @type {Set<string>} */
+  const failed = new Set();
+  /** @type {string[]} */
+  const replays = [];
+  let passed = 0;
+  let next = skip;
+  const hasJobs = () => next < rounds * jobs.length && failed.size < jobs.flat().length;
+  for (; hasJobs() && performance.now() < endMs; next += 1) {
+    const round = Math.floor(next / jobs.length);
+    const paths = (jobs[next % jobs.length] ?? []).filter((path) => !failed.has(path));
+    if (paths.length === 0) continue;
+    console.log(`\n== round ${round + 1}; to start from here: ${commandFrom(next)}`);
+    const outcome = paths.includes(SIMULATION)
+      ? await simulate(from + round * SIMULATED_SEEDS)
+      : await runTests(paths, from + round);
+    console.log(outcome.failed.length > 0 ? outcome.output : `passed (${outcome.summary})`);
+    for (const path of outcome.failed) failed.add(path);
+    replays.push(...outcome.replays);
+    passed += paths.length - outcome.failed.length;
   }
-  console.log(`${count.passed} passed, ${count.failed} failed, 0 skipped`);
-  process.exitCode = count.failed;
+  console.log();
+  if (hasJobs()) console.log(`continue with: ${commandFrom(next)}`);
+  for (const replay of replays) console.log(`failed: replay with: ${replay}`);
+  console.log(`${passed} passed, ${failed.size} failed, 0 skipped`);
+  if (failed.size > 0) process.exitCode = 1;
 });

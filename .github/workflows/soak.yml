@@ -1,4 +1,4 @@
-# Runs the random tests with fresh seeds. The log ends with the command that replays a failure.
+# Runs the random tests with fresh seeds. The log ends with the commands that replay the failures.
 name: Soak
 
 on:

@@ -44,6 +44,25 @@ test(
   TIMEOUT_MS,
 );
 
+test(
+  "a soak whose time is up prints a command that continues with the next seed",
+  async () => {
+    const args = ["--rounds", "2", "--minutes", "0.001", "--from", "1", PLANTED];
+    const first = await runPlanted(process.execPath, `${root}scripts/soak.mjs`, ...args);
+    expect(first.stdout.match(/^CONCLAVE_SEED=\d+/gm)).toEqual(["CONCLAVE_SEED=1"]);
+    const [, rest = ""] = /^continue with: npm run soak -- (.*)$/m.exec(first.stdout) ?? [];
+    const second = await runPlanted(
+      process.execPath,
+      `${root}scripts/soak.mjs`,
+      ...rest.split(" "),
+    );
+    expect(second.stdout.match(/^CONCLAVE_SEED=\d+/gm)).toEqual(["CONCLAVE_SEED=2"]);
+    expect(second.stdout).not.toContain("continue with");
+    expect([first.code, second.code]).toEqual([0, 0]);
+  },
+  TIMEOUT_MS,
+);
+
 test("a test that may be retried needs a reason", () => {
   const file = { filepath: `${root}test/system/console/page.test.ts` };
   const check = (options: object) => () =>
