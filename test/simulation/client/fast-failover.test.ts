@@ -2,6 +2,7 @@
 // @module-tag needs/cpu
 
 import { nextBelow, seededPrng } from "@conclave/base";
+import { testSeeds } from "@conclave/base/testing";
 import type { Client } from "@conclave/client";
 import type { ByteLink, RpcServer } from "@conclave/rpc";
 import { mutualExclusion, type Simulation, simulate } from "@conclave/testing";
@@ -265,7 +266,7 @@ describe("a living holder", () => {
       await lock.verify();
     }));
 
-  test.each([1, 2, 3, 4])("never shares its lock under random faults, seed %i", (seed) =>
+  test.each(testSeeds(1, 4))("never shares its lock under random faults, seed %i", (seed) =>
     simulate({ seed }, async (sim) => {
       const prng = seededPrng(seed);
       const faults = Object.values(FAULTS);

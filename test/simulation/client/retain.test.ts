@@ -3,6 +3,7 @@
 // @module-tag repeat/full
 
 /** Locks that a client keeps at the server between uses. */
+import { testSeeds } from "@conclave/base/testing";
 import { type Client, ConclaveError, type Lock, op, type RequestOptions } from "@conclave/client";
 import { monotonicFences, mutualExclusion, type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
@@ -335,7 +336,7 @@ test.each<[string | string[], RequestOptions]>([
   }),
 );
 
-const seeds = Array.from({ length: isFullSuite ? 40 : 2 }, (_, at) => at + 1);
+const seeds = testSeeds(1, isFullSuite ? 40 : 2);
 
 test.each(seeds)(
   "retained locks exclude each other and lose no update under faults (seed %i)",

@@ -6,6 +6,7 @@ import { symlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { nextBelow, seededPrng, systemClock } from "@conclave/base";
+import { testSeed } from "@conclave/base/testing";
 import { build } from "vite";
 import { expect, test } from "vitest";
 import { openStorage } from "./recovery.ts";
@@ -68,7 +69,7 @@ test("after repeated kill -9, every acknowledged entry survives and the state ma
   const base = await temporaryDirectory();
   const program = await bundleWriter(base);
   const directory = join(base, "data");
-  const prng = seededPrng(9);
+  const prng = seededPrng(testSeed(9));
   let acknowledged = 0;
   for (let round = 0; round < 5; round += 1) {
     const last = await runAndKill(program, directory, 50 + nextBelow(prng, 250));

@@ -3,6 +3,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { nextBelow, seededPrng } from "@conclave/base";
+import { testSeed } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";
 import { DiskImage, type DiskOperation } from "../disk/disk-image.ts";
 import { StorageFailure, WalCorruption } from "../disk/errors.ts";
@@ -110,7 +111,7 @@ describe("corruption is refused or harmless, and never loses an acknowledged ent
     async ({ isClosed, durableIndex }) => {
       const operations = await recordLog({ isClosed });
       const image = imageOf(operations);
-      const prng = seededPrng(4);
+      const prng = seededPrng(testSeed(4));
       let refusals = 0;
       let flips = 0;
       for (const name of segmentsOf(image)) {
@@ -136,7 +137,7 @@ describe("corruption is refused or harmless, and never loses an acknowledged ent
   test("a sector that reads as zeros or as garbage", async () => {
     const operations = await recordLog({ isClosed: true });
     const image = imageOf(operations);
-    const prng = seededPrng(5);
+    const prng = seededPrng(testSeed(5));
     for (const name of segmentsOf(image)) {
       for (let at = 0; at < contentOf(image, name).length; at += 512) {
         const garbage = Uint8Array.from({ length: 512 }, () => nextBelow(prng, 256));
@@ -235,7 +236,7 @@ describe("a torn tail is truncated", () => {
     const content = Buffer.from(contentOf(image, name));
     const end = content.findLastIndex((byte) => byte !== 0) + 1;
     const tail = Math.ceil(end / 8) * 8;
-    const prng = seededPrng(6);
+    const prng = seededPrng(testSeed(6));
     for (let nth = 0; nth < 150; nth += 1) {
       const length = 1 + nextBelow(prng, content.length - tail);
       const garbage = Uint8Array.from({ length }, () => nextBelow(prng, 256));
