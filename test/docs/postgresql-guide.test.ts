@@ -172,7 +172,7 @@ describe.skipIf(missing !== "")(`the guide to fencing in PostgreSQL${missing}`, 
   });
 
   test("removing old names skips a name that is in use, instead of waiting for its holder", async () => {
-    await rows(`SELECT conclave_fencing.present(ARRAY['old/busy', 'old/idle'], 7);
+    await rows(`SELECT conclave_fencing.present(ARRAY['old/busy', 'old/idle'], 7); COMMIT;
       UPDATE conclave_fencing.fences SET stored_at = now() - interval '31 days' WHERE name LIKE 'old/%'`);
     const holder = await guide.pool.connect();
     onTestFinished(() => holder.release(true));
@@ -185,7 +185,7 @@ describe.skipIf(missing !== "")(`the guide to fencing in PostgreSQL${missing}`, 
   test("another role can remove old names with the grants of the reference", async () => {
     const grants = blocksIn("docs/reference/postgresql.md", "sql").join("");
     await rows(`CREATE ROLE app; ${grants} SET LOCAL ROLE app;
-      SELECT conclave_fencing.present('granted', 7); RESET ROLE;
+      SELECT conclave_fencing.present('granted', 7); COMMIT; RESET ROLE;
       UPDATE conclave_fencing.fences SET stored_at = now() - interval '31 days' WHERE name = 'granted'`);
     await rows(`SET LOCAL ROLE app; ${removeOldNames}`);
     expect(await rows("SELECT FROM conclave_fencing.fences WHERE name = 'granted'")).toEqual([]);

@@ -81,7 +81,7 @@ const [postgresqlVersion = "none"] = existsSync(postgresqlPlace)
   : [];
 export const postgresql = foreign(
   "postgresql",
-  join(postgresqlPlace, postgresqlVersion, "bin/postgres"),
+  process.env.POSTGRES_BINARY ?? join(postgresqlPlace, postgresqlVersion, "bin/postgres"),
   ["--version"],
 );
 

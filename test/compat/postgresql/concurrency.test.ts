@@ -2,10 +2,13 @@
 // @module-tag needs/cores
 // @module-tag ci
 
+import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
+import { POSTGRES_FENCE_MIGRATION } from "@conclave/client/fencing";
 import { describe, expect, test } from "vitest";
 import { missingOf, postgresql } from "../../support/tools.ts";
-import { Database, failureOf, LEVELS, MUST_RETRY, STALE } from "./database.ts";
+import { Connection, Database, failureOf, LEVELS, MUST_RETRY, STALE } from "./database.ts";
 import { checkOverlappingHolders } from "./overlapping-holders.ts";
+import { checkRandomTransactions } from "./random-transactions.ts";
 
 const missing = missingOf([postgresql]);
 
@@ -64,32 +67,80 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
       await expect(c.begin(level, name, 6)).rejects.toMatchObject(STALE);
     });
 
-    test.each([[[]], [[6]]])(
-      "those that waited for the holder's first transaction then run together, after the fences %j",
-      async (earlier) => {
+    describe.each([[[]], [[6]], [[7]]])("after the fences %j", (earlier) => {
+      test.each([
+        ["COMMIT", "COMMIT"],
+        ["COMMIT", "ROLLBACK"],
+        ["ROLLBACK", "COMMIT"],
+      ])("a transaction awaits another's %s before its own %s", async (inner, outer) => {
         const { a, b, c, name } = await setUp(...earlier);
         await a.begin(level, name, 7);
-        const waiting = [b, c].map((each) => failureOf(each.begin(level, name, 7)));
-        await database.untilWaiting(2);
-        await a.query("COMMIT");
-        await proceed(waiting[0]!, () => b.begin(level, name, 7));
-        await proceed(waiting[1]!, () => c.begin(level, name, 7));
-      },
-    );
+        for (let count = 0; count < 2; count += 1) {
+          await b.begin(level, name, 7);
+          await b.query(inner);
+        }
+        await a.present(name, 7);
+        await a.query(outer);
+        await expect(c.begin(level, name, 6)).rejects.toMatchObject(STALE);
+      });
+
+      test.each([0, 1, 2])("a successor reads the last of three to commit: %i", async (last) => {
+        const { a, b, c, name } = await setUp(...earlier);
+        const [open, successor] = [[a, b, c], await database.connect()];
+        for (const each of open) await each.begin(level, name, 7);
+        await open[(last + 1) % 3]!.query("ROLLBACK");
+        await open[(last + 2) % 3]!.query("COMMIT");
+        const waiting = failureOf(successor.begin(level, name, 8));
+        await database.untilWaiting(1);
+        await open[last]!.query(`INSERT INTO ${name} (fence) VALUES (7); COMMIT`);
+        await proceed(waiting, () => successor.begin(level, name, 8));
+        expect(await successor.rows(`SELECT fence FROM ${name}`)).toEqual(["7"]);
+      });
+
+      test("a transaction that presents two fences of a name keeps the higher one", async () => {
+        const { a, name } = await setUp(...earlier);
+        await a.begin(level, name, 7);
+        await a.present(name, 8);
+        await a.query("SAVEPOINT s");
+        await expect(a.present(name, 7)).rejects.toMatchObject(STALE);
+        await a.query("ROLLBACK TO s; COMMIT");
+        await expect(a.present(name, 7)).rejects.toMatchObject(STALE);
+      });
+    });
 
     test("transactions of a successor that all waited for the previous holder then run together", async () => {
       const { a, b, c, name } = await setUp(6);
-      const first = await database.connect();
       await a.begin(level, name, 6);
-      const storing = first.begin(level, name, 7);
-      await database.untilWaiting(1);
-      const waiting = [b, c].map((each) => failureOf(each.begin(level, name, 7)));
-      await database.untilWaiting(3);
+      const waiting = [b, c].map((each) => each.begin(level, name, 7));
+      await database.untilWaiting(2);
       await a.query("ROLLBACK");
-      await storing;
-      await first.query("COMMIT");
-      await proceed(waiting[0]!, () => b.begin(level, name, 7));
-      await proceed(waiting[1]!, () => c.begin(level, name, 7));
+      await Promise.all(waiting);
+      for (const each of [b, c]) await each.query("COMMIT");
+    });
+
+    test("a holder's commit does not fail its transaction with an older snapshot", async () => {
+      const { a, b, name } = await setUp(7);
+      await a.query(`BEGIN ISOLATION LEVEL ${level}; SELECT 1`);
+      await b.present(name, 7);
+      await a.present(name, 7);
+      await a.query("COMMIT");
+    });
+
+    test.each(["a cancel", "statement_timeout"])("%s of a wait leaves no lock", async (cause) => {
+      const { a, b, c, name } = await setUp(7);
+      const pid = await b.rows("SELECT pg_backend_pid()");
+      await a.begin(level, name, 7);
+      const timeoutMs = cause === "a cancel" ? 0 : 100;
+      await b.query(`BEGIN ISOLATION LEVEL ${level}; SET LOCAL statement_timeout = ${timeoutMs}`);
+      const waiting = failureOf(b.present(name, 8));
+      if (cause === "a cancel") {
+        await database.untilWaiting(1);
+        await c.query("SELECT pg_cancel_backend($1)", pid);
+      }
+      expect(await waiting).toMatchObject({ code: "57014" });
+      await b.query("ROLLBACK");
+      expect(await c.rows("SELECT mode FROM pg_locks WHERE pid = $1", pid)).toEqual([]);
+      await c.present(name, 7);
     });
 
     test("the holders of new names neither wait nor conflict", async () => {
@@ -136,10 +187,7 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
       test("is refused if it starts during the successor's first one", async () => {
         const { a, b, name } = await setUp(...earlier);
         await b.begin(level, name, 8);
-        const late = failureOf(a.begin(level, name, 7));
-        await database.untilWaiting(1);
-        await b.query("COMMIT");
-        expect(await late).toMatchObject(hasOneSnapshot ? MUST_RETRY : STALE);
+        await expect(a.begin(level, name, 7)).rejects.toMatchObject(STALE);
       });
     });
 
@@ -148,13 +196,11 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
       await a.begin(level, name, 7);
       const successor = failureOf(b.begin(level, name, 8));
       await database.untilWaiting(1);
-      const late = failureOf(c.begin(level, name, 7));
-      await database.untilWaiting(2);
+      await expect(c.begin(level, name, 7)).rejects.toMatchObject(STALE);
       await a.present(name, 7); // An open transaction may present again.
       await a.query("COMMIT");
       await proceed(successor, () => b.begin(level, name, 8));
       await b.query("COMMIT");
-      expect(await late).toMatchObject(STALE);
     });
 
     test("rolling back to a savepoint undoes only the presentations after it", async () => {
@@ -183,6 +229,7 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
       await proceed(second, () => b.begin(level, [z, y, x], 8));
       await b.query("COMMIT");
       await expect(a.begin(level, [name, z], 7)).rejects.toMatchObject(STALE);
+      await a.query("ROLLBACK"); // PostgreSQL reports an error before it releases the locks.
       await c.begin(level, name, 1);
     });
 
@@ -191,24 +238,46 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
     });
   });
 
-  test.each([
-    { which: "first transaction", earlier: [], successors: [] },
-    { which: "later transaction that a successor waits for", earlier: [7], successors: [8] },
-  ])(
-    "a $which cannot wait for another of its holder, until it times out",
-    async ({ earlier, successors }) => {
-      const { a: outer, b: inner, c, name } = await setUp(...earlier);
-      const closed = new Promise((resolve) => outer.on("error", resolve));
-      await outer.begin("READ COMMITTED", name, 7);
-      const presented = successors.map((fence) => c.present(name, fence));
-      await database.untilWaiting(successors.length);
-      const waiting = failureOf(inner.present(name, 7));
-      await database.untilWaiting(successors.length + 1);
-      await outer.query("SET idle_in_transaction_session_timeout = '10ms'");
-      expect(await closed).toMatchObject({ code: "25P03" });
-      await Promise.all(presented);
-      expect(await waiting).toEqual(successors.length > 0 ? expect.objectContaining(STALE) : null);
+  test("a successor's commit does not hide the previous holder from its older snapshot", async () => {
+    const { a, b, c, name } = await setUp(7);
+    await b.query("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+    await a.present(name, 7);
+    await c.begin("READ COMMITTED", name, 8);
+    // Stops the presentation between its checks of the fence and of the slots.
+    await c.query("LOCK conclave_fencing.slots");
+    const waiting = failureOf(b.present(name, 8));
+    await database.untilWaiting(1);
+    await c.query("COMMIT");
+    expect(await waiting).toMatchObject(MUST_RETRY);
+  });
+
+  test.each(["SET CONSTRAINTS ALL IMMEDIATE", "SET LOCAL session_replication_role = replica"])(
+    "a fence is stored after %s",
+    async (statement) => {
+      const { a, name } = await setUp(6);
+      const root = await Connection.open(database.urlOf("postgres", "app"));
+      await root.query(
+        `BEGIN; ${statement}; SELECT conclave_fencing.present('${name}', 7); COMMIT`,
+      );
+      await expect(a.present(name, 6)).rejects.toMatchObject(STALE);
     },
+  );
+
+  test("a holder in another database has no effect", async () => {
+    const { a, b, name } = await setUp();
+    const other = await Connection.open(database.urlOf("postgres", "postgres"));
+    await other.query(POSTGRES_FENCE_MIGRATION);
+    await other.begin("READ COMMITTED", name, 8);
+    for (const each of [a, b]) await each.begin("READ COMMITTED", name, 7);
+  });
+
+  test.each(testSeeds(1, 1))(
+    "random transactions keep the holders in order, seed %i",
+    async (seed) => {
+      printReplayOnFailure(seed);
+      await checkRandomTransactions(database.url, seed, 6);
+    },
+    120_000,
   );
 
   test("deleting a name waits for its open transactions, and its fences then start again", async () => {
@@ -227,20 +296,23 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
     await b.query("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
     await a.present(name, 7);
     await expect(b.present(name, 8)).rejects.toMatchObject(MUST_RETRY);
+    await b.query("ROLLBACK");
     await expect(a.present(name, 7)).rejects.toMatchObject(STALE);
     await a.query("DELETE FROM conclave_fencing.fences");
     for (let count = 0; count < 2; count += 1) await a.present(name, 7);
   });
 
-  test("the rows of closed connections are removed while the holder continues", async () => {
-    const { a, b, c, name } = await setUp(7);
+  test("slots are reused, and are deleted with their fence", async () => {
+    const { a, b, c, name } = await setUp(4, 5, 6, 7);
+    const slots = () =>
+      a.rows("SELECT fence FROM conclave_fencing.slots WHERE digest = sha256($1) ORDER BY 1", [
+        name,
+      ]);
+    await a.begin("READ COMMITTED", name, 7);
     for (const each of [b, c]) await each.present(name, 7);
-    await c.end();
-    const pids = `SELECT pid FROM conclave_fencing.connections JOIN conclave_fencing.fences USING (digest) WHERE name = $1`;
-    const afterMore = async () => {
-      for (let count = 0; count < 101; count += 1) await a.present(name, 7);
-      return await a.rows(pids, [name]);
-    };
-    await expect.poll(afterMore, { timeout: 30_000 }).toHaveLength(2);
+    await a.query("COMMIT");
+    expect(await slots()).toEqual(["6", "7", "7"]);
+    await a.query("DELETE FROM conclave_fencing.fences");
+    expect(await slots()).toEqual([]);
   });
 });

@@ -1,14 +1,14 @@
 import { FENCE_SCOPE, type FenceScope } from "./fence-scope.ts";
 import { fenceRevision, StaleFenceError } from "./fence-token.ts";
 import { must } from "./must.ts";
-import { STALE_SQLSTATE } from "./postgres-migration.ts";
+import { STALE_SQLSTATE } from "./postgres-present.ts";
 
 /** How many objects are searched for the database's error. An ORM may attach its whole connection to an error. */
 export const SEARCHED_OBJECTS_MAX = 200;
 
 /**
  * Presents a holder's fence to PostgreSQL. Call it first in a transaction: it waits for the open transactions of earlier holders,
- * and once this transaction has committed, all of their later ones are refused. The database needs {@link POSTGRES_FENCE_MIGRATION}.
+ * whose later ones are refused unless this transaction rolls back. The database needs {@link POSTGRES_FENCE_MIGRATION}.
  *
  * | library | `execute` |
  * |---|---|
@@ -84,10 +84,11 @@ function asText(name: Uint8Array): string {
 /** Each name is a parameter of its own, because libraries treat an array in different ways. */
 function queryOf(names: readonly string[], fence: number) {
   const values = [...names, String(fence)];
+  const [open, close] = names.length === 1 ? ["", ""] : ["ARRAY[", "]"];
   const parts = [
-    "SELECT conclave_fencing.present(ARRAY[",
+    `SELECT conclave_fencing.present(${open}`,
     ...names.slice(1).map(() => "::text, "),
-    "::text], ",
+    `::text${close}, `,
     "::bigint)",
   ];
   const text = parts.reduce((before, part, number) => `${before}$${number}${part}`);

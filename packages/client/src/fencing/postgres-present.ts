@@ -1,0 +1,281 @@
+/**
+ * The SQL of `conclave_fencing.present`.
+ *
+ * A transaction is *new* if its fence is higher than the stored one. It stores the fence only at
+ * commit, so a holder's open transactions hold no conflicting locks. Every transaction:
+ *
+ * 1. announces its fence with shared advisory locks, and shares the name's lock if it is new;
+ * 2. if another transaction has the name's lock, reads the announcements from `pg_locks`: it is
+ *    refused by a higher fence, and waits for the lower ones;
+ * 3. reads the stored fence: it is refused by a higher one, and waits for a lower one.
+ *
+ * Exclusion. Let H be new, and L have a lower fence. If L's step 2 follows H's step 1, L finds H
+ * open in step 2, or ended in step 3. Otherwise L has announced itself, and H waits for it: in
+ * step 2 if L is new, and else in step 3, since L's fence is the stored one and L keeps that row
+ * from being deleted. A transaction that is not new follows a committed new one of its holder.
+ *
+ * Snapshots. ON CONFLICT raises serialization_failure for a row that the snapshot lacks. Step 3
+ * checks the stored fence in that way. Every transaction also writes a slot of its holder, and a
+ * new one checks all slots of the stored fence. Lower fences had ended before that was stored.
+ *
+ * Progress. Only higher fences wait for lower ones, and late transactions are refused meanwhile.
+ * @module
+ */
+
+/** The SQLSTATE of a fence that is lower than the highest one of its name. */
+export const STALE_SQLSTATE = "ZF001";
+
+/** The value is the transaction's id, so one that is left in a pooled session permits nothing. */
+export const PERMIT_WRITES =
+  "set_config('conclave_fencing.transaction', pg_current_xact_id()::text, true) IS NOT NULL";
+
+/**
+ * Sequential scans are off, because a plan is cached while the tables are still small, and such a
+ * scan makes all serializable transactions conflict.
+ */
+const AS_OWNER = "SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off";
+
+/** Ends a block by rolling it back, which also releases its locks. */
+const ROLL_BACK = "RAISE no_data_found; EXCEPTION WHEN no_data_found THEN NULL;";
+
+/** Ignores a row that the snapshot lacks. The other failures of SERIALIZABLE have a detail. */
+const IGNORE_CONCURRENT_UPDATE = `EXCEPTION WHEN serialization_failure THEN
+      GET STACKED DIAGNOSTICS detail = PG_EXCEPTION_DETAIL;
+      IF detail <> '' THEN RAISE; END IF;`;
+
+/** Keeps the keys that encode fences away from the small keys that applications use. */
+const FENCE_MASK = "7165066905520535141";
+
+/** The key of a holder's advisory lock. The name's lock has that of fence 0. */
+const lockOf = (fence: string) => `hashtextextended('conclave_fencing/' || name, ${fence})`;
+
+const LAST_SLOT = "coalesce(pg_sequence_last_value('conclave_fencing.last_slot'), 0)";
+
+const STORAGE = `
+CREATE OR REPLACE FUNCTION conclave_fencing.store_fence() RETURNS trigger
+LANGUAGE plpgsql ${AS_OWNER} AS $function$
+DECLARE
+  detail text;
+BEGIN
+  BEGIN
+    -- Since present() returned, only the same holder can have written this row.
+    INSERT INTO conclave_fencing.fences VALUES (NEW.digest, NEW.name, NEW.fence, NEW.side)
+      ON CONFLICT (digest) DO UPDATE
+      SET fence = excluded.fence, side = excluded.side, stored_at = excluded.stored_at
+      WHERE fences.fence < excluded.fence;
+    ${IGNORE_CONCURRENT_UPDATE}
+  END;
+  RETURN NULL;
+END
+$function$;
+
+CREATE OR REPLACE FUNCTION conclave_fencing.delete_slots() RETURNS trigger
+LANGUAGE plpgsql ${AS_OWNER} AS $function$
+BEGIN
+  DELETE FROM conclave_fencing.slots WHERE digest = OLD.digest;
+  RETURN NULL;
+END
+$function$;
+
+IF pg_catalog.to_regclass('conclave_fencing.fences') IS NULL THEN
+  -- The highest fence of each name. The key is a digest, because index entries have a size limit.
+  CREATE TABLE conclave_fencing.fences (
+    digest bytea PRIMARY KEY,
+    name text NOT NULL,
+    fence bigint NOT NULL,
+    side boolean NOT NULL,
+    stored_at timestamptz NOT NULL DEFAULT now()
+  );
+  CREATE TRIGGER delete_slots AFTER DELETE ON conclave_fencing.fences
+    FOR EACH ROW EXECUTE FUNCTION conclave_fencing.delete_slots();
+
+  -- Each transaction writes the first free slot on its holder's side, with the name if it is new.
+  -- Holders alternate sides, so a successor checks one side while it writes the other.
+  CREATE TABLE conclave_fencing.slots (
+    digest bytea,
+    side boolean,
+    slot integer,
+    name text,
+    fence bigint,
+    PRIMARY KEY (digest, side, slot)
+  );
+  -- The setting excludes rows that are restored or replicated.
+  CREATE CONSTRAINT TRIGGER store_fence AFTER INSERT OR UPDATE ON conclave_fencing.slots
+    INITIALLY DEFERRED FOR EACH ROW
+    WHEN (NEW.name IS NOT NULL AND pg_catalog.current_setting('conclave_fencing.presented', true) <> '')
+    EXECUTE FUNCTION conclave_fencing.store_fence();
+  ALTER TABLE conclave_fencing.slots ENABLE ALWAYS TRIGGER store_fence;
+
+  -- Sequences ignore snapshots and rollbacks. No slot is higher than this one's value.
+  CREATE SEQUENCE conclave_fencing.last_slot;
+  -- The holder that has most recently outdated a successor's snapshot. It is refused, so that it
+  -- cannot make the retry fail too.
+  CREATE SEQUENCE conclave_fencing.superseded MINVALUE -9223372036854775808;
+END IF;`;
+
+/** These run with the caller's privileges and settings, which are those of `present`. */
+const STEPS = `
+-- The fences of the name's open transactions. One lock gives the fence, and another confirms it.
+CREATE OR REPLACE FUNCTION conclave_fencing.announced(name text) RETURNS SETOF bigint
+LANGUAGE sql AS $function$
+  WITH held AS (
+    SELECT DISTINCT (classid::bigint << 32) | objid::bigint AS key FROM pg_catalog.pg_locks
+      WHERE locktype = 'advisory' AND objsubid = 1 AND mode = 'ShareLock'
+      AND database = (SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database()))
+  SELECT key # ${FENCE_MASK} FROM held
+    WHERE ${lockOf(`key # ${FENCE_MASK}`)} IN (SELECT key FROM held)
+    ORDER BY 1 DESC
+$function$;
+
+CREATE OR REPLACE FUNCTION conclave_fencing.await_holder(name text, fence bigint) RETURNS void
+LANGUAGE plpgsql AS $function$
+BEGIN
+  PERFORM pg_advisory_xact_lock(${lockOf("fence")});
+  ${ROLL_BACK}
+END
+$function$;
+
+-- Raises serialization_failure if the snapshot lacks the latest fence. Takes no predicate lock.
+CREATE OR REPLACE FUNCTION conclave_fencing.has_fence(key bytea) RETURNS boolean
+LANGUAGE plpgsql AS $function$
+BEGIN
+  BEGIN
+    INSERT INTO conclave_fencing.fences VALUES (key, '', 0, false) ON CONFLICT DO NOTHING;
+    IF NOT FOUND THEN RETURN true; END IF;
+    ${ROLL_BACK}
+  END;
+  RETURN false;
+END
+$function$;
+
+CREATE OR REPLACE FUNCTION conclave_fencing.refuse(name text, fence bigint, highest bigint) RETURNS void
+LANGUAGE plpgsql AS $function$
+BEGIN
+  RAISE SQLSTATE '${STALE_SQLSTATE}' USING
+    MESSAGE = format('fence %s of %s is stale: %s', fence, to_json(name),
+      coalesce('the highest fence is ' || highest, 'a higher fence has been presented')),
+    HINT = 'Acquire the lock again. If every holder is refused, the cluster may have been replaced by an '
+      'empty one: stop the old holders, then run DELETE FROM conclave_fencing.fences.';
+END
+$function$;`;
+
+/** `present` does not return `void`, which Prisma cannot read. */
+export const PRESENT: string = `${STORAGE}
+${STEPS}
+
+CREATE OR REPLACE FUNCTION conclave_fencing.present(name text, fence bigint) RETURNS boolean
+LANGUAGE plpgsql ${AS_OWNER} AS $function$
+#variable_conflict use_column
+DECLARE
+  key bytea := sha256(convert_to(name, 'UTF8'));
+  name_lock bigint := ${lockOf("0")};
+  -- This transaction's presentations, latest first. Trying a lock does not reveal them.
+  presented text := coalesce(current_setting('conclave_fencing.presented', true), '');
+  entry text := format('%s/%s/%s ', name_lock, fence, pg_current_xact_id());
+  earlier integer := strpos(presented, name_lock::text);
+  has_snapshot boolean := current_setting('transaction_isolation') NOT LIKE 'read %';
+  is_new boolean := false;
+  is_alone boolean;
+  other bigint;
+  highest bigint;
+  stored_side boolean;
+  holder bigint;
+  own_slot integer := 0;
+  detail text;
+BEGIN
+  IF name IS NULL OR name = '' OR fence IS NULL OR fence < 1 THEN
+    RAISE invalid_parameter_value USING MESSAGE = format(
+      'expected a name and a positive fence; received %L and %L', name, fence);
+  ELSIF earlier > 0 AND earlier = strpos(presented, entry) THEN
+    RETURN true;
+  END IF;
+  presented := set_config('conclave_fencing.presented', entry || presented, true);
+
+  -- Fails if a successor is waiting for this holder.
+  IF NOT (pg_try_advisory_xact_lock_shared(fence # ${FENCE_MASK})
+      AND pg_try_advisory_xact_lock_shared(${lockOf("fence")})) THEN
+    PERFORM conclave_fencing.refuse(name, fence, NULL);
+  END IF;
+
+  -- Repeats once, with the name's lock, if the fence turns out to be new.
+  LOOP
+    BEGIN
+      is_alone := earlier = 0 AND pg_try_advisory_xact_lock(name_lock);
+      ${ROLL_BACK}
+    END;
+    IF NOT is_alone THEN
+      FOR other IN SELECT conclave_fencing.announced(name) LOOP
+        IF other > fence THEN
+          PERFORM conclave_fencing.refuse(name, fence, other);
+        ELSIF other < fence THEN
+          PERFORM conclave_fencing.await_holder(name, other);
+        END IF;
+      END LOOP;
+    END IF;
+    IF (CASE WHEN has_snapshot THEN conclave_fencing.has_fence(key) ELSE true END) THEN
+      SELECT fence, side, hashtextextended(xmin::text, name_lock) INTO highest, stored_side, holder
+        FROM conclave_fencing.fences WHERE digest = key FOR KEY SHARE;
+    END IF;
+    EXIT WHEN is_new OR highest >= fence;
+    is_new := true;
+    PERFORM pg_advisory_xact_lock_shared(name_lock);
+  END LOOP;
+
+  IF highest > fence THEN
+    PERFORM conclave_fencing.refuse(name, fence, highest);
+  ELSIF highest < fence THEN
+    PERFORM conclave_fencing.await_holder(name, highest);
+    IF has_snapshot THEN
+      BEGIN
+        INSERT INTO conclave_fencing.slots
+          SELECT key, stored_side, generate_series(0, ${LAST_SLOT})
+          ON CONFLICT DO NOTHING;
+        ${ROLL_BACK}
+      WHEN serialization_failure THEN
+        PERFORM setval('conclave_fencing.superseded', holder);
+        RAISE;
+      END;
+    END IF;
+  ELSIF holder = pg_sequence_last_value('conclave_fencing.superseded') THEN
+    PERFORM conclave_fencing.refuse(name, fence, NULL);
+  END IF;
+
+  LOOP
+    BEGIN
+      IF pg_try_advisory_xact_lock(hashint4extended(own_slot, name_lock)) THEN
+        INSERT INTO conclave_fencing.slots
+          VALUES (key, coalesce(stored_side <> (highest < present.fence), false), own_slot,
+            CASE WHEN is_new THEN present.name END, present.fence)
+          ON CONFLICT (digest, side, slot) DO UPDATE SET name = excluded.name, fence = excluded.fence;
+        EXIT;
+      END IF;
+    ${IGNORE_CONCURRENT_UPDATE}
+    END;
+    own_slot := own_slot + 1;
+    IF own_slot > ${LAST_SLOT} THEN
+      PERFORM nextval('conclave_fencing.last_slot');
+    END IF;
+  END LOOP;
+  RETURN ${PERMIT_WRITES};
+END
+$function$;
+
+CREATE OR REPLACE FUNCTION conclave_fencing.present(names text[], fence bigint) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $function$
+DECLARE
+  name text;
+BEGIN
+  IF coalesce(cardinality(names), 0) = 0 THEN
+    RAISE invalid_parameter_value USING MESSAGE = 'expected at least one name';
+  END IF;
+  -- Sorted, so that two commits cannot deadlock.
+  FOR name IN SELECT given FROM unnest(names) AS given ORDER BY given COLLATE "C" LOOP
+    PERFORM conclave_fencing.present(name, fence);
+  END LOOP;
+  RETURN true;
+END
+$function$;
+
+-- A role that can present a fence can also refuse every holder, with a very high one.
+REVOKE ALL ON FUNCTION conclave_fencing.present(text, bigint),
+  conclave_fencing.store_fence(), conclave_fencing.delete_slots() FROM PUBLIC;`;
