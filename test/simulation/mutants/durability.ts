@@ -196,10 +196,9 @@ export const DURABILITY_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: `${STORAGE}/state/level-database.ts`,
-        find: "return recordsInTables(await this.#holds.hold(currentTables));",
-        replace: `const { tables, release } = await this.#holds.hold(currentTables);
-          const iterator = this.#level.iterator();
-          return recordsInTables({ tables, release: () => iterator.close().then(release) });`,
+        find: "return recordsInFiles({ tables, logs }, release);",
+        replace: `const iterator = this.#level.iterator();
+          return recordsInFiles({ tables, logs }, () => iterator.close().then(release));`,
       },
     ],
   },

@@ -92,8 +92,8 @@ async function inTurns<T>(steps: Generator<void, T>): Promise<T> {
 
 /** Null for a state in memory, which no other thread can read. */
 function sourceForThread(snapshot: StateSnapshot, facts: StateFacts): BackupSource | null {
-  const { tables, appliedIndex, applied } = snapshot;
-  return tables === null ? null : { state: { appliedIndex, applied }, tables, facts };
+  const { files, appliedIndex, applied } = snapshot;
+  return files === null ? null : { state: { appliedIndex, applied }, files, facts };
 }
 
 /** @returns why this member cannot produce an increment for the given backup, or null */

@@ -1,5 +1,5 @@
 import { parentPort, workerData } from "node:worker_threads";
-import { recordsInTables } from "../storage/state/held-records.ts";
+import { recordsInFiles } from "../storage/state/held-records.ts";
 import { StoreSnapshot } from "../storage/state/store-snapshot.ts";
 import { labelOf } from "./backup-label.ts";
 import { leavingFree } from "./backup-space.ts";
@@ -12,8 +12,8 @@ import { checkFile, writeFile } from "./write-file.ts";
 const port = parentPort!;
 
 /** The main thread releases the tables. */
-function fileOf({ state, tables, facts }: BackupSource): Promise<EtcdFile> {
-  const records = recordsInTables({ tables, release: async () => {} });
+function fileOf({ state, files, facts }: BackupSource): Promise<EtcdFile> {
+  const records = recordsInFiles(files, async () => {});
   return etcdFileOf(new StoreSnapshot(records, state), facts);
 }
 

@@ -1,4 +1,4 @@
-import type { TableOnDisk } from "../storage/level-files/table-file.ts";
+import type { HeldFiles } from "../storage/state/held-records.ts";
 import type { StateSnapshot } from "../storage/state/state-store.ts";
 import type { StateFacts } from "./etcd-file.ts";
 import type { BackupEnd } from "./snapshot-survey.ts";
@@ -6,7 +6,7 @@ import type { BackupEnd } from "./snapshot-survey.ts";
 /** The input of a backup. */
 export interface BackupSource {
   readonly state: Pick<StateSnapshot, "appliedIndex" | "applied">;
-  readonly tables: readonly TableOnDisk[];
+  readonly files: HeldFiles;
   readonly facts: StateFacts;
 }
 

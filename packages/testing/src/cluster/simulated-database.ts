@@ -93,7 +93,7 @@ export class SimulatedDatabase implements LevelDatabase {
     const { clock, steps } = this.#o;
     const records = recordsInMemory(this.#records, SNAPSHOT_CHUNK_RECORDS);
     const held: HeldRecords = {
-      tables: null,
+      files: null,
       async *visit(from, to, visit) {
         for await (const _ of records.visit(from, to, visit)) {
           yield;

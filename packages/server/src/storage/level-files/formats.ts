@@ -36,8 +36,14 @@ interface LogRecords {
  * the rest. Here it counts as torn only if no later record follows, and if more than its length field is wrong.
  * @param bytes begins with a block
  * @param from the offset of the first record to read
+ * @param until no record that begins at or after this offset is read
  */
-export function readLogRecords(bytes: Buffer, lastWrite: LastWrite, from = 0): LogRecords {
+export function readLogRecords(
+  bytes: Buffer,
+  lastWrite: LastWrite,
+  from = 0,
+  until: number = bytes.length,
+): LogRecords {
   const records: Buffer[] = [];
   let parts: Buffer[] = [];
   let recordsEnd = from;
@@ -46,7 +52,7 @@ export function readLogRecords(bytes: Buffer, lastWrite: LastWrite, from = 0): L
     end: recordsEnd,
     damage,
   });
-  for (let at = from; at < bytes.length; ) {
+  for (let at = from; at < bytes.length && recordsEnd < until; ) {
     const blockEnd = Math.min(bytes.length, at - (at % BLOCK_BYTES) + BLOCK_BYTES);
     if (blockEnd - at < HEADER_BYTES && blockEnd < bytes.length) {
       if (!isZero(bytes, at, blockEnd)) return result({ offset: at });

@@ -2,7 +2,7 @@
 // @module-tag needs/cpu
 
 import fs, { readdirSync } from "node:fs";
-import { mkdir, readdir, readlink, realpath, rm } from "node:fs/promises";
+import { mkdir, readdir, readlink, realpath, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { nextBelow, nextChance, type Prng, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
@@ -89,6 +89,15 @@ async function openFilesIn(path: string): Promise<readonly string[]> {
   return (await Promise.all(links)).filter((file) => file.startsWith(directory));
 }
 
+/** @returns a function that restores the real readings */
+function reportFreeBytes(bytes: number): () => void {
+  const facts = { ...fs.statfsSync("."), type: 0, bsize: 1, frsize: 1, bavail: bytes };
+  const statfs = vi.spyOn(fs.promises, "statfs").mockResolvedValue(facts);
+  return () => statfs.mockRestore();
+}
+
+beforeEach(() => reportFreeBytes(2 ** 40));
+
 test.each(testSeeds(1, 6))(
   "reading the tables matches LevelDB after any overwrites, deletions and compactions (seed %i)",
   async (seed) => {
@@ -138,7 +147,7 @@ describe.each([
     await level.compactRange("", RESERVED_KEYS);
     expect(tablesIn(path).filter((name) => before.includes(name))).toEqual([]);
     expect(await recordsOf(held)).toEqual(expected);
-    const heldBytes = held.tables!.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    const heldBytes = held.files!.tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     const filesBytes = await level.filesBytes!();
     await held.release();
     expect(filesBytes - (await level.filesBytes!())).toBe(heldBytes);
@@ -156,7 +165,7 @@ test.skipIf(process.platform !== "linux")(
     const level = await openLevel(path);
     const held = await level.hold();
     expect((await openFilesIn(path)).filter((file) => file.includes(".ldb"))).toEqual([]);
-    expect(readdirSync(path).filter(isHeldTable)).toHaveLength(held.tables!.length);
+    expect(readdirSync(path).filter(isHeldTable)).toHaveLength(held.files!.tables.length);
     await level.close();
     expect(readdirSync(path).filter(isHeldTable)).toEqual([]);
     await held.release();
@@ -186,6 +195,52 @@ test("a hold fails if LevelDB cannot move its log into a table", async () => {
   for (let number = 4; number < 10; number += 1) await mkdir(join(path, fileName(number, "ldb")));
   await expect(level.hold()).rejects.toThrow("cannot write a table");
   await level.close();
+});
+
+describe("on a full volume", () => {
+  beforeEach(() => reportFreeBytes(0));
+
+  test.each(testSeeds(1, 3))(
+    "a hold matches LevelDB, also while that moves its logs into tables (seed %i)",
+    async (seed) => {
+      printReplayOnFailure(seed);
+      const prng = seededPrng(seed);
+      const sizes = { writeBufferSize: 64 * 1024, blockSize: 1024, maxFileSize: 1024 * 1024 };
+      const level = await openLevel(await temporaryDirectory(), sizes);
+      for (let round = 0; round < 20; round += 1) {
+        await writeSome(level, prng);
+        const merging = nextChance(prng, 0.3) ? level.compactRange("", RESERVED_KEYS) : null;
+        const held = await level.hold();
+        const expected = await readByLevel(level);
+        await merging;
+        await writeSome(level, prng);
+        expect(await recordsOf(held).finally(held.release)).toEqual(expected);
+      }
+      await level.close();
+    },
+    60_000,
+  );
+
+  test("a hold writes no table", async () => {
+    const path = await temporaryDirectory();
+    const level = await openLevel(path);
+    await writeSome(level, seededPrng(1));
+    expect(await readPastLevel(level)).toEqual(await readByLevel(level));
+    expect(tablesIn(path)).toEqual([]);
+    await level.close();
+  });
+
+  test("a truncated or missing log is an error", async () => {
+    const path = await temporaryDirectory();
+    const level = await openLevel(path);
+    await writeSome(level, seededPrng(1));
+    const log = join(path, readdirSync(path).find((name) => name.endsWith(".log"))!);
+    await truncate(log, (await stat(log)).size - 1);
+    await expect(readPastLevel(level)).rejects.toThrow("log is damaged");
+    await rm(log);
+    await expect(readPastLevel(level)).rejects.toThrow("ENOENT");
+    await level.close();
+  });
 });
 
 test("a missing table is an error, and does not read as empty", async () => {

@@ -1,20 +1,39 @@
+import { decodeLogs, type LoggedRecords, visitWithLogged } from "../level-files/read-logs.ts";
 import { type RecordVisitor, visitTables } from "../level-files/read-tables.ts";
 import type { TableOnDisk } from "../level-files/table-file.ts";
-import type { HeldTables } from "../level-files/table-holds.ts";
 
 const CHUNK_RECORDS_MAX = 1000;
 
+/** The files of a database at one point in time, in a form that can be sent to another thread. */
+export interface HeldFiles {
+  readonly tables: readonly TableOnDisk[];
+  /** The contents of the logs whose writes the tables may lack, oldest first. */
+  readonly logs: readonly Uint8Array[];
+}
+
 /** The records of a database at one point in time. Later writes do not change them. */
 export interface HeldRecords {
-  /** The files that contain them, which another thread can read. Null if they are in memory. */
-  readonly tables: readonly TableOnDisk[] | null;
+  /** Null if the records are in memory. */
+  readonly files: HeldFiles | null;
   /** Visits the records in [from, to) in order. Yields periodically, so that the caller can pause. */
   visit(from: string, to: string, visit: RecordVisitor): AsyncIterable<void>;
   release(): Promise<void>;
 }
 
-export function recordsInTables({ tables, release }: HeldTables): HeldRecords {
-  return { tables, visit: (from, to, visit) => visitTables(tables, from, to, visit), release };
+export function recordsInFiles(files: HeldFiles, release: () => Promise<void>): HeldRecords {
+  const { tables, logs } = files;
+  /** Decoded on first use, so that the thread that reads them does that work. */
+  let decoding: Promise<LoggedRecords> | undefined;
+  return {
+    files,
+    async *visit(from, to, visit) {
+      decoding ??= decodeLogs(logs);
+      const logged = await decoding;
+      if (logged.size === 0) yield* visitTables(tables, from, to, visit);
+      else yield* visitWithLogged(tables, logged, from, to, visit);
+    },
+    release,
+  };
 }
 
 /** Requires: nobody changes the map. @param chunkRecords how many records are visited between two pauses */
@@ -23,7 +42,7 @@ export function recordsInMemory(
   chunkRecords: number = CHUNK_RECORDS_MAX,
 ): HeldRecords {
   return {
-    tables: null,
+    files: null,
     async *visit(from, to, visit) {
       const keys = [...records.keys()].filter((key) => key >= from && key < to).sort();
       for (const [at, key] of keys.entries()) {

@@ -3,15 +3,16 @@ import { readdir, rename, rm, stat, truncate } from "node:fs/promises";
 import { assert } from "@conclave/base";
 import type { Level } from "level";
 import { errorCode, textOf } from "../disk/errors.ts";
-import { checkDirectoryAccess, nodeDisk } from "../disk/node-disk.ts";
+import { checkDirectoryAccess, diskSpaceOf, nodeDisk } from "../disk/node-disk.ts";
 import type { LevelDamage } from "../level-files/find-damage.ts";
 import { findLevelDamage } from "../level-files/find-damage.ts";
 import { LogFlusher } from "../level-files/log-flusher.ts";
 import { ManifestFollower } from "../level-files/manifest-follower.ts";
 import { prepareFiles } from "../level-files/prepare-files.ts";
+import { readLogs } from "../level-files/read-logs.ts";
 import { tablesOf } from "../level-files/read-tables.ts";
 import { isHeldTable, TableHolds } from "../level-files/table-holds.ts";
-import { type HeldRecords, type KeyRange, recordsInTables } from "./held-records.ts";
+import { type HeldRecords, type KeyRange, recordsInFiles } from "./held-records.ts";
 import { loadLevel } from "./load-level.ts";
 
 /** An atomic chained batch. Much faster than an array batch (1.9 µs per operation instead of 8). */
@@ -41,6 +42,8 @@ export interface LevelDatabase {
 
 const MIB = 1024 * 1024;
 const DIAGNOSTICS_BYTES_MAX = 4 * MIB;
+/** Free space for a new table, and for the largest merge that it can start (25 tables). */
+const FLUSH_ROOM_BYTES = 256 * MIB;
 /** Sorts after every key. */
 const BEYOND_KEYS = "\xff\xff\xff";
 
@@ -137,10 +140,25 @@ class OpenLevel implements LevelDatabase {
   hold(): Promise<HeldRecords> {
     const currentTables = async () => tablesOf(await this.#manifest.liveFiles(), this.#directory);
     return this.#withoutWrites(async () => {
-      await this.#flusher.flush();
+      const logs = await this.#flushOrReadLogs();
       // Merges continue, but without writes every version of the database has the same records.
-      return recordsInTables(await this.#holds.hold(currentTables));
+      const { tables, release } = await this.#holds.hold(currentTables);
+      return recordsInFiles({ tables, logs }, release);
     });
+  }
+
+  /**
+   * A table is cheaper to read than a log. But if LevelDB fails to write one, it refuses all later
+   * writes, which ends the member.
+   * @returns the logs that were not moved into tables
+   */
+  async #flushOrReadLogs(): Promise<readonly Uint8Array[]> {
+    const space = await diskSpaceOf(this.#directory).catch(() => null);
+    if (space === null || space.availableBytes < FLUSH_ROOM_BYTES) {
+      return readLogs(this.#directory, this.#manifest);
+    }
+    await this.#flusher.flush();
+    return [];
   }
 
   async #withoutWrites<T>(read: () => Promise<T>): Promise<T> {

@@ -2,7 +2,7 @@ import type { Histogram } from "@conclave/base";
 import type { LogIndex } from "@conclave/raft";
 import type { StateStore } from "@conclave/state-machine";
 import type { RecordVisitor } from "../level-files/read-tables.ts";
-import type { TableOnDisk } from "../level-files/table-file.ts";
+import type { HeldFiles } from "./held-records.ts";
 
 /** This key and all greater ones are reserved for the store. */
 export const RESERVED_KEYS = "\xff";
@@ -62,7 +62,7 @@ export interface StateSnapshot {
   /** See META.applied; null: there is none yet. */
   readonly applied: Uint8Array | null;
   /** The files with all other records, which another thread can read. Null if the store has none. */
-  readonly tables: readonly TableOnDisk[] | null;
+  readonly files: HeldFiles | null;
   /** Visits records in order, without copying them. Yields periodically, so that the caller can pause. */
   visit(visit: RecordVisitor, from?: string, to?: string): AsyncIterable<void>;
   /** Copies of the records in order, in chunks of bounded size. */

@@ -2,8 +2,7 @@ import { assert, byteStringOf } from "@conclave/base";
 import type { LogIndex } from "@conclave/raft";
 import { META } from "@conclave/state-machine";
 import type { RecordVisitor } from "../level-files/read-tables.ts";
-import type { TableOnDisk } from "../level-files/table-file.ts";
-import type { HeldRecords } from "./held-records.ts";
+import type { HeldFiles, HeldRecords } from "./held-records.ts";
 import { RESERVED_KEYS, type StateRecord, type StateSnapshot } from "./state-store.ts";
 import { isMilestoneBytes } from "./write-chain.ts";
 
@@ -28,8 +27,8 @@ export class StoreSnapshot implements StateSnapshot {
     this.#onMilestone = onMilestone;
   }
 
-  get tables(): readonly TableOnDisk[] | null {
-    return this.#held.tables;
+  get files(): HeldFiles | null {
+    return this.#held.files;
   }
 
   async *visit(visit: RecordVisitor, from = "", to = RESERVED_KEYS): AsyncGenerator<void> {
