@@ -2,12 +2,15 @@
 // @module-tag needs/processes
 
 import { randomBytes } from "node:crypto";
+import { join } from "node:path";
+import { connect } from "@conclave/client";
 import { OUTCOME_VERSION } from "@conclave/wire";
 import { describe, expect, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { rawClientOf } from "../../support/member-clients.ts";
 import type { MemberProcess } from "../../support/member-process.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
+import { runCommand } from "../../support/run-command.ts";
 import { conclaveServer } from "../../support/tools.ts";
 import { SmallFileSystem } from "./small-file-system.ts";
 
@@ -44,6 +47,38 @@ describe.skipIf(!canRun)("an almost full disk (a loop mount; needs root)", () =>
     await member.restart();
     const { kvs } = await client.call("KV.Range", { key: "a", range_end: "z" });
     expect(kvs.map(({ key }) => key.toString())).toEqual(["kept", "served again"]);
+  }, 120_000);
+
+  test("without room for a table still allows hashes, backups and snapshot transfers", async () => {
+    using disk = SmallFileSystem.mount(128)!;
+    using spare = SmallFileSystem.mount(128)!;
+    await using cluster = await ProcessCluster.start({
+      each: ({ name }) => ({
+        dataDir: (name === "added" ? spare : disk).path,
+        flags: ["--snapshot-count=5"],
+      }),
+    });
+    const [member] = cluster.members as [MemberProcess];
+    const client = rawClientOf(member);
+    const value = randomBytes(100_000).toString("hex");
+    for (let at = 0; at < 30; at += 1) await client.call("KV.Put", { key: `${at}`, value });
+    disk.fill(3);
+    const { hash } = await client.call("Maintenance.HashKV", {});
+    const save = ["snapshot", "save", join(spare.path, "db"), "--endpoints", member.endpoint];
+    expect(await runCommand(process.execPath, [conclaveServer.path, ...save])).toMatchObject({
+      stdout: expect.stringContaining("Snapshot saved"),
+    });
+    const added = await cluster.add("added");
+    await using sdk = await connect(cluster.urlOf(member));
+    await sdk.admin.addMember([`http://127.0.0.1:${added.settings.peerPort}`]);
+    added.start();
+    await eventually(async () => {
+      expect(await rawClientOf(added).call("Maintenance.HashKV", {})).toMatchObject({ hash });
+    }, 60_000);
+    expect(added.log()).toContain("receiving a snapshot");
+    // The hash waits until the deletion is written to LevelDB.
+    await client.call("KV.DeleteRange", { key: "0" });
+    expect((await client.call("Maintenance.HashKV", {})).hash).not.toBe(hash);
   }, 120_000);
 
   test("stops fast writers in time, and refuses to defragment without enough space", async () => {
