@@ -1,4 +1,5 @@
 import { assert } from "@conclave/base";
+import { GrowableBuffer } from "../storage/growable-buffer.ts";
 import {
   BUCKET_BYTES,
   BUCKET_FLAG,
@@ -10,7 +11,6 @@ import {
   writeCount,
   writePageHeader,
 } from "./bolt-format.ts";
-import { GrowableBuffer } from "./growable-buffer.ts";
 import { KeyOrder } from "./key-order.ts";
 
 export const PAGE_BYTES = 4096;
@@ -220,10 +220,12 @@ class Node {
   readonly #type: PageType;
   /** Keys and values, one after another. */
   readonly #content: GrowableBuffer;
-  #keyBytes: number[] = [];
-  #valueBytes: number[] = [];
+  /** The first {@link count} items of these arrays are in use. They keep their size for reuse. */
+  readonly #keyBytes: number[] = [];
+  readonly #valueBytes: number[] = [];
   /** For each element: its flags in a leaf, its child page in a branch. */
-  #marks: number[] = [];
+  readonly #marks: number[] = [];
+  #count = 0;
 
   constructor(type: PageType, sizeBytes: number) {
     this.#type = type;
@@ -231,7 +233,7 @@ class Node {
   }
 
   get count(): number {
-    return this.#marks.length;
+    return this.#count;
   }
 
   get sizeBytes(): number {
@@ -251,16 +253,16 @@ class Node {
   add(key: Uint8Array, mark: number, source = NO_BYTES, from = 0, to = source.length): void {
     this.#content.add(key);
     this.#content.add(source, from, to);
-    this.#keyBytes.push(key.length);
-    this.#valueBytes.push(to - from);
-    this.#marks.push(mark);
+    const index = this.#count;
+    this.#keyBytes[index] = key.length;
+    this.#valueBytes[index] = to - from;
+    this.#marks[index] = mark;
+    this.#count = index + 1;
   }
 
   clear(): void {
     this.#content.clear();
-    this.#keyBytes = [];
-    this.#valueBytes = [];
-    this.#marks = [];
+    this.#count = 0;
   }
 
   /** @param pages 0 for an inline bucket, which is not padded */
@@ -274,7 +276,8 @@ class Node {
     let at = PAGE_HEADER_BYTES + count * ELEMENT_BYTES;
     target.set(this.#content.bytes, at);
     for (let index = 0; index < count; index += 1, element += ELEMENT_BYTES) {
-      const [keyBytes, valueBytes] = [this.#keyBytes[index]!, this.#valueBytes[index]!];
+      const keyBytes = this.#keyBytes[index]!;
+      const valueBytes = this.#valueBytes[index]!;
       const mark = this.#marks[index]!;
       if (this.#type === PageType.leaf) {
         words.setUint32(element, mark, true);

@@ -3,7 +3,7 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import { Worker } from "node:worker_threads";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { RingReader, RingWriter } from "./byte-ring.ts";
 
 const MIB = 1024 * 1024;
@@ -22,7 +22,7 @@ test("the reader gets all bytes in order, whatever sizes they were written in", 
   expect(received.digest("hex")).toBe(sent.digest("hex"));
 });
 
-test("the writer wakes a reader that found the ring empty, once", () => {
+test("the writer wakes a reader that found the ring empty once, when there is enough to read", () => {
   let wakes = 0;
   const reader = new RingReader();
   const writer = new RingWriter(reader.memory, () => {
@@ -33,9 +33,21 @@ test("the writer wakes a reader that found the ring empty, once", () => {
   expect(reader.take()?.toString()).toBe("a");
   expect(reader.take()).toBeNull();
   writer.write(Buffer.from("b"));
-  writer.write(Buffer.from("c"));
+  expect(wakes).toBe(0);
+  writer.write(Buffer.alloc(MIB / 4, "c"));
+  writer.write(Buffer.alloc(MIB / 4, "d"));
   expect(wakes).toBe(1);
-  expect(reader.take()?.toString()).toBe("bc");
+  expect(reader.take()?.toString("latin1", 0, 2)).toBe("bc");
+});
+
+test("the writer wakes the reader for a single byte that fills the ring", () => {
+  const wake = vi.fn();
+  const reader = new RingReader();
+  const writer = new RingWriter(reader.memory, wake);
+  writer.write(Buffer.alloc(MIB - 1));
+  while (reader.take() !== null);
+  writer.write(Buffer.alloc(1));
+  expect(wake).toHaveBeenCalledOnce();
 });
 
 test("the writer does not overwrite bytes that the reader holds, and waits while the ring is full", async () => {

@@ -4,6 +4,8 @@ import { assert } from "@conclave/base";
 const RING_BYTES = 1024 * 1024;
 /** Limits one read, so that the reading thread stays responsive. */
 const TAKEN_BYTES_MAX = 256 * 1024;
+/** Waking the reader costs both threads several system calls, so it waits for this much. */
+const WAKING_BYTES = 192 * 1024;
 
 /** Positions count all bytes since the start, modulo 2^32. */
 const Slot = { written: 0, freed: 1, isReaderWaiting: 2, count: 3 } as const;
@@ -30,8 +32,12 @@ abstract class RingEnd {
 /** The writing end, for a thread that may block. */
 export class RingWriter extends RingEnd {
   readonly #wake: () => void;
+  #unannouncedBytes = 0;
 
-  /** @param wake notifies a reader that found the ring empty */
+  /**
+   * @param wake notifies a reader that found the ring empty, once there is enough to read. The
+   * caller must also notify it after the last piece.
+   */
   constructor(memory: SharedArrayBuffer, wake: () => void) {
     super(memory);
     this.#wake = wake;
@@ -54,6 +60,9 @@ export class RingWriter extends RingEnd {
       bytes.fill(piece.subarray(from, from + length), at, at + length);
       from += length;
       Atomics.store(slots, Slot.written, (written + length) | 0);
+      this.#unannouncedBytes += length;
+      if (this.#unannouncedBytes < WAKING_BYTES && length < room) continue;
+      this.#unannouncedBytes = 0;
       if (Atomics.exchange(slots, Slot.isReaderWaiting, 0) === 1) this.#wake();
     }
   }

@@ -1,6 +1,6 @@
+import { GrowableBuffer } from "../storage/growable-buffer.ts";
 import type { BackupReader, FileBytes, RecordPlaceVisitor } from "./backup-reader.ts";
 import { Bucket, type EtcdRecord, encodeUint64, readMain } from "./etcd-records.ts";
-import { GrowableBuffer } from "./growable-buffer.ts";
 import { KeyOrder } from "./key-order.ts";
 import { SnapshotDamage } from "./snapshot-damage.ts";
 

@@ -10,6 +10,8 @@ import {
 } from "@conclave/raft";
 import type { Caller, ClientStream, ServerStream, ServerStreamHandler } from "@conclave/rpc";
 import type { Logger } from "../observe/logger.ts";
+import { GrowableBuffer } from "../storage/growable-buffer.ts";
+import type { RecordVisitor } from "../storage/level-files/read-tables.ts";
 import type { MemberStorage } from "../storage/recovery.ts";
 import type { StateInstall } from "../storage/state/state-install.ts";
 import type {
@@ -317,9 +319,11 @@ export class SnapshotSender {
 }
 
 async function sendRecords(stream: SendingStream, snapshot: StateSnapshot): Promise<void> {
-  for await (const chunk of snapshot.scan()) {
-    for (const frame of encodeRecords(chunk)) await stream.send(frame);
+  const frames = new RecordFrames();
+  for await (const _ of snapshot.visit(frames.add)) {
+    for (const frame of frames.take()) await stream.send(frame);
   }
+  for (const frame of frames.take()) await stream.send(frame);
 }
 
 /** A promise-based client stream with backpressure. */
@@ -373,23 +377,43 @@ class SendingStream {
   }
 }
 
-/** Encodes records as frames. */
-export function* encodeRecords(records: Iterable<StateRecord>): Generator<Uint8Array> {
-  let parts: Uint8Array[] = [];
-  let bytes = 0;
-  for (const [key, value] of records) {
-    const head = Buffer.allocUnsafe(4 + key.length + 4);
-    head.writeUInt32BE(key.length, 0);
-    head.write(key, 4, "latin1");
-    head.writeUInt32BE(value.length, 4 + key.length);
-    parts.push(head, value);
-    bytes += head.length + value.length;
-    if (bytes < FRAME_BYTES) continue;
-    yield Buffer.concat(parts, bytes);
-    parts = [];
-    bytes = 0;
+/** Encodes records as frames, straight from the buffers in which they are visited. */
+class RecordFrames {
+  readonly #open = new GrowableBuffer(0);
+  readonly #closed: Uint8Array[] = [];
+  readonly #length = Buffer.alloc(4);
+
+  readonly add: RecordVisitor = (key, keyLength, source, start, end) => {
+    this.#addField(key, 0, keyLength);
+    this.#addField(source, start, end);
+    if (this.#open.length >= FRAME_BYTES) this.#close();
+  };
+
+  /** The frames of all records that were added since the last call. */
+  take(): readonly Uint8Array[] {
+    if (this.#open.length > 0) this.#close();
+    return this.#closed.splice(0);
   }
-  if (parts.length > 0) yield Buffer.concat(parts, bytes);
+
+  #addField(source: Uint8Array, start: number, end: number): void {
+    this.#length.writeUInt32BE(end - start);
+    this.#open.add(this.#length);
+    this.#open.add(source, start, end);
+  }
+
+  #close(): void {
+    this.#closed.push(Buffer.from(this.#open.bytes));
+    this.#open.clear();
+  }
+}
+
+/** Encodes records as frames. */
+export function encodeRecords(records: Iterable<StateRecord>): readonly Uint8Array[] {
+  const frames = new RecordFrames();
+  for (const [key, value] of records) {
+    frames.add(Buffer.from(key, "latin1"), key.length, value, 0, value.length);
+  }
+  return frames.take();
 }
 
 /** Decodes a frame. Values are views of it. @throws RangeError if it is truncated */

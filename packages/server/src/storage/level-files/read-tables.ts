@@ -1,7 +1,7 @@
 import { fileName } from "./find-damage.ts";
 import type { LiveFiles } from "./formats.ts";
 import type { TableOnDisk } from "./table-file.ts";
-import { visitVersions } from "./table-merge.ts";
+import { compareKeys, visitVersions } from "./table-merge.ts";
 
 /** Receives a record without copying: the key is `key[0, keyLength)`, the value `source[start, end)`. Both buffers are reused. */
 export type RecordVisitor = (
@@ -32,13 +32,16 @@ export function visitTables(
   visit: RecordVisitor,
 ): AsyncGenerator<void> {
   const first = Buffer.from(from);
-  const concerned = tables.filter(({ lastKey }) => Buffer.compare(lastKey, first) >= 0);
+  const end = Buffer.from(to);
+  const concerned = tables.filter(
+    ({ firstKey, lastKey }) => first.compare(lastKey) <= 0 && end.compare(firstKey) > 0,
+  );
   let hasBegun = false;
   let decoded = Buffer.alloc(64);
-  return visitVersions(concerned, Buffer.from(to), (cursor, isNewest) => {
+  return visitVersions(concerned, end, (cursor, isNewest) => {
     if (!isNewest || cursor.isDeletion) return;
     const { key, keyLength } = cursor;
-    hasBegun ||= first.compare(key, 0, keyLength) <= 0;
+    hasBegun ||= compareKeys(first, first.length, key, keyLength) <= 0;
     if (!hasBegun) return;
     if (keyLength > decoded.length) decoded = Buffer.alloc(2 * keyLength);
     const length = decodeKey(key, keyLength, decoded);

@@ -73,12 +73,12 @@ class TableMerge {
     if (next === undefined) return false;
     const { firstKey } = next;
     return (
-      first === undefined || compare(firstKey, firstKey.length, first.key, first.keyLength) <= 0
+      first === undefined || compareKeys(firstKey, firstKey.length, first.key, first.keyLength) <= 0
     );
   }
 
   #isAtEnd({ key, keyLength }: TableCursor): boolean {
-    return compare(key, keyLength, this.#end, this.#end.length) >= 0;
+    return compareKeys(key, keyLength, this.#end, this.#end.length) >= 0;
   }
 
   async #takeTable(): Promise<void> {
@@ -104,33 +104,38 @@ class TableMerge {
     let bound: Uint8Array = this.#end;
     let boundLength = bound.length;
     const waiting = this.#waiting.at(-1)?.firstKey;
-    if (waiting !== undefined && compare(waiting, waiting.length, bound, boundLength) < 0) {
+    if (waiting !== undefined && compareKeys(waiting, waiting.length, bound, boundLength) < 0) {
       bound = waiting;
       boundLength = waiting.length;
     }
     const second = this.#cursors.at(1);
-    if (second !== undefined && compare(second.key, second.keyLength, bound, boundLength) < 0) {
+    if (second !== undefined && compareKeys(second.key, second.keyLength, bound, boundLength) < 0) {
       bound = second.key;
       boundLength = second.keyLength;
     }
+    const { lastKey } = first.table;
+    const isAlone = compareKeys(lastKey, lastKey.length, bound, boundLength) < 0;
     do {
       this.#take(first, visit);
       if (!first.next()) return false;
-    } while (compare(first.key, first.keyLength, bound, boundLength) < 0);
+    } while (isAlone || compareKeys(first.key, first.keyLength, bound, boundLength) < 0);
     return true;
   }
 
   #take(cursor: TableCursor, visit: VersionVisitor): void {
     const { key, keyLength } = cursor;
-    const order = compare(this.#last, this.#lastLength, key, keyLength);
+    if (keyLength > this.#last.length) this.#last = Buffer.concat([this.#last], 2 * keyLength);
+    const last = this.#last;
+    const shorter = Math.min(keyLength, this.#lastLength);
+    let at = 0;
+    while (at < shorter && last[at] === key[at]) at += 1;
+    const order = at < shorter ? last[at]! - key[at]! : this.#lastLength - keyLength;
     if (order === 0) {
       visit(cursor, false);
       return;
     }
     if (order > 0) throw new TableUnreadable("the keys of a LevelDB table are out of order");
-    if (keyLength > this.#last.length) this.#last = Buffer.alloc(2 * keyLength);
-    const last = this.#last;
-    for (let i = 0; i < keyLength; i += 1) last[i] = key[i]!;
+    for (; at < keyLength; at += 1) last[at] = key[at]!;
     this.#lastLength = keyLength;
     visit(cursor, true);
   }
@@ -148,12 +153,17 @@ class TableMerge {
 }
 
 function isBefore(a: TableCursor, b: TableCursor): boolean {
-  const order = compare(a.key, a.keyLength, b.key, b.keyLength);
+  const order = compareKeys(a.key, a.keyLength, b.key, b.keyLength);
   return order === 0 ? a.sequence > b.sequence : order < 0;
 }
 
 /** LevelDB's order: by bytes, then by length. For keys of this size, a loop is faster than calling `Buffer.compare`. */
-function compare(a: Uint8Array, aLength: number, b: Uint8Array, bLength: number): number {
+export function compareKeys(
+  a: Uint8Array,
+  aLength: number,
+  b: Uint8Array,
+  bLength: number,
+): number {
   const length = Math.min(aLength, bLength);
   for (let i = 0; i < length; i += 1) {
     const difference = a[i]! - b[i]!;
