@@ -8,6 +8,7 @@ import { describe, expect, test } from "vitest";
 import type { HistoryRetention } from "../../config/options.ts";
 import { createLogger } from "../../observe/logger.ts";
 import type { MemberSpace } from "../resources/disk-space.ts";
+import type { SpaceCause } from "../resources/space-alarm.ts";
 import { AutoCompaction } from "./auto-compaction.ts";
 import { RevisionAges } from "./revision-ages.ts";
 
@@ -28,7 +29,7 @@ class Compacted {
   isLeading = true;
   diskSpace: MemberSpace | null = null;
   isReclaiming = false;
-  isAlarmRaised = false;
+  alarmCause: SpaceCause | null = null;
   roomBytes = Number.POSITIVE_INFINITY;
   indexBytesMax = Number.POSITIVE_INFINITY;
   /** Commands are refused: there is no quorum. */
@@ -45,7 +46,7 @@ class Compacted {
       roomBytes: () => this.roomBytes,
       diskSpace: () => this.diskSpace,
       isReclaiming: () => this.isReclaiming,
-      isAlarmRaised: () => this.isAlarmRaised,
+      isAlarmWaitingFor: (cause) => this.alarmCause === cause,
       isLeading: () => this.isLeading,
       propose: (kind, body, waiter) => {
         if (this.isCutOff) waiter.onRefused(EtcdErrors.timeout);
@@ -392,7 +393,7 @@ describe("when space is short", () => {
       const member = new Compacted({ kind: "time", ms: HOUR });
       const stateVolume = { availableBytes: 250_000, totalBytes: 1_000_000 };
       member.diskSpace = { availableBytes: 90_000, totalBytes: 1_000_000, stateVolume };
-      member.isAlarmRaised = isAlarmRaised;
+      member.alarmCause = isAlarmRaised ? "disk" : null;
       fill(member, 30);
       expect(member.machine.compactRevision).toBe(-1);
     },
@@ -411,10 +412,21 @@ describe("when space is short", () => {
     expect(warningsOf(member)[0]).toContain("the disk is almost full");
   });
 
+  test("a store that fills the volume by itself shortens the history without a delay", () => {
+    const member = new Compacted({ kind: "time", ms: HOUR });
+    member.diskSpace = { availableBytes: 201_000, totalBytes: 1_000_000 };
+    fill(member, 20);
+    expect(member.machine.compactRevision).toBe(-1);
+    member.diskSpace = { availableBytes: 199_000, totalBytes: 1_000_000 };
+    member.pass(2 * SECOND);
+    const warning = expect.stringContaining("the disk is almost full");
+    expect(warningsOf(member)).toEqual([warning, warning]);
+  });
+
   test("during the alarm for a disk, history is removed only if that can end it", () => {
     const member = new Compacted({ kind: "time", ms: HOUR });
     fill(member, 8);
-    member.isAlarmRaised = true;
+    member.alarmCause = "disk";
     member.diskSpace = { availableBytes: 10_000, totalBytes: 1_000_000 };
     member.pass(MINUTE);
     expect(member.machine.compactRevision).toBe(-1);
@@ -423,10 +435,33 @@ describe("when space is short", () => {
     expect(warningsOf(member)[0]).toContain("the disk is almost full");
   });
 
+  test.each([
+    { cause: "disk", isShortened: true },
+    { cause: "quota", isShortened: false },
+  ] as const)(
+    "with keys beyond the quota and little disk space, the alarm's cause decides ($cause)",
+    ({ cause, isShortened }) => {
+      const member = new Compacted({ kind: "time", ms: HOUR });
+      member.roomBytes = 100_000;
+      member.put("large", 110_000);
+      fill(member, 8);
+      member.alarmCause = cause;
+      member.diskSpace = { availableBytes: 150_000, totalBytes: 1_000_000 };
+      member.pass(MINUTE);
+      expect(member.machine.compactRevision > 0).toBe(isShortened);
+    },
+  );
+
+  test("history beyond the retention goes early enough to leave room for a burst", () => {
+    const member = new Compacted({ kind: "time", ms: HOUR });
+    member.roomBytes = 2_000_000;
+    expect(fill(member, 120)).toBeLessThan(0.8 * member.roomBytes);
+  });
+
   test("during the alarm, history is removed only once that ends it", () => {
     const member = new Compacted({ kind: "time", ms: HOUR });
     member.roomBytes = 100_000;
-    member.isAlarmRaised = true;
+    member.alarmCause = "quota";
     member.put("large", 90_000);
     fill(member, 1);
     expect(member.machine.compactRevision).toBe(-1);

@@ -3,13 +3,9 @@ import { CompactionRequest } from "@conclave/wire";
 import type { HistoryRetention } from "../../config/options.ts";
 import type { Logger } from "../../observe/logger.ts";
 import type { ProposalWaiter } from "../requests/proposer.ts";
-import { type MemberSpace, stateVolumeOf } from "../resources/disk-space.ts";
-import {
-  DiskPressure,
-  isWellBelowQuota,
-  quotaPressure,
-  type SpacePressure,
-} from "../resources/space-pressure.ts";
+import type { MemberSpace } from "../resources/disk-space.ts";
+import type { SpaceCause } from "../resources/space-alarm.ts";
+import { DiskPressure, quotaPressure, type SpacePressure } from "../resources/space-pressure.ts";
 import { RevisionAges } from "./revision-ages.ts";
 
 const SECOND_MS = 1_000;
@@ -78,8 +74,8 @@ export interface AutoCompactionOptions {
   readonly diskSpace: () => MemberSpace | null;
   /** Whether the disk space of an earlier compaction is still being freed. */
   readonly isReclaiming: () => boolean;
-  /** Whether this member's NOSPACE alarm is raised. */
-  readonly isAlarmRaised: () => boolean;
+  /** Whether this member's NOSPACE alarm lasts until there is more of that space. */
+  readonly isAlarmWaitingFor: (cause: SpaceCause) => boolean;
   readonly hasMemoryFor: (indexBytes: number) => boolean;
   readonly isLeading: () => boolean;
   readonly propose: (kind: CommandKind, body: Uint8Array, waiter: ProposalWaiter) => void;
@@ -143,24 +139,15 @@ export class AutoCompaction {
     }
   }
 
-  #pressures(nowMs: number): Record<"quota" | "disk", SpacePressure> {
-    const { machine, roomBytes, diskSpace, isReclaiming, isAlarmRaised } = this.#o;
+  #pressures(nowMs: number): Record<SpaceCause, SpacePressure> {
+    const { machine, roomBytes, diskSpace, isReclaiming, isAlarmWaitingFor } = this.#o;
     const { sizeBytes, historyBytes, usage } = machine;
-    const use = {
-      sizeBytes,
-      historyBytes,
-      isAlarmRaised: isAlarmRaised(),
-      hasUserLimits: usage.isTracking,
-    };
+    const use = { sizeBytes, historyBytes, hasUserLimits: usage.isTracking };
     if (isReclaiming()) this.#reclaimingMs = nowMs;
     const space = nowMs - this.#reclaimingMs < DISK_READING_MS ? null : diskSpace();
-    const quota = quotaPressure(use, roomBytes());
+    const quota = quotaPressure(use, roomBytes(), isAlarmWaitingFor("quota"));
     if (space === null) return { quota, disk: "none" };
-    // Room on the volume of the state does not end an alarm for the quota or for the log's volume.
-    const hasOtherCause =
-      space.stateVolume !== undefined || !isWellBelowQuota(sizeBytes, roomBytes());
-    const diskUse = { ...use, isAlarmRaised: use.isAlarmRaised && !hasOtherCause };
-    return { quota, disk: this.#diskPressure.next(diskUse, stateVolumeOf(space)) };
+    return { quota, disk: this.#diskPressure.next(use, space, isAlarmWaitingFor("disk")) };
   }
 
   /** Removes what is beyond the retention, which otherwise stays for up to another hour. */

@@ -277,7 +277,7 @@ export class Health implements ConsensusListener, StateListener {
         roomBytes: () => quotaBytes,
         diskSpace: () => this.#diskSpace?.space ?? null,
         isReclaiming: () => this.#state.reclaimer?.isPending ?? false,
-        isAlarmRaised: () => this.#state.machine.isAlarmRaisedFor(AlarmType.NOSPACE, this.#o.id),
+        isAlarmWaitingFor: (cause) => this.#spaceAlarm.isWaitingFor(cause),
         hasMemoryFor: (bytes) => this.#o.capacity?.hasMemoryFor("index_bytes", bytes) ?? true,
         isLeading: () => consensus.isLeading,
         propose: (kind, body, waiter) => consensus.propose(kind, body, waiter, true),

@@ -42,6 +42,16 @@ test("an alarm is cleared when its own cause is gone", () => {
   expect(isRaisedWith({ disk: true, quota: false })).toBe(false);
 });
 
+test("an alarm waits only for its own cause, and an operator's alarm for none", () => {
+  const { alarm, isRaisedWith } = started();
+  alarm.raise("disk");
+  isRaisedWith({ disk: false, quota: false });
+  expect([alarm.isWaitingFor("disk"), alarm.isWaitingFor("quota")]).toEqual([true, false]);
+  const manual = started(volatileMark(), true);
+  manual.isRaisedWith({ disk: false, quota: true });
+  expect(manual.alarm.isWaitingFor("disk")).toBe(false);
+});
+
 test("an alarm is cleared after a restart with a larger quota", () => {
   const mark = volatileMark();
   started(mark).alarm.raise("quota");

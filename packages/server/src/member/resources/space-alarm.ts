@@ -58,6 +58,12 @@ export class SpaceAlarm {
     return true;
   }
 
+  /** Whether the alarm is raised, and this member keeps it until there is more of that space. */
+  isWaitingFor(cause: SpaceCause): boolean {
+    const { mark, isRaised, hasRoom } = this.#o;
+    return mark.isSet && isRaised() === true && this.#causes.includes(cause) && !hasRoom(cause);
+  }
+
   /** Called at every heartbeat interval. */
   onTick(nowMs: number): void {
     if (nowMs < this.#nextCheckMs) return;

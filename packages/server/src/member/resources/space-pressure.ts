@@ -1,4 +1,4 @@
-import { type DiskSpace, reserveOf } from "./disk-space.ts";
+import { type MemberSpace, reserveOf, stateVolumeOf } from "./disk-space.ts";
 
 /**
  * How urgently history has to make room.
@@ -15,7 +15,10 @@ const CRITICAL_FACTOR_WITH_LIMITS = 7;
 /** Disk space is low below this many reserves. The alarm is raised below one. */
 const LOW_RESERVES = 4;
 const CRITICAL_RESERVES = 2;
-/** Below that, it is critical once the store itself has taken this fraction of what is left until the alarm. */
+/**
+ * Below that, it is critical once the store has grown by this fraction of what is left until the
+ * alarm. Growth counts from when space became low, so a store that fills the disk is not delayed.
+ */
 const CRITICAL_GROWTH_PART = 1 / 8;
 
 const HEADROOM_PART = 1 / 64;
@@ -35,43 +38,65 @@ export function isWellBelowQuota(sizeBytes: number, quotaBytes: number): boolean
 export interface StoreUse {
   readonly sizeBytes: number;
   readonly historyBytes: number;
-  /** Whether this member's NOSPACE alarm is raised. */
-  readonly isAlarmRaised: boolean;
   /** Whether some user has a storage limit. */
   readonly hasUserLimits: boolean;
 }
 
-/** @param quotaBytes Infinity if unlimited */
-export function quotaPressure(use: StoreUse, quotaBytes: number): SpacePressure {
+/** How short the quota or the disk is. */
+interface Shortage {
+  readonly isLow: boolean;
+  /** Writes are refused for lack of this space, or soon will be. */
+  readonly isUrgent: boolean;
+  /** How much must be removed to end the shortage. */
+  readonly missingBytes: number;
+}
+
+/** History within the retention goes only if the shortage is urgent, and removing it is enough. */
+function pressureOf({ isLow, isUrgent, missingBytes }: Shortage, use: StoreUse): SpacePressure {
+  if (!isLow) return "none";
+  return isUrgent && use.historyBytes >= missingBytes ? "critical" : "low";
+}
+
+/**
+ * @param quotaBytes Infinity if unlimited
+ * @param isRefusing whether the alarm waits for room under the quota
+ */
+export function quotaPressure(
+  use: StoreUse,
+  quotaBytes: number,
+  isRefusing: boolean,
+): SpacePressure {
   const { sizeBytes, historyBytes } = use;
-  const isRefusing = use.isAlarmRaised && !isWellBelowQuota(sizeBytes, quotaBytes);
-  // Negative if that much must be removed before writes are accepted.
   const freeBytes = quotaBytes - sizeBytes - (isRefusing ? headroomOf(quotaBytes) : 0);
-  if (historyBytes === 0 || historyBytes < LOW_FACTOR * freeBytes) return "none";
   const criticalFactor = use.hasUserLimits ? CRITICAL_FACTOR_WITH_LIMITS : CRITICAL_FACTOR;
-  const wouldHelp = freeBytes + historyBytes >= 0;
-  return wouldHelp && historyBytes >= criticalFactor * freeBytes ? "critical" : "low";
+  const isLow = historyBytes > 0 && historyBytes >= LOW_FACTOR * freeBytes;
+  const isUrgent = historyBytes >= criticalFactor * freeBytes;
+  return pressureOf({ isLow, isUrgent, missingBytes: -freeBytes }, use);
 }
 
 /** The pressure on the volume of the state. Other programs use it too, so little free space does not mean that it is running out. */
 export class DiskPressure {
-  /** The store's smallest size since the volume has had less than {@link CRITICAL_RESERVES}; Infinity while it has more. */
+  /** The store's smallest size since the volume has been low; Infinity while it is not. */
   #smallestBytes = Number.POSITIVE_INFINITY;
 
-  /** Call it regularly. */
-  next(use: StoreUse, { availableBytes, totalBytes }: DiskSpace): SpacePressure {
-    const { sizeBytes, historyBytes, isAlarmRaised } = use;
+  /** Call it regularly. @param isRefusing whether the alarm waits for room on the fuller volume */
+  next(use: StoreUse, space: MemberSpace, isRefusing: boolean): SpacePressure {
+    const { sizeBytes, historyBytes } = use;
+    const { availableBytes, totalBytes } = stateVolumeOf(space);
     const reserveBytes = reserveOf(totalBytes);
-    // An alarm ends only when the ballast, which is as large as the reserve, fits too.
-    const isShort = availableBytes < (CRITICAL_RESERVES + (isAlarmRaised ? 1 : 0)) * reserveBytes;
-    this.#smallestBytes = isShort
+    const isLow = availableBytes < LOW_RESERVES * reserveBytes;
+    this.#smallestBytes = isLow
       ? Math.min(this.#smallestBytes, sizeBytes)
       : Number.POSITIVE_INFINITY;
     // History that is smaller than the reserve is not what fills a disk.
-    if (historyBytes < reserveBytes || availableBytes >= LOW_RESERVES * reserveBytes) return "none";
+    if (historyBytes < reserveBytes) return "none";
+    const missingBytes = CRITICAL_RESERVES * reserveBytes - availableBytes;
     const grownBytes = sizeBytes - this.#smallestBytes;
-    const isFilling = grownBytes >= CRITICAL_GROWTH_PART * (availableBytes - reserveBytes);
-    const wouldHelp = availableBytes + historyBytes >= CRITICAL_RESERVES * reserveBytes;
-    return isShort && wouldHelp && (isAlarmRaised || isFilling) ? "critical" : "low";
+    const isFilling =
+      missingBytes > 0 && grownBytes >= CRITICAL_GROWTH_PART * (availableBytes - reserveBytes);
+    // A compaction shrinks the store before it frees any space, so the growth must not start again.
+    if (isFilling) this.#smallestBytes = 0;
+    const isUrgent = isFilling || (isRefusing && space.stateVolume === undefined);
+    return pressureOf({ isLow, isUrgent, missingBytes }, use);
   }
 }
