@@ -263,6 +263,17 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
     },
   );
 
+  test("the collation of a name has no effect", async () => {
+    const { a, b, name } = await setUp(7);
+    await a.query(`CREATE COLLATION any_case
+      (provider = icu, locale = 'und-u-ks-level2', deterministic = false)`);
+    await a.query("BEGIN");
+    const present = "SELECT conclave_fencing.present($1::text COLLATE any_case, 8)";
+    await a.query(present, [name]);
+    await expect(b.present(name, 7)).rejects.toMatchObject(STALE);
+    await a.query(present, [name]);
+  });
+
   test("a holder in another database has no effect", async () => {
     const { a, b, name } = await setUp();
     const other = await Connection.open(database.urlOf("postgres", "postgres"));

@@ -46,8 +46,12 @@ const IGNORE_CONCURRENT_UPDATE = `EXCEPTION WHEN serialization_failure THEN
 /** Keeps the keys that encode fences away from the small keys that applications use. */
 const FENCE_MASK = "7165066905520535141";
 
-/** The key of a holder's advisory lock. The name's lock has that of fence 0. */
-const lockOf = (fence: string) => `hashtextextended('conclave_fencing/' || name, ${fence})`;
+/**
+ * The key of a holder's advisory lock. The name's lock has that of fence 0. The hash would
+ * otherwise depend on the collation of the caller's argument.
+ */
+const lockOf = (fence: string) =>
+  `hashtextextended('conclave_fencing/' || name COLLATE "C", ${fence})`;
 
 const LAST_SLOT = "coalesce(pg_sequence_last_value('conclave_fencing.last_slot'), 0)";
 
@@ -170,8 +174,8 @@ DECLARE
   key bytea := sha256(convert_to(name, 'UTF8'));
   name_lock bigint := ${lockOf("0")};
   -- This transaction's presentations, latest first. Trying a lock does not reveal them.
-  presented text := coalesce(current_setting('conclave_fencing.presented', true), '');
-  entry text := format('%s/%s/%s ', name_lock, fence, pg_current_xact_id());
+  presented text COLLATE "C" := coalesce(current_setting('conclave_fencing.presented', true), '');
+  entry text COLLATE "C" := format('%s/%s/%s ', name_lock, fence, pg_current_xact_id());
   earlier integer := strpos(presented, name_lock::text);
   has_snapshot boolean := current_setting('transaction_isolation') NOT LIKE 'read %';
   is_new boolean := false;
