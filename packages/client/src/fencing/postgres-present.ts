@@ -61,6 +61,15 @@ LANGUAGE plpgsql ${AS_OWNER} AS $function$
 DECLARE
   detail text;
 BEGIN
+  -- Fires again after the application's deferred constraints. They may wait for another
+  -- transaction of this holder, whose commit also needs the fence's row.
+  IF NOT NEW.is_requeued THEN
+    -- Unlike UPDATE, this takes no predicate lock.
+    INSERT INTO conclave_fencing.slots VALUES (NEW.*)
+      ON CONFLICT (digest, side, slot) DO UPDATE
+      SET name = excluded.name, fence = excluded.fence, is_requeued = true;
+    RETURN NULL;
+  END IF;
   BEGIN
     -- Since present() returned, only the same holder can have written this row.
     INSERT INTO conclave_fencing.fences VALUES (NEW.digest, NEW.name, NEW.fence, NEW.side)
@@ -101,12 +110,14 @@ IF pg_catalog.to_regclass('conclave_fencing.fences') IS NULL THEN
     slot integer,
     name text,
     fence bigint,
+    is_requeued boolean NOT NULL DEFAULT false,
     PRIMARY KEY (digest, side, slot)
   );
-  -- The setting excludes rows that are restored or replicated.
+  -- The condition excludes rows that are restored or replicated.
   CREATE CONSTRAINT TRIGGER store_fence AFTER INSERT OR UPDATE ON conclave_fencing.slots
     INITIALLY DEFERRED FOR EACH ROW
-    WHEN (NEW.name IS NOT NULL AND pg_catalog.current_setting('conclave_fencing.presented', true) <> '')
+    WHEN (NEW.name IS NOT NULL AND (pg_catalog.pg_trigger_depth() > 0
+      OR pg_catalog.current_setting('conclave_fencing.presented', true) <> ''))
     EXECUTE FUNCTION conclave_fencing.store_fence();
   ALTER TABLE conclave_fencing.slots ENABLE ALWAYS TRIGGER store_fence;
 
@@ -250,7 +261,8 @@ BEGIN
         INSERT INTO conclave_fencing.slots
           VALUES (key, coalesce(stored_side <> (highest < present.fence), false), own_slot,
             CASE WHEN is_new THEN present.name END, present.fence)
-          ON CONFLICT (digest, side, slot) DO UPDATE SET name = excluded.name, fence = excluded.fence;
+          ON CONFLICT (digest, side, slot) DO UPDATE
+          SET name = excluded.name, fence = excluded.fence, is_requeued = false;
         EXIT;
       END IF;
     ${IGNORE_CONCURRENT_UPDATE}
