@@ -274,6 +274,22 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
     await a.query(present, [name]);
   });
 
+  test("the work of a presentation is not quadratic in the number of advisory locks", async () => {
+    const { a, name } = await setUp();
+    await a.begin("READ COMMITTED", name, 7);
+    await a.query("SELECT pg_advisory_xact_lock_shared(generate_series(1, 1000))");
+    const root = await Connection.open(database.urlOf("postgres", "app"));
+    await root.query(`LOAD 'auto_explain'; SET auto_explain.log_min_duration = 0;
+      SET auto_explain.log_nested_statements = on; SET auto_explain.log_analyze = on;
+      SET auto_explain.log_level = notice`);
+    const plans: unknown[] = [];
+    root.on("notice", ({ message }) => plans.push(message));
+    await root.present(name, 7);
+    await a.query("ROLLBACK");
+    expect(plans.join()).toContain("pg_lock_status");
+    expect(plans.join()).not.toMatch(/loops=\d{3}/);
+  });
+
   test("a holder in another database has no effect", async () => {
     const { a, b, name } = await setUp();
     const other = await Connection.open(database.urlOf("postgres", "postgres"));

@@ -131,8 +131,9 @@ END IF;`;
 /** These run with the caller's privileges and settings, which are those of `present`. */
 const STEPS = `
 -- The fences of the name's open transactions. One lock gives the fence, and another confirms it.
+-- The planner expects one lock, and would compare all pairs.
 CREATE OR REPLACE FUNCTION conclave_fencing.announced(name text) RETURNS SETOF bigint
-LANGUAGE sql AS $function$
+LANGUAGE sql SET enable_nestloop = off AS $function$
   WITH held AS (
     SELECT DISTINCT (classid::bigint << 32) | objid::bigint AS key FROM pg_catalog.pg_locks
       WHERE locktype = 'advisory' AND objsubid = 1 AND mode = 'ShareLock'
