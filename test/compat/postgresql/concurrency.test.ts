@@ -290,6 +290,17 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
     expect(plans.join()).not.toMatch(/loops=\d{3}/);
   });
 
+  test("a successor detects the first overlapping transaction of a database", async () => {
+    await (await database.connect()).query("CREATE DATABASE unused TEMPLATE template0");
+    const connect = () => Connection.open(database.urlOf("owner", "unused"));
+    const [a, b] = [await connect(), await connect()];
+    await a.query(POSTGRES_FENCE_MIGRATION);
+    for (const each of [a, b]) await each.begin("READ COMMITTED", "name", 7);
+    await a.query("COMMIT; BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+    await b.query("COMMIT");
+    await expect(a.present("name", 8)).rejects.toMatchObject(MUST_RETRY);
+  });
+
   test("a holder in another database has no effect", async () => {
     const { a, b, name } = await setUp();
     const other = await Connection.open(database.urlOf("postgres", "postgres"));

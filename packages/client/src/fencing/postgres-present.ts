@@ -31,9 +31,11 @@ export const PERMIT_WRITES =
 
 /**
  * Sequential scans are off, because a plan is cached while the tables are still small, and such a
- * scan makes all serializable transactions conflict.
+ * scan makes all serializable transactions conflict. Reading a sequence then seems so expensive
+ * that it would be compiled on each call.
  */
-const AS_OWNER = "SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off";
+const AS_OWNER =
+  "SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off";
 
 /** Ends a block by rolling it back, which also releases its locks. */
 const ROLL_BACK = "RAISE no_data_found; EXCEPTION WHEN no_data_found THEN NULL;";
@@ -53,7 +55,7 @@ const FENCE_MASK = "7165066905520535141";
 const lockOf = (fence: string) =>
   `hashtextextended('conclave_fencing/' || name COLLATE "C", ${fence})`;
 
-const LAST_SLOT = "coalesce(pg_sequence_last_value('conclave_fencing.last_slot'), 0)";
+const LAST_SLOT = "(SELECT last_value FROM conclave_fencing.last_slot)";
 
 const STORAGE = `
 CREATE OR REPLACE FUNCTION conclave_fencing.store_fence() RETURNS trigger
@@ -122,7 +124,7 @@ IF pg_catalog.to_regclass('conclave_fencing.fences') IS NULL THEN
   ALTER TABLE conclave_fencing.slots ENABLE ALWAYS TRIGGER store_fence;
 
   -- Sequences ignore snapshots and rollbacks. No slot is higher than this one's value.
-  CREATE SEQUENCE conclave_fencing.last_slot;
+  CREATE SEQUENCE conclave_fencing.last_slot MINVALUE 0;
   -- The holder that has most recently outdated a successor's snapshot. It is refused, so that it
   -- cannot make the retry fail too.
   CREATE SEQUENCE conclave_fencing.superseded MINVALUE -9223372036854775808;
@@ -252,7 +254,7 @@ BEGIN
         RAISE;
       END;
     END IF;
-  ELSIF holder = pg_sequence_last_value('conclave_fencing.superseded') THEN
+  ELSIF holder = (SELECT last_value FROM conclave_fencing.superseded) THEN
     PERFORM conclave_fencing.refuse(name, fence, NULL);
   END IF;
 
@@ -269,9 +271,9 @@ BEGIN
     ${IGNORE_CONCURRENT_UPDATE}
     END;
     own_slot := own_slot + 1;
-    IF own_slot > ${LAST_SLOT} THEN
+    WHILE own_slot > ${LAST_SLOT} LOOP
       PERFORM nextval('conclave_fencing.last_slot');
-    END IF;
+    END LOOP;
   END LOOP;
   RETURN ${PERMIT_WRITES};
 END
