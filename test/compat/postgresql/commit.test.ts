@@ -2,9 +2,9 @@
 // @module-tag needs/cores
 // @module-tag ci
 
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { missingOf, postgresql } from "../../support/tools.ts";
-import { Database, failureOf, LEVELS, MUST_RETRY, STALE } from "./database.ts";
+import { Connection, Database, failureOf, LEVELS, MUST_RETRY, STALE } from "./database.ts";
 
 const missing = missingOf([postgresql]);
 
@@ -35,6 +35,21 @@ describe.skipIf(missing !== "")(`storing a fence at commit${missing}`, () => {
     await a.begin("READ COMMITTED", statement, 7);
     await a.query(`${statement}; COMMIT`);
     await expect(a.present(statement, 6)).rejects.toMatchObject(STALE);
+  });
+
+  test.each([
+    ["DISABLE", "origin", "55000"],
+    ["ENABLE", "replica", "55000"],
+    ["ENABLE", "origin", STALE.code],
+  ])("is not skipped silently after %s TRIGGER ALL, as %s", async (action, role, code) => {
+    const root = await Connection.open(database.urlOf("postgres", "app"));
+    onTestFinished(async () => {
+      await root.query("ALTER TABLE conclave_fencing.slots ENABLE ALWAYS TRIGGER store_fence");
+    });
+    await root.query(`ALTER TABLE conclave_fencing.slots ${action} TRIGGER ALL;
+      SET session_replication_role = ${role}`);
+    const presenting = root.present(action + role, 7).then(() => root.present(action + role, 6));
+    expect(await failureOf(presenting)).toMatchObject({ code });
   });
 
   // Only its detail distinguishes this failure from the one that the trigger ignores.

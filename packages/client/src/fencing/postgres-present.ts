@@ -166,6 +166,22 @@ BEGIN
 END
 $function$;
 
+-- Tools that load data disable all triggers, and enable them again without ALWAYS.
+CREATE OR REPLACE FUNCTION conclave_fencing.check_trigger() RETURNS void
+LANGUAGE plpgsql AS $function$
+BEGIN
+  PERFORM FROM pg_trigger
+    WHERE tgrelid = 'conclave_fencing.slots'::regclass AND tgname = 'store_fence'
+    AND (tgenabled = 'A'
+      OR tgenabled = 'O' AND current_setting('session_replication_role') <> 'replica');
+  IF NOT FOUND THEN
+    RAISE object_not_in_prerequisite_state USING
+      MESSAGE = 'the fence cannot be stored, because the trigger store_fence is disabled',
+      HINT = 'Run ALTER TABLE conclave_fencing.slots ENABLE ALWAYS TRIGGER store_fence.';
+  END IF;
+END
+$function$;
+
 CREATE OR REPLACE FUNCTION conclave_fencing.refuse(name text, fence bigint, highest bigint) RETURNS void
 LANGUAGE plpgsql AS $function$
 BEGIN
@@ -236,6 +252,7 @@ BEGIN
     END IF;
     EXIT WHEN is_new OR highest >= fence;
     is_new := true;
+    PERFORM conclave_fencing.check_trigger();
     PERFORM pg_advisory_xact_lock_shared(name_lock);
   END LOOP;
 
