@@ -340,6 +340,21 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
     for (let count = 0; count < 2; count += 1) await a.present(name, 7);
   });
 
+  test("a restored fence is not superseded because it has an earlier one's xmin", async () => {
+    const { a, b, name } = await setUp(7);
+    await b.query("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+    await a.present(name, 7);
+    // Gives both fences the same xmin, as a restore into another cluster can.
+    const restore = "UPDATE conclave_fencing.fences SET fence = $2 WHERE name = $1";
+    await b.query(restore, [name, 7]);
+    await b.query("SAVEPOINT s");
+    await expect(b.present(name, 8)).rejects.toMatchObject(MUST_RETRY);
+    await b.query("ROLLBACK TO s; RELEASE s");
+    await b.query(restore, [name, 8]);
+    await b.query("COMMIT");
+    await a.present(name, 8);
+  });
+
   test("slots are reused, and are deleted with their fence", async () => {
     const { a, b, c, name } = await setUp(4, 5, 6, 7);
     const slots = () =>

@@ -247,7 +247,8 @@ BEGIN
       END LOOP;
     END IF;
     IF (CASE WHEN has_snapshot THEN conclave_fencing.has_fence(key) ELSE true END) THEN
-      SELECT fence, side, hashtextextended(xmin::text, name_lock) INTO highest, stored_side, holder
+      SELECT fence, side, hashtextextended(xmin::text, name_lock # fence)
+        INTO highest, stored_side, holder
         FROM conclave_fencing.fences WHERE digest = key FOR KEY SHARE;
     END IF;
     EXIT WHEN is_new OR highest >= fence;
