@@ -355,6 +355,16 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
     await a.present(name, 8);
   });
 
+  test("presenting once at READ COMMITTED stops the previous holders of all names", async () => {
+    const { a, b, name } = await setUp();
+    const names = [`${name}/x`, `${name}/y`];
+    await a.present(names, 7);
+    await b.present(names, 8);
+    await b.query("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+    for (const each of names) await expect(a.present(each, 7)).rejects.toMatchObject(STALE);
+    await b.present(names, 8);
+  });
+
   test("slots are reused, and are deleted with their fence", async () => {
     const { a, b, c, name } = await setUp(4, 5, 6, 7);
     const slots = () =>
