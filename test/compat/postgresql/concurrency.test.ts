@@ -263,8 +263,10 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
     },
   );
 
-  test("the collation of a name has no effect", async () => {
+  test("the collation of a name has no effect", async ({ skip }) => {
     const { a, b, name } = await setUp(7);
+    const collations = await a.rows("SELECT oid FROM pg_collation WHERE collprovider = 'i'");
+    skip(collations.length === 0, "this PostgreSQL was built without ICU");
     await a.query(`CREATE COLLATION any_case
       (provider = icu, locale = 'und-u-ks-level2', deterministic = false)`);
     await a.query("BEGIN");
