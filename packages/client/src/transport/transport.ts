@@ -459,7 +459,10 @@ export class Transport {
   #optionsOf(call: Call): CallOptions {
     const { method, request, effect, limits, status, reroutes } = call;
     const timeoutMs = this.#attemptTimeoutMsOf(call);
-    const options: MutableOptions = { timeoutMs, reroutes, isWrite: effect !== "read" };
+    // Not `options.onStranded = () => …`: V8 allocates such a function in the old generation, where
+    // it would keep the request in memory until the next full collection.
+    const onStranded = () => strand(call);
+    const options: MutableOptions = { timeoutMs, reroutes, isWrite: effect !== "read", onStranded };
     const isRouted = !limits.endpoint && NEEDS_LEADER.test(method.path);
     if (isRouted) options.destination = destinationOf(request as RangeRequestInit);
     this.#addMetadata(options, call, isRouted);
@@ -468,7 +471,6 @@ export class Transport {
     if (status?.endpoint) options.avoidEndpoint = status.endpoint;
     if (limits.endpoint) options.endpoint = withoutCredentials(limits.endpoint);
     else options.failover = this.#failoverOf(call, isRouted);
-    options.onStranded = () => strand(call);
     return options;
   }
 
