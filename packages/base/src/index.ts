@@ -11,4 +11,5 @@ export { lenientClock } from "./lenient-clock.ts";
 export { editDistance, nearestOf } from "./nearest.ts";
 export { nextBelow, nextChance, nextUint64, type Prng, seededPrng } from "./prng.ts";
 export { suspendedMs, systemClock } from "./system-clock.ts";
+export { TransientMap } from "./transient-map.ts";
 export { VirtualClock } from "./virtual-clock.ts";

@@ -1,10 +1,12 @@
+import { TransientMap } from "@conclave/base";
+
 /** An operation that an AbortSignal can cancel. */
 export interface Abortable {
   onAborted(): void;
 }
 
 interface Entry {
-  readonly abortables: Set<Abortable>;
+  readonly abortables: TransientMap<Abortable, true>;
   readonly listener: () => void;
 }
 
@@ -26,11 +28,11 @@ export class AbortRegistry {
   add(signal: AbortSignal, abortable: Abortable): void {
     let entry = this.#entries.get(signal);
     if (entry === undefined) {
-      entry = { abortables: new Set(), listener: () => this.#onAbort(signal) };
+      entry = { abortables: new TransientMap(), listener: () => this.#onAbort(signal) };
       this.#entries.set(signal, entry);
       signal.addEventListener("abort", entry.listener, { once: true });
     }
-    entry.abortables.add(abortable);
+    entry.abortables.set(abortable, true);
   }
 
   remove(signal: AbortSignal, abortable: Abortable): void {
@@ -45,6 +47,6 @@ export class AbortRegistry {
     const entry = this.#entries.get(signal);
     if (entry === undefined) return;
     this.#entries.delete(signal);
-    for (const abortable of [...entry.abortables]) abortable.onAborted();
+    for (const abortable of entry.abortables.keys()) abortable.onAborted();
   }
 }

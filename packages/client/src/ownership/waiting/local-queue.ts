@@ -1,4 +1,4 @@
-import { assert, byteStringOf } from "@conclave/base";
+import { assert, byteStringOf, TransientMap } from "@conclave/base";
 import { ConclaveError } from "../../errors/errors.ts";
 import { bytesToSend } from "../../kv/keys.ts";
 import type { Runtime } from "../../runtime/runtime.ts";
@@ -21,7 +21,7 @@ type Checks = Pick<Runtime, "checkAfterStep">;
 
 /** The local queues of one client. */
 export class LocalQueues {
-  readonly #queues = new Map<string, LocalQueue>();
+  readonly #queues = new TransientMap<string, LocalQueue>();
   readonly #runtime: Checks;
 
   constructor({ runtime }: { readonly runtime: Checks }) {
@@ -68,11 +68,11 @@ export class LocalQueue {
   #handedOver: Ticket | undefined;
   #freeSlots = LOCAL_SLOTS;
   readonly #name: string;
-  readonly #table: Map<string, LocalQueue>;
+  readonly #table: TransientMap<string, LocalQueue>;
   readonly #runtime: Checks;
   readonly #listeners: (() => void)[] = [];
 
-  constructor(name: string, table: Map<string, LocalQueue>, runtime: Checks) {
+  constructor(name: string, table: TransientMap<string, LocalQueue>, runtime: Checks) {
     this.#name = name;
     this.#table = table;
     this.#runtime = runtime;
