@@ -1,3 +1,4 @@
+import { memoizeLast } from "@conclave/base";
 import { type Claim, EXCLUSIVE } from "@conclave/wire";
 import {
   checkOptions,
@@ -10,6 +11,7 @@ import {
 import { CALL_RULES, type Duration, durationMs, lenientLeaseTtlMs } from "../arguments/limits.ts";
 import { Hold } from "../ownership/holds/hold.ts";
 import { claimFields } from "../ownership/mutex/order.ts";
+import { isoTimeOf } from "../runtime/iso-time.ts";
 import { originOf, type Runtime, wallNowMs } from "../runtime/runtime.ts";
 import type { Session } from "../session/session.ts";
 
@@ -302,6 +304,8 @@ function claimAsked({ mode = "exclusive", permits, of }: LockOptions): Claim {
   return { kind: "permits", permits, of };
 }
 
+const quotedHost = memoizeLast((host: string) => JSON.stringify(host));
+
 /** The JSON value of the queue entry, which describes the requester. */
 export function entryValue(
   runtime: Runtime,
@@ -311,9 +315,9 @@ export function entryValue(
 ): string {
   must(label === undefined || representsValue(String(label), label), "label", "a string", label);
   const { host, pid } = originOf(runtime);
-  const since = new Date(wallNowMs(runtime)).toISOString();
+  const since = isoTimeOf(wallNowMs(runtime));
   if (label == null && names.length === 1 && claim.kind === "exclusive") {
-    return `{"host":${JSON.stringify(host)},"pid":${pid},"since":"${since}"}`;
+    return `{"host":${quotedHost(host)},"pid":${pid},"since":"${since}"}`;
   }
   const requester = { host, pid, label: label == null ? undefined : String(label) };
   const several = names.length > 1 && { names };

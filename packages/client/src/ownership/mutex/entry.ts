@@ -6,6 +6,7 @@
  * services use the same queues. The nonce gives each attempt its own key, so that two holds on one
  * session are distinct and a lost response can be resolved by reading the key.
  */
+import { memoizeLast } from "@conclave/base";
 import type { Claim } from "@conclave/wire";
 import { allOf, type Comparison, compare } from "../../kv/compare.ts";
 import type { Bytes } from "../../kv/keys.ts";
@@ -80,9 +81,11 @@ export const CANDIDATE_SUFFIX = "c";
 /** Marks the keys of wide claims, which are rewritten when they are granted after a wait. */
 export const NOTIFYING_SUFFIX = "p";
 
+const hexOf = memoizeLast((leaseId: bigint) => leaseId.toString(16));
+
 /** The key of an entry on `leaseId`. */
 export function entryKey(name: string, leaseId: bigint, nonce: string, mark = ""): string {
-  return `${queuePrefix(name)}${mark}${leaseId.toString(16)}-${nonce}`;
+  return `${queuePrefix(name)}${mark}${hexOf(leaseId)}-${nonce}`;
 }
 
 /** True while no leased key exists below the name. */
