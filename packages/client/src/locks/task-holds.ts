@@ -97,10 +97,11 @@ export function frames(): readonly Frame[] {
   return found;
 }
 
-export const enclosingHolds = (): readonly Hold[] =>
-  frames()
-    .map(({ lock }) => lock)
-    .filter(({ isOver }) => !isOver);
+export function enclosingHolds(): readonly Hold[] {
+  const holds: Hold[] = [];
+  for (const { lock } of frames()) if (!lock.isOver) holds.push(lock);
+  return holds;
+}
 
 /**
  * A reentrant body still counts after a loss. Otherwise its nested requests would acquire the lock

@@ -171,7 +171,7 @@ export class Hold extends Ownership implements AsyncDisposable {
    * ```
    */
   get name(): string {
-    return this.names.join(", ");
+    return this.names.length === 1 ? this.names[0]! : this.names.join(", ");
   }
 
   /**

@@ -40,6 +40,7 @@ export function claimFields(claim: Claim): Readonly<Record<string, unknown>> {
  * key and wakes once (failure mode 16). For permits they are the last entries that leave too few.
  */
 export function obstacles(claim: Claim, ahead: readonly SeenEntry[]): readonly SeenEntry[] {
+  if (ahead.length === 0) return ahead;
   if (claim.kind === "exclusive") return ahead.slice(-1);
   const excluding = ahead.findLast(({ claim: { kind } }) =>
     claim.kind === "shared" ? kind !== "shared" : kind === "exclusive",
@@ -149,6 +150,7 @@ export function assertAgreement(
 
 /** The entries among `pairs`, oldest first. Requires: they were read with their values. */
 export function entriesIn(pairs: readonly KeyValue[]): readonly SeenEntry[] {
+  if (pairs.length === 0) return [];
   const entries = pairs.filter(isEntry).map(({ key, createRevision, text }) => {
     return { key: byteStringOf(key), createRevision, claim: claimOf(text) };
   });

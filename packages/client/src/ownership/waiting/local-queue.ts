@@ -268,6 +268,7 @@ export class Ticket {
     if (this.isOver) return;
     assert(NEXT_STATES[this.#state].includes(state), "a ticket skips no state");
     this.#state = state;
+    if (this.#listeners.length === 0) return;
     for (const listener of this.#listeners.splice(0)) listener();
   }
 
@@ -300,6 +301,8 @@ export class Ticket {
 
 function remove<T>(list: T[], one: T): boolean {
   const at = list.indexOf(one);
-  if (at !== -1) list.splice(at, 1);
-  return at !== -1;
+  if (at === -1) return false;
+  if (at === list.length - 1) list.pop();
+  else list.splice(at, 1);
+  return true;
 }
