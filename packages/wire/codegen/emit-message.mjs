@@ -168,8 +168,8 @@ function emitSize(message) {
     return `export function size${name}(_writer: Writer, _message: ${name}Init): number {\n  return 0;\n}`;
   }
   const oneofs = message.oneofs.map((oneof) => {
-    const set = oneof.members.map((member) => `message.${member} != null`);
-    return `  requireOneMember("${message.fullName}.${oneof.name}", [${set.join(", ")}]);\n`;
+    const set = oneof.members.map((member) => `(message.${member} == null ? 0 : 1)`);
+    return `  requireOneMember("${message.fullName}.${oneof.name}", ${set.join(" + ")});\n`;
   });
   const usesWriter = fields.some((field) => field.kind === "message" || isPacked(field));
   const body = [...oneofs, "  let size = 0;\n", ...fields.map(sizeOfField), "  return size;\n"];

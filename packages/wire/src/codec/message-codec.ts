@@ -91,9 +91,7 @@ export function isEncoded<T>(message: Encodable<T>): message is Uint8Array {
 }
 
 /** @throws TypeError if several members of a oneof are set, because all but one would be lost. */
-export function requireOneMember(oneof: string, membersSet: readonly boolean[]): void {
-  let count = 0;
-  for (const isSet of membersSet) if (isSet) count += 1;
+export function requireOneMember(oneof: string, count: number): void {
   if (count > 1) throw new TypeError(`only one field of ${oneof} may be set; received ${count}`);
 }
 

@@ -1141,7 +1141,7 @@ export function createRequestOp(init: RequestOpInit): RequestOp {
 }
 
 export function sizeRequestOp(writer: Writer, message: RequestOpInit): number {
-  requireOneMember("etcdserverpb.RequestOp.request", [message.requestRange != null, message.requestPut != null, message.requestDeleteRange != null, message.requestTxn != null]);
+  requireOneMember("etcdserverpb.RequestOp.request", (message.requestRange == null ? 0 : 1) + (message.requestPut == null ? 0 : 1) + (message.requestDeleteRange == null ? 0 : 1) + (message.requestTxn == null ? 0 : 1));
   let size = 0;
   const requestRange = message.requestRange;
   if (requestRange != null) {
@@ -1283,7 +1283,7 @@ export function createResponseOp(init: ResponseOpInit): ResponseOp {
 }
 
 export function sizeResponseOp(writer: Writer, message: ResponseOpInit): number {
-  requireOneMember("etcdserverpb.ResponseOp.response", [message.responseRange != null, message.responsePut != null, message.responseDeleteRange != null, message.responseTxn != null]);
+  requireOneMember("etcdserverpb.ResponseOp.response", (message.responseRange == null ? 0 : 1) + (message.responsePut == null ? 0 : 1) + (message.responseDeleteRange == null ? 0 : 1) + (message.responseTxn == null ? 0 : 1));
   let size = 0;
   const responseRange = message.responseRange;
   if (responseRange != null) {
@@ -1450,7 +1450,7 @@ export function createCompare(init: CompareInit): Compare {
 }
 
 export function sizeCompare(_writer: Writer, message: CompareInit): number {
-  requireOneMember("etcdserverpb.Compare.target_union", [message.version != null, message.createRevision != null, message.modRevision != null, message.value != null, message.lease != null]);
+  requireOneMember("etcdserverpb.Compare.target_union", (message.version == null ? 0 : 1) + (message.createRevision == null ? 0 : 1) + (message.modRevision == null ? 0 : 1) + (message.value == null ? 0 : 1) + (message.lease == null ? 0 : 1));
   let size = 0;
   const result = message.result;
   if (result !== undefined && result !== 0) {
@@ -2642,7 +2642,7 @@ export function createWatchRequest(init: WatchRequestInit): WatchRequest {
 }
 
 export function sizeWatchRequest(writer: Writer, message: WatchRequestInit): number {
-  requireOneMember("etcdserverpb.WatchRequest.request_union", [message.createRequest != null, message.cancelRequest != null, message.progressRequest != null]);
+  requireOneMember("etcdserverpb.WatchRequest.request_union", (message.createRequest == null ? 0 : 1) + (message.cancelRequest == null ? 0 : 1) + (message.progressRequest == null ? 0 : 1));
   let size = 0;
   const createRequest = message.createRequest;
   if (createRequest != null) {
