@@ -153,6 +153,11 @@ export class Session implements AsyncDisposable {
     return this.#phase.validity.deadlineMs - this.#parts.runtime.clock.nowMs();
   }
 
+  /** Ends the session if its deadline has passed, although its timer has not run yet. @internal */
+  checkDeadline(): void {
+    this.#loseIfOverdue();
+  }
+
   /**
    * The latency of recent renewals, compared with the session's margin.
    * @example

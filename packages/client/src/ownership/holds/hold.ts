@@ -376,7 +376,7 @@ export class Hold extends Ownership implements AsyncDisposable {
 
   #lose(reason: LossReason, cause?: unknown): void {
     // The session comes first: after a pause, the deletion of an expired lease's key can arrive before the clock is checked.
-    this.session.remaining();
+    this.session.checkDeadline();
     if (this.#state.kind === "held") this.#endByLoss({ kind: "lost", reason, cause });
   }
 

@@ -33,8 +33,8 @@ export abstract class Ownership {
   protected readonly session: Session;
   /** Whether the owner has read the fence or anything that reveals a loss. @internal */
   protected isObserved = false;
-  readonly #stopped = new OwnershipSignal(() => this.session.remaining());
-  readonly #over = new OwnershipSignal(() => this.session.remaining());
+  readonly #stopped = new OwnershipSignal(() => this.session.checkDeadline());
+  readonly #over = new OwnershipSignal(() => this.session.checkDeadline());
   #hasEnded = false;
 
   /** @internal */
@@ -84,7 +84,7 @@ export abstract class Ownership {
 
   /** Whether it was released or lost. @internal */
   get isOver(): boolean {
-    this.session.remaining();
+    this.session.checkDeadline();
     return this.#hasEnded;
   }
 
