@@ -423,16 +423,33 @@ describe("when space is short", () => {
     expect(warningsOf(member)).toEqual([warning, warning]);
   });
 
-  test("during the alarm for a disk, history is removed only if that can end it", () => {
+  test("a volume that another program keeps filling shortens the history before the alarm", () => {
+    const member = new Compacted({ kind: "time", ms: HOUR });
+    fill(member, 8);
+    member.diskSpace = { availableBytes: 130_000, totalBytes: 1_000_000 };
+    member.pass(MINUTE);
+    expect(member.machine.compactRevision).toBe(-1);
+    member.diskSpace = { availableBytes: 120_000, totalBytes: 1_000_000 };
+    member.pass(SECOND);
+    expect(warningsOf(member)).toEqual([expect.stringContaining("the disk is almost full")]);
+  });
+
+  test("during the alarm for a disk, history goes even if garbage must supply the rest", () => {
     const member = new Compacted({ kind: "time", ms: HOUR });
     fill(member, 8);
     member.alarmCause = "disk";
-    member.diskSpace = { availableBytes: 10_000, totalBytes: 1_000_000 };
+    member.diskSpace = { availableBytes: 60_000, totalBytes: 1_000_000 };
+    expect(member.machine.historyBytes).toBeLessThan(200_000 - 60_000);
     member.pass(MINUTE);
+    expect(warningsOf(member)).toEqual([expect.stringContaining("the disk is almost full")]);
+  });
+
+  test("the history stays while the alarm watches a small volume of the log that has room", () => {
+    const member = new Compacted({ kind: "time", ms: HOUR });
+    const stateVolume = { availableBytes: 150_000, totalBytes: 1_000_000 };
+    member.diskSpace = { availableBytes: 60_000, totalBytes: 200_000, stateVolume };
+    fill(member, 30);
     expect(member.machine.compactRevision).toBe(-1);
-    member.diskSpace = { availableBytes: 90_000, totalBytes: 1_000_000 };
-    member.pass(MINUTE);
-    expect(warningsOf(member)[0]).toContain("the disk is almost full");
   });
 
   test.each([

@@ -16,8 +16,13 @@ const CRITICAL_FACTOR_WITH_LIMITS = 7;
 const LOW_RESERVES = 4;
 const CRITICAL_RESERVES = 2;
 /**
- * Below that, it is critical once the store has grown by this fraction of what is left until the
- * alarm. Growth counts from when space became low, so a store that fills the disk is not delayed.
+ * Below this many, history goes whichever program took the space. Waiting for the alarm is too
+ * late, because that ends only at two reserves, or three if the rewrite has needed the ballast.
+ */
+const LAST_RESERVES = 1.25;
+/**
+ * Between the two, it goes once the store has grown by this fraction of the space above the lower
+ * one. Growth counts from when space became low, so a store that fills the disk is not delayed.
  */
 const CRITICAL_GROWTH_PART = 1 / 8;
 
@@ -42,21 +47,6 @@ export interface StoreUse {
   readonly hasUserLimits: boolean;
 }
 
-/** How short the quota or the disk is. */
-interface Shortage {
-  readonly isLow: boolean;
-  /** Writes are refused for lack of this space, or soon will be. */
-  readonly isUrgent: boolean;
-  /** How much must be removed to end the shortage. */
-  readonly missingBytes: number;
-}
-
-/** History within the retention goes only if the shortage is urgent, and removing it is enough. */
-function pressureOf({ isLow, isUrgent, missingBytes }: Shortage, use: StoreUse): SpacePressure {
-  if (!isLow) return "none";
-  return isUrgent && use.historyBytes >= missingBytes ? "critical" : "low";
-}
-
 /**
  * @param quotaBytes Infinity if unlimited
  * @param isRefusing whether the alarm waits for room under the quota
@@ -67,11 +57,12 @@ export function quotaPressure(
   isRefusing: boolean,
 ): SpacePressure {
   const { sizeBytes, historyBytes } = use;
+  // Negative if that much must be removed before writes are accepted.
   const freeBytes = quotaBytes - sizeBytes - (isRefusing ? headroomOf(quotaBytes) : 0);
+  if (historyBytes === 0 || historyBytes < LOW_FACTOR * freeBytes) return "none";
   const criticalFactor = use.hasUserLimits ? CRITICAL_FACTOR_WITH_LIMITS : CRITICAL_FACTOR;
-  const isLow = historyBytes > 0 && historyBytes >= LOW_FACTOR * freeBytes;
-  const isUrgent = historyBytes >= criticalFactor * freeBytes;
-  return pressureOf({ isLow, isUrgent, missingBytes: -freeBytes }, use);
+  const wouldHelp = freeBytes + historyBytes >= 0;
+  return wouldHelp && historyBytes >= criticalFactor * freeBytes ? "critical" : "low";
 }
 
 /** The pressure on the volume of the state. Other programs use it too, so little free space does not mean that it is running out. */
@@ -84,19 +75,22 @@ export class DiskPressure {
     const { sizeBytes, historyBytes } = use;
     const { availableBytes, totalBytes } = stateVolumeOf(space);
     const reserveBytes = reserveOf(totalBytes);
-    const isLow = availableBytes < LOW_RESERVES * reserveBytes;
+    // The alarm watches only the fuller volume, and a compaction frees only that of the state.
+    const isBelow = (reserves: number): boolean =>
+      space.availableBytes < reserves * reserveOf(space.totalBytes) &&
+      availableBytes < reserves * reserveBytes;
+    const isLow = isBelow(LOW_RESERVES);
     this.#smallestBytes = isLow
       ? Math.min(this.#smallestBytes, sizeBytes)
       : Number.POSITIVE_INFINITY;
-    // History that is smaller than the reserve is not what fills a disk.
-    if (historyBytes < reserveBytes) return "none";
-    const missingBytes = CRITICAL_RESERVES * reserveBytes - availableBytes;
+    // History that is smaller than the reserve is not what fills a disk. A larger one may free more
+    // than its size, because the rewrite also drops the garbage of earlier compactions.
+    if (!isLow || historyBytes < reserveBytes) return "none";
+    const spareBytes = availableBytes - LAST_RESERVES * reserveBytes;
     const grownBytes = sizeBytes - this.#smallestBytes;
-    const isFilling =
-      missingBytes > 0 && grownBytes >= CRITICAL_GROWTH_PART * (availableBytes - reserveBytes);
+    const isFilling = isBelow(CRITICAL_RESERVES) && grownBytes >= CRITICAL_GROWTH_PART * spareBytes;
     // A compaction shrinks the store before it frees any space, so the growth must not start again.
     if (isFilling) this.#smallestBytes = 0;
-    const isUrgent = isFilling || (isRefusing && space.stateVolume === undefined);
-    return pressureOf({ isLow, isUrgent, missingBytes }, use);
+    return isFilling || (isRefusing && space.stateVolume === undefined) ? "critical" : "low";
   }
 }
