@@ -233,6 +233,36 @@ describe.skipIf(missing !== "")(`concurrent fences in PostgreSQL${missing}`, () 
       await c.begin(level, name, 1);
     });
 
+    test.each([
+      { count: 32, suffixes: ["x"] },
+      { count: 1, suffixes: ["x", "y"] },
+    ])(
+      "$count successors of $suffixes pass previous holders that never give up",
+      async ({ count, suffixes }) => {
+        const { a, b, name } = await setUp();
+        const namesOf = (at: number) => suffixes.map((suffix) => `${name}/${at}/${suffix}`);
+        const successors = Array.from({ length: count }, (_, at) => namesOf(at));
+        await a.present([name, ...successors.flat()], 7);
+        const waiting = new Set(successors);
+        // Two marks collide again in at most half of the rounds.
+        for (let round = 0; round < 30; round += 1) {
+          for (const names of waiting) {
+            await b.query(`BEGIN ISOLATION LEVEL ${level}; SELECT 1`);
+            for (const each of names)
+              await a.present(each, 7).catch((error) => expect(error).toMatchObject(STALE));
+            const failure = await failureOf(b.present(names, 8));
+            await b.query("COMMIT");
+            if (failure === null) waiting.delete(names);
+            else expect(failure).toMatchObject(MUST_RETRY);
+          }
+        }
+        expect(waiting.size).toBe(0);
+        // No mark refuses a current holder.
+        await a.present(name, 7);
+        await b.present(successors.flat(), 8);
+      },
+    );
+
     test("with overlapping transactions of four holders, each reads all earlier ones, and none commits late", async () => {
       await checkOverlappingHolders(database.url, level);
     });

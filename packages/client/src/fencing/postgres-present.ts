@@ -19,6 +19,8 @@
  * new one checks all slots of the stored fence. Lower fences had ended before that was stored.
  *
  * Progress. Only higher fences wait for lower ones, and late transactions are refused meanwhile.
+ * A successor whose snapshot is outdated marks the previous holder, which is then refused, so that
+ * it cannot make the retry fail too. Exclusion does not depend on the marks.
  * @module
  */
 
@@ -56,6 +58,16 @@ const lockOf = (fence: string) =>
   `hashtextextended('conclave_fencing/' || name COLLATE "C", ${fence})`;
 
 const LAST_SLOT = "(SELECT last_value FROM conclave_fencing.last_slot)";
+
+/** The number of sequences that hold marks. Only a sequence outlasts the successor's rollback. */
+const MARK_COUNT = 64;
+
+/**
+ * One of the two sequences that can hold the mark of `holder`; `choice` is 0 or 1. Each failure
+ * chooses at random, or else two successors could replace each other's mark forever.
+ */
+const markOf = (choice: string) => `('conclave_fencing.superseded_'
+      || 2 * abs((holder >> 32 * ${choice}) % ${MARK_COUNT / 2}) + ${choice})::regclass`;
 
 const STORAGE = `
 CREATE OR REPLACE FUNCTION conclave_fencing.store_fence() RETURNS trigger
@@ -125,9 +137,11 @@ IF pg_catalog.to_regclass('conclave_fencing.fences') IS NULL THEN
 
   -- Sequences ignore snapshots and rollbacks. No slot is higher than this one's value.
   CREATE SEQUENCE conclave_fencing.last_slot MINVALUE 0;
-  -- The holder that has most recently outdated a successor's snapshot. It is refused, so that it
-  -- cannot make the retry fail too.
-  CREATE SEQUENCE conclave_fencing.superseded MINVALUE -9223372036854775808;
+  -- Each has the hash of a holder that has outdated a successor's snapshot.
+  FOR mark IN 0..${MARK_COUNT - 1} LOOP
+    EXECUTE pg_catalog.format(
+      'CREATE SEQUENCE conclave_fencing.superseded_%s MINVALUE -9223372036854775808', mark);
+  END LOOP;
 END IF;`;
 
 /** These run with the caller's privileges and settings, which are those of `present`. */
@@ -214,6 +228,7 @@ DECLARE
   highest bigint;
   stored_side boolean;
   holder bigint;
+  choice integer;
   own_slot integer := 0;
   detail text;
 BEGIN
@@ -268,11 +283,15 @@ BEGIN
           ON CONFLICT DO NOTHING;
         ${ROLL_BACK}
       WHEN serialization_failure THEN
-        PERFORM setval('conclave_fencing.superseded', holder);
+        -- Unlike random(), this leaves the session's seed alone.
+        choice := hashtext(entry) & 1;
+        PERFORM setval(${markOf("choice")}, holder);
         RAISE;
       END;
     END IF;
-  ELSIF holder = (SELECT last_value FROM conclave_fencing.superseded) THEN
+  -- The function behind pg_sequences needs no dynamic SQL. A NULL only means that there is no mark.
+  ELSIF holder = pg_sequence_last_value(${markOf("0")})
+      OR holder = pg_sequence_last_value(${markOf("1")}) THEN
     PERFORM conclave_fencing.refuse(name, fence, NULL);
   END IF;
 
