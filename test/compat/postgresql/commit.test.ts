@@ -65,4 +65,12 @@ describe.skipIf(missing !== "")(`storing a fence at commit${missing}`, () => {
       where: expect.stringContaining("INSERT INTO conclave_fencing.fences"),
     });
   });
+
+  test("a commit fails if the trigger has stopped firing since the presentation", async () => {
+    const root = await Connection.open(database.urlOf("postgres", "app"));
+    await root.query("BEGIN; ALTER TABLE conclave_fencing.slots ENABLE TRIGGER store_fence");
+    await root.present("late replica", 7);
+    await root.query("SET LOCAL session_replication_role = replica");
+    await expect(root.query("COMMIT")).rejects.toMatchObject({ code: "55000" });
+  });
 });

@@ -78,6 +78,7 @@ BEGIN
   -- Fires again after the application's deferred constraints. They may wait for another
   -- transaction of this holder, whose commit also needs the fence's row.
   IF NOT NEW.is_requeued THEN
+    PERFORM conclave_fencing.check_trigger();
     -- Unlike UPDATE, this takes no predicate lock.
     INSERT INTO conclave_fencing.slots VALUES (NEW.*)
       ON CONFLICT (digest, side, slot) DO UPDATE
