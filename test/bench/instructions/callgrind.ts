@@ -18,9 +18,17 @@ export interface Work {
   readonly instructionsByFunction: ReadonlyMap<string, number>;
 }
 
-/** Counts the work of one Node process between two points in time, with Valgrind's Callgrind. */
+interface Sample {
+  /** Callgrind's output. */
+  readonly counts: string;
+  readonly instructions: number;
+  readonly allocatedBytes: number;
+}
+
+/** Counts the work of one Node process in consecutive samples, with Valgrind's Callgrind. */
 export class WorkCounter {
   readonly #directory: string;
+  readonly #samples: Sample[] = [];
 
   /** @param directory for the files of this process alone */
   constructor(directory: string) {
@@ -47,18 +55,27 @@ export class WorkCounter {
   }
 
   async start(pid: number): Promise<void> {
-    await this.#askProbe(pid, "started");
+    await this.#askProbe(pid, 0);
     await this.#askCallgrind(pid, "instrumentation", "on");
   }
 
-  async stop(pid: number): Promise<Work> {
+  /** Ends a sample, and starts the next. */
+  async takeSample(pid: number): Promise<void> {
+    const nth = this.#samples.length + 1;
     await this.#askCallgrind(pid, "dump");
-    const allocatedBytes = Number(await this.#askProbe(pid, "allocated"));
-    const counts = readFileSync(join(this.#directory, "counts.1"), "utf8");
+    const allocatedBytes = await this.#askProbe(pid, nth);
+    const counts = readFileSync(join(this.#directory, `counts.${nth}`), "utf8");
+    const instructions = Number(/^totals: (\d+)$/m.exec(counts)?.[1]);
+    this.#samples.push({ counts, instructions, allocatedBytes });
+  }
+
+  /** The lowest sample. A deoptimization or a full collection raises others by up to a half. */
+  finish(pid: number): Work {
+    const sorted = this.#samples.toSorted((a, b) => a.instructions - b.instructions);
+    const { counts, instructions, allocatedBytes } = sorted[0]!;
     const namesPath = `/tmp/perf-${pid}.map`; // V8 chooses this path
     const byFunction = instructionsByFunction(counts, readFileSync(namesPath, "utf8"));
     rmSync(namesPath);
-    const instructions = Number(/^totals: (\d+)$/m.exec(counts)?.[1]);
     return { instructions, allocatedBytes, instructionsByFunction: byFunction };
   }
 
@@ -67,9 +84,9 @@ export class WorkCounter {
     await promisify(execFile)("vgdb", [...place, ...command]);
   }
 
-  async #askProbe(pid: number, file: string): Promise<string> {
-    const path = join(this.#directory, file);
+  async #askProbe(pid: number, nth: number): Promise<number> {
+    const path = join(this.#directory, `allocated.${nth}`);
     process.kill(pid, "SIGUSR2");
-    return eventually(() => readFileSync(path, "utf8"), PROBE_TIMEOUT_MS);
+    return eventually(() => Number(readFileSync(path, "utf8")), PROBE_TIMEOUT_MS);
   }
 }

@@ -8,4 +8,6 @@ export type Role = (typeof ROLES)[number];
 export const serverOf = (root: string): string[] => [
   join(root, "packages/server/dist/cli.js"),
   "serve",
+  // Under Valgrind or strace, requests would be logged as slow.
+  "--warning-apply-duration=1h",
 ];

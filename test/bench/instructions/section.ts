@@ -13,7 +13,7 @@ import { writesPerCycle } from "./writes.ts";
 const TITLE = "The work of a lock cycle";
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const PROFILES = join(ROOT, ".cache/instructions");
-const QUICK_ROUNDS = { warmUp: 1, counted: 1 };
+const QUICK_ROUNDS = { warmUp: 1, perSample: 1, samples: 1 };
 const CYCLES_OF_ONE_CALLER = 500;
 
 const ROLE_ROWS = [

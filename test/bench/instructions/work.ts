@@ -16,10 +16,12 @@ export const TASKS = 64;
 export interface Rounds {
   /** Enough for V8 to optimize the functions that run once for each cycle. */
   readonly warmUp: number;
-  readonly counted: number;
+  /** Just enough to include a write to LevelDB. */
+  readonly perSample: number;
+  readonly samples: number;
 }
 
-export const ROUNDS: Rounds = { warmUp: 300, counted: 40 };
+export const ROUNDS: Rounds = { warmUp: 350, perSample: 36, samples: 4 };
 
 /**
  * The work of one warm lock cycle among {@link TASKS} concurrent ones, for each of these roles.
@@ -52,10 +54,13 @@ export async function workPerCycle(
 
   await sdk.run(TASKS, rounds.warmUp);
   for (const [role, counter] of counters) await counter.start(pidOf(role));
-  await sdk.run(TASKS, rounds.counted);
+  for (let nth = 0; nth < rounds.samples; nth += 1) {
+    await sdk.run(TASKS, rounds.perSample);
+    for (const [role, counter] of counters) await counter.takeSample(pidOf(role));
+  }
   const work = new Map<Role, Work>();
   for (const [role, counter] of counters) {
-    work.set(role, divided(await counter.stop(pidOf(role)), TASKS * rounds.counted));
+    work.set(role, divided(counter.finish(pidOf(role)), TASKS * rounds.perSample));
   }
   return work;
 }

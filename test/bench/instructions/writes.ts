@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { strace } from "../../support/tools.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
+import { strace } from "../../support/tools.ts";
 import { CallerProcess } from "./caller-process.ts";
 import { ROLES, type Role, serverOf } from "./roles.ts";
 
