@@ -187,3 +187,20 @@ test("keys of any bytes and lengths stay in order, including prefixes of each ot
     expect(tree.countRange(start, "\u0100")).toBe(sorted.filter(([key]) => key >= start).length);
   }
 });
+
+test("keys and bounds that differ at any byte of a word compare like strings", () => {
+  const prng = seededPrng(testSeed(4715));
+  const draw = (letters: string) =>
+    Array.from({ length: nextBelow(prng, 6) }, () =>
+      letters[nextBelow(prng, letters.length)]!.repeat(1 + nextBelow(prng, 3)),
+    ).join("");
+  const keys = [...new Set(Array.from({ length: 3_000 }, () => draw("\0\x7f\x80\xff")))];
+  const tree = new KeyTree();
+  for (const key of keys) set(tree, key, 0);
+  for (let step = 0; step < 1_000; step += 1) {
+    const bound = draw("\0\x7f\x80\xff\u0100\u0180");
+    assert.equal(tree.find(bound), keys.includes(bound));
+    assert.equal(tree.countRange("", bound), keys.filter((key) => key < bound).length);
+  }
+  expect(() => set(tree, "\u0100", 0)).toThrow("a key must be a byte string");
+});

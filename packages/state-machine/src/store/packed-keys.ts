@@ -1,4 +1,5 @@
 import { assert, type ByteString, byteStringOf } from "@conclave/base";
+import { type SearchKey, searchKeyOf } from "./search-key.ts";
 
 const WORD_BYTES = 4;
 /** A row contains the key's offset (4 bytes), its number (4) and its counted flag (1). */
@@ -8,6 +9,7 @@ const ROW_BYTES = 9;
 /** Minimum spare capacity of a new buffer. */
 const SPARE_BYTES_MIN = 128;
 const NO_BYTES = new Uint8Array(0);
+const NO_VIEW = new DataView(NO_BYTES.buffer);
 
 /**
  * A sorted list of byte strings in one buffer, each with a 32-bit number and a counted flag. As separate objects, ten million keys would
@@ -23,17 +25,19 @@ export class PackedKeys {
   /** The size of the rows and keys, excluding gaps. */
   sizeBytes = 0;
   #bytes: Uint8Array = NO_BYTES;
+  /** The same buffer, for whole words. */
+  #view: DataView = NO_VIEW;
   /** The offset of the most recently inserted key. */
   #keysStart = 0;
 
   keyAt(at: number): ByteString {
-    const bytes = this.#bytes;
-    const place = wordAt(bytes, at * ROW_BYTES);
-    return byteStringOf(bytes, place + WORD_BYTES, place + WORD_BYTES + wordAt(bytes, place));
+    const place = wordAt(this.#view, at * ROW_BYTES);
+    const start = place + WORD_BYTES;
+    return byteStringOf(this.#bytes, start, start + wordAt(this.#view, place));
   }
 
   numberAt(at: number): number {
-    return wordAt(this.#bytes, at * ROW_BYTES + NUMBER_AT);
+    return wordAt(this.#view, at * ROW_BYTES + NUMBER_AT) >>> 0;
   }
 
   isCountedAt(at: number): boolean {
@@ -56,11 +60,12 @@ export class PackedKeys {
   }
 
   hasAt(at: number, key: string): boolean {
-    return at < this.count && this.#compare(at, key, 0) === 0;
+    return at < this.count && this.#compare(at, searchKeyOf(key), 0) === 0;
   }
 
   /** First position whose key is `key` or after it. */
   lowerBound(key: string): number {
+    const sought = searchKeyOf(key);
     let low = 0;
     let high = this.count;
     // A prefix that `key` shares with both bounds is shared with every key between them.
@@ -68,7 +73,7 @@ export class PackedKeys {
     let sharedAbove = 0;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      const order = this.#compare(middle, key, Math.min(sharedBelow, sharedAbove));
+      const order = this.#compare(middle, sought, Math.min(sharedBelow, sharedAbove));
       if (order === 0) return middle;
       if (order < 0) {
         low = middle + 1;
@@ -87,7 +92,7 @@ export class PackedKeys {
     const row = at * ROW_BYTES;
     const mark = isCounted ? 1 : 0;
     const difference = mark - bytes[row + COUNTED_AT]!;
-    setWord(bytes, row + NUMBER_AT, number);
+    setWord(this.#view, row + NUMBER_AT, number);
     bytes[row + COUNTED_AT] = mark;
     this.counted += difference;
     return difference;
@@ -95,23 +100,18 @@ export class PackedKeys {
 
   /** Inserts an uncounted key. {@link setAt} sets its number. Requires: the list stays sorted. */
   insertKey(at: number, key: string): void {
-    const { length } = key;
+    const { view, length, isByteString } = searchKeyOf(key);
+    assert(isByteString, "a key must be a byte string");
     const size = ROW_BYTES + WORD_BYTES + length;
     if (this.count * ROW_BYTES + size > this.#keysStart) this.#repack(size);
     const bytes = this.#bytes;
     const row = at * ROW_BYTES;
     const place = this.#keysStart - WORD_BYTES - length;
     if (at < this.count) bytes.copyWithin(row + ROW_BYTES, row, this.count * ROW_BYTES);
-    setWord(bytes, row, place);
+    setWord(this.#view, row, place);
     bytes[row + COUNTED_AT] = 0;
-    setWord(bytes, place, length);
-    let letters = 0;
-    for (let i = 0; i < length; i += 1) {
-      const letter = key.charCodeAt(i);
-      letters |= letter;
-      bytes[place + WORD_BYTES + i] = letter;
-    }
-    assert(letters <= 0xff, "a key must be a byte string");
+    setWord(this.#view, place, length);
+    copy(view, 0, length, this.#view, place + WORD_BYTES);
     this.#keysStart = place;
     this.count += 1;
     this.sizeBytes += size;
@@ -129,39 +129,48 @@ export class PackedKeys {
   /** Moves the keys starting at `from` to the end of another list. Requires: that list stays sorted. */
   moveKeys(from: number, target: PackedKeys): void {
     target.#repack(this.#sizeOf(from, this.count));
-    target.#append(this.#bytes, from, this.count);
+    target.#append(this.#view, from, this.count);
     this.removeKeys(from, this.count);
   }
 
   /**
    * Compares the key at `at` with `key`. Requires: their first `shared` bytes are equal.
-   * @returns 0 if they are equal; otherwise the length of their common prefix plus one, negated if the key at `at` sorts first
+   * @returns 0 if they are equal; otherwise the length of a common prefix plus one, negated if the key at `at` sorts first
    */
-  #compare(at: number, key: string, shared: number): number {
-    const bytes = this.#bytes;
-    const place = wordAt(bytes, at * ROW_BYTES);
-    const length = wordAt(bytes, place);
+  #compare(at: number, key: Readonly<SearchKey>, shared: number): number {
+    const view = this.#view;
+    const place = wordAt(view, at * ROW_BYTES);
+    const start = place + WORD_BYTES;
+    const length = wordAt(view, place);
     const shorter = Math.min(length, key.length);
-    for (let i = shared; i < shorter; i += 1) {
-      const difference = bytes[place + WORD_BYTES + i]! - key.charCodeAt(i);
+    let i = shared;
+    // Big-endian words sort like their bytes.
+    for (; i + WORD_BYTES <= shorter; i += WORD_BYTES) {
+      const stored = view.getUint32(start + i);
+      const sought = key.view.getUint32(i);
+      if (stored !== sought) return stored < sought ? -i - 1 : i + 1;
+    }
+    for (; i < shorter; i += 1) {
+      const difference = view.getUint8(start + i) - key.view.getUint8(i);
       if (difference !== 0) return difference < 0 ? -i - 1 : i + 1;
     }
-    if (length === key.length) return 0;
-    return length < key.length ? -shorter - 1 : shorter + 1;
+    if (length < key.length || !key.isByteString) return -shorter - 1;
+    return length === key.length ? 0 : shorter + 1;
   }
 
   #sizeOf(from: number, to: number): number {
-    const bytes = this.#bytes;
+    const view = this.#view;
     let size = (to - from) * (ROW_BYTES + WORD_BYTES);
-    for (let at = from; at < to; at += 1) size += wordAt(bytes, wordAt(bytes, at * ROW_BYTES));
+    for (let at = from; at < to; at += 1) size += wordAt(view, wordAt(view, at * ROW_BYTES));
     return size;
   }
 
   /** Copies the keys into a new buffer without gaps, with room for `moreBytes` at least. */
   #repack(moreBytes: number): void {
     const { count } = this;
-    const before = this.#bytes;
+    const before = this.#view;
     this.#bytes = new Uint8Array(capacityFor(this.sizeBytes + moreBytes));
+    this.#view = new DataView(this.#bytes.buffer);
     this.#keysStart = this.#bytes.length;
     this.count = 0;
     this.counted = 0;
@@ -170,17 +179,17 @@ export class PackedKeys {
   }
 
   /** Copies the rows `[from, to)` of another buffer, and their keys. Requires: there is room for them. */
-  #append(source: Uint8Array, from: number, to: number): void {
-    const bytes = this.#bytes;
+  #append(source: DataView, from: number, to: number): void {
+    const view = this.#view;
     const end = this.count + to - from;
-    copy(source, from * ROW_BYTES, (to - from) * ROW_BYTES, bytes, this.count * ROW_BYTES);
+    copy(source, from * ROW_BYTES, (to - from) * ROW_BYTES, view, this.count * ROW_BYTES);
     let place = this.#keysStart;
     for (let row = this.count * ROW_BYTES; row < end * ROW_BYTES; row += ROW_BYTES) {
-      const sourcePlace = wordAt(bytes, row);
+      const sourcePlace = wordAt(view, row);
       const size = WORD_BYTES + wordAt(source, sourcePlace);
       place -= size;
-      copy(source, sourcePlace, size, bytes, place);
-      setWord(bytes, row, place);
+      copy(source, sourcePlace, size, view, place);
+      setWord(view, row, place);
     }
     assert(place >= end * ROW_BYTES, "rows and keys must not overlap");
     this.sizeBytes += (to - from) * ROW_BYTES + this.#keysStart - place;
@@ -194,27 +203,22 @@ function capacityFor(sizeBytes: number): number {
   return sizeBytes + Math.max(SPARE_BYTES_MIN, Math.floor(sizeBytes / 2));
 }
 
-/** Most keys are short: a view for `set` would cost more than the loop. */
-function copy(
-  source: Uint8Array,
-  from: number,
-  size: number,
-  target: Uint8Array,
-  at: number,
-): void {
-  if (size > 64) target.set(source.subarray(from, from + size), at);
-  else for (let i = 0; i < size; i += 1) target[at + i] = source[from + i]!;
+/** Most keys are short: the arrays for `set` would cost more than the loops. */
+function copy(source: DataView, from: number, size: number, target: DataView, at: number): void {
+  if (size > 128) {
+    new Uint8Array(target.buffer).set(new Uint8Array(source.buffer, from, size), at);
+    return;
+  }
+  let i = 0;
+  for (; i + WORD_BYTES <= size; i += WORD_BYTES) setWord(target, at + i, wordAt(source, from + i));
+  for (; i < size; i += 1) target.setUint8(at + i, source.getUint8(from + i));
 }
 
-function wordAt(bytes: Uint8Array, at: number): number {
-  return (
-    (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0
-  );
+function wordAt(view: DataView, at: number): number {
+  return view.getInt32(at, true);
 }
 
-function setWord(bytes: Uint8Array, at: number, word: number): void {
-  bytes[at] = word;
-  bytes[at + 1] = word >>> 8;
-  bytes[at + 2] = word >>> 16;
-  bytes[at + 3] = word >>> 24;
+/** On Node 24, one `setInt32` near the end of a buffer would keep V8 from inlining the call. */
+function setWord(view: DataView, at: number, word: number): void {
+  view.setUint32(at, word, true);
 }

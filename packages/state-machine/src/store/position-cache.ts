@@ -1,4 +1,5 @@
 import type { PackedKeys } from "./packed-keys.ts";
+import { searchKeyOf } from "./search-key.ts";
 
 /** Number of cache entries, 10 bytes each. A power of two. */
 const PLACES = 1 << 15;
@@ -16,9 +17,10 @@ export class PositionCache<Leaf extends PackedKeys> {
 
   /** The cache slot of a key. On a collision, the last key found wins. */
   slotOf(key: string): number {
-    let hash = key.length;
-    for (let at = Math.max(0, key.length - HASHED_BYTES); at < key.length; at += 1) {
-      hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193);
+    const { view, length } = searchKeyOf(key);
+    let hash = length;
+    for (let at = Math.max(0, length - HASHED_BYTES); at < length; at += 1) {
+      hash = Math.imul(hash ^ view.getUint8(at), 0x01000193);
     }
     return (hash ^ (hash >>> 15)) & (PLACES - 1);
   }
