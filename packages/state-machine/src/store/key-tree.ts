@@ -10,6 +10,7 @@ const NODE_ENTRIES_MIN = NODE_ENTRIES_MAX / 4;
 const LEAF_BYTES_MAX = 16 * 1024;
 
 class Leaf extends PackedKeys {
+  parent: Branch | null = null;
   next: Leaf | null = null;
 
   get isOverfull(): boolean {
@@ -20,6 +21,7 @@ class Leaf extends PackedKeys {
   splitAt(cut: number): Leaf {
     const right = new Leaf();
     this.moveKeys(cut, right);
+    right.parent = this.parent;
     right.next = this.next;
     this.next = right;
     return right;
@@ -28,10 +30,31 @@ class Leaf extends PackedKeys {
 
 /** `keys[i]` is greater than every key under `children[i]`, and at most every key under `children[i + 1]`. */
 class Branch {
+  parent: Branch | null = null;
   keys: string[] = [];
   children: TreeNode[] = [];
   /** Number of counted entries in the subtree. */
   counted = 0;
+
+  /** Replaces the contents. */
+  fill(keys: string[], children: TreeNode[]): this {
+    this.keys = keys;
+    this.children = children;
+    this.counted = 0;
+    for (const child of children) {
+      child.parent = this;
+      this.counted += child.counted;
+    }
+    return this;
+  }
+
+  /** Moves the second half of the children to `right`. @returns the key between the halves */
+  splitInto(right: Branch): string {
+    const cut = this.children.length >>> 1;
+    right.fill(this.keys.splice(cut), this.children.splice(cut));
+    this.counted -= right.counted;
+    return this.keys.pop()!;
+  }
 }
 
 type TreeNode = Leaf | Branch;
@@ -72,12 +95,6 @@ function removeAt<T>(items: T[], at: number): void {
   items.pop();
 }
 
-function countedBelow(children: readonly TreeNode[]): number {
-  let counted = 0;
-  for (const child of children) counted += child.counted;
-  return counted;
-}
-
 /**
  * A B+ tree that maps byte strings, in byte order, to 32-bit numbers. It has no hash table to resize, so an insert never stalls the event
  * loop, even with ten million keys.
@@ -92,16 +109,12 @@ export class KeyTree {
   #size = 0;
   /** An empty leaf that represents no position. */
   readonly #nowhere = new Leaf();
-  /** Where the last search ended; see {@link find}. Reset when nodes are split or merged, which changes the path. */
+  /** Where the last search ended; see {@link find}. Reset when nodes are split or merged. */
   #foundLeaf: Leaf = this.#root as Leaf;
   #foundAt = 0;
   /** The key of the last search, while its position is still valid, and whether it was found. */
   #foundKey: string | null = null;
   #isFound = false;
-  /** The branches and child indexes on the path to that position. Stale if the position came from the cache. */
-  readonly #path: Branch[] = [];
-  readonly #pathAt: number[] = [];
-  #isPathKnown = true;
   /** Null while the tree is a single leaf, which is fast to search. */
   #places: PositionCache<Leaf> | null = null;
 
@@ -128,11 +141,11 @@ export class KeyTree {
       this.#foundAt = places.positionAt(slot);
       this.#foundKey = key;
       this.#isFound = true;
-      this.#isPathKnown = false;
       return true;
     }
     const isFound = this.#descend(key);
-    if (isFound) places.remember(slot, this.#foundLeaf, this.#foundAt);
+    // A missing key is often inserted next, at this position.
+    places.remember(slot, this.#foundLeaf, this.#foundAt);
     return isFound;
   }
 
@@ -140,36 +153,22 @@ export class KeyTree {
     let node = this.#root;
     for (let level = 0; level < this.#height; level += 1) {
       const branch = node as Branch;
-      const at = upperBound(branch.keys, key);
-      this.#path[level] = branch;
-      this.#pathAt[level] = at;
-      node = branch.children[at]!;
+      node = branch.children[upperBound(branch.keys, key)]!;
     }
-    this.#isPathKnown = true;
     return this.#findIn(node as Leaf, key);
-  }
-
-  /** Ensures that the path to the last position is known, which structural and count changes require. */
-  #knowPath(): void {
-    if (!this.#isPathKnown) this.#descend(this.#foundKey!);
   }
 
   /** Like {@link find}, but faster if the key is near the previous one, as with roughly sorted input. */
   findNear(key: string): boolean {
-    const level = this.#height - 1;
-    const parent = this.#path[level];
-    if (parent === undefined || this.#foundLeaf === this.#nowhere || !this.#isPathKnown) {
-      return this.#descend(key);
-    }
+    const { parent } = this.#foundLeaf;
+    if (parent === null) return this.#descend(key);
     const { keys, children } = parent;
     const last = keys.length - 1;
     if (key < keys[0]!) return this.#descend(key);
     if (key >= keys[last]! && (children[last + 1] as Leaf).next !== null) {
       return this.#descend(key);
     }
-    const at = upperBound(keys, key);
-    this.#pathAt[level] = at;
-    return this.#findIn(children[at] as Leaf, key);
+    return this.#findIn(children[upperBound(keys, key)] as Leaf, key);
   }
 
   #findIn(leaf: Leaf, key: string): boolean {
@@ -204,13 +203,12 @@ export class KeyTree {
 
   delete(key: string): boolean {
     if (!this.find(key)) return false;
-    this.#knowPath();
     const leaf = this.#foundLeaf;
     this.#foundKey = null;
     if (leaf.isCountedAt(this.#foundAt)) this.#countAbove(-1);
     leaf.removeKeys(this.#foundAt, this.#foundAt + 1);
     this.#size -= 1;
-    if (leaf.count < NODE_ENTRIES_MIN) this.#evenOutUpwards();
+    if (leaf.count < NODE_ENTRIES_MIN) this.#evenOutUpwards(leaf);
     return true;
   }
 
@@ -222,9 +220,6 @@ export class KeyTree {
     this.#foundKey = null;
     this.#height = 0;
     this.#size = 0;
-    this.#path.length = 0;
-    this.#pathAt.length = 0;
-    this.#isPathKnown = true;
     this.#places = null;
   }
 
@@ -309,11 +304,10 @@ export class KeyTree {
     return counted + this.#countBelow(children[last]!, level + 1, "", end);
   }
 
-  /** Updates the counts of the branches on the path of the last search. */
+  /** Updates the counts of the branches above the leaf of the last search. */
   #countAbove(difference: number): void {
-    this.#knowPath();
-    for (let level = 0; level < this.#height; level += 1) {
-      this.#path[level]!.counted += difference;
+    for (let branch = this.#foundLeaf.parent; branch !== null; branch = branch.parent) {
+      branch.counted += difference;
     }
   }
 
@@ -350,47 +344,38 @@ export class KeyTree {
     const isAppend = leaf.next === null && this.#foundAt === size - 1;
     const right = leaf.splitAt(isAppend ? size - 1 : size >>> 1);
     this.#foundLeaf = this.#nowhere;
-    this.#insertUpwards(right.keyAt(0), right);
+    this.#insertAfter(leaf, right.keyAt(0), right);
   }
 
-  /** Inserts `child` after the node at the end of the path, splitting branches that overflow. */
-  #insertUpwards(firstKey: string, firstChild: TreeNode): void {
-    let key = firstKey;
-    let child = firstChild;
-    for (let level = this.#height - 1; level >= 0; level -= 1) {
-      const branch = this.#path[level]!;
-      const at = this.#pathAt[level]!;
-      insertAt(branch.keys, at, key);
-      insertAt(branch.children, at + 1, child);
-      if (branch.children.length <= NODE_ENTRIES_MAX) return;
-      const right = new Branch();
-      const cut = branch.children.length >>> 1;
-      right.children = branch.children.splice(cut);
-      right.keys = branch.keys.splice(cut);
-      right.counted = countedBelow(right.children);
-      branch.counted -= right.counted;
-      key = branch.keys.pop()!;
-      child = right;
+  /** Adds `right`, which was split off `left`, to their parent, and splits that if it overflows. */
+  #insertAfter(left: TreeNode, key: string, right: TreeNode): void {
+    const { parent } = left;
+    if (parent === null) {
+      this.#root = new Branch().fill([key], [left, right]);
+      this.#height += 1;
+      return;
     }
-    const root = new Branch();
-    root.keys.push(key);
-    root.children.push(this.#root, child);
-    root.counted = countedBelow(root.children);
-    this.#root = root;
-    this.#height += 1;
+    const at = parent.children.indexOf(left);
+    insertAt(parent.keys, at, key);
+    insertAt(parent.children, at + 1, right);
+    right.parent = parent;
+    if (parent.children.length <= NODE_ENTRIES_MAX) return;
+    const sibling = new Branch();
+    this.#insertAfter(parent, parent.splitInto(sibling), sibling);
   }
 
-  #evenOutUpwards(): void {
+  #evenOutUpwards(leaf: Leaf): void {
     this.#foundLeaf = this.#nowhere;
-    for (let level = this.#height - 1; level >= 0; level -= 1) {
-      const branch = this.#path[level]!;
-      const left = Math.max(0, this.#pathAt[level]! - 1);
-      if (level === this.#height - 1) this.#evenOutLeaves(branch, left);
+    for (let node: TreeNode = leaf; node.parent !== null; node = node.parent) {
+      const branch = node.parent;
+      const left = Math.max(0, branch.children.indexOf(node) - 1);
+      if (node === leaf) this.#evenOutLeaves(branch, left);
       else this.#evenOutBranches(branch, left);
       if (branch.children.length >= NODE_ENTRIES_MIN) break;
     }
     while (this.#height > 0 && (this.#root as Branch).children.length === 1) {
       this.#root = (this.#root as Branch).children[0]!;
+      this.#root.parent = null;
       this.#height -= 1;
     }
   }
@@ -416,23 +401,12 @@ export class KeyTree {
     const left = branch.children[at] as Branch;
     const right = branch.children[at + 1] as Branch | undefined;
     assert(right !== undefined, "a branch must have at least two children");
-    const keys = left.keys.concat(branch.keys[at]!, right.keys);
-    const children = left.children.concat(right.children);
-    left.counted += right.counted;
-    if (children.length <= NODE_ENTRIES_MAX) {
-      left.keys = keys;
-      left.children = children;
-      removeAt(branch.keys, at);
-      removeAt(branch.children, at + 1);
+    left.fill(left.keys.concat(branch.keys[at]!, right.keys), left.children.concat(right.children));
+    if (left.children.length > NODE_ENTRIES_MAX) {
+      branch.keys[at] = left.splitInto(right);
       return;
     }
-    const cut = children.length >>> 1;
-    right.children = children.splice(cut);
-    right.keys = keys.splice(cut);
-    right.counted = countedBelow(right.children);
-    left.counted -= right.counted;
-    branch.keys[at] = keys.pop()!;
-    left.keys = keys;
-    left.children = children;
+    removeAt(branch.keys, at);
+    removeAt(branch.children, at + 1);
   }
 }

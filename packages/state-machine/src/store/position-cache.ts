@@ -7,7 +7,7 @@ const PLACES = 1 << 15;
 const HASHED_BYTES = 16;
 
 /**
- * A cache of the positions at which keys were last found in a tree. A search takes a dozen comparisons, which miss the CPU cache under load
+ * A cache of the positions at which the last searches in a tree ended. A search takes a dozen comparisons, which miss the CPU cache under load
  * and measured a tenth of a put and a fifth of a get. Keys move between leaves, so a cached position is used only if the key is still
  * there. A leaf that is removed from the tree must therefore be emptied.
  */
@@ -15,7 +15,7 @@ export class PositionCache<Leaf extends PackedKeys> {
   readonly #leaves = new Array<Leaf | null>(PLACES).fill(null);
   readonly #positions = new Uint16Array(PLACES);
 
-  /** The cache slot of a key. On a collision, the last key found wins. */
+  /** The cache slot of a key. On a collision, the last search wins. */
   slotOf(key: string): number {
     const { view, length } = searchKeyOf(key);
     let hash = length;
