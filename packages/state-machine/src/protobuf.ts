@@ -1,4 +1,5 @@
 // Stored pairs, headers and watch responses are hand-encoded to avoid an object for each. Everything else uses `@conclave/wire`.
+import { Writer } from "@conclave/wire";
 
 /** Bytes of `value` as a varint. Requires: a safe integer, not negative. */
 export function varintSize(value: number): number {
@@ -25,21 +26,10 @@ export function writeVarint(target: Uint8Array, at: number, value: number): numb
   return position + 1;
 }
 
-/** Bytes of a 64-bit number as a varint; negative ones take ten. */
-export function varint64Size(value: bigint): number {
-  let size = 1;
-  for (let rest = BigInt.asUintN(64, value) >> 7n; rest > 0n; rest >>= 7n) size += 1;
-  return size;
-}
-
+/** Requires: a signed 64-bit number. */
 export function writeVarint64(target: Uint8Array, at: number, value: bigint): number {
-  let position = at;
-  let rest = BigInt.asUintN(64, value);
-  while (rest >= 128n) {
-    target[position] = Number(rest & 0x7fn) | 0x80;
-    rest >>= 7n;
-    position += 1;
-  }
-  target[position] = Number(rest);
-  return position + 1;
+  const writer = new Writer(target);
+  writer.position = at;
+  writer.int64Bigint(value);
+  return writer.position;
 }

@@ -12,7 +12,7 @@ export {
   Reader,
   UnsafeIntegerError,
 } from "./codec/reader.ts";
-export { Writer } from "./codec/writer.ts";
+export { sizeOfInt64Bigint, Writer } from "./codec/writer.ts";
 export { type EtcdError, goErrorText } from "./etcd-error.ts";
 export * from "./failover.ts";
 export * from "./generated/index.ts";

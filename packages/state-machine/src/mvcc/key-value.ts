@@ -1,6 +1,6 @@
 import { type ByteString, byteStringOf } from "@conclave/base";
-import { Reader } from "@conclave/wire";
-import { varint64Size, varintSize, writeVarint, writeVarint64 } from "../protobuf.ts";
+import { Reader, sizeOfInt64Bigint } from "@conclave/wire";
+import { varintSize, writeVarint, writeVarint64 } from "../protobuf.ts";
 
 /** Node's latin1 writer, which skips the encoding dispatch of `write`. */
 const latin1Write: (this: Uint8Array, text: string, at: number, length: number) => number =
@@ -34,7 +34,7 @@ export function encodeKeyValue(
   let size = 4 + varintSize(keyLength) + keyLength;
   size += varintSize(createRevision) + varintSize(modRevision) + varintSize(version);
   if (valueLength > 0) size += 1 + varintSize(valueLength) + valueLength;
-  if (lease !== 0n) size += 1 + varint64Size(lease);
+  if (lease !== 0n) size += 1 + sizeOfInt64Bigint(lease);
   const target = Buffer.allocUnsafe(size);
   target[0] = TAG_KEY;
   let at = writeVarint(target, 1, keyLength);
