@@ -54,7 +54,10 @@ export class Reader {
   metGroup = false;
   private readonly input: Uint8Array;
   private depthLeft: number;
-  /** The two unsigned halves of the varint read last. */
+  /**
+   * The two halves of the varint read last, as signed 32-bit numbers. After one larger number, such
+   * as half of a lease id, V8 would treat them and every position as floating-point numbers.
+   */
   private low = 0;
   private high = 0;
 
@@ -84,7 +87,7 @@ export class Reader {
     }
     this.varint();
     if (this.high !== 0) throw this.error(`field number exceeds ${FIELD_NUMBER_MAX}`);
-    return this.low;
+    return this.low >>> 0;
   }
 
   /**
@@ -148,28 +151,28 @@ export class Reader {
   /** int32 and enums: the sender extends the sign to 64 bits, so the upper half is dropped. */
   int32(): number {
     this.varint();
-    return this.low | 0;
+    return this.low;
   }
 
   uint32(): number {
     this.varint();
-    return this.low;
+    return this.low >>> 0;
   }
 
   /** @throws UnsafeIntegerError beyond the safe integers. */
   int64Number(): number {
     this.varint();
     const high = this.high;
-    if (high === 0) return this.low;
-    return this.safe((high | 0) * TWO_POW_32 + this.low);
+    if (high === 0) return this.low >>> 0;
+    return this.safe(high * TWO_POW_32 + (this.low >>> 0));
   }
 
   /** Clamps the value to the safe integers. For fields that are only compared with our own counters. */
   int64Bound(): number {
     this.varint();
     const high = this.high;
-    if (high === 0) return this.low;
-    const value = (high | 0) * TWO_POW_32 + this.low;
+    if (high === 0) return this.low >>> 0;
+    const value = high * TWO_POW_32 + (this.low >>> 0);
     return Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, value));
   }
 
@@ -177,8 +180,8 @@ export class Reader {
   uint64Number(): number {
     this.varint();
     const high = this.high;
-    if (high === 0) return this.low;
-    return this.safe(high * TWO_POW_32 + this.low);
+    if (high === 0) return this.low >>> 0;
+    return this.safe((high >>> 0) * TWO_POW_32 + (this.low >>> 0));
   }
 
   int64Bigint(): bigint {
@@ -194,14 +197,16 @@ export class Reader {
   /** In decimal. */
   int64Text(): string {
     this.varint();
-    return this.high === 0 ? String(this.low) : String(bigintFromHalves(this.low, this.high, true));
+    return this.high === 0
+      ? String(this.low >>> 0)
+      : String(bigintFromHalves(this.low, this.high, true));
   }
 
   /** In decimal. */
   uint64Text(): string {
     this.varint();
     return this.high === 0
-      ? String(this.low)
+      ? String(this.low >>> 0)
       : String(bigintFromHalves(this.low, this.high, false));
   }
 
@@ -265,30 +270,35 @@ export class Reader {
   /** Reads a length and checks that it fits in the current message. */
   private length(): number {
     this.varint();
-    if (this.high !== 0 || this.low > this.end - this.position) {
+    if (this.high !== 0 || this.low < 0 || this.low > this.end - this.position) {
       throw this.error("field length exceeds the end of the message");
     }
     return this.low;
   }
 
-  /** Reads a varint into `low` and `high`, both unsigned. */
+  /** Reads a varint into `low` and `high`. The usual case is kept short, so that V8 inlines it. */
   private varint(): void {
+    const position = this.position;
+    const byte = position < this.end ? this.input[position]! : this.truncated();
+    if (byte >= 0x80) {
+      this.longVarint();
+      return;
+    }
+    this.low = byte;
+    this.high = 0;
+    this.position = position + 1;
+  }
+
+  private longVarint(): void {
     const input = this.input;
     const end = this.end;
     let position = this.position;
-    let byte = position < end ? input[position]! : this.truncated();
-    if (byte < 0x80) {
-      this.low = byte;
-      this.high = 0;
-      this.position = position + 1;
-      return;
-    }
     const last = position + VARINT_BYTES_MAX - 1;
-    let low = byte & 0x7f;
+    let low = input[position]! & 0x7f;
     let high = 0;
     for (let shift = 7; ; shift += 7) {
       position += 1;
-      byte = position < end ? input[position]! : this.truncated();
+      const byte = position < end ? input[position]! : this.truncated();
       const bits = byte & 0x7f;
       if (shift < 28) {
         low |= bits << shift;
@@ -301,8 +311,8 @@ export class Reader {
       if (position === last && byte > 1) throw this.error("a varint is longer than 64 bits");
       if (byte < 0x80) break;
     }
-    this.low = low >>> 0;
-    this.high = high >>> 0;
+    this.low = low;
+    this.high = high;
     this.position = position + 1;
   }
 
