@@ -90,14 +90,31 @@ function checkOperation(op: RequestOpView, opsMax: number): Refusal | null {
   return "keyNotFound";
 }
 
-/** Whether two writes in a branch overlap. Most branches have a single write, whose key then need not be read. */
+/** Whether two writes in a branch overlap. Most branches only put or only delete. */
 function writesTwice(branch: readonly RequestOpView[]): boolean {
-  let writes = 0;
-  for (const { requestRange, requestTxn } of branch) {
-    if (requestRange === null) writes += 1;
-    if (writes > 1 || requestTxn !== null) return writesOf(branch) === null;
+  const puts: PutRequestView[] = [];
+  const deleteCount = collectPuts(branch, puts);
+  // Deletes may overlap each other.
+  if (puts.length === 0) return false;
+  if (deleteCount === 0 && haveDistinctKeys(puts)) return false;
+  return writesOf(branch) === null;
+}
+
+/** Adds the puts of a branch, and of all branches nested in it. @returns the number of deletes */
+function collectPuts(branch: readonly RequestOpView[], puts: PutRequestView[]): number {
+  let deleteCount = 0;
+  for (const { requestPut, requestDeleteRange, requestTxn } of branch) {
+    if (requestPut !== null) puts.push(requestPut);
+    else if (requestDeleteRange !== null) deleteCount += 1;
+    else if (requestTxn !== null) {
+      deleteCount += collectPuts(requestTxn.success, puts) + collectPuts(requestTxn.failure, puts);
+    }
   }
-  return false;
+  return deleteCount;
+}
+
+function haveDistinctKeys(puts: readonly PutRequestView[]): boolean {
+  return puts.length === 1 || new Set(puts.map(keyOf)).size === puts.length;
 }
 
 /** What one branch writes, nested transactions included. */
