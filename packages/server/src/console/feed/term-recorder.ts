@@ -157,6 +157,7 @@ function isOfSdk(key: string): boolean {
 function mayBeCandidate(key: string): boolean {
   if (isOfSdk(key)) return true;
   const last = key.length - 1;
+  if (!key.includes("/", last - LEASE_LENGTH_MAX)) return false;
   for (let at = last; at > 0 && last - at <= LEASE_LENGTH_MAX; at -= 1) {
     const character = key[at]!;
     if (character === "/") return at < last;
