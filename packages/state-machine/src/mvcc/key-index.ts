@@ -78,16 +78,20 @@ export class KeyIndex {
     if (!existed && create !== 0) this.#creationOrders.onCreated(key, create);
   }
 
-  /** Selects live keys; see {@link CreationOrders.select}. @param mayOrder whether this many keys may be sorted now */
+  /**
+   * Selects live keys; see {@link CreationOrders.select}.
+   * @param keyCount the result of {@link countLive}
+   * @param mayOrder whether that many keys may be sorted now
+   */
   selectByCreation(
     start: string,
     end: string,
+    keyCount: number,
     query: CreationQuery,
-    mayOrder: (keyCount: number) => boolean,
+    mayOrder: () => boolean,
   ): readonly ByteString[] | null {
-    const keyCount = this.countLive(start, end);
     return this.#creationOrders.select(start, end, keyCount, query, () => {
-      if (!mayOrder(keyCount)) return null;
+      if (!mayOrder()) return null;
       const entries: Created[] = [];
       this.visitLive(start, end, this.#latest, (key, slot) => {
         entries.push({ key, createRevision: this.revisions.create(slot) });

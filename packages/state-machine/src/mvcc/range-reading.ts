@@ -183,7 +183,7 @@ export class RangeReading {
   #nextPhase(): Phase {
     switch (this.#phase) {
       case "select":
-        if (this.#request.countOnly) return "done";
+        if (this.#slots.length === 0) return "done";
         if (this.#order() !== "sorted") return "measure";
         return this.#request.sortTarget === SortTarget.VALUE ? "values" : "sort";
       case "values":
@@ -275,7 +275,7 @@ export class RangeReading {
   }
 
   /**
-   * Selects the oldest or newest keys of a long queue without a scan.
+   * Selects the oldest or newest keys of a long or an empty queue without a scan.
    * Requires: the index holds exactly the changes that this reading sees.
    */
   #maybeSelectByCreation(): boolean {
@@ -284,9 +284,11 @@ export class RangeReading {
     const isFirstStep = this.#count === 0;
     if (!isFirstStep || this.#end === null || !isEndOfQueue(request)) return false;
     const { index } = this.#store;
+    const keyCount = index.countLive(this.#nextKey, this.#end);
+    if (keyCount === 0) return true;
     const isDescending = sortOrder === SortOrder.DESCEND;
     const query = { count: limit + 1, isDescending, minCreateRevision, maxCreateRevision };
-    const keys = index.selectByCreation(this.#nextKey, this.#end, query, (keyCount) => {
+    const keys = index.selectByCreation(this.#nextKey, this.#end, keyCount, query, () => {
       const work = keyCount * ORDERING_WORK;
       if (this.#workLeft < Math.min(work, ORDERING_STEP_WORK_MIN)) return false;
       this.#workLeft -= work;
@@ -297,7 +299,7 @@ export class RangeReading {
       if (request.keysOnly) this.#keys.push(key);
       this.#slots.push(index.newest(key));
     }
-    this.#count = index.countLive(this.#nextKey, this.#end);
+    this.#count = keyCount;
     return true;
   }
 

@@ -59,9 +59,9 @@ class Branch {
 
 type TreeNode = Leaf | Branch;
 
-/** First position whose key is `key` or after it. */
-function lowerBound(keys: readonly string[], key: string): number {
-  let low = 0;
+/** First position at or after `from` whose key is `key` or after it. */
+function lowerBound(keys: readonly string[], key: string, from: number): number {
+  let low = from;
   let high = keys.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
@@ -291,13 +291,12 @@ export class KeyTree {
     if (node.counted === 0) return 0;
     if (level === this.#height) {
       const leaf = node as Leaf;
-      const last = end === null ? leaf.count : leaf.lowerBound(end);
-      return leaf.countedBetween(leaf.lowerBound(start), last);
+      const from = leaf.lowerBound(start);
+      return leaf.countedBetween(from, end === null ? leaf.count : leaf.lowerBound(end, from));
     }
     const { keys, children } = node as Branch;
     const first = upperBound(keys, start);
-    const last = end === null ? keys.length : lowerBound(keys, end);
-    if (first > last) return 0;
+    const last = end === null ? keys.length : lowerBound(keys, end, first);
     if (first === last) return this.#countBelow(children[first]!, level + 1, start, end);
     let counted = this.#countBelow(children[first]!, level + 1, start, null);
     for (let at = first + 1; at < last; at += 1) counted += children[at]!.counted;

@@ -63,10 +63,10 @@ export class PackedKeys {
     return at < this.count && this.#compare(at, searchKeyOf(key), 0) === 0;
   }
 
-  /** First position whose key is `key` or after it. */
-  lowerBound(key: string): number {
+  /** First position at or after `from` whose key is `key` or after it. */
+  lowerBound(key: string, from = 0): number {
     const sought = searchKeyOf(key);
-    let low = 0;
+    let low = from;
     let high = this.count;
     // A prefix that `key` shares with both bounds is shared with every key between them.
     let sharedBelow = 0;
