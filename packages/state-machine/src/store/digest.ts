@@ -34,27 +34,21 @@ export class StateDigest {
   }
 }
 
-/** From this length, reading whole words saves more than a DataView costs. Bytes. */
-const VIEWED_BYTES_MIN = 512;
+/** Records up to this size are copied here, which costs less than a DataView for each. */
+const scratch = new Uint8Array(512);
+const scratchView = new DataView(scratch.buffer);
 
 /**
  * A seeded hash of `bytes[from, to)`. It runs on every write, so it processes four bytes at a time
  * in two lanes, at less than half the cost of CRC-32C. Members and backups compare its results.
  */
 export function hashOfBytes(bytes: Uint8Array, seed: number, from = 0, to = bytes.length): number {
-  if (to - from >= VIEWED_BYTES_MIN) {
-    const view = new DataView(bytes.buffer, bytes.byteOffset + from, to - from);
-    return hashOfView(view, seed, 0, to - from);
+  const length = to - from;
+  if (length > scratch.length) {
+    return hashOfView(new DataView(bytes.buffer, bytes.byteOffset + from, length), seed, 0, length);
   }
-  let even = seed | 0;
-  let odd = ~seed;
-  let at = from;
-  for (; at + 8 <= to; at += 8) {
-    even = round(even, wordAt(bytes, at));
-    odd = round(odd, wordAt(bytes, at + 4));
-  }
-  for (; at < to; at += 1) even = round(even, bytes[at]!);
-  return combineLanes(even, odd, to - from);
+  scratch.set(length === bytes.length ? bytes : bytes.subarray(from, to));
+  return hashOfView(scratchView, seed, 0, length);
 }
 
 /** The same as {@link hashOfBytes}, and faster for a caller that has many records in one view. */
@@ -84,10 +78,6 @@ export function hashOfRecord(key: string, value: Uint8Array): number {
 function round(lane: number, word: number): number {
   const sum = (lane + Math.imul(word, 0x85ebca77)) | 0;
   return Math.imul((sum << 13) | (sum >>> 19), 0x9e3779b1);
-}
-
-function wordAt(bytes: Uint8Array, at: number): number {
-  return bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
 }
 
 /** Mixes every input bit into every output bit. */

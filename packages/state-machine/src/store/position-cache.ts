@@ -19,10 +19,10 @@ export class PositionCache<Leaf extends PackedKeys> {
   slotOf(key: string): number {
     const { view, length } = searchKeyOf(key);
     let hash = length;
-    for (let at = Math.max(0, length - HASHED_BYTES); at < length; at += 1) {
-      hash = Math.imul(hash ^ view.getUint8(at), 0x01000193);
-    }
-    return (hash ^ (hash >>> 15)) & (PLACES - 1);
+    let at = Math.max(0, length - HASHED_BYTES);
+    for (; at + 4 <= length; at += 4) hash = mix(hash, view.getInt32(at));
+    for (; at < length; at += 1) hash = mix(hash, view.getUint8(at));
+    return hash & (PLACES - 1);
   }
 
   /** The leaf that holds the key at {@link positionAt}, or null on a miss. */
@@ -40,4 +40,9 @@ export class PositionCache<Leaf extends PackedKeys> {
     this.#leaves[slot] = leaf;
     this.#positions[slot] = position;
   }
+}
+
+function mix(hash: number, word: number): number {
+  const product = Math.imul(hash ^ word, 0x9e3779b1);
+  return product ^ (product >>> 17);
 }
