@@ -11,6 +11,7 @@ import {
   PutRequestView,
   Reader,
   type RequestOp,
+  type ResponseOpInit,
   SetLimitsRequest,
   type TxnRequest,
   TxnRequestView,
@@ -235,7 +236,9 @@ export class CommandExecutor {
     if (refusal !== null) return this.#refuse(refusal);
     mvcc.beginWrite();
     const reads = wantsAnswer ? this.#reader.begin() : null;
-    const responses = evaluation.run(reads);
+    let responses: readonly ResponseOpInit[] = [];
+    if (reads === null) evaluation.runWrites();
+    else responses = evaluation.run(reads);
     this.#endWrite(request);
     const pending = reads?.pendingTxn(evaluation.succeeded, responses) ?? null;
     return {

@@ -1,8 +1,9 @@
 import type { ByteString } from "@conclave/base";
 import { CompareResult, CompareTarget, type CompareView, EMPTY_BYTES } from "@conclave/wire";
-import { visitRange } from "./key-range.ts";
+import { type KeyRange, visitRange } from "./key-range.ts";
 import { KeyValueView } from "./key-value.ts";
 import { rangeOf } from "./request-keys.ts";
+import { NO_SLOT } from "./revision.ts";
 import type { MvccStore } from "./store.ts";
 
 const view = new KeyValueView();
@@ -13,6 +14,13 @@ const view = new KeyValueView();
  */
 export function compareHolds(store: MvccStore, compare: CompareView): boolean {
   const range = rangeOf(compare);
+  if (!range.isSingle) return rangeHolds(store, compare, range);
+  const slot = store.index.liveAt(range.key, store.readRevision);
+  if (slot === NO_SLOT) return absentHolds(compare);
+  return isResult(compare.result, difference(store, compare, range.key, slot));
+}
+
+function rangeHolds(store: MvccStore, compare: CompareView, range: KeyRange): boolean {
   let found = false;
   let holds = true;
   visitRange(store, range, store.readRevision, (key, slot) => {

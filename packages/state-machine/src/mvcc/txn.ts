@@ -36,17 +36,24 @@ export class TxnEvaluation {
     return this.#checkEach(checkPut, leases) ?? this.#checkEach(checkRange, leases);
   }
 
-  /**
-   * Requires: {@link check} returned null, and a write is in progress unless the branches only read.
-   * @param reader null if no local client is waiting, in which case nothing is read
-   */
-  run(reader: ResponseReader | null): ResponseOpInit[] {
+  /** Requires: {@link check} returned null, and a write is in progress unless the branches only read. */
+  run(reader: ResponseReader): ResponseOpInit[] {
     return this.#branch.map((operation, at) => {
       if (operation.requestTxn === null) return operate(this.#store, operation, reader);
       const nested = this.#nested[at]!;
       const responses = nested.run(reader);
       return { responseTxn: { header: {}, succeeded: nested.succeeded, responses } };
     });
+  }
+
+  /** Like {@link run}, if no local client waits for the responses. */
+  runWrites(): void {
+    for (let at = 0; at < this.#branch.length; at += 1) {
+      const { requestPut, requestDeleteRange, requestTxn } = this.#branch[at]!;
+      if (requestPut !== null) putPair(this.#store, requestPut);
+      else if (requestDeleteRange !== null) deleteRange(this.#store, requestDeleteRange);
+      else if (requestTxn !== null) this.#nested[at]!.runWrites();
+    }
   }
 
   /** The first refusal of the operations that will run, in order. */
@@ -83,14 +90,9 @@ function checkRange(store: MvccStore, { requestRange }: RequestOpView): Refusal 
 function operate(
   store: MvccStore,
   operation: RequestOpView,
-  reader: ResponseReader | null,
+  reader: ResponseReader,
 ): ResponseOpInit {
   const { requestRange, requestPut, requestDeleteRange } = operation;
-  if (reader === null) {
-    if (requestPut !== null) putPair(store, requestPut);
-    else if (requestDeleteRange !== null) deleteRange(store, requestDeleteRange);
-    return {};
-  }
   if (requestPut !== null) {
     const prevKv = reader.beforePut(requestPut);
     putPair(store, requestPut);
