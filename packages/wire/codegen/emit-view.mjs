@@ -17,7 +17,7 @@ export function emitViews(file) {
   const enums = messages.flatMap(({ fields }) => fields.filter(({ kind }) => kind === "enum"));
   const types = [...VIEWED, ...new Set(enums.map(({ type }) => type))].sort();
   return [
-    `import { bytesBetween, Reader } from "../codec/reader.ts";\n` +
+    `import { bytesBetween, Reader, withItem } from "../codec/reader.ts";\n` +
       `import type { ${types.join(", ")} } from "./${file.module}.ts";`,
     ...messages.flatMap((message) => [fieldSetOf(message), emitView(message)]),
   ].join("\n\n");
@@ -79,7 +79,7 @@ function assignmentOf({ name, kind, type, repeated }) {
   if (kind !== "message") return [`${target} = reader.${KINDS[kind].read}();`];
   const fresh = `new ${type}View(this.source)`;
   const read = repeated
-    ? `${target}.push(${fresh}.read(reader));`
+    ? `${target} = withItem(${target}, ${fresh}.read(reader));`
     : `${target} = (${target} ?? ${fresh}).read(reader);`;
   return ["const outerEnd = reader.enter();", read, "reader.leave(outerEnd);"];
 }

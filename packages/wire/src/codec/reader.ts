@@ -38,6 +38,13 @@ export function bytesBetween(source: Uint8Array, start: number, end: number): Ui
   return new Uint8Array(source.buffer, source.byteOffset + start, end - start);
 }
 
+/** Appends an item. Most lists have one, and pushing to an empty array would allocate room for 17. */
+export function withItem<T>(items: T[], item: T): T[] {
+  if (items.length === 0) return [item];
+  items.push(item);
+  return items;
+}
+
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /**

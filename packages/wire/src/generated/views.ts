@@ -1,6 +1,6 @@
 // Generated from etcdserverpb/rpc.proto by codegen/generate.mjs: change that and run `pnpm generate`.
 
-import { bytesBetween, Reader } from "../codec/reader.ts";
+import { bytesBetween, Reader, withItem } from "../codec/reader.ts";
 import type { Compare, CompareResult, CompareTarget, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, SortOrder, SortTarget, TxnRequest } from "./rpc.ts";
 
 const FIELDS_OF_RANGE_REQUEST: ReadonlySet<number> = new Set([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13]);
@@ -441,19 +441,19 @@ export class TxnRequestView implements TxnRequest {
       switch (tag) {
         case 10: {
           const outerEnd = reader.enter();
-          this.compare.push(new CompareView(this.source).read(reader));
+          this.compare = withItem(this.compare, new CompareView(this.source).read(reader));
           reader.leave(outerEnd);
           break;
         }
         case 18: {
           const outerEnd = reader.enter();
-          this.success.push(new RequestOpView(this.source).read(reader));
+          this.success = withItem(this.success, new RequestOpView(this.source).read(reader));
           reader.leave(outerEnd);
           break;
         }
         case 26: {
           const outerEnd = reader.enter();
-          this.failure.push(new RequestOpView(this.source).read(reader));
+          this.failure = withItem(this.failure, new RequestOpView(this.source).read(reader));
           reader.leave(outerEnd);
           break;
         }
