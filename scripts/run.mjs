@@ -32,7 +32,7 @@ const PROGRAMS = {
       "fleet-witness": "test/bench/fleet/witness.ts",
       "takeover-holder": "test/bench/takeover/holder.ts",
     },
-    built: ["client", "server"],
+    built: ["client", "server", "testing"],
   },
 };
 
