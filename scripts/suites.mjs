@@ -124,6 +124,16 @@ export const SUITES = [
     minutesMax: 10,
   },
   {
+    // The recorded counts are those of this Node.
+    name: "instructions",
+    group: "release",
+    node: 24,
+    selects: (file) => has(file, "needs/valgrind"),
+    workers: 1,
+    isIsolated: true,
+    minutesMax: 30,
+  },
+  {
     name: "system",
     group: "release",
     selects: (file) => has(file, "needs/processes") && !has(file, "ci"),

@@ -52,6 +52,7 @@ export const NEEDS = {
   "needs/cores": "real processes that keep a core or more busy (heavy)",
   "needs/isolation": "a process in which no other test file has run (heavy)",
   "needs/idle-machine": "a machine on which nothing else runs (endurance)",
+  "needs/valgrind": "Valgrind, and minutes of computation under it (instructions)",
   "needs/kubelet": "root and a kubelet (kubernetes)",
   "needs/time": "more time than CI has for it (full)",
 };

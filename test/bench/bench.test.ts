@@ -15,6 +15,7 @@ const TIMEOUT_MS = 900_000;
 /** A median followed by its range, or the times of a hung member. */
 const FIGURE =
   /\| (\*\*)?[\d.,]+(\*\*)? \(|\| follower( \| [\d.]+){5} \||Not measured: \w+ is not installed/;
+const COUNTS = /\| [\d.,]+ \| [\d.,]+ \||Not measured: \w+ is not installed/;
 const missing = [conclaveServer, goWithEtcd, openssl].filter((tool) => !tool.present);
 const reason = missing.map(({ name }) => ` (${name}: not installed)`).join("");
 
@@ -30,9 +31,10 @@ describe.skipIf(missing.length > 0)(`npm run bench${reason}`, () => {
       );
       expect(code, stderr).toBe(0);
       expect(stdout).not.toMatch(/NaN|undefined|Infinity/);
-      for (const { title, rows } of sections) {
+      for (const { name, title, rows } of sections) {
         expect(stdout).toContain(`## ${title}\n`);
-        for (const row of rows) expect(partOf(stdout, row.title)).toMatch(FIGURE);
+        const figure = name === "instructions" ? COUNTS : FIGURE;
+        for (const row of rows) expect(partOf(stdout, row.title)).toMatch(figure);
       }
       for (const row of plan.rows) {
         const present = plan.contestants.filter(

@@ -7,12 +7,14 @@ import type { Order, Section } from "../section.ts";
 import { figureText } from "../statistics.ts";
 import type { Work } from "./callgrind.ts";
 import { ROLES, type Role } from "./roles.ts";
-import { ROUNDS, TASKS, workPerCycle } from "./work.ts";
+import { MEMBER_ROUNDS, SDK_ROUNDS, TASKS, workPerCycle } from "./work.ts";
 import { writesPerCycle } from "./writes.ts";
 
 const TITLE = "The work of a lock cycle";
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
-const PROFILES = join(ROOT, ".cache/instructions");
+const RESULTS = join(ROOT, ".cache/instructions");
+/** Counts can be compared only if this is the same. */
+export const RUNTIME: string = `Node ${process.versions.node} on ${process.arch}`;
 const QUICK_ROUNDS = { warmUp: 1, perSample: 1, samples: 1 };
 const CYCLES_OF_ONE_CALLER = 500;
 
@@ -21,7 +23,15 @@ const ROLE_ROWS = [
   { name: "leader-work", title: `The leader with ${TASKS} tasks`, role: "leader" },
   { name: "follower-work", title: `A follower with ${TASKS} tasks`, role: "follower" },
 ] as const;
+/** The processes that are counted together. */
+const RUNS = [
+  { roles: ["sdk"], rounds: SDK_ROUNDS },
+  { roles: ["leader", "follower"], rounds: MEMBER_ROUNDS },
+] as const;
 const WRITES_ROW = { name: "lock-writes", title: "System calls that write, with one task" };
+
+/** The figures that have been measured, by name. */
+type Counts = Record<string, number>;
 
 async function rootOf({ against }: Order): Promise<string> {
   if (against === undefined) return ROOT;
@@ -37,20 +47,26 @@ function saveProfile(role: Role, { instructionsByFunction }: Work): void {
     .filter(([, count]) => count >= 1)
     .sort(([, a], [, b]) => b - a)
     .map(([name, count]) => `${count.toFixed(0).padStart(7)} ${name}\n`);
-  mkdirSync(PROFILES, { recursive: true });
-  writeFileSync(join(PROFILES, `${role}.txt`), lines.join(""));
+  writeFileSync(join(RESULTS, `${role}.txt`), lines.join(""));
 }
 
-async function workParts(root: string, { rows, effort }: Order): Promise<string[]> {
+async function workParts(root: string, { rows, effort }: Order, counts: Counts): Promise<string[]> {
   const chosen = ROLE_ROWS.filter(({ name }) => rows.includes(name));
   if (chosen.length === 0 || !valgrind.present) {
     return chosen.map(({ title }) => `### ${title}\n\n${notMeasured(valgrind)}`);
   }
-  const roles = chosen.map(({ role }) => role);
-  const works = await workPerCycle(root, roles, effort.isQuick ? QUICK_ROUNDS : ROUNDS);
+  const works = new Map<Role, Work>();
+  for (const run of RUNS) {
+    const roles = run.roles.filter((role) => chosen.some((row) => row.role === role));
+    if (roles.length === 0) continue;
+    const rounds = effort.isQuick ? QUICK_ROUNDS : run.rounds;
+    for (const [role, work] of await workPerCycle(root, roles, rounds)) works.set(role, work);
+  }
   return chosen.map(({ title, role }) => {
     const work = works.get(role)!;
     saveProfile(role, work);
+    counts[`${role} instructions`] = work.instructions;
+    counts[`${role} allocated bytes`] = work.allocatedBytes;
     return [
       `### ${title}\n`,
       "| instructions | allocated bytes |",
@@ -60,12 +76,15 @@ async function workParts(root: string, { rows, effort }: Order): Promise<string[
   });
 }
 
-async function writesPart(root: string, { effort }: Order): Promise<string> {
+async function writesPart(root: string, { effort }: Order, counts: Counts): Promise<string> {
   const heading = `### ${WRITES_ROW.title}\n`;
   if (!strace.present) return `${heading}\n${notMeasured(strace)}`;
   const writes = await writesPerCycle(root, effort.isQuick ? 5 : CYCLES_OF_ONE_CALLER);
   const lines = ROLES.map((role) => {
     const { socket, disk } = writes.get(role)!;
+    // The fractions are periodic writes, such as heartbeats, and depend on the machine's speed.
+    counts[`${role} socket writes`] = Math.floor(socket);
+    counts[`${role} disk writes`] = Math.floor(disk);
     return `| ${socket.toFixed(1)} | ${disk.toFixed(1)} | ${role} |`;
   });
   return [heading, "| to sockets | to files | process |", "|--:|--:|---|", ...lines].join("\n");
@@ -81,8 +100,12 @@ export const instructionsSection: Section = {
   async run(order) {
     if (order.nodeFlags.length > 0) throw new Error("--node-flag does not apply to counts");
     const root = await rootOf(order);
-    const parts = [`## ${TITLE}`, ...(await workParts(root, order))];
-    if (order.rows.includes(WRITES_ROW.name)) parts.push(await writesPart(root, order));
+    mkdirSync(RESULTS, { recursive: true });
+    const counts: Counts = {};
+    const parts = [`## ${TITLE}`, ...(await workParts(root, order, counts))];
+    if (order.rows.includes(WRITES_ROW.name)) parts.push(await writesPart(root, order, counts));
+    const json = JSON.stringify({ runtime: RUNTIME, counts }, null, 2);
+    writeFileSync(join(RESULTS, "counts.json"), `${json}\n`);
     const page = `${parts.join("\n\n")}\n`;
     return { page, details: page, drawings: new Map() };
   },

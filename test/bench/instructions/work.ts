@@ -16,12 +16,14 @@ export const TASKS = 64;
 export interface Rounds {
   /** Enough for V8 to optimize the functions that run once for each cycle. */
   readonly warmUp: number;
-  /** Just enough to include a write to LevelDB. */
   readonly perSample: number;
   readonly samples: number;
 }
 
-export const ROUNDS: Rounds = { warmUp: 350, perSample: 36, samples: 4 };
+/** Each sample includes a write to LevelDB. */
+export const MEMBER_ROUNDS: Rounds = { warmUp: 350, perSample: 36, samples: 4 };
+/** V8 needs longer to optimize the SDK. Each sample includes several minor collections. */
+export const SDK_ROUNDS: Rounds = { warmUp: 900, perSample: 120, samples: 2 };
 
 /**
  * The work of one warm lock cycle among {@link TASKS} concurrent ones, for each of these roles.
@@ -30,7 +32,7 @@ export const ROUNDS: Rounds = { warmUp: 350, perSample: 36, samples: 4 };
 export async function workPerCycle(
   root: string,
   roles: readonly Role[],
-  rounds: Rounds = ROUNDS,
+  rounds: Rounds,
 ): Promise<Map<Role, Work>> {
   const counters = new Map<Role, WorkCounter>();
   const nodeOf = (role: Role, directory: string): string[] => {
