@@ -83,8 +83,8 @@ async function writesPart(root: string, { effort }: Order, counts: Counts): Prom
   const lines = ROLES.map((role) => {
     const { socket, disk } = writes.get(role)!;
     // The fractions are periodic writes, such as heartbeats, and depend on the machine's speed.
-    counts[`${role} socket writes`] = Math.floor(socket);
-    counts[`${role} disk writes`] = Math.floor(disk);
+    counts[`${role} socket writes`] = Math.round(socket);
+    counts[`${role} disk writes`] = Math.round(disk);
     return `| ${socket.toFixed(1)} | ${disk.toFixed(1)} | ${role} |`;
   });
   return [heading, "| to sockets | to files | process |", "|--:|--:|---|", ...lines].join("\n");
