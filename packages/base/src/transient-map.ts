@@ -1,4 +1,4 @@
-/** The map is copied after this many deletions for each remaining entry, so copying costs little. */
+/** The map is copied after this many deletions for each remaining entry, so copying is cheap. */
 const DELETIONS_PER_ENTRY = 8;
 const DELETIONS_MIN = 16;
 

@@ -36,7 +36,7 @@ export class TxnEvaluation {
     return this.#checkEach(checkPut, leases) ?? this.#checkEach(checkRange, leases);
   }
 
-  /** Requires: {@link check} returned null, and a write is in progress unless the branches only read. */
+  /** Requires: {@link check} returned null, and a write is in progress unless it only reads. */
   run(reader: ResponseReader): ResponseOpInit[] {
     return this.#branch.map((operation, at) => {
       if (operation.requestTxn === null) return operate(this.#store, operation, reader);

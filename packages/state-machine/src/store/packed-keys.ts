@@ -135,7 +135,8 @@ export class PackedKeys {
 
   /**
    * Compares the key at `at` with `key`. Requires: their first `shared` bytes are equal.
-   * @returns 0 if they are equal; otherwise the length of a common prefix plus one, negated if the key at `at` sorts first
+   * @returns 0 if they are equal; otherwise the length of a common prefix plus one, negated if the
+   * key at `at` sorts first
    */
   #compare(at: number, key: Readonly<SearchKey>, shared: number): number {
     const view = this.#view;

@@ -7,9 +7,10 @@ const PLACES = 1 << 15;
 const HASHED_BYTES = 16;
 
 /**
- * A cache of the positions at which the last searches in a tree ended. A search takes a dozen comparisons, which miss the CPU cache under load
- * and measured a tenth of a put and a fifth of a get. Keys move between leaves, so a cached position is used only if the key is still
- * there. A leaf that is removed from the tree must therefore be emptied.
+ * A cache of the positions at which the last searches in a tree ended. A search takes a dozen
+ * comparisons, which miss the CPU cache under load and measured a tenth of a put and a fifth of a
+ * get. Keys move between leaves, so a cached position is used only if the key is still there. A
+ * leaf that is removed from the tree must therefore be emptied.
  */
 export class PositionCache<Leaf extends PackedKeys> {
   readonly #leaves = new Array<Leaf | null>(PLACES).fill(null);

@@ -38,7 +38,7 @@ export function bytesBetween(source: Uint8Array, start: number, end: number): Ui
   return new Uint8Array(source.buffer, source.byteOffset + start, end - start);
 }
 
-/** Appends an item. Most lists have one, and pushing to an empty array would allocate room for 17. */
+/** Appends an item. Most lists have one, and pushing to an empty array allocates room for 17. */
 export function withItem<T>(items: T[], item: T): T[] {
   if (items.length === 0) return [item];
   items.push(item);
