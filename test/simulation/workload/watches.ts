@@ -93,7 +93,10 @@ export function followFrom(
 ): Promise<Watched> {
   const settings = { key: "\0", rangeEnd: "\0", from, takesFragments: false, wantsBefore: false };
   const all = { ...settings, wantsPuts: true, wantsDeletes: true };
-  return watchOnce(client, all, { lifeMs: 5_000, channel: client.channel(member), isDone });
+  // Without events, waiting for progress can outlast a token. The next sign-in is a log entry, so
+  // the cluster would never be seen at rest.
+  const life = { lifeMs: 5_000, channel: client.channel(member), asksForProgressAtOnce: true };
+  return watchOnce(client, all, { ...life, isDone });
 }
 
 interface WatchLife {
@@ -107,6 +110,7 @@ interface WatchLife {
   readonly isSlow?: boolean;
   /** They begin while it goes on: one buffer holds what all of them are sent. */
   readonly joiners?: readonly WatchSettings[];
+  readonly asksForProgressAtOnce?: boolean;
   readonly isDone?: (watched: Watched) => boolean;
 }
 
@@ -160,7 +164,8 @@ async function watchOnce(
       stream.send(WatchRequest.encode({ progressRequest: {} }));
       progress = client.clock.setTimer(client.below(PROGRESS_MS_MAX), askForProgress);
     };
-    let progress = client.clock.setTimer(client.below(PROGRESS_MS_MAX), askForProgress);
+    const firstProgressMs = life.asksForProgressAtOnce ? 0 : client.below(PROGRESS_MS_MAX);
+    let progress = client.clock.setTimer(firstProgressMs, askForProgress);
     const stopReading = (): void => {
       if (isOver) return;
       stream.pause();
