@@ -1,5 +1,6 @@
 /** The contents of the recordings. */
 import { readFileSync } from "node:fs";
+import type * as fencing from "@conclave/client/fencing";
 import { isFullSuite } from "../../support/full.ts";
 import { type FormatKind, LAST_RELEASE, releaseIndex } from "../../support/releases.mjs";
 import type { Answers } from "./answers.ts";
@@ -128,6 +129,21 @@ export function recordedSdks(versions = ALL_VERSIONS): readonly RecordedSdk[] {
   return having("sdk-keys.json", versions).map((version) => ({
     ...releasedSdk(version),
     ...keysOf(version),
+  }));
+}
+
+export interface ReleasedFencing extends ReleasedSdk {
+  /** The SQL that users have copied into their migration tools. */
+  readonly migration: string;
+  readonly fencing: typeof fencing;
+}
+
+/** The schemas for PostgreSQL since 0.8.0, each with its SDK. */
+export function releasedFencing(): readonly ReleasedFencing[] {
+  return having("fencing.sql", having("sdk.cjs.gz", ALL_VERSIONS)).map((version) => ({
+    ...releasedSdk(version),
+    migration: readFileSync(releaseIndex.pathOf(version, "fencing.sql"), "utf8"),
+    fencing: loadSdk(releaseIndex.pathOf(version, "fencing.cjs.gz")) as unknown as typeof fencing,
   }));
 }
 

@@ -3,6 +3,32 @@ import { PERMIT_WRITES, PRESENT } from "./postgres-present.ts";
 /** The SQLSTATE of a write to a table that requires a fence, in a transaction that has presented none. */
 const MISSING_SQLSTATE = "ZF002";
 
+/**
+ * Raise it with every change of the schema, which must keep working with earlier SDKs. Release
+ * 0.8.0 created version 1 without recording it.
+ */
+const SCHEMA_VERSION = 1;
+
+/** The version is a function, because a transaction's snapshot could hide a newer row. */
+const SKIP_NEWER_SCHEMA = `
+-- Locking the schema refreshes the cached definitions, which may be from before the wait.
+PERFORM pg_catalog.pg_get_object_address('schema', '{conclave_fencing}', '{}');
+IF pg_catalog.to_regprocedure('conclave_fencing.schema_version()') IS NOT NULL THEN
+  installed := conclave_fencing.schema_version();
+END IF;
+IF installed > ${SCHEMA_VERSION} THEN
+  RAISE NOTICE 'conclave_fencing has version %, skipping version ${SCHEMA_VERSION}', installed;
+  RETURN;
+END IF;`;
+
+/** If an administrator has added the function, the schema's owner can call but not replace it. */
+const RECORD_VERSION = `
+IF installed < ${SCHEMA_VERSION} THEN
+  CREATE OR REPLACE FUNCTION conclave_fencing.schema_version() RETURNS integer
+  LANGUAGE sql AS 'SELECT ${SCHEMA_VERSION}';
+  GRANT EXECUTE ON FUNCTION conclave_fencing.schema_version() TO PUBLIC;
+END IF;`;
+
 const BYPASS = `
 CREATE OR REPLACE FUNCTION conclave_fencing.bypass() RETURNS boolean
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $function$
@@ -51,6 +77,8 @@ $function$;`;
 /**
  * The SQL that prepares a database for {@link presentFence}. It creates the schema `conclave_fencing` in PostgreSQL 14 or later, and needs
  * no extension and no superuser. It is a single statement, and can be applied repeatedly and concurrently.
+ * It records its version in `conclave_fencing.schema_version()`, upgrades an older schema, and
+ * leaves a newer one unchanged.
  *
  * @example
  * ```ts
@@ -61,7 +89,10 @@ $function$;`;
  * console.log(migration); // for a file of your migration tool
  * ```
  */
-export const POSTGRES_FENCE_MIGRATION: string = `DO $migration$ BEGIN
+export const POSTGRES_FENCE_MIGRATION: string = `DO $migration$
+DECLARE
+  installed integer := 0;
+BEGIN
 -- Concurrent migrations run one after the other.
 PERFORM pg_catalog.pg_advisory_xact_lock(pg_catalog.hashtextextended('conclave_fencing', 0));
 
@@ -69,8 +100,10 @@ PERFORM pg_catalog.pg_advisory_xact_lock(pg_catalog.hashtextextended('conclave_f
 IF NOT EXISTS (SELECT FROM pg_catalog.pg_namespace WHERE nspname = 'conclave_fencing') THEN
   CREATE SCHEMA IF NOT EXISTS conclave_fencing;
 END IF;
+${SKIP_NEWER_SCHEMA}
 ${BYPASS}
 ${PRESENT}
 ${REQUIRE}
+${RECORD_VERSION}
 END $migration$;
 `;

@@ -5,7 +5,7 @@ import { isAbsolute, join, relative } from "node:path";
 import { build } from "esbuild";
 import { CommandFailed, root, run } from "../../../../scripts/commands.mjs";
 import { recordDeclarations } from "./declarations.mjs";
-import { recordNestAdapter, recordRedlockAdapter, recordSdk } from "./sdk.mjs";
+import { recordFencing, recordNestAdapter, recordRedlockAdapter, recordSdk } from "./sdk.mjs";
 
 export const PARTS = [
   "alone",
@@ -16,6 +16,7 @@ export const PARTS = [
   "sdk",
   "nestjs",
   "redlock",
+  "fencing",
 ];
 
 /** @param {string} checkout @param {string} target the folder for the files @param {readonly string[]} parts */
@@ -24,6 +25,7 @@ export async function recordParts(checkout, target, parts) {
   if (parts.includes("sdk")) await recordSdk(checkout, target);
   if (parts.includes("nestjs")) await recordNestAdapter(checkout, target);
   if (parts.includes("redlock")) await recordRedlockAdapter(checkout, target);
+  if (parts.includes("fencing")) await recordFencing(checkout, target);
 
   // At the same depth as test/support, because its modules load files by relative path.
   const program = join(root, `test/dist/record-${process.pid}.mjs`);

@@ -2,6 +2,7 @@
 /** Records the SDK of a release as one file that needs nothing but Node. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
 
@@ -34,6 +35,18 @@ export async function recordNestAdapter(checkout, target) {
 export async function recordRedlockAdapter(checkout, target) {
   const entryPoints = ["packages/client/dist/redlock.js"];
   writeFileSync(join(target, "redlock.cjs.gz"), await bundle(checkout, { entryPoints }));
+}
+
+/**
+ * Records the schema for PostgreSQL, and the entry that presents fences to it.
+ * @param {string} checkout with its packages built
+ * @param {string} target the folder of the release
+ */
+export async function recordFencing(checkout, target) {
+  const entry = join(checkout, "packages/client/dist/fencing.js");
+  const { POSTGRES_FENCE_MIGRATION } = await import(pathToFileURL(entry).href);
+  writeFileSync(join(target, "fencing.sql"), POSTGRES_FENCE_MIGRATION);
+  writeFileSync(join(target, "fencing.cjs.gz"), await bundle(checkout, { entryPoints: [entry] }));
 }
 
 /**
