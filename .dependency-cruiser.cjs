@@ -167,13 +167,13 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: "node_modules" },
-    // The packages of the shop and of the programs with ORMs are installed only when they run.
+    // The packages of the shop and of the programs with drivers are installed only when they run.
     exclude: {
       path: [
         "(^|/)(dist|\\.cache)/",
         "^examples/ticket-shop/",
         "^test/compat/golden/releases/",
-        "^test/compat/postgresql/programs/",
+        "^test/compat/(postgresql|stores)/programs/",
       ],
     },
     tsPreCompilationDeps: true,

@@ -47,7 +47,7 @@ export function packageManagerEnvironment() {
 
 /**
  * pnpm is run through npx, so that only Node and git are required.
- * @param {"." | "site" | `test/compat/${"hosts" | "postgresql"}/programs` | "examples/ticket-shop"} [folder]
+ * @param {"." | "site" | `test/compat/${"hosts" | "postgresql" | "stores"}/programs` | "examples/ticket-shop"} [folder]
  * all but the first are workspaces of their own, installed only by their users
  */
 export async function install(folder = ".") {

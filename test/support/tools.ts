@@ -94,6 +94,15 @@ const redisPath = process.env.REDIS_SERVER_BINARY ?? "redis-server";
 
 export const redisServer = foreign("redis-server", redisPath, ["--version"]);
 
+/** Not `mysqld` by default, which is MariaDB on Debian. */
+export const mysql = foreign("MySQL", process.env.MYSQLD_BINARY ?? "/usr/local/mysql/bin/mysqld", [
+  "--version",
+]);
+
+export const mariadb = foreign("MariaDB", "/usr/sbin/mariadbd", ["--version"]);
+
+export const mongodb = foreign("MongoDB", process.env.MONGOD_BINARY ?? "mongod", ["--version"]);
+
 const zookeeperPath = "/usr/share/java/zookeeper.jar";
 
 /** Debian's server, and `golang-github-samuel-go-zookeeper-dev` as its client. */
@@ -198,6 +207,8 @@ const denoPath = process.env.DENO_BINARY ?? "deno";
 export const bun = foreign("bun", bunPath, ["--version"]);
 
 export const deno = foreign("deno", denoPath, ["--version"]);
+
+export const node24 = foreign("Node 24", process.env.NODE24_BINARY ?? "node24", ["--version"]);
 
 export const node26 = foreign("Node 26", process.env.NODE26_BINARY ?? "node26", ["--version"]);
 
