@@ -3,6 +3,7 @@
 // @module-tag needs/processes
 // @module-tag ci
 
+import { AsyncResource } from "node:async_hooks";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, connect } from "@conclave/client";
@@ -27,6 +28,7 @@ interface Guide {
 
 interface SeatGuide {
   readonly pool: pg.Pool;
+  addFee(id: number, cents: number): Promise<void>;
   reserve(seat: string): Promise<{ token: string; expiresInMs: number } | null>;
   buy(seat: string, token: string, customer: string, charge: () => Promise<void>): Promise<boolean>;
 }
@@ -106,6 +108,30 @@ describe.skipIf(missing !== "")(`the guide to fencing in PostgreSQL${missing}`, 
     await expect(paused).rejects.toThrow(/rejected fence|lost/);
     expect(await rows("SELECT cents FROM orders WHERE id = 43")).toEqual([{ cents: 7 }]);
   });
+
+  test.each([0, 1])(
+    "the main guide's first fence rejects a holder that is paused before statement %i",
+    async (pausedAt) => {
+      const id = 50 + pausedAt;
+      await rows(`INSERT INTO orders VALUES (${id}, 1000)`);
+      const send = checkout.pool.query.bind(checkout.pool);
+      let count = 0;
+      // The successor must not run in the context of the previous holder's callback.
+      const succeed = AsyncResource.bind(async () => {
+        await client.kv.deleteAll(`order/${id}/`);
+        await using other = await connectTo(server.endpoint);
+        vi.stubGlobal("client", other);
+        await checkout.addFee(id, 10).finally(() => vi.stubGlobal("client", client));
+      });
+      const query = vi.spyOn(checkout.pool, "query").mockImplementation(async (...args) => {
+        if (count++ === pausedAt) await succeed();
+        return send(...args);
+      });
+      onTestFinished(() => query.mockRestore());
+      await expect(checkout.addFee(id, 1)).rejects.toMatchObject({ code: "STALE_FENCE" });
+      expect(await rows(`SELECT cents FROM orders WHERE id = ${id}`)).toEqual([{ cents: 1_010 }]);
+    },
+  );
 
   test("a fence as a parameter is sent as JSON, with a warning that names the number", async () => {
     const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});

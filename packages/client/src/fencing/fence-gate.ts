@@ -62,7 +62,10 @@ export interface FenceGate {
 const RACES_MAX = 100;
 
 /**
- * Creates a gate that protects a resource that cannot compare fences itself.
+ * Creates a gate for a resource that cannot compare fences itself. It rejects a previous holder
+ * that arrives after its successor. **It does not stop a holder that is paused after `admit`,**
+ * because the check is not atomic with the write. For a database, use {@link sqlFence} or
+ * {@link presentFence}.
  *
  * @example
  * ```ts
@@ -71,7 +74,7 @@ const RACES_MAX = 100;
  * const gate = fenceGate(memoryFenceStore());
  * await client.locks.request("printer/1", async (lock) => {
  *   await gate.admit("printer/1", lock.fence); // throws StaleFenceError
- *   console.log("prints");
+ *   console.log("prints"); // after a pause here, a previous holder still prints
  * });
  * ```
  */

@@ -41,6 +41,8 @@ export function setFenceMetadata<M extends { set(key: string, value: string): vo
 /**
  * Wraps a unary grpc-js handler so that it runs only if the call's fence is not stale. Otherwise the call fails with FAILED_PRECONDITION, or
  * with INVALID_ARGUMENT if the fence is malformed.
+ * The check is not atomic with the handler: a request that has passed it can still write after a
+ * successor's. To stop that, the handler must pass the fence to its store.
  *
  * @example
  * ```ts

@@ -42,6 +42,8 @@ export interface FenceRefusal {
 
 /**
  * Checks the fence of a request. Resolves to the response to send if the request is rejected, or to `null` if it may proceed.
+ * The check is not atomic with the handler: a request that has passed it can still write after a
+ * successor's. To stop that, the handler must pass the fence to its store.
  * @throws any error of the gate's store
  * @example
  * ```ts
@@ -104,6 +106,8 @@ interface ExpressResponse {
 
 /**
  * Returns Express middleware that responds with 412 to requests with a stale fence.
+ * The check is not atomic with the handler: a request that has passed it can still write after a
+ * successor's. To stop that, the handler must pass the fence to its store.
  *
  * @example
  * ```ts
@@ -132,6 +136,8 @@ interface FastifyReply {
 
 /**
  * Returns a Fastify `preHandler` hook that responds with 412 to requests with a stale fence.
+ * The check is not atomic with the handler: a request that has passed it can still write after a
+ * successor's. To stop that, the handler must pass the fence to its store.
  *
  * @example
  * ```ts
@@ -160,6 +166,8 @@ interface HonoContext {
 
 /**
  * Returns middleware for Hono, and similar frameworks based on the web `Response`, that responds with 412 to requests with a stale fence.
+ * The check is not atomic with the handler: a request that has passed it can still write after a
+ * successor's. To stop that, the handler must pass the fence to its store.
  *
  * @example
  * ```ts

@@ -5,7 +5,7 @@ import { FENCE_HEADER } from "./http-fence.ts";
 export interface FoundObject {
   /** The object's user metadata. */
   readonly metadata?: Readonly<Record<string, string | undefined>> | undefined;
-  /** Identifies the object's content: an ETag, or a Google Cloud Storage generation. */
+  /** Identifies the object's content: an ETag, or a generation number. */
   readonly version: string;
 }
 
@@ -13,9 +13,9 @@ export interface FoundObject {
 export interface ObjectPrecondition {
   /** The user metadata to store with the object. It contains the fence. */
   readonly metadata: Readonly<Record<string, string>>;
-  /** Headers for stores that compare ETags (S3, R2, Azure). */
+  /** Headers for stores that compare ETags, such as S3. */
   readonly headers: { readonly "if-match"?: string; readonly "if-none-match"?: "*" };
-  /** The precondition for Google Cloud Storage. `"0"` means that the object must not exist. */
+  /** For stores that compare generations. `"0"` means that the object must not exist. */
   readonly ifGenerationMatch: string;
 }
 
@@ -24,19 +24,23 @@ export interface ObjectPrecondition {
  * and is replaced only if it is unchanged since it was read. Pass `null` as `found` if the object does not exist. If the store reports a
  * failed precondition, read the object again and retry.
  *
+ * **Also put the fence into the object's body.** An ETag ignores metadata: if a successor writes
+ * the same bytes, the previous holder's precondition still holds, and its write is accepted.
+ * The store must allow a hyphen in the name of the metadata, `fence-token`.
+ *
  * @throws StaleFenceError if the existing object has a higher fence; RangeError for an invalid token
  * @example
  * ```ts
  * import { type FoundObject, objectPrecondition } from "conclave/client/fencing";
  *
  * // From S3's HeadObject: its Metadata, and its ETag as the version. Use null for a 404.
- * // From getMetadata() of Google Cloud Storage, use the generation as the version.
  * const found: FoundObject = { metadata: { "fence-token": "0000000000000001" }, version: '"5eb6"' };
- * await client.locks.request("report.pdf", async (lock) => {
- *   const { headers, metadata, ifGenerationMatch } = objectPrecondition("report.pdf", found, lock.fence);
- *   // For PutObject: { Metadata: metadata, IfMatch: headers["if-match"], IfNoneMatch: headers["if-none-match"] }
- *   // For file.save(): { metadata: { metadata }, preconditionOpts: { ifGenerationMatch } }
- *   console.log(headers, metadata, ifGenerationMatch);
+ * await client.locks.request("report.json", async (lock) => {
+ *   const { headers, metadata, ifGenerationMatch } = objectPrecondition("report.json", found, lock.fence);
+ *   const body = JSON.stringify({ total: 995, fence: lock.fence.revision });
+ *   // For PutObject: { Body: body, Metadata: metadata,
+ *   //   IfMatch: headers["if-match"], IfNoneMatch: headers["if-none-match"] }
+ *   console.log(body, headers, metadata, ifGenerationMatch);
  * });
  * ```
  */

@@ -9,6 +9,8 @@ export const SEARCHED_OBJECTS_MAX = 200;
 /**
  * Presents a holder's fence to PostgreSQL. Call it first in a transaction: it waits for the open transactions of earlier holders,
  * whose later ones are refused unless this transaction rolls back. The database needs {@link POSTGRES_FENCE_MIGRATION}.
+ * Also call `conclave_fencing.require` for each table, or a driver that loses its connection may
+ * send the remaining writes without the fence.
  *
  * | library | `execute` |
  * |---|---|

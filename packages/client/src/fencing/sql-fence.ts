@@ -24,7 +24,7 @@ export interface SqlFragment {
   readonly values: readonly unknown[];
 }
 
-/** A {@link SqlFragment} that can be passed to a database driver as it is. */
+/** A {@link SqlFragment} that `pg` accepts as it is. Other drivers take its two parts. */
 export interface SqlQuery extends SqlFragment {
   /** One for each placeholder. The array belongs to the caller. */
   readonly values: unknown[];
