@@ -33,6 +33,9 @@ async function migrateDatabase(signal: AbortSignal): Promise<void> {
     const seats = oneTo(1_000).map((number) => `${block}${number}`);
     await insertMissing("seats", seats);
   }
+  for (const table of ["accounts", "orders", "sales", "seats"]) {
+    await sql`SELECT conclave_fencing.require(${table})`.execute(db);
+  }
   await insertMissing("migrations", [1]);
 }
 

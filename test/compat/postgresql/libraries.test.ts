@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { type Client, connect } from "@conclave/client";
 import { presentFence } from "@conclave/client/fencing";
 import { startTestServer, type TestServer } from "@conclave/testing";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { blocksIn, POSTGRESQL_GUIDE } from "../../docs/examples.ts";
 import { RunningCommand, runCommand } from "../../support/run-command.ts";
 import { builtClient, missingOf, pgbouncer, postgresql } from "../../support/tools.ts";
@@ -14,7 +14,16 @@ import { Connection, Database, UNFENCED } from "./database.ts";
 import { startPgBouncer } from "./pgbouncer.ts";
 import { inPrograms, installed } from "./programs.ts";
 
-const LIBRARIES = ["pg", "Drizzle", "Kysely", "Prisma", "Postgres.js"];
+const LIBRARIES = [
+  "pg",
+  "Drizzle",
+  "Kysely",
+  "Prisma",
+  "Postgres.js",
+  "Knex",
+  "TypeORM",
+  "Sequelize",
+];
 const missing = missingOf([await installed(LIBRARIES.join(", ")), builtClient, postgresql]);
 /** Only detects a hang. */
 const PATIENCE_MS = 120_000;
@@ -66,6 +75,7 @@ describe.skipIf(missing !== "")(
     const database = new Database();
     let server: TestServer;
     let client: Client;
+    let closedCount = 0;
 
     beforeAll(async () => {
       server = await startTestServer();
@@ -84,16 +94,67 @@ describe.skipIf(missing !== "")(
       await server.close();
     });
 
-    test("the calls in the guide are those of the programs, and have the types of the libraries", async () => {
+    test("the calls in the manual are those of the programs, and have the types of the libraries", async () => {
       const code = [
         ...blocksIn(POSTGRESQL_GUIDE, "typescript"),
         ...blocksIn(POSTGRESQL_GUIDE, "js"),
+        ...blocksIn("docs/reference/postgresql.md", "js"),
       ].join("");
       const callsIn = (text: string) => new Set(text.match(/await presentFence\(.*\);/g));
       expect(callsIn(code)).toEqual(callsIn(readFileSync(inPrograms("libraries.mjs"), "utf8")));
       const options =
         "--noEmit --allowJs --checkJs --strict --skipLibCheck --module nodenext --target esnext --types node";
       await runInPrograms("typescript/bin/tsc", [...options.split(" "), inPrograms("holder.mjs")]);
+    });
+
+    /** Stops a holder until PostgreSQL has closed its connection, and its successor has written. */
+    async function outliveConnection(library: string, commands: readonly string[], setup = "") {
+      const db = await database.connect();
+      await db.query(`DROP TABLE IF EXISTS entries; CREATE TABLE entries (position int, writer text); ${setup};
+        ALTER ROLE owner SET idle_in_transaction_session_timeout = '2s'`);
+      onTestFinished(async () => void (await db.query("ALTER ROLE owner RESET ALL")));
+      await using holder = new Holder(process.execPath, [
+        inPrograms("holder.mjs"),
+        library,
+        database.url,
+        server.endpoint,
+      ]);
+      const outcomes: string[] = [];
+      for (const command of commands) {
+        const name = `closed-${++closedCount}`;
+        await holder.ask(`acquire ${name}`);
+        const outcome = holder.ask(command);
+        await holder.untilStopped();
+        await using lock = await client.locks.acquire(name, { steal: true });
+        await db.begin("READ COMMITTED", name, lock.fence.revision);
+        await db.query("INSERT INTO entries SELECT count(*), 'next' FROM entries; COMMIT");
+        holder.kill("SIGCONT");
+        outcomes.push(await outcome);
+      }
+      return { outcomes, writers: await db.rows("SELECT DISTINCT writer FROM entries ORDER BY 1") };
+    }
+
+    test.each(LIBRARIES)(
+      "%s fails the rest of a transaction whose connection was closed",
+      async (library) => {
+        const commands = ["linger", "append read", "append written"];
+        expect(await outliveConnection(library, commands)).toEqual({
+          outcomes: commands.map(() => expect.stringMatching(/error/i)),
+          writers: ["next"],
+        });
+      },
+    );
+
+    test("Postgres.js 3 writes after its successor, unless the table requires a fence", async () => {
+      expect(await outliveConnection("Postgres.js 3", ["linger"])).toEqual({
+        outcomes: ["written"],
+        writers: ["next", "previous"],
+      });
+      const require = "SELECT conclave_fencing.require('entries')";
+      expect(await outliveConnection("Postgres.js 3", ["linger"], require)).toEqual({
+        outcomes: [expect.stringContaining(UNFENCED.code)],
+        writers: ["next"],
+      });
     });
 
     for (const isPooled of [false, true]) {

@@ -20,7 +20,9 @@ async function startWithCredit() {
   const production = await startProduction();
   production.start("pricing");
   const shop = await openShop(production);
-  await production.database.query("UPDATE accounts SET credit_cents = 3000 WHERE id = 1");
+  await production.database.query(
+    "SELECT conclave_fencing.bypass(); UPDATE accounts SET credit_cents = 3000 WHERE id = 1",
+  );
   return { ...production, shop };
 }
 
@@ -101,7 +103,9 @@ export function describeFaults(): void {
       await buy();
       expect.soft(payments.hasCharged(token)).toBe(true);
 
-      await database.query("UPDATE accounts SET credit_cents = 9000 WHERE id = 1");
+      await database.query(
+        "SELECT conclave_fencing.bypass(); UPDATE accounts SET credit_cents = 9000 WHERE id = 1",
+      );
       expect(await (await shop.reserve("A2")).buy()).toMatchObject({ cents: 0 });
     });
 

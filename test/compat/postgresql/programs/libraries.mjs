@@ -1,6 +1,6 @@
 /**
- * A fenced transaction with each library, in the form that docs/guides/fence-postgresql.md shows. `work` gets the library's way to count
- * the entries and to insert one.
+ * A fenced transaction with each library, in the form that the manual shows. `work` gets the
+ * library's way to count the entries and to insert one.
  */
 import { presentFence } from "@conclave/client/fencing";
 import pg from "pg";
@@ -12,10 +12,18 @@ import pg from "pg";
  * @typedef {(lock: import("@conclave/client").Ownership | null, work: (entries: Entries) => Promise<void>) => Promise<unknown>} Transaction
  */
 
-/** @type {Record<string, (url: string, onStep: OnStep) => Promise<Transaction>>} */
+/** With the listeners of the guide. @param {string} connectionString */
+function poolOf(connectionString) {
+  const pool = new pg.Pool({ connectionString });
+  pool.on("connect", (db) => db.on("error", console.error));
+  pool.on("error", () => {});
+  return pool;
+}
+
+/** @type {Record<string, (url: string, onStep: OnStep, name?: string) => Promise<Transaction>>} */
 export const LIBRARIES = {
   async pg(connectionString, onStep) {
-    const pool = new pg.Pool({ connectionString });
+    const pool = poolOf(connectionString);
     return async (lock, work) => {
       const db = await pool.connect();
       try {
@@ -41,7 +49,7 @@ export const LIBRARIES = {
     const { drizzle } = await import("drizzle-orm/node-postgres");
     const { integer, pgTable, text } = await import("drizzle-orm/pg-core");
     const entries = pgTable("entries", { position: integer(), writer: text() });
-    const db = drizzle(new pg.Pool({ connectionString }));
+    const db = drizzle(poolOf(connectionString));
     return (lock, work) =>
       db.transaction(async (tx) => {
         onStep("begun");
@@ -57,7 +65,7 @@ export const LIBRARIES = {
     const { Kysely, PostgresDialect, sql } = await import("kysely");
     /** @type {import("kysely").Kysely<{ entries: Entry }>} */
     const db = new Kysely({
-      dialect: new PostgresDialect({ pool: new pg.Pool({ connectionString }) }),
+      dialect: new PostgresDialect({ pool: poolOf(connectionString) }),
     });
     return (lock, work) =>
       db.transaction().execute(async (tx) => {
@@ -86,8 +94,70 @@ export const LIBRARIES = {
       });
   },
 
-  async "Postgres.js"(url, onStep) {
-    const { default: postgres } = await import("postgres");
+  async Knex(connection, onStep) {
+    const { default: createKnex } = await import("knex");
+    const knex = createKnex({ client: "pg", connection });
+    return (lock, work) =>
+      knex.transaction(async (tx) => {
+        onStep("begun");
+        if (lock)
+          await presentFence(lock, (query) => tx.raw(query.template[0].join("?"), query.values));
+        await work({
+          count: async () => (await tx("entries").select()).length,
+          insert: (entry) => tx("entries").insert(entry),
+        });
+      });
+  },
+
+  async TypeORM(url, onStep) {
+    const { DataSource, EntitySchema } = await import("typeorm");
+    /** @type {import("typeorm").EntitySchema<Entry>} */
+    const entries = new EntitySchema({
+      name: "entries",
+      columns: { position: { type: "int", primary: true }, writer: { type: "text" } },
+    });
+    const dataSource = await new DataSource({
+      type: "postgres",
+      url,
+      entities: [entries],
+    }).initialize();
+    return (lock, work) =>
+      dataSource.transaction(async (tx) => {
+        onStep("begun");
+        if (lock) await presentFence(lock, (query) => tx.query(query.text, query.values));
+        await work({
+          count: () => tx.count(entries),
+          insert: (entry) => tx.insert(entries, entry),
+        });
+      });
+  },
+
+  async Sequelize(url, onStep) {
+    const { DataTypes, Sequelize } = await import("sequelize");
+    const db = new Sequelize(url, { logging: false });
+    const columns = {
+      position: { type: DataTypes.INTEGER, primaryKey: true },
+      writer: DataTypes.TEXT,
+    };
+    const entries = db.define("entries", columns, { timestamps: false });
+    return (lock, work) =>
+      db.transaction(async (transaction) => {
+        onStep("begun");
+        if (lock)
+          await presentFence(lock, (q) => db.query(q.text, { bind: q.values, transaction }));
+        await work({
+          count: () => entries.count({ transaction }),
+          insert: (entry) => entries.create(entry, { transaction }),
+        });
+      });
+  },
+
+  "Postgres.js 3": (url, onStep) => LIBRARIES["Postgres.js"](url, onStep, "postgres-3"),
+
+  async "Postgres.js"(url, onStep, name) {
+    const { default: postgres } = await (name
+      ? /** @type {never} */ (import(name))
+      : import("postgres"));
     // PgBouncer supports named statements only from version 1.21.
     const sql = postgres(url, { prepare: false });
     return (lock, work) =>
