@@ -13,11 +13,15 @@ import { guideExamples, javaScriptOf } from "./examples.ts";
 type Program = (client: Client, process: object) => Promise<void>;
 
 /** The first example of a guide that contains `text`, as a function, without the line that ends it early. */
-async function programOf(guide: string, text: string): Promise<Program> {
+async function programOf(
+  guide: string,
+  text: string,
+  edit = (source: string) => source,
+): Promise<Program> {
   const example = guideExamples().find(
     ({ subject, source }) => subject === `docs/guides/${guide}` && source.includes(text),
   )!;
-  const source = example.source.replace(/^.*\/\/ ends this example$/m, "");
+  const source = edit(example.source).replace(/^.*\/\/ ends this example$/m, "");
   const lines = javaScriptOf({ ...example, source }, "").split("\n");
   const imports = lines.filter((line) => line.startsWith("import "));
   const body = lines.filter((line) => !/^(import|export) /.test(line));
@@ -62,6 +66,47 @@ test("the shard guide's loop keeps its pace, stops while paused, and repeats wit
   expect(await run()).toEqual(first);
   expect(warn).not.toHaveBeenCalled();
 });
+
+const PARTS = ["europe", "america", "asia"];
+const STEPS = ["load", "match", "report"];
+
+// The first party computes a step for 1 s and the others for 2 s, so it dies in turn at both.
+test.each(
+  [500, 1_500, 2_500, 3_500, 4_500, 5_500].flatMap((atMs) => [
+    [atMs, 1_000],
+    [atMs, 15_000],
+  ]),
+)(
+  "the barrier guide's steps stay in order if a party dies at %i ms and restarts %i ms later",
+  async (atMs, downMs) => {
+    const program = await programOf("barriers-and-latches.md", "countDown", (source) =>
+      source
+        .replace(/\/\/ … compute.*/, "await process.compute(step);")
+        .replace(/^await Promise.all.*/m, 'await work("run", process.part);'),
+    );
+    await simulate({ members: 1 }, async (sim) => {
+      const finished = new Set<string>();
+      const early: string[] = [];
+      const run = (part: string, client = sim.client()) => {
+        const compute = async (step: string) => {
+          const before = STEPS[STEPS.indexOf(step) - 1];
+          if (before && PARTS.some((each) => !finished.has(before + each))) early.push(step + part);
+          await sim.sleep(part === "europe" ? "1s" : "2s", client);
+          finished.add(step + part);
+        };
+        return program(client, { part, compute });
+      };
+      const victim = sim.client();
+      run("europe", victim).catch(() => {});
+      const others = [run("america"), run("asia")];
+      await sim.advance(atMs);
+      sim.crash(victim);
+      await sim.advance(downMs);
+      await Promise.all([...others, run("europe")]);
+      expect({ early, finished: finished.size }).toEqual({ early: [], finished: 9 });
+    });
+  },
+);
 
 test("no loop in a guide waits on a real timer", () => {
   const looping = guideExamples().filter(({ source }) => source.includes("while ("));

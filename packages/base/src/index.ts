@@ -3,6 +3,7 @@ export { type ByteString, byteStringOf, bytesOf, utf8ByteString } from "./byte-s
 export type { Clock, Timer } from "./clock.ts";
 export { crc32c } from "./crc32c.ts";
 export { type Deferred, deferred } from "./deferred.ts";
+export { escaped, escapedLines } from "./escaped.ts";
 export { Fifo } from "./fifo.ts";
 export { codeName, Status, type StatusCode } from "./grpc-status.ts";
 export { Heap } from "./heap.ts";

@@ -1,4 +1,18 @@
 /** The formats that the SDK stores, and the parts of a client, for the server's console, command line and discovery route. No semver. */
+
+export { REDLOCK_PREFIX, redlockNameOf, redlockQueueOf } from "./adapters/redlock-names.ts";
+export { readSnapshotBytes, verifiedSnapshotBytes } from "./admin/snapshot-bytes.ts";
+export { mayBeHold, ticketKey } from "./barriers/hold-format.ts";
+export {
+  olderLatchName,
+  type StoredCyclicBarrier,
+  type StoredLatch,
+  type StoredParty,
+  storedCyclicBarrierOf,
+  storedLatchOf,
+  storedPartyOf,
+} from "./barriers/recognize.ts";
+export { roundsKey } from "./barriers/rounds.ts";
 export { Client } from "./client.ts";
 export { connectWithWording } from "./connect.ts";
 export { parseAddress } from "./discovery/address.ts";

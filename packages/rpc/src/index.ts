@@ -52,6 +52,7 @@ export {
   sniff,
 } from "./server/sniff.ts";
 export type { BodyReader, WebAnswer, WebHead, WebRequest } from "./server/web-call.ts";
+export { lacksDigitalSignature } from "./tls/key-usage.ts";
 export {
   certificatesAmong,
   type FoundCertificates,

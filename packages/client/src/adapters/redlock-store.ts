@@ -1,7 +1,7 @@
 /**
  * How redlock's locks are stored. As in Redis, a lock belongs to any process that knows its value, not to a connection: it is one key per
  * resource, on a lease that nobody renews. The keys have the layout of `client.locks`, which earlier releases used for them, so
- * both exclude each other. The value is their createRevision.
+ * adapters of all releases exclude each other. The value is their createRevision.
  */
 
 import type { Timer } from "@conclave/base";
@@ -28,20 +28,18 @@ import { beginHold } from "../observe/diagnostics.ts";
 import { LocalQueues } from "../ownership/waiting/local-queue.ts";
 import { originOf, wallNowMs } from "../runtime/runtime.ts";
 import { PRIORITY } from "../transport/transport.ts";
+import { redlockNameOf, redlockQueueOf } from "./redlock-names.ts";
 
 /** A lock has to fit into one transaction, and its waiter into one lock. Count. */
 const RESOURCES_MAX = 32;
 
 /** The names under which resources are locked. @throws RangeError */
 export function namesOf(resources: readonly string[]): string[] {
-  const names = [...new Set(resources)].map((each) => `redlock/=${encodeURIComponent(each)}`);
+  const names = [...new Set(resources)].map(redlockNameOf);
   const isInRange = names.length >= 1 && names.length <= RESOURCES_MAX;
   mustCount(isInRange, "resources", `1 to ${RESOURCES_MAX} names`, names.length);
   return names;
 }
-
-/** The ordinary lock that keeps the waiters for `name` in order. */
-const queueOf = (name: string): string => `${name}:waiting`;
 
 /** A lock that this client acquired or extended. */
 interface Tracked {
@@ -97,7 +95,10 @@ export class RedlockStore {
     signal: AbortSignal,
     attempt: () => Promise<Result | null>,
   ): Promise<Result> {
-    await using turn = await client.locks.acquire(names.map(queueOf), { signal, timeout: FOREVER });
+    await using turn = await client.locks.acquire(names.map(redlockQueueOf), {
+      signal,
+      timeout: FOREVER,
+    });
     using ending = new JointSignal(signal, turn.signal);
     for (;;) {
       for (const name of names) await this.#untilFree(client, name, ending.signal);
@@ -218,7 +219,7 @@ function creation(
   leaseId: bigint,
   isFirst: boolean,
 ): KeysWrite {
-  const empty = isFirst ? names : [...names, ...names.map(queueOf)];
+  const empty = isFirst ? names : [...names, ...names.map(redlockQueueOf)];
   const text = JSON.stringify({ ...originOf(runtime), since: new Date(wallNowMs(runtime)) });
   return {
     conditions: empty.map((name) => compare({ prefix: `${name}/` }).absent()),

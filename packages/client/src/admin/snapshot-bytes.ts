@@ -101,11 +101,8 @@ async function writeChecked(
   onProgress?: (writtenBytes: number) => void,
 ): Promise<number> {
   await using file = await open(path, "w", 0o600); // The file contains all keys.
-  const hash = createHash("sha256");
-  /** The last bytes received, which may turn out to be the checksum. */
-  let tail: Uint8Array = new Uint8Array(0);
   let [sizeBytes, syncedBytes] = [0, 0];
-  for await (const chunk of bytes) {
+  for await (const chunk of verifiedSnapshotBytes(bytes)) {
     await file.appendFile(chunk); // `write` would accept a short write to a full disk.
     sizeBytes += chunk.length;
     if (sizeBytes - syncedBytes >= SYNC_BYTES) {
@@ -113,12 +110,25 @@ async function writeChecked(
       syncedBytes = sizeBytes;
     }
     onProgress?.(sizeBytes);
+  }
+  await file.sync();
+  return sizeBytes;
+}
+
+/** Passes a snapshot on. @throws ConclaveError CORRUPT at its end, unless its checksum is right */
+export async function* verifiedSnapshotBytes(
+  bytes: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  const hash = createHash("sha256");
+  /** The last bytes received, which may turn out to be the checksum. */
+  let tail: Uint8Array = new Uint8Array(0);
+  for await (const chunk of bytes) {
+    yield chunk;
     const unhashed = Buffer.concat([tail, chunk]);
     const cut = Math.max(0, unhashed.length - CHECKSUM_BYTES);
     hash.update(unhashed.subarray(0, cut));
     tail = unhashed.subarray(cut);
   }
-  await file.sync();
-  if (hash.digest().equals(tail)) return sizeBytes;
+  if (hash.digest().equals(tail)) return;
   throw new ConclaveError("CORRUPT", "not-applied", "snapshot: checksum mismatch");
 }

@@ -123,6 +123,9 @@ export class JointSignal implements Disposable {
 
 /** The caller's signal and a timeout combined, for an operation of several steps. It aborts with the error to reject with. */
 export class OperationLimit extends JointSignal {
+  /** Ends it with its timeout, without waiting for the timer. Null without a timeout. */
+  readonly expire: (() => void) | null = null;
+
   constructor(
     clock: Clock,
     what: string,
@@ -135,8 +138,8 @@ export class OperationLimit extends JointSignal {
     super();
     const { signal, timeoutMs } = limits;
     if (timeoutMs !== undefined) {
-      const expire = () => this.end(timeoutError(what, timeoutMs, outage?.() ?? null));
-      const timer = clock.setTimer(Math.max(0, timeoutMs - spentMs), expire, true);
+      this.expire = () => this.end(timeoutError(what, timeoutMs, outage?.() ?? null));
+      const timer = clock.setTimer(Math.max(0, timeoutMs - spentMs), this.expire, true);
       this.stopWith(() => timer.cancel());
     }
     if (signal !== undefined) {

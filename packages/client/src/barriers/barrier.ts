@@ -1,4 +1,4 @@
-import { type Event, EventType, OWN_PREFIX } from "@conclave/wire";
+import { type Event, EventType } from "@conclave/wire";
 import { checkOptions, nameOf, type Rules } from "../arguments/arguments.ts";
 import { CALL_RULES, type CallOptions } from "../arguments/limits.ts";
 import { inDoubt, orAborted } from "../async/abort.ts";
@@ -14,6 +14,7 @@ import { drawNonce } from "../runtime/runtime.ts";
 import { assertHadSpace } from "../session/full-store.ts";
 import type { Session } from "../session/session.ts";
 import { type CyclicBarrier, NamedCyclicBarrier } from "./cyclic-barrier.ts";
+import { ticketKey } from "./hold-format.ts";
 import { limiterFor, positiveCount, waitForKey } from "./waits.ts";
 
 /** Options of {@link Barrier.hold}. */
@@ -80,7 +81,7 @@ class KeyBarrier implements Barrier {
   constructor(context: ClientContext, key: string) {
     this.#context = context;
     this.#key = key;
-    this.#ticket = `${OWN_PREFIX}hold/${key}`;
+    this.#ticket = ticketKey(key);
     this.#limit = limiterFor(context, key, RULES);
   }
 
@@ -200,7 +201,7 @@ class KeyBarrier implements Barrier {
   }
 }
 
-/** A user without permission for {@link OWN_PREFIX} can still hold a barrier, without a ticket. */
+/** A user without permission for the SDK's own keys can still hold a barrier, without a ticket. */
 function nullIfDenied(error: unknown): null {
   if (isKind(error, "denied")) return null;
   throw error;

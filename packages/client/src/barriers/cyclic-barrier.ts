@@ -1,3 +1,4 @@
+import { escaped } from "@conclave/base";
 import type { Rules } from "../arguments/arguments.ts";
 import { CALL_RULES, type CallOptions, type Duration } from "../arguments/limits.ts";
 import { inDoubt } from "../async/abort.ts";
@@ -32,8 +33,9 @@ import { checkCallerName, limiterFor } from "./waits.ts";
  */
 export interface ArriveOptions {
   /**
-   * Identifies the party, so that it counts once even if its process restarts. If an earlier call
-   * with this name is still waiting, that generation is broken, and this call joins the next.
+   * Identifies the party, so that it counts once in a generation. If an earlier call with this name
+   * is still waiting, that generation is broken, and this call joins the next. A restarted party
+   * can still fall a step behind the others; a latch for each step prevents that.
    * Default: every call is a party.
    */
   readonly by?: string;
@@ -47,7 +49,7 @@ export interface ArriveOptions {
 
 /** The result of a wait in which all parties arrived. */
 export interface Tripped {
-  /** The number of the generation, from 1. */
+  /** The number of the generation, from 1. Broken generations count too. */
   readonly generation: number;
   /** Whether this party arrived last. True for exactly one party, so it can be used to choose one. */
   readonly isLast: boolean;
@@ -103,8 +105,9 @@ export interface CyclicBarrier {
    */
   arriveAndWait(options?: ArriveOptions): Promise<Tripped>;
   /**
-   * Waits until all parties have entered. They also leave together (a double barrier). A party that dies inside does not
-   * block the others. The phase is left with {@link BarrierPhase.leave}, or by `await using`.
+   * Waits until all parties have entered. They also leave together (a double barrier). A party that dies inside counts
+   * as having left once its session expires.
+   * The phase is left with {@link BarrierPhase.leave}, or by `await using`.
    * @throws as `arriveAndWait` does
    */
   enter(options?: ArriveOptions): Promise<BarrierPhase>;
@@ -226,7 +229,8 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     if (round.tripped) return { party, round };
     party.leave();
     const what = `generation ${round.generation} of ${JSON.stringify(this.#name)}`;
-    const message = `${what} is broken: one of its parties cancelled or died`;
+    const who = party.departed?.who ?? "one of its parties";
+    const message = escaped(`${what} is broken: ${who} cancelled or died`);
     throw new ConclaveError("BARRIER_BROKEN", "not-applied", message);
   }
 

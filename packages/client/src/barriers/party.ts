@@ -76,6 +76,7 @@ export class Party {
   #state!: BarrierState;
   /** The party that this one watches. Null: it watches all, because it is the first or cannot see the first. */
   #first: Arrival | null = null;
+  #departed: Arrival | null = null;
 
   constructor(
     context: ClientContext,
@@ -93,6 +94,11 @@ export class Party {
 
   get rounds(): Rounds {
     return this.#state.rounds;
+  }
+
+  /** The party whose departure broke the round, if this one saw it go before the round ended. */
+  get departed(): Arrival | null {
+    return this.#departed;
   }
 
   /** True for exactly one party of a round that tripped. */
@@ -197,6 +203,8 @@ export class Party {
       }
       if (round !== null) return round;
       const step = this.#roster.nextStep(this.#state.revision);
+      // Once the round has ended, the roster may also show parties that left because of that.
+      if (step.kind === "break") this.#departed ??= this.#roster.firstGone(step.upTo);
       if (step.kind === "wait") await this.#untilChange(signal);
       else await this.#endRound(step, signal);
       await this.#refresh(signal);
@@ -328,6 +336,7 @@ export class Party {
   #beginRound(): void {
     const { first } = this.#state;
     this.#first = first?.parties === this.#parties && first.key !== this.#key ? first : null;
+    this.#departed = null;
     this.#roster = new Roster(this.#own);
     this.#roster.add(this.#first);
   }

@@ -37,10 +37,16 @@ export class Rounds {
   /** @throws ConclaveError INVALID_VALUE unless the value was written by {@link toText} */
   static read(name: string, pair?: Pick<KeyValue, "text" | "modRevision"> | null): Rounds {
     if (!pair) return new Rounds([]);
+    const rounds = Rounds.parse(pair);
+    if (rounds !== null) return rounds;
+    throw invalidValueError(roundsKey(name), "it does not hold the rounds of a barrier");
+  }
+
+  /** Null unless the value was written by {@link toText}. */
+  static parse(pair: Pick<KeyValue, "text" | "modRevision">): Rounds | null {
     const kept = jsonOrNull(pair.text);
     const isValid = Array.isArray(kept) && kept.length > 0 && kept.map(Object).every(isRound);
-    if (isValid) return new Rounds(kept, pair.modRevision);
-    throw invalidValueError(roundsKey(name), "it does not hold the rounds of a barrier");
+    return isValid ? new Rounds(kept, pair.modRevision) : null;
   }
 
   toText(): string {
@@ -115,7 +121,12 @@ export function arrivalOf(
   if (pair.leaseId === 0n || key.includes("/", queuePrefix(name).length)) return null;
   const { parties, who } = Object(jsonOrNull(pair.text));
   return Number.isSafeInteger(parties)
-    ? { key, revision: pair.createRevision, parties, who }
+    ? {
+        key,
+        revision: pair.createRevision,
+        parties,
+        who: typeof who === "string" ? who : undefined,
+      }
     : null;
 }
 
@@ -181,6 +192,12 @@ export class Roster {
     for (const { key, revision } of this.#arrived.values()) {
       if (revision <= seenTo && !present.has(key)) this.#gone.add(key);
     }
+  }
+
+  /** The first party that was seen to go, among those that arrived up to revision `upTo`. */
+  firstGone(upTo: number): Arrival | null {
+    const gone = [...this.#gone].map((key) => this.#arrived.get(key)!);
+    return gone.find(({ revision }) => revision <= upTo) ?? null;
   }
 
   nextStep(revision: number): Step {

@@ -1,3 +1,4 @@
+import { escapedLines } from "@conclave/base";
 import { recognizeCopies } from "./copies.ts";
 import { SDK_WORDING, type Wording } from "./wording.ts";
 
@@ -123,7 +124,8 @@ export class ConclaveError extends Error {
   declare readonly holder?: BlockingHolder;
 
   constructor(code: ErrorCode, outcome: Outcome, message: string, options?: ErrorOptions) {
-    super(message, options);
+    // Messages quote the names and labels of other clients, and end up on terminals.
+    super(typeof message === "string" ? escapedLines(message) : message, options);
     this.code = code;
     this.outcome = outcome;
   }

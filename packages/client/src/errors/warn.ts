@@ -1,5 +1,7 @@
 /** The process warnings of the SDK. docs/reference/warnings.md gives the cause and the remedy of each code. */
 
+import { escapedLines } from "@conclave/base";
+
 export type WarningCode =
   | "CONCLAVE_BLIND_HOLD"
   | "CONCLAVE_CHAOS"
@@ -53,7 +55,7 @@ export function warn(code: WarningCode, message: string, once?: Once): void {
     if (!isWarningDue(code, once)) return;
     keysOf(code, once).add(once.key ?? "");
   }
-  process.emitWarning(message, { code });
+  process.emitWarning(escapedLines(message), { code });
 }
 
 /** Whether {@link warn} would emit this warning. It spares a caller an expensive check or message. */
@@ -64,7 +66,10 @@ export function isWarningDue(code: WarningCode, once: Once): boolean {
 
 /** For a listener of the `exit` event. {@link warn} waits for the next tick, and there is none. */
 export function warnAtExit(code: WarningCode, message: string): void {
-  process.emit("warning", Object.assign(new Error(message), { name: "Warning", code }));
+  process.emit(
+    "warning",
+    Object.assign(new Error(escapedLines(message)), { name: "Warning", code }),
+  );
 }
 
 function keysOf(code: WarningCode, { owner = process, topic = "" }: Once): Set<string> {

@@ -67,6 +67,9 @@ export class Acquisition implements Disposable {
   readonly #wait: Wait;
   readonly #own: OperationLimit | null = null;
   readonly #seat: RequestSeat | undefined;
+  /** When it began, and when its timeout ends. Both are Infinity without a timeout. */
+  readonly #sinceMs: number = Infinity;
+  readonly #deadlineMs: number = Infinity;
   #attempt: JointSignal | null = null;
 
   /**
@@ -90,6 +93,10 @@ export class Acquisition implements Disposable {
       const what = `${verb} ${options.names.map((name) => JSON.stringify(name)).join(", ")}`;
       this.#own = new OperationLimit(context.runtime.clock, what, limits, seat?.waitedMs);
       this.#own.alsoEndWith(this.#shutdownSignal);
+    }
+    if (limits.timeoutMs !== undefined) {
+      this.#sinceMs = context.runtime.clock.nowMs();
+      this.#deadlineMs = this.#sinceMs + limits.timeoutMs - (seat?.waitedMs ?? 0);
     }
     this.signal = this.#own?.signal ?? this.#shutdownSignal;
   }
@@ -131,6 +138,15 @@ export class Acquisition implements Disposable {
   onWaitingForOthers(): void {
     this.#obstacle = "awaited";
     this.#seat?.leave();
+  }
+
+  /**
+   * Aborts {@link signal} if it has waited for others beyond its timeout. Timers fire one at a
+   * time, so each timeout of a burst would otherwise let another overdue request write a key.
+   */
+  checkDeadline(): void {
+    if (this.#obstacle !== "awaited" || !this.hasTimeout) return;
+    if (this.context.runtime.clock.nowMs() >= this.#deadlineMs) this.#own?.expire?.();
   }
 
   /** Ties the current attempt to its session. */
@@ -190,6 +206,7 @@ export class Acquisition implements Disposable {
       keys: entry?.keys ?? [],
       mayBeDeadlock: within?.length === 0,
       obstacle: this.#obstacle,
+      sinceMs: this.#sinceMs,
     };
     return await withHolder(context, error, names, wait);
   }

@@ -66,6 +66,7 @@ export class AttemptTickets {
   /** Creates the entry behind those of the earlier tasks. */
   createInOrder(entry: Entry): Promise<unknown> {
     const ticket = this.forHandover;
+    this.#acquisition.checkDeadline();
     if (ticket?.previous) return this.#createAfterPrevious(entry, ticket);
     this.onSending(entry);
     return entry.create(this.#acquisition.signal);
@@ -80,6 +81,7 @@ export class AttemptTickets {
     const { context, signal } = this.#acquisition;
     for (let mayFollow = context.transport.isConclave; ; mayFollow = false) {
       while (mustWait(ticket, mayFollow)) await ticket.previous!.untilChanged(signal);
+      this.#acquisition.checkDeadline();
       const key = ticket.previous?.entry?.keys[0];
       this.onSending(entry);
       await entry.create(signal, key === undefined ? [] : [compare({ key }).exists()]);

@@ -1,3 +1,4 @@
+import { escaped } from "@conclave/base";
 import { isSdkCandidate } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
 import { type BlockingHolder, ConclaveError } from "../errors/errors.ts";
@@ -8,6 +9,7 @@ import { originOf, type Runtime, wallNowMs } from "../runtime/runtime.ts";
 import { processOfLease } from "../session/lease-process.ts";
 import { AbandonedKeys } from "./abandoned-keys.ts";
 import { dateOf, entryFacts, isDelay, ownerOf, type QueuedEntry, queuedEntries } from "./query.ts";
+import { SharedReads } from "./shared-reads.ts";
 
 /** How long the explanation may delay a timeout, ms. */
 export const DIAGNOSIS_TIMEOUT_MS = 500;
@@ -37,10 +39,18 @@ interface Wait {
   readonly mayBeDeadlock: boolean;
   /** Whether it has waited for another request, or has found the name taken and did not wait. */
   readonly obstacle: "none" | "awaited" | "found";
+  /** When it began, on the client's clock; Infinity if that is unknown. */
+  readonly sinceMs: number;
 }
 
 /** The caller has only learned that the name was not free in time. */
-const UNKNOWN_WAIT: Wait = { queuedAt: Infinity, keys: [], mayBeDeadlock: false, obstacle: "none" };
+const UNKNOWN_WAIT: Wait = {
+  queuedAt: Infinity,
+  keys: [],
+  mayBeDeadlock: false,
+  obstacle: "none",
+  sinceMs: Infinity,
+};
 
 /** The entry of a lock that this client holds. */
 interface OwnEntry {
@@ -115,7 +125,9 @@ async function findBlocker(
     limit: ENTRIES_MAX,
     timeout: DIAGNOSIS_TIMEOUT_MS,
   } as const;
-  const { items, more } = await context.kv.getAll(queuePrefix(name), options);
+  const { items, more } = await context
+    .singleton(SharedReads)
+    .read(`queue ${name}`, wait.sinceMs, () => context.kv.getAll(queuePrefix(name), options));
   const before = items.filter((each) => isEntry(each) && isAhead(each));
   if (before.length === 0) return null;
   const entries = queuedEntries(before);
@@ -144,8 +156,9 @@ async function holderOf(
   const owner = ownerOf(facts);
   const isAsked =
     (owner.host === null || owner.pid === null) && isSdkCandidate(key) && timeoutMs >= 1;
+  const ask = () => processOfLease(context.transport, kv.leaseId, { timeoutMs });
   const process = isAsked
-    ? await processOfLease(context.transport, kv.leaseId, { timeoutMs })
+    ? await context.singleton(SharedReads).read(`lease ${kv.leaseId}`, -Infinity, ask)
     : null;
   return { name, ...owner, ...process, since: dateOf(facts.since), fence: kv.createRevision, key };
 }
@@ -176,7 +189,7 @@ export async function withDiagnosis(
   });
   if (found === null) return timeout;
   const { code, outcome, message, cause } = timeout;
-  return new ConclaveError(code, outcome, `${message}: ${found}`, { cause });
+  return new ConclaveError(code, outcome, escaped(`${message}: ${found}`), { cause });
 }
 
 function describe(runtime: Runtime, holder: BlockingHolder, kv: KeyValue): string {

@@ -1,5 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { lacksDigitalSignature } from "@conclave/rpc";
 import { ConclaveError } from "../errors/errors.ts";
 import type { Wording } from "../errors/wording.ts";
 import type { TlsOptions } from "./tls-files.ts";
@@ -179,11 +180,14 @@ function refusedCertificate({ tls = {}, wording }: FailedCall): string {
     return `${refused}it may have rejected the client certificate`;
   if (!cert || !key)
     return `${refused}it may require a client certificate, ${wording.cert} with ${wording.key}`;
-  const { validTo: ended, keyUsage } = new X509Certificate(String(cert));
+  const certificate = new X509Certificate(String(cert));
+  const { validTo: ended, keyUsage } = certificate;
   if (keyUsage?.includes(CLIENT_AUTH) === false)
     return `${refused}the client certificate, ${wording.cert}, lacks the extended key usage clientAuth; reissue it`;
-  return Date.parse(ended) < Date.now()
-    ? `${refused}the client certificate, ${wording.cert}, expired on ${ended}; renew it`
+  if (Date.parse(ended) < Date.now())
+    return `${refused}the client certificate, ${wording.cert}, expired on ${ended}; renew it`;
+  return lacksDigitalSignature(certificate)
+    ? `${refused}the client certificate, ${wording.cert}, lacks the key usage digitalSignature, which Conclave requires; reissue it`
     : `${refused}it may not trust the issuer of the client certificate, ${wording.cert}`;
 }
 

@@ -75,8 +75,9 @@ export const withoutCredentials = (endpoint: string): string => endpoint.replace
 
 function notAnEndpoint(endpoint: string, cause?: unknown): TypeError {
   const shown = endpoint.replace(CREDENTIALS, "$1…@");
-  const form =
-    "expected http://host:port, https://host:port, host:port or unix:path; pass several endpoints as an array";
+  // The command line splits its lists itself, so only a program gets this advice.
+  const advice = shown.includes(",") ? "; pass several endpoints as an array" : "";
+  const form = `expected http://host:port, https://host:port, host:port or unix:path${advice}`;
   const options = shown === endpoint ? { cause } : {}; // The cause repeats the input.
   return new TypeError(`not an endpoint: ${JSON.stringify(shown)}; ${form}`, options);
 }
