@@ -64,3 +64,24 @@ describe.skipIf(!openssl.present)(`a certificate without clientAuth${missingOf([
     expect(warn.mock.lastCall?.[1].reason).toContain("clientAuth");
   });
 });
+
+describe.skipIf(!openssl.present)(
+  `the key usage of a peer certificate${missingOf([openssl])}`,
+  () => {
+    test.each([
+      ["keyEncipherment,dataEncipherment", true],
+      ["critical,keyEncipherment,decipherOnly", true],
+      ["critical,digitalSignature,keyEncipherment", false],
+    ])("%s causes a warning: %s", async (usage, isWarned) => {
+      await using authority = await CertificateAuthority.create();
+      const own = await authority.issue("m", undefined, ["-addext", `keyUsage=${usage}`]);
+      const { warn, warned } = await open({
+        peerCertFile: own.certFile,
+        peerKeyFile: own.keyFile,
+        peerTrustedCaFile: authority.ca.certFile,
+      });
+      expect(warn.mock.calls.some(([message]) => /digitalSignature/.test(message))).toBe(isWarned);
+      expect(warned()).toEqual([]);
+    });
+  },
+);

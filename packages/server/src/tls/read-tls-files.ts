@@ -1,6 +1,7 @@
 import { type KeyObject, X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { createSecureContext, type TlsOptions } from "node:tls";
+import { lacksDigitalSignature } from "@conclave/rpc";
 import type { TlsSettings } from "../config/options.ts";
 import { TLS_SETTINGS } from "../config/tls-settings.ts";
 import { ConfigError } from "../config/values.ts";
@@ -18,6 +19,8 @@ export interface TlsFiles {
   readonly authorityValidTo: Date | null;
   /** Whether the extended key usages of the chain, if it has any, allow client authentication. */
   readonly allowsClientAuth: boolean;
+  /** Whether the key usage of the certificate itself rules out client authentication. */
+  readonly lacksDigitalSignature: boolean;
   readonly revocationLists: readonly RevocationList[];
   /** The parts of the files that cannot be read. */
   readonly warnings: readonly string[];
@@ -78,6 +81,7 @@ export async function readTlsFiles(settings: TlsSettings): Promise<TlsFiles> {
     validTo,
     authorityValidTo,
     allowsClientAuth: own.chain.every(({ keyUsage }) => keyUsage?.includes(CLIENT_AUTH) ?? true),
+    lacksDigitalSignature: lacksDigitalSignature(own.chain[0]!),
     revocationLists,
     warnings: [...warnings],
     skipped: [...skipped],

@@ -122,13 +122,9 @@ export class TlsCertificate {
     for (const problem of [...this.#files.warnings, ...this.#files.skipped]) {
       this.#logger.warn("a part of a TLS file cannot be read", { problem });
     }
-    if (this.#settings.needsClientAuth && !this.#files.allowsClientAuth) {
-      const alternative =
-        this.to === "peers" ? ", or set --peer-client-cert-file to one that has it" : "";
-      this.#logger.warn(
-        `the peer certificate lacks the extended key usage clientAuth, so other members reject new connections from this member, and a member that restarts cannot rejoin; reissue it with clientAuth${alternative}`,
-        { file: this.#file },
-      );
+    if (this.#settings.needsClientAuth) {
+      if (!this.#files.allowsClientAuth) this.#warnOfUsage("extended key usage", "clientAuth");
+      if (this.#files.lacksDigitalSignature) this.#warnOfUsage("key usage", "digitalSignature");
     }
     for (const { isVerified, issuer } of this.#files.revocationLists) {
       if (isVerified) continue;
@@ -141,6 +137,15 @@ export class TlsCertificate {
     this.#authorityExpiry = "valid";
     this.#isCrlExpiryLogged = false;
     this.checkExpiry();
+  }
+
+  #warnOfUsage(extension: string, usage: string): void {
+    const alternative =
+      this.to === "peers" ? ", or set --peer-client-cert-file to one that has it" : "";
+    this.#logger.warn(
+      `the peer certificate lacks the ${extension} ${usage}, so other members reject new connections from this member, and a member that restarts cannot rejoin; reissue it with ${usage}${alternative}`,
+      { file: this.#file },
+    );
   }
 
   /** Called at every heartbeat interval. */
@@ -221,7 +226,7 @@ export class TlsCertificate {
       return `${reason}: the certificate was not issued by a CA in ${this.#settings.trustedCaFile}`;
     }
     return reason === "INVALID_PURPOSE"
-      ? `${reason}: the caller's certificate does not allow client authentication; reissue it with the extended key usage clientAuth`
+      ? `${reason}: the caller's certificate does not allow client authentication; it needs both the key usage digitalSignature and the extended key usage clientAuth`
       : reason;
   }
 
