@@ -4,6 +4,7 @@ import { OutputError } from "../process/output.ts";
 import type { ProcessHost } from "../process/process-host.ts";
 import { runCertsCommand } from "./certs-command.ts";
 import { isClientCommand, takesValue } from "./client/usage.ts";
+import { escapingHost } from "./escaping-host.ts";
 import { commandHelpText, commandNames, flagsText, overviewText } from "./help.ts";
 import { runInitCommand } from "./init/init-command.ts";
 import { isOfflineCommand, runOfflineCommand } from "./offline-command.ts";
@@ -25,7 +26,8 @@ export async function runCommandLine(
     return serve(host, rest, start, findStartProblems);
   }
   try {
-    const exitCode = text === null ? await dispatch(host, command, rest) : print(host, text);
+    const exitCode =
+      text === null ? await dispatch(escapingHost(host), command, rest) : print(host, text);
     await host.flush();
     return exitCode;
   } catch (error) {

@@ -4,7 +4,7 @@ import type { ProcessHost } from "../process/process-host.ts";
 const QUIET_MS = 1_000;
 const INTERVAL_MS = 200;
 /** Moves to the start of the line and erases it. */
-const CLEAR = "\r\x1b[K";
+export const CLEAR = "\r\x1b[K";
 
 /** Shows the progress of a long operation in one line, which is erased at the end. Prints nothing except on a terminal. */
 export class ProgressLine implements Disposable {

@@ -1,6 +1,7 @@
 /** Commands that messages suggest. They can be pasted into the shell that ran the current one. */
+
+import { escaped } from "@conclave/base";
 import type { ConnectionArguments } from "./connection-options.ts";
-import { escaped } from "./escaped.ts";
 
 /** Quotes the words for a POSIX shell, where necessary. */
 export function shellWords(words: readonly string[]): string {

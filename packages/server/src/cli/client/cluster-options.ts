@@ -68,6 +68,7 @@ function checkPeerUrls({ words: [action = ""], refuse }: Input, urls: readonly s
 export const snapshot = declareCommand({
   usage: "snapshot save [--since PREVIOUS] FILE",
   summary: "Save a snapshot of a running member",
+  rows: [["FILE", "a file, a pipe, or - for standard output"]],
   options: {
     since: { type: "string", value: "PREVIOUS", help: "save only the changes after this snapshot" },
   },

@@ -1,7 +1,9 @@
 import {
+  type CallOptions,
   type Client,
   type ClusterMember,
   ConclaveError,
+  createClient,
   type MemberStatus,
 } from "@conclave/client";
 import { idText } from "../../config/initial-cluster.ts";
@@ -100,14 +102,11 @@ export async function clusterStatus(
   const ask = async (endpoint: string): Promise<EndpointStatus> => {
     try {
       await using client = await connectTo([endpoint]);
-      const status = await client.admin.status();
-      const isUnreported = status.leaderId === 0n && !status.errors.join().includes("no leader");
-      const errors = isUnreported ? [...status.errors, "no leader"] : status.errors;
-      const findings = await findingsOf(client, endpoint, args.connection, status.leaderId !== 0n);
-      return { endpoint, ...status, errors, findings };
+      return await statusOf(client, endpoint, args);
     } catch (error) {
       if (!(error instanceof ConclaveError)) throw error;
-      return { endpoint, errors: [error.message] };
+      const status = await statusWithoutSignIn(endpoint, args, error);
+      return status ?? { endpoint, errors: [error.message] };
     }
   };
   const askMembers = async (): Promise<EndpointStatus[]> => {
@@ -131,6 +130,46 @@ export async function clusterStatus(
     warnings: args.isJson ? [] : [...new Set(rows.flatMap(({ warnings }) => warnings))],
     isHealthy: statuses.every(({ errors }) => errors.length === 0),
   };
+}
+
+async function statusOf(
+  client: Client,
+  endpoint: string,
+  { connection }: ArgumentsOf<"status">,
+  limits: CallOptions = {},
+): Promise<EndpointStatus> {
+  const status = await client.admin.status(limits);
+  const isUnreported = status.leaderId === 0n && !status.errors.join().includes("no leader");
+  const errors = isUnreported ? [...status.errors, "no leader"] : status.errors;
+  const findings = await findingsOf(client, endpoint, connection, status.leaderId !== 0n);
+  return { endpoint, ...status, errors, findings };
+}
+
+/** How long a member has to check a password and report its status. Milliseconds. */
+const PASSWORD_TIMEOUT_MS = 3_000;
+
+/**
+ * A sign-in needs a majority, but a member checks Basic credentials by itself. etcd does not.
+ * @returns null unless that explains the failure
+ */
+async function statusWithoutSignIn(
+  endpoint: string,
+  args: ArgumentsOf<"status">,
+  failure: ConclaveError,
+): Promise<EndpointStatus | null> {
+  const { auth } = args.connection;
+  if (auth === undefined || !("username" in auth) || !/no leader/.test(failure.message))
+    return null;
+  const basic = Buffer.from(`${auth.username}:${auth.password}`).toString("base64");
+  const options = { ...args.connection, auth: { token: () => `Basic ${basic}` } };
+  try {
+    await using client = createClient(endpoint, options);
+    const status = await statusOf(client, endpoint, args, { timeout: PASSWORD_TIMEOUT_MS });
+    return status.leaderId === 0n ? status : null;
+  } catch (error) {
+    if (error instanceof ConclaveError) return null;
+    throw error;
+  }
 }
 
 const STATUS_HEADS = ["ENDPOINT", "ID", "ROLE", "VERSION", "SIZE", "REVISION", "TERM", "HEALTH"];

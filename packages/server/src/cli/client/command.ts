@@ -1,3 +1,4 @@
+import { escaped } from "@conclave/base";
 import { type Client, ConclaveError } from "@conclave/client";
 import { unquoted } from "../../config/typed-values.ts";
 import { codeOfSignal, exitCodes } from "../../process/exit.ts";
@@ -37,7 +38,7 @@ const RUNNERS: { readonly [Name in ClientCommandName]: Runner<ArgumentsOf<Name>>
     args.isForgetting ? forgetRun(client, args, print) : runOnce(client, args, host),
   ),
   why: connected(async (context) => {
-    await context.print(...(await explainName(context)));
+    await context.print(joined(await explainName(context)));
     return exitCodes.succeeded;
   }),
   unlock: connected(runUnlock),
@@ -78,10 +79,13 @@ function printing<Arguments extends ClientArguments>(
   run: (client: Client, args: Arguments, host: ProcessHost) => Promise<readonly string[]>,
 ): Runner<Arguments> {
   return connected(async ({ client, args, host, print }) => {
-    await print((await run(client, args, host)).join("\n"));
+    await print(joined(await run(client, args, host)));
     return exitCodes.succeeded;
   });
 }
+
+/** For more lines than a call can have arguments. */
+const joined = (lines: readonly string[]): Uint8Array => Buffer.from(lines.map(escaped).join("\n"));
 
 const NEWLINE = Buffer.from("\n");
 
@@ -95,7 +99,8 @@ export async function runClientCommand<Name extends ClientCommandName>(
   const stop = new AbortController();
   if (command.handlesSignals) host.onStopSignal((signal) => stop.abort(signal));
   const print: CommandContext<unknown>["print"] = (...lines) => {
-    host.printLine(Buffer.concat(lines.flatMap((line) => [Buffer.from(line), NEWLINE])));
+    const encoded = lines.map((line) => (typeof line === "string" ? joined([line]) : line));
+    host.printLine(Buffer.concat(encoded.flatMap((line) => [line, NEWLINE])));
     return host.flush();
   };
   let isObserver = false;

@@ -8,7 +8,11 @@ export interface CommandContext<Arguments> {
   /** Aborts on the first SIGTERM or Ctrl-C, if the command declares `handlesSignals`. */
   readonly stop: AbortSignal;
   readonly host: ProcessHost;
-  /** Waits for the write, so a slow reader slows the command. @throws OutputError */
+  /**
+   * Escapes control characters in strings, but not in bytes. Waits for the write, so a slow reader
+   * slows the command.
+   * @throws OutputError
+   */
   print(...lines: readonly (string | Uint8Array)[]): Promise<void>;
 }
 

@@ -1,9 +1,9 @@
+import { escaped } from "@conclave/base";
 import { type Client, ConclaveError } from "@conclave/client";
-import { onceKeys } from "@conclave/client/internal";
+import { onceKeys, redlockNameOf } from "@conclave/client/internal";
 import { commandAbout, namespaceOf } from "./advice.ts";
 import { connectInTime } from "./connect.ts";
 import type { Connected } from "./context.ts";
-import { escaped } from "./escaped.ts";
 
 /** Maximum number of matches shown. */
 const MATCHES_MAX = 5;
@@ -14,7 +14,7 @@ export async function foundElsewhere(
   name: string,
 ): Promise<readonly string[]> {
   const held = await heldNames(context);
-  const matches = [onceKeys(name).lock, name].flatMap((wanted) =>
+  const matches = [onceKeys(name).lock, redlockNameOf(name), name].flatMap((wanted) =>
     held
       .filter((other) => other.endsWith(wanted))
       .map((other) => ({ wanted, namespace: other.slice(0, -wanted.length) }))

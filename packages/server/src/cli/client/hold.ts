@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { systemClock } from "@conclave/base";
+import { escaped, systemClock } from "@conclave/base";
 import { type Client, ConclaveError, type JobRun, type Lock, type Term } from "@conclave/client";
 import { onceKeys } from "@conclave/client/internal";
 import { exitCodes } from "../../process/exit.ts";
@@ -10,6 +10,7 @@ import type { HoldArguments } from "./hold-options.ts";
 import { notInTimeError } from "./not-in-time.ts";
 import { releaseOf } from "./release.ts";
 import { type CommandEnd, ForwardedSignals, runCommand, runExitCodes } from "./run.ts";
+import { printedKey, printedValue } from "./stored-text.ts";
 import type { ArgumentsOf } from "./usage.ts";
 
 /** Acquires the lock. Returns null on timeout. */
@@ -76,7 +77,7 @@ export async function runLock({
     return runHolding(client, args, host, (signal) => acquireInTime(client, args, signal));
   await using lock = await acquireInTime(client, args, stop);
   if (lock === null) throw await notInTimeError(client, args);
-  await print(lock.key);
+  await print(printedKey(lock.key));
   await anyAborted(lock.signal, stop);
   lock.assert();
   return exitCodes.succeeded;
@@ -94,7 +95,7 @@ export async function runElect({
   const election = client.election(name, { value });
   if (args.isObserver) {
     for await (const leader of election.observe({ signal: stop })) {
-      if (leader !== null) await print(leader.key, leader.value);
+      if (leader !== null) await print(printedKey(leader.key), printedValue(leader.value));
     }
     return exitCodes.succeeded;
   }
@@ -102,7 +103,7 @@ export async function runElect({
     return runHolding(client, args, host, (signal) => campaignInTime(client, args, signal));
   await using term = await campaignInTime(client, args, stop);
   if (term === null) throw await notInTimeError(client, args);
-  await print(term.key, value);
+  await print(printedKey(term.key), printedValue(value));
   await anyAborted(term.signal, stop);
   term.assert();
   return exitCodes.succeeded;
@@ -204,9 +205,8 @@ export async function runOnce(
     const past = await client.once(name, run, { signal: giveUp.signal });
     if (!hasRun) {
       const remedy = "use --force to run it again";
-      host.printError(
-        `conclave: "${name}" already succeeded at ${past.at} on ${past.host}; ${remedy}\n`,
-      );
+      const fact = escaped(`"${name}" already succeeded at ${past.at} on ${past.host}`);
+      host.printError(`conclave: ${fact}; ${remedy}\n`);
     }
     return exitCodes.succeeded;
   } catch (error) {

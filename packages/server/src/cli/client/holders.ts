@@ -1,8 +1,9 @@
 /** Who holds a name, for `conclave why`, `locks` and `unlock`. */
+
+import { escaped } from "@conclave/base";
 import { type Client, ConclaveError, type QueuedLock } from "@conclave/client";
 import { lockQueryOf, processOfLease } from "@conclave/client/internal";
 import { isSdkCandidate, type LeaseProcess, queueOf } from "@conclave/wire";
-import { escaped } from "./escaped.ts";
 
 /** Maximum length of a candidate's value in the output. Characters. */
 const VALUE_MAX = 80;
@@ -62,4 +63,12 @@ function shownValue(text: string): string {
     if (typeof value === "object") return escaped(JSON.stringify(value).slice(0, VALUE_MAX));
   } catch {}
   return escaped(JSON.stringify(text.slice(0, VALUE_MAX)));
+}
+
+/** @param unless what would keep the lease from expiring */
+export async function leaseLine(client: Client, leaseId: bigint, unless: string): Promise<string> {
+  const lease = await client.leases.timeToLive(leaseId);
+  const left =
+    lease === null ? "has expired" : `expires in ${lease.remaining / 1_000} s unless ${unless}`;
+  return `  lease ${leaseId.toString(16)} ${left}`;
 }

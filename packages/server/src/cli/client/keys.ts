@@ -3,6 +3,7 @@ import { ConclaveError, type KeyValue } from "@conclave/client";
 import { exitCodes } from "../../process/exit.ts";
 import { UsageError } from "../usage.ts";
 import type { Connected } from "./context.ts";
+import { printedKey, printedValue } from "./stored-text.ts";
 
 /** `conclave put` */
 export async function runPut({ client, args, print }: Connected<"put">): Promise<number> {
@@ -15,7 +16,8 @@ export async function runPut({ client, args, print }: Connected<"put">): Promise
 /** `conclave get` */
 export async function runGet({ client, args, print }: Connected<"get">): Promise<number> {
   const { items } = await client.kv.getAll(args.target);
-  for (const pair of items) await print(...(args.isValueOnly ? [pair.value] : linesOf(pair)));
+  for (const pair of items)
+    await print(...(args.isValueOnly ? [printedValue(pair.value)] : linesOf(pair)));
   return exitCodes.succeeded;
 }
 
@@ -34,7 +36,7 @@ export async function runWatch({ client, args, stop, print }: Connected<"watch">
   return exitCodes.succeeded;
 }
 
-const linesOf = ({ key, value }: KeyValue) => [key, value];
+const linesOf = ({ key, value }: KeyValue) => [printedKey(key), printedValue(value)];
 
 /** The largest `--max-request-bytes` that a member accepts. */
 const VALUE_BYTES_MAX = 512 * 1024 ** 2;

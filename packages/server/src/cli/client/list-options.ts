@@ -18,7 +18,7 @@ function listArguments(input: Input<ReturnType<typeof jsonOptions>>): ListArgume
 
 export const why = declareCommand({
   usage: "why NAME",
-  summary: "Print the holder and the waiters of a lock or an election",
+  summary: "Explain a lock, an election, a barrier or a latch",
   options: {},
   words: [1, 1],
   argumentsOf: commonArguments,

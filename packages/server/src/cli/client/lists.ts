@@ -1,4 +1,6 @@
 /** `conclave services`, `conclave locks` and `conclave shards`. */
+
+import { escaped } from "@conclave/base";
 import {
   type Client,
   ConclaveError,
@@ -24,7 +26,6 @@ import type { ProcessHost } from "../../process/process-host.ts";
 import { tableLines, UsageError } from "../usage.ts";
 import { commandAbout } from "./advice.ts";
 import { collect } from "./collect.ts";
-import { escaped } from "./escaped.ts";
 import { processOf } from "./holders.ts";
 import type { ArgumentsOf } from "./usage.ts";
 

@@ -1,7 +1,7 @@
+import { escaped } from "@conclave/base";
 import { type Client, ConclaveError } from "@conclave/client";
 import { withHolder } from "@conclave/client/internal";
 import { commandAbout } from "./advice.ts";
-import { escaped } from "./escaped.ts";
 import type { HoldArguments } from "./hold-options.ts";
 
 /** The lock was not acquired within `--timeout`, or immediately with `--no-wait`. */

@@ -8,6 +8,7 @@ import type { ProcessHost } from "../../process/process-host.ts";
 import { type Check, checksOf } from "./checks.ts";
 import { connectInTime } from "./connect.ts";
 import { ForwardedSignals, runSupervised, TERMINATING } from "./run.ts";
+import { printedKey } from "./stored-text.ts";
 import type { ArgumentsOf } from "./usage.ts";
 
 /** Without `--grace`, how long the children of a command that was signalled may outlive it. */
@@ -197,7 +198,7 @@ class RegisteredInstance implements AsyncDisposable {
 export async function runRegistered(
   args: ArgumentsOf<"register">,
   host: ProcessHost,
-  print: (line: string) => Promise<void>,
+  print: (line: Uint8Array) => Promise<void>,
 ): Promise<number> {
   const { command, register } = args;
   using signals = new DrainingSignals(host);
@@ -211,7 +212,7 @@ export async function runRegistered(
   if (!register.isStartedFirst || command.length === 0) {
     const key = await Promise.race([opening, signalled]);
     if (key === null || signals.first !== null) return signals.exitCode;
-    if (command.length === 0) await print(key);
+    if (command.length === 0) await print(printedKey(key));
   }
   void opening.then(() => instance.logStates());
   if (command.length === 0) {

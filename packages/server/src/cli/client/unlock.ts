@@ -1,4 +1,6 @@
 /** `conclave unlock` */
+
+import { escaped } from "@conclave/base";
 import { type Client, ConclaveError, type QueuedLock } from "@conclave/client";
 import { lockQueryOf } from "@conclave/client/internal";
 import { KV, queueOf } from "@conclave/wire";
@@ -8,11 +10,13 @@ import { commandAbout } from "./advice.ts";
 import { collect } from "./collect.ts";
 import type { Connected } from "./context.ts";
 import { foundElsewhere } from "./elsewhere.ts";
-import { escaped } from "./escaped.ts";
 import { ownerText } from "./holders.ts";
+import { otherUsesOf } from "./why.ts";
 
 /** Maximum number of holders that a refusal lists. */
 const LISTED_MAX = 20;
+/** Maximum number of keys that are searched for a barrier. */
+const SEARCHED_MAX = 100;
 
 type Holder = QueuedLock & { readonly value: string };
 
@@ -48,7 +52,7 @@ async function remove({ client, args }: Connected<"unlock">, holder: Holder): Pr
   } catch (error) {
     if (!(error instanceof ConclaveError) || error.outcome !== "unknown") throw error;
     const command = commandAbout(args, ["unlock", "--fence", `${fence.revision}`], name);
-    const message = `${error.message}; the holder may have been removed. To try again without removing its successor: ${command}`;
+    const message = `${error.message}; the holder may have been removed. Its fence also matches its lock delay, or a process that has resumed its term. To try again without removing any other successor: ${command}`;
     throw new ConclaveError(error.code, error.outcome, message, { cause: error });
   }
 }
@@ -84,11 +88,18 @@ async function chosenOf(
   const chosen = own.filter((each) => fence === null || each.fence.revision === fence);
   if (chosen.length === 1 || (fence !== null && chosen.length > 1)) return chosen[0]!;
   if (all.length === 0) {
+    const below = await client.kv.getAll({ prefix: `${name}/` }, { limit: SEARCHED_MAX });
+    if ((await otherUsesOf(client, name, below.items)).length > 0) {
+      const remedy = `see ${commandAbout(args, ["why"], name)}`;
+      throw refusal([
+        `nothing was removed: "${name}" is in use, but not as an ordinary lock or an election; ${remedy}`,
+      ]);
+    }
     throw refusal([`nobody holds "${name}"`, ...(await foundElsewhere(context, name))]);
   }
   const listed = (own.length > 0 ? own : all).slice(0, LISTED_MAX).map(async (each) => {
     const command = commandAbout(args, ["unlock", "--fence", `${each.fence.revision}`], each.name);
-    return `"${escaped(each.name)}" is held by ${await holderText(client, each)}: ${command}`;
+    return `"${each.name}" is held by ${await holderText(client, each)}: ${command}`;
   });
   const problem = problemOf(name, own.length, fence);
   throw refusal([`nothing was removed: ${problem}`, ...(await Promise.all(listed))]);
@@ -107,5 +118,5 @@ async function holderText(client: Client, holder: Holder): Promise<string> {
 }
 
 function refusal(lines: readonly string[]): ConclaveError {
-  return new ConclaveError("FAILED_PRECONDITION", "not-applied", lines.join("\n"));
+  return new ConclaveError("FAILED_PRECONDITION", "not-applied", lines.map(escaped).join("\n"));
 }

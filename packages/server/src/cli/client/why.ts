@@ -1,38 +1,79 @@
-import type { QueuedLock } from "@conclave/client";
+import type { Client, KeyValue, LockQuery, QueuedLock } from "@conclave/client";
+import { lockQueryOf, storedPartyOf } from "@conclave/client/internal";
 import type { Connected } from "./context.ts";
 import { foundElsewhere } from "./elsewhere.ts";
-import { ownerText } from "./holders.ts";
+import { leaseLine, ownerText } from "./holders.ts";
+import { barriersBelow, cyclicBarrierLines, latchOrHoldLines } from "./why-barriers.ts";
+import { redlockLines } from "./why-redlock.ts";
 
-/** Maximum number of waiters shown. */
+/** Maximum number of waiters, and of nested barriers, shown. */
 const WAITING_MAX = 20;
+/** Maximum number of keys that are searched for holders, each of which costs a request. */
+const KEYS_MAX = 10_000;
 
-/** Describes the holders and waiters of a lock or an election. */
+/** Describes the lock, the election, the barrier or the latch with a name. */
 export async function explainName(context: Connected<"why">): Promise<readonly string[]> {
   const { client, args } = context;
   const [name = ""] = args.words;
-  const below = `${name}/`;
-  const [{ held, pending }, candidates, { items }] = await Promise.all([
-    client.locks.query(below),
+  const [candidates, { items }] = await Promise.all([
     client.election(name).candidates(),
-    client.kv.getAll({ prefix: below }),
+    client.kv.getAll({ prefix: `${name}/` }),
   ]);
+  // The key of a party without a name has the form of a lock's.
+  const entries = items.filter((pair) => storedPartyOf(pair) === null);
+  const queue = lockQueryOf(entries.slice(0, KEYS_MAX));
   const texts = new Map(candidates.map(({ key, text }) => [key, text]));
+  const others = await otherUsesOf(client, name, items);
+  if (queue.held.length === 0 && others.length > 0) return others;
+  const lines =
+    queue.held.length === 0
+      ? [`nobody holds "${name}"`, ...(await foundElsewhere(context, name))]
+      : await queueLines(client, queue, texts);
+  const data = items.find(({ leaseId }) => leaseId === 0n);
+  if (data !== undefined) {
+    lines.push(
+      `the key "${data.keyText}" has no lease, so it never expires: etcdctl and other etcd clients wait until it is deleted`,
+    );
+  }
+  return [...lines, ...others];
+}
+
+/**
+ * Describes what has the name, apart from a lock or an election.
+ * @param below the keys below the name
+ */
+export async function otherUsesOf(
+  client: Client,
+  name: string,
+  below: readonly KeyValue[],
+): Promise<readonly string[]> {
+  const own = await Promise.all([latchOrHoldLines(client, name), redlockLines(client, name)]);
+  const nested = barriersBelow(name, below);
+  return [
+    ...own.flat(),
+    ...cyclicBarrierLines(name, below),
+    ...nested.slice(0, WAITING_MAX),
+    ...(nested.length > WAITING_MAX ? [`… and ${nested.length - WAITING_MAX} more`] : []),
+  ];
+}
+
+/** @param texts the values of the candidates, by key */
+async function queueLines(
+  client: Client,
+  { held, pending }: Pick<LockQuery, "held" | "pending">,
+  texts: ReadonlyMap<string, string>,
+): Promise<string[]> {
   const ownerOf = (entry: QueuedLock) => ownerText(client, entry, texts.get(entry.key) ?? "");
-  const lines = held.length === 0 ? [`nobody holds "${name}"`] : [];
-  if (held.length === 0 && pending.length === 0)
-    lines.push(...(await foundElsewhere(context, name)));
+  const lines: string[] = [];
   for (const holder of held) {
-    const lease = await client.leases.timeToLive(holder.leaseId);
     const unless = holder.isTimed ? "this timed lock is extended" : "renewed";
-    const left =
-      lease === null ? "has expired" : `expires in ${lease.remaining / 1_000} s unless ${unless}`;
     lines.push(
       holder.mode === "delay"
         ? `"${holder.name}" is blocked by its lock delay: its last holder lost its session`
         : `"${holder.name}" is held by ${await ownerOf(holder)}`,
       ...sinceOf(holder, "  requested"),
       `  fence ${holder.fence.revision}${permitsOf(holder)}`,
-      `  lease ${holder.leaseId.toString(16)} ${left}`,
+      await leaseLine(client, holder.leaseId, unless),
       `  key   ${holder.key}`,
     );
   }
@@ -41,12 +82,6 @@ export async function explainName(context: Connected<"why">): Promise<readonly s
     lines.push(`  ${at + 1}. ${[await ownerOf(waiting), ...sinceOf(waiting, "since")].join(", ")}`);
   }
   if (pending.length > WAITING_MAX) lines.push(`  … and ${pending.length - WAITING_MAX} more`);
-  const [data] = items.filter(({ leaseId }) => leaseId === 0n);
-  if (data !== undefined) {
-    lines.push(
-      `the key "${data.keyText}" has no lease, so it never expires: etcdctl and other etcd clients wait until it is deleted`,
-    );
-  }
   return lines;
 }
 

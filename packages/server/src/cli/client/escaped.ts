@@ -1,7 +1,0 @@
-/** Other clients wrote these texts, so control characters must not reach a terminal. */
-export function escaped(text: string): string {
-  return text.replace(
-    /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
-}

@@ -1,0 +1,13 @@
+/** Keys and values in the output. A pipe or a file gets their exact bytes, and a terminal text. */
+import { isatty } from "node:tty";
+import { escaped, escapedLines } from "@conclave/base";
+
+export const printedKey = (key: string | Uint8Array): Uint8Array => printed(key, escaped);
+
+export const printedValue = (value: string | Uint8Array): Uint8Array =>
+  printed(value, escapedLines);
+
+function printed(stored: string | Uint8Array, asText: (text: string) => string): Uint8Array {
+  const bytes = typeof stored === "string" ? Buffer.from(stored) : stored;
+  return isatty(1) ? Buffer.from(asText(Buffer.from(bytes).toString())) : bytes;
+}
