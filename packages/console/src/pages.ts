@@ -1,4 +1,5 @@
 import type { ComponentType } from "preact";
+import { BarriersPage } from "./pages/barriers.tsx";
 import { EventsPage } from "./pages/events.tsx";
 import { JobQueuesPage } from "./pages/job-queues.tsx";
 import { JobsPage } from "./pages/jobs.tsx";
@@ -23,6 +24,7 @@ export const pages: readonly PageEntry[] = [
   { path: "", title: "Overview", Page: OverviewPage },
   { path: "locks", title: "Locks", Page: LocksPage },
   { path: "elections", title: "Elections", Page: ElectionsPage },
+  { path: "barriers", title: "Barriers", Page: BarriersPage },
   { path: "shards", title: "Shards", Page: ShardsPage },
   { path: "leases", title: "Leases", Page: LeasesPage },
   { path: "services", title: "Services", Page: ServicesPage },

@@ -15,6 +15,9 @@ export interface Views {
   readonly queues: QueueList;
   /** Null: the member is still loading locks. */
   readonly queue: QueueDetail | null;
+  /** Those whose names start with the parameter `prefix`. */
+  readonly barriers: Rows<BarrierRow>;
+  readonly barrier: BarrierDetail;
   readonly leases: LeaseList;
   readonly services: Rows<ServiceRow>;
   readonly instances: Rows<Instance>;
@@ -115,6 +118,7 @@ export interface Moment {
  * - `resigned`: the leader gave up or transferred the leadership
  * - `expired`: its lease was not renewed in time
  * - `lost`: the leader gave up its session before the lease expired, because it could not renew it in time
+ * - `interrupted`: `expired` or `lost`, during or soon after an {@link Outage}
  * - `exited`: its lease was revoked because its process exited
  * - `revoked`: its lease was revoked, by its own client or by an operator
  * - `removed`: by the console, `conclave unlock` or a request with `steal`
@@ -125,6 +129,7 @@ export type TermEnding =
   | "resigned"
   | "expired"
   | "lost"
+  | "interrupted"
   | "exited"
   | "revoked"
   | "removed"
@@ -137,6 +142,17 @@ export interface TermList {
   readonly knownSinceMs: number;
   /** The newest first. */
   readonly rows: readonly TermRow[];
+  /** The periods since the oldest term began in which the member had no leader, newest first. */
+  readonly outages: readonly Outage[];
+  /** Standbys that left as their turn came, after an outage or a stop. They may not have led. */
+  readonly unconfirmed: readonly TermRow[];
+}
+
+/** Milliseconds since 1970. */
+export interface Outage {
+  readonly startMs: number;
+  /** Null while it lasts. */
+  readonly endMs: number | null;
 }
 
 export interface TermRow {
@@ -262,6 +278,8 @@ export interface QueueRow {
 /** The queue of the parameter `name`. */
 export interface QueueDetail {
   readonly kind: QueueKind;
+  /** Whether the user may read it. If not, it is reported as empty. */
+  readonly isReadable: boolean;
   readonly held: readonly QueueEntry[];
   /** The first hundred. */
   readonly waiting: readonly QueueEntry[];
@@ -285,9 +303,42 @@ export interface QueueEntry {
   readonly lease: LeaseTime;
 }
 
+export type BarrierRow = { readonly name: string } & (
+  | {
+      /** "key": nothing shows whether the key is a held barrier or other data. */
+      readonly kind: "held" | "key";
+      readonly holder: Owner | null;
+      readonly lease: LeaseTime | null;
+    }
+  | { readonly kind: "latch"; readonly expected: number; readonly arrived: number }
+  | {
+      readonly kind: "cyclic";
+      readonly generation: number;
+      /** Null until a party has arrived. */
+      readonly expected: number | null;
+      readonly arrived: number;
+      /** Parties of earlier generations that have not left. */
+      readonly inside: number;
+    }
+);
+
+/** The parties of the parameter `name`, filtered by `q`. */
+export interface BarrierDetail extends Rows<PartyRow> {
+  /** Empty if there is none that the user may read. A cyclic barrier can share its name. */
+  readonly barriers: readonly BarrierRow[];
+}
+
+export interface PartyRow {
+  /** Unique within the list. */
+  readonly id: string;
+  readonly who: string;
+  readonly state: "counted" | "waiting" | "inside";
+  readonly lease: LeaseTime | null;
+}
+
 export interface LeaseTime {
   readonly id: string;
-  /** Seconds. Null until the leader has responded. */
+  /** Seconds. Null until the leader has responded, and while there is none. */
   readonly left: number | null;
   readonly granted: number;
   /** Set for the lease of a timed lock, which nobody renews. */
@@ -296,7 +347,7 @@ export interface LeaseTime {
 
 /** Filtered by the parameter `q`: part of an ID, a key or an owner. */
 export interface LeaseList extends Rows<LeaseRow> {
-  /** Leases with keys that the user may not read are left out. */
+  /** Unless the user may read everything, only leases that have keys, all of them readable. */
   readonly all: number;
   /** The latest leases with keys that their owners did not release, the newest first. */
   readonly ended: readonly EndedLease[];
@@ -633,7 +684,13 @@ interface JobAction {
 /** `POST /ui/api/act`. */
 export type Action =
   /** Deletes a key unless it was deleted or recreated after it was displayed. */
-  | { readonly kind: "delete-key"; readonly key: string; readonly createRevision: number }
+  | {
+      readonly kind: "delete-key";
+      readonly key: string;
+      readonly createRevision: number;
+      /** If given, the key must still be on this lease. A resumed term keeps only its key. */
+      readonly lease?: string;
+    }
   /** Replaces a value unless it was modified after it was displayed. */
   | {
       readonly kind: "put-key";

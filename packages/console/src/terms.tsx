@@ -2,17 +2,18 @@ import { exact, span } from "./format.ts";
 import { latest } from "./live.ts";
 import { useNow } from "./now.ts";
 import { Badge, Empty, Section, Since, Who } from "./parts.tsx";
-import type { Moment, TermEnding, TermList, TermRow } from "./protocol.ts";
+import type { Moment, Outage, TermEnding, TermList, TermRow } from "./protocol.ts";
 import { useSignal } from "./signal.ts";
 
 const ENDINGS = {
-  resigned: { tone: "plain", label: "resigned", detail: "" },
+  resigned: { tone: "plain", label: "resigned", detail: "finished, failed or stopped" },
   expired: { tone: "bad", label: "expired", detail: "lease not renewed" },
   lost: { tone: "bad", label: "session lost", detail: "paused or cut off" },
+  interrupted: { tone: "plain", label: "interrupted", detail: "around an outage" },
   exited: { tone: "warning", label: "exited", detail: "process ended" },
   revoked: { tone: "plain", label: "session ended", detail: "closed or revoked" },
   removed: { tone: "warning", label: "removed", detail: "by force" },
-  deleted: { tone: "warning", label: "key deleted", detail: "by an unknown client" },
+  deleted: { tone: "plain", label: "key deleted", detail: "by its own client or another" },
   resumed: { tone: "plain", label: "resumed", detail: "by the next process" },
 } as const;
 
@@ -55,9 +56,20 @@ export function Terms({ terms }: { readonly terms: TermList | null }) {
       </Section>
     );
   }
-  const { rows, knownSinceMs } = terms;
+  const { rows, outages, unconfirmed, knownSinceMs } = terms;
   const about = `known to ${member} since ${exact(knownSinceMs, now)}`;
   const fromMs = rows.at(-1)?.start.ms ?? now;
+  const axis = { fromMs, nowMs: now, outages };
+  const lines = [
+    ...rows.map((row) => ({
+      ms: row.start.ms,
+      line: <Row key={`${row.fence} ${row.start.ms}`} row={row} axis={axis} />,
+    })),
+    ...outages.map((outage) => ({
+      ms: outage.startMs,
+      line: <OutageRow key={outage.startMs} outage={outage} member={member} axis={axis} />,
+    })),
+  ].sort((a, b) => b.ms - a.ms);
   return (
     <Section title="Recent terms" about={about}>
       {rows.length === 0 ? (
@@ -76,30 +88,74 @@ export function Terms({ terms }: { readonly terms: TermList | null }) {
                 <th class="timeline">{exact(fromMs, now)} to now</th>
               </tr>
             </thead>
-            <tbody>
-              {rows.map((row) => (
-                <Row key={`${row.fence} ${row.start.ms}`} row={row} fromMs={fromMs} nowMs={now} />
-              ))}
-            </tbody>
+            <tbody>{lines.map(({ line }) => line)}</tbody>
           </table>
+          {unconfirmed.map(({ owner, fence, start, end }) => (
+            <p key={fence} class="table-foot muted">
+              The standby <Who owner={owner} /> (fence {fence}) was next in line at{" "}
+              {exact(start.ms, now)}, but is not known to have led:{" "}
+              {end?.ending === "deleted"
+                ? "its key was withdrawn at once"
+                : "its session ended around an outage"}
+              .
+            </p>
+          ))}
         </div>
       )}
     </Section>
   );
 }
 
-interface RowProps {
-  readonly row: TermRow;
-  /** The ends of the time axis. */
+interface Axis {
   readonly fromMs: number;
   readonly nowMs: number;
+  /** The newest first. */
+  readonly outages: readonly Outage[];
 }
 
-function Row({ row: { owner, fence, start, end }, fromMs, nowMs }: RowProps) {
-  const endMs = end?.ms ?? nowMs;
+function placeOn({ fromMs, nowMs }: Axis, startMs: number, endMs: number | null) {
   const percentOf = (ms: number) =>
     Math.min(100, Math.max(0, (100 * (ms - fromMs)) / Math.max(1, nowMs - fromMs)));
-  const place = { left: `${percentOf(start.ms)}%`, right: `${100 - percentOf(endMs)}%` };
+  return { left: `${percentOf(startMs)}%`, right: `${100 - percentOf(endMs ?? nowMs)}%` };
+}
+
+interface OutageRowProps {
+  readonly outage: Outage;
+  readonly member: string;
+  readonly axis: Axis;
+}
+
+function OutageRow({ outage: { startMs, endMs }, member, axis }: OutageRowProps) {
+  return (
+    <tr>
+      <td class="name muted">Member {member}</td>
+      <td data-name="start">
+        <Time moment={{ ms: startMs, isExact: true }} />
+      </td>
+      <td data-name="end" class={endMs === null ? "extra" : ""}>
+        {endMs !== null && <Time moment={{ ms: endMs, isExact: true }} />}
+      </td>
+      <td class="number" data-name="duration">
+        {span((endMs ?? axis.nowMs) - startMs)}
+      </td>
+      <td>
+        <Badge tone="bad">outage</Badge> <span class="muted">no cluster leader</span>
+      </td>
+      <td class="extra" />
+      <td class="timeline">
+        <span class="track" aria-hidden="true">
+          <span class="term bad" style={placeOn(axis, startMs, endMs)} />
+        </span>
+      </td>
+    </tr>
+  );
+}
+
+function Row({ row, axis }: { readonly row: TermRow; readonly axis: Axis }) {
+  const { owner, fence, start, end } = row;
+  const endMs = end?.ms ?? axis.nowMs;
+  const isInDoubt = end === null && axis.outages[0]?.endMs === null;
+  const tone = end !== null ? ENDINGS[end.ending].tone : isInDoubt ? "plain" : "good";
   return (
     <tr>
       <td class="name">
@@ -112,17 +168,26 @@ function Row({ row: { owner, fence, start, end }, fromMs, nowMs }: RowProps) {
         {end !== null && <Time moment={end} />}
       </td>
       <td class="number" data-name="duration">
-        {end?.isExact === false ? (
+        {end?.isExact === false || end?.ending === "interrupted" || isInDoubt ? (
           <span class="muted">unknown</span>
         ) : (
           `${start.isExact ? "" : "over "}${span(endMs - start.ms)}`
         )}
       </td>
-      <td>{end === null ? <Badge tone="good">leading</Badge> : <Ending ending={end.ending} />}</td>
+      <td>
+        {end === null ? (
+          <Badge tone={tone}>{isInDoubt ? "last known leader" : "leading"}</Badge>
+        ) : (
+          <Ending ending={end.ending} />
+        )}
+      </td>
       <td class="number muted extra">{fence}</td>
       <td class="timeline">
         <span class="track" aria-hidden="true">
-          <span class={`term ${end === null ? "good" : ENDINGS[end.ending].tone}`} style={place} />
+          <span class={`term ${tone}`} style={placeOn(axis, start.ms, endMs)} />
+          {axis.outages.map(({ startMs, endMs }) => (
+            <span key={startMs} class="term unknown" style={placeOn(axis, startMs, endMs)} />
+          ))}
         </span>
       </td>
     </tr>

@@ -1,6 +1,7 @@
 // @module-tag console
 // @module-tag needs/processes
 
+import { connect } from "@conclave/client";
 import { describe, expect, test } from "vitest";
 import { clusterOf } from "../../../packages/server/src/testing/restorable-cluster.ts";
 import { chromium, missingOf } from "../../support/tools.ts";
@@ -44,6 +45,89 @@ describe.skipIf(!chromium.present)(`in an incident${missingOf([chromium])}`, () 
       expect(await outcomes.allInnerTexts()).toEqual(["leading", "expired", "resigned"]);
       await takeScreenshots(page, "terms");
       expect(await accessibilityProblems(page)).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    "the timeline shows an outage, blames no worker for it, and gives a standby no term",
+    async () => {
+      const cluster = await clusterOf(3);
+      await using client = await connect(cluster.clientUrl(0), { session: { ttl: "5s" } });
+      const election = client.election("billing");
+      const term = await election.campaign({ value: "worker-a" });
+      // A standby that does not come back, so that its key outlasts the leader's.
+      const { leaseId } = await client.leases.grant("15s");
+      await client.kv.put(`billing/${leaseId.toString(16)}`, "worker-b", { leaseId });
+      const page = await openPage(browser(), `${cluster.clientUrl(0)}/ui/elections?name=billing`);
+      const terms = page.getByRole("region", { name: "Recent terms" });
+      await cluster.stop([1, 2]);
+      await terms.getByText("last known leader").waitFor();
+      await expect.poll(() => term.lost.aborted, { timeout: 30_000 }).toBe(true);
+      expect(await page.getByText("not renewed").count()).toBe(0);
+      await takeScreenshots(page, "terms-in-outage");
+      await term.resign();
+      await cluster.start([1, 2]);
+      await election.campaign({ value: "worker-c", timeout: "1m" });
+      await terms.getByText(/worker-b.*not known to have led/).waitFor();
+      await terms.getByRole("row", { name: /worker-c.*leading/ }).waitFor();
+      const outcomes = new Set(await terms.locator(".badge").allInnerTexts());
+      expect([...outcomes]).toEqual(["leading", "outage", "interrupted"]);
+      expect(await terms.getByRole("row", { name: "worker-b" }).count()).toBe(0);
+      await takeScreenshots(page, "terms-after-outage");
+      expect(await accessibilityProblems(page)).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    "the dialog of a forced resignation closes when another process resumes the term",
+    async () => {
+      const { url, client } = await startMember();
+      const { token } = await client.election("billing").campaign({ session: "own" });
+      const page = await openPage(browser(), `${url}/ui/elections?name=billing`);
+      const open = () => page.getByRole("button", { name: "Force resignation" }).click();
+      await open();
+      await page.getByRole("dialog").waitFor();
+      await client.election("billing").resume(token);
+      await page.getByRole("dialog").waitFor({ state: "detached" });
+      await open();
+      await page.getByRole("dialog").getByRole("button", { name: "Force resignation" }).click();
+      await page.getByText("This election has no leader").waitFor();
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    "a stuck barrier shows how many of 1,000 parties are missing, and renders few rows",
+    async () => {
+      const { url, client } = await startMember();
+      const session = client.session.fork({ ttl: "5m" });
+      await client.barrier("maintenance").hold({ session });
+      await client.latch("billing-7/load", { count: 3 }).countDown({ by: "<b>europe</b>" });
+      const barrier = client.barrier("burst", { parties: 1_000 });
+      const arrive = (at: number) => barrier.arriveAndWait({ by: `generator-${at}`, session });
+      const waiting: Promise<unknown>[] = [];
+      while (waiting.length < 999) {
+        for (let at = 0; at < 37; at += 1) waiting.push(arrive(waiting.length));
+        await expect.poll(() => barrier.waiting(), { timeout: 30_000 }).toBe(waiting.length);
+      }
+      const page = await openPage(browser(), `${url}/ui/barriers`);
+      await page.getByRole("row", { name: /burst.*1 missing 999 of 1,000/ }).waitFor();
+      await takeScreenshots(page, "barriers");
+      expect(await accessibilityProblems(page)).toEqual([]);
+      await page.getByRole("link", { name: "billing-7/load" }).click();
+      await page.getByRole("row", { name: "<b>europe</b> counted down" }).waitFor();
+      await page.goBack();
+      await page.getByRole("link", { name: "burst" }).click();
+      await page.getByRole("row", { name: "waiting" }).first().waitFor();
+      expect(await page.getByRole("row").count()).toBeLessThan(100);
+      await takeScreenshots(page, "barrier");
+      expect(await accessibilityProblems(page)).toEqual([]);
+      await page.getByRole("searchbox").fill("generator-998");
+      await page.getByRole("row", { name: "generator-998" }).waitFor();
+      await Promise.all([...waiting, arrive(999)]);
+      await page.getByText("no new arrivals").waitFor();
     },
     TIMEOUT_MS,
   );

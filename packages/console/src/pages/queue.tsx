@@ -34,6 +34,10 @@ export function QueuePage({ name, kind: expected }: QueuePageProps) {
     <Page title={name} above={<Link to={addressOf(`${kind}s`)}>{list}</Link>}>
       {view === undefined ? (
         <Waiting />
+      ) : !view.isReadable ? (
+        <Empty title={`You do not have permission to read this ${kind}`}>
+          It requires read access to the keys below <code>{name}/</code>.
+        </Empty>
       ) : isFree ? (
         <Empty title={kind === "lock" ? "This lock is free" : "This election has no leader"}>
           This page updates when that changes.
@@ -42,7 +46,7 @@ export function QueuePage({ name, kind: expected }: QueuePageProps) {
         <>
           {view.held.map((entry) => (
             <Holder
-              key={entry.key.base64}
+              key={identityOf(entry, kind)}
               entry={entry}
               name={name}
               kind={kind}
@@ -52,9 +56,17 @@ export function QueuePage({ name, kind: expected }: QueuePageProps) {
           <Waiters entries={view.waiting} total={view.waitingTotal} name={name} kind={kind} />
         </>
       )}
-      {view !== undefined && kind === "election" && <Terms terms={view.terms} />}
+      {view?.isReadable && kind === "election" && <Terms terms={view.terms} />}
     </Page>
   );
+}
+
+/**
+ * When it changes, an open dialog closes instead of applying to the successor. A client reuses its
+ * keys, and a process that resumes a term also keeps the fence.
+ */
+function identityOf({ key, createRevision, lease }: QueueEntry, kind: QueueKind): string {
+  return `${key.base64} ${createRevision} ${kind === "election" ? lease.id : ""}`;
 }
 
 interface HolderProps {
@@ -88,7 +100,12 @@ function Holder({ entry, name, kind, terms }: HolderProps & { readonly terms: Te
           title={
             isLock ? `Force the release of ${name}?` : `Force the leader of ${name} to resign?`
           }
-          action={{ kind: "delete-key", key: key.base64, createRevision }}
+          action={{
+            kind: "delete-key",
+            key: key.base64,
+            createRevision,
+            ...(!isLock && { lease: lease.id }),
+          }}
           isDangerous
         >
           <ConsequenceOf entry={entry} kind={kind} />
@@ -144,6 +161,12 @@ function ConsequenceOf({ entry: { owner, lease, mode }, kind }: Omit<HolderProps
       </>
     );
   }
+  if (lease.left === null)
+    return (
+      <>
+        {who} may still be running. {next}
+      </>
+    );
   return isSilent(lease) ? (
     <>
       {who} has not renewed its lease for {span((lease.granted - (lease.left ?? 0)) * 1_000)}, so it
@@ -193,7 +216,7 @@ function Waiters({ entries, total, name, kind }: WaitersProps) {
             <tbody>
               {entries.map(
                 ({ key, owner, sinceMs, lease, createRevision, permits, mode, priority }, at) => (
-                  <tr key={key.base64}>
+                  <tr key={`${key.base64} ${createRevision}`}>
                     <td class="number muted position">{at + 1}</td>
                     <td class="beside">
                       <Who owner={owner} />{" "}

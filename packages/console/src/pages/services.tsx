@@ -93,7 +93,7 @@ function Instances({ name }: { readonly name: string }) {
       {list === undefined && <Waiting />}
       {list?.total === 0 && (
         <Empty title={q === "" ? "No instances" : "No matches"}>
-          Instances appear here while they are registered.
+          Instances appear here while they are registered, if you have permission to read them.
         </Empty>
       )}
       {list !== undefined && list.total > 0 && (

@@ -22,8 +22,9 @@ type Actions = {
 };
 
 const ACTIONS: Actions = {
-  "delete-key": async ({ key: text, createRevision }, ask) => {
-    const removal = forcedRemovalOf(keyOf(text), revisionOf(createRevision));
+  "delete-key": async ({ key: text, createRevision, lease }, ask) => {
+    const leaseId = lease === undefined ? undefined : BigInt.asIntN(64, idOf(lease));
+    const removal = forcedRemovalOf(keyOf(text), revisionOf(createRevision), leaseId);
     const { succeeded } = await ask(KV.Txn, removal);
     if (!succeeded) throw GONE;
   },

@@ -58,6 +58,9 @@ const JSON_HEADERS: Headers = [
 const READ_ONLY =
   "This cluster has no users and listens on a network address, so the console is read-only. Add users and enable authentication to make changes here.";
 
+const NO_LEADER =
+  "This member has no leader, so it cannot confirm a sign-in. A majority of the members must be running and connected to each other. Check them with conclave status.";
+
 /** The user of a page. */
 interface ConsoleUser extends Viewer {
   /** Empty if authentication is disabled. */
@@ -255,6 +258,7 @@ export class Console {
       leaseTimes: this.#leaseTimes,
       samples,
       terms: terms.history,
+      outages: terms.outages.periods,
       version,
       quotaBytes: config.quotaBackendBytes,
       mayRead: (range) => users.refusal(user, (rights) => rights.mayWatch(range)) === null,
@@ -291,7 +295,11 @@ export class Console {
     const deadlineMs = Number.POSITIVE_INFINITY;
     const open: OpenCall = (path, caller) =>
       callDirectly(server, { path, metadata, peer, deadlineMs }, caller);
-    await ask(request, open, Auth.UserGet, { name: String(name) });
+    await ask(request, open, Auth.UserGet, { name: String(name) }).catch((error: unknown) => {
+      const isOutage = error instanceof CallFailed && error.code === Status.UNAVAILABLE;
+      if (!isOutage || this.#o.member.consensus.raft.leader !== 0n) throw error;
+      throw new CallFailed(error.code, NO_LEADER);
+    });
     if (!this.#o.member.state.machine.users.isEnabled) return [];
     return [["set-cookie", this.#sessions.begin(utf8ByteString(String(name)))]];
   }

@@ -149,3 +149,58 @@ test("the overview lists first what has no leader, no owner or no instance that 
     [1, "z-drained", "a-up"],
   ]);
 });
+
+test("a forced resignation spares a process that has resumed the term since", async () => {
+  const { client, read, act } = await startConsole();
+  const election = client.election("billing");
+  const { token } = await election.campaign({ session: "own" });
+  const { key, createRevision, lease } = (await read("queue", { name: "billing" })).held[0]!;
+  await election.resume(token);
+  const response = await act({
+    kind: "delete-key",
+    key: key.base64,
+    createRevision,
+    lease: lease.id,
+  });
+  expect([response.ok, (await election.leader())?.key]).toEqual([false, key.text]);
+});
+
+test("without a majority, a sign-in names the cause, and status shows a user the revision", async () => {
+  const cluster = await clusterOf(3, { bcryptCost: 4 });
+  const url = cluster.clientUrl(0);
+  const { read, signInToRead } = await openConsole(url);
+  await signInToRead("shop/");
+  await cluster.stop([1, 2]);
+  await read("members", {}, ({ members }) => members.every(({ role }) => role !== "leader"));
+  const body = JSON.stringify({ name: "viewer", password: "password" });
+  const statusAs = (user: string) =>
+    runConclave("status", "-w", "json", "--endpoints", url, "--user", user);
+  const [response, right, wrong] = await Promise.all([
+    fetch(`${url}/ui/api/session`, { method: "POST", body }),
+    statusAs("viewer:password"),
+    statusAs("viewer:wrong"),
+  ]);
+  expect(await response.text()).toContain("has no leader");
+  expect([right.code, JSON.parse(right.output)], right.output).toMatchObject([
+    1,
+    [{ revision: 1, leaderId: "0" }],
+  ]);
+  expect(wrong.output).not.toContain("revision");
+});
+
+test("a standby that withdraws as its turn comes gets no term", async () => {
+  const { client, read } = await startConsole();
+  const term = await client.election("billing").campaign({ value: "leader" });
+  const { leaseId } = await client.leases.grant("1m");
+  const key = `billing/${leaseId.toString(16)}`;
+  await client.kv.put(key, "standby", { leaseId });
+  const frozen = vi.spyOn(Date, "now").mockReturnValue(Date.now());
+  await term
+    .resign()
+    .then(() => client.kv.delete(key))
+    .finally(() => frozen.mockRestore());
+  const view = await read("queue", { name: "billing" });
+  expect(outcomesOf(view)).toEqual(["leader resigned"]);
+  expect(view.terms!.unconfirmed).toMatchObject([{ owner: { text: "standby" } }]);
+  expect((await read("overview")).elections.rows).toMatchObject([{ ending: "resigned" }]);
+});

@@ -1,5 +1,6 @@
 import type { ViewName, Views } from "@conclave/console";
 import type { ViewContext } from "./feed/view-context.ts";
+import { readBarrier, readBarriers } from "./views/barriers.ts";
 import { readJobQueue, readJobQueues } from "./views/job-queues.ts";
 import { readAccess, readKey, readKeys } from "./views/keys.ts";
 import { readLeases } from "./views/leases.ts";
@@ -24,6 +25,8 @@ export const readersOfViews: {
   overview: readOverview,
   queues: readQueues,
   queue: readQueue,
+  barriers: readBarriers,
+  barrier: readBarrier,
   leases: readLeases,
   services: readServices,
   instances: readInstances,

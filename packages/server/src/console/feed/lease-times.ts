@@ -14,15 +14,15 @@ interface Known {
 
 /** Caches the remaining time of displayed leases for all pages. Only the leader knows it, and is queried once a second for each. */
 export class LeaseTimes {
-  readonly #member: Pick<Member, "clock" | "leases" | "state">;
+  readonly #member: Pick<Member, "clock" | "consensus" | "leases" | "state">;
   readonly #known = new Map<bigint, Known>();
 
-  constructor(member: Pick<Member, "clock" | "leases" | "state">) {
+  constructor(member: Pick<Member, "clock" | "consensus" | "leases" | "state">) {
     this.#member = member;
   }
 
   of(id: bigint): LeaseTime {
-    const { clock, leases, state } = this.#member;
+    const { clock, consensus, leases, state } = this.#member;
     if (this.#known.size >= KNOWN_MAX) this.#known.clear();
     let known = this.#known.get(id);
     if (known === undefined) {
@@ -30,7 +30,9 @@ export class LeaseTimes {
       this.#known.set(id, known);
     }
     const asked = known;
-    if (clock.nowMs() - asked.queriedMs >= FRESH_MS) {
+    // Without a leader nobody can renew a lease, and the last known time means nothing.
+    if (consensus.raft.leader === 0n) asked.left = null;
+    else if (clock.nowMs() - asked.queriedMs >= FRESH_MS) {
       asked.queriedMs = clock.nowMs();
       leases.remaining(id, (time) => {
         if (time !== null) asked.left = Math.max(0, time.remaining);

@@ -1,11 +1,12 @@
 import type { Timer } from "@conclave/base";
 import type { ShardKeys } from "@conclave/client/internal";
 import type { Member } from "../../member/member.ts";
+import { BarrierFeed } from "./barrier-feed.ts";
 import { IDLE_CHECK_MS, IDLE_MS } from "./idle.ts";
 import { type Listing, NameFeed } from "./name-feed.ts";
 import { ShardFeed } from "./shard-feed.ts";
 
-/** Feeds that are open at once: up to four lists for each namespace being viewed, and one for each shard group. Count. */
+/** Feeds that are open at once: one for each list, shard group or barrier being viewed. Count. */
 const FEEDS_MAX = 32;
 
 interface Feed {
@@ -31,6 +32,11 @@ export class NameFeeds {
   shardGroup(keys: ShardKeys, namespace: string): ShardFeed {
     const open = (onOver: () => void) => new ShardFeed(this.#member, keys, namespace, onOver);
     return this.#use(`${keys.prefix}\n${namespace}`, open);
+  }
+
+  barriers(prefix: string): BarrierFeed {
+    const open = (onOver: () => void) => new BarrierFeed(this.#member, prefix, onOver);
+    return this.#use(`barriers\n${prefix}`, open);
   }
 
   #use<Kind extends Feed>(key: string, open: (onOver: () => void) => Kind): Kind {

@@ -1,5 +1,11 @@
 import { type ByteString, bytesOf, type Timer } from "@conclave/base";
-import { KeyValue, Namespace, type QueuedEntry, queuedIn } from "@conclave/client/internal";
+import {
+  KeyValue,
+  Namespace,
+  type QueuedEntry,
+  queuedIn,
+  storedPartyOf,
+} from "@conclave/client/internal";
 import { INTERNAL_PREFIX } from "@conclave/console";
 import { OrderedMap } from "@conclave/state-machine";
 import { isSdkCandidate, queueOf, timedEntryLease, KeyValue as WireKeyValue } from "@conclave/wire";
@@ -239,7 +245,7 @@ export class QueueFeed {
       key.startsWith(leaseText(pair.lease), prefix.length) ||
       timedEntryLease(key) !== null ||
       isSdkCandidate(key);
-    if (!mayBeEntry) return null;
+    if (!mayBeEntry || isParty(pair)) return null;
     const known = this.queues.get(prefix);
     if (known?.pairs.has(key)) return known;
     const name = queueOf(bytesOf(key).toString(), pair.lease);
@@ -263,6 +269,14 @@ const REGISTRATION = Buffer.from('{"Op":');
 
 function isRegistration(value: Uint8Array): boolean {
   return REGISTRATION.equals(value.subarray(0, REGISTRATION.length));
+}
+
+const PARTY = Buffer.from('{"parties":');
+
+/** The key of a barrier's party without a name has the form of a lock's. */
+function isParty(pair: WireKeyValue): boolean {
+  if (!PARTY.equals(pair.value.subarray(0, PARTY.length))) return false;
+  return storedPartyOf(new KeyValue(NO_NAMESPACE, pair)) !== null;
 }
 
 /** A lease ID as it appears in keys. Negative IDs have two spellings, and are left to `queueOf`. */

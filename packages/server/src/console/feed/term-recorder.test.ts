@@ -16,6 +16,7 @@ test("with too many candidates nothing is recorded, until there are fewer", () =
     isLoaded: true,
     eachLease: () => [1n],
     keysOnLease: () => keys,
+    lease: () => ({ ttlSeconds: 10 }),
     pairOf: () => pair,
     observeKeys: (observer: { onChange: typeof onChange }) => {
       onChange = observer.onChange;

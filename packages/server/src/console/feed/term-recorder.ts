@@ -5,6 +5,7 @@ import { queueOf } from "@conclave/wire";
 import { deleterOf } from "../../api/forced-removal.ts";
 import type { Member } from "../../member/member.ts";
 import { ApplyTimes } from "./apply-times.ts";
+import { Outages } from "./outages.ts";
 import { type Candidate, TermHistory } from "./term-history.ts";
 
 /** Candidates of all elections together. Beyond it, nothing is recorded until there are fewer. Count. */
@@ -41,6 +42,12 @@ type RecordedMember = Pick<Member, "clock" | "consensus" | "leases" | "onTick" |
 export class TermRecorder {
   /** Null while the state is being loaded, or has too many candidates. */
   history: TermHistory | null = null;
+  readonly outages = new Outages();
+  /** When each candidate was first seen, and its TTL. Its lease may be gone when it is removed. */
+  readonly #sessions = new WeakMap<
+    Candidate,
+    { readonly sinceMs: number; readonly ttlMs: number }
+  >();
   readonly #member: RecordedMember;
   readonly #times: ApplyTimes;
   readonly #view = new KeyValueView();
@@ -63,11 +70,16 @@ export class TermRecorder {
   }
 
   #onTick(nowMs: number): void {
+    this.#checkLeader();
     if (!this.#member.state.machine.isLoaded) return;
     if (this.history === null && nowMs >= this.#nextScanMs) this.#scan();
     if (nowMs < this.#nextLookupMs) return;
     this.#nextLookupMs = nowMs + LOOKUPS.intervalMs;
     for (const [candidate, attempts] of this.#unnamed) this.#lookUp(candidate, attempts);
+  }
+
+  #checkLeader(): void {
+    this.outages.onTick(this.#member.consensus.raft.leader !== 0n, Date.now());
   }
 
   #stop(forMs: number): void {
@@ -101,6 +113,7 @@ export class TermRecorder {
   #onChange({ key, pair, revision, isCreate, isDelete }: Change, cause: WriteCause): void {
     const { history } = this;
     if (history === null) return;
+    this.#checkLeader(); // A new leader may write before the next tick.
     if (isCreate) {
       this.#onCreate(history, this.#read(key, pair));
       return;
@@ -114,13 +127,20 @@ export class TermRecorder {
     }
     this.#lookUp(known, 1); // The lease may end with this write.
     const now = this.#times.now();
-    if (written === null) history.remove(known, endingOf(key, cause), now, revision);
+    if (written === null) history.remove(known, this.#endingOf(known, cause), now, revision);
     else if (written.value === STOLEN || written.lease === 0n) {
       history.remove(known, "removed", now, revision);
     } else {
       history.replace(written, now);
       this.#lookUp(written, LOOKUPS.attemptsMax);
     }
+  }
+
+  #endingOf(candidate: Candidate, cause: WriteCause): TermEnding {
+    const ending = endingOf(candidate.key, cause);
+    if (ending !== "expired" && ending !== "lost") return ending;
+    const { sinceMs, ttlMs } = this.#sessions.get(candidate)!;
+    return this.outages.mayExplain(sinceMs, ttlMs, Date.now()) ? "interrupted" : ending;
   }
 
   #onCreate(history: TermHistory, candidate: Candidate): void {
@@ -137,7 +157,10 @@ export class TermRecorder {
     const { lease, createRevision, valueStart, valueEnd } = this.#view.read(pair);
     const kept = pair.subarray(valueStart, Math.min(valueEnd, valueStart + VALUE_BYTES_MAX));
     const value = Buffer.from(kept).toString();
-    return { key, lease, fence: createRevision, value, process: null };
+    const candidate = { key, lease, fence: createRevision, value, process: null };
+    const ttlMs = 1_000 * (this.#member.state.machine.lease(lease)?.ttlSeconds ?? 0);
+    this.#sessions.set(candidate, { sinceMs: Date.now(), ttlMs });
+    return candidate;
   }
 
   /** Only the SDK names its process. */

@@ -1,4 +1,5 @@
 import type { ByteString } from "@conclave/base";
+import type { Outage } from "@conclave/console";
 import type { Rights } from "@conclave/state-machine";
 import type { Member } from "../../member/member.ts";
 import type { LeaseTimes } from "./lease-times.ts";
@@ -17,6 +18,8 @@ export interface ViewContext {
   readonly samples: Samples;
   /** Null if terms are not being recorded. */
   readonly terms: TermHistory | null;
+  /** Oldest first. */
+  readonly outages: readonly Outage[];
   readonly version: string;
   /** Infinity if there is no quota. */
   readonly quotaBytes: number;

@@ -13,12 +13,16 @@ export function readLeases(context: ViewContext, query: URLSearchParams): LeaseL
   const { machine } = context.member.state;
   const searched = searchedIn(query);
   const ids = machine.leaseIds();
-  const all = context.mayRead(EVERYTHING)
-    ? ids
-    : ids.filter((id) => context.mayReadAll(machine.keysOnLease(id)));
+  const all = context.mayRead(EVERYTHING) ? ids : ids.filter((id) => isShownTo(context, id));
   const found = searched === "" ? all : all.filter((id) => isFound(context, id, searched));
   const rows = rowsOf(context, found, query, (id) => rowOf(context, id));
   return { all: all.length, ...rows, ended: endedLeases(context, searched) };
+}
+
+/** Only its keys show whose a lease is. One without any may be another user's idle session. */
+function isShownTo(context: ViewContext, id: bigint): boolean {
+  const { machine } = context.member.state;
+  return firstKeys(context, id, 1).length > 0 && context.mayReadAll(machine.keysOnLease(id));
 }
 
 function endedLeases({ member, mayReadAll }: ViewContext, searched: string): EndedLease[] {
@@ -69,7 +73,7 @@ function rowOf(context: ViewContext, id: bigint): LeaseRow {
 function ownerOfLease(context: ViewContext, id: bigint, keyCount: number): Owner | null {
   const entry = firstEntry(context, id);
   if (entry !== undefined) return ownerOfCandidate(context, entry);
-  // Every user sees the leases without keys, so their processes are not shown.
+  // Permission to read its keys is what reveals a lease's process.
   return keyCount === 0 ? null : processIn({ ...context.member.leases.processes.find(id) });
 }
 

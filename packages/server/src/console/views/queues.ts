@@ -1,3 +1,4 @@
+import { utf8ByteString } from "@conclave/base";
 import { isDelay, priorityOfKey, type QueuedEntry } from "@conclave/client/internal";
 import type { QueueDetail, QueueEntry, QueueList, QueueRow } from "@conclave/console";
 import { timedEntryLease } from "@conclave/wire";
@@ -5,7 +6,7 @@ import type { Queue } from "../feed/queue-feed.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { nameOfKey } from "./key-name.ts";
 import { ownerOfCandidate, ownerOfEntry, sinceMsOf } from "./owner.ts";
-import { readableQueue, readableQueues } from "./readable-queues.ts";
+import { isReadable, readableQueue, readableQueues } from "./readable-queues.ts";
 import { rowsOf, searchedIn } from "./rows.ts";
 import { leaderlessElections, termsOf } from "./terms.ts";
 
@@ -79,6 +80,7 @@ export function readQueue(context: ViewContext, query: URLSearchParams): QueueDe
   const entryOf = (entry: QueuedEntry) => describe(context, entry, queue?.isElection === true);
   return {
     kind: queue?.isElection ? "election" : "lock",
+    isReadable: isReadable(context, { prefix: utf8ByteString(`${name}/`) }),
     held: entries.filter(({ isWaiting }) => !isWaiting).map(entryOf),
     waiting: waiting.slice(0, WAITING_MAX).map(entryOf),
     waitingTotal: waiting.length,

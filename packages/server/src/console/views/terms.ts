@@ -8,6 +8,8 @@ import { SUMMARY_ROWS_MAX } from "./rows.ts";
 
 /** Elections without a leader in the list of elections. Count. */
 const LEADERLESS_MAX = 50;
+/** How long after the leader a standby that is stopped with it deletes its key. Milliseconds. */
+const WITHDRAWAL_MS = 1_000;
 
 /** An election that the user may not read looks like one that has had no leader. */
 export function termsOf(context: ViewContext, name: string): TermList | null {
@@ -15,11 +17,32 @@ export function termsOf(context: ViewContext, name: string): TermList | null {
   if (terms === null) return null;
   const prefix = utf8ByteString(`${name}/`);
   const election = isReadable(context, { prefix }) ? terms.elections.get(prefix) : undefined;
-  if (election === undefined) return { knownSinceMs: terms.knownSinceMs, rows: [] };
+  if (election === undefined)
+    return { knownSinceMs: terms.knownSinceMs, rows: [], outages: [], unconfirmed: [] };
   const { knownSinceMs, ended, current } = election;
-  const rows = ended.map(endedRowOf);
+  const unconfirmed = ended.filter((_, at) => isUnconfirmed(context, ended, at));
+  const rows = ended.filter((term) => !unconfirmed.includes(term)).map(endedRowOf);
   if (current !== null) rows.push(currentRowOf(context, current));
-  return { knownSinceMs, rows: rows.reverse() };
+  const fromMs = rows[0]?.start.ms ?? knownSinceMs;
+  return {
+    knownSinceMs,
+    rows: rows.reverse(),
+    outages: context.outages.filter(({ endMs }) => endMs === null || endMs > fromMs).reverse(),
+    unconfirmed: unconfirmed.map(endedRowOf).reverse(),
+  };
+}
+
+/**
+ * After an outage, the keys of lost sessions go one by one, so a standby's is briefly the oldest.
+ * The same happens when all candidates stop together. Such a standby is not known to have led.
+ */
+function isUnconfirmed({ outages }: ViewContext, terms: readonly EndedTerm[], at: number): boolean {
+  const { start, end, ending } = terms[at]!;
+  if (terms[at - 1]?.end !== start) return false;
+  if (ending === "deleted") return start.isExact && end.ms - start.ms < WITHDRAWAL_MS;
+  if (ending !== "interrupted") return false;
+  const outage = outages.findLast(({ startMs }) => startMs <= end.ms);
+  return outage !== undefined && outage.startMs <= start.ms;
 }
 
 function endedRowOf({ candidate, start, end, ending }: EndedTerm): TermRow {
@@ -37,7 +60,7 @@ export function leaderlessElections(context: ViewContext, searched: string): Ele
   return leaderless(context)
     .filter((election) => searched === "" || nameOf(election).toLowerCase().includes(searched))
     .slice(0, LEADERLESS_MAX)
-    .map(leaderlessRowOf);
+    .map((each) => leaderlessRowOf(context, each));
 }
 
 /** Those without a leader come first. */
@@ -46,7 +69,7 @@ export function summarizeElections(context: ViewContext): Summary<ElectionSummar
   const led = context.feed.cached(`led ${context.rights}`, () =>
     readableQueues(context).filter(({ isElection, isInternal }) => isElection && !isInternal),
   );
-  const rows = without.slice(0, SUMMARY_ROWS_MAX).map(leaderlessRowOf);
+  const rows = without.slice(0, SUMMARY_ROWS_MAX).map((each) => leaderlessRowOf(context, each));
   for (const { name, prefix } of led.slice(0, SUMMARY_ROWS_MAX - rows.length)) {
     const [first, ...others] = readableQueue(context, name)?.entries ?? [];
     if (first === undefined) continue;
@@ -71,8 +94,10 @@ function leaderless(context: ViewContext): readonly Election[] {
 const isLeaderless = ({ current, ended }: Election): boolean =>
   current === null && ended.length > 0;
 
-function leaderlessRowOf(election: Election): ElectionSummary {
-  const { end, ending } = election.ended.at(-1)!;
+function leaderlessRowOf(context: ViewContext, election: Election): ElectionSummary {
+  const { end, ending } = election.ended.findLast(
+    (_, at, all) => !isUnconfirmed(context, all, at),
+  )!;
   return { name: nameOf(election), leader: null, since: end, ending, candidates: 0 };
 }
 

@@ -1,0 +1,176 @@
+import { type ByteString, bytesOf, type Timer } from "@conclave/base";
+import {
+  KeyValue,
+  mayBeHold,
+  Namespace,
+  type StoredLatch,
+  type StoredParty,
+  storedLatchOf,
+  storedPartyOf,
+  ticketKey,
+} from "@conclave/client/internal";
+import { KeyValueView, OrderedMap } from "@conclave/state-machine";
+import { KeyValue as WireKeyValue } from "@conclave/wire";
+import type { Member } from "../../member/member.ts";
+import { NAMES_MAX, PAUSE_MS, SLICE_MS } from "./name-feed.ts";
+import { type ReadRange, StoreReader } from "./store-reader.ts";
+
+/** How the values of a latch, a party and a held barrier start. */
+const VALUE_START = /^(\{"count":|\{"parties":|[0-9a-f]{16}$)/;
+const START_BYTES = 17;
+/** Prefixes of a name that are tried as its namespace. Count. */
+const NAMESPACES_MAX = 16;
+
+const NO_NAMESPACE = new Namespace("");
+
+/** What is waited for under one name. It has a `state`, or at least one party. */
+export interface Waited {
+  readonly name: string;
+  state: KeyState | null;
+  /** By key. */
+  readonly parties: Map<ByteString, StoredParty>;
+}
+
+/** The meaning of the key that equals the name. */
+export type KeyState =
+  | { readonly kind: "latch"; readonly latch: StoredLatch }
+  | { readonly kind: "held" | "key"; readonly leaseId: bigint };
+
+/** A namespace is not recorded. These are the prefixes of a name that end with a separator. */
+export function possibleNamespacesOf(name: string): readonly string[] {
+  const ends = [...name.matchAll(/[/:._|-]/g)].map(({ index }) => index + 1);
+  return [0, ...ends].slice(0, NAMESPACES_MAX).map((end) => name.slice(0, end));
+}
+
+/** Only its ticket, while that is in the history, tells a held barrier from another `key`. */
+export function keyStateOf(store: StoreReader, pair: KeyValue): KeyState | null {
+  const { keyText: name, text, leaseId, modRevision } = pair;
+  const latch = storedLatchOf(pair);
+  if (latch !== null) return { kind: "latch", latch };
+  if (!mayBeHold(text)) return null;
+  const hadTicket = possibleNamespacesOf(name).some((namespace) => {
+    const key = namespace + ticketKey(name.slice(namespace.length));
+    return store.list({ key }, { revision: modRevision - 1, countOnly: true }).count > 0;
+  });
+  return { kind: hadTicket ? "held" : "key", leaseId };
+}
+
+/**
+ * The held barriers, closed latches and parties whose keys start with a prefix. Only their values
+ * identify them, so the initial scan reads every key, in slices. After that it follows the changes.
+ */
+export class BarrierFeed {
+  /** All keys that start with the prefix. */
+  readonly range: ReadRange;
+  /** By name. */
+  readonly names = new OrderedMap<Waited>();
+  /** At most {@link NAMES_MAX}. Beyond it, the page reports that the list is incomplete. */
+  readonly #tracked = new Map<ByteString, Waited>();
+  /** The keys to read again. At most {@link NAMES_MAX}; beyond it, the feed is replaced. */
+  readonly #changed = new Set<ByteString>();
+  readonly #member: Pick<Member, "state" | "clock">;
+  readonly #store: StoreReader;
+  readonly #view = new KeyValueView();
+  readonly #unobserve: () => void;
+  /** Where the scan continues; null once it is complete. */
+  #next: string | null;
+  #timer: Timer | null = null;
+  #isOver = false;
+  /** Whether a key has been left out. */
+  isTruncated = false;
+
+  /** @param onOver called when the feed must be replaced */
+  constructor(member: Pick<Member, "state" | "clock">, prefix: string, onOver: () => void) {
+    this.#member = member;
+    this.#store = new StoreReader(member, "");
+    this.range = this.#store.rangeOf({ prefix });
+    const start = prefix === "" ? "" : this.range.key;
+    this.#next = start;
+    this.#unobserve = member.state.machine.observeKeys({
+      onChange: ({ key, pair }) => {
+        if (!key.startsWith(start) || !(this.#tracked.has(key) || this.#mayMatter(pair))) return;
+        if (this.#changed.add(key).size > NAMES_MAX) onOver();
+        else if (this.#timer === null) this.#schedule();
+      },
+      onReset: onOver,
+    });
+    this.#schedule();
+  }
+
+  get isComplete(): boolean {
+    return this.#next === null;
+  }
+
+  close(): void {
+    this.#isOver = true;
+    this.#timer?.cancel();
+    this.#unobserve();
+  }
+
+  #schedule(): void {
+    const { clock, state } = this.#member;
+    this.#timer = clock.setTimer(PAUSE_MS, () => state.whenLoaded(() => this.#readSlice()));
+  }
+
+  #readSlice(): void {
+    this.#timer = null;
+    if (this.#isOver) return;
+    const untilMs = performance.now() + SLICE_MS;
+    do {
+      for (const key of this.#changed) {
+        this.#changed.delete(key);
+        this.#read(key);
+        break;
+      }
+      if (this.#next !== null) this.#scanOne(this.#next);
+      else if (this.#changed.size === 0) return;
+    } while (performance.now() < untilMs);
+    this.#schedule();
+  }
+
+  #scanOne(start: string): void {
+    let found = null as ByteString | null;
+    this.#member.state.machine.visitIndexedKeys(start, this.range.end, (key) => {
+      found = key;
+      return false;
+    });
+    this.#next = found === null ? null : `${found}\0`;
+    if (found !== null) this.#read(found);
+  }
+
+  #mayMatter(stored: Uint8Array): boolean {
+    const { valueStart, valueEnd } = this.#view.read(stored);
+    const start = stored.subarray(valueStart, Math.min(valueEnd, valueStart + START_BYTES));
+    return VALUE_START.test(String.fromCharCode(...start));
+  }
+
+  #read(key: ByteString): void {
+    this.#forget(key);
+    const stored = this.#member.state.machine.pairOf(key);
+    if (stored === null || !this.#mayMatter(stored)) return;
+    const pair = new KeyValue(NO_NAMESPACE, WireKeyValue.decode(stored));
+    if (!Buffer.from(pair.keyText).equals(bytesOf(key))) return; // A name is text.
+    const party = storedPartyOf(pair);
+    const state = keyStateOf(this.#store, pair);
+    const isClosed = state?.kind === "latch" ? state.latch.left > 0 : state?.kind === "held";
+    if (party === null && !isClosed) return;
+    if (this.#tracked.size >= NAMES_MAX) {
+      this.isTruncated = true;
+      return;
+    }
+    const name = party?.name ?? pair.keyText;
+    const waited: Waited = this.names.get(name) ?? { name, state: null, parties: new Map() };
+    if (party === null) waited.state = state;
+    else waited.parties.set(key, party);
+    this.names.set(name, waited);
+    this.#tracked.set(key, waited);
+  }
+
+  #forget(key: ByteString): void {
+    const waited = this.#tracked.get(key);
+    if (waited === undefined) return;
+    this.#tracked.delete(key);
+    if (!waited.parties.delete(key)) waited.state = null;
+    if (waited.state === null && waited.parties.size === 0) this.names.delete(waited.name);
+  }
+}
