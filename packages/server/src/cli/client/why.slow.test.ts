@@ -49,10 +49,10 @@ test("why lists every name of a large latch, and the latches of a run", async ()
   await Promise.all(
     names.map((by) => client.latch("run/load", { count: 1_000 }).countDown({ by })),
   );
-  const [head, ...listed] = (await why("run/load")).trim().split("\n  ");
+  const [head, ...listed] = (await why("run/load")).split(/\n */).slice(0, -2);
   expect(head).toBe('"run/load" is a latch: 999 of 1000 have counted down, 1 missing');
   expect(listed.sort()).toEqual(names.sort());
-  expect(await why("run")).toBe(`${head}\n`);
+  expect(await why("run")).toBe(`${head}\nno ordinary lock or election has this name\n`);
   await client.latch("run/load").countDown({ by: "last" });
   expect(await why("run/load")).toContain("so it is open");
 });

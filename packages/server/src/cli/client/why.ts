@@ -24,7 +24,10 @@ export async function explainName(context: Connected<"why">): Promise<readonly s
   const queue = lockQueryOf(entries.slice(0, KEYS_MAX));
   const texts = new Map(candidates.map(({ key, text }) => [key, text]));
   const others = await otherUsesOf(client, name, items);
-  if (queue.held.length === 0 && others.length > 0) return others;
+  if (queue.held.length === 0 && others.length > 0) {
+    const elsewhere = entries.length < items.length ? [] : await foundElsewhere(context, name);
+    return [...others, "no ordinary lock or election has this name", ...elsewhere];
+  }
   const lines =
     queue.held.length === 0
       ? [`nobody holds "${name}"`, ...(await foundElsewhere(context, name))]
