@@ -6,14 +6,14 @@ import type { Moment, Outage, TermEnding, TermList, TermRow } from "./protocol.t
 import { useSignal } from "./signal.ts";
 
 const ENDINGS = {
-  resigned: { tone: "plain", label: "resigned", detail: "finished, failed or stopped" },
+  resigned: { tone: "plain", label: "resigned", detail: "result unknown" },
   expired: { tone: "bad", label: "expired", detail: "lease not renewed" },
   lost: { tone: "bad", label: "session lost", detail: "paused or cut off" },
   interrupted: { tone: "plain", label: "interrupted", detail: "around an outage" },
   exited: { tone: "warning", label: "exited", detail: "process ended" },
   revoked: { tone: "plain", label: "session ended", detail: "closed or revoked" },
   removed: { tone: "warning", label: "removed", detail: "by force" },
-  deleted: { tone: "plain", label: "key deleted", detail: "by its own client or another" },
+  deleted: { tone: "plain", label: "key deleted", detail: "by it or another client" },
   resumed: { tone: "plain", label: "resumed", detail: "by the next process" },
 } as const;
 

@@ -149,7 +149,7 @@ async function statusOf(
 const PASSWORD_TIMEOUT_MS = 3_000;
 
 /**
- * A sign-in needs a majority, but a member checks Basic credentials by itself. etcd does not.
+ * A sign-in needs a majority, but a Conclave member checks Basic credentials by itself.
  * @returns null unless that explains the failure
  */
 async function statusWithoutSignIn(
