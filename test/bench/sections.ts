@@ -8,6 +8,8 @@ import { networkSection } from "./network/section.ts";
 import { tenfoldSection } from "./pairs/tenfold.ts";
 import { zookeeperSection } from "./pairs/zookeeper.ts";
 import { postgresqlSection } from "./postgresql/section.ts";
+import { barriersSection } from "./recipes/barriers.ts";
+import { transactionsSection } from "./recipes/transactions.ts";
 import { sdkSection } from "./sdk/section.ts";
 import type { Section } from "./section.ts";
 import { backupSection } from "./servers/backup.ts";
@@ -36,12 +38,16 @@ export const sections: readonly Section[] = [
   zookeeperSection,
   sdkSection,
   takeoverSection,
+  transactionsSection,
+  barriersSection,
 ];
 
 /** The sections of docs/benchmarks.md. The others are written to test/bench/results.md. */
 export const mainSections: readonly Section[] = [
   clusterSection,
   takeoverSection,
+  transactionsSection,
+  barriersSection,
   productionSection,
   millionSection,
   failOverSection,

@@ -44,6 +44,7 @@ var workloads = map[string]func(settings){
 	"session":          session,
 	"lock":             contendedLock,
 	"locks":            uncontendedLocks,
+	"barrier":          barrier,
 	"fan-out":          fanOut,
 	"fill":             fill,
 	"fill-quickly":     fillQuickly,
@@ -80,7 +81,7 @@ func main() {
 	flags.IntVar(&s.watchers, "watchers", 0, "watchers")
 	flags.IntVar(&s.leases, "leases", 0, "leases")
 	flags.Float64Var(&s.rate, "rate", 10000, "scheduled calls per second, for steady-put")
-	flags.IntVar(&s.count, "count", 1000, "puts for fan-out; first key for fill; keys in a response for pages and listing")
+	flags.IntVar(&s.count, "count", 1000, "puts for fan-out; rounds for barrier; first key for fill; keys in a response for pages and listing")
 	flags.BoolVar(&s.isFilled, "filled", false, "whether the keys already exist")
 	flags.BoolVar(&s.isRandom, "random", false, "whether every put has other random bytes as its value")
 	flags.BoolVar(&s.isBalanced, "balanced", false, "whether each client uses all members in turn")

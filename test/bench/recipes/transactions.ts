@@ -1,0 +1,182 @@
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { nextBelow, seededPrng } from "@conclave/base";
+import { connect } from "@conclave/client";
+import {
+  buildReleasedSdk,
+  builtRelease,
+  isInHistory,
+  releaseFolder,
+} from "../../support/built-release.ts";
+import { LAST_RELEASE } from "../../support/releases.mjs";
+import { conclaveServer, etcdServer, postgresql } from "../../support/tools.ts";
+import { postgres } from "../locks/section.ts";
+import { cpuMicrosOf } from "../process-cost.ts";
+import { versionOf } from "../sdk/plan.ts";
+import type { BenchServer } from "../sdk/row.ts";
+import { withServers } from "../sdk/runner.ts";
+import { member } from "../sdk/servers.ts";
+import type { Effort, Section } from "../section.ts";
+import { ascending, cellOf, figureText, median, withWinner } from "../statistics.ts";
+import { type Bank, CLIENTS, postgresBank, sdkBank, TASKS } from "./banks.ts";
+
+const TITLE = "Transactions and counters";
+/** A row without accounts uses the counter. */
+const ROWS = [
+  { name: "many-accounts", title: "Transfers among 10,000 accounts", accounts: 10_000 },
+  { name: "few-accounts", title: "Transfers among 10 accounts", accounts: 10 },
+  { name: "counter", title: "One counter", accounts: 0 },
+] as const;
+const SERVERS = {
+  Conclave: member("conclave", conclaveServer, 3),
+  etcd: member("etcd", etcdServer, 3),
+  PostgreSQL: postgres,
+};
+
+interface Contestant {
+  readonly title: string;
+  readonly pids: readonly number[];
+  open(accounts: number): Promise<Bank>;
+}
+
+/** The last three are for one operation. */
+const FIGURES = ["perSecond", "p99Ms", "attempts", "requests", "cpuMicros"] as const;
+type Round = Readonly<Record<(typeof FIGURES)[number], number>>;
+/** By the title of the contestant. */
+type Rounds = ReadonlyMap<string, readonly Round[]>;
+
+async function contestantsOf(
+  running: ReadonlyMap<string, BenchServer>,
+  effort: Effort,
+): Promise<readonly Contestant[]> {
+  const current = [...running].map(([title, { address, pids }]) => ({
+    title,
+    pids,
+    open: (accounts: number) =>
+      title === "PostgreSQL" ? postgresBank(address, accounts) : sdkBank(connect, address),
+  }));
+  const { commit, version } = LAST_RELEASE;
+  if (effort.isQuick || !isInHistory(commit)) return current;
+  await builtRelease(commit);
+  await buildReleasedSdk(commit);
+  const entry = join(releaseFolder(commit), "packages/client/dist/index.js");
+  const released = await import(pathToFileURL(entry).href);
+  const { address, pids } = running.get("Conclave")!;
+  const open = () => sdkBank(released.connect, address);
+  return [...current, { title: `SDK ${version}`, pids, open }];
+}
+
+/** Every operation that starts in time is counted, so that a starved one shows in the latency. */
+async function roundOf(
+  { pids, open }: Contestant,
+  accounts: number,
+  durationMs: number,
+): Promise<Round> {
+  await using bank = await open(accounts);
+  const prng = seededPrng(1);
+  const numbers = new Set<number>();
+  const timesMs: number[] = [];
+  let attempts = 0;
+  const transfer = async (task: number): Promise<void> => {
+    const from = nextBelow(prng, accounts);
+    const to = (from + 1 + nextBelow(prng, accounts - 1)) % accounts;
+    const needed = await bank.transfer(task, from, to);
+    attempts += needed;
+  };
+  const cpuMicros = () => [process.pid, ...pids].reduce((sum, pid) => sum + cpuMicrosOf(pid), 0);
+  const before = { requests: await bank.requestCount(), cpu: cpuMicros(), ms: performance.now() };
+  const work = async (task: number): Promise<void> => {
+    do {
+      const startMs = performance.now();
+      if (accounts > 0) await transfer(task);
+      else numbers.add(await bank.nextNumber(task));
+      timesMs.push(performance.now() - startMs);
+    } while (performance.now() < before.ms + durationMs);
+  };
+  await Promise.all(Array.from({ length: TASKS }, (_, task) => work(task)));
+  const count = timesMs.length;
+  const round = {
+    perSecond: (count * 1_000) / (performance.now() - before.ms),
+    cpuMicros: pids.length > 0 ? (cpuMicros() - before.cpu) / count : Number.NaN,
+    p99Ms: ascending(timesMs)[Math.floor(count * 0.99)]!,
+    attempts: accounts > 0 ? attempts / count : Number.NaN,
+    requests: ((await bank.requestCount()) - before.requests) / count,
+  };
+  if (accounts > 0) assert.equal(await bank.total(), 0, "the sum of the balances has changed");
+  else assert.equal(numbers.size, count, "a number was issued twice");
+  return round;
+}
+
+async function roundsOf(
+  contestants: readonly Contestant[],
+  accounts: number,
+  effort: Effort,
+): Promise<Rounds> {
+  const rounds = new Map(contestants.map(({ title }) => [title, [] as Round[]]));
+  if (!effort.isQuick) {
+    for (const contestant of contestants) await roundOf(contestant, accounts, effort.warmUpMs);
+  }
+  for (let round = 0; round < effort.rounds; round += 1) {
+    for (const contestant of contestants) {
+      rounds.get(contestant.title)!.push(await roundOf(contestant, accounts, effort.durationMs));
+    }
+  }
+  return rounds;
+}
+
+const medianOf = (rounds: readonly Round[], figure: keyof Round) =>
+  cellOf(median(rounds.map((round) => round[figure])));
+
+function summaryOf(title: string, rounds: Rounds): string {
+  const columns = Object.keys(SERVERS).map((name) => rounds.get(name) ?? []);
+  const rates = columns.map((column) => medianOf(column, "perSecond"));
+  const cells = withWinner(rates, "more").map(
+    (rate, at) => `${rate} (${medianOf(columns[at]!, "p99Ms").text})`,
+  );
+  return `| ${title} | ${cells.join(" | ")} |`;
+}
+
+function detailsOf(title: string, rounds: Rounds): string {
+  const lines = [...rounds].map(([name, all]) => {
+    const [rate, ...others] = FIGURES.map((figure) => medianOf(all, figure).text);
+    const rates = ascending(all.map(({ perSecond }) => perSecond)).map(figureText);
+    return `| ${name} | ${rate} (${rates[0]} to ${rates.at(-1)}) | ${others.join(" | ")} |`;
+  });
+  return [
+    `### ${title}\n`,
+    "| | per second | p99, ms | attempts | requests | CPU time of all processes, µs |",
+    "| --- | --: | --: | --: | --: | --: |",
+    ...lines,
+    "",
+  ].join("\n");
+}
+
+export const transactionsSection: Section = {
+  name: "transactions",
+  title: TITLE,
+  rows: ROWS,
+  async run({ rows, effort, progress }) {
+    const results = new Map<string, Rounds>();
+    await withServers(SERVERS, progress, async (running) => {
+      const contestants = await contestantsOf(running, effort);
+      for (const { title, accounts } of ROWS.filter(({ name }) => rows.includes(name))) {
+        progress(title);
+        results.set(title, await roundsOf(contestants, accounts, effort));
+      }
+    });
+    const page = [
+      `## ${TITLE}\n`,
+      `${CLIENTS} clients in one process run ${TASKS / CLIENTS} tasks each. A transfer reads two random accounts and writes both. Conclave and etcd have three members, and`,
+      "are used through this SDK. PostgreSQL is one server, with row locks and a connection for each task.\n",
+      `etcd ${versionOf(etcdServer.path, /etcd Version: (\S+)/)}, PostgreSQL ${versionOf(postgresql.path, /\) (\S+)/)}.`,
+      `${effort.rounds} rounds of ${effort.durationMs / 1_000} s after a warm-up of ${effort.warmUpMs / 1_000} s.\n`,
+      `| per second (p99, ms) | ${Object.keys(SERVERS).join(" | ")} |`,
+      "| --- | --: | --: | --: |",
+      ...[...results].map(([title, rounds]) => summaryOf(title, rounds)),
+      "",
+    ].join("\n");
+    const tables = [...results].map(([title, rounds]) => detailsOf(title, rounds));
+    return { page, details: [page, ...tables].join("\n"), drawings: new Map() };
+  },
+};
