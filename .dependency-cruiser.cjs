@@ -89,6 +89,8 @@ const folders = {
     ["ownership/waiting", "ownership/guarded-writes"],
     ["ownership/holds"],
     ["locks", "discovery"],
+    ["transact/attempt"],
+    ["transact/contention"],
     ["transact"],
     ["barriers", "elections", "admin", "queue", "rate-limits"],
     ["shards/group"],

@@ -125,10 +125,18 @@ export { ShardOwners } from "./shards/owners.ts";
 export { Shards } from "./shards/shards.ts";
 export type { ShardShortfall, ShardsStatus, ShardWorkerStatus } from "./shards/status.ts";
 export { Shard } from "./shards/worker/shard.ts";
+export type {
+  Isolation,
+  TransactOptions,
+  TransactRetryOptions,
+} from "./transact/attempt/options.ts";
+export {
+  type Requirable,
+  Transaction,
+  type TransactionPair,
+} from "./transact/attempt/transaction.ts";
 export type { Counter, NumberBlock } from "./transact/counter.ts";
-export type { Isolation, TransactOptions, TransactRetryOptions } from "./transact/options.ts";
 export type { TransactBody, Transacted } from "./transact/transact.ts";
-export { type Requirable, Transaction, type TransactionPair } from "./transact/transaction.ts";
 export { Connection, type ConnectionState } from "./transport/connection.ts";
 export type { OpenTransport, TlsOptions } from "./transport/h2.ts";
 export type { AuthOptions, PasswordAuth, TokenAuth } from "./transport/tokens.ts";

@@ -110,6 +110,20 @@ test.each(["hold", "release"] as const)("%s consumes the ticket of a barrier", (
   }),
 );
 
+test.each([
+  ["a key", "e3069283", "123456789"],
+  ["a prefix", "0 9:e3069283", "123456789/a"],
+])("a transaction waits for the reservation of %s", (_, value, key) =>
+  withClient(async (client, sim) => {
+    const startMs = sim.nowMs;
+    const { leaseId } = await client.leases.grant("3s");
+    await client.kv.put("conclave.transact/reserved/7", value, { leaseId });
+    await client.transact((tx) => tx.put("12345678", ""), { timeout: "1s" });
+    await client.transact((tx) => tx.put(key, ""));
+    expect(sim.nowMs - startMs).toBeGreaterThanOrEqual(3_000);
+  }),
+);
+
 test("a candidate's key holds its priority, and the candidate is listed with its queue", () =>
   withClient(async (client) => {
     const { leaseId } = await client.leases.grant("1h");

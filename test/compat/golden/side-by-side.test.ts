@@ -401,6 +401,15 @@ describe.each(directions)("$title", ({ connectA, connectB }) => {
     });
   });
 
+  test("transactions of both lose no update, with their locks and turns", async () => {
+    const increment = (client: Client) =>
+      client.transact(async (tx) => tx.put("n", `${Number(await tx.get("n")) + 1}`), {
+        retry: { escalateAfter: 1 },
+      });
+    await Promise.all(range(20).map((at) => increment(at % 2 === 0 ? a : b)));
+    expect((await a.kv.get("n"))?.text).toBe("20");
+  });
+
   test("counters of both lose no update", async () => {
     const sums = await Promise.all(
       range(20).map((at) => (at % 2 === 0 ? a : b).counter("n").add()),

@@ -13,6 +13,7 @@ import { RECIPE_MUTANTS } from "./recipes.ts";
 import { REPLICATION_MUTANTS } from "./replication.ts";
 import { ROUTING_MUTANTS } from "./routing.ts";
 import { SIGN_IN_MUTANTS } from "./sign-ins.ts";
+import { TRANSACTION_MUTANTS } from "./transactions.ts";
 import { TRANSPORT_MUTANTS } from "./transport.ts";
 import { WATCH_MUTANTS } from "./watches.ts";
 
@@ -33,6 +34,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...PLACEMENT_MUTANTS,
   ...CLIENT_MUTANTS,
   ...RECIPE_MUTANTS,
+  ...TRANSACTION_MUTANTS,
 ];
 
 /** Those that the simulators find. */

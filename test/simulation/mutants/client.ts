@@ -25,7 +25,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     simulator: "cluster",
     edits: [
       {
-        file: "packages/client/src/transact/commit.ts",
+        file: "packages/client/src/transact/attempt/commit.ts",
         find: 'if (settled.kind === "committed") return settled;',
         replace: "",
       },

@@ -1,7 +1,7 @@
 /** The stored value of a latch, and the keys of the names that no longer fit in it. */
 import { OWN_PREFIX } from "@conclave/wire";
 import { jsonOrNull } from "../kv/key-value.ts";
-import type { Transaction } from "../transact/transaction.ts";
+import type { Transaction } from "../transact/attempt/transaction.ts";
 
 /** Identifies a caller of `countDown`. */
 export type Name = string | number;

@@ -8,8 +8,8 @@ import { invalidValueError } from "../kv/value-codec.ts";
 import { DIAGNOSIS_TIMEOUT_MS } from "../locks/explain-timeout.ts";
 import { disagreementError } from "../ownership/mutex/order.ts";
 import { drawNonce } from "../runtime/runtime.ts";
+import type { Transaction } from "../transact/attempt/transaction.ts";
 import { transact } from "../transact/transact.ts";
-import type { Transaction } from "../transact/transaction.ts";
 import { type Count, LatchBatcher } from "./latch-batcher.ts";
 import {
   countedAmong,

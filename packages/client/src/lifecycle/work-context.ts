@@ -23,9 +23,18 @@ interface TaskLock {
 
 const NONE: readonly Section[] = [];
 
-const enclosing = new AsyncLocalStorage<readonly Section[]>();
+const storages: AsyncLocalStorage<unknown>[] = [];
+
+/** Async context that is valid between {@link onCallbackStarted} and {@link onCallbackEnded}. */
+export function newTaskStorage<Store>(): AsyncLocalStorage<Store> {
+  const storage = new AsyncLocalStorage<Store>();
+  storages.push(storage);
+  return storage;
+}
+
+const enclosing = newTaskStorage<readonly Section[]>();
 /** The locks without a callback that the current task has requested. */
-const taskLocks = new AsyncLocalStorage<readonly TaskLock[]>();
+const taskLocks = newTaskStorage<readonly TaskLock[]>();
 /** The callbacks and the locks of tasks that need async context. Count. */
 let runningCount = 0;
 let isLingering = false;
@@ -155,7 +164,6 @@ export function onCallbackEnded(): void {
   process.nextTick(() => {
     isLingering = false;
     if (runningCount > 0) return;
-    enclosing.disable();
-    taskLocks.disable();
+    for (const storage of storages) storage.disable();
   });
 }

@@ -2,6 +2,7 @@ import { type ByteString, bytesOf } from "@conclave/base";
 import { ConclaveError, hasCode } from "../errors/errors.ts";
 import { ONCE, warn } from "../errors/warn.ts";
 import { textOf } from "../kv/keys.ts";
+import { TURN_MS_MAX } from "./contention/limits.ts";
 
 /** Conflicts on a single key after which a warning is issued. Count. Ordinary contention is resolved sooner. */
 const WARNED_AT = 20;
@@ -11,10 +12,15 @@ const SHOWN_MAX = 5;
 /** Records the conflicts of one transaction, to distinguish a contended key from a body that modifies what it has read. */
 export class ConflictRecord {
   #count = 0;
+  #isTooSlow = false;
   readonly #countByKey = new Map<ByteString, number>();
 
-  /** Records that an attempt failed because `key` changed; null if the key is unknown. */
-  add(key: ByteString | null): void {
+  /**
+   * Records that an attempt failed because `key` changed; null if the key is unknown.
+   * @param isTooSlow whether its body ran for longer than a turn
+   */
+  add(key: ByteString | null, isTooSlow = false): void {
+    this.#isTooSlow = isTooSlow;
     this.#count += 1;
     if (key !== null) this.#countByKey.set(key, (this.#countByKey.get(key) ?? 0) + 1);
     if (this.#count < WARNED_AT || this.#constantKey() === null) return;
@@ -26,7 +32,10 @@ export class ConflictRecord {
   keysText(): string {
     const constant = this.#constantKey();
     if (constant !== null && this.#count > 1) {
-      return `: key ${shown(constant)} changes on every attempt; is it written outside \`tx\`?`;
+      const cause = this.#isTooSlow
+        ? `other transactions wait for at most ${TURN_MS_MAX} ms, and the body takes longer`
+        : "is it written outside `tx`?";
+      return `: key ${shown(constant)} changes on every attempt; ${cause}`;
     }
     const keys = [...this.#countByKey.keys()];
     if (keys.length === 0) return "";

@@ -1,12 +1,8 @@
-import { type ByteString, utf8ByteString } from "@conclave/base";
 import { mustCount } from "../arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../arguments/limits.ts";
 import type { ClientContext } from "../context.ts";
-import { invalidValueError } from "../kv/value-codec.ts";
-import { LocalQueues } from "../ownership/waiting/local-queue.ts";
-import type { Seen, Snapshot } from "./reads.ts";
-import { transact } from "./transact.ts";
-import type { Transaction } from "./transaction.ts";
+import { Additions, type CounterCache, numberOf } from "./additions.ts";
+import { Nesting } from "./attempt/nesting.ts";
 
 /** A range of numbers reserved exclusively for the caller. */
 export interface NumberBlock extends Iterable<number> {
@@ -20,8 +16,8 @@ export interface NumberBlock extends Iterable<number> {
  * A counter shared by many processes, stored in one key as a decimal string. Values are safe integers. Each addition is applied exactly once,
  * even if its response is lost. Created by {@link Client.counter}.
  *
- * Under contention, an addition behaves like any other transaction: it is retried, and eventually queues for a lock. If you need many numbers,
- * reserve them in blocks.
+ * The concurrent additions of one client share a commit. If one task needs many numbers, reserve
+ * them in blocks.
  */
 export interface Counter {
   /**
@@ -57,43 +53,21 @@ export interface Counter {
 export class CounterKey implements Counter {
   readonly #context: ClientContext;
   readonly #key: string;
-  readonly #id: ByteString;
-  /** The last known state of the key, which usually saves a read. */
-  #known: Snapshot;
+  readonly #cache: CounterCache = { value: 0, modRevision: 0 };
 
   constructor(context: ClientContext, key: string) {
     this.#context = context;
     this.#key = key;
-    this.#id = utf8ByteString(key);
-    this.#known = this.#snapshot(0, null);
   }
 
   async add(amount = 1, options: CallOptions = {}): Promise<number> {
     mustCount(Number.isSafeInteger(amount), "amount", "an integer", amount);
-    const body = async (tx: Transaction) => {
-      const text = await tx.get(this.#key);
-      const sum = numberOf(this.#key, text) + amount;
-      if (!Number.isSafeInteger(sum)) {
-        throw new RangeError(`${this.#key}: ${sum} is outside the safe integer range`);
-      }
-      tx.put(this.#key, String(sum));
-      return sum;
-    };
     using limit = this.#context.limit(`updating the counter ${this.#key}`, limitsOf(options));
-    const { signal } = limit;
-    // The additions of one client take turns, because they would conflict with each other.
-    const queue = this.#context.singleton(LocalQueues).of(`conclave.counter/${this.#key}`);
-    const turn = await queue.enter(signal);
-    try {
-      const done = await transact(this.#context, body, { signal }, this.#known);
-      if (done.revision > this.#known.revision) {
-        const value = new TextEncoder().encode(String(done.value));
-        this.#known = this.#snapshot(done.revision, { value, modRevision: done.revision });
-      }
-      return done.value;
-    } finally {
-      turn.end();
-    }
+    const nesting = new Nesting();
+    const additions = this.#context.singleton(Additions);
+    const sum = await additions.add(this.#key, amount, this.#cache, limit.signal);
+    nesting.onCommitted();
+    return sum;
   }
 
   async get(options: CallOptions = {}): Promise<number> {
@@ -113,18 +87,4 @@ export class CounterKey implements Counter {
       },
     };
   }
-
-  #snapshot(revision: number, pair: Pick<Seen, "value" | "modRevision"> | null): Snapshot {
-    const seen = pair && { ...pair, keyText: this.#key };
-    return { revision, pairs: new Map([[this.#id, seen]]), ranges: new Map() };
-  }
-}
-
-function numberOf(key: string, text: string | null): number {
-  if (text === null) return 0;
-  const number = Number(text);
-  if (!/^\uFEFF?-?\d+$/.test(text) || !Number.isSafeInteger(number)) {
-    throw invalidValueError(key, `${JSON.stringify(text)} is not a safe integer`);
-  }
-  return number;
 }

@@ -1,81 +1,23 @@
-import { type ByteString, bytesOf } from "@conclave/base";
-import { OWN_PREFIX } from "@conclave/wire";
 import { limitsOf } from "../arguments/limits.ts";
-import { orAborted, pause } from "../async/abort.ts";
+import { orAborted } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors/errors.ts";
-import { textOf } from "../kv/keys.ts";
-import { type Lock, Locks } from "../locks/locks.ts";
+import { ConclaveError, hasCode } from "../errors/errors.ts";
 import { Hold } from "../ownership/holds/hold.ts";
-import { Backoff, isUncertain } from "../runtime/retry.ts";
-import { type CommitResult, commit, confirm, withOwnKeys } from "./commit.ts";
-import { ConflictRecord } from "./conflict-record.ts";
+import { isOutage, isUncertain } from "../runtime/retry.ts";
+import { type CommitRequest, type CommitResult, confirm, withOwnKeys } from "./attempt/commit.ts";
+import { Nesting } from "./attempt/nesting.ts";
 import {
   type ResolvedTransactOptions,
   resolveTransactOptions,
   TRANSACT_RULES,
   type TransactOptions,
-} from "./options.ts";
-import { type Snapshot, SnapshotReader } from "./reads.ts";
-import { Transaction } from "./transaction.ts";
-
-/** The initial backoff delay. The first retry has no delay. */
-const PAUSE_MIN_MS = 4;
-/** The maximum wait for the lock. It only provides fairness, so a longer wait is not worthwhile. */
-const LOCK_WAIT_MAX_MS = 5_000;
-const LOCK_PREFIX = `${OWN_PREFIX}turn/`;
-
-/** Handles the conflicts of a transaction: retries immediately, then with backoff, then under a lock shared with other contending transactions. */
-class Contention implements AsyncDisposable {
-  readonly #context: ClientContext;
-  readonly #settings: ResolvedTransactOptions;
-  readonly #backoff: Backoff;
-  #conflicts = 0;
-  #lock: Lock | null = null;
-
-  constructor(context: ClientContext, settings: ResolvedTransactOptions) {
-    this.#context = context;
-    this.#settings = settings;
-    const { prng } = context.runtime;
-    const chance = settings.isJittered ? prng : { nextUint32: () => 0xffff_ffff };
-    this.#backoff = new Backoff(chance, PAUSE_MIN_MS, settings.pauseMaxMs);
-  }
-
-  /**
-   * Waits before the next attempt, after a conflict on `key`.
-   * @returns true if there was no wait, so that the known state of the store is still fresh
-   */
-  async afterConflict(key: ByteString | null, signal: AbortSignal): Promise<boolean> {
-    this.#conflicts += 1;
-    if (this.#conflicts === 1 || this.#lock !== null) return true;
-    const isLocked =
-      this.#conflicts > this.#settings.escalateAfter && (await this.#tryLock(key, signal));
-    if (!isLocked) await pause(this.#context.runtime.clock, this.#backoff.nextDelayMs(), signal);
-    return false;
-  }
-
-  async #tryLock(key: ByteString | null, signal: AbortSignal): Promise<boolean> {
-    const name = this.#settings.lockName ?? `${LOCK_PREFIX}${key === null ? "" : nameOf(key)}`;
-    const locks = new Locks(this.#context);
-    try {
-      this.#lock = await locks.acquire(name, { signal, timeout: LOCK_WAIT_MAX_MS });
-      void this.#lock.fence; // Suppresses the warning about a lost lock, which only affects fairness here.
-      return true;
-    } catch (error) {
-      if (signal.aborted) throw error;
-      return false; // The transaction is equally safe without the lock.
-    }
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#lock?.release();
-  }
-}
-
-/** Escapes slashes, because a lock named `a` also waits for `a/b`. */
-function nameOf(key: ByteString): string {
-  return encodeURIComponent(textOf(bytesOf(key)));
-}
+} from "./attempt/options.ts";
+import { type Snapshot, SnapshotReader } from "./attempt/reads.ts";
+import { Transaction } from "./attempt/transaction.ts";
+import { ConflictRecord } from "./conflict-record.ts";
+import { Contention } from "./contention/contention.ts";
+import { TURN_MS_MAX } from "./contention/limits.ts";
+import { untilChanged } from "./wait.ts";
 
 /** The body of a transaction. It may run several times, so it should have no side effects other than through `tx`. */
 export type TransactBody<Value> = (tx: Transaction) => Value | Promise<Value>;
@@ -90,94 +32,183 @@ export interface Transacted<Value> {
   readonly attempts: number;
 }
 
-/** See {@link Client.transact}. `firstKnown` is a cached state of the store, which saves the first read. */
+/** For the recipes that are built on transactions. */
+interface TransactHooks extends Pick<CommitRequest, "listener"> {
+  /** A cached state of the store, which saves the first read. */
+  readonly known?: Snapshot | null;
+}
+
+/** How a run of the body has ended. `outdated`: its revision was compacted. */
+type BodyResult<Value> =
+  | { readonly kind: "returned"; readonly value: Value }
+  | { readonly kind: "waits" | "outdated" };
+
+const DROPPED = { kind: "conflict", now: null } as const;
+
+/** See {@link Client.transact}. */
 export async function transact<Value>(
   context: ClientContext,
   body: TransactBody<Value>,
   options: TransactOptions,
-  firstKnown: Snapshot | null = null,
+  hooks: TransactHooks = {},
 ): Promise<Transacted<Value>> {
   const limits = limitsOf(options, TRANSACT_RULES);
   const settings = resolveTransactOptions(options);
   using limit = context.beginCall("the transaction", limits);
-  const { signal } = limit;
-  await using contention = new Contention(context, settings);
-  const conflicts = new ConflictRecord();
-  try {
-    let known = firstKnown;
-    for (let attempt = 1; attempt <= settings.attemptsMax; attempt += 1) {
-      const reader = new SnapshotReader(context, settings, signal, known);
-      const tx = new Transaction(attempt, reader);
-      const run = await runBody(tx, body);
-      const result: CommitResult = run.isOutdated
-        ? { kind: "conflict", now: null }
-        : await finish(context, tx, reader);
-      if (result.kind === "committed") {
-        for (const callback of tx.callbacks) runCallback(() => callback(result.revision));
-        return { value: run.value as Value, revision: result.revision, attempts: attempt };
+  return await new Attempts(context, settings, hooks, limit.signal).run(body);
+}
+
+/** The attempts of one transaction. */
+class Attempts {
+  readonly #context: ClientContext;
+  readonly #settings: ResolvedTransactOptions;
+  readonly #hooks: TransactHooks;
+  readonly #signal: AbortSignal;
+  readonly #nesting = new Nesting();
+  /** Like {@link #conflicts}, it starts again after a wait for a condition. */
+  #contention: Contention;
+  #conflicts = new ConflictRecord();
+  #retriesLeft: number;
+  #isWaiting = false;
+
+  constructor(
+    context: ClientContext,
+    settings: ResolvedTransactOptions,
+    hooks: TransactHooks,
+    signal: AbortSignal,
+  ) {
+    this.#context = context;
+    this.#settings = settings;
+    this.#hooks = hooks;
+    this.#signal = signal;
+    this.#contention = new Contention(context, settings, this.#nesting, signal);
+    this.#retriesLeft = Math.floor(settings.attemptsMax) - 1;
+  }
+
+  async run<Value>(body: TransactBody<Value>): Promise<Transacted<Value>> {
+    const { clock } = this.#context.runtime;
+    let known = this.#hooks.known ?? null;
+    try {
+      for (let attempt = 1; ; attempt += 1) {
+        this.#signal.throwIfAborted();
+        const reader = new SnapshotReader(this.#context, this.#settings, this.#signal, known);
+        const tx = new Transaction(attempt, reader);
+        const startMs = clock.nowMs();
+        const run = await this.#runBody(tx, body);
+        const isTooSlow = clock.nowMs() - startMs >= TURN_MS_MAX;
+        if (run.kind !== "returned") {
+          known = await (run.kind === "waits"
+            ? this.#wait(tx, reader)
+            : this.#afterConflict(tx, null, isTooSlow));
+          continue;
+        }
+        const result = await this.#finish(tx, reader);
+        if (result.kind === "committed") {
+          this.#onCommitted(tx, result.revision);
+          return { value: run.value, revision: result.revision, attempts: attempt };
+        }
+        known = await this.#afterConflict(tx, result.now, isTooSlow);
       }
-      for (const hold of tx.required) await hold.verify({ signal });
-      const changed = result.now && tx.reads.changedIn(result.now);
-      conflicts.add(changed);
-      const isFresh =
-        attempt < settings.attemptsMax && (await contention.afterConflict(changed, signal));
-      known = isFresh ? result.now : null;
+    } catch (error) {
+      if (this.#signal.aborted) throw this.#explainAbort(error);
+      if (isOutage(error)) this.#contention.onOutage();
+      throw error;
+    } finally {
+      const ending = this.#contention.end();
+      if (ending !== undefined) await ending;
     }
-    const message = `the transaction had a conflict on each of ${settings.attemptsMax} attempts`;
-    throw new ConclaveError("CONFLICT", "not-applied", `${message}${conflicts.keysText()}`);
-  } catch (error) {
-    // Prefer an uncertain commit, or an error that includes earlier failures, to the bare abort reason.
-    const { aborted, reason } = signal;
+  }
+
+  /** Runs the body once. Its error is rethrown, unless the attempt's revision was compacted. */
+  async #runBody<Value>(tx: Transaction, body: TransactBody<Value>): Promise<BodyResult<Value>> {
+    try {
+      const running = this.#nesting.startBody(this.#contention, async () => body(tx));
+      const value = await orAborted(running, this.#signal);
+      const { isOutdated, aborted } = tx.close();
+      // A body that has caught one of these errors must not commit a part of its work.
+      const ending = aborted ?? tx.waitRequest;
+      if (ending !== null) throw ending;
+      return isOutdated ? { kind: "outdated" } : { kind: "returned", value };
+    } catch (error) {
+      const { isOutdated } = tx.fail();
+      if (this.#signal.aborted) throw error;
+      if (isOutdated) return { kind: "outdated" };
+      if (tx.waitRequest !== null && error === tx.waitRequest) return { kind: "waits" };
+      throw error;
+    } finally {
+      this.#nesting.onBodyEnded();
+    }
+  }
+
+  async #finish(tx: Transaction, reader: SnapshotReader): Promise<CommitResult> {
+    const { reads, writes, required } = tx;
+    const { checksWrites, opsMax } = this.#settings;
+    for (const hold of required) hold.assert?.();
+    const guards = required.flatMap((hold) => (hold instanceof Hold ? hold.guards : [hold.guard]));
+    const snapshotRevision = await reader.revision();
+    const isReadOnly = writes.size === 0;
+    // Reads at a single revision need no validation.
+    if (isReadOnly && guards.length === 0 && snapshotRevision !== null) {
+      return { kind: "committed", revision: snapshotRevision };
+    }
+    if (this.#retriesLeft > 0 && this.#contention.mustQueue(tx)) return DROPPED;
+    const conditions = [...guards, ...reads.conditions()];
+    if (snapshotRevision !== null) {
+      conditions.push(...reads.phantomConditions(snapshotRevision));
+      if (checksWrites) conditions.push(...writes.conditions(snapshotRevision, reads.pairs));
+    }
+    const { listener } = this.#hooks;
+    const request = { conditions, writes: writes.ops(), reads, opsMax, listener };
+    try {
+      if (isReadOnly) return await confirm(this.#context, request, this.#signal);
+      return await this.#contention.commit(tx, request);
+    } catch (error) {
+      throw withOwnKeys(error);
+    }
+  }
+
+  #onCommitted(tx: Transaction, revision: number): void {
+    tx.markCommitted();
+    if (tx.writes.size > 0) this.#nesting.onCommitted();
+    for (const callback of tx.callbacks) runCallback(() => callback(revision));
+  }
+
+  /** Waits before the next attempt. @returns `now`, if it is still fresh */
+  async #afterConflict(
+    tx: Transaction,
+    now: Snapshot | null,
+    isTooSlow: boolean,
+  ): Promise<Snapshot | null> {
+    for (const hold of tx.required) await hold.verify({ signal: this.#signal });
+    const key = now && tx.reads.changedIn(now);
+    this.#conflicts.add(key, isTooSlow);
+    if (this.#retriesLeft === 0) {
+      const message = `the transaction had a conflict on each of ${this.#settings.attemptsMax} attempts`;
+      throw new ConclaveError("CONFLICT", "not-applied", `${message}${this.#conflicts.keysText()}`);
+    }
+    this.#retriesLeft -= 1;
+    return (await this.#contention.maybeWait({ tx, key, isTooSlow })) ? null : now;
+  }
+
+  /** Waits for a condition. @returns the new state of what the attempt has read */
+  async #wait(tx: Transaction, reader: SnapshotReader): Promise<Snapshot | null> {
+    await this.#contention.end();
+    this.#contention = new Contention(this.#context, this.#settings, this.#nesting, this.#signal);
+    this.#conflicts = new ConflictRecord();
+    this.#isWaiting = true;
+    const now = await untilChanged(this.#context, tx, reader);
+    this.#isWaiting = false;
+    return now;
+  }
+
+  #explainAbort(error: unknown): unknown {
+    // An uncertain commit, or an error that includes earlier failures, says more than the reason.
+    const { reason } = this.#signal;
     const includesReason = error instanceof ConclaveError && error.code === reason?.code;
-    const reported = aborted && !isUncertain(error) && !includesReason ? reason : error;
-    throw aborted ? conflicts.explain(reported) : reported;
-  }
-}
-
-/** Runs the body once. Its error is rethrown, unless the attempt's revision was compacted. */
-async function runBody<Value>(
-  tx: Transaction,
-  body: TransactBody<Value>,
-): Promise<{ readonly isOutdated: boolean; readonly value?: Value }> {
-  const { signal } = tx;
-  try {
-    signal.throwIfAborted();
-    const value = await orAborted((async () => body(tx))(), signal);
-    const { isOutdated, aborted } = tx.close();
-    if (aborted !== null) throw aborted;
-    return { isOutdated, value };
-  } catch (error) {
-    const { isOutdated } = tx.fail();
-    if (!isOutdated || signal.aborted) throw error;
-    return { isOutdated };
-  }
-}
-
-async function finish(
-  context: ClientContext,
-  tx: Transaction,
-  reader: SnapshotReader,
-): Promise<CommitResult> {
-  const { reads, writes, required, signal } = tx;
-  const { checksWrites, opsMax } = reader.settings;
-  for (const hold of required) hold.assert?.();
-  const guards = required.flatMap((hold) => (hold instanceof Hold ? hold.guards : [hold.guard]));
-  const snapshotRevision = await reader.revision();
-  const isReadOnly = writes.size === 0;
-  if (isReadOnly && guards.length === 0 && snapshotRevision !== null) {
-    return { kind: "committed", revision: snapshotRevision }; // Reads at a single revision need no validation.
-  }
-  const conditions = [...guards, ...reads.conditions()];
-  if (snapshotRevision !== null) {
-    conditions.push(...reads.phantomConditions(snapshotRevision));
-    if (checksWrites) conditions.push(...writes.conditions(snapshotRevision, reads.pairs));
-  }
-  const request = { conditions, writes: writes.ops(), reads, opsMax };
-  try {
-    if (isReadOnly) return await confirm(context, request, signal);
-    return await commit(context, request, signal);
-  } catch (error) {
-    throw withOwnKeys(error);
+    const reported = isUncertain(error) || includesReason ? error : reason;
+    if (!this.#isWaiting || !hasCode(reported, "TIMEOUT")) return this.#conflicts.explain(reported);
+    const message = `${reported.message}, while tx.wait() was waiting for a change`;
+    return new ConclaveError("TIMEOUT", "not-applied", message, { cause: reported.cause });
   }
 }
 

@@ -1,14 +1,14 @@
 import { MARKER_PREFIX, OWN_PREFIX } from "@conclave/wire";
-import type { ClientContext } from "../context.ts";
-import { ConclaveError, hasCode } from "../errors/errors.ts";
-import { type Comparison, compare } from "../kv/compare.ts";
-import type { KeyValue } from "../kv/key-value.ts";
-import { type Op, op, type RangeResult } from "../kv/op.ts";
-import { PendingReleases } from "../ownership/mutex/cleanup.ts";
-import { BACKGROUND_DELAY, retry } from "../runtime/retry.ts";
-import { drawNonce } from "../runtime/runtime.ts";
-import { assertHadSpace, isFull } from "../session/full-store.ts";
-import type { Session } from "../session/session.ts";
+import type { ClientContext } from "../../context.ts";
+import { ConclaveError, hasCode } from "../../errors/errors.ts";
+import { type Comparison, compare } from "../../kv/compare.ts";
+import type { KeyValue } from "../../kv/key-value.ts";
+import { type Op, op, type RangeResult } from "../../kv/op.ts";
+import { PendingReleases } from "../../ownership/mutex/cleanup.ts";
+import { BACKGROUND_DELAY, retry } from "../../runtime/retry.ts";
+import { drawNonce } from "../../runtime/runtime.ts";
+import { assertHadSpace, isFull } from "../../session/full-store.ts";
+import type { Session } from "../../session/session.ts";
 import type { ReadSet, Snapshot } from "./reads.ts";
 
 /** Markers kept for reuse. Count; any further marker is deleted after use. */
@@ -65,18 +65,37 @@ type Settled =
 
 const voided = (nonce: string): string => `void ${nonce}`;
 
-interface CommitRequest {
+export interface CommitRequest {
   readonly conditions: readonly Comparison[];
   readonly writes: readonly Op<unknown>[];
   readonly reads: ReadSet;
   /** The maximum number of operations, and of conditions. */
   readonly opsMax: number;
+  readonly listener?: CommitListener | undefined;
+}
+
+/** Follows the periods in which the writes may take effect. */
+export interface CommitListener {
+  /** Called before the commit is sent. If it declines, the attempt ends as a conflict. */
+  maybeStart(): boolean;
+  onNotApplied(): void;
+}
+
+/** A further condition of a commit, and a read that runs if any condition fails. */
+export interface CommitCheck {
+  readonly condition: Comparison;
+  readonly read: Op<RangeResult>;
 }
 
 export type CommitResult =
   | { readonly kind: "committed"; readonly revision: number }
   /** A condition failed. `now` is the current state of the keys that were read, if the commit had room to read them. */
-  | { readonly kind: "conflict"; readonly now: Snapshot | null };
+  | {
+      readonly kind: "conflict";
+      readonly now: Snapshot | null;
+      /** The result of {@link CommitCheck.read}, if it has run. */
+      readonly checked?: RangeResult | undefined;
+    };
 
 /**
  * Applies the writes exactly once if the conditions hold. After a lost response, the marker determines the outcome.
@@ -87,16 +106,25 @@ export async function commit(
   context: ClientContext,
   request: CommitRequest,
   signal: AbortSignal,
+  check?: CommitCheck,
 ): Promise<CommitResult> {
-  assertFits(request);
-  const marker = await context.singleton(CommitMarkers).take(signal);
+  assertFits(request, check);
+  const markers = context.singleton(CommitMarkers);
+  const marker = await markers.take(signal);
+  if (request.listener?.maybeStart() === false) {
+    markers.giveBack(marker);
+    return { kind: "conflict", now: null };
+  }
   const marked = new MarkedCommit(context, marker, signal);
+  let result: CommitResult;
   try {
-    return await marked.send(request);
+    result = await marked.send(request, check);
   } catch (error) {
     if (!(error instanceof ConclaveError)) throw error;
-    return await (error.outcome === "not-applied" ? marked.onRefused(error) : marked.settle(error));
+    result = await (error.outcome === "unknown" ? marked.settle(error) : marked.onRefused(error));
   }
+  if (result.kind === "conflict") request.listener?.onNotApplied();
+  return result;
 }
 
 /** Adds to PERMISSION_DENIED that a commit also needs the SDK's own keys. */
@@ -139,11 +167,14 @@ class MarkedCommit {
     this.#nonce = drawNonce(context.runtime.prng);
   }
 
-  async send({ conditions, writes, reads, opsMax }: CommitRequest): Promise<CommitResult> {
+  async send(request: CommitRequest, check: CommitCheck | undefined): Promise<CommitResult> {
+    const { writes, reads, opsMax } = request;
     const marker = this.#marker;
-    const refresh = refreshOps(reads, opsMax - 1);
+    const conditions = check ? [...request.conditions, check.condition] : request.conditions;
+    const checks = check ? [check.read] : [];
+    const refresh = refreshOps(reads, opsMax - 1 - checks.length);
     const { succeeded, revision, results } = await this.#marking(this.#nonce, conditions, writes)
-      .else(op.get(marker.key), ...refresh)
+      .else(op.get(marker.key), ...refresh, ...checks)
       .commitAs("once", { signal: this.#signal, isReroutable: true });
     if (succeeded) {
       marker.modRevision = revision;
@@ -151,9 +182,10 @@ class MarkedCommit {
       return { kind: "committed", revision };
     }
     const [own, ...fresh] = results;
+    const checked = check && fresh.pop();
     // If another client has written or deleted the marker, the next attempt takes a new one.
     if ((own?.modRevision ?? 0) === marker.modRevision) this.#giveBack();
-    return { kind: "conflict", now: reads.refreshed(revision, fresh) };
+    return { kind: "conflict", now: reads.refreshed(revision, fresh), checked };
   }
 
   /** Handles a commit that was not applied. If the session's lease is gone, the next attempt uses a new session. */
@@ -253,10 +285,17 @@ function refreshOps(reads: ReadSet, opsMax: number): readonly Op<RangeResult>[] 
   return ops.length <= opsMax ? ops : [];
 }
 
-function assertFits({ conditions, writes, opsMax }: CommitRequest): void {
+/** @throws ConclaveError TOO_LARGE */
+export function assertFits(
+  { conditions, writes, opsMax }: CommitRequest,
+  check?: CommitCheck,
+): void {
   // If there are writes, the marker adds one condition and one operation.
   const own = writes.length > 0 ? 1 : 0;
-  const counts = { conditions: conditions.length + own, operations: writes.length + own };
+  const counts = {
+    conditions: conditions.length + own + (check ? 1 : 0),
+    operations: writes.length + own,
+  };
   for (const [what, count] of Object.entries(counts)) {
     if (count <= opsMax) continue;
     const message = `the transaction needs ${count} ${what}, but the server accepts at most ${opsMax}`;

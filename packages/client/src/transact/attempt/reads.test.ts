@@ -3,8 +3,8 @@
 
 import { KV } from "@conclave/wire";
 import { expect, test } from "vitest";
-import { connect } from "../connect.ts";
-import { LoopbackServer } from "../testing/loopback-server.ts";
+import { connect } from "../../connect.ts";
+import { LoopbackServer } from "../../testing/loopback-server.ts";
 
 test("a transaction splits its reads to fit the server's limit of operations", async () => {
   await using server = new LoopbackServer();

@@ -1,5 +1,5 @@
-import { must, mustCount, nameOf, type Rules } from "../arguments/arguments.ts";
-import { CALL_RULES, type Duration, durationMs } from "../arguments/limits.ts";
+import { must, mustCount, nameOf, type Rules } from "../../arguments/arguments.ts";
+import { CALL_RULES, type Duration, durationMs } from "../../arguments/limits.ts";
 
 /**
  * The isolation level of a transaction. Writes are atomic at every level.
@@ -58,13 +58,14 @@ export interface TransactRetryOptions {
   readonly jitter?: boolean;
   /** The maximum delay between attempts. Default `"1s"`. The first retry is immediate. */
   readonly max?: Duration;
-  /** The maximum number of retries, after which the transaction rejects with CONFLICT. Default: unlimited. */
+  /** The maximum number of retries, after which the transaction rejects with CONFLICT. Waits do not count. Default: unlimited. */
   readonly retries?: number;
   /** The maximum number of attempts, including the first. @deprecated Use `retries`, which is one less. */
   readonly attempts?: number;
   /**
-   * What to do after `escalateAfter` conflicts. `"lock"`, the default, acquires a lock for the remaining attempts, so that short transactions
-   * cannot starve a long one. `"never"` keeps retrying without a lock.
+   * What to do after `escalateAfter` conflicts. `"lock"`, the default, acquires a lock for the
+   * remaining attempts. After one more conflict, other transactions wait for this one, for up to
+   * 5 s at a time. `"never"` keeps retrying without either.
    */
   readonly escalate?: "lock" | "never";
   /** The number of conflicts before the transaction escalates. Default 5. */

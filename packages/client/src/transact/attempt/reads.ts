@@ -1,9 +1,9 @@
 import { type ByteString, bytesOf } from "@conclave/base";
-import type { ClientContext } from "../context.ts";
-import { type Comparison, compare } from "../kv/compare.ts";
-import type { KeyValue } from "../kv/key-value.ts";
-import { type Op, op, type RangeResult } from "../kv/op.ts";
-import type { Encoded } from "../kv/value-codec.ts";
+import type { ClientContext } from "../../context.ts";
+import { type Comparison, compare } from "../../kv/compare.ts";
+import type { KeyValue } from "../../kv/key-value.ts";
+import { type Op, op, type RangeResult } from "../../kv/op.ts";
+import type { Encoded } from "../../kv/value-codec.ts";
 import type { ResolvedTransactOptions } from "./options.ts";
 
 /** A pair that a transaction has read. */
@@ -26,6 +26,8 @@ export class SnapshotReader {
   readonly signal: AbortSignal;
   /** A cached state of the store, which saves reads. Null at isolation levels that always read the latest value. */
   readonly known: Snapshot | null;
+  /** The revision of the earliest read that has completed; Infinity before that. */
+  earliestRevision: number;
   readonly #context: ClientContext;
   /** The revision of the first read. Later reads wait for it. */
   #first: Promise<number> | null;
@@ -40,6 +42,7 @@ export class SnapshotReader {
     this.settings = settings;
     this.signal = signal;
     this.known = settings.checksReads ? known : null;
+    this.earliestRevision = known?.revision ?? Number.POSITIVE_INFINITY;
     this.#first = known && Promise.resolve(known.revision);
   }
 
@@ -85,8 +88,10 @@ export class SnapshotReader {
     return (await sent).results;
   }
 
-  #send<Result>(ops: readonly Op<Result>[]) {
-    return this.#context.readAll({ signal: this.signal }, ...ops);
+  async #send<Result>(ops: readonly Op<Result>[]) {
+    const read = await this.#context.readAll({ signal: this.signal }, ...ops);
+    this.earliestRevision = Math.min(this.earliestRevision, read.revision);
+    return read;
   }
 }
 

@@ -1,11 +1,12 @@
 import { type ByteString, byteStringOf, bytesOf } from "@conclave/base";
-import { must, requireAwait } from "../arguments/arguments.ts";
-import { ConclaveError, hasCode } from "../errors/errors.ts";
-import { type Comparison, compare } from "../kv/compare.ts";
-import { type Bytes, bytesFrom, NO_NAMESPACE, textOf } from "../kv/keys.ts";
-import { type Op, op, type PutOptions, targetOf } from "../kv/op.ts";
-import { isTypedKey, type TypedKey, type TypedKeys, type WrittenTo } from "../kv/typed-key.ts";
-import type { Encoded } from "../kv/value-codec.ts";
+import { must, requireAwait } from "../../arguments/arguments.ts";
+import { ConclaveError, hasCode } from "../../errors/errors.ts";
+import { ONCE, warn } from "../../errors/warn.ts";
+import { type Comparison, compare } from "../../kv/compare.ts";
+import { type Bytes, bytesFrom, NO_NAMESPACE, textOf } from "../../kv/keys.ts";
+import { type Op, op, type PutOptions, targetOf } from "../../kv/op.ts";
+import { isTypedKey, type TypedKey, type TypedKeys, type WrittenTo } from "../../kv/typed-key.ts";
+import type { Encoded } from "../../kv/value-codec.ts";
 import { ReadSet, type Seen, type SnapshotReader } from "./reads.ts";
 
 /** A pending write. `bytes` is null for a delete. */
@@ -104,8 +105,12 @@ export class Transaction {
   readonly attempt: number;
   /** Aborts when the transaction is cancelled or times out. */
   readonly signal: AbortSignal;
-  /** @internal */
+  /** The reads that the commit checks. @internal */
   readonly reads = new ReadSet();
+  /** All reads, even at an isolation level that checks none. @internal */
+  readonly observed: ReadSet;
+  /** The error that {@link wait} has returned, if it was called. @internal */
+  waitRequest: ConclaveError | null = null;
   /** @internal */
   readonly writes = new WriteSet();
   /** @internal */
@@ -117,12 +122,15 @@ export class Transaction {
   #isOver = false;
   #aborted: ConclaveError | null = null;
   #isOutdated = false;
+  #isCommitted = false;
+  #isUsedLate = false;
 
   /** @internal */
   constructor(attempt: number, reader: SnapshotReader) {
     this.attempt = attempt;
     this.signal = reader.signal;
     this.#reader = reader;
+    this.observed = reader.settings.checksReads ? this.reads : new ReadSet();
   }
 
   /**
@@ -266,6 +274,39 @@ export class Transaction {
     return this.#aborted;
   }
 
+  /**
+   * Returns an error to throw to wait for a condition: `throw tx.wait()`. Nothing is written, and
+   * the body runs again when a key or a range that it has read changes. It may also run again
+   * without a change, for example after a reconnection.
+   *
+   * The wait ends with the transaction's `signal` or `timeout`, the loss of a required lock, or a
+   * shutdown. If the body has read nothing, the transaction rejects with a TypeError.
+   * @throws ConclaveError CLOSED
+   * @example
+   * ```ts
+   * const selling = client.transact(async (tx) => {
+   *   const stock = Number(await tx.get("stock/7"));
+   *   if (stock === 0) throw tx.wait();
+   *   tx.put("stock/7", String(stock - 1));
+   *   return stock - 1;
+   * });
+   * await client.kv.put("stock/7", "3");
+   * console.log((await selling).value); // 2
+   * ```
+   */
+  wait(): ConclaveError {
+    this.#assertOpen();
+    const message = "the transaction waits for a change; its body must rethrow this error";
+    this.waitRequest ??= new ConclaveError("ABORTED", "not-applied", message);
+    return this.waitRequest;
+  }
+
+  /** @internal */
+  markCommitted(): void {
+    this.#isCommitted = true;
+    this.#warnIfIncomplete();
+  }
+
   /** @internal Ends an attempt whose body threw, and ignores the errors of reads that it did not await. */
   fail(): { readonly isOutdated: boolean } {
     for (const read of this.#asked) read.catch(() => {});
@@ -330,7 +371,8 @@ export class Transaction {
 
   /** @returns the state of the key that the attempt sees, which is that of an earlier read if reads are repeatable */
   #record(id: ByteString, pair: Seen | null): Seen | null {
-    return this.#reader.settings.checksReads ? this.reads.add(id, pair) : pair;
+    const first = this.observed.add(id, pair);
+    return this.#reader.settings.checksReads ? first : pair;
   }
 
   async #findAll(prefix: string): Promise<readonly Encoded[]> {
@@ -352,7 +394,10 @@ export class Transaction {
     const known = this.#reader.known?.ranges.get(prefix);
     const read = known ?? (await this.#reading(this.#reader.range(prefix)));
     const entries = read.map((pair): [ByteString, Seen] => [byteStringOf(pair.key), pair]);
-    if (!this.#reader.settings.checksReads) return entries;
+    if (!this.#reader.settings.checksReads) {
+      this.observed.ranges.set(prefix, []);
+      return entries;
+    }
     for (const [id, pair] of entries) this.reads.add(id, pair);
     const keys = entries.map(([id]) => id);
     this.reads.ranges.set(prefix, keys);
@@ -379,8 +424,19 @@ export class Transaction {
   }
 
   #assertOpen(): void {
+    if (!this.#isOver) return;
+    this.#isUsedLate = true;
+    this.#warnIfIncomplete();
     const message = "the body of this transaction has ended; are all its reads awaited?";
-    if (this.#isOver) throw new ConclaveError("CLOSED", "not-applied", message);
+    throw new ConclaveError("CLOSED", "not-applied", message);
+  }
+
+  #warnIfIncomplete(): void {
+    if (!this.#isCommitted || !this.#isUsedLate) return;
+    const message =
+      "a transaction has committed without a part of its work, because `tx` was used after the " +
+      "body had returned. Await everything that uses `tx`; `forEach` does not await its callback";
+    warn("CONCLAVE_TRANSACT_UNAWAITED", message, ONCE);
   }
 }
 

@@ -1,0 +1,171 @@
+/**
+ * Decides when a transaction with conflicts runs again. None of this affects safety: a commit has
+ * the same conditions at every step, and a step that fails is skipped.
+ *
+ * | after | the transaction | respected by |
+ * |---|---|---|
+ * | one conflict | queues in its client | the client's transactions that update the same key |
+ * | further conflicts | backs off | |
+ * | `escalateAfter` | queues for a lock | other transactions that have escalated on that key |
+ * | one more | takes a turn: it reserves its keys | every transaction that writes one of them |
+ *
+ * The lock alone would not stop a transaction that never loses. Turns alone would make every
+ * contender read the reservations of all others. No step lets one transaction delay another for
+ * longer than `TURN_MS_MAX`.
+ */
+import { type ByteString, utf8ByteString } from "@conclave/base";
+import { orAborted, pause } from "../../async/abort.ts";
+import type { ClientContext } from "../../context.ts";
+import type { Lock } from "../../locks/locks.ts";
+import { Backoff } from "../../runtime/retry.ts";
+import type { CommitRequest, CommitResult } from "../attempt/commit.ts";
+import { footprintOf } from "../attempt/footprint.ts";
+import type { Nesting } from "../attempt/nesting.ts";
+import type { ResolvedTransactOptions } from "../attempt/options.ts";
+import type { Transaction } from "../attempt/transaction.ts";
+import { lockNameOf, maybeAcquire } from "./escalation-lock.ts";
+import { TURN_MS_MAX } from "./limits.ts";
+import { LocalOrder, type Place } from "./local-order.ts";
+import { Reservations } from "./reservations.ts";
+import { Turn } from "./turn.ts";
+
+/** The initial backoff delay. The first retry has no delay. */
+const PAUSE_MIN_MS = 4;
+const NO_JITTER = { nextUint32: () => 0xffff_ffff };
+
+export interface Conflict {
+  readonly tx: Transaction;
+  /** A key that has changed, if one is known. */
+  readonly key: ByteString | null;
+  /** Whether the body ran for longer than a turn, which would then only delay others. */
+  readonly isTooSlow: boolean;
+}
+
+/** The state of one transaction, until it ends or waits for a condition. */
+export class Contention {
+  readonly #context: ClientContext;
+  readonly #settings: ResolvedTransactOptions;
+  readonly #nesting: Nesting;
+  readonly #signal: AbortSignal;
+  readonly #order: LocalOrder;
+  readonly #backoff: Backoff;
+  #conflicts = 0;
+  /** Never replaced, or a transaction that cannot win would keep delaying its client. */
+  #place: Place | null = null;
+  #hasEscalated = false;
+  #lock: Lock | null = null;
+  /** The latest turn, which may have ended. */
+  #turn: Turn | null = null;
+
+  constructor(
+    context: ClientContext,
+    settings: ResolvedTransactOptions,
+    nesting: Nesting,
+    signal: AbortSignal,
+  ) {
+    this.#context = context;
+    this.#settings = settings;
+    this.#nesting = nesting;
+    this.#signal = signal;
+    this.#order = context.singleton(LocalOrder);
+    const chance = settings.isJittered ? context.runtime.prng : NO_JITTER;
+    this.#backoff = new Backoff(chance, PAUSE_MIN_MS, settings.pauseMaxMs);
+  }
+
+  /** Whether other transactions may be waiting for this one. */
+  get isAhead(): boolean {
+    return this.#place?.state === "first" || this.#hasEscalated;
+  }
+
+  /** See {@link Turn.rank}. */
+  get rank(): number {
+    return this.#turn?.rank ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** Whether the attempt should be dropped, because it would overtake transactions of its client. */
+  mustQueue(tx: Transaction): boolean {
+    return !this.#order.isEmpty && this.#mayQueue && this.#order.hasAny(updatedBy(tx));
+  }
+
+  /** Commits after the turns of other transactions on the written keys. */
+  commit(tx: Transaction, request: CommitRequest): Promise<CommitResult> {
+    const rank = Math.min(this.rank, this.#nesting.outerRank);
+    const contender = { keys: [...tx.writes.keys()], rank };
+    return this.#context.singleton(Reservations).commit(request, contender, this.#signal);
+  }
+
+  /** Waits until the next attempt should start. @returns false if there was no wait */
+  async maybeWait(conflict: Conflict): Promise<boolean> {
+    this.#conflicts += 1;
+    if (this.#mayQueue) this.#place = this.#order.maybeJoin(updatedBy(conflict.tx));
+    if (this.#place?.state === "waiting") {
+      await orAborted(this.#place.ready.promise, this.#signal);
+      return true;
+    }
+    if (this.#conflicts === 1) return false;
+    if (this.#conflicts <= this.#settings.escalateAfter) return await this.#backOff();
+    const turn = this.#hasEscalated && !conflict.isTooSlow ? this.#currentTurn() : null;
+    if (turn !== null) return await this.#reserve(turn, conflict.tx);
+    return this.#lock === null && (await this.#escalate(conflict.key));
+  }
+
+  /** Without this, the queued transactions would report an outage one after another. */
+  onOutage(): void {
+    this.#order.clear();
+  }
+
+  /** Lets other transactions continue. @returns undefined if that needs no request */
+  end(): Promise<unknown> | undefined {
+    if (this.#place !== null) this.#order.leave(this.#place);
+    if (!this.#hasEscalated) return undefined;
+    const turnEnded = this.#turn && orAborted(this.#turn.end(), this.#signal);
+    return Promise.allSettled([turnEnded, this.#lock?.release()]);
+  }
+
+  get #mayQueue(): boolean {
+    return this.#place === null && !this.#hasEscalated && !this.#nesting.isOuterAhead;
+  }
+
+  async #backOff(): Promise<true> {
+    await pause(this.#context.runtime.clock, this.#backoff.nextDelayMs(), this.#signal);
+    return true;
+  }
+
+  async #escalate(key: ByteString | null): Promise<true> {
+    this.#hasEscalated = true;
+    if (this.#nesting.isOuterAhead) return await this.#backOff();
+    const name = this.#settings.lockName ?? lockNameOf(key);
+    this.#lock = await maybeAcquire(this.#context, name, this.#signal);
+    return this.#lock !== null || (await this.#backOff());
+  }
+
+  /** Null after a turn has expired, for as long as it lasted, so that others are not starved. */
+  #currentTurn(): Turn | null {
+    const nowMs = this.#context.runtime.clock.nowMs();
+    if (this.#turn === null || nowMs >= this.#turn.endsAtMs + TURN_MS_MAX) {
+      this.#turn = new Turn(this.#context);
+    }
+    return nowMs < this.#turn.endsAtMs ? this.#turn : null;
+  }
+
+  async #reserve(turn: Turn, { reads, writes }: Transaction): Promise<boolean> {
+    const footprint = footprintOf(reads, this.#settings.checksWrites ? writes.keys() : []);
+    const keys = [...reads.pairs.keys(), ...writes.keys()];
+    return await turn.maybeReserve(footprint, keys, this.#signal).catch(() => this.#backOff());
+  }
+}
+
+/**
+ * Names the keys and ranges that an attempt has read, and changes. Of concurrent attempts with a
+ * common name, only one can commit, so ordering them costs no concurrency.
+ */
+function updatedBy({ reads, writes }: Transaction): readonly string[] {
+  const changed = [...writes]
+    .filter(([key, { bytes }]) => bytes !== null || reads.pairs.get(key))
+    .map(([key]) => key);
+  const keys = changed.filter((key) => reads.pairs.has(key));
+  const prefixes = [...reads.ranges.keys()]
+    .map(utf8ByteString)
+    .filter((prefix) => changed.some((key) => key.startsWith(prefix)));
+  return [...keys.map((key) => `key ${key}`), ...prefixes.map((prefix) => `range ${prefix}`)];
+}

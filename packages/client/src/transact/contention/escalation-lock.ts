@@ -1,0 +1,55 @@
+import { type ByteString, bytesOf } from "@conclave/base";
+import { OWN_PREFIX } from "@conclave/wire";
+import { JointSignal, pause } from "../../async/abort.ts";
+import type { ClientContext } from "../../context.ts";
+import { textOf } from "../../kv/keys.ts";
+import { type Lock, Locks } from "../../locks/locks.ts";
+import { TURN_MS_MAX } from "./limits.ts";
+
+/** The lock for conflicts on a key. Escapes slashes, because a lock `a` also waits for `a/b`. */
+export function lockNameOf(key: ByteString | null): string {
+  return `${OWN_PREFIX}turn/${key === null ? "" : encodeURIComponent(textOf(bytesOf(key)))}`;
+}
+
+/**
+ * Waits for a lock as long as its queue advances.
+ * @returns null if one holder keeps it for too long, or if it cannot be acquired
+ * @throws the signal's reason
+ */
+export async function maybeAcquire(
+  context: ClientContext,
+  name: string,
+  signal: AbortSignal,
+): Promise<Lock | null> {
+  const over = new AbortController();
+  using waiting = new JointSignal(signal, over.signal);
+  const giveUp = () => over.abort();
+  untilStalled(context, name, over.signal).then(giveUp, giveUp);
+  try {
+    const lock = await new Locks(context).acquire(name, { signal: waiting.signal });
+    void lock.fence; // Suppresses the warning about a lost lock, which only affects fairness here.
+    return lock;
+  } catch {
+    signal.throwIfAborted();
+    return null;
+  } finally {
+    giveUp();
+  }
+}
+
+/** Resolves at the latest when the same entry has been first for {@link TURN_MS_MAX}. */
+async function untilStalled(
+  { kv, runtime }: ClientContext,
+  name: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const intervalMs = TURN_MS_MAX / 2;
+  const oldest = { sort: { by: "create" }, limit: 1, keysOnly: true } as const;
+  for (let before: number | null = null; ; ) {
+    await pause(runtime.clock, intervalMs, signal);
+    const { items } = await kv.getAll(`${name}/`, { ...oldest, signal, timeout: intervalMs });
+    const first = items[0]?.createRevision ?? 0;
+    if (first === before) return;
+    before = first;
+  }
+}

@@ -1,0 +1,381 @@
+// @module-tag kv
+// @module-tag needs/cpu
+
+import { deferred } from "@conclave/base";
+import type { Client, Transaction } from "@conclave/client";
+import type { Simulation } from "@conclave/testing";
+import { beforeEach, describe, expect, test } from "vitest";
+import { RESERVATIONS_MAX } from "../../../packages/client/src/transact/contention/limits.ts";
+import { releasedClient } from "./deploy-outcomes.ts";
+import {
+  callCounter,
+  increment,
+  inSimulation,
+  RESERVED,
+  repeat,
+  silenceWarnings,
+  times,
+} from "./transact-support.ts";
+
+type Body = (tx: Transaction) => unknown;
+
+/** The limit of a turn, and a few round trips. */
+const DELAY_MS_MAX = 5_200;
+/** Six conflicts lead to the lock, and the seventh to a turn. */
+const ATTEMPT_IN_TURN = 8;
+const KEYS = times(127, (at) => `k/${at}`);
+const hang = (): Promise<never> => new Promise(() => {});
+
+beforeEach(silenceWarnings);
+
+function slowly(client: Client, bodyMs: number, key = "hot"): Body {
+  return async (tx) => {
+    await increment(tx, key);
+    await client.sleep(bodyMs);
+  };
+}
+
+/** Resolves when a transaction on "hot" hangs in the given attempt. */
+async function hangIn(client: Client, attempt: number): Promise<void> {
+  const hanging = deferred<void>();
+  const body: Body = async (tx) => {
+    await increment(tx, "hot");
+    if (tx.attempt < attempt) return await client.kv.put("hot", "0");
+    hanging.resolve();
+    return await hang();
+  };
+  client.transact(body).catch(hanging.reject);
+  await hanging.promise;
+}
+
+async function durationOf(sim: Simulation, work: Promise<unknown>): Promise<number> {
+  const startMs = sim.nowMs;
+  await work;
+  return sim.nowMs - startMs;
+}
+
+describe("a slow transaction commits", () => {
+  test.each<[string, Body, Body]>([
+    ["one key", (tx) => increment(tx, "k/0"), (tx) => increment(tx, "k/0")],
+    ["a key that others write blindly", (tx) => tx.get("k/0"), (tx) => tx.put("k/0", "")],
+    [
+      "a key that it only writes",
+      (tx) => tx.get("other").then(() => tx.put("k/0", "")),
+      (tx) => increment(tx, "k/0"),
+    ],
+    ["the most keys that fit", (tx) => tx.get(KEYS.slice(1)), (tx) => increment(tx, "k/99")],
+    [
+      "a key of the largest transactions",
+      (tx) => tx.get("k/0"),
+      (tx) => tx.get(KEYS).then(() => tx.put("k/0", "")),
+    ],
+    [
+      "a range that gets new keys",
+      (tx) => tx.getAll({ prefix: "k/" }),
+      async (tx) => {
+        const last = Number(await tx.get("last"));
+        tx.delete(`k/${last}`);
+        tx.put(`k/${last + 1}`, "");
+        tx.put("last", `${last + 1}`);
+      },
+    ],
+  ])("beside short ones, on %s", (_, slow, short) =>
+    inSimulation(async (sim) => {
+      const [client, other] = [sim.client(), sim.client()];
+      const stop = repeat(sim, () => other.transact(short));
+      const body: Body = async (tx) => {
+        await slow(tx);
+        await client.sleep(200);
+        tx.put("result", "");
+      };
+      const { attempts } = await client.transact(body, { timeout: "10s" });
+      expect(attempts).toBeGreaterThanOrEqual(ATTEMPT_IN_TURN);
+      expect(attempts).toBeLessThanOrEqual(ATTEMPT_IN_TURN + 1);
+      expect(Math.max(...(await stop()))).toBeLessThan(1_000);
+      expect(await client.kv.count(RESERVED)).toBe(0);
+    }),
+  );
+
+  test("beside other slow ones that read each other's keys", () =>
+    inSimulation(async (sim) => {
+      const other = sim.client();
+      const stops = times(3, (at) =>
+        repeat(sim, () => other.transact((tx) => increment(tx, `k/${at}`))),
+      );
+      const run = (client: Client, at: number) => {
+        const body: Body = async (tx) => {
+          await tx.get(`k/${(at + 1) % 3}`);
+          await slowly(client, 1_000, `k/${at}`)(tx);
+        };
+        return client.transact(body, { timeout: "30s" });
+      };
+      await Promise.all(times(3, (at) => run(sim.client(), at)));
+      for (const stop of stops) expect(Math.max(...(await stop()))).toBeLessThan(DELAY_MS_MAX);
+    }));
+
+  test("although the holder of the lock hangs", () =>
+    inSimulation(async (sim) => {
+      const [client, other] = [sim.client(), sim.client()];
+      await hangIn(sim.client(), ATTEMPT_IN_TURN - 1);
+      const stop = repeat(sim, () => other.transact((tx) => increment(tx, "hot")));
+      expect(await durationOf(sim, client.transact(slowly(client, 200)))).toBeLessThan(8_000);
+      await stop();
+    }));
+
+  test("once there is room for its reservation", () =>
+    inSimulation(async (sim) => {
+      const [client, other] = [sim.client(), sim.client()];
+      const { leaseId } = await other.leases.grant("4s");
+      await Promise.all(
+        times(RESERVATIONS_MAX, (at) => other.kv.put(RESERVED + at, "", { leaseId })),
+      );
+      const stop = repeat(sim, () => other.transact((tx) => increment(tx, "hot")));
+      const running = client.transact(slowly(client, 200), { timeout: "10s" });
+      expect(await durationOf(sim, running)).toBeGreaterThan(3_900);
+      await stop();
+    }));
+
+  test("after more than 5 s, if plain writers take its retry.lock", () =>
+    inSimulation(async (sim) => {
+      const [client, other] = [sim.client(), sim.client()];
+      const stop = repeat(sim, () => other.locks.request("writers", () => other.kv.put("hot", "")));
+      const retry = { lock: "writers", escalateAfter: 1 };
+      expect(await client.transact(slowly(client, 6_000), { retry })).toMatchObject({
+        attempts: 3,
+      });
+      await stop();
+    }));
+});
+
+describe("a turn", () => {
+  test.each(["hangs", "crashes"])("ends after 5 s if its process %s", (fault) =>
+    inSimulation(async (sim) => {
+      const [holder, other] = [sim.client({ session: { ttl: "60s" } }), sim.client()];
+      await hangIn(holder, ATTEMPT_IN_TURN);
+      if (fault === "crashes") sim.crash(holder);
+      const stop = repeat(sim, () => other.transact((tx) => increment(tx, "hot")));
+      await sim.sleep("10s");
+      const [firstMs, ...laterMs] = await stop();
+      expect(firstMs).toBeGreaterThan(4_500);
+      expect(firstMs).toBeLessThan(DELAY_MS_MAX);
+      expect(Math.max(...laterMs)).toBeLessThan(600);
+      expect(await other.kv.count(RESERVED)).toBe(0);
+    }),
+  );
+
+  test("does not delay other keys, readers, plain writes, or the SDK of 0.8.0", () =>
+    inSimulation(async (sim) => {
+      const [other, earlier] = [sim.client(), sim.clientOfType(releasedClient("0.8.0"))];
+      await hangIn(sim.client(), ATTEMPT_IN_TURN);
+      const startMs = sim.nowMs;
+      const unrelated: Body = (tx) => tx.get("hot").then(() => tx.put("hot/not", ""));
+      expect(await other.transact(unrelated)).toMatchObject({ attempts: 1 });
+      const calls = callCounter(other);
+      await other.transact(unrelated);
+      expect(calls()).toBe(2);
+      await other.transact((tx) => tx.get("hot"));
+      await other.kv.put("hot", "1");
+      await earlier.transact((tx) => increment(tx, "hot"));
+      expect(sim.nowMs - startMs).toBeLessThan(500);
+    }));
+
+  test("costs a transaction that waits for it no retry, and its timeout is not-applied", () =>
+    inSimulation(async (sim) => {
+      const other = sim.client();
+      await hangIn(sim.client(), ATTEMPT_IN_TURN);
+      const body: Body = (tx) => increment(tx, "hot");
+      await expect(other.transact(body, { timeout: "1s" })).rejects.toMatchObject({
+        code: "TIMEOUT",
+        outcome: "not-applied",
+      });
+      expect(await other.transact(body, { retry: { retries: 0 } })).toMatchObject({ attempts: 1 });
+    }));
+
+  test.each(["its own", "another"])("that cannot succeed leaves %s client half the time", (whose) =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      const other = whose === "another" ? sim.client() : client;
+      const stop = repeat(sim, () => other.transact((tx) => increment(tx, "hot")));
+      const doomed: Body = async (tx) => {
+        await tx.get("plain");
+        await client.kv.put("plain", "");
+        await slowly(client, 100)(tx);
+      };
+      await expect(client.transact(doomed, { timeout: "60s" })).rejects.toThrow("took longer");
+      const timesMs = await stop();
+      expect(timesMs.reduce((sum, ms) => sum + (ms > 500 ? ms : 0), 0)).toBeLessThan(33_000);
+    }),
+  );
+
+  test.each([
+    ["for a body of more than 5 s", 5_500, { escalateAfter: 1 }, "the body takes longer"],
+    ['with escalate: "never"', 200, { escalate: "never" }, "changes on every attempt"],
+  ] as const)("is not taken %s", (_, bodyMs, retry, message) =>
+    inSimulation(async (sim) => {
+      const [client, other] = [sim.client(), sim.client()];
+      const stop = repeat(sim, () => other.transact((tx) => increment(tx, "hot")));
+      const running = client.transact(slowly(client, bodyMs), { retry, timeout: "25s" });
+      await expect(running).rejects.toThrow(message);
+      expect(Math.max(...(await stop()))).toBeLessThan(150);
+    }),
+  );
+
+  test("ends when its transaction waits for a condition", () =>
+    inSimulation(async (sim) => {
+      const [client, other] = [sim.client(), sim.client()];
+      const running = client.transact(async (tx) => {
+        if ((await tx.get("hot")) === "go") return;
+        if (tx.attempt === ATTEMPT_IN_TURN) throw tx.wait();
+        await other.kv.put("hot", "");
+        tx.put("hot", "");
+      });
+      await sim.sleep("1s");
+      expect(await other.kv.count(RESERVED)).toBe(0);
+      expect(await other.kv.count("conclave.transact/turn/")).toBe(0);
+      await other.transact((tx) => tx.put("hot", "go"), { timeout: 200 });
+      expect(await running).toMatchObject({ attempts: ATTEMPT_IN_TURN + 1 });
+    }));
+});
+
+describe("transactions of one client", () => {
+  const takeFirst: Body = async (tx) => {
+    const [first] = await tx.getAll({ prefix: "k/" });
+    tx.delete(first!.key);
+  };
+
+  test.each([100, 1_000])("need two attempts each, if %i update one key", (count) =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      const calls = callCounter(client);
+      const all = await Promise.all(times(count, () => client.transact(slowly(client, 40))));
+      expect(Math.max(...all.map(({ attempts }) => attempts))).toBe(2);
+      expect(calls()).toBeLessThanOrEqual(5 * count);
+      expect((await client.kv.get("hot"))?.text).toBe(`${count}`);
+    }),
+  );
+
+  test("queue for a range from which each takes the first key", () =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      await Promise.all(times(60, (at) => client.kv.put(`k/${at}`, "")));
+      const work = async (): Promise<void> => {
+        for (let nth = 0; nth < 6; nth += 1) {
+          expect((await client.transact(takeFirst)).attempts).toBeLessThanOrEqual(3);
+        }
+      };
+      await Promise.all(times(10, work));
+    }));
+
+  test("do not wait for the transaction whose body has started them", () =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      const outer: Body = async (tx) => {
+        await increment(tx, "hot");
+        if (tx.attempt < 12) await client.transact((inner) => increment(inner, "hot"));
+      };
+      expect(await durationOf(sim, client.transact(outer))).toBeLessThan(2_000);
+    }));
+
+  test("do not deadlock if a body awaits one that was started elsewhere", () =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      const isFirst = deferred<void>();
+      const awaited = isFirst.promise.then(() => client.transact((tx) => increment(tx, "hot")));
+      const running = client.transact(async (tx) => {
+        await increment(tx, "hot");
+        if (tx.attempt === 1) return await client.kv.put("hot", "0");
+        isFirst.resolve();
+        return await awaited;
+      });
+      expect(await durationOf(sim, running)).toBeLessThan(DELAY_MS_MAX);
+      expect((await client.kv.get("hot"))?.text).toBe("2");
+    }));
+
+  test("report an outage together", () =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      const all = Promise.allSettled(times(100, () => client.transact(slowly(client, 100))));
+      await sim.sleep("1s");
+      sim.partition(client, "all");
+      expect(await durationOf(sim, all)).toBeLessThan(30_000);
+      sim.heal();
+    }));
+});
+
+test("ten times as many clients on one key make about ten times as many requests", async () => {
+  const callsEach: number[] = [];
+  for (const count of [20, 200]) {
+    await inSimulation(async (sim) => {
+      const clients = times(count, () => sim.client());
+      const calls = callCounter(...clients);
+      await Promise.all(clients.map((client) => client.transact(slowly(client, 40))));
+      callsEach.push(calls() / count);
+    });
+  }
+  expect(callsEach[1]).toBeLessThan(1.5 * callsEach[0]!);
+}, 120_000);
+
+describe("concurrent additions to a counter", () => {
+  test("share a commit, and each gets its own value, block or error", () =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      const cancel = new AbortController();
+      const results = Promise.allSettled([
+        client.counter("n").add(),
+        client.counter("n").add(Number.MAX_SAFE_INTEGER),
+        client.counter("n").add(100, { signal: cancel.signal }),
+        client.counter("n").block(10),
+        client.counter("n").add(-2),
+      ]);
+      await sim.sleep(0.1);
+      cancel.abort();
+      expect(await results).toMatchObject([
+        { value: 1 },
+        { reason: { name: "RangeError" } },
+        { reason: { code: "CANCELLED", outcome: "not-applied" } },
+        { value: { first: 2, last: 11 } },
+        { value: 9 },
+      ]);
+      expect(await client.kv.get("n")).toMatchObject({ text: "9", version: 1 });
+    }));
+
+  test("leave out one that times out while they wait for a turn", () =>
+    inSimulation(async (sim) => {
+      const counter = sim.client().counter("hot");
+      await hangIn(sim.client(), ATTEMPT_IN_TURN);
+      const results = await Promise.allSettled([counter.add(10, { timeout: "1s" }), counter.add()]);
+      expect(results).toMatchObject([{ reason: { outcome: "not-applied" } }, { value: 1 }]);
+    }));
+
+  test("that time out in an outage are not-applied", () =>
+    inSimulation(async (sim) => {
+      const counter = sim.client().counter("n");
+      await counter.add();
+      sim.kill(0);
+      await sim.sleep("1s");
+      const add = (at: number) => counter.add(1, { timeout: 100 * (at + 1) });
+      const results = await Promise.allSettled(times(5, add));
+      const reason = { code: "TIMEOUT", outcome: "not-applied" };
+      expect(results).toMatchObject(times(5, () => ({ reason })));
+      await sim.restart(0);
+    }));
+
+  test("do not report a range error because of a cached value", () =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      const counter = client.counter("n");
+      await counter.add(Number.MAX_SAFE_INTEGER);
+      await client.kv.put("n", "0");
+      expect(await counter.add()).toBe(1);
+    }));
+
+  test("are refused if 10,000 are waiting behind the first", () =>
+    inSimulation(async (sim) => {
+      const counter = sim.client().counter("n");
+      const results = await Promise.allSettled(times(10_002, () => counter.add()));
+      expect(results.slice(-2)).toMatchObject([
+        { value: 10_001 },
+        { reason: { code: "LOCAL_QUEUE_FULL" } },
+      ]);
+    }));
+});
