@@ -3,7 +3,7 @@ import { must, requireAwait } from "../../arguments/arguments.ts";
 import { ConclaveError, hasCode } from "../../errors/errors.ts";
 import { ONCE, warn } from "../../errors/warn.ts";
 import { type Comparison, compare } from "../../kv/compare.ts";
-import { type Bytes, bytesFrom, NO_NAMESPACE, textOf } from "../../kv/keys.ts";
+import { type Bytes, bytesFrom, bytesToSend, NO_NAMESPACE, textOf } from "../../kv/keys.ts";
 import { type Op, op, type PutOptions, targetOf } from "../../kv/op.ts";
 import { isTypedKey, type TypedKey, type TypedKeys, type WrittenTo } from "../../kv/typed-key.ts";
 import type { Encoded } from "../../kv/value-codec.ts";
@@ -441,7 +441,7 @@ export class Transaction {
 }
 
 function idOf(key: AnyKey): ByteString {
-  const bytes = bytesFrom(targetOf(key).key);
+  const bytes = bytesToSend(targetOf(key).key);
   if (bytes.length === 0) throw new TypeError("a key must not be empty");
   return byteStringOf(bytes);
 }

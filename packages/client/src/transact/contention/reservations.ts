@@ -1,5 +1,5 @@
 /** How a client respects the reservations of other transactions. */
-import type { ByteString } from "@conclave/base";
+import { type ByteString, memoizeLast } from "@conclave/base";
 import { pause } from "../../async/abort.ts";
 import type { ClientContext } from "../../context.ts";
 import { hasCode } from "../../errors/errors.ts";
@@ -8,12 +8,17 @@ import type { KeyValue } from "../../kv/key-value.ts";
 import { type Op, op, type RangeResult } from "../../kv/op.ts";
 import { isKind, isUncertain } from "../../runtime/retry.ts";
 import { untilFirst } from "../../watch/until-event.ts";
-import { assertFits, type CommitRequest, type CommitResult, commit } from "../attempt/commit.ts";
+import {
+  assertFits,
+  type CommitCheck,
+  type CommitRequest,
+  type CommitResult,
+  commit,
+} from "../attempt/commit.ts";
 import { RESERVATIONS_MAX, TURN_MS_MAX } from "./limits.ts";
 import { parseReservation, RESERVED_PREFIX, type StoredReservation } from "./reservation-format.ts";
 
 const RANGE = { prefix: RESERVED_PREFIX };
-const MOD_REVISION = compare(RANGE).modRevision;
 export const LIST_RESERVATIONS: Op<RangeResult> = op.getAll(RANGE, { limit: RESERVATIONS_MAX });
 /** The delay that replaces a watch that the server has refused. ms */
 const UNWATCHED_MS = 200;
@@ -27,6 +32,16 @@ export interface Contender {
 
 export class Reservations {
   readonly #context: ClientContext;
+  /** Every commit has a check, so its requests are built only when the bound changes. */
+  readonly #checkBelow = memoizeLast((bound: number): CommitCheck => {
+    const { namespace } = this.#context;
+    const conditions = compare(RANGE).modRevision.lt(bound).requests(namespace);
+    const read = LIST_RESERVATIONS.request(namespace);
+    return {
+      condition: { requests: () => conditions },
+      read: { ...LIST_RESERVATIONS, request: () => read },
+    };
+  });
   #listed: readonly StoredReservation[] = [];
   #listedAtMs = 0;
 
@@ -84,10 +99,9 @@ export class Reservations {
     signal: AbortSignal,
   ): Promise<CommitResult | RangeResult> {
     const bound = this.#harmlessBelow(contender);
-    const check = { condition: MOD_REVISION.lt(bound), read: LIST_RESERVATIONS };
     let result: CommitResult;
     try {
-      result = await commit(this.#context, request, signal, check);
+      result = await commit(this.#context, request, signal, this.#checkBelow(bound));
     } catch (error) {
       // The check may be what exceeds a limit of the server, or the user's permissions.
       if (isUncertain(error) || !isKind(error, "invalid", "denied")) throw error;
@@ -104,6 +118,7 @@ export class Reservations {
 
   /** No reservation that was written before this revision concerns the contender. */
   #harmlessBelow(contender: Contender): number {
+    if (this.#listed.length === 0) return 1;
     // Older ones have expired, and a restore may have lowered the revisions since.
     if (this.#context.runtime.clock.nowMs() > this.#listedAtMs + TURN_MS_MAX) return 1;
     const newest = Math.max(0, ...this.#listed.map(({ pair }) => pair.modRevision));
