@@ -13,11 +13,11 @@ export const RELEASES = ["0.5.0", "0.6.0", "0.7.0"] as const;
 
 export type Release = (typeof RELEASES)[number];
 
-export function recordingOf(release: Release, name: string): string {
+export function recordingOf(release: string, name: string): string {
   return releaseIndex.pathOf(release, name);
 }
 
-export function releasedClient(release: Release): typeof Client {
+export function releasedClient(release: string): typeof Client {
   return Reflect.get(loadSdk(recordingOf(release, "sdk.cjs.gz")), "Client");
 }
 
