@@ -202,4 +202,32 @@ export const DURABILITY_MUTANTS: readonly Mutant[] = [
       },
     ],
   },
+  {
+    id: "unverified-blocks",
+    bug: "Conclave 0.8.0",
+    title: "A member sends its state without verifying the checksums of its tables",
+    simulator: "cluster",
+    heldBy: "packages/server/src/member/state/verified-snapshot.slow.test.ts",
+    edits: [
+      {
+        file: `${STORAGE}/level-files/table-file.ts`,
+        find: "checkBlock(this.table, bytes, { offset: start, size: block.size });",
+        replace: "",
+      },
+    ],
+  },
+  {
+    id: "unverified-records",
+    bug: "Conclave 0.8.0",
+    title: "A member sends damaged records to which a merge has given valid checksums",
+    simulator: "cluster",
+    heldBy: "packages/server/src/member/state/verified-snapshot.slow.test.ts",
+    edits: [
+      {
+        file: "packages/server/src/member/state/verified-snapshot.ts",
+        find: "this.#revisions.hash !== this.#hashLeft",
+        replace: "false",
+      },
+    ],
+  },
 ];

@@ -118,13 +118,13 @@ async function status(member: Member, options: MaintenanceOptions): Promise<Uint
 
 /** A hash of everything in the store: for tests, as in etcd. */
 async function hash(member: Member): Promise<Uint8Array> {
-  const snapshot = await member.state.store.snapshot();
+  const snapshot = await member.state.snapshotForHash();
   try {
     let crc = 0;
-    for await (const chunk of snapshot.scan()) {
-      for (const [key, value] of chunk)
-        crc = crc32c(value, crc32c(Buffer.from(key, "latin1"), crc));
-    }
+    const visiting = snapshot.visit((key, keyLength, source, start, end) => {
+      crc = crc32c(source, crc32c(key, crc, 0, keyLength), start, end);
+    });
+    for await (const _ of visiting);
     const { applied } = snapshot;
     const revision = applied === null ? 1 : countAt(applied, 2);
     return HashResponse.encode({ header: member.state.header(revision), hash: crc });

@@ -8,6 +8,7 @@ import {
   revisionKey,
   TABLE,
 } from "@conclave/state-machine";
+import { checkOtherRecords, RevisionsCheck } from "../member/state/records-check.ts";
 import type { RecordVisitor } from "../storage/level-files/read-tables.ts";
 import type { StateSnapshot } from "../storage/state/state-store.ts";
 import { type BackupOrigin, encodeOrigin } from "./backup-origin.ts";
@@ -28,7 +29,6 @@ import {
 } from "./etcd-records.ts";
 import { etcdUsers } from "./etcd-users.ts";
 import { type BackupBase, baseRecords, IncrementWriter } from "./increment-file.ts";
-import { checkOtherRecords, RevisionsCheck } from "./records-check.ts";
 
 /** A backup ends with the SHA-256 of its preceding bytes. */
 export const CHECKSUM_BYTES = 32;

@@ -2,6 +2,7 @@ import { open } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { countAt, hashOfBytes, revisionKey } from "@conclave/state-machine";
 import type { Member } from "../member/member.ts";
+import { withBlockChecks } from "../storage/state/held-records.ts";
 import type { StateSnapshot } from "../storage/state/state-store.ts";
 import { leavingFree } from "./backup-space.ts";
 import {
@@ -12,7 +13,6 @@ import {
   type ThreadedFile,
 } from "./backup-thread.ts";
 import { type EtcdFile, etcdFileOf, type StateFacts } from "./etcd-file.ts";
-import { differenceIn } from "./records-check.ts";
 import type { BackupEnd } from "./snapshot-survey.ts";
 import type { BackupSource } from "./thread-messages.ts";
 
@@ -42,13 +42,9 @@ async function holdState(member: Member, since: BackupEnd | null): Promise<HeldS
   const { machine, store, sweeper, loadCount } = member.state;
   const { raft } = member.consensus;
   const isReplaced = (): boolean => !machine.isLoaded || member.state.loadCount !== loadCount;
-  const fail = (error: unknown): never => {
-    // The files of a replaced state are removed, and say nothing about the new one.
-    const difference = isReplaced() ? null : differenceIn(error);
-    if (difference === null) throw error;
-    member.state.onFilesDiffer(difference.message);
-    throw difference;
-  };
+  const { difference } = member.state;
+  if (difference !== null && member.health.refusal !== null) throw difference;
+  const fail = member.state.reporterOfDamage();
   // Only a sweep removes revisions, so while it is held, every revision in the snapshot is also in memory.
   const resume = sweeper.hold();
   try {
@@ -91,9 +87,16 @@ async function inTurns<T>(steps: Generator<void, T>): Promise<T> {
 }
 
 /** Null for a state in memory, which no other thread can read. */
-function sourceForThread(snapshot: StateSnapshot, facts: StateFacts): BackupSource | null {
+function sourceForThread(
+  member: Member,
+  snapshot: StateSnapshot,
+  facts: StateFacts,
+): BackupSource | null {
   const { files, appliedIndex, applied } = snapshot;
-  return files === null ? null : { state: { appliedIndex, applied }, files, facts };
+  if (files === null) return null;
+  // The last copy of the data must be saved if its records are right, whatever else is damaged.
+  const read = member.state.isRepairable ? withBlockChecks(files) : files;
+  return { state: { appliedIndex, applied }, files: read, facts };
 }
 
 /** @returns why this member cannot produce an increment for the given backup, or null */
@@ -120,7 +123,7 @@ function whyNotSince(
 export async function beginBackup(member: Member, since: BackupEnd | null): Promise<MemberBackup> {
   const { snapshot, facts, fail } = await holdState(member, since);
   try {
-    const source = sourceForThread(snapshot, facts);
+    const source = sourceForThread(member, snapshot, facts);
     const file: ThreadedFile =
       source === null
         ? { ...(await etcdFileOf(snapshot, facts)), keepLast() {}, close: async () => {} }
@@ -157,7 +160,7 @@ export async function saveBackup(
   const { snapshot, facts: held, whyFull, fail } = await holdState(member, since);
   const facts = { ...held, writer };
   try {
-    const source = sourceForThread(snapshot, facts);
+    const source = sourceForThread(member, snapshot, facts);
     const end =
       source === null
         ? await saveHere(await etcdFileOf(snapshot, facts), path, options)

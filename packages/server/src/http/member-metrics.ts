@@ -256,8 +256,8 @@ const METRICS: readonly MemberMetric[] = [
   {
     name: "conclave_state_files_differ",
     type: "gauge",
-    help: "1 if a backup has found that this member's files differ from the state that it serves.",
-    read: ({ state }) => Number(state.hasDifferentFiles),
+    help: "1 if a backup, a transfer or a hash has found that this member's files differ from the state that it serves.",
+    read: ({ state }) => Number(state.difference !== null),
   },
   {
     name: "conclave_peer_frames_damaged_total",

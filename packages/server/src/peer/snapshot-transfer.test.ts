@@ -85,7 +85,7 @@ async function twoMembers(records: number) {
   const sender = new SnapshotSender({
     self: 1n,
     raft: raft as Raft,
-    store: leader.store,
+    snapshot: () => leader.store.snapshot(),
     logger: silentLogger,
     traffic: new PeerTraffics(),
     callerTo: () => ({ caller: channel, metadata: {} }),

@@ -14,11 +14,7 @@ import { GrowableBuffer } from "../storage/growable-buffer.ts";
 import type { RecordVisitor } from "../storage/level-files/read-tables.ts";
 import type { MemberStorage } from "../storage/recovery.ts";
 import type { StateInstall } from "../storage/state/state-install.ts";
-import type {
-  DurableStateStore,
-  StateRecord,
-  StateSnapshot,
-} from "../storage/state/state-store.ts";
+import type { StateRecord, WholeState } from "../storage/state/state-store.ts";
 import { sealFrame } from "./peer-frame.ts";
 import { formatId, PeerPath } from "./peer-protocol.ts";
 import type { PeerTraffic, PeerTraffics } from "./peer-traffic.ts";
@@ -217,7 +213,8 @@ class IncomingSnapshot implements ServerStreamHandler {
 interface SnapshotSenderOptions {
   readonly self: MemberId;
   readonly raft: Raft;
-  readonly store: DurableStateStore;
+  /** Its visit fails if the records are damaged. */
+  readonly snapshot: () => Promise<WholeState>;
   readonly logger: Logger;
   readonly traffic: PeerTraffics;
   readonly callerTo: (
@@ -297,14 +294,14 @@ export class SnapshotSender {
   async #sendState(to: MemberId, path: string, term: Term, traffic: PeerTraffic): Promise<boolean> {
     const route = this.#o.callerTo(to);
     if (route === null) return false;
-    const snapshot = await this.#o.store.snapshot();
+    const snapshot = await this.#o.snapshot();
     try {
       const { raft } = this.#o;
       // The state may be newer than the core requested, so the mark is taken from the snapshot.
       if (raft.role !== "leader" || snapshot.appliedIndex < raft.firstIndex - 1) return false;
       const mark = raft.snapshotMark(snapshot.appliedIndex);
       this.#o.logger.info("sending a snapshot", { peer: formatId(to), index: mark.index });
-      const stream = new SendingStream(route.caller, path, route.metadata, traffic);
+      using stream = new SendingStream(route.caller, path, route.metadata, traffic);
       const from = this.#o.self;
       await stream.send(
         encodeMessage({ type: "install-snapshot", from, to, term, snapshot: mark }),
@@ -318,7 +315,7 @@ export class SnapshotSender {
   }
 }
 
-async function sendRecords(stream: SendingStream, snapshot: StateSnapshot): Promise<void> {
+async function sendRecords(stream: SendingStream, snapshot: WholeState): Promise<void> {
   const frames = new RecordFrames();
   for await (const _ of snapshot.visit(frames.add)) {
     for (const frame of frames.take()) await stream.send(frame);
@@ -327,7 +324,7 @@ async function sendRecords(stream: SendingStream, snapshot: StateSnapshot): Prom
 }
 
 /** A promise-based client stream with backpressure. */
-class SendingStream {
+class SendingStream implements Disposable {
   readonly #stream: ClientStream;
   readonly #ended: Promise<void>;
   readonly #traffic: PeerTraffic;
@@ -374,6 +371,11 @@ class SendingStream {
   async finish(): Promise<void> {
     this.#stream.halfClose();
     await this.#ended;
+  }
+
+  /** Unless the stream has finished, the other side discards what it has received. */
+  [Symbol.dispose](): void {
+    this.#stream.cancel();
   }
 }
 

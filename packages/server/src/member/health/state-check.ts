@@ -22,6 +22,7 @@ export class StateCheck {
   readonly #o: MemberOptions;
   readonly #state: MemberState;
   readonly #consensus: Consensus;
+  readonly #alarms: ClusterAlarms;
   readonly #repair: StateRepair;
   #nextComparisonMs = 0;
   #isHandingOver = false;
@@ -40,10 +41,12 @@ export class StateCheck {
     this.#o = options;
     this.#state = state;
     this.#consensus = consensus;
+    this.#alarms = alarms;
     const { machine } = state;
     this.quarantine = new Quarantine({
       self: options.id,
       machine,
+      isDamagedLearner: () => this.#needsNewFiles && consensus.raft.role === "learner",
       onRefusing,
       onChange: (isQuarantined) => this.#onQuarantine(isQuarantined),
     });
@@ -53,11 +56,12 @@ export class StateCheck {
 
   /** Called at every heartbeat interval. */
   onTick(nowMs: number): void {
+    if (this.#needsNewFiles) this.#requestQuarantine();
     if (this.quarantine.isQuarantined) {
       if (this.#consensus.raft.role === "leader") this.#maybeHandOver();
       else this.#repair.maybeBegin();
     }
-    if (nowMs < this.#nextComparisonMs) return;
+    if (nowMs < this.#nextComparisonMs || this.#needsNewFiles) return;
     this.#nextComparisonMs = nowMs + STATE_COMPARISON_INTERVAL_MS;
     this.comparison.compare();
   }
@@ -70,7 +74,22 @@ export class StateCheck {
   /** This member's report for the leader's comparison. */
   report(): StateReport {
     const { copiedAt } = this.#o.storage;
-    return { checkpoints: this.#state.machine.checkpoints(), copiedAt };
+    // The digests come from memory, so they would end the quarantine before the repair.
+    const checkpoints = this.#needsNewFiles ? [] : this.#state.machine.checkpoints();
+    return { checkpoints, copiedAt };
+  }
+
+  get #needsNewFiles(): boolean {
+    const state = this.#state;
+    return state.difference !== null && state.machine.isLoaded && state.isRepairable;
+  }
+
+  #requestQuarantine(): void {
+    this.quarantine.check();
+    if (this.quarantine.isQuarantined) return;
+    this.#alarms.raise(AlarmType.CORRUPT, this.#o.id);
+    // The alarm cannot commit if the majority includes a member that is waiting for a snapshot.
+    if (this.#consensus.raft.role === "leader") this.#maybeHandOver();
   }
 
   #makeComparison({ links }: Peers, alarms: ClusterAlarms): StateComparison {
@@ -148,6 +167,8 @@ export class StateCheck {
 interface QuarantineOptions {
   readonly self: MemberId;
   readonly machine: StateMachine;
+  /** A learner raises no alarm: its state is not compared, so nobody would clear it. */
+  readonly isDamagedLearner: () => boolean;
   /** Called with the error when this member starts refusing clients. */
   readonly onRefusing: (error: EtcdError) => void;
   /** Called when quarantine begins or ends. */
@@ -179,7 +200,8 @@ class Quarantine {
   /** Checks the alarms. Call after entries were applied or a state was loaded. */
   check(): void {
     const { machine, self } = this.#o;
-    const isQuarantined = machine.isAlarmRaisedFor(AlarmType.CORRUPT, self);
+    const isQuarantined =
+      machine.isAlarmRaisedFor(AlarmType.CORRUPT, self) || this.#o.isDamagedLearner();
     const isClusterInDoubt = machine.isAlarmRaisedFor(AlarmType.CORRUPT, WHOLE_CLUSTER);
     const refusal = refusalOf(isQuarantined, isClusterInDoubt);
     const isNew = refusal !== null && refusal !== this.#refusal;

@@ -92,7 +92,7 @@ export class Peers {
     this.#sender = new SnapshotSender({
       self: id,
       raft,
-      store: storage.store,
+      snapshot: () => state.verifiedSnapshot(),
       logger,
       traffic: this.traffic,
       callerTo: (to) => this.links.callerTo(to),

@@ -1,4 +1,4 @@
-import type { Timer } from "@conclave/base";
+import { byteStringOf, type Timer } from "@conclave/base";
 import type { Raft } from "@conclave/raft";
 import {
   KeyValueHash,
@@ -7,17 +7,19 @@ import {
   TABLE,
   TurnBudget,
 } from "@conclave/state-machine";
-import type { ResponseHeader } from "@conclave/wire";
+import { AlarmType, type ResponseHeader } from "@conclave/wire";
 import type { StateInstall } from "../../storage/state/state-install.ts";
-import type { DurableStateStore, StateSnapshot } from "../../storage/state/state-store.ts";
+import type { DurableStateStore, WholeState } from "../../storage/state/state-store.ts";
 import type { MemberOptions } from "../member-options.ts";
 import type { SlowRequests } from "../requests/slow-requests.ts";
 import { type DiskSpace, stateVolumeOf } from "../resources/disk-space.ts";
 import { CompactionSweeper } from "./compaction-sweeper.ts";
 import { Defragmenter } from "./defragmenter.ts";
 import { LONG_READ_LIMITS, LongReads } from "./long-reads.ts";
+import { badSectorIn, differenceIn } from "./records-check.ts";
 import { SpaceReclaimer } from "./space-reclaimer.ts";
 import { StateLoading } from "./state-loading.ts";
+import { verifiedSnapshot } from "./verified-snapshot.ts";
 import { WatchThrottle } from "./watch-throttle.ts";
 
 /** Size of the store's metadata. Included so that no store reports a size of 0. */
@@ -30,6 +32,11 @@ const CATCH_UP_BUDGET = 2_000;
 const READ_BUDGET = 128_000;
 /** Events that are encoded for watchers in one turn, as the changes are applied. Bytes. */
 const WATCH_BUDGET_BYTES = 32 * 1024 * 1024;
+
+const DAMAGED =
+  "this member's files are damaged; it sends none of them, and will replace its state with another member's: check its disk";
+const DAMAGED_WITHOUT_REPAIR =
+  "backup refused: this member's files are damaged, so its state would not survive a restart; replace this member, or restore the last backup if it is the only one";
 
 export type MemberStateOptions = Pick<
   MemberOptions,
@@ -80,7 +87,7 @@ export class MemberState {
   #isCatchingUp = false;
   #isStopped = false;
   #loadCount = 0;
-  #hasDifferentFiles = false;
+  #difference: Error | null = null;
 
   constructor(
     options: MemberStateOptions,
@@ -214,17 +221,47 @@ export class MemberState {
     return this.#loadCount;
   }
 
-  /** Whether a backup has found that the files of this state differ from it. */
-  get hasDifferentFiles(): boolean {
-    return this.#hasDifferentFiles;
+  /** How the files differ from the loaded state; null unless a reader has found that they do. */
+  get difference(): Error | null {
+    return this.#difference;
   }
 
-  onFilesDiffer(reason: string): void {
-    this.#hasDifferentFiles = true;
-    this.#o.logger.error(
-      "backup refused: this member's files are damaged, so its state would not survive a restart; replace this member, or restore the last backup if it is the only one",
-      { reason },
+  /** Whether another voter has a state that is not known to be damaged. */
+  get isRepairable(): boolean {
+    const { machine } = this;
+    return [...machine.members()].some(
+      ([id, { isLearner }]) =>
+        id !== this.#o.id && !isLearner && !machine.isAlarmRaisedFor(AlarmType.CORRUPT, id),
     );
+  }
+
+  /** Returns a function that rethrows a reader's error, and records it if the files are damaged. */
+  reporterOfDamage(): (error: unknown) => never {
+    const loadCount = this.#loadCount;
+    return (error) => {
+      // The files of a replaced state are removed, and say nothing about the new one.
+      if (!this.machine.isLoaded || this.#loadCount !== loadCount) throw error;
+      // A read error may pass, so it counts only if a repair will clear the record.
+      const difference = differenceIn(error) ?? (this.isRepairable ? badSectorIn(error) : null);
+      if (difference === null) throw error;
+      this.#difference = difference;
+      this.#o.logger.error(this.isRepairable ? DAMAGED : DAMAGED_WITHOUT_REPAIR, {
+        reason: difference.message,
+      });
+      throw difference;
+    };
+  }
+
+  /** See {@link verifiedSnapshot}. Rejects at once if the files are known to be damaged. */
+  verifiedSnapshot(): Promise<WholeState> {
+    if (this.#difference !== null) return Promise.reject(this.#difference);
+    return verifiedSnapshot(this.store, this.machine, this.reporterOfDamage());
+  }
+
+  /** A member that cannot be repaired reports the hash of its files as they are. */
+  snapshotForHash(): Promise<WholeState> {
+    const isVerified = this.machine.isLoaded && this.isRepairable;
+    return isVerified ? this.verifiedSnapshot() : this.store.snapshot();
   }
 
   /** See {@link ConsensusListener}. */
@@ -252,7 +289,7 @@ export class MemberState {
 
   #onLoaded(): void {
     this.#loadCount += 1;
-    this.#hasDifferentFiles = false;
+    this.#difference = null;
     this.reclaimer?.onLoaded();
     for (const part of this.#listeners) part.onLoaded();
     this.#wakeReaders();
@@ -280,13 +317,14 @@ export class MemberState {
     const hash = this.machine.hashKv(revision);
     if (!(hash instanceof KeyValueHash)) return hash;
     const release = this.sweeper.hold();
-    let snapshot: StateSnapshot | undefined;
+    let snapshot: WholeState | undefined;
     try {
-      snapshot = await this.store.snapshot();
-      const end = String.fromCharCode(TABLE.revision.charCodeAt(0) + 1);
-      for await (const chunk of snapshot.scan(TABLE.revision, end)) {
-        for (const [key, pair] of chunk) if (!hash.add(key, pair)) break;
-      }
+      snapshot = await this.snapshotForHash();
+      const visiting = snapshot.visit((bytes, keyLength, source, start, end) => {
+        const key = byteStringOf(bytes, 0, keyLength);
+        if (key[0] === TABLE.revision) hash.add(key, source.subarray(start, end));
+      });
+      for await (const _ of visiting);
       return hash;
     } finally {
       await snapshot?.close();

@@ -14,6 +14,8 @@ export interface TableOnDisk {
   readonly path: string;
   /** If present, the table is read through this descriptor, which the reader leaves open. The path may no longer exist. */
   readonly descriptor?: number;
+  /** Whether the reader verifies checksums. Default false, because a start verifies all tables. */
+  readonly checksBlocks?: boolean;
   readonly level: number;
   readonly sizeBytes: number;
   readonly firstKey: Uint8Array;
@@ -138,12 +140,12 @@ class TableFile {
 
   /** @throws TableUnreadable */
   static async open(table: TableOnDisk): Promise<TableFile> {
-    const { path, sizeBytes } = table;
+    const { path } = table;
     const file = await openFileOf(table).catch((cause: unknown) => {
       throw new TableUnreadable(`cannot open the LevelDB table ${path}`, { cause });
     });
     try {
-      return new TableFile(file, await dataBlocks(file, sizeBytes));
+      return new TableFile(file, await dataBlocks(file, table));
     } catch (cause) {
       await file.close();
       throw cause instanceof TableUnreadable
@@ -196,15 +198,17 @@ class TableFile {
   }
 }
 
-async function dataBlocks(file: OpenFile, sizeBytes: number): Promise<readonly BlockHandle[]> {
-  const footerAt = sizeBytes - FOOTER_BYTES;
+async function dataBlocks(file: OpenFile, table: TableOnDisk): Promise<readonly BlockHandle[]> {
+  const footerAt = table.sizeBytes - FOOTER_BYTES;
   const footer = await readExactly(file, Buffer.alloc(FOOTER_BYTES), footerAt, FOOTER_BYTES);
   const index = readFooter(footer, 0)?.index;
   if (index === undefined) throw new TableUnreadable("a LevelDB table has an invalid footer");
   const { offset, size } = index;
   if (offset + size > footerAt)
     throw new TableUnreadable("the index of a LevelDB table is out of bounds");
-  const bytes = await readExactly(file, Buffer.allocUnsafeSlow(size), offset, size);
+  const length = size + TRAILER_BYTES;
+  const bytes = await readExactly(file, Buffer.allocUnsafeSlow(length), offset, length);
+  checkBlock(table, bytes, { offset: 0, size });
   const blocks = blocksNamedIn(bytes, { offset: 0, size });
   let at = 0;
   for (const block of blocks) {
@@ -212,6 +216,11 @@ async function dataBlocks(file: OpenFile, sizeBytes: number): Promise<readonly B
     at = endOf(block);
   }
   return blocks;
+}
+
+function checkBlock({ checksBlocks, path }: TableOnDisk, bytes: Buffer, block: BlockHandle): void {
+  if (!checksBlocks || isGood(bytes, block)) return;
+  throw new TableUnreadable(`the LevelDB table ${path} has a block with a wrong checksum`);
 }
 
 const readAsync = promisify(read);
@@ -333,6 +342,7 @@ export class TableCursor {
     const start = block.offset - (blocks[0]?.offset ?? 0);
     const end = start + block.size;
     const bytes = this.#bytes;
+    checkBlock(this.table, bytes, { offset: start, size: block.size });
     const restarts = block.size < 4 ? 0 : bytes.readUInt32LE(end - 4);
     this.#at = start;
     this.#blockEnd = end - 4 - 4 * restarts;

@@ -20,6 +20,11 @@ export interface HeldRecords {
   release(): Promise<void>;
 }
 
+/** The same files, for a reader that verifies the checksum of each block. */
+export function withBlockChecks({ tables, logs }: HeldFiles): HeldFiles {
+  return { tables: tables.map((table) => ({ ...table, checksBlocks: true })), logs };
+}
+
 export function recordsInFiles(files: HeldFiles, release: () => Promise<void>): HeldRecords {
   const { tables, logs } = files;
   /** Decoded on first use, so that the thread that reads them does that work. */

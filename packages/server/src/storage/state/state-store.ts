@@ -27,7 +27,8 @@ export interface DurableStateStore extends StateStore {
   /** Seconds that each write to the disk took. */
   readonly writeDurations: Histogram;
   /**
-   * How long the current write to the disk has been in flight; 0 if there is none. Milliseconds.
+   * How long the current write to the disk has been in flight, or a snapshot has been suspending
+   * writes; otherwise 0. Milliseconds.
    */
   readonly stalledMs: number;
   /**
@@ -68,6 +69,11 @@ export interface StateSnapshot {
   /** Copies of the records in order, in chunks of bounded size. */
   scan(from?: string, to?: string): AsyncIterable<readonly StateRecord[]>;
   close(): Promise<void>;
+}
+
+/** A snapshot that is read once, from its first record to its last. */
+export interface WholeState extends Pick<StateSnapshot, "appliedIndex" | "applied" | "close"> {
+  visit(visit: RecordVisitor): AsyncIterable<void>;
 }
 
 /** A stable handle for the state machine, whose underlying store is replaced when a snapshot is installed. */

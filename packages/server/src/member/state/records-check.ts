@@ -8,14 +8,15 @@ import {
   subOfRevisionKeyBytes,
   TABLE,
 } from "@conclave/state-machine";
-import { isTableDamage } from "../storage/level-files/table-file.ts";
-import type { StateSnapshot } from "../storage/state/state-store.ts";
+import { errorCode } from "../../storage/disk/errors.ts";
+import { isTableDamage } from "../../storage/level-files/table-file.ts";
+import type { StateSnapshot } from "../../storage/state/state-store.ts";
 
 const NAME = "FilesDiffer";
 const OTHER_RECORDS = "its leases, users, members or alarms";
 
-/** The records on disk are not those that the member serves, so a backup of them would be wrong, or would be refused by a restore. */
-class FilesDiffer extends Error {
+/** The records on disk are not those that the member serves, so a copy would be wrong. */
+export class FilesDiffer extends Error {
   override readonly name = NAME;
 
   constructor(what: string) {
@@ -25,11 +26,17 @@ class FilesDiffer extends Error {
 
 /**
  * Also recognizes the copy of an error that arrives from a thread.
- * @returns the error to report if the member's files caused a backup to fail; otherwise null
+ * @returns the error to report if the member's files caused a read to fail; otherwise null
  */
 export function differenceIn(error: unknown): Error | null {
   if (isTableDamage(error)) return new FilesDiffer(`their structure: ${error.message}`);
   return error instanceof Error && error.name === NAME ? error : null;
+}
+
+/** @returns the error to report if the disk has failed to read a table; otherwise null */
+export function badSectorIn(error: unknown): Error | null {
+  if (!(error instanceof Error) || error.name !== "TableUnreadable") return null;
+  return errorCode(error.cause) === "EIO" ? new FilesDiffer("a table that fails with EIO") : null;
 }
 
 /**
@@ -48,7 +55,7 @@ export async function checkOtherRecords(
 }
 
 /** @throws FilesDiffer if the value is malformed */
-function hashOfOtherRecord(key: string, value: Uint8Array): number {
+export function hashOfOtherRecord(key: string, value: Uint8Array): number {
   try {
     return hashOfStoredRecord(key, value);
   } catch {
@@ -82,6 +89,11 @@ export class RevisionsCheck {
       this.#words = new DataView(source.buffer, source.byteOffset, source.length);
     }
     this.#hash = (this.#hash + hashOfView(this.#words, subOfRevisionKeyBytes(key), start, end)) | 0;
+  }
+
+  /** The sum of the hashes of the records that were added. */
+  get hash(): number {
+    return this.#hash;
   }
 
   end(expectedHash: number): void {

@@ -1,0 +1,165 @@
+// @module-tag storage
+// @module-tag backup
+// @module-tag needs/processes
+
+/** Damage that appears in a table while its member runs, followed by each kind of reader. */
+import { existsSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { seededPrng } from "@conclave/base";
+import { testSeed } from "@conclave/base/testing";
+import { Cluster, KV, Maintenance } from "@conclave/wire";
+import { expect, test } from "vitest";
+import { flipBit, largestTable, PLACES, type Place } from "../storage/testing/table-flips.ts";
+import { clusterOf, type RestorableCluster } from "../testing/restorable-cluster.ts";
+import { runConclave } from "../testing/run-conclave.ts";
+import { bytes, text } from "../testing/running-member.ts";
+
+const OPTIONS = { timeout: 180_000 };
+const POLL = { timeout: 60_000, interval: 100 };
+const VALUES = Array.from({ length: 40 }, (_, at) => `value ${100 + at}`);
+const ALL_KEYS = { key: bytes("v"), rangeEnd: bytes("w") };
+const DIFFER = "files differ from the state";
+const [LEADER, INTACT, FOLLOWER] = [0, 1, 2];
+
+const firstStateOf = (cluster: RestorableCluster, at: number): string =>
+  `${cluster.pathOf(at)}/member/state/state-1`;
+
+const idOf = async (cluster: RestorableCluster, at: number): Promise<bigint> =>
+  (await cluster.callAt(at)(Maintenance.Status, {})).header!.memberId;
+
+async function fill(cluster: RestorableCluster): Promise<void> {
+  const call = cluster.callAt(LEADER);
+  for (const value of VALUES) await call(KV.Put, { key: bytes(value), value: bytes(value) });
+}
+
+/** @param isBehind whether the follower is down, and will need a snapshot */
+async function threeMembers(isBehind: boolean): Promise<RestorableCluster> {
+  const cluster = await clusterOf(3, { snapshotCount: 5 });
+  if (isBehind) await cluster.stop([FOLLOWER]);
+  await fill(cluster);
+  if (isBehind) {
+    // A restart drops the truncated entries from memory.
+    await cluster.stop([LEADER, INTACT]);
+    await cluster.start([LEADER, INTACT]);
+  }
+  const targetID = await idOf(cluster, LEADER);
+  const calls = (isBehind ? [LEADER, INTACT] : [LEADER, INTACT, FOLLOWER]).map(cluster.callAt);
+  const move = () => Promise.any(calls.map((call) => call(Maintenance.MoveLeader, { targetID })));
+  await expect.poll(move, POLL).toBeDefined();
+  return cluster;
+}
+
+/** Moves the records into one table. Reading them first keeps them in the member's cache. */
+async function settle(cluster: RestorableCluster, at: number): Promise<void> {
+  await expectValues(cluster, at);
+  await cluster.callAt(at)(Maintenance.Defragment, {});
+}
+
+async function damage(cluster: RestorableCluster, at: number, place: Place): Promise<void> {
+  await settle(cluster, at);
+  await flipBit(firstStateOf(cluster, at), place, seededPrng(testSeed(1)));
+}
+
+/** The member may refuse for a while, but its first answer must be right. */
+async function expectValues(cluster: RestorableCluster, at: number): Promise<void> {
+  const call = cluster.callAt(at);
+  let values: string[] = [];
+  const read = async () => {
+    values = (await call(KV.Range, ALL_KEYS)).kvs.map(({ value }) => text(value));
+  };
+  await expect.poll(read, POLL).toBeUndefined();
+  expect(values).toEqual(VALUES);
+}
+
+async function expectRecovery(cluster: RestorableCluster, damaged: number): Promise<void> {
+  await expectValues(cluster, FOLLOWER);
+  await expect.poll(() => existsSync(firstStateOf(cluster, damaged)), POLL).toBe(false);
+  const call = cluster.callAt(INTACT);
+  await expect.poll(async () => (await call(Maintenance.Alarm, {})).alarms, POLL).toEqual([]);
+  await expectValues(cluster, damaged);
+  await cluster.stop();
+  await cluster.start();
+  for (const at of [LEADER, INTACT, FOLLOWER]) await expectValues(cluster, at);
+}
+
+const save = (cluster: RestorableCluster, at: number) =>
+  runConclave("--endpoints", cluster.clientUrl(at), "snapshot", "save", cluster.backup);
+
+const READERS: Record<string, (cluster: RestorableCluster) => Promise<unknown>> = {
+  snapshot: (cluster) => cluster.launch(FOLLOWER),
+  async repair(cluster) {
+    await damage(cluster, FOLLOWER, "value");
+    await expect(cluster.callAt(FOLLOWER)(Maintenance.Hash, {})).rejects.toThrow(DIFFER);
+    await expect.poll(() => existsSync(firstStateOf(cluster, FOLLOWER)), POLL).toBe(false);
+  },
+  async backup(cluster) {
+    expect((await save(cluster, LEADER)).errors).toContain(DIFFER);
+    expect(existsSync(cluster.backup)).toBe(false);
+  },
+  hash: (cluster) => expect(cluster.callAt(LEADER)(Maintenance.HashKV, {})).rejects.toThrow(DIFFER),
+};
+
+test.each(Object.keys(READERS).flatMap((reader) => PLACES.map((place) => ({ reader, place }))))(
+  "every member recovers if a $reader finds a flipped bit in a $place of the leader",
+  OPTIONS,
+  async ({ reader, place }) => {
+    const cluster = await threeMembers(reader === "snapshot");
+    await damage(cluster, LEADER, place);
+    await READERS[reader]!(cluster);
+    await expectRecovery(cluster, LEADER);
+  },
+);
+
+test("a follower discards a snapshot that fails after its last record", OPTIONS, async () => {
+  const cluster = await threeMembers(true);
+  await settle(cluster, LEADER);
+  await using table = await open(await largestTable(firstStateOf(cluster, LEADER)), "r+");
+  await table.write("V", (await table.readFile()).lastIndexOf(VALUES[7]!));
+  // The merge gives the changed value a valid checksum.
+  await cluster.fence();
+  await cluster.callAt(LEADER)(Maintenance.Defragment, {});
+  await cluster.launch(FOLLOWER);
+  await expectRecovery(cluster, LEADER);
+});
+
+test("a learner replaces its damaged files without an alarm", OPTIONS, async () => {
+  const cluster = await threeMembers(false);
+  const call = cluster.callAt(LEADER);
+  const ID = await idOf(cluster, FOLLOWER);
+  await cluster.stop([FOLLOWER]);
+  await expect.poll(() => call(Cluster.MemberRemove, { ID }), POLL).toBeDefined();
+  await cluster.erase(FOLLOWER);
+  const learner = { peerURLs: [cluster.peerUrl(FOLLOWER)], isLearner: true };
+  await expect.poll(() => call(Cluster.MemberAdd, learner), POLL).toBeDefined();
+  // A learner refuses the maintenance calls.
+  const backups = { snapshotDirectory: `${cluster.directory}/backups`, snapshotScheduleMs: 300 };
+  await cluster.start([FOLLOWER], { initialClusterState: "existing", ...backups });
+  const state = firstStateOf(cluster, FOLLOWER);
+  await expect.poll(() => largestTable(state), POLL).toBeDefined();
+  await expect.poll(() => flipBit(state, "value", seededPrng(testSeed(1))), POLL).toBeUndefined();
+  await expect.poll(() => existsSync(state), POLL).toBe(false);
+  const callLearner = cluster.callAt(FOLLOWER);
+  const read = () => callLearner(KV.Range, { ...ALL_KEYS, serializable: true });
+  await expect.poll(read, POLL).toMatchObject({ count: VALUES.length });
+  expect((await call(Maintenance.Alarm, {})).alarms).toEqual([]);
+});
+
+test(
+  "a sole member with a damaged table serves and saves its intact records",
+  OPTIONS,
+  async () => {
+    const cluster = await clusterOf(1);
+    await fill(cluster);
+    await settle(cluster, LEADER);
+    const call = cluster.callAt(LEADER);
+    const { hash } = await call(Maintenance.HashKV, {});
+    // This seed changes the checksum, and not the block's type.
+    await flipBit(firstStateOf(cluster, LEADER), "trailer", seededPrng(1));
+    expect(await call(Maintenance.HashKV, {})).toMatchObject({ hash });
+    await cluster.save();
+    await expectValues(cluster, LEADER);
+    await cluster.restore();
+    await cluster.start();
+    await expectValues(cluster, LEADER);
+  },
+);
