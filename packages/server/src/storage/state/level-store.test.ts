@@ -142,6 +142,20 @@ describe("on disk", () => {
     await store.close();
   });
 
+  test("counts as stalled while a snapshot suspends its writes", async () => {
+    const clock = new VirtualClock();
+    const store = await openStore(await temporaryDirectory(), { clock });
+    clock.advance(5_000);
+    const first = store.snapshot();
+    clock.advance(20_000);
+    const second = store.snapshot();
+    expect(store.stalledMs).toBe(20_000);
+    for (const snapshot of await Promise.all([first, second])) await snapshot.close();
+    clock.advance(1_000);
+    expect(store.stalledMs).toBe(0);
+    await store.close();
+  });
+
   test("a small write is flushed after the delay", async () => {
     const clock = new VirtualClock();
     const directory = await temporaryDirectory();

@@ -80,6 +80,8 @@ export class LevelStore implements DurableStateStore {
   #wantsWrite = false;
   /** Callers that have temporarily suspended writes. Count. */
   #writesHeld = 0;
+  /** When the suspension began, or one of its callers last finished. */
+  #heldSinceMs = 0;
   #openSnapshots = 0;
   /** Called when the next write starts. */
   #onNextWrite: (() => void)[] = [];
@@ -136,6 +138,7 @@ export class LevelStore implements DurableStateStore {
   }
 
   get stalledMs(): number {
+    if (this.#writesHeld > 0) return this.#clock.nowMs() - this.#heldSinceMs;
     return this.#writing === null ? 0 : this.#clock.nowMs() - this.#writeStartedMs;
   }
 
@@ -197,6 +200,7 @@ export class LevelStore implements DurableStateStore {
     if (this.#hasSealedWork) this.#onNextWrite.push(onTaken);
     else onTaken();
     const position = await this.#onceSealedIsDurable(() => {
+      if (this.#writesHeld === 0) this.#heldSinceMs = this.#clock.nowMs();
       this.#writesHeld += 1;
       return { appliedIndex: this.#durableIndex, applied: this.#durableApplied };
     });
@@ -205,6 +209,7 @@ export class LevelStore implements DurableStateStore {
       return new StoreSnapshot(held, position, (key) => this.#chain.onMilestoneRead(key));
     } finally {
       this.#writesHeld -= 1;
+      this.#heldSinceMs = this.#clock.nowMs();
       if (this.#wantsWrite) this.#maybeStartWrite();
     }
   }
