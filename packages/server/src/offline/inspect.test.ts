@@ -1,20 +1,32 @@
 // @module-tag storage
 // @module-tag needs/node
 
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startServer } from "../lifecycle/server.ts";
 import { inspectDirectory } from "./inspect.ts";
 
-test("inspect names the variable to set when it cannot create a temporary directory", async () => {
+async function stoppedMember(): Promise<string> {
   const dataDirectory = await mkdtemp(join(tmpdir(), "conclave-inspect-test-"));
   onTestFinished(() => rm(dataDirectory, { recursive: true }));
   const urls = ["http://127.0.0.1:0"];
   const options = { dataDirectory, listenClientUrls: urls, listenPeerUrls: urls };
   await (await startServer(options)).close();
+  return dataDirectory;
+}
 
+test("inspect omits the tables that a reader held at a crash", async () => {
+  const dataDirectory = await stoppedMember();
+  // Any attempt to copy this one fails.
+  const held = join(dataDirectory, "member/state/state-1/000005.ldb.held-1");
+  await symlink(join(dataDirectory, "missing"), held);
+  expect(await inspectDirectory(dataDirectory)).toMatchObject({ keys: 0 });
+});
+
+test("inspect names the variable to set when it cannot create a temporary directory", async () => {
+  const dataDirectory = await stoppedMember();
   const variable = process.platform === "win32" ? "TEMP" : "TMPDIR";
   vi.stubEnv(variable, join(dataDirectory, "missing"));
   onTestFinished(() => void vi.unstubAllEnvs());

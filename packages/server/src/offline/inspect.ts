@@ -6,6 +6,7 @@ import type { ClusterIdentity, ClusterMember } from "@conclave/state-machine";
 import { LOCK, MEMBER, profileOf, takeLock } from "../storage/data-directory.ts";
 import { DataDirectoryError, errorCode, textOf } from "../storage/disk/errors.ts";
 import { nodeDisk } from "../storage/disk/node-disk.ts";
+import { isHeldTable } from "../storage/level-files/table-holds.ts";
 import { levelDatabases } from "../storage/state/level-database.ts";
 import { OfflineMember, type OfflineOptions } from "./offline-member.ts";
 
@@ -53,6 +54,8 @@ export async function inspectDirectory(
     const release = await hold(path, join(copy, ".lock"));
     try {
       await copyMember(resolve(path, MEMBER), join(copy, MEMBER));
+    } catch (error) {
+      throw errorCode(error) === "ENOSPC" ? copyError(error, "a directory with more space") : error;
     } finally {
       await release();
     }
@@ -71,9 +74,13 @@ async function makeTemporaryDirectory(): Promise<string> {
   try {
     return await mkdtemp(join(tmpdir(), "conclave-inspect-"));
   } catch (cause) {
-    const remedy = `set ${isWindows ? "TEMP" : "TMPDIR"} to a writable directory`;
-    throw new Error(`cannot create a temporary copy of the data (${textOf(cause)}); ${remedy}`);
+    throw copyError(cause, "a writable directory");
   }
+}
+
+function copyError(cause: unknown, needed: string): Error {
+  const remedy = `set ${isWindows ? "TEMP" : "TMPDIR"} to ${needed}`;
+  return new Error(`cannot create a temporary copy of the data (${textOf(cause)}); ${remedy}`);
 }
 
 export function reportOf({ profile, storage, machine }: OfflineMember): DirectoryReport {
@@ -136,7 +143,7 @@ async function copyMember(from: string, to: string): Promise<void> {
   for (const entry of await readdir(from, { withFileTypes: true })) {
     const { name } = entry;
     const source = join(from, name);
-    if (isWithoutState(name)) continue;
+    if (isWithoutState(name) || isHeldTable(name)) continue;
     // The log may be a link to a directory elsewhere.
     if (entry.isDirectory() || entry.isSymbolicLink()) await copyMember(source, join(to, name));
     else if (isTable(name) && !isWindows) await symlink(source, join(to, name));
