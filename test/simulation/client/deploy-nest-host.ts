@@ -5,7 +5,8 @@ import * as adapter from "@conclave/client/nestjs";
 import { Module } from "@nestjs/common";
 import * as nestCore from "@nestjs/core";
 import { loadSdk } from "../../compat/golden/released-sdk.ts";
-import { RELEASES, recordingOf } from "./deploy-outcomes.ts";
+import { releaseIndex } from "../../support/releases.mjs";
+import { RELEASES } from "./deploy-outcomes.ts";
 import {
   type Body,
   type Cell,
@@ -15,16 +16,17 @@ import {
   type Signals,
 } from "./deploy-programs.ts";
 
-type NestSdk = typeof adapter & { readonly Client: typeof Client };
+export type NestSdk = typeof adapter & { readonly Client: typeof Client };
+
+export function releasedNestSdk(release: string): NestSdk {
+  const file = releaseIndex.pathOf(release, "nestjs.cjs.gz");
+  return loadSdk(file, { "@nestjs/core": nestCore }) as unknown as NestSdk;
+}
+
+export const CURRENT_NEST_SDK: NestSdk = { ...adapter, Client };
 
 /** Those of the releases, and then the current one. */
-export const NEST_SDKS: readonly NestSdk[] = [
-  ...RELEASES.map((release) => {
-    const file = recordingOf(release, "nestjs.cjs.gz");
-    return loadSdk(file, { "@nestjs/core": nestCore }) as unknown as NestSdk;
-  }),
-  { ...adapter, Client },
-];
+export const NEST_SDKS: readonly NestSdk[] = [...RELEASES.map(releasedNestSdk), CURRENT_NEST_SDK];
 
 export const NEST_HOLDERS = ["schedule", "leader", "shard", "request"] as const;
 
@@ -35,7 +37,11 @@ function decoratorOf(sdk: NestSdk, holder: Cell["holder"]): MethodDecorator | nu
 }
 
 /** Call it outside `sim.run`: Nest loads modules, which virtual time does not wait for. */
-export async function nestHost(sdk: NestSdk, client: Client, { holder }: Cell): Promise<Host> {
+export async function nestHost(
+  sdk: NestSdk,
+  client: Client,
+  { holder }: Pick<Cell, "holder">,
+): Promise<Host> {
   const given = deferred<Body>();
   let hooks = { finishRequests: async () => {}, onEnd: () => {} };
   let hasRun = false;

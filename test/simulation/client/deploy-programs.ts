@@ -122,7 +122,7 @@ export interface Host {
 }
 
 /** The recordings lack `closeOnSignals`, which waits for requests through `afterDrain`. */
-export function plainHost(client: Client, { holder }: Cell): Host {
+export function plainHost(client: Client, { holder }: Pick<Cell, "holder">): Host {
   return {
     client,
     start: (body) => HOLDERS[holder].start(client, body),

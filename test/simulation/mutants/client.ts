@@ -46,4 +46,32 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     ],
     heldBy,
   },
+  {
+    id: "parallel-sections-cut",
+    bug: "Conclave 0.8.0",
+    title: "A shutdown of Nest stops waiting for the tasks of a run when the first one stops",
+    simulator: "cluster",
+    heldBy: "test/simulation/client/deploy-generated.test.ts",
+    edits: [
+      {
+        file: "packages/client/src/lifecycle/lifecycle.ts",
+        find: "ended.then(() => this.#untilReleased(part))",
+        replace: "ended",
+      },
+    ],
+  },
+  {
+    id: "late-step-cut",
+    bug: "Conclave 0.8.0",
+    title: "A shutdown lets a step begin under a late lock, and does not wait for its end",
+    simulator: "cluster",
+    heldBy: "test/simulation/client/deploy-generated.test.ts",
+    edits: [
+      {
+        file: "packages/client/src/lifecycle/lifecycle.ts",
+        find: "overtime.isDueFor(running())",
+        replace: "false",
+      },
+    ],
+  },
 ];

@@ -20,12 +20,14 @@
  *   period: it is inside an inner section, or about to stop at its next request. Any other section
  *   has had the whole period already.
  * - A hold that a section acquires from `grace` on is not asked to stop: it is needed to finish.
+ * - Some sections get {@link Overtime}, which prolongs `last-sections` by at most twice `grace`.
  *
  * A *part* of a client, such as the jobs of a framework, can pass through the stages before the rest.
  * A `close()` without a grace period goes straight to `last-sections`, and asks nobody to stop.
  */
 import { type Clock, deferred } from "@conclave/base";
 import { Callbacks } from "../async/callbacks.ts";
+import { Overtime } from "./overtime.ts";
 import { type Holder, OpenSections, Section, type Work } from "./section.ts";
 import { type Stage, Stages } from "./stages.ts";
 
@@ -58,6 +60,8 @@ export class Lifecycle {
   readonly #waitOfNewWork: Wait;
   /** The sections of shards, and of the holds of other clients, that waits have named. */
   readonly #otherSections = new WeakMap<Work, Section>();
+  /** Of the client and of each part, from the start of its own extension on. */
+  readonly #overtimes = new Map<Stages, Overtime>();
   readonly #drains = new Set<() => Promise<void>>();
   /** What `draining` still has to wait for. */
   readonly #afterDrains: (() => Promise<void>)[] = [];
@@ -101,8 +105,10 @@ export class Lifecycle {
     const stages = this.#stagesOf(requesters);
     const section = this.#open(stages, holder.work ?? null, !holder.isEndless);
     section.holder = holder;
+    section.requesters = requesters;
     this.#holders.add(section);
     if (!stages.hasReached("grace")) return section;
+    this.#overtimes.get(stages)?.onHolder(section);
     if (requesters.length > 0) section.holder = { ...holder, askToStop: undefined };
     else holder.askToStop?.(stages.reason);
     return section;
@@ -111,7 +117,9 @@ export class Lifecycle {
   /** Opens the section of a callback or a job. A shutdown waits for the holder that runs it. */
   openCallback(work: Work | null, holder: Section): Section {
     holder.hasCallback = true;
-    return this.#open(holder.stages, work, true);
+    const section = this.#open(holder.stages, work, true);
+    if (section.isLate) this.#overtimes.get(holder.stages)?.onCallback(section, holder);
+    return section;
   }
 
   /** Opens the section of a callback that acquires nothing, because its task has `hold` already. */
@@ -147,20 +155,30 @@ export class Lifecycle {
 
   /**
    * @param signal the caller's. A wait that it has ended does not extend its sections
-   * @param hasLateLock whether the caller's task holds a late lock from `acquire`
+   * @param hasLateLock whether the caller's task holds a lock that `acquire` has granted during the
+   *   grace period
+   * @param locks the known locks from `acquire` of that task. The innermost is last
    */
   startWait(
     sections: readonly Section[],
     signal: AbortSignal | undefined,
     hasLateLock = false,
+    locks: readonly Section[] = [],
   ): Wait {
     if (sections.length === 0) return this.#waitOfNewWork;
-    const stages = this.#stagesOf(sections);
+    const all = locks.length === 0 ? sections : [...sections, ...locks];
+    let stages = this.#stagesOf(sections);
     const isLate = hasLateLock || sections.some((section) => section.isLate);
-    const endsAt = isLate ? "last-sections" : "extension";
+    let endsAt: Stage = isLate ? "last-sections" : "extension";
+    const overtime = signal?.aborted ? undefined : this.#overtimes.get(stages);
+    if (overtime?.maybeAdmit(innermostOf(sections, locks), endsAt)) {
+      stages = overtime.stages;
+      if (locks.some((lock) => lock.isLate)) endsAt = "last-sections";
+      this.#extend(sections);
+    }
     const refuseIfDue = (): void => {
       if (!stages.hasGraceStarted || !stages.hasReached(endsAt)) return;
-      for (const section of sections) section.isRefused = true;
+      for (const section of all) section.isRefused = true;
       this.#extend(sections);
     };
     refuseIfDue();
@@ -170,7 +188,7 @@ export class Lifecycle {
       const isInGracePeriod = stages.hasGraceStarted && !stages.hasReached("extension");
       if (isInGracePeriod && !signal?.aborted) this.#extend(sections);
     };
-    return { sections, stages, endsAt, end };
+    return { sections: all, stages, endsAt, end };
   }
 
   /** Adds to `draining`. Requires: `drain` resolves in a bounded time and never rejects. Returns a function that removes it. */
@@ -224,6 +242,7 @@ export class Lifecycle {
   /** For a `close()` without a grace period. The holders lose their holds with the session. */
   endWaits(): void {
     this.#advance(this.stages, "last-sections");
+    for (const { stages } of this.#overtimes.values()) this.#advance(stages, "last-sections");
   }
 
   /** Creates a part. A section joins it by taking these stages, and so does whatever it then opens. */
@@ -247,9 +266,17 @@ export class Lifecycle {
     part.startGracePeriod(graceMs);
     if (await waitAtMost(clock, graceMs, ended)) return;
     this.#startGrace(part);
-    this.#extend(this.#holdersOf(part).filter(({ holder }) => !holder!.isEndless));
-    await this.#runExtension(clock, part, () => ended);
+    this.#extend(this.#locksOf(part));
+    // The other tasks of a run continue after `Promise.all` has rejected.
+    const released = ended.then(() => this.#untilReleased(part));
+    await this.#runExtension(clock, part, () => released);
     this.#advance(part, "finished");
+  }
+
+  async #untilReleased(part: Stages): Promise<void> {
+    for (let held = this.#locksOf(part); held.length > 0; held = this.#locksOf(part)) {
+      await Promise.all(held.map((each) => new Promise<void>((resolve) => each.onEnded(resolve))));
+    }
   }
 
   async #runGraceAndExtension(clock: Clock): Promise<void> {
@@ -269,8 +296,9 @@ export class Lifecycle {
     stages: Stages,
     untilEnded: () => Promise<unknown>,
   ): Promise<void> {
-    const isNeeded = () =>
-      [...this.#extended].some((each) => each.isRunning && this.#isIn(stages, each));
+    const running = () =>
+      [...this.#extended].filter((each) => each.isRunning && this.#isIn(stages, each));
+    const isNeeded = () => running().length > 0;
     const waitUpTo = (limitMs: number, deadlineMs: number) =>
       waitAtMost(clock, Math.max(0, Math.min(limitMs, deadlineMs - clock.nowMs())), untilEnded());
     const waitWhileNeeded = async (deadlineMs: number) => {
@@ -279,20 +307,38 @@ export class Lifecycle {
       }
     };
 
+    const overtime = new Overtime(stages, stages !== this.stages);
+    this.#overtimes.set(stages, overtime);
     this.#advance(stages, "extension");
     if (!isNeeded()) return;
-    const endMs = clock.nowMs() + stages.extensionMs;
-    await waitWhileNeeded(endMs - stages.extensionMs / 2);
+    const { extensionMs } = stages;
+    let endMs = clock.nowMs() + extensionMs;
+    await waitWhileNeeded(endMs - extensionMs / 2);
 
     // A section may acquire locks in a loop, and the last of those needs time to finish too.
     this.#advance(stages, "last-sections");
     await waitWhileNeeded(endMs);
+
+    this.#advance(overtime.stages, "extension");
+    if (overtime.isDueFor(running())) {
+      endMs += 2 * extensionMs;
+      await waitWhileNeeded(endMs - extensionMs / 2);
+      this.#advance(overtime.stages, "last-sections");
+      await waitWhileNeeded(endMs);
+    }
     await waitUpTo(RECORDING_MS_MAX, endMs);
   }
 
   #advance(stages: Stages, stage: Stage): void {
     const all = stages === this.stages ? [stages, ...this.#parts] : [stages];
-    for (const each of all) each.advance(stage, () => this.#waits.callAll());
+    for (const each of all) {
+      const overtime = this.#overtimes.get(each);
+      each.advance(stage, (started) => {
+        overtime?.onStage(started, this.#holders.all);
+        this.#waits.callAll();
+      });
+      if (overtime !== undefined && stage === "finished") this.#advance(overtime.stages, stage);
+    }
   }
 
   /** Whether the shutdown of `stages` includes a section. That of a client omits a finished part. */
@@ -303,6 +349,10 @@ export class Lifecycle {
 
   #holdersOf(stages: Stages): readonly Section[] {
     return this.#holders.all.filter((section) => this.#isIn(stages, section));
+  }
+
+  #locksOf(part: Stages): readonly Section[] {
+    return this.#holdersOf(part).filter(({ holder }) => !holder!.isEndless);
   }
 
   #stagesOf(sections: readonly Section[]): Stages {
@@ -319,6 +369,13 @@ export class Lifecycle {
   #extend(sections: readonly Section[]): void {
     for (const section of sections) this.#extended.add(section);
   }
+}
+
+/** The section that makes a request: the task's last lock, unless a callback began under it. */
+function innermostOf(sections: readonly Section[], locks: readonly Section[]): Section {
+  const callback = sections.findLast(({ holder }) => holder === null) ?? sections.at(-1)!;
+  const lock = locks.at(-1);
+  return lock?.requesters.includes(callback) ? lock : callback;
 }
 
 const EXPIRED = Symbol("expired");

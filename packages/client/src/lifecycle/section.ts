@@ -21,6 +21,7 @@ export interface Holder {
 }
 
 const ignore = (): void => {};
+const NONE: readonly Section[] = [];
 
 /** A hold, a worker, one call of a callback or a job, or a call of the program. */
 export class Section implements Disposable {
@@ -36,6 +37,8 @@ export class Section implements Disposable {
   holder: Holder | null = null;
   /** For a hold: whether a callback has run under it, which then is a section of its own. */
   hasCallback = false;
+  /** For a hold: the sections that have requested it. Cleared at its end, to free them. */
+  requesters: readonly Section[] = NONE;
   #hasEnded = false;
   #onEnded = ignore;
 
@@ -66,6 +69,7 @@ export class Section implements Disposable {
   end(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
+    this.requesters = NONE;
     this.#onEnded();
   }
 

@@ -22,9 +22,13 @@ export class Stages {
   #extensionMs = 0;
   /** The position in {@link STAGES}. */
   #current = 0;
-  #reason: ConclaveError | null = null;
+  #reason: ConclaveError | null;
   readonly #controllers = new Map<Stage, AbortController>();
   readonly #sessionSignals = new WeakMap<object, Map<Stage, AbortSignal>>();
+
+  constructor(reason: ConclaveError | null = null) {
+    this.#reason = reason;
+  }
 
   hasReached(stage: Stage): boolean {
     return this.#current >= POSITIONS[stage];

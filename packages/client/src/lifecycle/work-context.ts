@@ -17,10 +17,14 @@ export const IS_NODE: boolean = navigator?.userAgent?.startsWith("Node.js") ?? t
 
 interface TaskLock {
   readonly name: unknown;
-  /** Null unless it has been granted during the grace period. */
-  lateSection: Section | null;
+  /** Null unless it has been granted to a part, or after the start of the grace period. */
+  section: Section | null;
+  /** Only such a lock makes waits late, or a task whose locks overlap would never stop. */
+  isOfGracePeriod: boolean;
 }
 
+/** How many of its other locks a task remembers, besides those of the grace period. */
+const RECENT_LOCKS_MAX = 8;
 const NONE: readonly Section[] = [];
 
 const storages: AsyncLocalStorage<unknown>[] = [];
@@ -59,17 +63,30 @@ export function startTaskWait(
   within: readonly Work[] = [],
 ): Wait {
   let sections = sectionsOfTask(lifecycle);
+  if (sections.length === 0 && lifecycle.stages.hasGraceStarted) sections = stoppedRuns(lifecycle);
   for (const hold of within) if (!hold.isOver) sections = [...sections, lifecycle.sectionOf(hold)];
   const ofSignal = signal && holderSignals.get(signal);
   if (ofSignal) sections = [...sections, lifecycle.sectionOf(ofSignal)];
-  const hasLateLock =
-    lifecycle.stages.hasGraceStarted &&
-    lateLocksOfTask().some(({ lateSection }) => lifecycle.owns(lateSection!));
-  return lifecycle.startWait(sections, signal, hasLateLock);
+  if (sections.length === 0) return lifecycle.startWait(sections, signal);
+  const locks = locksOfTask().filter(({ section }) => lifecycle.owns(section!));
+  const hasLateLock = locks.some(({ isOfGracePeriod }) => isOfGracePeriod);
+  const held = locks.map(({ section }) => section!);
+  return lifecycle.startWait(sections, signal, hasLateLock, held);
 }
 
-const lateLocksOfTask = (): readonly TaskLock[] =>
-  taskLocks.getStore()?.filter(({ lateSection: it }) => it?.isRunning && !it.hasCallback) ?? [];
+/**
+ * The refused sections of a part that have started the caller. Their remaining tasks stop too while
+ * the part shuts down, although the rest of the client still accepts new work.
+ */
+function stoppedRuns(lifecycle: Lifecycle): readonly Section[] {
+  if (lifecycle.stages.hasReached("grace")) return NONE;
+  const isStopped = (each: Section) =>
+    each.isRefused && lifecycle.owns(each) && !each.stages.hasReached("finished");
+  return enclosing.getStore()?.filter(isStopped) ?? NONE;
+}
+
+const locksOfTask = (): readonly TaskLock[] =>
+  taskLocks.getStore()?.filter(({ section: it }) => it?.isRunning && !it.hasCallback) ?? [];
 
 /**
  * Acquires a lock that has no callback, and records it in the async context of the caller, whose
@@ -86,13 +103,17 @@ export function acquireForTask<Held>(
   // Outside a callback, async context is turned on only for a shutdown.
   const isNeeded = lifecycle.stages.hasGraceStarted || enclosingSections().length > 0;
   if (!IS_NODE || !isNeeded) return acquire();
-  const lock: TaskLock = { name, lateSection: null };
+  const lock: TaskLock = { name, section: null, isOfGracePeriod: false };
   // An earlier request that is still waiting is omitted: it belongs to a task that began in this tick.
-  taskLocks.enterWith([...lateLocksOfTask().filter((each) => each.name !== name), lock]);
-  return recordIfLate(lock, acquire, sectionOf);
+  const others = locksOfTask().filter((each) => each.name !== name);
+  const recentFrom = others.length - RECENT_LOCKS_MAX;
+  const kept = others.filter((each, at) => each.isOfGracePeriod || at >= recentFrom);
+  taskLocks.enterWith([...kept, lock]);
+  return recordGrant(lifecycle, lock, acquire, sectionOf);
 }
 
-async function recordIfLate<Held>(
+async function recordGrant<Held>(
+  lifecycle: Lifecycle,
   lock: TaskLock,
   acquire: () => Promise<Held>,
   sectionOf: (held: Held) => Section | undefined,
@@ -101,14 +122,18 @@ async function recordIfLate<Held>(
   try {
     const held = await acquire();
     const section = sectionOf(held);
-    // Not after the grace period, or a task whose locks overlap would never stop.
-    if (section?.isLate && section.isRunning && !section.stages.hasReached("extension")) {
-      lock.lateSection = section;
+    if (section?.isRunning && (section.isLate || section.stages !== lifecycle.stages)) {
+      lock.isOfGracePeriod = section.isLate && !section.stages.hasReached("extension");
+      lock.section = section;
+      // A lock refers to the context that requested it, and so to the task's earlier locks.
+      section.onEnded(() => {
+        lock.section = null;
+      });
     }
     return held;
   } finally {
-    if (lock.lateSection === null) onCallbackEnded();
-    else lock.lateSection.onEnded(onCallbackEnded);
+    if (lock.section === null) onCallbackEnded();
+    else lock.section.onEnded(onCallbackEnded);
   }
 }
 

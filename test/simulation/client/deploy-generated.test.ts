@@ -1,0 +1,129 @@
+// @module-tag shutdown
+// @module-tag compatibility
+// @module-tag needs/cpu
+
+/** Shuts generated programs down with the recorded 0.7.0 and 0.8.0, and with the current SDK. */
+import { testSeed } from "@conclave/base/testing";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { scaled } from "../../support/scale.ts";
+import { type Program, programOf, type Step, stepAt, textOf } from "./deploy-generator.ts";
+import { type Trace, tracesOf } from "./deploy-interpreter.ts";
+import { CURRENT_NEST_SDK, releasedNestSdk } from "./deploy-nest-host.ts";
+import { LATENCY_MS } from "./deploy-outcomes.ts";
+import { GRACE_MS } from "./deploy-programs.ts";
+
+const SDKS = [releasedNestSdk("0.7.0"), releasedNestSdk("0.8.0"), CURRENT_NEST_SDK];
+const OPTIONS = { timeout: 300_000 };
+const PROGRAMS_PER_BATCH = 50;
+const BATCHES = Array.from({ length: scaled(3) }, (_, at) => at);
+/** The guide's bounds, as multiples of `grace`. */
+const GRACES_MAX = { queue: 4, lock: 4, nest: 5, "nest with hook": 6 };
+
+type Traces = readonly [older: Trace, last: Trace, current: Trace];
+
+beforeEach(() => void vi.spyOn(process, "emitWarning").mockReturnValue());
+afterEach(() => vi.restoreAllMocks());
+
+async function compare(programs: readonly Program[]): Promise<Traces[]> {
+  const columns: Trace[][] = [];
+  for (const sdk of SDKS) columns.push(await tracesOf(sdk, programs));
+  return programs.map((_, at) => [columns[0]![at]!, columns[1]![at]!, columns[2]![at]!]);
+}
+
+const cuts = ({ cut, wasHolding }: Trace): boolean => cut.length > 0 || wasHolding;
+
+const isLock = (step: Step | undefined): boolean =>
+  typeof step === "object" && (step[0] === "request" || step[0] === "acquire");
+
+/** A payment whose request looks like the next round of a loop: its section has had other locks. */
+function looksLikeLoop(payment: string, { granted, refused }: Trace): boolean {
+  const section = granted.findLast((path) => payment.startsWith(path))!;
+  const hasHadLock = granted.some((path) => path !== section && path.startsWith(section));
+  return hasHadLock && refused.some((path) => path.startsWith(payment));
+}
+
+/** A request that directly follows a release, at which 0.8.0 stops a program without cutting it. */
+function followsLock(program: Program, path: string): boolean {
+  const [, parent, at] = /^(.*\.)(\d+)\.$/.exec(path)!;
+  const isTask = textOf(stepAt(program, parent!)!).startsWith("all");
+  return !isTask && isLock(stepAt(program, `${parent}${Number(at) - 1}.`));
+}
+
+/** The exceptions are the contradictions that docs/reference/compatibility.md lists. */
+function regressionsOf(program: Program, [older, last, current]: Traces): string[] {
+  const found: string[] = [];
+  const admitted = last.refused.filter((path) => current.granted.includes(path));
+  const mayDiffer = cuts(last) || admitted.some((path) => !followsLock(program, path));
+  if (cuts(current) && !(cuts(older) && cuts(last))) {
+    const isLoop = !current.wasHolding && current.cut.every((path) => looksLikeLoop(path, current));
+    const isAtBound = current.closedMs >= 3.5 * GRACE_MS;
+    if (!mayDiffer || !(isLoop || isAtBound)) found.push(`cuts ${current.cut.join(" ")}`);
+  }
+  const closedMsMax = mayDiffer ? GRACES_MAX[program.host] * GRACE_MS : last.closedMs;
+  if (current.closedMs > closedMsMax + LATENCY_MS) found.push(`takes ${current.closedMs} ms`);
+  for (const [signal, atMs] of current.abortedMs) {
+    const isKnown = last.granted.includes(signal.replace(/[a-z]+$/, ""));
+    const earliestMs = last.abortedMs.get(signal) ?? last.closedMs;
+    if (isKnown && atMs < earliestMs - LATENCY_MS) found.push(`aborts ${signal} earlier`);
+  }
+  return found.map((what) => `${program.host} ${textOf(program.body)}: ${what}`);
+}
+
+test.each(BATCHES)(
+  "a deploy cuts no section of a program that 0.7.0 or 0.8.0 left whole, in batch %i",
+  OPTIONS,
+  async (batch) => {
+    const first = testSeed(1) * 100_000 + batch * PROGRAMS_PER_BATCH;
+    const programs = Array.from({ length: PROGRAMS_PER_BATCH }, (_, at) => programOf(first + at));
+    const traces = await compare(programs);
+    expect(programs.flatMap((program, at) => regressionsOf(program, traces[at]!))).toEqual([]);
+  },
+);
+
+const pay = (...steps: Step[]): Step => ["request", ["payment", ...steps]];
+const RECORD: Step = ["request", 1];
+
+const EXAMPLES: Record<string, Program> = {
+  "parallel sections": {
+    host: "nest with hook",
+    body: ["all", ["each", 12, "check"], ["each", 8, pay(6, RECORD)]],
+  },
+  "parallel loops": {
+    host: "nest",
+    body: ["all", ["each", pay(12), pay(9)], ["each", pay(13), pay(9)], pay(15)],
+  },
+  "a step under a late acquire": { host: "queue", body: ["each", 5, ["acquire", pay(9), pay(9)]] },
+  "the same, with a record": {
+    host: "queue",
+    body: ["each", 5, ["acquire", pay(9), pay(9, RECORD), pay(9)]],
+  },
+  "the same, beyond the bound": { host: "queue", body: ["each", 5, ["acquire", pay(9), pay(30)]] },
+  "a record under a late acquire": {
+    host: "queue",
+    body: ["each", 5, ["acquire", ["payment", 9, RECORD]]],
+  },
+  "a record after the grace period": { host: "nest with hook", body: ["payment", 12, RECORD] },
+  "a new step after the grace period": { host: "nest", body: ["each", 12, pay(6), pay(6)] },
+  "the same, too long": { host: "nest", body: ["each", 12, pay(30)] },
+  "the same, with a check": { host: "nest", body: ["each", 12, "check", pay(30)] },
+  "a loop": { host: "nest with hook", body: ["each", pay(12), pay(30)] },
+  "a payment of two locks": { host: "nest with hook", body: ["payment", ["request", 12], RECORD] },
+  "the same, nested": { host: "nest with hook", body: pay(12, RECORD) },
+  "the same, with acquire and other tasks": {
+    host: "nest with hook",
+    body: ["all", ["each", pay(12), pay(1)], ["acquire", ["payment", 14, RECORD]]],
+  },
+};
+
+test("the smallest regressions and contradictions keep their outcomes", OPTIONS, async () => {
+  const traces = await compare(Object.values(EXAMPLES));
+  const outcomeOf = (trace: Trace): string =>
+    `${cuts(trace) ? "CUT" : "whole"} after ${Math.floor((10 * trace.closedMs + 50) / GRACE_MS)}`;
+  const rows = Object.entries(EXAMPLES).map(([name, program], at) => {
+    expect.soft(regressionsOf(program, traces[at]!)).toEqual([]);
+    const outcomes = traces[at]!.map(outcomeOf).join(" | ");
+    return `${name}\n  ${program.host}: ${textOf(program.body)}\n  ${outcomes}\n`;
+  });
+  const heading = "0.7.0 | 0.8.0 | current, in tenths of grace\n";
+  await expect([heading, ...rows].join("\n")).toMatchFileSnapshot("deploy-table/examples.txt");
+});

@@ -1,0 +1,104 @@
+/** Runs generated programs, and shuts them down. */
+import { deferred } from "@conclave/base";
+import { type Simulation, simulate } from "@conclave/testing";
+import type { Program, Step } from "./deploy-generator.ts";
+import { type NestSdk, nestHost } from "./deploy-nest-host.ts";
+import { type Body, GRACE_MS, type Host, plainHost, type Signals } from "./deploy-programs.ts";
+
+const TENTH_MS = GRACE_MS / 10;
+/** Requests only delay a program, so this keeps its steps clear of the start of each stage. */
+const DEPLOY_AFTER_MS = TENTH_MS - 10;
+
+/** Steps are named by their paths in the program, such as `.0.2.`. Times count from the shutdown. */
+export interface Trace {
+  /** The payments that had begun and not ended when the program's database closed. */
+  readonly cut: readonly string[];
+  /** The lock requests that were granted, and those that were rejected, until then. */
+  readonly granted: readonly string[];
+  readonly refused: readonly string[];
+  /** Whether the holder's callback, or the steps under a lock, were still running then. */
+  readonly wasHolding: boolean;
+  /** When each `signal` and `lost` aborted, if its section was still running. */
+  readonly abortedMs: ReadonlyMap<string, number>;
+  readonly closedMs: number;
+}
+
+async function deploy(sim: Simulation, host: Host, program: Program): Promise<Trace> {
+  const { client } = host;
+  const [paying, holding] = [new Set<string>(), new Set<string>()];
+  const granted: string[] = [];
+  const refused: string[] = [];
+  const abortedMs = new Map<string, number>();
+  let startedMs = 0;
+  let stop: AbortSignal;
+
+  const hold = async (held: Signals, steps: readonly Step[], path: string): Promise<void> => {
+    granted.push(path);
+    holding.add(path);
+    for (const name of ["signal", "lost"] as const) {
+      held[name].addEventListener("abort", () => {
+        if (holding.has(path)) abortedMs.set(path + name, sim.nowMs - startedMs);
+      });
+    }
+    await inOrder(steps, path).finally(() => holding.delete(path));
+  };
+  const inOrder = async (steps: readonly Step[], path: string): Promise<void> => {
+    for (const [at, step] of steps.entries()) await run(step, `${path}${at}.`);
+  };
+  const run = async (step: Step, path: string): Promise<unknown> => {
+    if (typeof step === "number") return sim.sleep(step * TENTH_MS);
+    if (step === "check") return stop.throwIfAborted();
+    const [kind, ...steps] = step;
+    if (kind === "each") return inOrder(steps, path);
+    if (kind === "all") return Promise.all(steps.map((each, at) => run(each, `${path}${at}.`)));
+    if (kind === "payment") {
+      paying.add(path);
+      await inOrder(steps, path);
+      return paying.delete(path);
+    }
+    try {
+      if (kind === "request")
+        return await client.locks.request(path, (lock) => hold(lock, steps, path));
+      await using lock = await client.locks.acquire(path);
+      return await hold(lock, steps, path);
+    } catch (error) {
+      if (!granted.includes(path)) refused.push(path);
+      throw error;
+    }
+  };
+
+  const started = deferred<void>();
+  const body: Body = (signals) => {
+    stop = signals.signal;
+    started.resolve();
+    return hold(signals, [program.body], ".");
+  };
+  host.start(body).catch(started.reject);
+  await started.promise;
+  await sim.sleep(DEPLOY_AFTER_MS);
+
+  startedMs = sim.nowMs;
+  const atEnd = deferred<Omit<Trace, "closedMs">>();
+  const hook = async () => {
+    if (program.host === "nest with hook") await client.close({ grace: GRACE_MS });
+  };
+  await host.close(hook, () => {
+    const seen = { cut: [...paying], granted, refused, abortedMs, wasHolding: holding.size > 0 };
+    atEnd.resolve(structuredClone(seen));
+  });
+  return { ...(await atEnd.promise), closedMs: sim.nowMs - startedMs };
+}
+
+/** The programs share a cluster, each in its own namespace. */
+export async function tracesOf(sdk: NestSdk, programs: readonly Program[]): Promise<Trace[]> {
+  await using sim = await simulate({ members: 1, seed: 1 });
+  const hosts: Host[] = [];
+  for (const [at, { host }] of programs.entries()) {
+    const client = sim.clientOfType(sdk.Client, { namespace: `${at}/` });
+    if (host === "queue" || host === "lock") hosts.push(plainHost(client, { holder: host }));
+    else hosts.push(await nestHost(sdk, client, { holder: "schedule" }));
+  }
+  return await sim.run(() =>
+    Promise.all(hosts.map((host, at) => deploy(sim, host, programs[at]!))),
+  );
+}
