@@ -42,8 +42,6 @@ async function holdState(member: Member, since: BackupEnd | null): Promise<HeldS
   const { machine, store, sweeper, loadCount } = member.state;
   const { raft } = member.consensus;
   const isReplaced = (): boolean => !machine.isLoaded || member.state.loadCount !== loadCount;
-  const { difference } = member.state;
-  if (difference !== null && member.health.refusal !== null) throw difference;
   const fail = member.state.reporterOfDamage();
   // Only a sweep removes revisions, so while it is held, every revision in the snapshot is also in memory.
   const resume = sweeper.hold();

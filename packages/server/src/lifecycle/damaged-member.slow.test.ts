@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
-import { Cluster, KV, Maintenance } from "@conclave/wire";
+import { Cluster, KV, Lease, Maintenance } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { flipBit, largestTable, PLACES, type Place } from "../storage/testing/table-flips.ts";
 import { clusterOf, type RestorableCluster } from "../testing/restorable-cluster.ts";
@@ -93,7 +93,8 @@ const READERS: Record<string, (cluster: RestorableCluster) => Promise<unknown>> 
     await expect.poll(() => existsSync(firstStateOf(cluster, FOLLOWER)), POLL).toBe(false);
   },
   async backup(cluster) {
-    expect((await save(cluster, LEADER)).errors).toContain(DIFFER);
+    // The command tries once more, and the quarantine may have begun by then.
+    expect((await save(cluster, LEADER)).errors).toMatch(/files differ|is in quarantine/);
     expect(existsSync(cluster.backup)).toBe(false);
   },
   hash: (cluster) => expect(cluster.callAt(LEADER)(Maintenance.HashKV, {})).rejects.toThrow(DIFFER),
@@ -161,5 +162,34 @@ test(
     await cluster.restore();
     await cluster.start();
     await expectValues(cluster, LEADER);
+  },
+);
+
+test(
+  "intact files pass while writes and compactions change a restored state",
+  OPTIONS,
+  async () => {
+    const cluster = await threeMembers(false);
+    await cluster.save();
+    await cluster.restore();
+    await cluster.start();
+    const call = cluster.callAt(LEADER);
+    let isDone = false;
+    const changing = [0, 1, 2].map(async (task) => {
+      while (!isDone) {
+        const { ID } = await call(Lease.LeaseGrant, { TTL: 60 });
+        await call(KV.Put, { key: bytes(`${task}`), value: bytes("v"), lease: ID });
+        const { header } = await call(Lease.LeaseRevoke, { ID });
+        if (task === 0) await call(KV.Compact, { revision: header!.revision });
+      }
+    });
+    const checking = [LEADER, FOLLOWER, FOLLOWER].map(cluster.callAt).map(async (callThere) => {
+      for (let round = 0; round < 15; round += 1) await callThere(Maintenance.Hash, {});
+    });
+    await Promise.all(checking).finally(() => {
+      isDone = true;
+      return Promise.all(changing);
+    });
+    expect((await call(Maintenance.Alarm, {})).alarms).toEqual([]);
   },
 );
