@@ -15,7 +15,7 @@ import type { RecordVisitor } from "../storage/level-files/read-tables.ts";
 import type { MemberStorage } from "../storage/recovery.ts";
 import type { StateInstall } from "../storage/state/state-install.ts";
 import type { StateRecord, WholeState } from "../storage/state/state-store.ts";
-import { sealFrame } from "./peer-frame.ts";
+import { FRAME_CHECK_BYTES, sealFrame } from "./peer-frame.ts";
 import { formatId, PeerPath } from "./peer-protocol.ts";
 import type { PeerTraffic, PeerTraffics } from "./peer-traffic.ts";
 
@@ -304,7 +304,7 @@ export class SnapshotSender {
       using stream = new SendingStream(route.caller, path, route.metadata, traffic);
       const from = this.#o.self;
       await stream.send(
-        encodeMessage({ type: "install-snapshot", from, to, term, snapshot: mark }),
+        sealFrame(encodeMessage({ type: "install-snapshot", from, to, term, snapshot: mark })),
       );
       await sendRecords(stream, snapshot);
       await stream.finish();
@@ -358,9 +358,10 @@ class SendingStream implements Disposable {
     );
   }
 
+  /** Requires: the frame is sealed. */
   async send(frame: Uint8Array): Promise<void> {
-    this.#traffic.bytesSent += frame.length;
-    if (this.#stream.send(sealFrame(frame))) return;
+    this.#traffic.bytesSent += frame.length - FRAME_CHECK_BYTES;
+    if (this.#stream.send(frame)) return;
     const drained = new Promise<void>((resolve) => {
       this.#onDrain = resolve;
     });
@@ -379,7 +380,7 @@ class SendingStream implements Disposable {
   }
 }
 
-/** Encodes records as frames, straight from the buffers in which they are visited. */
+/** Encodes records as sealed frames, straight from the buffers in which they are visited. */
 class RecordFrames {
   readonly #open = new GrowableBuffer(0);
   readonly #closed: Uint8Array[] = [];
@@ -404,18 +405,18 @@ class RecordFrames {
   }
 
   #close(): void {
-    this.#closed.push(Buffer.from(this.#open.bytes));
+    this.#closed.push(sealFrame(this.#open.bytes));
     this.#open.clear();
   }
 }
 
-/** Encodes records as frames. */
+/** Encodes records as frames without checksums. */
 export function encodeRecords(records: Iterable<StateRecord>): readonly Uint8Array[] {
   const frames = new RecordFrames();
   for (const [key, value] of records) {
     frames.add(Buffer.from(key, "latin1"), key.length, value, 0, value.length);
   }
-  return frames.take();
+  return frames.take().map((frame) => frame.subarray(0, -FRAME_CHECK_BYTES));
 }
 
 /** Decodes a frame. Values are views of it. @throws RangeError if it is truncated */
