@@ -10,9 +10,21 @@ import (
 	recipe "go.etcd.io/etcd/contrib/recipes"
 )
 
-// barrier times `count` rounds in which all callers enter etcd's double barrier. Each round has a
-// new name, which saves the time of leaving.
-func barrier(s settings) {
+// wholeBarrier enters and leaves etcd's double barrier, which removes its keys.
+func wholeBarrier(s settings) {
+	barrierRounds(s, func(barrier *recipe.DoubleBarrier) {
+		check(barrier.Enter())
+		check(barrier.Leave())
+	})
+}
+
+// enteredBarrier only enters it, so the keys of all rounds remain.
+func enteredBarrier(s settings) {
+	barrierRounds(s, func(barrier *recipe.DoubleBarrier) { check(barrier.Enter()) })
+}
+
+// barrierRounds times `count` rounds of all callers. Each round has a new name.
+func barrierRounds(s settings, pass func(*recipe.DoubleBarrier)) {
 	var sessions []*concurrency.Session
 	for _, client := range openClients(s) {
 		session, err := concurrency.NewSession(client, concurrency.WithTTL(leaseSeconds))
@@ -30,7 +42,7 @@ func barrier(s settings) {
 			parties.Add(1)
 			go func(session *concurrency.Session) {
 				defer parties.Done()
-				check(recipe.NewDoubleBarrier(session, name, s.callers).Enter())
+				pass(recipe.NewDoubleBarrier(session, name, s.callers))
 			}(sessions[party%len(sessions)])
 		}
 		parties.Wait()

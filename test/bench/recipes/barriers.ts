@@ -19,8 +19,8 @@ const ROWS = [
   { name: "1000-parties", title: "1,000 parties", parties: 1_000, steps: 2 },
 ] as const;
 const HEADING = [
-  "| a round, ms (requests per party) | cyclic barrier | a latch for each step | etcd's Go recipe on etcd |",
-  "| --- | --: | --: | --: |",
+  "| a round, ms (requests per party) | cyclic barrier | a latch for each step | etcd's recipe | etcd's recipe, without leaving |",
+  "| --- | --: | --: | --: | --: |",
 ];
 
 interface Size {
@@ -66,10 +66,12 @@ const withSdk =
     return elapsedMs;
   };
 
-const withGo: Contestant["run"] = async (cluster, { parties, steps }) => {
-  const settings = { connections: CLIENTS, callers: parties, count: steps };
-  return (await measureLoad(cluster, "barrier", settings)).seconds * 1_000;
-};
+const withGo =
+  (workload: string): Contestant["run"] =>
+  async (cluster, { parties, steps }) => {
+    const settings = { connections: CLIENTS, callers: parties, count: steps };
+    return (await measureLoad(cluster, workload, settings)).seconds * 1_000;
+  };
 
 async function cellsOf(
   contestants: readonly Contestant[],
@@ -108,7 +110,8 @@ export const barriersSection: Section = {
     const contestants = [
       { cluster: conclave, run: withSdk(atBarrier) },
       { cluster: conclave, run: withSdk(atLatch) },
-      { cluster: etcd, run: withGo },
+      { cluster: etcd, run: withGo("barrier") },
+      { cluster: etcd, run: withGo("barrier-enter") },
     ];
     const lines = new Map<string, string>();
     for (const row of ROWS.filter(({ name }) => rows.includes(name))) {
@@ -119,7 +122,8 @@ export const barriersSection: Section = {
     const introduction = [
       `## ${TITLE}\n`,
       `All parties arrive at once, through ${CLIENTS} clients in one process, and a round ends when the last one continues. Both clusters have three members.`,
-      "etcd's recipe is `DoubleBarrier.Enter` of its Go client, with a new name for each round. Requests include creating and cancelling watches.\n",
+      "etcd's recipe is `DoubleBarrier` of its Go client, on etcd. `Leave` removes its keys, as a round of the cyclic barrier does, but also waits for the others.",
+      "Unlike the cyclic barrier, it does not notice that a waiting party has died. Requests include creating and cancelling watches.\n",
       `etcd ${versionOf(etcdServer.path, /etcd Version: (\S+)/)}. ${effort.rounds} runs after one for the warm-up.\n`,
     ];
     const tables = [...lines].flatMap(([title, line]) => [`### ${title}\n`, ...HEADING, line, ""]);
