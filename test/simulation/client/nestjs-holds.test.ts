@@ -33,7 +33,7 @@ import {
   take,
   throwError,
 } from "rxjs";
-import { expect, test, vi } from "vitest";
+import { expect, expectTypeOf, test, vi } from "vitest";
 import { RELEASES, releasedClient } from "./deploy-outcomes.ts";
 
 interface Running {
@@ -400,5 +400,15 @@ test.each(RELEASES)("the decorators work with a client of %s", (release) => {
   };
   return withMethod([Lock("order"), ClusterCron("* * * * * *")], work, check, {
     clientType: releasedClient(release),
+  });
+});
+
+test("the name of @Lock() can come from arguments of any type, which are strings by default", () => {
+  type Decorator = ReturnType<typeof Lock>;
+  const byOrder = (shop: number, order: { id: string }) => `${shop}/${order.id}`;
+  expectTypeOf(Lock(byOrder)).toEqualTypeOf<Decorator>();
+  Lock((id) => {
+    expectTypeOf(id).toEqualTypeOf<string>();
+    return id;
   });
 });

@@ -26,7 +26,8 @@ import { onLockDeclared } from "./nestjs-routes.ts";
  * Runs a method under a lock: one call at a time across all processes. A call rejects as `Locks.request` does.
  * If the method returns an Observable, the lock also covers each subscription, except that of an `@Sse()` route or of a
  * Subject. Awaiting `lastValueFrom` in the method is always covered. Put it above a transaction decorator.
- * @param name the name of the lock, or a function that computes it from the method's arguments
+ * @param name the name of the lock, or a function that computes it from the method's arguments,
+ *   which are strings unless the function declares their types
  * @example
  * ```typescript
  * class Orders {
@@ -35,6 +36,15 @@ import { onLockDeclared } from "./nestjs-routes.ts";
  * }
  * ```
  */
+export function Lock<Args extends unknown[] = string[]>(
+  name: LockName | ((...args: Args) => LockName),
+  options?: RequestOptions | InjectedOptions<RequestOptions>,
+): MarkMethod;
+// `Parameters<typeof Lock>` selects the last overload, in which arguments are strings.
+export function Lock(
+  name: LockName | ((...args: string[]) => LockName),
+  options?: RequestOptions | InjectedOptions<RequestOptions>,
+): MarkMethod;
 export function Lock(
   name: LockName | ((...args: string[]) => LockName),
   options: RequestOptions | InjectedOptions<RequestOptions> = {},
