@@ -10,12 +10,17 @@ import { describe, expect, test } from "vitest";
 import { loadSdk } from "../../compat/golden/released-sdk.ts";
 import { recordingOf, releasedClient } from "./deploy-outcomes.ts";
 
-const released = loadSdk(recordingOf("0.7.0", "redlock.cjs.gz"));
+type Mixture = [title: string, adapter: typeof Redlock, client: typeof Client];
 
-describe.each<[string, typeof Redlock, typeof Client]>([
-  ["the Redlock of 0.7.0 with the current client", Reflect.get(released, "Redlock"), Client],
-  ["the current Redlock with a client of 0.7.0", Redlock, releasedClient("0.7.0")],
-])("%s", (_, adapterType, clientType) => {
+const mixtures = ["0.7.0", "0.8.0"].flatMap((version): Mixture[] => {
+  const released = Reflect.get(loadSdk(recordingOf(version, "redlock.cjs.gz")), "Redlock");
+  return [
+    [`the Redlock of ${version} with the current client`, released, Client],
+    [`the current Redlock with a client of ${version}`, Redlock, releasedClient(version)],
+  ];
+});
+
+describe.each(mixtures)("%s", (_, adapterType, clientType) => {
   test("acquires, extends and releases, and a shutdown waits for that", () =>
     simulate({ members: 1 }, async (sim) => {
       const client = sim.clientOfType(clientType);
