@@ -113,6 +113,25 @@ describe("a slow transaction commits", () => {
       for (const stop of stops) expect(Math.max(...(await stop()))).toBeLessThan(DELAY_MS_MAX);
     }));
 
+  test("in its first turn, however long it has waited for earlier turns", () =>
+    inSimulation(async (sim) => {
+      const other = sim.client();
+      const stop = repeat(sim, () => other.transact((tx) => tx.put("hot", "")));
+      const run = async (client: Client, at: number): Promise<number> => {
+        await sim.sleep(500 * at);
+        const body: Body = async (tx) => {
+          await tx.get("hot");
+          await (tx.attempt < 4 ? client.kv.put(`plain/${at}`, "") : client.sleep(4_500));
+          tx.put(`plain/${at}`, "");
+        };
+        const retry = { escalateAfter: 1, lock: `lock-${at}` };
+        return (await client.transact(body, { retry, timeout: "30s" })).attempts;
+      };
+      const attempts = await Promise.all(times(3, (at) => run(sim.client(), at)));
+      expect(Math.max(...(await stop()))).toBeLessThan(DELAY_MS_MAX);
+      expect(attempts).toEqual([4, 4, 4]);
+    }));
+
   test("although the holder of the lock hangs", () =>
     inSimulation(async (sim) => {
       const [client, other] = [sim.client(), sim.client()];
@@ -162,6 +181,24 @@ describe("a turn", () => {
       expect(await other.kv.count(RESERVED)).toBe(0);
     }),
   );
+
+  test("that is still queued delays no commit, and expires with its process", () =>
+    inSimulation(async (sim) => {
+      const [client, other] = [sim.client(), sim.client()];
+      await hangIn(sim.client(), ATTEMPT_IN_TURN);
+      const body: Body = async (tx) => {
+        await tx.get(["hot", "plain"]);
+        await client.kv.put("plain", "");
+        tx.put("plain", "");
+      };
+      client.transact(body).catch(() => {});
+      await sim.sleep("3s");
+      expect(await other.kv.count(RESERVED)).toBe(2);
+      await other.transact((tx) => tx.put("plain", ""), { timeout: 200 });
+      sim.crash(client);
+      await sim.sleep(DELAY_MS_MAX);
+      expect(await other.kv.count(RESERVED)).toBe(0);
+    }));
 
   test("does not delay other keys, readers, plain writes, or the SDK of 0.8.0", () =>
     inSimulation(async (sim) => {

@@ -8,6 +8,7 @@ import type { KeyValue } from "../../kv/key-value.ts";
 import type { Footprint } from "../attempt/footprint.ts";
 
 export const RESERVED_PREFIX: string = `${OWN_PREFIX}reserved/`;
+const QUEUED = "queued";
 
 const hashOf = (key: string): string => crc32c(bytesOf(key as ByteString)).toString(16);
 const prefixWord = (prefix: string): string => `${prefix.length}:${hashOf(prefix)}`;
@@ -17,9 +18,13 @@ export function reservationValue({ keys, prefixes }: Footprint): string {
   return [...keys.map(hashOf), ...prefixes.map(prefixWord)].join(" ");
 }
 
+/** The value before the turn starts. Later turns wait for it, but commits do not. */
+export const queuedValue = (value: string): string => `${QUEUED} ${value}`;
+
 /** A reservation as it was read from the store. */
 export interface StoredReservation {
   readonly pair: KeyValue;
+  readonly isQueued: boolean;
   covers(key: ByteString): boolean;
 }
 
@@ -30,5 +35,5 @@ export function parseReservation(pair: KeyValue): StoredReservation {
   const lengths = [...new Set(text.match(/\b\d+(?=:)/g))].map(Number);
   const covers = (key: ByteString): boolean =>
     words.has(hashOf(key)) || lengths.some((length) => words.has(prefixWord(key.slice(0, length))));
-  return { pair, covers };
+  return { pair, isQueued: words.has(QUEUED), covers };
 }

@@ -28,6 +28,8 @@ export interface Contender {
   readonly keys: readonly ByteString[];
   /** It waits only for reservations that were created before this revision. */
   readonly rank: number;
+  /** Whether it is queued for a turn, and so also waits for turns that have not started. */
+  readonly isQueued?: boolean;
 }
 
 export class Reservations {
@@ -105,7 +107,7 @@ export class Reservations {
     } catch (error) {
       // The check may be what exceeds a limit of the server, or the user's permissions.
       if (isUncertain(error) || !isKind(error, "invalid", "denied")) throw error;
-      return await this.#list(signal);
+      return await this.list(signal);
     }
     if (result.kind === "committed" || result.checked === undefined) return result;
     const { checked, now } = result;
@@ -125,13 +127,14 @@ export class Reservations {
     return Math.min(newest + 1, ...this.#blockersOf(contender).map((pair) => pair.modRevision));
   }
 
-  #blockersOf({ keys, rank }: Contender): readonly KeyValue[] {
+  #blockersOf({ keys, rank, isQueued }: Contender): readonly KeyValue[] {
     return this.#listed
+      .filter((other) => isQueued || !other.isQueued)
       .filter(({ pair, covers }) => pair.createRevision < rank && keys.some(covers))
       .map(({ pair }) => pair);
   }
 
-  async #list(signal: AbortSignal): Promise<RangeResult> {
+  async list(signal: AbortSignal): Promise<RangeResult> {
     try {
       return (await this.#context.readAll({ signal }, LIST_RESERVATIONS)).results[0];
     } catch (error) {

@@ -1,12 +1,18 @@
 import { type ByteString, nextBelow, type Timer } from "@conclave/base";
+import { pause } from "../../async/abort.ts";
 import type { ClientContext } from "../../context.ts";
 import { compare } from "../../kv/compare.ts";
-import { op } from "../../kv/op.ts";
+import { op, type RangeResult } from "../../kv/op.ts";
 import { revokeLease } from "../../session/leases.ts";
 import type { Footprint } from "../attempt/footprint.ts";
 import { RESERVATIONS_MAX, TURN_MS_MAX } from "./limits.ts";
-import { RESERVED_PREFIX, reservationValue } from "./reservation-format.ts";
+import { queuedValue, RESERVED_PREFIX, reservationValue } from "./reservation-format.ts";
 import { LIST_RESERVATIONS, Reservations } from "./reservations.ts";
+
+/** How often the lease is renewed before the turn starts. ms */
+const RENEWAL_MS = 2_000;
+/** The pause between two turns, for the commits that have waited for the first. ms */
+const GAP_MS = 100;
 
 interface Written {
   readonly key: string;
@@ -15,21 +21,21 @@ interface Written {
 }
 
 /**
- * A period of {@link TURN_MS_MAX} in which a transaction reserves its keys. Nobody renews its
- * lease, so it also ends if the process dies, or if the outcome of a request is unknown.
+ * A period of {@link TURN_MS_MAX} in which a transaction reserves its keys. It starts after the
+ * earlier turns on those keys, which would otherwise use up its time. Nobody renews its lease from
+ * then on, so it also ends if the process dies, or if the outcome of a request is unknown.
  */
 export class Turn {
-  readonly endsAtMs: number;
+  /** Infinity until it starts. */
+  endsAtMs: number = Number.POSITIVE_INFINITY;
   readonly #context: ClientContext;
-  readonly #timer: Timer;
+  /** Null until it starts. */
+  #timer: Timer | null = null;
   #leaseId: bigint | null = null;
   #written: Written | null = null;
 
   constructor(context: ClientContext) {
-    const { clock } = context.runtime;
     this.#context = context;
-    this.endsAtMs = clock.nowMs() + TURN_MS_MAX;
-    this.#timer = clock.setTimer(TURN_MS_MAX, () => void this.end(), true);
   }
 
   /** The revision that orders it among other turns. Infinity without a reservation. */
@@ -49,6 +55,53 @@ export class Turn {
   ): Promise<boolean> {
     const value = reservationValue(footprint);
     if (value === this.#written?.value) return false;
+    if (this.#timer === null && !(await this.#maybeStart(value, keys, signal))) return true;
+    const listing = await this.#maybeWrite(value, signal);
+    if (listing === null) return true;
+    const reservations = this.#context.singleton(Reservations);
+    await reservations.maybeWait(listing, { keys, rank: this.rank }, this.endsAtMs, signal);
+    return true;
+  }
+
+  /** Never rejects. */
+  async end(): Promise<void> {
+    const leaseId = this.#leaseId;
+    this.#timer?.cancel();
+    this.#leaseId = null;
+    this.#written = null;
+    if (leaseId !== null) await revokeLease(this.#context.transport, leaseId);
+  }
+
+  /** Queues behind the earlier turns on `keys`. If that fails, it can be called again. */
+  async #maybeStart(
+    value: string,
+    keys: readonly ByteString[],
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const { clock } = this.#context.runtime;
+    const reservations = this.#context.singleton(Reservations);
+    try {
+      let listing = await this.#maybeWrite(queuedValue(value), signal);
+      if (listing === null) return false;
+      const contender = { keys, rank: this.rank, isQueued: true };
+      const deadlineMs = clock.nowMs() + listing.items.length * (TURN_MS_MAX + GAP_MS);
+      while (clock.nowMs() < deadlineMs) {
+        const renewAtMs = clock.nowMs() + RENEWAL_MS;
+        if (!(await reservations.maybeWait(listing, contender, renewAtMs, signal))) break;
+        listing = await reservations.list(signal);
+        await pause(clock, GAP_MS, signal);
+        await this.#context.leases.keepAliveOnce(this.#leaseId!, { signal });
+      }
+      this.endsAtMs = clock.nowMs() + TURN_MS_MAX;
+      this.#timer = clock.setTimer(TURN_MS_MAX, () => void this.end(), true);
+      return true;
+    } finally {
+      if (this.#timer === null) void this.end();
+    }
+  }
+
+  /** @returns the reservations from before the write; null if the slot belongs to another turn */
+  async #maybeWrite(value: string, signal: AbortSignal): Promise<RangeResult | null> {
     const context = this.#context;
     this.#leaseId ??= (await context.leases.grant(TURN_MS_MAX, { signal })).leaseId;
     const { key, createRevision } = this.#written ?? {
@@ -61,19 +114,8 @@ export class Turn {
       .if(compare({ key }).createRevision.eq(createRevision))
       .then(LIST_RESERVATIONS, op.put(key, value, { leaseId: this.#leaseId }))
       .commitAs("once", { signal, isReroutable: true });
-    if (!succeeded) return true;
+    if (!succeeded) return null;
     this.#written = { key, value, createRevision: createRevision || revision };
-    const contender = { keys, rank: this.rank };
-    await context.singleton(Reservations).maybeWait(results[0], contender, this.endsAtMs, signal);
-    return true;
-  }
-
-  /** Never rejects. */
-  async end(): Promise<void> {
-    const leaseId = this.#leaseId;
-    this.#timer.cancel();
-    this.#leaseId = null;
-    this.#written = null;
-    if (leaseId !== null) await revokeLease(this.#context.transport, leaseId);
+    return results[0];
   }
 }
