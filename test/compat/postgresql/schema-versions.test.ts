@@ -129,6 +129,8 @@ describe.skipIf(missing !== "")(`the versions of conclave_fencing${missing}`, ()
         `ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC; ${MIGRATION}`,
       );
       expect(await failureOf(owner.query(MIGRATION))).toBeNull();
+      await root.query("REVOKE EXECUTE ON ALL FUNCTIONS IN SCHEMA conclave_fencing FROM PUBLIC");
+      expect(await failureOf(owner.query(MIGRATION))).toBeNull();
     });
 
     test.each([released, current])(

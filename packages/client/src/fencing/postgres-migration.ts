@@ -21,12 +21,23 @@ IF installed > ${SCHEMA_VERSION} THEN
   RETURN;
 END IF;`;
 
-/** If an administrator has added the function, the schema's owner can call but not replace it. */
+/**
+ * The owner of the other functions must be able to migrate after another role has added this one.
+ * The grant is for the case that this role may not transfer it.
+ */
 const RECORD_VERSION = `
 IF installed < ${SCHEMA_VERSION} THEN
   CREATE OR REPLACE FUNCTION conclave_fencing.schema_version() RETURNS integer
   LANGUAGE sql AS 'SELECT ${SCHEMA_VERSION}';
   GRANT EXECUTE ON FUNCTION conclave_fencing.schema_version() TO PUBLIC;
+  BEGIN
+    EXECUTE (
+      SELECT pg_catalog.format('ALTER FUNCTION conclave_fencing.schema_version() OWNER TO %I',
+        pg_catalog.pg_get_userbyid(proowner))
+      FROM pg_catalog.pg_proc WHERE oid = pg_catalog.to_regprocedure('conclave_fencing.bypass()')
+      LIMIT 1);
+  EXCEPTION WHEN insufficient_privilege THEN NULL;
+  END;
 END IF;`;
 
 const BYPASS = `
