@@ -397,6 +397,23 @@ describe("concurrent additions to a counter", () => {
       await sim.restart(0);
     }));
 
+  test("outlast an outage in which the first one fails, and can still be cancelled", () =>
+    inSimulation(async (sim) => {
+      const counter = sim.client({ timeout: "5s", session: { ttl: "60s" } }).counter("n");
+      await counter.add();
+      sim.kill(0);
+      await sim.sleep("1s");
+      const first = counter.add(100);
+      const cancel = new AbortController();
+      const cancelled = counter.add(10, { signal: cancel.signal });
+      const others = Promise.allSettled([cancelled, counter.add(), counter.add()]);
+      await expect(first).rejects.toMatchObject({ code: "UNAVAILABLE", outcome: "not-applied" });
+      cancel.abort();
+      await sim.restart(0);
+      const reason = { code: "CANCELLED", outcome: "not-applied" };
+      expect(await others).toMatchObject([{ reason }, { value: 2 }, { value: 3 }]);
+    }));
+
   test("do not report a range error because of a cached value", () =>
     inSimulation(async (sim) => {
       const client = sim.client();

@@ -6,6 +6,7 @@ import { ConclaveError } from "../errors/errors.ts";
 import { bytesFrom } from "../kv/keys.ts";
 import { invalidValueError } from "../kv/value-codec.ts";
 import { LOCAL_WAITERS_MAX } from "../ownership/waiting/local-queue.ts";
+import { isOutage, isUncertain } from "../runtime/retry.ts";
 import type { CommitListener } from "./attempt/commit.ts";
 import type { Snapshot } from "./attempt/reads.ts";
 import type { Transaction } from "./attempt/transaction.ts";
@@ -103,6 +104,7 @@ class Batch implements CommitListener {
       const done = await transact(this.#context, (tx) => this.#body(tx), { signal }, hooks);
       return this.#onCommitted(done.revision);
     } catch (error) {
+      if (isOutage(error) && !isUncertain(error)) this.#requeueAllButFirst();
       for (const { result } of this.#sums.keys()) result.reject(error);
       return null;
     }
@@ -137,6 +139,16 @@ class Batch implements CommitListener {
       this.#cancelled.stopWith(onAbort(addition.signal, () => this.#cancel(addition)));
     }
     this.#waiting.clear();
+  }
+
+  /** The client's timeout starts when an addition is first, so the others may outlast an outage. */
+  #requeueAllButFirst(): void {
+    const others = [...this.#sums.keys(), ...this.#waiting].slice(1);
+    this.#waiting.clear();
+    for (const addition of others) {
+      this.#sums.delete(addition);
+      this.#waiting.add(addition);
+    }
   }
 
   #cancel(addition: Addition): void {
