@@ -120,14 +120,11 @@ async function findBlocker(
     createRevision < wait.queuedAt &&
     !wait.keys.includes(keyText) &&
     !context.singleton(AbandonedKeys).has(keyText);
-  const options = {
-    sort: { by: "create" },
-    limit: ENTRIES_MAX,
-    timeout: DIAGNOSIS_TIMEOUT_MS,
-  } as const;
+  const read = (timeout: number) =>
+    context.kv.getAll(queuePrefix(name), { sort: { by: "create" }, limit: ENTRIES_MAX, timeout });
   const { items, more } = await context
     .singleton(SharedReads)
-    .read(`queue ${name}`, wait.sinceMs, () => context.kv.getAll(queuePrefix(name), options));
+    .read(`queue ${name}`, { sinceMs: wait.sinceMs, deadlineMs }, read);
   const before = items.filter((each) => isEntry(each) && isAhead(each));
   if (before.length === 0) return null;
   const entries = queuedEntries(before);
@@ -137,7 +134,7 @@ async function findBlocker(
     const { keyText: key } = before[0]!;
     return { text: `the key "${key}" is blocking it`, holder: { ...unknownHolderOf(name), key } };
   }
-  const holder = await holderOf(context, first, deadlineMs - runtime.clock.nowMs());
+  const holder = await holderOf(context, first, deadlineMs);
   const nested = first.name === name ? "" : `"${first.name}", which is nested under "${name}", is `;
   const others = holders.length > 1 ? ` and ${holders.length - 1} more` : "";
   const hint = wait.mayBeDeadlock && context.lifecycle.hasHolds ? DEADLOCK_HINT : "";
@@ -150,15 +147,16 @@ async function findBlocker(
 async function holderOf(
   context: ClientContext,
   { name, key, kv }: QueuedEntry,
-  timeoutMs: number,
+  deadlineMs: number,
 ): Promise<BlockingHolder> {
+  const hasTime = deadlineMs - context.runtime.clock.nowMs() >= 1;
   const facts = entryFacts(kv) ?? {};
   const owner = ownerOf(facts);
-  const isAsked =
-    (owner.host === null || owner.pid === null) && isSdkCandidate(key) && timeoutMs >= 1;
-  const ask = () => processOfLease(context.transport, kv.leaseId, { timeoutMs });
+  const isAsked = (owner.host === null || owner.pid === null) && isSdkCandidate(key) && hasTime;
+  const period = { sinceMs: -Infinity, deadlineMs };
+  const ask = (timeoutMs: number) => processOfLease(context.transport, kv.leaseId, { timeoutMs });
   const process = isAsked
-    ? await context.singleton(SharedReads).read(`lease ${kv.leaseId}`, -Infinity, ask)
+    ? await context.singleton(SharedReads).read(`lease ${kv.leaseId}`, period, ask)
     : null;
   return { name, ...owner, ...process, since: dateOf(facts.since), fence: kv.createRevision, key };
 }
