@@ -46,6 +46,18 @@ test.each([
   });
 });
 
+test("a backup replaces a stale socket, like any other file", async () => {
+  const listen = `"$NODE" -e 'net.createServer().listen("copy", () => process.exit())'`;
+  const script = `${listen}; test -S copy; conclave snapshot save copy; test -f copy`;
+  expect(await shell(await filledMember(), script)).toMatchObject({ code: 0 });
+});
+
+test("a backup is not mixed with the messages on standard error", async () => {
+  const script = "ln -s /dev/stderr link; conclave snapshot save link 2>&1 > output | tail -c 200";
+  const { code, stdout } = await shell(await filledMember(), script);
+  expect([code, stdout]).toEqual([2, expect.stringContaining("link is standard error")]);
+});
+
 test("a backup fails if its reader exits early", async () => {
   const { code } = await shell(await filledMember(), "conclave snapshot save - | head -c 1");
   expect(code).toBe(141);

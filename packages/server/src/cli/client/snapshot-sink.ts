@@ -12,16 +12,20 @@ export interface Sink extends Disposable {
   write(bytes: Uint8Array): Promise<void>;
 }
 
-/** @returns null for a regular file, or a new one @throws UsageError */
+/** @returns null if a file is to be saved at the path @throws UsageError */
 export function sinkAt(path: string, host: ProcessHost, stop: AbortSignal): Sink | null {
   if (path === "-") return standardOutput(host);
   if (!existsSync(path)) return null;
   if (isLinkTo(1, path)) return standardOutput(host);
   const stats = statSync(path);
   if (stats.isDirectory()) throw new UsageError(`${path} is a directory; name the file to save to`);
-  if (stats.isFIFO() || stats.isCharacterDevice()) return pipeAt(path, stop);
-  if (stats.isFile() && !isLinkTo(2, path)) return null;
-  throw new UsageError(`cannot save to ${path}; name a file, a pipe, or - for standard output`);
+  if (stats.isCharacterDevice()) return pipeAt(path, stop);
+  if (isLinkTo(2, path)) {
+    throw new UsageError(
+      `${path} is standard error, where messages would corrupt the snapshot; name a file, a pipe, or - for standard output`,
+    );
+  }
+  return stats.isFIFO() ? pipeAt(path, stop) : null;
 }
 
 function isLinkTo(descriptor: number, path: string): boolean {
