@@ -347,7 +347,7 @@ export interface LeaseTime {
 
 /** Filtered by the parameter `q`: part of an ID, a key or an owner. */
 export interface LeaseList extends Rows<LeaseRow> {
-  /** Unless the user may read everything, only leases that have keys, all of them readable. */
+  /** Leaves out leases with unreadable keys, and those without keys that may be another user's. */
   readonly all: number;
   /** The latest leases with keys that their owners did not release, the newest first. */
   readonly ended: readonly EndedLease[];

@@ -110,6 +110,10 @@ export class Lessor implements LeaseAttachments {
     return this.#countByOwner.get(user) ?? 0;
   }
 
+  ownerOf(id: bigint): ByteString | null {
+    return this.#leases.get(id)?.owner || null;
+  }
+
   has(id: bigint): boolean {
     return this.#leases.has(id);
   }

@@ -223,6 +223,11 @@ export class StateMachine {
     return this.#state.lessor.countOwnedBy(user);
   }
 
+  /** The user for whom {@link leaseCountOf} counts a lease, if any. */
+  leaseOwnerOf(id: bigint): ByteString | null {
+    return this.#state.lessor.ownerOf(id);
+  }
+
   /** Loads one record at boot. */
   load(key: string, value: Uint8Array): void {
     assert(!this.#isLoaded, "cannot load a record after loading has finished");

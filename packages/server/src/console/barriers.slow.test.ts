@@ -56,6 +56,21 @@ test("a user sees only the barriers, locks and leases whose keys it may read", a
   expect((await read("queue", { name: "shop/free" })).isReadable).toBe(true);
 });
 
+test("a user sees the leases without keys that count against its own limit", async () => {
+  const { server, client, read, signInToRead } = await startConsole();
+  await client.users.add("other", "password");
+  await signInToRead("shop/");
+  const as = (username: string) =>
+    connect(server.clientUrls, { auth: { username, password: "password" } });
+  await using root = await as("root");
+  await using viewer = await as("viewer");
+  await using other = await as("other");
+  for (const name of ["viewer", "other"]) await root.users.setLimits(name, { leases: 5 });
+  await other.leases.grant("5m");
+  await viewer.leases.grant("10m");
+  expect((await read("leases")).rows).toMatchObject([{ lease: { granted: 600 } }]);
+});
+
 test("the names of a latch are listed up to a limit, and its count stays exact", async () => {
   const { server, read } = await startConsole();
   await using client = await connect(server.clientUrls, { namespace: "app/" });

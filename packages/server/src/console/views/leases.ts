@@ -19,10 +19,11 @@ export function readLeases(context: ViewContext, query: URLSearchParams): LeaseL
   return { all: all.length, ...rows, ended: endedLeases(context, searched) };
 }
 
-/** Only its keys show whose a lease is. One without any may be another user's idle session. */
+/** A lease without keys may be another user's idle session, unless it counts for this user. */
 function isShownTo(context: ViewContext, id: bigint): boolean {
   const { machine } = context.member.state;
-  return firstKeys(context, id, 1).length > 0 && context.mayReadAll(machine.keysOnLease(id));
+  if (firstKeys(context, id, 1).length > 0) return context.mayReadAll(machine.keysOnLease(id));
+  return machine.leaseOwnerOf(id) === context.user;
 }
 
 function endedLeases({ member, mayReadAll }: ViewContext, searched: string): EndedLease[] {
