@@ -70,6 +70,7 @@ export class BarrierFeed {
   readonly #changed = new Set<ByteString>();
   readonly #member: Pick<Member, "state" | "clock">;
   readonly #store: StoreReader;
+  readonly #scans: Set<BarrierFeed>;
   readonly #view = new KeyValueView();
   readonly #unobserve: () => void;
   /** Where the scan continues; null once it is complete. */
@@ -79,8 +80,18 @@ export class BarrierFeed {
   /** Whether a key has been left out. */
   isTruncated = false;
 
-  /** @param onOver called when the feed must be replaced */
-  constructor(member: Pick<Member, "state" | "clock">, prefix: string, onOver: () => void) {
+  /**
+   * @param scans the member's feeds whose scan is in progress. They share the time of one scan,
+   * because every prefix that a user types starts another.
+   * @param onOver called when the feed must be replaced
+   */
+  constructor(
+    member: Pick<Member, "state" | "clock">,
+    prefix: string,
+    scans: Set<BarrierFeed>,
+    onOver: () => void,
+  ) {
+    this.#scans = scans.add(this);
     this.#member = member;
     this.#store = new StoreReader(member, "");
     this.range = this.#store.rangeOf({ prefix });
@@ -103,13 +114,15 @@ export class BarrierFeed {
 
   close(): void {
     this.#isOver = true;
+    this.#scans.delete(this);
     this.#timer?.cancel();
     this.#unobserve();
   }
 
   #schedule(): void {
     const { clock, state } = this.#member;
-    this.#timer = clock.setTimer(PAUSE_MS, () => state.whenLoaded(() => this.#readSlice()));
+    const pauseMs = PAUSE_MS * (this.isComplete ? 1 : this.#scans.size);
+    this.#timer = clock.setTimer(pauseMs, () => state.whenLoaded(() => this.#readSlice()));
   }
 
   #readSlice(): void {
@@ -135,7 +148,8 @@ export class BarrierFeed {
       return false;
     });
     this.#next = found === null ? null : `${found}\0`;
-    if (found !== null) this.#read(found);
+    if (found === null) this.#scans.delete(this);
+    else this.#read(found);
   }
 
   #mayMatter(stored: Uint8Array): boolean {

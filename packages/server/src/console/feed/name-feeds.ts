@@ -18,6 +18,7 @@ export class NameFeeds {
   readonly #member: Pick<Member, "state" | "clock">;
   /** The least recently used is first. */
   readonly #feeds = new Map<string, { readonly feed: Feed; readonly usedMs: number }>();
+  readonly #barrierScans = new Set<BarrierFeed>();
   #idling: Timer | null = null;
 
   constructor(member: Pick<Member, "state" | "clock">) {
@@ -35,7 +36,8 @@ export class NameFeeds {
   }
 
   barriers(prefix: string): BarrierFeed {
-    const open = (onOver: () => void) => new BarrierFeed(this.#member, prefix, onOver);
+    const open = (onOver: () => void) =>
+      new BarrierFeed(this.#member, prefix, this.#barrierScans, onOver);
     return this.#use(`barriers\n${prefix}`, open);
   }
 
