@@ -1,7 +1,8 @@
 // @module-tag storage
 // @module-tag needs/node
 
-import { mkdtemp, rm, symlink } from "node:fs/promises";
+import fs, { mkdtemp, rm, symlink } from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -31,4 +32,18 @@ test("inspect names the variable to set when it cannot create a temporary direct
   vi.stubEnv(variable, join(dataDirectory, "missing"));
   onTestFinished(() => void vi.unstubAllEnvs());
   await expect(inspectDirectory(dataDirectory)).rejects.toThrow(`set ${variable} to a writable`);
+});
+
+test("inspect names the variable to set when its copy runs out of space", async () => {
+  const dataDirectory = await stoppedMember();
+  const full = Object.assign(new Error("no space left on device"), { code: "ENOSPC" });
+  const copy = vi.spyOn(fs, "copyFile").mockRejectedValueOnce(full);
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    copy.mockRestore();
+    syncBuiltinESMExports();
+  });
+  const remedy = /no space left.*set (TEMP|TMPDIR) to a directory with more space/;
+  await expect(inspectDirectory(dataDirectory)).rejects.toThrow(remedy);
+  expect(await inspectDirectory(dataDirectory)).toMatchObject({ keys: 0 });
 });
