@@ -78,7 +78,7 @@ export function warningsFor(
   }
   if (numberIn(metrics, "conclave_state_files_differ") === 1) {
     warnings.push(
-      `the files of ${endpoint} differ from the state that it serves, so its backups fail and that state would not survive a restart; replace that member, or restore the last backup if it is the only one`,
+      `the files of ${endpoint} differ from the state that it serves, so its backups fail; check its disk; a member of a cluster repairs itself, but the state of a sole member would not survive a restart, so read its recent changes and restore the last backup`,
     );
   }
   const earlySeconds = numberIn(metrics, "conclave_early_compaction_age_seconds");
