@@ -12,6 +12,7 @@ import {
   StateMachine,
   type StateMachineOptions,
 } from "@conclave/state-machine";
+import { verifiedSnapshot } from "../../../packages/server/src/member/state/verified-snapshot.ts";
 import { profileOf } from "../../../packages/server/src/storage/data-directory.ts";
 import { nodeDisk } from "../../../packages/server/src/storage/disk/node-disk.ts";
 import { decodeSegmentHeader } from "../../../packages/server/src/storage/log/wal-format.ts";
@@ -96,6 +97,7 @@ async function readAll(
     ),
   };
   storage.store.seal(machine.appliedIndex);
+  await verifyFiles(storage, machine);
   const isWhole = floor.index === 0;
   return {
     clusterId: profile.clusterId.toString(16),
@@ -111,6 +113,19 @@ async function readAll(
     fromState,
     fromNothing: isWhole ? applyAll(emptyMachine(options), committed) : null,
   };
+}
+
+/** A member would take the files of a release for damaged if this failed. */
+async function verifyFiles({ store }: MemberStorage, machine: StateMachine): Promise<void> {
+  const fail = (error: unknown): never => {
+    throw error;
+  };
+  const snapshot = await verifiedSnapshot(store, machine, { checksBlocks: true, fail });
+  try {
+    for await (const _ of snapshot.visit(() => {}));
+  } finally {
+    await snapshot.close();
+  }
 }
 
 const hex = (ids: Iterable<bigint>): readonly string[] =>
