@@ -8,7 +8,8 @@ import { open } from "node:fs/promises";
 import { seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { Cluster, KV, Lease, Maintenance } from "@conclave/wire";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { TableCursor, TableUnreadable } from "../storage/level-files/table-file.ts";
 import { flipBit, largestTable, PLACES, type Place } from "../storage/testing/table-flips.ts";
 import { clusterOf, type RestorableCluster } from "../testing/restorable-cluster.ts";
 import { runConclave } from "../testing/run-conclave.ts";
@@ -121,6 +122,71 @@ test("a follower discards a snapshot that fails after its last record", OPTIONS,
   await cluster.callAt(LEADER)(Maintenance.Defragment, {});
   await cluster.launch(FOLLOWER);
   await expectRecovery(cluster, LEADER);
+});
+
+/** Makes the next `count` readers of a member's first tables fail. Returns the number left. */
+function failReads(cluster: RestorableCluster, at: number, count: number): () => number {
+  const { open } = TableCursor;
+  let left = count;
+  const spy = vi.spyOn(TableCursor, "open").mockImplementation(async (table, ...more) => {
+    if (left === 0 || !table.path.startsWith(firstStateOf(cluster, at)))
+      return open(table, ...more);
+    left -= 1;
+    const cause = Object.assign(new Error("EIO"), { code: "EIO", syscall: "read" });
+    throw new TableUnreadable("cannot read a LevelDB table", { cause });
+  });
+  onTestFinished(() => spy.mockRestore());
+  return () => left;
+}
+
+test("only read errors in a row start a repair", OPTIONS, async () => {
+  const cluster = await threeMembers(false);
+  await settle(cluster, LEADER);
+  const hash = () => cluster.callAt(LEADER)(Maintenance.HashKV, {});
+  for (let round = 0; round < 4; round += 1) {
+    failReads(cluster, LEADER, 1);
+    await expect(hash()).rejects.toThrow();
+    vi.restoreAllMocks();
+    await hash();
+  }
+  expect((await cluster.callAt(INTACT)(Maintenance.Alarm, {})).alarms).toEqual([]);
+  expect(existsSync(firstStateOf(cluster, LEADER))).toBe(true);
+  failReads(cluster, LEADER, Number.POSITIVE_INFINITY);
+  for (let round = 0; round < 3; round += 1) await expect(hash()).rejects.toThrow();
+  await expectRecovery(cluster, LEADER);
+});
+
+test("a snapshot that the majority needs is sent once read errors pass", OPTIONS, async () => {
+  const cluster = await threeMembers(true);
+  await settle(cluster, LEADER);
+  await cluster.stop([INTACT]);
+  const left = failReads(cluster, LEADER, 5);
+  await cluster.launch(FOLLOWER);
+  await expectValues(cluster, FOLLOWER);
+  expect(left()).toBe(0);
+  await expectValues(cluster, LEADER);
+});
+
+test("a sole voter with a wrong checksum sends its intact records", OPTIONS, async () => {
+  const cluster = await threeMembers(false);
+  const call = cluster.callAt(LEADER);
+  for (const at of [FOLLOWER, INTACT]) {
+    const ID = await idOf(cluster, at);
+    await expect.poll(() => call(Cluster.MemberRemove, { ID }), POLL).toBeDefined();
+    await cluster.stop([at]);
+  }
+  await cluster.erase(FOLLOWER);
+  await cluster.stop([LEADER]);
+  await cluster.start([LEADER]);
+  await settle(cluster, LEADER);
+  await flipBit(firstStateOf(cluster, LEADER), "trailer", seededPrng(1));
+  const learner = { peerURLs: [cluster.peerUrl(FOLLOWER)], isLearner: true };
+  await cluster.callAt(LEADER)(Cluster.MemberAdd, learner);
+  const initialCluster = [LEADER, FOLLOWER].map((at) => `m${at}=${cluster.peerUrl(at)}`).join();
+  await cluster.start([FOLLOWER], { initialClusterState: "existing", initialCluster });
+  const read = () => cluster.callAt(FOLLOWER)(KV.Range, { ...ALL_KEYS, serializable: true });
+  await expect.poll(read, POLL).toMatchObject({ count: VALUES.length });
+  expect(existsSync(firstStateOf(cluster, FOLLOWER))).toBe(false);
 });
 
 test("a learner replaces its damaged files without an alarm", OPTIONS, async () => {

@@ -33,6 +33,9 @@ const READ_BUDGET = 128_000;
 /** Events that are encoded for watchers in one turn, as the changes are applied. Bytes. */
 const WATCH_BUDGET_BYTES = 32 * 1024 * 1024;
 
+/** A read error may pass, so only this many in a row count as damage. */
+const READ_ERRORS_MAX = 3;
+
 const DAMAGED =
   "this member's files are damaged; it sends none of them, and will replace its state with another member's: check its disk";
 const DAMAGED_WITHOUT_REPAIR =
@@ -88,6 +91,8 @@ export class MemberState {
   #isStopped = false;
   #loadCount = 0;
   #difference: Error | null = null;
+  /** The last EIO of a transfer or a hash, and how many there were since the last success. */
+  #badSector: { readonly error: Error; readonly count: number } | null = null;
 
   constructor(
     options: MemberStateOptions,
@@ -223,7 +228,8 @@ export class MemberState {
 
   /** How the files differ from the loaded state; null unless a reader has found that they do. */
   get difference(): Error | null {
-    return this.#difference;
+    const { error = null, count = 0 } = this.#badSector ?? {};
+    return this.#difference ?? (count >= READ_ERRORS_MAX ? error : null);
   }
 
   /** Whether another voter has a state that is not known to be damaged. */
@@ -241,8 +247,7 @@ export class MemberState {
     return (error) => {
       // The files of a replaced state are removed, and say nothing about the new one.
       if (!this.machine.isLoaded || this.#loadCount !== loadCount) throw error;
-      // A read error may pass, so it counts only if a repair will clear the record.
-      const difference = differenceIn(error) ?? (this.isRepairable ? badSectorIn(error) : null);
+      const difference = differenceIn(error);
       if (difference === null) throw error;
       this.#difference = difference;
       this.#o.logger.error(this.isRepairable ? DAMAGED : DAMAGED_WITHOUT_REPAIR, {
@@ -252,10 +257,28 @@ export class MemberState {
     };
   }
 
-  /** See {@link verifiedSnapshot}. Rejects at once if the files are known to be damaged. */
+  /** See {@link verifiedSnapshot}. Rejects at once after damage, but tries again after EIO. */
   verifiedSnapshot(): Promise<WholeState> {
     if (this.#difference !== null) return Promise.reject(this.#difference);
-    return verifiedSnapshot(this.store, this.machine, this.reporterOfDamage());
+    const report = this.reporterOfDamage();
+    return verifiedSnapshot(this.store, this.machine, {
+      // The last copy of the data must be sent if its records are right, whatever else is damaged.
+      checksBlocks: this.isRepairable,
+      fail: (error) => {
+        this.#countBadSector(badSectorIn(error));
+        return report(error);
+      },
+      onVerified: () => {
+        this.#badSector = null;
+      },
+    });
+  }
+
+  #countBadSector(error: Error | null): void {
+    if (error === null || !this.isRepairable) return;
+    const count = (this.#badSector?.count ?? 0) + 1;
+    this.#badSector = { error, count };
+    if (count === READ_ERRORS_MAX) this.#o.logger.error(DAMAGED, { reason: error.message });
   }
 
   /** A member that cannot be repaired reports the hash of its files as they are. */
@@ -290,6 +313,7 @@ export class MemberState {
   #onLoaded(): void {
     this.#loadCount += 1;
     this.#difference = null;
+    this.#badSector = null;
     this.reclaimer?.onLoaded();
     for (const part of this.#listeners) part.onLoaded();
     this.#wakeReaders();

@@ -45,7 +45,7 @@ async function loadCopy(original: string) {
   await readState(store, machine);
   /** What another member would receive. */
   const transfer = async (): Promise<string> => {
-    const snapshot = await verifiedSnapshot(store, machine, rethrow);
+    const snapshot = await verifiedSnapshot(store, machine, { checksBlocks: true, fail: rethrow });
     const fields: Buffer[] = [];
     try {
       const visiting = snapshot.visit((key, keyLength, source, start, end) => {

@@ -22,15 +22,22 @@ const REVISION_TABLE_BYTE = TABLE.revision.charCodeAt(0);
 const COUNTERS = { [META.compact]: -1, [META.swept]: -1, [META.batchVersion]: 1 };
 const COUNTER_BYTES = 8;
 
+export interface VerifyOptions {
+  /** Whether damage outside the current records counts too. */
+  readonly checksBlocks: boolean;
+  /** Receives every error of reading, and throws. */
+  readonly fail: (error: unknown) => never;
+  readonly onVerified?: () => void;
+}
+
 /**
  * Takes a snapshot whose visit fails, at the latest after its last record, if the files are damaged.
  * Nothing that was visited may take effect before then.
- * @param fail receives every error of reading, and throws
  */
 export async function verifiedSnapshot(
   store: DurableStateStore,
   machine: StateMachine,
-  fail: (error: unknown) => never,
+  { checksBlocks, fail, onVerified }: VerifyOptions,
 ): Promise<WholeState> {
   let check!: WholeStateCheck;
   const onTaken = (): void => {
@@ -40,7 +47,8 @@ export async function verifiedSnapshot(
   const { files, appliedIndex, applied } = snapshot;
   if (files === null) return snapshot;
   const close = (): Promise<void> => snapshot.close();
-  const checked = new StoreSnapshot(recordsInFiles(withBlockChecks(files), close), snapshot);
+  const read = checksBlocks ? withBlockChecks(files) : files;
+  const checked = new StoreSnapshot(recordsInFiles(read, close), snapshot);
   async function* visit(visitor: RecordVisitor): AsyncGenerator<void> {
     try {
       yield* checked.visit((key, keyLength, source, start, end) => {
@@ -48,6 +56,7 @@ export async function verifiedSnapshot(
         visitor(key, keyLength, source, start, end);
       });
       check.end();
+      onVerified?.();
     } catch (error) {
       fail(error);
     }
