@@ -6,7 +6,7 @@
 import { testSeed } from "@conclave/base/testing";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { scaled } from "../../support/scale.ts";
-import { type Program, programOf, type Step, stepAt, textOf } from "./deploy-generator.ts";
+import { type Program, programOf, type Step, textOf } from "./deploy-generator.ts";
 import { type Trace, tracesOf } from "./deploy-interpreter.ts";
 import { CURRENT_NEST_SDK, releasedNestSdk } from "./deploy-nest-host.ts";
 import { LATENCY_MS } from "./deploy-outcomes.ts";
@@ -17,7 +17,7 @@ const OPTIONS = { timeout: 300_000 };
 const PROGRAMS_PER_BATCH = 50;
 const BATCHES = Array.from({ length: scaled(3) }, (_, at) => at);
 /** The guide's bounds, as multiples of `grace`. */
-const GRACES_MAX = { queue: 4, lock: 4, nest: 5, "nest with hook": 6 };
+const GRACES_MAX = { queue: 4, lock: 4, nest: 3, "nest with hook": 4 };
 
 type Traces = readonly [older: Trace, last: Trace, current: Trace];
 
@@ -32,37 +32,34 @@ async function compare(programs: readonly Program[]): Promise<Traces[]> {
 
 const cuts = ({ cut, wasHolding }: Trace): boolean => cut.length > 0 || wasHolding;
 
-const isLock = (step: Step | undefined): boolean =>
-  typeof step === "object" && (step[0] === "request" || step[0] === "acquire");
-
-/** A payment whose request looks like the next round of a loop: its section has had other locks. */
-function looksLikeLoop(payment: string, { granted, refused }: Trace): boolean {
-  const section = granted.findLast((path) => payment.startsWith(path))!;
-  const hasHadLock = granted.some((path) => path !== section && path.startsWith(section));
-  return hasHadLock && refused.some((path) => path.startsWith(payment));
+/** Whether the reference says that a request is refused, in view of the stage and its sections. */
+function isDue(request: string, { grantedMs, refusedMs }: Trace): boolean {
+  const isLate = [...grantedMs].some(([path, atMs]) => request.startsWith(path) && atMs > 0);
+  return refusedMs.get(request)! >= (isLate ? 1.5 : 1) * GRACE_MS;
 }
 
-/** A request that directly follows a release, at which 0.8.0 stops a program without cutting it. */
-function followsLock(program: Program, path: string): boolean {
-  const [, parent, at] = /^(.*\.)(\d+)\.$/.exec(path)!;
-  const isTask = textOf(stepAt(program, parent!)!).startsWith("all");
-  return !isTask && isLock(stepAt(program, `${parent}${Number(at) - 1}.`));
+/**
+ * Whether a cut is one of the {@link CONTRADICTIONS}: the bound is reached, or each payment has lost
+ * a request that 0.8.0 refuses too, in order to stop a program.
+ */
+function isContradiction(last: Trace, current: Trace): boolean {
+  if (current.wasHolding) return current.closedMs >= 4 * GRACE_MS;
+  const refused = [...current.refusedMs.keys()];
+  const stopping = refused.filter(
+    (path) => last.refusedMs.has(path) && (isDue(path, current) || isDue(refused[0]!, current)),
+  );
+  return current.cut.every((payment) => stopping.some((path) => path.startsWith(payment)));
 }
 
-/** The exceptions are the contradictions that docs/reference/compatibility.md lists. */
+/** A program that 0.8.0 leaves whole has no exception: it stays whole, and takes no longer. */
 function regressionsOf(program: Program, [older, last, current]: Traces): string[] {
   const found: string[] = [];
-  const admitted = last.refused.filter((path) => current.granted.includes(path));
-  const mayDiffer = cuts(last) || admitted.some((path) => !followsLock(program, path));
-  if (cuts(current) && !(cuts(older) && cuts(last))) {
-    const isLoop = !current.wasHolding && current.cut.every((path) => looksLikeLoop(path, current));
-    const isAtBound = current.closedMs >= 3.5 * GRACE_MS;
-    if (!mayDiffer || !(isLoop || isAtBound)) found.push(`cuts ${current.cut.join(" ")}`);
-  }
-  const closedMsMax = mayDiffer ? GRACES_MAX[program.host] * GRACE_MS : last.closedMs;
+  const mayCut = cuts(last) && (cuts(older) || isContradiction(last, current));
+  if (cuts(current) && !mayCut) found.push(`cuts ${current.cut.join(" ")}`);
+  const closedMsMax = cuts(last) ? GRACES_MAX[program.host] * GRACE_MS : last.closedMs;
   if (current.closedMs > closedMsMax + LATENCY_MS) found.push(`takes ${current.closedMs} ms`);
   for (const [signal, atMs] of current.abortedMs) {
-    const isKnown = last.granted.includes(signal.replace(/[a-z]+$/, ""));
+    const isKnown = last.grantedMs.has(signal.replace(/[a-z]+$/, ""));
     const earliestMs = last.abortedMs.get(signal) ?? last.closedMs;
     if (isKnown && atMs < earliestMs - LATENCY_MS) found.push(`aborts ${signal} earlier`);
   }
@@ -109,6 +106,10 @@ const EXAMPLES: Record<string, Program> = {
   "a loop": { host: "nest with hook", body: ["each", pay(12), pay(30)] },
   "a payment of two locks": { host: "nest with hook", body: ["payment", ["request", 12], RECORD] },
   "the same, nested": { host: "nest with hook", body: pay(12, RECORD) },
+  "the same, with both locks first": {
+    host: "nest with hook",
+    body: ["request", pay(12, 1)],
+  },
   "the same, with acquire and other tasks": {
     host: "nest with hook",
     body: ["all", ["each", pay(12), pay(1)], ["acquire", ["payment", 14, RECORD]]],
@@ -126,4 +127,46 @@ test("the smallest regressions and contradictions keep their outcomes", OPTIONS,
   });
   const heading = "0.7.0 | 0.8.0 | current, in tenths of grace\n";
   await expect([heading, ...rows].join("\n")).toMatchFileSnapshot("deploy-table/examples.txt");
+});
+
+/** Pairs that make the same calls until a request, which one needs granted and the other refused. */
+const CONTRADICTIONS: Record<string, readonly [Program["host"], older: Step, last: Step]> = {
+  "after the grace period": ["nest with hook", ["payment", 12, RECORD], ["each", 12, pay(50)]],
+  "after a lock": [
+    "nest with hook",
+    ["payment", ["request", 12], RECORD],
+    ["each", pay(12), pay(50)],
+  ],
+  "inside a lock": ["nest with hook", pay(12, RECORD), ["request", 12, pay(50)]],
+  "after the refusal of another task": [
+    "nest with hook",
+    ["all", ["each", 12, RECORD], ["each", 8, pay(6, RECORD)]],
+    ["all", ["each", 12, RECORD], ["each", 8, ["request", 6, pay(50)]]],
+  ],
+  "under a late acquire": [
+    "queue",
+    ["each", 5, ["acquire", 9, pay(50)]],
+    ["each", 5, ["acquire", ["payment", 9, RECORD]]],
+  ],
+};
+
+test.each(Object.entries(CONTRADICTIONS))(
+  "the releases contradict each other on a request %s, and 0.8.0 prevails",
+  OPTIONS,
+  async (_, [host, ...bodies]) => {
+    const [ofOlder, ofLast] = await compare(bodies.map((body) => ({ host, body })));
+    expect(ofOlder!.map(cuts)).toEqual([false, true, true]);
+    expect(ofLast!.map(cuts)).toEqual([true, false, false]);
+  },
+);
+
+test("a late section gets a lock after its run has stopped by the signal", OPTIONS, async () => {
+  // Until that request, these make the same calls as the example of parallel sections.
+  const programWith = (...steps: Step[]): Program => ({
+    host: "nest with hook",
+    body: ["all", ["each", 12, "check"], ["each", 8, ["request", 6, ...steps]]],
+  });
+  const [unchecked, checked] = await compare([programWith(pay(50)), programWith("check", pay(50))]);
+  expect(unchecked!.map(cuts)).toEqual([true, false, true]);
+  expect(checked!.map(cuts)).toEqual([false, false, false]);
 });

@@ -58,12 +58,3 @@ export function textOf(step: Step): string {
   const [kind, ...steps] = step;
   return `${kind}(${steps.map(textOf).join(" ")})`;
 }
-
-/** @param path such as `.0.2.`, in which the first number stands for the body */
-export function stepAt({ body }: Program, path: string): Step | undefined {
-  let step: Step | undefined = body;
-  for (const at of path.split(".").slice(2, -1)) {
-    step = typeof step === "object" ? (step.slice(1) as Step[])[Number(at)] : undefined;
-  }
-  return step;
-}

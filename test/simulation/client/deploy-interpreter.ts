@@ -13,9 +13,9 @@ const DEPLOY_AFTER_MS = TENTH_MS - 10;
 export interface Trace {
   /** The payments that had begun and not ended when the program's database closed. */
   readonly cut: readonly string[];
-  /** The lock requests that were granted, and those that were rejected, until then. */
-  readonly granted: readonly string[];
-  readonly refused: readonly string[];
+  /** When lock requests were granted or rejected, until then. A grant before the shutdown has 0. */
+  readonly grantedMs: ReadonlyMap<string, number>;
+  readonly refusedMs: ReadonlyMap<string, number>;
   /** Whether the holder's callback, or the steps under a lock, were still running then. */
   readonly wasHolding: boolean;
   /** When each `signal` and `lost` aborted, if its section was still running. */
@@ -26,14 +26,14 @@ export interface Trace {
 async function deploy(sim: Simulation, host: Host, program: Program): Promise<Trace> {
   const { client } = host;
   const [paying, holding] = [new Set<string>(), new Set<string>()];
-  const granted: string[] = [];
-  const refused: string[] = [];
+  const grantedMs = new Map<string, number>();
+  const refusedMs = new Map<string, number>();
   const abortedMs = new Map<string, number>();
-  let startedMs = 0;
+  let startedMs = Number.POSITIVE_INFINITY;
   let stop: AbortSignal;
 
   const hold = async (held: Signals, steps: readonly Step[], path: string): Promise<void> => {
-    granted.push(path);
+    grantedMs.set(path, Math.max(0, sim.nowMs - startedMs));
     holding.add(path);
     for (const name of ["signal", "lost"] as const) {
       held[name].addEventListener("abort", () => {
@@ -62,7 +62,7 @@ async function deploy(sim: Simulation, host: Host, program: Program): Promise<Tr
       await using lock = await client.locks.acquire(path);
       return await hold(lock, steps, path);
     } catch (error) {
-      if (!granted.includes(path)) refused.push(path);
+      if (!grantedMs.has(path)) refusedMs.set(path, sim.nowMs - startedMs);
       throw error;
     }
   };
@@ -83,7 +83,13 @@ async function deploy(sim: Simulation, host: Host, program: Program): Promise<Tr
     if (program.host === "nest with hook") await client.close({ grace: GRACE_MS });
   };
   await host.close(hook, () => {
-    const seen = { cut: [...paying], granted, refused, abortedMs, wasHolding: holding.size > 0 };
+    const seen = {
+      cut: [...paying],
+      grantedMs,
+      refusedMs,
+      abortedMs,
+      wasHolding: holding.size > 0,
+    };
     atEnd.resolve(structuredClone(seen));
   });
   return { ...(await atEnd.promise), closedMs: sim.nowMs - startedMs };

@@ -55,7 +55,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/client/src/lifecycle/lifecycle.ts",
-        find: "ended.then(() => this.#untilReleased(part))",
+        find: "ended.then(() => this.#finishOrphans(part, orphans))",
         replace: "ended",
       },
     ],
@@ -69,7 +69,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/client/src/lifecycle/lifecycle.ts",
-        find: "overtime.isDueFor(running())",
+        find: "this.#isOvertimeDue && isNeeded()",
         replace: "false",
       },
     ],

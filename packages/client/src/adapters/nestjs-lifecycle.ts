@@ -25,7 +25,7 @@ export interface ConclaveModuleOptions extends ConnectOptions {
   readonly endpoints?: string | readonly string[];
   /** An existing client to use. It is not closed with the application. */
   readonly client?: Client;
-  /** The time that lock holders, leaders and jobs are given to finish when the application closes. A section that is still running then can take up to three times as long again. Default `"10s"`. */
+  /** The time that lock holders, leaders and jobs are given to finish when the application closes. A section that is still running then can take as long again. Default `"10s"`. */
   readonly grace?: Duration;
 }
 

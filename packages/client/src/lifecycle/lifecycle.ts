@@ -20,14 +20,14 @@
  *   period: it is inside an inner section, or about to stop at its next request. Any other section
  *   has had the whole period already.
  * - A hold that a section acquires from `grace` on is not asked to stop: it is needed to finish.
- * - Some sections get {@link Overtime}, which prolongs `last-sections` by at most twice `grace`.
+ * - {@link Overtime} can prolong the client's `last-sections` by at most twice `grace`.
  *
  * A *part* of a client, such as the jobs of a framework, can pass through the stages before the rest.
  * A `close()` without a grace period goes straight to `last-sections`, and asks nobody to stop.
  */
 import { type Clock, deferred } from "@conclave/base";
 import { Callbacks } from "../async/callbacks.ts";
-import { Overtime } from "./overtime.ts";
+import { isUnderLateLock, Overtime } from "./overtime.ts";
 import { type Holder, OpenSections, Section, type Work } from "./section.ts";
 import { type Stage, Stages } from "./stages.ts";
 
@@ -60,12 +60,14 @@ export class Lifecycle {
   readonly #waitOfNewWork: Wait;
   /** The sections of shards, and of the holds of other clients, that waits have named. */
   readonly #otherSections = new WeakMap<Work, Section>();
-  /** Of the client and of each part, from the start of its own extension on. */
-  readonly #overtimes = new Map<Stages, Overtime>();
+  /** By part, from its extension on: the wait of a task that has outlived its callback. */
+  readonly #waitsOfOrphans = new Map<Stages, Wait>();
   readonly #drains = new Set<() => Promise<void>>();
   /** What `draining` still has to wait for. */
   readonly #afterDrains: (() => Promise<void>)[] = [];
   #graceMs = 0;
+  #isOvertimeDue = false;
+  #overtime: Overtime | null = null;
   #graceOver: Promise<void> | undefined;
 
   constructor() {
@@ -108,7 +110,8 @@ export class Lifecycle {
     section.requesters = requesters;
     this.#holders.add(section);
     if (!stages.hasReached("grace")) return section;
-    this.#overtimes.get(stages)?.onHolder(section);
+    this.#isOvertimeDue ||= this.stages.hasReached("extension") && isUnderLateLock(section);
+    this.#overtime?.onHolder(section);
     if (requesters.length > 0) section.holder = { ...holder, askToStop: undefined };
     else holder.askToStop?.(stages.reason);
     return section;
@@ -117,9 +120,7 @@ export class Lifecycle {
   /** Opens the section of a callback or a job. A shutdown waits for the holder that runs it. */
   openCallback(work: Work | null, holder: Section): Section {
     holder.hasCallback = true;
-    const section = this.#open(holder.stages, work, true);
-    if (section.isLate) this.#overtimes.get(holder.stages)?.onCallback(section, holder);
-    return section;
+    return this.#open(holder.stages, work, true);
   }
 
   /** Opens the section of a callback that acquires nothing, because its task has `hold` already. */
@@ -157,7 +158,7 @@ export class Lifecycle {
    * @param signal the caller's. A wait that it has ended does not extend its sections
    * @param hasLateLock whether the caller's task holds a lock that `acquire` has granted during the
    *   grace period
-   * @param locks the known locks from `acquire` of that task. The innermost is last
+   * @param locks the late locks from `acquire` of that task
    */
   startWait(
     sections: readonly Section[],
@@ -167,15 +168,9 @@ export class Lifecycle {
   ): Wait {
     if (sections.length === 0) return this.#waitOfNewWork;
     const all = locks.length === 0 ? sections : [...sections, ...locks];
-    let stages = this.#stagesOf(sections);
+    const stages = this.#overtime?.admits(all) ? this.#overtime.stages : this.#stagesOf(sections);
     const isLate = hasLateLock || sections.some((section) => section.isLate);
-    let endsAt: Stage = isLate ? "last-sections" : "extension";
-    const overtime = signal?.aborted ? undefined : this.#overtimes.get(stages);
-    if (overtime?.maybeAdmit(innermostOf(sections, locks), endsAt)) {
-      stages = overtime.stages;
-      if (locks.some((lock) => lock.isLate)) endsAt = "last-sections";
-      this.#extend(sections);
-    }
+    const endsAt = isLate ? "last-sections" : "extension";
     const refuseIfDue = (): void => {
       if (!stages.hasGraceStarted || !stages.hasReached(endsAt)) return;
       for (const section of all) section.isRefused = true;
@@ -189,6 +184,11 @@ export class Lifecycle {
       if (isInGracePeriod && !signal?.aborted) this.#extend(sections);
     };
     return { sections: all, stages, endsAt, end };
+  }
+
+  /** The wait of a task whose `callbacks` have ended, if their part has needed an extension. */
+  waitOfOrphan(callbacks: readonly Section[]): Wait | undefined {
+    return this.#waitsOfOrphans.get(this.#stagesOf(callbacks.filter((each) => this.owns(each))));
   }
 
   /** Adds to `draining`. Requires: `drain` resolves in a bounded time and never rejects. Returns a function that removes it. */
@@ -242,7 +242,7 @@ export class Lifecycle {
   /** For a `close()` without a grace period. The holders lose their holds with the session. */
   endWaits(): void {
     this.#advance(this.stages, "last-sections");
-    for (const { stages } of this.#overtimes.values()) this.#advance(stages, "last-sections");
+    this.#endWaitsOfOvertime();
   }
 
   /** Creates a part. A section joins it by taking these stages, and so does whatever it then opens. */
@@ -267,13 +267,20 @@ export class Lifecycle {
     if (await waitAtMost(clock, graceMs, ended)) return;
     this.#startGrace(part);
     this.#extend(this.#locksOf(part));
-    // The other tasks of a run continue after `Promise.all` has rejected.
-    const released = ended.then(() => this.#untilReleased(part));
+    const orphans = this.openPart();
+    this.#waitsOfOrphans.set(part, { ...this.#waitOfNewWork, stages: orphans });
+    const released = ended.then(() => this.#finishOrphans(part, orphans));
     await this.#runExtension(clock, part, () => released);
     this.#advance(part, "finished");
   }
 
-  async #untilReleased(part: Stages): Promise<void> {
+  /** Waits for the sections of tasks that outlive their run, as after a rejected `Promise.all`. */
+  async #finishOrphans(part: Stages, orphans: Stages): Promise<void> {
+    if (part.hasReached("finished") || this.#locksOf(part).length === 0) return;
+    this.#advance(orphans, "grace");
+    // Work that was stopped by a refusal, and not by its signal, would start further steps.
+    const isRefused = [...this.#extended].some((each) => each.stages === part && each.isRefused);
+    if (isRefused) this.#advance(part, "last-sections");
     for (let held = this.#locksOf(part); held.length > 0; held = this.#locksOf(part)) {
       await Promise.all(held.map((each) => new Promise<void>((resolve) => each.onEnded(resolve))));
     }
@@ -296,9 +303,8 @@ export class Lifecycle {
     stages: Stages,
     untilEnded: () => Promise<unknown>,
   ): Promise<void> {
-    const running = () =>
-      [...this.#extended].filter((each) => each.isRunning && this.#isIn(stages, each));
-    const isNeeded = () => running().length > 0;
+    const isNeeded = () =>
+      [...this.#extended].some((each) => each.isRunning && this.#isIn(stages, each));
     const waitUpTo = (limitMs: number, deadlineMs: number) =>
       waitAtMost(clock, Math.max(0, Math.min(limitMs, deadlineMs - clock.nowMs())), untilEnded());
     const waitWhileNeeded = async (deadlineMs: number) => {
@@ -307,8 +313,6 @@ export class Lifecycle {
       }
     };
 
-    const overtime = new Overtime(stages, stages !== this.stages);
-    this.#overtimes.set(stages, overtime);
     this.#advance(stages, "extension");
     if (!isNeeded()) return;
     const { extensionMs } = stages;
@@ -319,11 +323,11 @@ export class Lifecycle {
     this.#advance(stages, "last-sections");
     await waitWhileNeeded(endMs);
 
-    this.#advance(overtime.stages, "extension");
-    if (overtime.isDueFor(running())) {
+    if (stages === this.stages && this.#isOvertimeDue && isNeeded()) {
+      this.#overtime = new Overtime(stages, this.#holders.all);
       endMs += 2 * extensionMs;
       await waitWhileNeeded(endMs - extensionMs / 2);
-      this.#advance(overtime.stages, "last-sections");
+      this.#endWaitsOfOvertime();
       await waitWhileNeeded(endMs);
     }
     await waitUpTo(RECORDING_MS_MAX, endMs);
@@ -331,14 +335,11 @@ export class Lifecycle {
 
   #advance(stages: Stages, stage: Stage): void {
     const all = stages === this.stages ? [stages, ...this.#parts] : [stages];
-    for (const each of all) {
-      const overtime = this.#overtimes.get(each);
-      each.advance(stage, (started) => {
-        overtime?.onStage(started, this.#holders.all);
-        this.#waits.callAll();
-      });
-      if (overtime !== undefined && stage === "finished") this.#advance(overtime.stages, stage);
-    }
+    for (const each of all) each.advance(stage, () => this.#waits.callAll());
+  }
+
+  #endWaitsOfOvertime(): void {
+    if (this.#overtime !== null) this.#advance(this.#overtime.stages, "last-sections");
   }
 
   /** Whether the shutdown of `stages` includes a section. That of a client omits a finished part. */
@@ -369,13 +370,6 @@ export class Lifecycle {
   #extend(sections: readonly Section[]): void {
     for (const section of sections) this.#extended.add(section);
   }
-}
-
-/** The section that makes a request: the task's last lock, unless a callback began under it. */
-function innermostOf(sections: readonly Section[], locks: readonly Section[]): Section {
-  const callback = sections.findLast(({ holder }) => holder === null) ?? sections.at(-1)!;
-  const lock = locks.at(-1);
-  return lock?.requesters.includes(callback) ? lock : callback;
 }
 
 const EXPIRED = Symbol("expired");

@@ -17,7 +17,7 @@ export const IS_NODE: boolean = navigator?.userAgent?.startsWith("Node.js") ?? t
 
 interface TaskLock {
   readonly name: unknown;
-  /** Null unless it has been granted to a part, or after the start of the grace period. */
+  /** Null unless it has been granted after the start of the grace period. */
   section: Section | null;
   /** Only such a lock makes waits late, or a task whose locks overlap would never stop. */
   isOfGracePeriod: boolean;
@@ -63,26 +63,20 @@ export function startTaskWait(
   within: readonly Work[] = [],
 ): Wait {
   let sections = sectionsOfTask(lifecycle);
-  if (sections.length === 0 && lifecycle.stages.hasGraceStarted) sections = stoppedRuns(lifecycle);
   for (const hold of within) if (!hold.isOver) sections = [...sections, lifecycle.sectionOf(hold)];
   const ofSignal = signal && holderSignals.get(signal);
   if (ofSignal) sections = [...sections, lifecycle.sectionOf(ofSignal)];
-  if (sections.length === 0) return lifecycle.startWait(sections, signal);
+  if (!lifecycle.stages.hasGraceStarted) return lifecycle.startWait(sections, signal);
   const locks = locksOfTask().filter(({ section }) => lifecycle.owns(section!));
   const hasLateLock = locks.some(({ isOfGracePeriod }) => isOfGracePeriod);
   const held = locks.map(({ section }) => section!);
+  if (sections.length === 0 && !lifecycle.stages.hasReached("grace")) {
+    const wait = lifecycle.waitOfOrphan(enclosing.getStore() ?? NONE);
+    // Once such a task can start no new work, it can still finish the section of a late lock.
+    if (hasLateLock && wait?.stages.hasReached("grace")) sections = held;
+    else if (wait !== undefined) return wait;
+  }
   return lifecycle.startWait(sections, signal, hasLateLock, held);
-}
-
-/**
- * The refused sections of a part that have started the caller. Their remaining tasks stop too while
- * the part shuts down, although the rest of the client still accepts new work.
- */
-function stoppedRuns(lifecycle: Lifecycle): readonly Section[] {
-  if (lifecycle.stages.hasReached("grace")) return NONE;
-  const isStopped = (each: Section) =>
-    each.isRefused && lifecycle.owns(each) && !each.stages.hasReached("finished");
-  return enclosing.getStore()?.filter(isStopped) ?? NONE;
 }
 
 const locksOfTask = (): readonly TaskLock[] =>
@@ -109,11 +103,10 @@ export function acquireForTask<Held>(
   const recentFrom = others.length - RECENT_LOCKS_MAX;
   const kept = others.filter((each, at) => each.isOfGracePeriod || at >= recentFrom);
   taskLocks.enterWith([...kept, lock]);
-  return recordGrant(lifecycle, lock, acquire, sectionOf);
+  return recordIfLate(lock, acquire, sectionOf);
 }
 
-async function recordGrant<Held>(
-  lifecycle: Lifecycle,
+async function recordIfLate<Held>(
   lock: TaskLock,
   acquire: () => Promise<Held>,
   sectionOf: (held: Held) => Section | undefined,
@@ -122,8 +115,8 @@ async function recordGrant<Held>(
   try {
     const held = await acquire();
     const section = sectionOf(held);
-    if (section?.isRunning && (section.isLate || section.stages !== lifecycle.stages)) {
-      lock.isOfGracePeriod = section.isLate && !section.stages.hasReached("extension");
+    if (section?.isLate && section.isRunning) {
+      lock.isOfGracePeriod = !section.stages.hasReached("extension");
       lock.section = section;
       // A lock refers to the context that requested it, and so to the task's earlier locks.
       section.onEnded(() => {
