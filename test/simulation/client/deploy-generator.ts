@@ -22,6 +22,8 @@ export interface Program {
 
 const TENTHS = [1, 1, 2, 2, 3, 4, 6, 7, 9, 12, 14];
 const DEPTH_MAX = 3;
+/** One of this many programs is a pool of workers. */
+const POOL_EVERY = 7;
 
 export function programOf(seed: number): Program {
   const prng = seededPrng(seed);
@@ -49,6 +51,12 @@ export function programOf(seed: number): Program {
   const tasks = (): Step => ["all", ...several(() => ["each", ...stepsAt(2, true)])];
   const batch = (): Step => locked(...stepsAt(DEPTH_MAX, false));
   const batches = (): Step => ["each", pick([1, 4, 7]), ...several(batch)];
+  // Other programs seldom have a task that stops just before the record of another.
+  if (seed % POOL_EVERY === 0) {
+    const item = (): Step => ["each", "check", locked(["payment", pick([2, 3, 4]), locked(1)])];
+    const worker = (): Step => ["each", pick([6, 7, 9]), ...several(item)];
+    return { host: pick(["nest", "nest with hook"] as const), body: ["all", ...several(worker)] };
+  }
   const body = pick([mixed, tasks, batches])();
   return { host: pick(HOSTS), body };
 }
