@@ -39,8 +39,8 @@ function isDue(request: string, { grantedMs, refusedMs }: Trace): boolean {
 }
 
 /**
- * Whether a cut is one of the {@link CONTRADICTIONS}: the bound is reached, or each payment has lost
- * a request that 0.8.0 refuses too, in order to stop a program.
+ * Whether a cut is one of the {@link CONTRADICTIONS}: the bound is reached, or a payment has lost
+ * a request that 0.8.0 refuses too, in order to stop a program, and no further payment is cut.
  */
 function isContradiction(last: Trace, current: Trace): boolean {
   if (current.wasHolding) return current.closedMs >= 4 * GRACE_MS;
@@ -48,7 +48,8 @@ function isContradiction(last: Trace, current: Trace): boolean {
   const stopping = refused.filter(
     (path) => last.refusedMs.has(path) && (isDue(path, current) || isDue(refused[0]!, current)),
   );
-  return current.cut.every((payment) => stopping.some((path) => path.startsWith(payment)));
+  if (!current.cut.every((payment) => last.cut.includes(payment))) return false;
+  return current.cut.some((payment) => stopping.some((path) => path.startsWith(payment)));
 }
 
 /** A program that 0.8.0 leaves whole has no exception: it stays whole, and takes no longer. */
