@@ -120,7 +120,7 @@ describeEachServer(
         let isDeploying = true;
         const load = async (tenant: string) => {
           for (let nth = 0; isDeploying; nth++) {
-            const response = await fetch(`${next.url}/${tenant}`, {
+            const response = await fetch(`${next.url}/${encodeURIComponent(tenant)}`, {
               method: "POST",
               body: `${nth}`,
             });
@@ -140,7 +140,7 @@ describeEachServer(
           expect(await old.child.result(30_000)).toMatchObject({ signal: "SIGTERM", stderr: "" });
           isDeploying = false;
         };
-        await Promise.all([load("acme"), load("globex"), stopOld()]);
+        await Promise.all([load("acme"), load("café #2"), stopOld()]);
         old = next;
       }
     }, 120_000);

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import type { Client } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { guideExamples, javaScriptOf } from "./examples.ts";
+import { blocksIn, guideExamples, javaScriptOf } from "./examples.ts";
 
 type Program = (client: Client, process: object) => Promise<void>;
 
@@ -113,3 +113,29 @@ test("no loop in a guide waits on a real timer", () => {
   const real = looping.filter(({ source }) => /node:timers|set(Timeout|Interval)\(/.test(source));
   expect(real.map(({ title }) => title)).toEqual([]);
 });
+
+test("the renewWhile example keeps its session while it waits for the lock, and when idle", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const source = blocksIn("docs/guides/long-computations.md", "ts")
+      .find((block) => block.includes("renewWhile"))!
+      .replace(/^import .*/m, "")
+      .replace("await importer.close()", "return importer");
+    const run = new Function(
+      "createClient",
+      "performance",
+      "console",
+      `return (async () => {${source}})()`,
+    );
+    const held = await sim.client().locks.acquire("import");
+    const [importer] = await Promise.all([
+      run(
+        (_: string, options: object) => sim.client(options),
+        { now: () => sim.nowMs },
+        { log() {} },
+      ),
+      sim.advance("1m").then(() => held.release()),
+    ]);
+    const { signal } = importer.session;
+    await sim.advance("1m");
+    expect(signal.aborted).toBe(false);
+  }));
