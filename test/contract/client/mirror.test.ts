@@ -101,6 +101,21 @@ describeEachServer(
       expect([...sums]).toEqual([100]);
     });
 
+    test("one invalid value of a transaction holds back its key, or with throw all keys", async () => {
+      const client = await clients.connect();
+      const write = (a: string, b: string) =>
+        client.txn().then(op.put("f/a", a), op.put("f/b", b)).commit();
+      await write("1", "1");
+      await using lenient = await client.mirror("f/", z.number());
+      await using strict = await client.mirror("f/", z.number(), { invalid: "throw" });
+      const { revision } = await write("2", "null");
+      await lenient.atLeast(revision);
+      expect(Object.fromEntries(lenient)).toEqual({ "f/a": 2, "f/b": 1 });
+      expect([...lenient.invalid.keys()]).toEqual(["f/b"]);
+      await expect(strict.atLeast(revision)).rejects.toMatchObject({ code: "INVALID_VALUE" });
+      expect(Object.fromEntries(strict)).toEqual({ "f/a": 1, "f/b": 1 });
+    });
+
     test("atLeast provides read-your-writes for puts, deletes, and keys that are not mirrored", async () => {
       const client = await clients.connect();
       await using mirror = await client.mirror("f/", text);

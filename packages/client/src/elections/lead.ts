@@ -31,7 +31,7 @@ import type { Term } from "./term.ts";
  *     signal: shutdown.signal,
  *     grace: "5s",
  *     settle: "30s", // before a candidate with a higher priority takes over
- *     onOverrun: "exit", // exit if the body does not stop in time, so that two leaders never overlap
+ *     onOverrun: "exit", // exit if the body does not stop in time
  *     onError: (error) => console.error("the term failed", error), // then the default handling applies
  *   },
  * );
@@ -49,8 +49,9 @@ export interface LeadOptions {
   readonly settle?: Duration;
   /**
    * What to do when `body` exceeds the grace period: keep waiting, because a second term must not overlap it (`"wait"`, the
-   * default); exit the process with code 70 (`"exit"`), which guarantees that it stops; or call a function. If the term was
-   * stopped for a candidate with a higher priority, that candidate takes over without waiting any longer.
+   * default); exit the process with code 70 (`"exit"`), which cannot happen while `body` blocks
+   * the event loop; or call a function. If the term was stopped for a candidate with a higher
+   * priority, that candidate takes over without waiting any longer.
    */
   readonly onOverrun?: "wait" | "exit" | ((term: Term) => void);
   /**

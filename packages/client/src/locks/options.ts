@@ -84,7 +84,8 @@ export interface LockOptions {
   readonly label?: string;
   /**
    * The maximum time for which the lock may be held. After that it is lost with reason `max-hold`, so a holder that hangs while its session
-   * is still renewed does not block others forever. Default: no limit.
+   * is still renewed does not block others forever. A process that is blocked or paused keeps the
+   * lock until its session expires. Default: no limit.
    */
   readonly maxHold?: Duration;
   /**

@@ -65,7 +65,8 @@ const EVENT_WAIT_MAX_MS = 500;
  * Created by {@link Client.mirror}.
  *
  * - **Consistent**: the mirror advances from one store revision to a later one. Reads with no `await` between them see the same `revision`,
- *   and a transaction is never partially visible.
+ *   and a transaction is never partially visible, unless one of its values is
+ *   {@link MirrorOptions.invalid | invalid}.
  * - **Complete**: an interrupted stream resumes where it stopped. After a compaction, or if the store was wiped or restored, the range is
  *   reloaded and the difference, including deletes, is delivered as one batch with `resync` set.
  * - **Slightly behind**: the mirror lags by the network delay, or by more while `synced` is false. Use {@link Mirror.atLeast} to read your own

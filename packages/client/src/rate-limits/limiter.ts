@@ -25,13 +25,16 @@ export interface LimiterOptions {
   /** The length of the sliding window. At least 100 ms. */
   readonly per: Duration;
   /**
-   * What `take` does while the server is unreachable. Default `"throw"`.
+   * What `take` does if the server is unreachable, or the call times out. Default `"throw"`.
    * - `"throw"`: rejects with the error
    * - `"refuse"`: responds as if no permits were left
    * - `"allow"`: allows every call, without counting it
    */
   readonly unavailable?: "throw" | "refuse" | "allow";
-  /** How long `take` waits for the server. Default `"2s"`. After an outage is detected, calls return immediately for one second. */
+  /**
+   * How long `take` waits for each of its requests, and how long it retries on a busy key. Default
+   * `"2s"`. After an outage is detected, calls return immediately for one second.
+   */
   readonly timeout?: Duration;
   /** Reserve nothing in advance: each call asks the server, and `remaining` is exact. Default false. */
   readonly exact?: boolean;
@@ -62,7 +65,8 @@ export interface Limiter {
    */
   take(key?: string, options?: TakeOptions): Promise<RatePermission>;
   /**
-   * Returns permits that were taken but not needed.
+   * Returns permits that were taken but not needed. Call it soon after `take`: it returns recent
+   * permits of the key, which may be those of a later call, so that the rate is exceeded.
    * @throws ConclaveError if the server is unreachable. Repeat the call only if the outcome is
    *   `"not-applied"`: otherwise it may return the permits twice, so that the rate is exceeded
    * @example
