@@ -5,7 +5,14 @@ import { boundImports } from "./scripts/bound-imports.ts";
 import { readJson } from "./scripts/commands.mjs";
 import { keepExtraCertificatesForPackageManagers } from "./scripts/install.mjs";
 import { scriptModulesOfSources } from "./scripts/script-modules.ts";
-import { type FileRecord, PORTABLE, recordOf, SUITES, type Suite } from "./scripts/suites.mjs";
+import {
+  type FileRecord,
+  NODE_ONLY,
+  PORTABLE,
+  recordOf,
+  SUITES,
+  type Suite,
+} from "./scripts/suites.mjs";
 import { TAGS, TEST_FOLDERS, testFiles } from "./scripts/test-tags.mjs";
 import { editOf, removalsOf } from "./test/contract/client/failure-modes/removals.ts";
 import { MUTANTS } from "./test/simulation/mutants/all.ts";
@@ -29,11 +36,14 @@ const PLANTED = "test/system/test-runner/*.planted.ts";
 const isPlanted = process.env.CONCLAVE_PLANTED !== undefined;
 
 /**
- * Matches the name of every contract test except those that passed in the last quick run. That leaves the runs on etcd and on three members,
+ * Matches the name of every contract test except those that passed in the last quick or slow run. That leaves the runs on etcd and on three members,
  * and any test that the quick suite skipped.
  */
 function notPassedInQuickSuite(): RegExp {
-  const files: FileRecord[] = existsSync(recordOf("quick")) ? readJson(recordOf("quick")) : [];
+  const files: FileRecord[] = ["quick", "slow"]
+    .map(recordOf)
+    .filter(existsSync)
+    .flatMap((path) => readJson(path));
   const tests = files
     .filter(({ file }) => /^(test\/contract|examples)\//.test(file))
     .flatMap((file) => file.tests);
@@ -52,21 +62,25 @@ function filesOf(suite: Suite | undefined): string[] {
     .map(({ path }) => path);
 }
 
-function optionsOf({ name, workers, isIsolated, env }: Suite): TestUserConfig {
+function optionsOf({ name, workers, isIsolated, isBrief, env }: Suite): TestUserConfig {
   return {
     maxWorkers: workers,
     isolate: isIsolated,
-    execArgv: isIsolated ? [] : ["--min-semi-space-size=32", "--max-semi-space-size=32"], // fewer garbage collections
+    execArgv: [
+      ...(isIsolated ? [] : ["--min-semi-space-size=32", "--max-semi-space-size=32"]), // fewer garbage collections
+      ...(isBrief ? ["--no-warnings"] : []), // tests provoke them, and still receive the events
+    ],
     reporters: [
-      "default",
+      isBrief ? "minimal" : "default",
       [
         "./scripts/test-summary.mjs",
-        isPlanted ? {} : { record: recordOf(process.env.CONCLAVE_SUITE ?? name) },
+        isPlanted ? {} : { record: recordOf(process.env.CONCLAVE_SUITE ?? name), isBrief },
       ],
     ],
-    ...((name === "quick" || env?.CONCLAVE_QUICK) && {
-      globalSetup: [PAUSES, "./test/support/quick-servers.ts"],
-    }),
+    ...(env?.CONCLAVE_QUICK &&
+      name !== PORTABLE.name && {
+        globalSetup: [PAUSES, "./test/support/quick-servers.ts"],
+      }),
     ...(name === "contract" && { testNamePattern: notPassedInQuickSuite() }),
     ...(name === "installed-etcd" && { testNamePattern: /etcd/ }),
   };
@@ -110,7 +124,7 @@ keepExtraCertificatesForPackageManagers();
 
 export default defineConfig(({ mode }) => {
   // Without a suite, Vitest runs the named files, or all files, on every kind of server.
-  const suite = [...SUITES, PORTABLE].find(({ name }) => name === mode);
+  const suite = [...SUITES, NODE_ONLY, PORTABLE].find(({ name }) => name === mode);
   return {
     plugins: [
       scriptModulesOfSources(),
@@ -127,7 +141,6 @@ export default defineConfig(({ mode }) => {
       // A simulation without a seed would draw a random one. Child processes inherit the variable.
       env: {
         CONCLAVE_DEFAULT_SEED: "1",
-        ...((mode === "quick" || mode === "portable") && { CONCLAVE_QUICK: "1" }),
         ...(mode === "full" && { CONCLAVE_FULL: "1" }),
         ...suite?.env,
       },

@@ -1,5 +1,6 @@
 // @module-tag docs
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import { readFile } from "node:fs/promises";
@@ -82,7 +83,7 @@ describe.skipIf(missing !== "")(`examples with an embedded server${missing}`, ()
 });
 
 test.skipIf(isQuick || missing !== "")(
-  `workers that form their own cluster replace a leader that lost its data${missing}`,
+  `workers that form their own cluster replace a leader that lost its data (runs in the contract suite)${missing}`,
   async () => {
     const ports = { PEER_PORTS: (await freePorts(3)).join() };
     const lines = await run("worker-cluster", null, node, /"this member lost its data;/, ports);

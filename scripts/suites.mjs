@@ -17,6 +17,7 @@ import { root } from "./commands.mjs";
  * @property {22 | 24 | 26} [node] its version of Node, if not the machine's. See versions.mjs.
  * @property {"3.5"} [etcd] its version of etcd, if not the machine's
  * @property {boolean} [isRepeat] whether it only repeats another suite on its Node, and so is skipped without it
+ * @property {boolean} [isBrief] whether it prints only its progress, failures and a short summary
  * @property {number} minutesMax after which the suite is considered hung
  */
 
@@ -29,14 +30,23 @@ const isIn = (file, ...folders) => folders.some((folder) => file.path.startsWith
 /** Locks then confirm every grant after a wait with a read. See packages/client/src/ownership/waiting/shortcuts.ts. */
 const NO_SHORTCUTS = { CONCLAVE_LOCK_SHORTCUTS: "off" };
 
-/** @type {Suite} */
-export const QUICK = {
-  name: "quick",
+/** All tests that need only Node, from which `npm test -- FOLDER` selects. @type {Suite} */
+export const NODE_ONLY = {
+  name: "node-only",
   group: "ci",
   selects: (file) => has(file, "needs/node"),
+  env: { CONCLAVE_QUICK: "1" },
   workers: 4,
   isIsolated: false,
   minutesMax: 15,
+};
+
+/** What `npm test` runs. @type {Suite} */
+const QUICK = {
+  ...NODE_ONLY,
+  name: "quick",
+  selects: (file) => NODE_ONLY.selects(file) && !has(file, "slow"),
+  isBrief: true,
 };
 
 /** The quick tests that need no signals, file modes, Unix sockets or shell. */
@@ -44,21 +54,21 @@ export const PORTABLE_FOLDERS = ["base", "wire", "raft", "state-machine"].map(
   (name) => `packages/${name}`,
 );
 
-/** What `npm test` runs on Windows. Elsewhere it is part of the quick suite. @type {Suite} */
+/** What `npm test` runs on Windows. Elsewhere it is part of other suites. @type {Suite} */
 export const PORTABLE = {
   ...QUICK,
   name: "portable",
-  selects: (file) => QUICK.selects(file) && isIn(file, ...PORTABLE_FOLDERS),
+  selects: (file) => NODE_ONLY.selects(file) && isIn(file, ...PORTABLE_FOLDERS),
 };
 
-/** `npm test` on another Node. @param {string} name @param {22 | 26} node @returns {Suite} */
+/** The quick and the slow suite on another Node. @param {string} name @param {22 | 26} node @returns {Suite} */
 const quickOn = (name, node) => ({
-  ...QUICK,
+  ...NODE_ONLY,
   name,
   group: "release",
   node,
   isRepeat: true,
-  command: ["npm", "test", "--silent"],
+  command: ["npm", "test", "--silent", "--", "--slow"],
 });
 
 /** @type {Suite} */
@@ -74,14 +84,14 @@ const CONTRACT = {
 /** @type {readonly Suite[]} */
 export const SUITES = [
   { ...QUICK, command: ["node", "scripts/beside-member.mjs"] },
+  { ...NODE_ONLY, name: "slow", selects: (file) => NODE_ONLY.selects(file) && has(file, "slow") },
   {
     // The image runs Node 26, and the versions of Node differ most in their sockets.
-    ...QUICK,
+    ...NODE_ONLY,
     name: "node-26",
     node: 26,
     isRepeat: true,
-    selects: (file) => QUICK.selects(file) && has(file, "network", "http", "tls"),
-    env: { CONCLAVE_QUICK: "1" },
+    selects: (file) => NODE_ONLY.selects(file) && has(file, "network", "http", "tls"),
   },
   { ...CONTRACT, node: 24, etcd: "3.5" },
   {
@@ -170,10 +180,9 @@ export const SUITES = [
     minutesMax: 60,
   },
   {
-    ...QUICK,
+    ...NODE_ONLY,
     name: "macos",
     group: "release",
-    env: { CONCLAVE_QUICK: "1" },
     command: ["test/support/platforms/macos-tests.sh", "npx", "vitest", "run", "--mode", "macos"],
   },
   quickOn("node-22", 22),

@@ -6,15 +6,36 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
+const PROGRESS_FILES = 25;
+
 export default class TestSummary {
   /** @type {string | undefined} */
   #record;
   /** @type {RegExp | undefined} */
   #namePattern;
+  #isBrief;
+  #files = { all: 0, done: 0 };
 
-  /** @param {{ record?: string }} options record: the file that receives the results and times of the run */
-  constructor({ record }) {
+  /**
+   * @param {object} options
+   * @param {string} [options.record] the file that receives the results and times of the run
+   * @param {boolean} [options.isBrief] whether to show the progress, and count skips by reason
+   */
+  constructor({ record, isBrief = false }) {
     this.#record = record;
+    this.#isBrief = isBrief;
+  }
+
+  /** @param {readonly unknown[]} files */
+  onTestRunStart(files) {
+    this.#files = { all: files.length, done: 0 };
+  }
+
+  onTestModuleEnd() {
+    this.#files.done += 1;
+    const { all, done } = this.#files;
+    const isDue = done % PROGRESS_FILES === 0 || done === all;
+    if (this.#isBrief && isDue) console.log(`${done} of ${all} test files have run`);
   }
 
   /** @param {import("vitest/node").Vitest} vitest */
@@ -35,6 +56,8 @@ export default class TestSummary {
     const failures = unhandledErrors.map((error) => failureOf("outside of any test", error));
     /** @type {string[]} */
     const lines = [];
+    /** @type {string[]} */
+    const skips = [];
     for (const module of modules) {
       for (const part of [module, ...module.children.allSuites()]) {
         failures.push(...part.errors().map((error) => failureOf(module.relativeModuleId, error)));
@@ -49,11 +72,12 @@ export default class TestSummary {
         if (this.#namePattern?.test(nameOf(test)) === false) count.unselected += 1;
         else if (state === "skipped") {
           count.skipped += 1;
-          lines.push(`skipped: ${name}${noteOf(test)}`);
+          skips.push(`${name}${noteOf(test)}`);
         } else if (state === "passed") count.passed += 1;
         else failures.push(failureOf(name, errors[0]));
       }
     }
+    lines.push(...(this.#isBrief ? byReason(skips) : skips).map((skip) => `skipped: ${skip}`));
     const failed = failures.length;
     if (failed > 0) process.exitCode = 1;
     const { passed, skipped, unselected } = count;
@@ -69,6 +93,13 @@ export default class TestSummary {
       );
     });
   }
+}
+
+/** Counts skipped tests by the last text in parentheses. @param {readonly string[]} skips */
+function byReason(skips) {
+  const reasons = skips.map((skip) => / \(([^()]+)\)[^()]*$/.exec(skip)?.[1] ?? skip);
+  const countOf = (/** @type {string} */ reason) => reasons.filter((it) => it === reason).length;
+  return [...new Set(reasons)].map((reason) => `${reason} (${countOf(reason)})`);
 }
 
 /** The name that Vitest matches against `testNamePattern`. @param {import("vitest/node").TestCase | import("vitest/node").TestSuite} task @returns {string} */

@@ -60,6 +60,7 @@ export const NEEDS = {
 /** Where else a file runs. */
 export const RUNS = {
   ci: "in CI instead of the system or heavy suite, because no change may break it (processes)",
+  slow: "in CI instead of `npm test`, because it takes long or imports all modules again (slow)",
   "repeat/full": "again with all seeds, recordings and runtimes; see test/support/full.ts (full)",
   "repeat/no-shortcuts": "again in CI, without the shortcuts of locks (no-shortcuts)",
   "repeat/overload": "again at ten times its size (overload)",

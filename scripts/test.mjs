@@ -1,6 +1,7 @@
 // @ts-check
 /**
  * `npm test`: checks formatting, types and import rules, then runs the quick suite.
+ * `npm test -- --slow`: the same, together with the slow suite.
  * `npm test -- FOLDER …`: runs only the tests in these folders or files. Other arguments are passed to Vitest.
  * `npm test -- --topic TOPIC`: runs all tests about a topic, whatever their suites.
  * On Windows, only the portable tests run.
@@ -10,7 +11,7 @@ import { build } from "./build.mjs";
 import { CommandFailed, main, root, run, runNpm } from "./commands.mjs";
 import { PUBLISHED } from "./entries.mjs";
 import { install } from "./install.mjs";
-import { PORTABLE_FOLDERS, QUICK } from "./suites.mjs";
+import { NODE_ONLY, PORTABLE_FOLDERS } from "./suites.mjs";
 import { TOPICS, testFiles } from "./test-tags.mjs";
 
 /** @param {string} script of package.json */
@@ -39,14 +40,14 @@ function withFilesOfTopics(args, files) {
 }
 
 /**
- * Whether an argument asks for tests that the quick suite does not contain. A folder of a package stands for its quick tests, if it has any.
+ * Whether an argument asks for tests that need more than Node. A folder of a package stands for its other tests, if it has any.
  * @param {string} argument
  * @param {readonly TestFile[]} files
  */
 function isSlowPath(argument, files) {
   const path = relative(root, argument);
   const named = files.filter((file) => file.path.startsWith(path));
-  const isSlow = (/** @type {TestFile} */ file) => !QUICK.selects(file);
+  const isSlow = (/** @type {TestFile} */ file) => !NODE_ONLY.selects(file);
   if (path.startsWith("test/")) return named.some(isSlow);
   return path.includes(".slow.") || (named.length > 0 && named.every(isSlow));
 }
@@ -56,14 +57,16 @@ const PORTABLE_NOTICE = `On Windows, only the tests in ${PORTABLE_FOLDERS.join("
 
 await main(async () => {
   const files = testFiles();
-  const args = withFilesOfTopics(process.argv.slice(2), files);
+  const given = process.argv.slice(2);
+  const args = withFilesOfTopics(given, files).filter((word) => word !== "--slow");
   const isSlow = !isWindows && args.some((argument) => isSlowPath(argument, files));
   if (isWindows) console.log(PORTABLE_NOTICE);
   await install();
   // Declarations take most of the build's time, and no quick test needs them.
   const built = build(PUBLISHED, { hasTypes: isSlow });
   const checked = async (/** @type {string} */ script) => args.length > 0 || check(script);
-  const mode = isSlow ? [] : ["--mode", isWindows ? "portable" : "quick"];
+  const suite = given.length > 0 ? NODE_ONLY.name : "quick";
+  const mode = isSlow ? [] : ["--mode", isWindows ? "portable" : suite];
   const tested = Promise.all([checked("lint"), built.then(() => checked("types"))]).then(() =>
     run(process.execPath, ["node_modules/vitest/vitest.mjs", "run", ...mode, ...args]),
   );

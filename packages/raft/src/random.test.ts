@@ -1,5 +1,6 @@
 // @module-tag consensus
 // @module-tag needs/node
+// @module-tag slow
 
 import { testSeeds } from "@conclave/base/testing";
 import { expect, test } from "vitest";

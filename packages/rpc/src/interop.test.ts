@@ -1,5 +1,6 @@
 // @module-tag network
 // @module-tag needs/node
+// @module-tag slow
 
 // Both directions against @grpc/grpc-js over real sockets. Bytes go through as they are, no protobuf involved.
 

@@ -1,5 +1,6 @@
 // @module-tag tooling
 // @module-tag needs/node
+// @module-tag slow
 
 import type { Client } from "@conclave/client";
 import { describe, expect, test } from "vitest";

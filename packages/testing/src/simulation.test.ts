@@ -1,5 +1,6 @@
 // @module-tag tooling
 // @module-tag needs/node
+// @module-tag slow
 
 import { Client } from "@conclave/client";
 import { expect, test } from "vitest";

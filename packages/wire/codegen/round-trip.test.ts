@@ -1,5 +1,6 @@
 // @module-tag network
 // @module-tag needs/node
+// @module-tag slow
 
 import { seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

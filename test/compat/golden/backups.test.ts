@@ -1,6 +1,7 @@
 // @module-tag backup
 // @module-tag compatibility
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag repeat/full
 
 import { join } from "node:path";

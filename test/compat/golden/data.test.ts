@@ -1,6 +1,7 @@
 // @module-tag storage
 // @module-tag compatibility
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag repeat/full
 
 import { describe, expect, test } from "vitest";

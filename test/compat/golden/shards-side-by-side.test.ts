@@ -1,6 +1,7 @@
 // @module-tag shards
 // @module-tag compatibility
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag repeat/full
 
 /** A rolling deploy: workers and candidates of a release and of the current SDK share a group and an election. */

@@ -1,5 +1,6 @@
 // @module-tag compatibility
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag repeat/full
 
 /** A rolling deploy: the SDK of a release and the current one use the same names on one server. Each test runs in both directions. */

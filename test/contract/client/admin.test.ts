@@ -118,7 +118,7 @@ describeEachServer(
     });
 
     test.runIf(!versionOf[server.kind].hasDowngrade)(
-      "an unimplemented method is named in the error, and is not applied",
+      "an unimplemented method is named in the error, and is not applied (needs etcd 3.4)",
       async () => {
         const { admin } = await clients.connect();
         await expect(admin.downgrade("validate", "3.4.0")).rejects.toMatchObject({

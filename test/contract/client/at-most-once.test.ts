@@ -1,5 +1,6 @@
 // @module-tag network
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 /** A request is sent again only with proof that it had no effect, whatever other clients write in the meantime. */

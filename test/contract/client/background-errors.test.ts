@@ -1,5 +1,6 @@
 // @module-tag basics
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import { connect } from "@conclave/client";

@@ -1,6 +1,7 @@
 // @module-tag shutdown
 // @module-tag elections
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,5 +1,6 @@
 // @module-tag docs
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 /** Programs that users of redlock, node-cron and Consul write first. None may fail silently. */

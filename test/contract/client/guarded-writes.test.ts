@@ -1,5 +1,6 @@
 // @module-tag fencing
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 /** A holder's writes take effect in order and once, whatever happens to their requests and responses. */

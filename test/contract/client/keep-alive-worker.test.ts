@@ -1,6 +1,7 @@
 // @module-tag leases
 // @module-tag shutdown
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import type { Worker } from "node:worker_threads";

@@ -193,7 +193,7 @@ describeEachServer(
     });
 
     test.skipIf(isQuick)(
-      "processes whose clocks differ by hours, of which some are killed, never exceed the rate together, and never stop",
+      "processes whose clocks differ by hours, of which some are killed, never exceed the rate together, and never stop (runs in the contract suite)",
       async () => {
         const rate = 50;
         const perMs = 1_000;

@@ -1,5 +1,6 @@
 // @module-tag limits
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import { type Client, DeadlockError, op } from "@conclave/client";

@@ -1,6 +1,7 @@
 // @module-tag jobs
 // @module-tag shutdown
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import type { Client, ScheduledRun, ScheduleOptions } from "@conclave/client";
@@ -33,7 +34,7 @@ describe("a schedule", () => {
   });
 
   test.skipIf(isQuick)(
-    "continues in another process when its runner is killed at any step",
+    "continues in another process when its runner is killed at any step (runs in the contract suite)",
     async () => {
       await simulate({ members: 1, seed: 2 }, async (sim) => {
         const book = new JobBook(sim, "*/20 * * * * *", { missed: "all" });
@@ -484,7 +485,7 @@ describe("a run", () => {
 });
 
 test.skipIf(isQuick)(
-  "at most a hundred runs are unfinished; later runs wait, and none is lost",
+  "at most a hundred runs are unfinished; later runs wait, and none is lost (runs in the contract suite)",
   async () => {
     await simulate({ members: 1, seed: 18 }, async (sim) => {
       const options = { missed: "all", overlap: true } as const;

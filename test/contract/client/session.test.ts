@@ -1,6 +1,7 @@
 // @module-tag shutdown
 // @module-tag leases
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import { VirtualClock } from "@conclave/base";

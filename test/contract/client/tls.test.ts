@@ -1,5 +1,6 @@
 // @module-tag tls
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import { once } from "node:events";

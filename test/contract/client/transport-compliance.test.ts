@@ -1,5 +1,6 @@
 // @module-tag network
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import { once } from "node:events";

@@ -1,6 +1,7 @@
 // @module-tag tls
 // @module-tag compatibility
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 /** Which clients a CA file admits. The reference is `openssl verify -partial_chain`. */

@@ -1,6 +1,7 @@
 // @module-tag network
 // @module-tag compatibility
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import { get } from "node:http";

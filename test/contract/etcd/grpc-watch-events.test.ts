@@ -1,6 +1,7 @@
 // @module-tag watch
 // @module-tag compatibility
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import { describe, expect, test } from "vitest";

@@ -1,5 +1,6 @@
 // @module-tag compatibility
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import "../../support/exact-integers.ts";

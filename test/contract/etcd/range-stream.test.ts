@@ -1,6 +1,7 @@
 // @module-tag kv
 // @module-tag compatibility
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 /** KV.RangeStream. The expectations follow etcd 3.7's rpc.proto; the etcd that the other suites run is older. */

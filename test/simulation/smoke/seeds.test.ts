@@ -1,5 +1,6 @@
 // @module-tag consensus
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag repeat/full
 
 import { testSeedRange } from "../seeds.ts";

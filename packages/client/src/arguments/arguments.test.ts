@@ -1,5 +1,6 @@
 // @module-tag basics
 // @module-tag needs/node
+// @module-tag slow
 
 import { expect, test, vi } from "vitest";
 

@@ -1,5 +1,6 @@
 // @module-tag discovery
 // @module-tag needs/node
+// @module-tag slow
 
 import { Heap, seededPrng, VirtualClock } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

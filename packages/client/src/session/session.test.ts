@@ -1,5 +1,6 @@
 // @module-tag leases
 // @module-tag needs/node
+// @module-tag slow
 
 import { Status, seededPrng } from "@conclave/base";
 import { KV, Lease } from "@conclave/wire";

@@ -1,5 +1,6 @@
 // @module-tag kv
 // @module-tag needs/node
+// @module-tag slow
 
 import { once } from "node:events";
 import { byteStringOf } from "@conclave/base";

@@ -1,6 +1,7 @@
 // @module-tag network
 // @module-tag shutdown
 // @module-tag needs/node
+// @module-tag slow
 
 import { Status, VirtualClock } from "@conclave/base";
 import { describe, expect, test, vi } from "vitest";

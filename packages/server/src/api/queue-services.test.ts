@@ -1,5 +1,6 @@
 // @module-tag jobs
 // @module-tag needs/node
+// @module-tag slow
 
 import { Status, VirtualClock } from "@conclave/base";
 import { Election, KV, Lease, Lock } from "@conclave/wire";

@@ -1,5 +1,6 @@
 // @module-tag auth
 // @module-tag needs/node
+// @module-tag slow
 
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";

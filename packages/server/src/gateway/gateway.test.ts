@@ -1,5 +1,6 @@
 // @module-tag http
 // @module-tag needs/node
+// @module-tag slow
 
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";

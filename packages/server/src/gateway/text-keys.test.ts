@@ -1,5 +1,6 @@
 // @module-tag http
 // @module-tag needs/node
+// @module-tag slow
 
 import { once } from "node:events";
 import { connect } from "node:net";

@@ -1,5 +1,6 @@
 // @module-tag http
 // @module-tag needs/node
+// @module-tag slow
 
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";

@@ -1,6 +1,7 @@
 // @module-tag shutdown
 // @module-tag membership
 // @module-tag needs/node
+// @module-tag slow
 
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,5 +1,6 @@
 // @module-tag shutdown
 // @module-tag needs/node
+// @module-tag slow
 
 import { once } from "node:events";
 import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";

@@ -1,5 +1,6 @@
 // @module-tag membership
 // @module-tag needs/node
+// @module-tag slow
 
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../../../test/support/free-ports.ts";

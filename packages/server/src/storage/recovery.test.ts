@@ -1,5 +1,6 @@
 // @module-tag storage
 // @module-tag needs/node
+// @module-tag slow
 
 import { mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,5 +1,6 @@
 // @module-tag kv
 // @module-tag needs/node
+// @module-tag slow
 
 import assert from "node:assert/strict";
 import { nextBelow, nextChance, seededPrng } from "@conclave/base";

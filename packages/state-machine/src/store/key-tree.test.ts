@@ -1,5 +1,6 @@
 // @module-tag storage
 // @module-tag needs/node
+// @module-tag slow
 
 import assert from "node:assert/strict"; // in loops, where expect() would take most of the time
 import { nextBelow, seededPrng } from "@conclave/base";

@@ -1,5 +1,6 @@
 // @module-tag watch
 // @module-tag needs/node
+// @module-tag slow
 
 import { FilterType } from "@conclave/wire";
 import { describe, expect, test, vi } from "vitest";

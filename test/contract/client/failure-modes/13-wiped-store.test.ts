@@ -1,5 +1,6 @@
 // @module-tag membership
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import { rm } from "node:fs/promises";

@@ -1,5 +1,6 @@
 // @module-tag locks
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import { deferred } from "@conclave/base";

@@ -1,6 +1,7 @@
 // @module-tag locks
 // @module-tag leases
 // @module-tag needs/node
+// @module-tag slow
 // @module-tag needs/servers
 
 import { expect, test } from "vitest";

@@ -1,5 +1,6 @@
 // @module-tag fencing
 // @module-tag needs/node
+// @module-tag slow
 
 import { once } from "node:events";
 import { expect, test, vi } from "vitest";

@@ -1,5 +1,6 @@
 // @module-tag locks
 // @module-tag needs/node
+// @module-tag slow
 
 import { seededPrng, VirtualClock } from "@conclave/base";
 import { KV, Lease } from "@conclave/wire";

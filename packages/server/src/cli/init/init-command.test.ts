@@ -1,6 +1,7 @@
 // @module-tag cli
 // @module-tag deploy
 // @module-tag needs/node
+// @module-tag slow
 
 import { X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
