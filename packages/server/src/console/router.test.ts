@@ -12,7 +12,7 @@ test("the member keeps running if an upgrade has replaced the console's files", 
   const wal = { writeDurations: { counts: new Float64Array(1) } };
   const options = {
     server: { methods: new Map() },
-    member: { ...nothing, consensus: { wal } },
+    member: { ...nothing, consensus: { wal, raft: { leader: 0n } } },
     hostNames: [],
     logger: { error: (message: string) => errors.push(message) },
   } as unknown as ConstructorParameters<typeof ConsoleRouter>[0];
