@@ -1,5 +1,6 @@
 // @module-tag tooling
 // @module-tag needs/node
+// @module-tag slow
 
 /**
  * tsup converts chunks to CommonJS with Sucrase, which initializes public fields in the constructor, after all private ones.

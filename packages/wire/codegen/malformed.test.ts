@@ -1,5 +1,6 @@
 // @module-tag network
 // @module-tag needs/node
+// @module-tag slow
 
 import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";

@@ -1,5 +1,6 @@
 // @module-tag compatibility
 // @module-tag needs/node
+// @module-tag slow
 
 /** Stored formats that the recorded recipes do not reach. Keys and values are literal, and later SDKs must keep reading them. */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";

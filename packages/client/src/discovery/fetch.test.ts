@@ -1,5 +1,6 @@
 // @module-tag discovery
 // @module-tag needs/node
+// @module-tag slow
 
 import { getEventListeners, once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";

@@ -1,6 +1,7 @@
 // @module-tag limits
 // @module-tag network
 // @module-tag needs/node
+// @module-tag slow
 
 import { expect, test } from "vitest";
 import { Flag, FrameType, Setting } from "../http2/frame.ts";

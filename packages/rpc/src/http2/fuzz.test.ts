@@ -1,5 +1,6 @@
 // @module-tag network
 // @module-tag needs/node
+// @module-tag slow
 
 // Random frames and header blocks. For a longer run: CONCLAVE_SEEDS=100000.
 import assert from "node:assert/strict";

@@ -1,5 +1,6 @@
 // @module-tag auth
 // @module-tag needs/node
+// @module-tag slow
 
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

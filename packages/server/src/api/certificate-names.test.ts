@@ -1,6 +1,7 @@
 // @module-tag auth
 // @module-tag tls
 // @module-tag needs/node
+// @module-tag slow
 
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

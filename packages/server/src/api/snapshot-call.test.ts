@@ -1,5 +1,6 @@
 // @module-tag backup
 // @module-tag needs/node
+// @module-tag slow
 
 import { createHash } from "node:crypto";
 import { Status } from "@conclave/base";

@@ -1,5 +1,6 @@
 // @module-tag auth
 // @module-tag needs/node
+// @module-tag slow
 
 import { Worker } from "node:worker_threads";
 import { utf8ByteString } from "@conclave/base";

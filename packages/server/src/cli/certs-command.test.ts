@@ -1,6 +1,7 @@
 // @module-tag tls
 // @module-tag cli
 // @module-tag needs/node
+// @module-tag slow
 
 import { X509Certificate } from "node:crypto";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";

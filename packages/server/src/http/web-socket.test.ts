@@ -1,5 +1,6 @@
 // @module-tag http
 // @module-tag needs/node
+// @module-tag slow
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,6 +1,7 @@
 // @module-tag storage
 // @module-tag consensus
 // @module-tag needs/node
+// @module-tag slow
 
 import { VirtualClock } from "@conclave/base";
 import { encodeMessage, type Message, type Raft } from "@conclave/raft";

@@ -1,5 +1,6 @@
 // @module-tag storage
 // @module-tag needs/node
+// @module-tag slow
 
 import { describe, expect, test } from "vitest";
 import { DiskImage } from "./disk/disk-image.ts";

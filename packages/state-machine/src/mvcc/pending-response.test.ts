@@ -1,5 +1,6 @@
 // @module-tag kv
 // @module-tag needs/node
+// @module-tag slow
 
 import { deepStrictEqual, equal } from "node:assert";
 import { seededPrng } from "@conclave/base";

@@ -1,5 +1,6 @@
 // @module-tag locks
 // @module-tag needs/node
+// @module-tag slow
 
 import { setImmediate as turn } from "node:timers/promises";
 import { deferred, VirtualClock } from "@conclave/base";
