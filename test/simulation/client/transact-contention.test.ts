@@ -2,9 +2,9 @@
 // @module-tag needs/cpu
 
 import { deferred } from "@conclave/base";
-import type { Client, Transaction } from "@conclave/client";
+import { type Client, ConclaveError, type Transaction } from "@conclave/client";
 import type { Simulation } from "@conclave/testing";
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { RESERVATIONS_MAX } from "../../../packages/client/src/transact/contention/limits.ts";
 import { releasedClient } from "./deploy-outcomes.ts";
 import {
@@ -256,6 +256,44 @@ describe("a turn", () => {
       expect(Math.max(...(await stop()))).toBeLessThan(150);
     }),
   );
+
+  test("does not delay the turn of a transaction that its body awaits", () =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      const inner: Body = async (tx) => {
+        await tx.get("hot");
+        await increment(tx, "busy");
+        if (tx.attempt < ATTEMPT_IN_TURN) await client.kv.put("busy", "0");
+      };
+      const outer: Body = async (tx) => {
+        await increment(tx, "hot");
+        await (tx.attempt < ATTEMPT_IN_TURN ? client.kv.put("hot", "0") : client.transact(inner));
+      };
+      expect(await durationOf(sim, client.transact(outer))).toBeLessThan(2_000);
+    }));
+
+  test("does not delay its own commit if the response to its start is lost", () =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      const { transport } = client.context;
+      const call = transport.call.bind(transport);
+      let isLost = false;
+      const observer = sim.client();
+      vi.spyOn(transport, "call").mockImplementation(async (...args) => {
+        const response = await call(...args);
+        const [reservation] = (await observer.kv.getAll(RESERVED)).items;
+        if (isLost || reservation?.version !== 2) return response;
+        isLost = true;
+        throw new ConclaveError("UNAVAILABLE", "unknown", "the connection was lost");
+      });
+      const body: Body = async (tx) => {
+        await increment(tx, "hot");
+        if (tx.attempt < ATTEMPT_IN_TURN) await observer.kv.put("hot", "0");
+      };
+      expect(await durationOf(sim, client.transact(body))).toBeLessThan(2_000);
+      expect(isLost).toBe(true);
+      vi.mocked(transport.call).mockRestore();
+    }));
 
   test("ends when its transaction waits for a condition", () =>
     inSimulation(async (sim) => {

@@ -16,7 +16,8 @@ const GAP_MS = 100;
 
 interface Written {
   readonly key: string;
-  readonly value: string;
+  /** Null if the outcome of the last write is unknown. */
+  readonly value: string | null;
   readonly createRevision: number;
 }
 
@@ -29,18 +30,21 @@ export class Turn {
   /** Infinity until it starts. */
   endsAtMs: number = Number.POSITIVE_INFINITY;
   readonly #context: ClientContext;
+  readonly #outerRank: number;
   /** Null until it starts. */
   #timer: Timer | null = null;
   #leaseId: bigint | null = null;
   #written: Written | null = null;
 
-  constructor(context: ClientContext) {
+  /** @param outerRank the rank of a transaction that awaits this one, or Infinity */
+  constructor(context: ClientContext, outerRank: number) {
     this.#context = context;
+    this.#outerRank = outerRank;
   }
 
   /** The revision that orders it among other turns. Infinity without a reservation. */
   get rank(): number {
-    return this.#written?.createRevision ?? Number.POSITIVE_INFINITY;
+    return Math.min(this.#outerRank, this.#written?.createRevision ?? Number.POSITIVE_INFINITY);
   }
 
   /**
@@ -108,14 +112,14 @@ export class Turn {
       key: `${RESERVED_PREFIX}${nextBelow(context.runtime.prng, RESERVATIONS_MAX)}`,
       createRevision: 0,
     };
-    this.#written = null;
+    // If the response is lost, the turn keeps its rank, or it would wait for its own reservation.
+    this.#written &&= { ...this.#written, value: null };
     const { succeeded, revision, results } = await context
       .txn()
       .if(compare({ key }).createRevision.eq(createRevision))
       .then(LIST_RESERVATIONS, op.put(key, value, { leaseId: this.#leaseId }))
       .commitAs("once", { signal, isReroutable: true });
-    if (!succeeded) return null;
-    this.#written = { key, value, createRevision: createRevision || revision };
-    return results[0];
+    this.#written = succeeded ? { key, value, createRevision: createRevision || revision } : null;
+    return succeeded ? results[0] : null;
   }
 }
