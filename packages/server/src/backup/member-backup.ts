@@ -93,7 +93,8 @@ function sourceForThread(
   const { files, appliedIndex, applied } = snapshot;
   if (files === null) return null;
   // The last copy of the data must be saved if its records are right, whatever else is damaged.
-  const read = member.state.isRepairable ? withBlockChecks(files) : files;
+  const mayBeLastCopy = !member.state.isRepairable || member.consensus.raft.leader === 0n;
+  const read = mayBeLastCopy ? files : withBlockChecks(files);
   return { state: { appliedIndex, applied }, files: read, facts };
 }
 

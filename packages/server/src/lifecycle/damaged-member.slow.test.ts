@@ -189,6 +189,17 @@ test("a sole voter with a wrong checksum sends its intact records", OPTIONS, asy
   expect(existsSync(firstStateOf(cluster, FOLLOWER))).toBe(false);
 });
 
+test("the survivor of a lost majority saves its intact records", OPTIONS, async () => {
+  const cluster = await threeMembers(false);
+  await settle(cluster, LEADER);
+  await cluster.stop([INTACT, FOLLOWER]);
+  const status = () => cluster.callAt(LEADER)(Maintenance.Status, {});
+  await expect.poll(status, POLL).toMatchObject({ leader: 0n });
+  await flipBit(firstStateOf(cluster, LEADER), "trailer", seededPrng(1));
+  await save(cluster, LEADER);
+  expect(existsSync(cluster.backup)).toBe(true);
+});
+
 test("a learner replaces its damaged files without an alarm", OPTIONS, async () => {
   const cluster = await threeMembers(false);
   const call = cluster.callAt(LEADER);
