@@ -143,7 +143,7 @@ export class Contention {
   #currentTurn(): Turn | null {
     const nowMs = this.#context.runtime.clock.nowMs();
     if (this.#turn === null || nowMs >= this.#turn.endsAtMs + TURN_MS_MAX) {
-      this.#turn = new Turn(this.#context, this.#nesting.outerRank);
+      this.#turn = new Turn(this.#context, this.#nesting);
     }
     return nowMs < this.#turn.endsAtMs ? this.#turn : null;
   }

@@ -5,6 +5,7 @@ import { compare } from "../../kv/compare.ts";
 import { op, type RangeResult } from "../../kv/op.ts";
 import { revokeLease } from "../../session/leases.ts";
 import type { Footprint } from "../attempt/footprint.ts";
+import type { Nesting } from "../attempt/nesting.ts";
 import { RESERVATIONS_MAX, TURN_MS_MAX } from "./limits.ts";
 import { queuedValue, RESERVED_PREFIX, reservationValue } from "./reservation-format.ts";
 import { LIST_RESERVATIONS, Reservations } from "./reservations.ts";
@@ -30,21 +31,23 @@ export class Turn {
   /** Infinity until it starts. */
   endsAtMs: number = Number.POSITIVE_INFINITY;
   readonly #context: ClientContext;
-  readonly #outerRank: number;
+  readonly #nesting: Nesting;
   /** Null until it starts. */
   #timer: Timer | null = null;
   #leaseId: bigint | null = null;
   #written: Written | null = null;
 
-  /** @param outerRank the rank of a transaction that awaits this one, or Infinity */
-  constructor(context: ClientContext, outerRank: number) {
+  constructor(context: ClientContext, nesting: Nesting) {
     this.#context = context;
-    this.#outerRank = outerRank;
+    this.#nesting = nesting;
   }
 
-  /** The revision that orders it among other turns. Infinity without a reservation. */
+  /** The revision that orders it among other turns: its own or an outer turn's, else Infinity. */
   get rank(): number {
-    return Math.min(this.#outerRank, this.#written?.createRevision ?? Number.POSITIVE_INFINITY);
+    return Math.min(
+      this.#nesting.outerRank,
+      this.#written?.createRevision ?? Number.POSITIVE_INFINITY,
+    );
   }
 
   /**
