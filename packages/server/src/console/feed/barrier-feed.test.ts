@@ -1,7 +1,7 @@
 // @module-tag console
 // @module-tag needs/node
 
-import { VirtualClock } from "@conclave/base";
+import { assert, VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import type { Member } from "../../member/member.ts";
 import { PAUSE_MS } from "./name-feed.ts";
@@ -32,4 +32,20 @@ test("the scans for many prefixes together take as much time as one", () => {
     return slices;
   };
   expect([slicesOf([..."0123456789"]), slicesOf([""])]).toEqual([50, 50]);
+});
+
+test("a damaged record makes the list incomplete, and does not end the member", () => {
+  const clock = new VirtualClock();
+  const machine = {
+    observeKeys: () => () => {},
+    visitIndexedKeys: (start: string, _end: string, visit: (key: string) => void) =>
+      start === "" && visit("key"),
+    pairOf: () => assert(false, "the disk is corrupted"),
+  };
+  const state = { machine, whenLoaded: (readSlice: () => void) => readSlice() };
+  const feeds = new NameFeeds({ clock, state: state as unknown as Member["state"] });
+  const feed = feeds.barriers("");
+  while (clock.fireNext(10 * PAUSE_MS));
+  expect([feed.isComplete, feed.isTruncated]).toEqual([true, true]);
+  feeds.close();
 });

@@ -38,8 +38,11 @@ export type KeyState =
 
 /** A namespace is not recorded. These are the prefixes of a name that end with a separator. */
 export function possibleNamespacesOf(name: string): readonly string[] {
-  const ends = [...name.matchAll(/[/:._|-]/g)].map(({ index }) => index + 1);
-  return [0, ...ends].slice(0, NAMESPACES_MAX).map((end) => name.slice(0, end));
+  const namespaces = [""];
+  for (const { index } of name.matchAll(/[/:._|-]/g)) {
+    if (namespaces.push(name.slice(0, index + 1)) === NAMESPACES_MAX) break;
+  }
+  return namespaces;
 }
 
 /** Only its ticket, while that is in the history, tells a held barrier from another `key`. */
@@ -160,7 +163,7 @@ export class BarrierFeed {
 
   #read(key: ByteString): void {
     this.#forget(key);
-    const stored = this.#member.state.machine.pairOf(key);
+    const stored = this.#readablePairOf(key);
     if (stored === null || !this.#mayMatter(stored)) return;
     const pair = new KeyValue(NO_NAMESPACE, WireKeyValue.decode(stored));
     if (!Buffer.from(pair.keyText).equals(bytesOf(key))) return; // A name is text.
@@ -178,6 +181,16 @@ export class BarrierFeed {
     else waited.parties.set(key, party);
     this.names.set(name, waited);
     this.#tracked.set(key, waited);
+  }
+
+  /** The scan reads records that no client needs, so a damaged one must not end the member. */
+  #readablePairOf(key: ByteString): Uint8Array | null {
+    try {
+      return this.#member.state.machine.pairOf(key);
+    } catch {
+      this.isTruncated = true;
+      return null;
+    }
   }
 
   #forget(key: ByteString): void {
