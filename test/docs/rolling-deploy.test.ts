@@ -118,6 +118,7 @@ describeEachServer(
       for (let deploy = 0; deploy < 2; deploy++) {
         const next = await start();
         let isDeploying = true;
+        const served = new Map<string, number>();
         const load = async (tenant: string) => {
           for (let nth = 0; isDeploying; nth++) {
             const response = await fetch(`${next.url}/${encodeURIComponent(tenant)}`, {
@@ -125,10 +126,14 @@ describeEachServer(
               body: `${nth}`,
             });
             expect(await response.text()).toBe(`${tenant} received ${nth}`);
+            served.set(tenant, nth + 1);
             await client.sleep("10ms");
           }
         };
         const stopOld = async () => {
+          // As the guide says, a connection that arrives just as the port closes can be reset.
+          const busyTenants = () => [...served.values()].filter((count) => count >= 10);
+          await expect.poll(busyTenants, POLL_OPTIONS).toHaveLength(2);
           // The tenant has to move while this request keeps its owner from exiting.
           const headers = { expect: "100-continue" };
           const slow = request(`${old.url}/acme`, { method: "POST", headers, agent: false });
