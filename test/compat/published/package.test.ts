@@ -103,7 +103,9 @@ describe("a project that installed the tarball", { timeout }, () => {
     const readme = await readFile(join(installed, "README.md"), "utf8");
     const links = [...readme.matchAll(/\]\((?!\w+:)([^)#\s]+)/g)].map(([, link = ""]) => link);
     expect(links).toContain("docs/console.png");
-    expect(links.filter((link) => !existsSync(join(installed, link)))).toEqual([]);
+    // Sources are not published. npm resolves these links in the repository.
+    const pages = links.filter((link) => !/^packages\/[^/]+\/src\b/.test(link));
+    expect(pages.filter((link) => !existsSync(join(installed, link)))).toEqual([]);
   });
 
   test("has no source maps, and no file that refers to one", async () => {
