@@ -142,7 +142,7 @@ class IncomingSnapshot implements ServerStreamHandler {
   onHalfClose(): void {
     this.#then(async () => {
       if (this.#install === null || this.#message === null)
-        throw new Error("the snapshot is empty");
+        throw new Error("the snapshot is empty; see the sender's log");
       // Its records were discarded, so it must not be offered to the core.
       if (!this.#install.isReceiving) throw new Error("a newer snapshot has replaced this one");
       this.#isOver = true;
@@ -262,11 +262,12 @@ export class SnapshotSender {
   sendState(to: MemberId): boolean {
     if (this.#sending.has(to)) return false;
     this.#sending.add(to);
-    const done = (): void => {
+    const done = (isStored: boolean): void => {
       this.#sending.delete(to);
+      if (!isStored) this.#sendEmptyState(to).catch(() => {});
     };
     this.#transfer(to, PeerPath.state, this.#o.raft.term).then(done, (error: unknown) => {
-      done();
+      done(false);
       const reason = error instanceof Error ? error.message : String(error);
       this.#o.logger.warn("failed to send the state to a member that is being repaired", {
         peer: formatId(to),
@@ -274,6 +275,18 @@ export class SnapshotSender {
       });
     });
     return true;
+  }
+
+  /**
+   * Makes the member's attempt fail. If the transfer has failed before its first frame, the member
+   * would otherwise wait for its timeout, and apply nothing meanwhile.
+   */
+  async #sendEmptyState(to: MemberId): Promise<void> {
+    const route = this.#o.callerTo(to);
+    if (route === null) return;
+    const traffic = this.#o.traffic.of(to);
+    using stream = new SendingStream(route.caller, PeerPath.state, route.metadata, traffic);
+    await stream.finish();
   }
 
   async #transfer(to: MemberId, path: string, term: Term): Promise<boolean> {
