@@ -214,6 +214,40 @@ test("all members recover if they find wrong checksums at the same time", OPTION
   for (const at of all) await expectValues(cluster, at);
 });
 
+test.each([
+  { place: "trailer", order: "together" },
+  { place: "value", order: "together" },
+  { place: "value", order: "in turn" },
+] as const)(
+  "two members serve while the third is down, if they find a damaged $place $order",
+  OPTIONS,
+  async ({ place, order }) => {
+    const cluster = await threeMembers(false);
+    const damaged = [FOLLOWER, LEADER];
+    for (const at of damaged) await settle(cluster, at);
+    await cluster.stop([INTACT]);
+    for (const at of damaged) await flipBit(firstStateOf(cluster, at), place, seededPrng(1));
+    // The follower's repair makes the leader read its files.
+    const readers = order === "together" ? damaged : [FOLLOWER];
+    const hashes = readers.map((at) => cluster.callAt(at)(Maintenance.HashKV, {}));
+    await Promise.all(hashes.map((hash) => expect(hash).rejects.toThrow(DIFFER)));
+    const calls = damaged.map(cluster.callAt);
+    const alarms = async () => (await calls[0]!(Maintenance.Alarm, {})).alarms;
+    await expect.poll(alarms, POLL).not.toEqual([]);
+    let servedCount = 0;
+    const countServedInARow = async () => {
+      const put = Promise.any(calls.map((call) => call(KV.Put, { key: bytes("k") })));
+      const [{ status }] = await Promise.allSettled([put]);
+      servedCount = status === "fulfilled" ? servedCount + 1 : 0;
+      return servedCount;
+    };
+    await expect.poll(countServedInARow, POLL).toBeGreaterThan(20);
+    await cluster.launch(INTACT);
+    await expect.poll(() => existsSync(firstStateOf(cluster, FOLLOWER)), POLL).toBe(false);
+    await expectRecovery(cluster, LEADER);
+  },
+);
+
 test("a sole voter with a wrong checksum sends its intact records", OPTIONS, async () => {
   const cluster = await threeMembers(false);
   const call = cluster.callAt(LEADER);

@@ -22,6 +22,7 @@ export class StateCheck {
   readonly #o: MemberOptions;
   readonly #state: MemberState;
   readonly #consensus: Consensus;
+  readonly #peers: Peers;
   readonly #alarms: ClusterAlarms;
   readonly #repair: StateRepair;
   #nextComparisonMs = 0;
@@ -41,6 +42,7 @@ export class StateCheck {
     this.#o = options;
     this.#state = state;
     this.#consensus = consensus;
+    this.#peers = peers;
     this.#alarms = alarms;
     const { machine } = state;
     this.quarantine = new Quarantine({
@@ -79,9 +81,11 @@ export class StateCheck {
     return { checkpoints, copiedAt };
   }
 
+  /** False if no member could send them, because then no other member could serve either. */
   get #needsNewFiles(): boolean {
     const state = this.#state;
-    return state.difference !== null && state.machine.isLoaded && state.isRepairable;
+    if (state.difference === null || !state.machine.isLoaded) return false;
+    return state.repairSources.some((id) => this.#peers.links.failureOf(id) === null);
   }
 
   #requestQuarantine(): void {

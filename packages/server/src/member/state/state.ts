@@ -1,5 +1,5 @@
 import { byteStringOf, type Timer } from "@conclave/base";
-import type { Raft } from "@conclave/raft";
+import type { MemberId, Raft } from "@conclave/raft";
 import {
   KeyValueHash,
   type RefusedResult,
@@ -234,13 +234,17 @@ export class MemberState {
     return this.#difference ?? (count >= READ_ERRORS_MAX ? error : null);
   }
 
-  /** Whether another voter has a state that is not known to be damaged. */
-  get isRepairable(): boolean {
+  /** The other voters whose states are not known to be damaged. */
+  get repairSources(): readonly MemberId[] {
     const { machine } = this;
-    return [...machine.members()].some(
-      ([id, { isLearner }]) =>
-        id !== this.#o.id && !isLearner && !machine.isAlarmRaisedFor(AlarmType.CORRUPT, id),
-    );
+    return [...machine.members()]
+      .filter(([id, { isLearner }]) => id !== this.#o.id && !isLearner)
+      .map(([id]) => id)
+      .filter((id) => !machine.isAlarmRaisedFor(AlarmType.CORRUPT, id));
+  }
+
+  get isRepairable(): boolean {
+    return this.repairSources.length > 0;
   }
 
   /** Returns a function that rethrows a reader's error, and records it if the files are damaged. */
