@@ -219,7 +219,7 @@ test.each([
   { place: "value", order: "together" },
   { place: "value", order: "in turn" },
 ] as const)(
-  "two members serve while the third is down, if they find a damaged $place $order",
+  "the cluster serves while a voter is down, if both others find a damaged $place $order",
   OPTIONS,
   async ({ place, order }) => {
     const cluster = await threeMembers(false);

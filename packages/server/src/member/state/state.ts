@@ -37,7 +37,7 @@ const WATCH_BUDGET_BYTES = 32 * 1024 * 1024;
 const READ_ERRORS_MAX = 3;
 
 const DAMAGED =
-  "this member's files are damaged; it will replace its state with another member's: check its disk";
+  "this member's files are damaged; it will replace its state as soon as an intact member is running: check its disk";
 const DAMAGED_WITHOUT_REPAIR =
   "backup refused: this member's files are damaged, so its state would not survive a restart; replace this member, or restore the last backup if it is the only one";
 
