@@ -295,7 +295,10 @@ describe("client commands", () => {
     ]);
     await (await back!)?.close();
     const failed = (problem: string) => ({ code: 1, output: "", errors: `conclave: ${problem}\n` });
-    expect(plain).toEqual(failed(refused() + remedy));
+    // The deadline can pass during the last attempt, which the message then mentions first.
+    const lastAttempt = /no response from \S+ within \d+ ms; before that, KV\/Range: /;
+    const errors = plain.errors.replace(lastAttempt, "");
+    expect({ ...plain, errors }).toEqual(failed(refused() + remedy));
     expect(impatient).toEqual(failed(`${refused()}${remedy}; --timeout 60s waits for it`));
     expect(late).toEqual(failed(refused() + remedy));
     expect(stopped.code).toBe(130);
