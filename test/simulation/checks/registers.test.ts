@@ -24,6 +24,18 @@ test("sequential writes, swaps and reads of a register are linearizable", () => 
   expect(() => checkRegisters([...history, read("b", 8)])).not.toThrow();
 });
 
+test("many reads without a response do not exhaust the search", () => {
+  const reads = Array.from({ length: 30 }, (_, at) => read("", 4 + at));
+  const unanswered = [write("b", 2), ...reads].map((each) => ({
+    ...each,
+    output: undefined,
+    completedAt: Number.POSITIVE_INFINITY,
+  }));
+  const endingWith = (value: string) => [write("a", 0), ...unanswered, read(value, 50)];
+  expect(() => checkRegisters(endingWith("a"))).not.toThrow();
+  expect(() => checkRegisters(endingWith(""))).toThrow("M6: r/0 is not linearizable");
+});
+
 test.each<[why: string, history: RegisterOperation[]]>([
   ["a stale read", [write("a", 0), write("b", 2), read("a", 4)]],
   ["a lost update", [write("a", 0), swap("a", "b", "written", 2), swap("a", "c", "written", 4)]],

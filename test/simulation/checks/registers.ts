@@ -17,8 +17,12 @@ const REGISTER = {
 
 /** M6, by another way: a search that knows no revision and no log, for each key. A search given up is a failure. */
 export function checkRegisters(operations: readonly RegisterOperation[]): void {
-  for (const key of new Set(operations.map((operation) => operation.key))) {
-    const ofKey = operations.filter((operation) => operation.key === key);
+  // A read without a response fits into any order, and each one would double the search.
+  const relevant = operations.filter(
+    ({ input, output }) => input.kind !== "read" || output !== undefined,
+  );
+  for (const key of new Set(relevant.map((operation) => operation.key))) {
+    const ofKey = relevant.filter((operation) => operation.key === key);
     const verdict = linearizability(REGISTER, ofKey);
     check(verdict === "linearizable", () => `M6: ${key} is ${verdict}: ${JSON.stringify(ofKey)}`);
   }
