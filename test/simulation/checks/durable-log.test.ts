@@ -126,6 +126,19 @@ describe("a member that restarts without part of its durable state", () => {
     });
   });
 
+  test("may have overwritten entries again, if it records the loss of their replacements", () => {
+    const restart = (log: number[], lostTail: LogPosition | null) => {
+      const { disk, raft } = live({ log: [1, 1, 1] });
+      raft.step(append(3, [1, 1], [3, 3]));
+      drain(raft);
+      return () => disk.follow(solo({ log, term: 3 }), lostTail);
+    };
+    expect(restart([1, 1, 1], { index: 3, term: 3 })).not.toThrow();
+    expect(restart([1, 1, 1], null)).toThrow("lost durable entry 2");
+    expect(restart([1, 1, 1], { index: 2, term: 3 })).toThrow("lost durable entry 3");
+    expect(restart([1, 2, 2], { index: 3, term: 3 })).toThrow("lost durable entry 2");
+  });
+
   test("is accepted if it records what it may have lost", () => {
     const after = { log: [1], term: 2 };
     expect(lost({ log: [1, 2] }, after, { index: 2, term: 2 })).not.toThrow();

@@ -29,6 +29,8 @@ export class DurableLog implements DurableView {
   readonly #name: string;
   /** Handed to the disk, in order. Bounded by what the core has under way. */
   #handed: Ready[] = [];
+  /** The positions of all entries that were ever durable here, as `index/term`. */
+  readonly #everDurable = new Set<string>();
 
   constructor(name: string) {
     this.#name = name;
@@ -53,6 +55,7 @@ export class DurableLog implements DurableView {
     const { compactedIndex: index, firstIndex, lastIndex } = log;
     this.snapshot = { index, term: log.termAt(index) ?? 0, membership: log.membershipAt(index) };
     this.entries = log.slice(firstIndex, lastIndex + 1);
+    this.#remember(this.entries);
     // What was written before the end of the last life and never reported is durable, too, once it is read back.
     this.lastIndexMax = Math.max(this.lastIndexMax, this.lastIndex);
     this.#tap(raft);
@@ -75,10 +78,16 @@ export class DurableLog implements DurableView {
       const [kept, had] = [log.termAt(index), this.termAt(index)];
       const isOverwritten = kept !== null && this.#isHanded(index, kept);
       // What is damaged is not kept, but the member knows that it may have acknowledged it.
-      const isKept = kept === had || isOverwritten || (kept === null && this.#isLost(index, had));
+      // If the damaged record had overwritten an uncommitted entry, that entry is back.
+      const isAsBefore = kept === null || this.#everDurable.has(`${index}/${kept}`);
+      const isKept = kept === had || isOverwritten || (isAsBefore && this.#isLost(index, had));
       check(isKept, () => `R18: ${name} lost durable entry ${index} of term ${had}, has ${kept}`);
-      if (kept !== had && kept !== null) return;
+      if (kept !== had && isOverwritten) return;
     }
+  }
+
+  #remember(entries: readonly Entry[]): void {
+    for (const { index, term } of entries) this.#everDurable.add(`${index}/${term}`);
   }
 
   /**
@@ -136,6 +145,7 @@ export class DurableLog implements DurableView {
     if (first !== undefined) {
       this.entries.length = Math.min(this.entries.length, first.index - this.snapshot.index - 1);
       for (const entry of entries) this.entries.push(entry);
+      this.#remember(entries);
     }
     this.lastIndexMax = Math.max(this.lastIndexMax, this.lastIndex);
   }

@@ -65,6 +65,19 @@ describe("locks of the SDK", () => {
     expect(() => checkSdkHolds(holds, model, false)).not.toThrow();
   });
 
+  test("may learn of a grant after their successor under clock drift, if their key has gone", () => {
+    const expired = new ReferenceModel();
+    expired.put(PutRequest.create({ key: bytesOfText("lock/a") }));
+    expired.delete(DeleteRangeRequest.create({ key: bytesOfText("lock/a") }));
+    expired.put(PutRequest.create({ key: bytesOfText("lock/b") }));
+    const late = sdkHold(2, 5, 20);
+    const holds = [sdkHold(4, 0, 10), late];
+    expect(() => checkSdkHolds(holds, expired, false)).not.toThrow();
+    expect(() => checkSdkHolds(holds, expired, true)).toThrow("K2");
+    expect(() => checkSdkHolds([sdkHold(2, 0, 0), ...holds], expired, false)).toThrow("K2");
+    expect(() => checkSdkHolds([sdkHold(3, 0, 10), late], model, false)).toThrow("K2");
+  });
+
   test.each<[problem: string, why: string, holds: SdkHold[]]>([
     ["K2: no key was made at 4", "a fence that is a deletion", [sdkHold(4, 0, 10)]],
     ["K2: no key was made at 9", "an unknown fence", [sdkHold(9, 0, 10)]],

@@ -42,6 +42,8 @@ export function checkSdkHolds(
     );
     check(made, () => `K2: no key was made at ${fence}, the fence of ${client} for ${name}`);
     const last = lastByName.get(name);
+    // A fast clock can expire a lease while its grant is still on the way to the client.
+    if (!areClocksTrue && last !== undefined && isLateGrant(hold, last, holds, model)) continue;
     // The sections of a retained lock share its key.
     const isRetained = last?.mayRetain && last.client === client && last.fence === fence;
     check(
@@ -56,4 +58,24 @@ export function checkSdkHolds(
     );
     lastByName.set(name, hold);
   }
+}
+
+/** Whether the key of `hold` was gone before that of `last` existed, and its fence is used once. */
+function isLateGrant(
+  { name, fence }: SdkHold,
+  last: SdkHold,
+  holds: readonly SdkHold[],
+  model: ReferenceModel,
+): boolean {
+  if (fence >= last.fence || deletionOf(fence, model) > last.fence) return false;
+  return holds.filter((each) => each.name === name && each.fence === fence).length === 1;
+}
+
+/** The revision that deleted the key of a fence, or Infinity. */
+function deletionOf(fence: number, { ledger }: ReferenceModel): number {
+  const created = ledger.find(({ pair }) => pair?.create === fence);
+  const deleted = ledger.find(
+    ({ key, revision, pair }) => key === created?.key && revision > fence && pair === null,
+  );
+  return deleted?.revision ?? Number.POSITIVE_INFINITY;
 }
