@@ -17,6 +17,8 @@ import { SpaceReclaimer } from "./space-reclaimer.ts";
 
 const MIB = 1024 * 1024;
 const VALUE = Buffer.alloc(MIB, "v");
+/** LevelDB's write buffer, and the value that fills it. */
+const MEMTABLE_BYTES_MAX = 8 * MIB + VALUE.length;
 /** A member whose turn does not come within a test. */
 const LAST_OF_MANY = { index: 999, count: 1_000 };
 
@@ -64,6 +66,9 @@ async function setUp(position = { index: 0, count: 1 }) {
         PutRequest.encode({ key: Buffer.from(keyOf(nth)), value: VALUE }),
       );
     }
+    // The reclaimer measures only tables, which LevelDB writes in the background.
+    const unflushedBytes = async () => machine.sizeBytes - (await store.sizeBytes());
+    await vi.waitUntil(async () => (await unflushedBytes()) < MEMTABLE_BYTES_MAX, 60_000);
   };
   const compact = () =>
     apply(CommandKind.COMPACT, CompactionRequest.encode({ revision: machine.revision }));

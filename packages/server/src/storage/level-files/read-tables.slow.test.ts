@@ -148,6 +148,8 @@ describe.each([
     expect(tablesIn(path).filter((name) => before.includes(name))).toEqual([]);
     expect(await recordsOf(held)).toEqual(expected);
     const heldBytes = held.files!.tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    // LevelDB may still append to its diagnostic log.
+    await rm(join(path, "LOG"));
     const filesBytes = await level.filesBytes!();
     await held.release();
     expect(filesBytes - (await level.filesBytes!())).toBe(heldBytes);

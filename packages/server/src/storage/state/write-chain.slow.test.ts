@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { nextBelow, nextChance, type Prng, seededPrng, systemClock } from "@conclave/base";
 import { testSeeds } from "@conclave/base/testing";
 import { META } from "@conclave/state-machine";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { StateCorruption } from "../disk/errors.ts";
 import { MemoryDisk } from "../disk/memory-disk.ts";
 import { temporaryDirectory } from "../testing/directory-run.ts";
@@ -291,9 +291,15 @@ describe("milestones", () => {
       store.seal(revision);
       if (revision % 25 === 0) await store.sync();
     }
+    const readDiary = () => readFile(join(path, "LOG"), "utf8");
+    // Closing cancels the background work that has not started.
+    await vi.waitFor(async () => {
+      const text = await readDiary();
+      expect(text.match(/Level-0 table #\d+: \d+ bytes OK/g)?.length).toBeGreaterThan(9);
+      expect(text).toContain("Compacting");
+    }, 30_000);
     await store.close();
-    const diary = await readFile(join(path, "LOG"), "utf8");
-    expect(diary.match(/Level-0 table #\d+: \d+ bytes OK/g)?.length).toBeGreaterThan(9);
+    const diary = await readDiary();
     // The first table contains the deleted markers, which sort after all revisions until a compaction removes them.
     expect(diary.match(/Compacting/g) ?? [], diary).toHaveLength(1);
   });
