@@ -297,13 +297,16 @@ describe("client commands", () => {
     const failed = (problem: string) => ({ code: 1, output: "", errors: `conclave: ${problem}\n` });
     // The deadline can pass during the last attempt, which the message then mentions first.
     const lastAttempt = /no response from \S+ within \d+ ms; before that, KV\/Range: /;
-    const errors = plain.errors.replace(lastAttempt, "");
-    expect({ ...plain, errors }).toEqual(failed(refused() + remedy));
-    expect(impatient).toEqual(failed(`${refused()}${remedy}; --timeout 60s waits for it`));
+    const brief = (outcome: Outcome): Outcome => ({
+      ...outcome,
+      errors: outcome.errors.replace(lastAttempt, ""),
+    });
+    expect(brief(plain)).toEqual(failed(refused() + remedy));
+    expect(brief(impatient)).toEqual(failed(`${refused()}${remedy}; --timeout 60s waits for it`));
     expect(late).toEqual(failed(refused() + remedy));
     expect(stopped.code).toBe(130);
     const waiting = `conclave: ${refused(otherPort)}waiting for it until --timeout\n`;
-    expect(patient).toEqual({ code: 7, output: "", errors: waiting });
+    expect(brief(patient)).toEqual({ code: 7, output: "", errors: waiting });
   }, 60_000);
 
   test("lock and elect keep waiting through an outage that outlasts their session", async () => {
