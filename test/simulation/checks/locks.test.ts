@@ -78,6 +78,17 @@ describe("locks of the SDK", () => {
     expect(() => checkSdkHolds([sdkHold(3, 0, 10), late], model, false)).toThrow("K2");
   });
 
+  test("may not start late if their key was never first in the queue, even under clock drift", () => {
+    const waited = new ReferenceModel();
+    waited.put(PutRequest.create({ key: bytesOfText("lock/holder") }));
+    waited.put(PutRequest.create({ key: bytesOfText("lock/waiter") }));
+    waited.delete(DeleteRangeRequest.create({ key: bytesOfText("lock/waiter") }));
+    waited.delete(DeleteRangeRequest.create({ key: bytesOfText("lock/holder") }));
+    waited.put(PutRequest.create({ key: bytesOfText("lock/next") }));
+    const holds = [sdkHold(2, 0, 10), sdkHold(6, 10, 20), sdkHold(3, 15, 30)];
+    expect(() => checkSdkHolds(holds, waited, false)).toThrow("K2: job: the fence of c3 is 3");
+  });
+
   test.each<[problem: string, why: string, holds: SdkHold[]]>([
     ["K2: no key was made at 4", "a fence that is a deletion", [sdkHold(4, 0, 10)]],
     ["K2: no key was made at 9", "an unknown fence", [sdkHold(9, 0, 10)]],

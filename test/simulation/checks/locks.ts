@@ -60,22 +60,28 @@ export function checkSdkHolds(
   }
 }
 
-/** Whether the key of `hold` was gone before that of `last` existed, and its fence is used once. */
+/** Whether `hold` was granted and had ended before the key of `last` existed, and starts once. */
 function isLateGrant(
   { name, fence }: SdkHold,
   last: SdkHold,
   holds: readonly SdkHold[],
   model: ReferenceModel,
 ): boolean {
-  if (fence >= last.fence || deletionOf(fence, model) > last.fence) return false;
-  return holds.filter((each) => each.name === name && each.fence === fence).length === 1;
+  if (fence >= last.fence) return false;
+  if (holds.filter((each) => each.name === name && each.fence === fence).length > 1) return false;
+  return model.ledger
+    .filter(({ pair }) => pair?.create === fence)
+    .every(({ key }) => {
+      const deletion = deletionOf(key, fence, model);
+      const queue = key.slice(0, key.lastIndexOf("/") + 1);
+      return deletion <= last.fence && firstInQueue(model, queue, deletion - 1)?.key === key;
+    });
 }
 
-/** The revision that deleted the key of a fence, or Infinity. */
-function deletionOf(fence: number, { ledger }: ReferenceModel): number {
-  const created = ledger.find(({ pair }) => pair?.create === fence);
+/** The first revision after `from` that deleted the key, or Infinity. */
+function deletionOf(key: string, from: number, { ledger }: ReferenceModel): number {
   const deleted = ledger.find(
-    ({ key, revision, pair }) => key === created?.key && revision > fence && pair === null,
+    (change) => change.key === key && change.revision > from && change.pair === null,
   );
   return deleted?.revision ?? Number.POSITIVE_INFINITY;
 }
