@@ -1,5 +1,5 @@
 import { Status, type StatusCode } from "@conclave/base";
-import type { CallStatus } from "@conclave/rpc";
+import type { CallOptions, CallStatus } from "@conclave/rpc";
 import { LIMIT_EXCEEDED, quarantined } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { CompactedError, ConclaveError, type ErrorCode, type Outcome } from "../errors/errors.ts";
@@ -140,6 +140,22 @@ function outcomeOf(status: CallStatus, requestBytes: number): Outcome {
   if (status.isInferred) return "unknown";
   const isRefused = REFUSING_STATUS.has(status.code) || isOversizeRequest(status, requestBytes);
   return isRefused ? "not-applied" : "unknown";
+}
+
+/**
+ * Reports a unary call that the server or a proxy has cancelled as an outage. Recent versions of
+ * grpc-go reset a stream at its deadline, which can be before the client's own timer has fired.
+ * A channel that closes cancels only the calls that it has not sent.
+ */
+export function remoteCancelAsOutage(
+  status: CallStatus,
+  { signal, timeoutMs = Number.POSITIVE_INFINITY }: CallOptions,
+  elapsedMs: number,
+): CallStatus {
+  if (status.code !== Status.CANCELLED) return status;
+  if (signal?.aborted || !status.mayHaveReachedServer) return status;
+  if (elapsedMs < timeoutMs) return { ...status, code: Status.UNAVAILABLE };
+  return { ...status, code: Status.DEADLINE_EXCEEDED, message: "context deadline exceeded" };
 }
 
 /** Returns the name in a method path, such as `KV/Range`. */

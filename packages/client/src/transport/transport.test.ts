@@ -65,6 +65,35 @@ test("a call that times out during retries reports the earlier error", async () 
   });
 });
 
+test("a read that the server has cancelled is retried", async () => {
+  const error = await errorAfter(read, { ...broke, code: Status.CANCELLED }, ranOutOfTime);
+  expect(error).toMatchObject({ code: "TIMEOUT" });
+});
+
+test.each([
+  { by: "the server at its deadline", afterMs: 5_000, code: "TIMEOUT" },
+  { by: "the server before its deadline", afterMs: 4_999, code: "UNAVAILABLE" },
+  { by: "its signal", afterMs: 5_000, isAborted: true, code: "CANCELLED" },
+  { by: "a closed channel", afterMs: 0, isSent: false, code: "CANCELLED" },
+])(
+  "a write that is cancelled by $by fails with $code, and is not repeated",
+  async ({ afterMs, code, isAborted = false, isSent = true }) => {
+    const caller = new ScriptedCaller();
+    const clock = new VirtualClock();
+    const retry = { retriesMax: 3, delayMinMs: 0, delayMaxMs: 0 };
+    const runtime = { clock, prng: seededPrng(1) };
+    const transport = new Transport(caller, runtime, { timeoutMs: 5_000, retry });
+    const controller = new AbortController();
+    const failing = transport.call(KV.Put, {}, "once", { signal: controller.signal });
+    clock.advance(afterMs);
+    if (isAborted) controller.abort();
+    caller.takeUnary().fail(Status.CANCELLED, "cancelled", isSent);
+    const outcome = isSent ? "unknown" : "not-applied";
+    await expect(failing).rejects.toMatchObject({ code, outcome });
+    expect(caller.unaryCalls).toEqual([]);
+  },
+);
+
 test.each(["unresponsive", "rerouted"] as const)(
   "a timeout names the missing leader although the channel has then moved the call (%s)",
   async (cause) => {

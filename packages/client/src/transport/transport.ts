@@ -38,7 +38,13 @@ import {
   type StreamObserver,
 } from "./message-stream.ts";
 import { RestoreDetector } from "./restore-detector.ts";
-import { type Effect, errorOfStatus, methodOf, protocolError } from "./status-errors.ts";
+import {
+  type Effect,
+  errorOfStatus,
+  methodOf,
+  protocolError,
+  remoteCancelAsOutage,
+} from "./status-errors.ts";
 
 /** The number of retries and the delays between them. Times in ms. */
 export interface RetryPolicy {
@@ -517,7 +523,10 @@ export class Transport {
     if (signal?.aborted) return Promise.reject(endedBy(signal, "not-applied"));
     return new Promise((resolve, reject) => {
       const options = this.#optionsOf(call);
-      this.#caller.unary(method.path, bytes, options, (status, response) => {
+      const { clock } = this.#runtime;
+      const startedMs = clock.nowMs();
+      this.#caller.unary(method.path, bytes, options, (received, response) => {
+        const status = remoteCancelAsOutage(received, options, clock.nowMs() - startedMs);
         if (this.#isResent(call, status)) return resolve(this.#attempt(call));
         call.status = status;
         if (response === null) return reject(this.#onAttemptFailed(call, status));
