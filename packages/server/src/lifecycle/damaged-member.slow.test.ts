@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
-import { Cluster, KV, Lease, Maintenance } from "@conclave/wire";
+import { AlarmAction, AlarmType, Cluster, KV, Lease, Maintenance } from "@conclave/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { TableCursor, TableUnreadable } from "../storage/level-files/table-file.ts";
 import { flipBit, largestTable, PLACES, type Place } from "../storage/testing/table-flips.ts";
@@ -81,6 +81,22 @@ async function expectRecovery(cluster: RestorableCluster, damaged: number): Prom
   await cluster.stop();
   await cluster.start();
   for (const at of [LEADER, INTACT, FOLLOWER]) await expectValues(cluster, at);
+}
+
+/** Waits until one or another of these members has accepted every write for two seconds. */
+async function expectSteadyWrites(
+  cluster: RestorableCluster,
+  members: readonly number[],
+): Promise<void> {
+  const calls = members.map(cluster.callAt);
+  let servedCount = 0;
+  const countServedInARow = async () => {
+    const put = Promise.any(calls.map((call) => call(KV.Put, { key: bytes("k") })));
+    const [{ status }] = await Promise.allSettled([put]);
+    servedCount = status === "fulfilled" ? servedCount + 1 : 0;
+    return servedCount;
+  };
+  await expect.poll(countServedInARow, POLL).toBeGreaterThan(20);
 }
 
 const save = (cluster: RestorableCluster, at: number) =>
@@ -231,20 +247,36 @@ test.each([
     const readers = order === "together" ? damaged : [FOLLOWER];
     const hashes = readers.map((at) => cluster.callAt(at)(Maintenance.HashKV, {}));
     await Promise.all(hashes.map((hash) => expect(hash).rejects.toThrow(DIFFER)));
-    const calls = damaged.map(cluster.callAt);
-    const alarms = async () => (await calls[0]!(Maintenance.Alarm, {})).alarms;
+    const call = cluster.callAt(FOLLOWER);
+    const alarms = async () => (await call(Maintenance.Alarm, {})).alarms;
     await expect.poll(alarms, POLL).not.toEqual([]);
-    let servedCount = 0;
-    const countServedInARow = async () => {
-      const put = Promise.any(calls.map((call) => call(KV.Put, { key: bytes("k") })));
-      const [{ status }] = await Promise.allSettled([put]);
-      servedCount = status === "fulfilled" ? servedCount + 1 : 0;
-      return servedCount;
-    };
-    await expect.poll(countServedInARow, POLL).toBeGreaterThan(20);
+    await expectSteadyWrites(cluster, damaged);
     await cluster.launch(INTACT);
     await expect.poll(() => existsSync(firstStateOf(cluster, FOLLOWER)), POLL).toBe(false);
     await expectRecovery(cluster, LEADER);
+  },
+);
+
+test.each([{ hasAlarms: false }, { hasAlarms: true }])(
+  "the cluster serves if its only intact voter needs a snapshot (both alarms raised: $hasAlarms)",
+  OPTIONS,
+  async ({ hasAlarms }) => {
+    const cluster = await threeMembers(true);
+    const damaged = [LEADER, INTACT];
+    for (const at of damaged) await damage(cluster, at, "value");
+    await cluster.launch(FOLLOWER);
+    const call = cluster.callAt(LEADER);
+    const alarms = async () => (await call(Maintenance.Alarm, {})).alarms;
+    await expect.poll(alarms, POLL).not.toEqual([]);
+    await expectSteadyWrites(cluster, damaged);
+    if (hasAlarms) {
+      // Two members do this themselves if they find their damage at the same time.
+      const alarm = { action: AlarmAction.ACTIVATE, alarm: AlarmType.CORRUPT };
+      await call(Maintenance.Alarm, { ...alarm, memberID: await idOf(cluster, INTACT) });
+      await expectSteadyWrites(cluster, damaged);
+    }
+    await expectValues(cluster, INTACT);
+    expect(existsSync(firstStateOf(cluster, FOLLOWER))).toBe(true);
   },
 );
 

@@ -76,16 +76,28 @@ export class StateCheck {
   /** This member's report for the leader's comparison. */
   report(): StateReport {
     const { copiedAt } = this.#o.storage;
-    // The digests come from memory, so they would end the quarantine before the repair.
-    const checkpoints = this.#needsNewFiles ? [] : this.#state.machine.checkpoints();
-    return { checkpoints, copiedAt };
+    const { machine } = this.#state;
+    // The digests come from memory, so they would end the quarantine before the repair. But a
+    // leader that cannot hand over needs them to end its own.
+    const awaitsRepair =
+      this.#needsNewFiles &&
+      !machine.isAlarmRaisedFor(AlarmType.CORRUPT, this.#consensus.raft.leader);
+    return { checkpoints: awaitsRepair ? [] : machine.checkpoints(), copiedAt };
   }
 
   /** False if no member could send them, because then no other member could serve either. */
   get #needsNewFiles(): boolean {
     const state = this.#state;
     if (state.difference === null || !state.machine.isLoaded) return false;
-    return state.repairSources.some((id) => this.#peers.links.failureOf(id) === null);
+    return state.repairSources.some(
+      (id) => this.#peers.links.failureOf(id) === null && !this.#needsSnapshot(id),
+    );
+  }
+
+  /** Whether a voter cannot lead before it has this member's files. Only the leader knows that. */
+  #needsSnapshot(voter: MemberId): boolean {
+    const { progress, firstIndex } = this.#consensus.raft;
+    return progress.some(({ id, match }) => id === voter && match < firstIndex - 1);
   }
 
   #requestQuarantine(): void {
@@ -161,7 +173,9 @@ export class StateCheck {
   }
 
   #maybeHandOver(): void {
-    if (this.#isHandingOver) return;
+    // A transfer that cannot succeed would block the proposal that ends the quarantine.
+    const hasNoSuccessor = this.#state.difference !== null && !this.#needsNewFiles;
+    if (this.#isHandingOver || hasNoSuccessor) return;
     this.#isHandingOver = true;
     this.#consensus.handOver().finally(() => {
       this.#isHandingOver = false;

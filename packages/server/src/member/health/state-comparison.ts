@@ -95,8 +95,8 @@ export class StateComparison {
   }
 
   /**
-   * A leader with damaged files compares only if all other running voters have the alarm. If they
-   * left the quarantine together, each would return to it, expecting the others to repair it.
+   * A leader with damaged files compares only if no other voter can take over. If the damaged
+   * voters left the quarantine together, each would return to it, expecting a repair by the others.
    */
   #toRelease(agreeing: readonly MemberId[]): readonly MemberId[] {
     const { machine, self } = this.#o;
