@@ -1,7 +1,8 @@
+import type { Clock } from "@conclave/base";
 import type { Caller, CallStatus, Failover, ProbeResult, Survey } from "@conclave/rpc";
 import { Cluster, Maintenance, PROBE_INTERVAL_TRAILER } from "@conclave/wire";
 import { isKind } from "../runtime/retry.ts";
-import { errorOfStatus } from "./status-errors.ts";
+import { errorOfStatus, remoteCancelAsOutage } from "./status-errors.ts";
 
 /**
  * A linearizable read that needs no permission. Only a member that reaches a majority and has applied the log answers it.
@@ -13,11 +14,15 @@ const SURVEY_REQUEST = Maintenance.Status.request.encode({});
 const OPTIONS = { timeoutMs: 5_000, isProbe: true } as const;
 
 /** The calls with which a channel examines the members. */
-export function memberProbes(caller: Caller): Omit<Failover, "kind"> {
+export function memberProbes(caller: Caller, clock: Clock): Omit<Failover, "kind"> {
   return {
     probe(endpoint, onResult) {
       const options = { ...OPTIONS, endpoint, metadata: { hasleader: "true" } };
-      caller.unary(PROBE.path, PROBE_REQUEST, options, (...end) => onResult(resultOf(...end)));
+      const startedMs = clock.nowMs();
+      caller.unary(PROBE.path, PROBE_REQUEST, options, (received, response) => {
+        const status = remoteCancelAsOutage(received, options, clock.nowMs() - startedMs);
+        onResult(resultOf(status, response));
+      });
     },
     survey(endpoint, onResult) {
       const options = { ...OPTIONS, endpoint };

@@ -9,7 +9,7 @@ import type {
 import type { MethodDescriptor } from "@conclave/wire";
 import type { ConclaveError } from "../errors/errors.ts";
 import type { Wording } from "../errors/wording.ts";
-import { errorOfStatus, protocolError } from "./status-errors.ts";
+import { errorOfStatus, protocolError, remoteCancelAsOutage } from "./status-errors.ts";
 
 /** The client's end of a typed stream. */
 export interface MessageStream<Request> {
@@ -86,6 +86,7 @@ export function openMessageStream<Request, Response, RequestInit, ResponseInit>(
     over = true;
     handler.onEnd(error);
   };
+  const errorOf = (status: CallStatus) => errorOfStatus(status, "read", method.path, 0, wording);
   const { onNewToken } = handler;
   const bytesHandler: TokenStreamHandler = {
     onMessage: (bytes) => {
@@ -103,9 +104,9 @@ export function openMessageStream<Request, Response, RequestInit, ResponseInit>(
     },
     onEnd: (status) => {
       if (status.code !== Status.OK || handler.onDone === undefined) {
-        const error = errorOfStatus(status, "read", method.path, 0, wording);
-        if (!over) observer.onFailed(error, status);
-        end(error);
+        // A proxy may cancel an idle stream, so that does not count against the member.
+        if (!over) observer.onFailed(errorOf(status), status);
+        end(errorOf(remoteCancelAsOutage(status, options, 0)));
       } else if (!over) {
         over = true;
         handler.onDone();

@@ -143,7 +143,7 @@ function outcomeOf(status: CallStatus, requestBytes: number): Outcome {
 }
 
 /**
- * Reports a unary call that the server or a proxy has cancelled as an outage. Recent versions of
+ * Reports a call that the server or a proxy has cancelled as an outage. Recent versions of
  * grpc-go reset a stream at its deadline, which can be before the client's own timer has fired.
  * A channel that closes cancels only the calls that it has not sent.
  */

@@ -4,8 +4,9 @@
 import { Status, type StatusCode, seededPrng, VirtualClock } from "@conclave/base";
 import type { Cause } from "@conclave/rpc";
 import { Auth, KV, Lease } from "@conclave/wire";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { ScriptedCaller } from "../testing/scripted-caller.ts";
+import { memberProbes } from "./member-probe.ts";
 import { Transport } from "./transport.ts";
 
 interface Failure {
@@ -93,6 +94,27 @@ test.each([
     expect(caller.unaryCalls).toEqual([]);
   },
 );
+
+test("a stream that the server has cancelled ends with an outage", () => {
+  const caller = new ScriptedCaller();
+  const retry = { retriesMax: 0, delayMinMs: 0, delayMaxMs: 0 };
+  const runtime = { clock: new VirtualClock(), prng: seededPrng(1) };
+  const transport = new Transport(caller, runtime, { timeoutMs: 5_000, retry });
+  const onEnd = vi.fn();
+  transport.stream(Lease.LeaseKeepAlive, { onMessage: () => {}, onEnd });
+  caller.lastStream.end(Status.CANCELLED);
+  expect(onEnd.mock.calls).toMatchObject([[{ code: "UNAVAILABLE" }]]);
+});
+
+test("a probe that the server has cancelled at its deadline counts as unanswered", () => {
+  const caller = new ScriptedCaller();
+  const clock = new VirtualClock();
+  const onResult = vi.fn();
+  memberProbes(caller, clock).probe("member:2379", onResult);
+  clock.advance(5_000);
+  caller.takeUnary().fail(Status.CANCELLED);
+  expect(onResult.mock.calls).toMatchObject([[{ isHealthy: false, failure: { waitedMs: 5_000 } }]]);
+});
 
 test.each(["unresponsive", "rerouted"] as const)(
   "a timeout names the missing leader although the channel has then moved the call (%s)",

@@ -243,7 +243,7 @@ export class Transport {
     this.#runtime = runtime;
     this.#defaults = defaults;
     this.admission = new Admission(runtime, () => this.#isProxyFull);
-    const probes = memberProbes(caller);
+    const probes = memberProbes(caller, runtime.clock);
     this.#reroutable = { ...probes, kind: "repeatable" };
     this.#patient = { ...probes, kind: "patient" };
   }
