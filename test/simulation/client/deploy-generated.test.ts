@@ -60,10 +60,26 @@ function isContradiction(program: Program, last: Trace, current: Trace): boolean
   return current.cut.some((payment) => stopping.some((path) => path.startsWith(payment)));
 }
 
+/**
+ * Whether overtime has finished a step that 0.7.0 refused and 0.8.0 cut, and has then stopped the
+ * program at a request of a later payment. That request could also start the next step of a loop.
+ */
+function isStoppedAfterLateStep([older, last, current]: Traces): boolean {
+  const steps = [...older.refusedMs.keys()].filter((path) => last.grantedMs.has(path));
+  const isLater = (payment: string) =>
+    !last.cut.includes(payment) && !steps.some((step) => payment.startsWith(step));
+  const isRefusedInOvertime = (payment: string) =>
+    [...current.refusedMs].some(([path, atMs]) => path.startsWith(payment) && atMs > 2 * GRACE_MS);
+  if (steps.length === 0 || current.wasHolding) return false;
+  return current.cut.every((payment) => isLater(payment) && isRefusedInOvertime(payment));
+}
+
 /** A program that 0.8.0 leaves whole has no exception: it stays whole, and takes no longer. */
-function regressionsOf(program: Program, [older, last, current]: Traces): string[] {
+function regressionsOf(program: Program, traces: Traces): string[] {
+  const [older, last, current] = traces;
   const found: string[] = [];
-  const mayCut = cuts(last) && (cuts(older) || isContradiction(program, last, current));
+  const isDisputed = isContradiction(program, last, current) || isStoppedAfterLateStep(traces);
+  const mayCut = cuts(last) && (cuts(older) || isDisputed);
   if (cuts(current) && !mayCut) found.push(`cuts ${current.cut.join(" ")}`);
   const closedMsMax = cuts(last) ? GRACES_MAX[program.host] * GRACE_MS : last.closedMs;
   if (current.closedMs > closedMsMax + LATENCY_MS) found.push(`takes ${current.closedMs} ms`);
@@ -116,6 +132,14 @@ const EXAMPLES: Record<string, Program> = {
     body: ["each", 5, ["acquire", pay(9), pay(9, RECORD), pay(9)]],
   },
   "the same, beyond the bound": { host: "queue", body: ["each", 5, ["acquire", pay(9), pay(30)]] },
+  "the same, followed by a payment without a lock": {
+    host: "queue",
+    body: ["each", 5, ["acquire", pay(9), pay(9), ["payment", 6, RECORD]]],
+  },
+  "the same, with a check before that payment": {
+    host: "queue",
+    body: ["each", 5, ["acquire", pay(9), pay(9), "check", ["payment", 6, RECORD]]],
+  },
   "a record under a late acquire": {
     host: "queue",
     body: ["each", 5, ["acquire", ["payment", 9, RECORD]]],

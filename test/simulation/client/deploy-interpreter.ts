@@ -8,6 +8,8 @@ import { type Body, GRACE_MS, type Host, plainHost, type Signals } from "./deplo
 const TENTH_MS = GRACE_MS / 10;
 /** Requests only delay a program, so this keeps its steps clear of the start of each stage. */
 const DEPLOY_AFTER_MS = TENTH_MS - 10;
+/** Constant, or a race between two tasks of a program would have a different winner for each SDK. */
+const NETWORK_DELAY_MS = 3;
 
 /**
  * Steps are named by their paths in the program, such as `.0.2.`. Times count from the shutdown.
@@ -108,10 +110,11 @@ async function deploy(sim: Simulation, host: Host, program: Program): Promise<Tr
 
 /** The programs share a cluster, each in its own namespace. */
 export async function tracesOf(sdk: NestSdk, programs: readonly Program[]): Promise<Trace[]> {
-  await using sim = await simulate({ members: 1, seed: 1 });
+  await using sim = await simulate({ members: 1, seed: 1, networkDelay: 0, diskDelay: 0 });
   const hosts: Host[] = [];
   for (const [at, { host }] of programs.entries()) {
     const client = sim.clientOfType(sdk.Client, { namespace: `${at}/` });
+    sim.delay(client, NETWORK_DELAY_MS);
     if (host === "queue" || host === "lock") hosts.push(plainHost(client, { holder: host }));
     else hosts.push(await nestHost(sdk, client, { holder: "schedule" }));
   }
