@@ -8,7 +8,7 @@ import { type Body, GRACE_MS, type Host, plainHost, type Signals } from "./deplo
 const TENTH_MS = GRACE_MS / 10;
 /** Requests only delay a program, so this keeps its steps clear of the start of each stage. */
 const DEPLOY_AFTER_MS = TENTH_MS - 10;
-/** Constant, or a race between two tasks of a program would have a different winner for each SDK. */
+/** Constant, or a race between two tasks of a program could end differently for each SDK. */
 const NETWORK_DELAY_MS = 3;
 
 /**
