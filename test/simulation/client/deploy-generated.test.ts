@@ -65,12 +65,14 @@ function isContradiction(program: Program, last: Trace, current: Trace): boolean
  * program at a request of a later payment. That request could also start the next step of a loop.
  */
 function isStoppedAfterLateStep([older, last, current]: Traces): boolean {
-  const steps = [...older.refusedMs.keys()].filter((path) => last.grantedMs.has(path));
+  const steps = [...older.refusedMs.keys()].filter(
+    (step) => current.grantedMs.has(step) && last.cut.some((payment) => payment.startsWith(step)),
+  );
   const isLater = (payment: string) =>
-    !last.cut.includes(payment) && !steps.some((step) => payment.startsWith(step));
+    !last.begun.has(payment) && !steps.some((step) => payment.startsWith(step));
   const isRefusedInOvertime = (payment: string) =>
     [...current.refusedMs].some(([path, atMs]) => path.startsWith(payment) && atMs > 2 * GRACE_MS);
-  if (steps.length === 0 || current.wasHolding) return false;
+  if (current.wasHolding || current.cut.length > steps.length) return false;
   return current.cut.every((payment) => isLater(payment) && isRefusedInOvertime(payment));
 }
 

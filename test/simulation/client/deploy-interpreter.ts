@@ -17,6 +17,8 @@ const NETWORK_DELAY_MS = 3;
 export interface Trace {
   /** The payments that had begun and not ended when the program's database closed. */
   readonly cut: readonly string[];
+  /** All payments that had begun by then. */
+  readonly begun: ReadonlySet<string>;
   /** When lock requests were granted or rejected, until then. A grant before the shutdown has 0. */
   readonly grantedMs: ReadonlyMap<string, number>;
   readonly refusedMs: ReadonlyMap<string, number>;
@@ -32,6 +34,7 @@ export interface Trace {
 async function deploy(sim: Simulation, host: Host, program: Program): Promise<Trace> {
   const { client } = host;
   const [paying, holding] = [new Set<string>(), new Set<string>()];
+  const begun = new Set<string>();
   const grantedMs = new Map<string, number>();
   const refusedMs = new Map<string, number>();
   const abortedMs = new Map<string, number>();
@@ -61,6 +64,7 @@ async function deploy(sim: Simulation, host: Host, program: Program): Promise<Tr
     if (kind === "allSettled")
       return Promise.allSettled(steps.map((each, at) => run(each, `${path}${at}.`)));
     if (kind === "payment") {
+      begun.add(path);
       paying.add(path);
       await inOrder(steps, path);
       return paying.delete(path);
@@ -97,6 +101,7 @@ async function deploy(sim: Simulation, host: Host, program: Program): Promise<Tr
   await host.close(hook, () => {
     const seen = {
       cut: [...paying],
+      begun,
       grantedMs,
       refusedMs,
       abortedMs,
