@@ -51,7 +51,10 @@ const REFUSED_TOKENS_MAX = 2;
 /** The maximum number of streams that only serve their existing watches. Beyond it, the oldest is closed and its watches move. */
 const OLDER_STREAMS_MAX = 32;
 
-/** Whether another stream, possibly on another member, may succeed. CANCELLED comes from the channel here. */
+/**
+ * Whether another stream, possibly on another member, may succeed. CANCELLED comes from the channel
+ * here.
+ */
 function isTransient(error: unknown): boolean {
   return isKind(error, "outage", "fault") || (error as ConclaveError).code === "CANCELLED";
 }
