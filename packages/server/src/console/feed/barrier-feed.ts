@@ -1,4 +1,4 @@
-import { type ByteString, bytesOf, type Timer } from "@conclave/base";
+import { type ByteString, bytesOf, type Timer, utf8ByteString } from "@conclave/base";
 import {
   KeyValue,
   mayBeHold,
@@ -65,7 +65,7 @@ export function keyStateOf(store: StoreReader, pair: KeyValue): KeyState | null 
 export class BarrierFeed {
   /** All keys that start with the prefix. */
   readonly range: ReadRange;
-  /** By name. */
+  /** By the bytes of the name. */
   readonly names = new OrderedMap<Waited>();
   /** At most {@link NAMES_MAX}. Beyond it, the page reports that the list is incomplete. */
   readonly #tracked = new Map<ByteString, Waited>();
@@ -176,10 +176,11 @@ export class BarrierFeed {
       return;
     }
     const name = party?.name ?? pair.keyText;
-    const waited: Waited = this.names.get(name) ?? { name, state: null, parties: new Map() };
+    const place = utf8ByteString(name);
+    const waited: Waited = this.names.get(place) ?? { name, state: null, parties: new Map() };
     if (party === null) waited.state = state;
     else waited.parties.set(key, party);
-    this.names.set(name, waited);
+    this.names.set(place, waited);
     this.#tracked.set(key, waited);
   }
 
@@ -198,6 +199,8 @@ export class BarrierFeed {
     if (waited === undefined) return;
     this.#tracked.delete(key);
     if (!waited.parties.delete(key)) waited.state = null;
-    if (waited.state === null && waited.parties.size === 0) this.names.delete(waited.name);
+    if (waited.state === null && waited.parties.size === 0) {
+      this.names.delete(utf8ByteString(waited.name));
+    }
   }
 }

@@ -61,7 +61,7 @@ export class NameFeed<Row> {
   /** In the order of the list. */
   readonly #rows = new OrderedMap<Listed<Row>>();
   /** The key of each name in `#rows`. */
-  readonly #places = new Map<string, string>();
+  readonly #places = new Map<string, ByteString>();
   readonly #changed = new Map<string, Item>();
   /** Where the scan continues; null once it is complete. */
   #next: string | null;
@@ -189,7 +189,7 @@ export class NameFeed<Row> {
       this.#places.delete(id);
     }
     if (found !== null) {
-      const place = `${found.isFailing ? 0 : 1}${id}`;
+      const place = utf8ByteString(`${found.isFailing ? 0 : 1}${id}`);
       const ranges = this.#listing.keysOf(part).map((keys) => store.rangeOf(keys));
       const searched = (namespace + nameOfPart(part)).toLowerCase();
       this.#rows.set(place, { ...found, namespace, ranges, searched });

@@ -1,3 +1,4 @@
+import { utf8ByteString } from "@conclave/base";
 import {
   olderLatchName,
   roundsKey,
@@ -29,7 +30,9 @@ export function readBarriers(context: ViewContext, query: URLSearchParams): Rows
   const isAll = context.mayRead(feed.range);
   // Only the visible rows are built.
   const found: (() => BarrierRow)[] = [];
-  const exact = feed.names.get(prefix)?.state ? null : readableState(context, store, prefix);
+  const exact = feed.names.get(utf8ByteString(prefix))?.state
+    ? null
+    : readableState(context, store, prefix);
   if (exact !== null) found.push(() => keyRowOf(context, prefix, exact));
   for (const waited of feed.names.values()) {
     const { name, state, parties } = waited;
@@ -48,7 +51,9 @@ export function readBarrier(context: ViewContext, query: URLSearchParams): Barri
   const store = new StoreReader(context.member, "");
   const feed = context.lists.barriers(`${name}/`);
   const state = readableState(context, store, name);
-  const cyclic = context.mayRead(feed.range) ? cyclicOf(store, name, feed.names.get(name)) : null;
+  const cyclic = context.mayRead(feed.range)
+    ? cyclicOf(store, name, feed.names.get(utf8ByteString(name)))
+    : null;
   const counted = state?.kind === "latch" ? namesOf(context, store, name, state.latch) : [];
   const partyOf = ({ key, who, leaseId }: StoredParty, state: PartyRow["state"]) => ({
     id: key,
