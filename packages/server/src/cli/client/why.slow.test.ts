@@ -53,6 +53,8 @@ test("why lists every name of a large latch, and the latches of a run", async ()
   expect(head).toBe('"run/load" is a latch: 999 of 1000 have counted down, 1 missing');
   expect(listed.sort()).toEqual(names.sort());
   expect(await why("run")).toBe(`${head}\nno ordinary lock or election has this name\n`);
+  expect(await why("run/")).toContain(`nobody holds "run/"\nwithout the final slash:\n${head}\n`);
+  expect(await why("other/")).toBe('nobody holds "other/"\n');
   await client.latch("run/load").countDown({ by: "last" });
   expect(await why("run/load")).toContain("so it is open");
 });

@@ -3,6 +3,7 @@ import { lockQueryOf, storedPartyOf } from "@conclave/client/internal";
 import type { Connected } from "./context.ts";
 import { foundElsewhere } from "./elsewhere.ts";
 import { leaseLine, ownerText } from "./holders.ts";
+import { optionalRead } from "./optional-read.ts";
 import { barriersBelow, cyclicBarrierLines, latchOrHoldOf, type Uses } from "./why-barriers.ts";
 import { redlockLines } from "./why-redlock.ts";
 
@@ -13,8 +14,20 @@ const KEYS_MAX = 10_000;
 
 /** Describes the lock, the election, the barrier or the latch with a name. */
 export async function explainName(context: Connected<"why">): Promise<readonly string[]> {
-  const { client, args } = context;
-  const [name = ""] = args.words;
+  const [name = ""] = context.args.words;
+  const lines = await linesAbout(context, name);
+  // Namespaces and the prefixes of other commands end with a slash, and a name may do so too.
+  const shorter = name.slice(0, -1);
+  if (!name.endsWith("/") || shorter === "" || lines[0] !== nobodyHolds(name)) return lines;
+  const others = (await optionalRead(linesAbout(context, shorter))) ?? [];
+  const found = others.filter((line) => line !== nobodyHolds(shorter));
+  return found.length === 0 ? lines : [...lines, "without the final slash:", ...found];
+}
+
+const nobodyHolds = (name: string): string => `nobody holds "${name}"`;
+
+async function linesAbout(context: Connected<"why">, name: string): Promise<readonly string[]> {
+  const { client } = context;
   const [candidates, { items }] = await Promise.all([
     client.election(name).candidates(),
     client.kv.getAll({ prefix: `${name}/` }),
@@ -30,7 +43,7 @@ export async function explainName(context: Connected<"why">): Promise<readonly s
   }
   const lines =
     queue.held.length === 0
-      ? [`nobody holds "${name}"`, ...(await foundElsewhere(context, name))]
+      ? [nobodyHolds(name), ...(await foundElsewhere(context, name))]
       : await queueLines(client, queue, texts);
   const data = items.find(({ leaseId }) => leaseId === 0n);
   if (data !== undefined) {
