@@ -67,6 +67,9 @@ export const padded = (number: number, digits: number): string =>
 export const isPriority = (given: unknown): boolean =>
   Number.isInteger(given) && Number(given) >= 1 && Number(given) <= PRIORITY_MAX;
 
+/** A stored number, or 0. A record may have been edited, and converting an object can throw. */
+const numberIn = (field: unknown): number => (typeof field === "object" ? 0 : Number(field) || 0);
+
 /** The metadata of a job. Times are ms since 1970. */
 export interface Header {
   readonly id?: string | undefined;
@@ -181,7 +184,7 @@ export interface Counter extends QueueCounts {
 export const NO_JOBS: QueueCounts = { waiting: 0, delayed: 0, running: 0, dead: 0 };
 
 export function addCounts(counts: QueueCounts, change: Partial<QueueCounts> | null): QueueCounts {
-  const sum = (state: keyof QueueCounts): number => counts[state] + (Number(change?.[state]) || 0);
+  const sum = (state: keyof QueueCounts): number => counts[state] + numberIn(change?.[state]);
   return {
     waiting: sum("waiting"),
     delayed: sum("delayed"),
@@ -203,7 +206,8 @@ export function countsOf(counters: readonly KeyValue[], inboxCount: number): Que
 /** The keys of the jobs that a worker claimed in one transaction. */
 export function claimedKeys(claim: KeyValue, keys: QueueKeys): readonly string[] {
   const paths = jsonIn(claim);
-  return Array.isArray(paths) ? paths.map((path) => keys.of(`job/${path}`)) : [];
+  const isPath = (path: unknown): boolean => typeof path === "string" && !/\p{Cs}/u.test(path);
+  return Array.isArray(paths) ? paths.filter(isPath).map((path) => keys.of(`job/${path}`)) : [];
 }
 
 /** A job that a worker has claimed. */
@@ -229,7 +233,7 @@ export function runningJob(
   if (pair.createRevision > claim.createRevision || header.removed === true) return null;
   return {
     id: header.id ?? uid,
-    attempt: (header.attempt ?? 0) + 1,
+    attempt: numberIn(header.attempt) + 1,
     worker: jsonIn<RunningJob["worker"]>(worker),
     progress: jsonIn<Json>(progress),
   };
