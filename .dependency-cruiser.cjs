@@ -58,11 +58,11 @@ const folders = {
     ["member/limits"],
     ["member/member.ts"],
     ["member/readiness"],
-    ["auth", "backup", "offline"],
+    ["auth", "backup", "offline", "reporting"],
     ["api", "bootstrap"],
     ["http"],
     ["gateway"],
-    ["discovery", "console/feed"],
+    ["discovery", "surveys", "console/feed"],
     ["console/views"],
     ["console"],
     ["listeners"],
@@ -161,6 +161,21 @@ module.exports = {
       // The smoke test runs in a project that has installed the package.
       from: { pathNot: "^test/compat/published/smoke\\.mjs$" },
       to: { couldNotResolve: true },
+    },
+    {
+      name: "reporting-only-through-its-view",
+      comment:
+        "code that only reports gets the member and its timers from reporting/member-view.ts",
+      severity: "error",
+      from: { path: "^packages/server/src/(console|discovery|surveys)/", pathNot: TESTS },
+      to: {
+        path: ["^packages/(server|raft)/", "^(node:)?timers"],
+        pathNot: [
+          "^packages/server/src/(console|discovery|surveys|reporting|gateway|config|observe)/",
+          // These three do not lead to a member.
+          "^packages/server/src/(api/forced-removal|auth/bounded-map|http/http-service)\\.ts$",
+        ],
+      },
     },
     ...layerRules,
     ...pure,

@@ -1,5 +1,14 @@
 export { assert, enableVerification, InvariantViolation, unreachable, verify } from "./assert.ts";
-export { type ByteString, byteStringOf, bytesOf, utf8ByteString } from "./byte-string.ts";
+export {
+  type ByteString,
+  byteStringOf,
+  bytesOf,
+  keyAfter,
+  NO_BYTES,
+  prefixEnd,
+  utf8ByteString,
+  ZERO_BYTE,
+} from "./byte-string.ts";
 export type { Clock, Timer } from "./clock.ts";
 export { crc32c } from "./crc32c.ts";
 export { type Deferred, deferred } from "./deferred.ts";

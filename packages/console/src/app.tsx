@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { exact, span } from "./format.ts";
-import { connection, isSignInNeeded, latest } from "./live.ts";
+import { connection, failedViews, isSignInNeeded, latest } from "./live.ts";
 import { useNow } from "./now.ts";
 import { pages } from "./pages.ts";
 import { Empty, Page } from "./parts.tsx";
@@ -73,11 +73,14 @@ function Status() {
   const { state } = useSignal(connection);
   const update = useSignal(latest);
   const viewer = update?.viewer;
-  const shown = state === "live" && update?.leader === null ? "stale" : state;
+  const hasFailed = useSignal(failedViews) > 0;
+  const connected = update?.leader === null ? "stale" : "live";
+  const shown = state === "live" ? (hasFailed ? "failed" : connected) : state;
   const text = {
     connecting: "Connecting",
     live: "Live",
     stale: "Stale data",
+    failed: "Error",
     lost: "Disconnected",
   }[shown];
   return (
@@ -114,6 +117,7 @@ function Status() {
 function Warning() {
   const at = useSignal(connection);
   const update = useSignal(latest);
+  const hasFailed = useSignal(failedViews) > 0;
   const now = useNow();
   if (at.state === "lost") {
     const isLong = Date.now() - at.sinceMs > 2_000;
@@ -123,6 +127,16 @@ function Warning() {
         {update && ` Last update: ${exact(update.nowMs, now)}.`} Reconnecting…
       </div>
     ) : null;
+  }
+  if (hasFailed) {
+    return (
+      <div class="notice bad" role="alert">
+        <div>
+          <strong>This page failed with an internal error.</strong> The member keeps serving, and
+          its log has the details. Retrying…
+        </div>
+      </div>
+    );
   }
   if (update === null || update.leader !== null) return null;
   return (

@@ -6,6 +6,7 @@ import { signal } from "./signal.ts";
 /** The member sends a heartbeat every five seconds. A longer silence ends the connection, which reports no error after a laptop sleeps. */
 const SILENCE_MAX_MS = 11_000;
 const RETRY_MS = 1_000;
+const FAILURE_RETRY_MS = 3_000;
 /** A hidden page closes its connection, because browsers allow only six per host. Milliseconds. */
 const HIDDEN_MAX_MS = 5_000;
 /** One hour of samples. */
@@ -17,6 +18,8 @@ export type Connection =
   | { readonly state: "lost"; readonly sinceMs: number };
 
 export const connection = signal<Connection>({ state: "connecting" });
+/** The number of views on this page that the member has failed to compute. */
+export const failedViews = signal(0);
 export const isSignInNeeded = signal(false);
 /** The latest update of any view. It names the user and the member. */
 export const latest = signal<Update<unknown> | null>(null);
@@ -24,14 +27,15 @@ export const latest = signal<Update<unknown> | null>(null);
 /** Streams one view from the member while the page is visible. */
 class Follower {
   readonly #url: string;
-  readonly #onUpdate: (update: Update<never>) => void;
+  readonly #onUpdate: (update: Update<never> | null) => void;
   #source: EventSource | null = null;
   #receivedMs = 0;
+  #hasFailed = false;
   #hidden: ReturnType<typeof setTimeout> | undefined;
   #retry: ReturnType<typeof setTimeout> | undefined;
   readonly #watchdog: ReturnType<typeof setInterval>;
 
-  constructor(url: string, onUpdate: (update: Update<never>) => void) {
+  constructor(url: string, onUpdate: (update: Update<never> | null) => void) {
     this.#url = url;
     this.#onUpdate = onUpdate;
     document.addEventListener("visibilitychange", this.#onVisibility);
@@ -62,6 +66,7 @@ class Follower {
     source.addEventListener("view", ({ data }) => {
       onReceived();
       const update: Update<never> = JSON.parse(data);
+      this.#setFailed(false);
       setMemberTime(update.nowMs);
       latest.set(update);
       samples = [...samples, ...update.samples].slice(-SAMPLES_MAX);
@@ -71,7 +76,19 @@ class Follower {
       this.#close();
       isSignInNeeded.set(true);
     });
+    source.addEventListener("failed", () => {
+      onReceived();
+      this.#close();
+      this.#setFailed(true);
+      this.#onUpdate(null);
+      this.#retry = setTimeout(() => this.#open(), FAILURE_RETRY_MS);
+    });
     source.addEventListener("error", () => this.#lose());
+  }
+
+  #setFailed(hasFailed: boolean): void {
+    if (hasFailed !== this.#hasFailed) failedViews.set(failedViews.get() + (hasFailed ? 1 : -1));
+    this.#hasFailed = hasFailed;
   }
 
   /** Reconnects explicitly, because a browser gives up permanently if a starting member refuses the request. */
@@ -91,12 +108,13 @@ class Follower {
     document.removeEventListener("visibilitychange", this.#onVisibility);
     clearTimeout(this.#hidden);
     clearInterval(this.#watchdog);
+    this.#setFailed(false);
     this.#close();
   }
 }
 
 /**
- * The latest update of a view, or null before the first. After the parameters change, the previous update is returned until the next one
+ * The latest update of a view, or null before the first and after a failure. After the parameters change, the previous update is returned until the next one
  * arrives. Its `samples` are all that the stream has sent.
  */
 export function useLive<Name extends ViewName>(

@@ -45,7 +45,7 @@ export {
   isTxnSerializable,
 } from "./mvcc/txn-check.ts";
 export type { StoredBytes, UsageSegment } from "./mvcc/usage.ts";
-export type { ApplyObserver, WriteCause } from "./observers.ts";
+export type { ApplyObserver, KeyObserver, WriteCause } from "./observers.ts";
 export { hashOfStoredRecord, VALUE_CACHE_BYTES_MAX_DEFAULT } from "./replicated-state.ts";
 export type {
   AlarmResult,

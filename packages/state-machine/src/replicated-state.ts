@@ -1,4 +1,4 @@
-import { bytesOf, crc32c } from "@conclave/base";
+import { bytesOf, crc32c, NO_BYTES } from "@conclave/base";
 import { Member } from "@conclave/wire";
 import { Alarms } from "./alarms.ts";
 import { UserDirectory } from "./auth/user-directory.ts";
@@ -131,7 +131,7 @@ export function stateHash(state: ReplicatedState): number {
   const add = (bytes: Uint8Array): void => {
     crc = crc32c(bytes, crc);
   };
-  index.visitAll("", null, (key, newest) => {
+  index.visitAll(NO_BYTES, null, (key, newest) => {
     const oldestRead = revisions.oldestKept(newest, mvcc.compactRevision);
     for (let slot = newest; slot !== NO_SLOT; slot = revisions.older(slot)) {
       const isVoid = revisions.isTombstone(slot) && revisions.main(slot) < mvcc.compactRevision;

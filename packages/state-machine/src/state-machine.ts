@@ -417,7 +417,11 @@ export class StateMachine {
    * Visits the keys of [start, end) in order until `visit` returns false. It reads only the index,
    * which includes deleted keys until they are compacted.
    */
-  visitIndexedKeys(start: string, end: string | null, visit: (key: ByteString) => boolean): void {
+  visitIndexedKeys(
+    start: ByteString,
+    end: ByteString | null,
+    visit: (key: ByteString) => boolean,
+  ): void {
     this.#state.mvcc.index.visitAll(start, end, visit);
   }
 

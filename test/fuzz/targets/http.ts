@@ -11,6 +11,7 @@ import { HttpService } from "../../../packages/server/src/http/http-service.ts";
 import { FrameError, FrameReader } from "../../../packages/server/src/http/web-socket-frames.ts";
 import { silentLogger } from "../../../packages/server/src/observe/logger.ts";
 import { MetricsRegistry } from "../../../packages/server/src/observe/metrics.ts";
+import { viewedMachine } from "../../../packages/server/src/testing/viewed-machine.ts";
 import type { FuzzTarget } from "../fuzzer.ts";
 import { textInputs } from "../inputs.ts";
 
@@ -49,6 +50,7 @@ server.stream(Lease.LeaseKeepAlive.path, (stream) => ({
   onDrain() {},
 }));
 
+const { view } = viewedMachine({});
 const service = new HttpService({
   gateway: new Gateway({
     server,
@@ -57,7 +59,8 @@ const service = new HttpService({
     hostNames: [],
     isLimitedToHosts: false,
     origins: [],
-    loadDiscovery: async () => answerPrometheus,
+    loadDiscovery: async () => (text) => answerPrometheus(view, text),
+    inheritedRevision: () => 0,
   }),
   health: {
     hasLeader: () => true,

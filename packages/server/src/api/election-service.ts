@@ -1,3 +1,4 @@
+import { type ByteString, bytesOf, prefixEnd } from "@conclave/base";
 import {
   type CampaignRequest,
   type CampaignResponseInit,
@@ -18,9 +19,9 @@ import {
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { EtcdFailure } from "../errors/etcd-failure.ts";
 import { serveAbortable, serveAbortableStream } from "./abortable.ts";
-import { type LocalClient, prefixEnd, toBytes, toText } from "./member-client.ts";
+import type { LocalClient } from "./member-client.ts";
 import type { MethodRegistry } from "./method-registry.ts";
-import { joinQueue, leaseOrNew, waitInQueue } from "./queue.ts";
+import { joinQueue, leaseOrNew, prefixOf, waitInQueue } from "./queue.ts";
 import type { QueueCleanup } from "./queue-cleanup.ts";
 
 /**
@@ -109,7 +110,7 @@ async function observe(
   send: (response: LeaderResponseInit) => void,
 ): Promise<void> {
   const prefix = prefixOf(request.name);
-  const range = { key: toBytes(prefix), rangeEnd: toBytes(prefixEnd(prefix)) };
+  const range = { key: bytesOf(prefix), rangeEnd: bytesOf(prefixEnd(prefix)) };
   while (!signal.aborted) {
     const { kv, header } = await currentLeader(client, prefix);
     const startRevision = header.revision + 1;
@@ -130,11 +131,11 @@ async function observe(
 
 async function currentLeader(
   client: LocalClient,
-  prefix: string,
+  prefix: ByteString,
 ): Promise<{ kv: KeyValue | null; header: ResponseHeader }> {
   const answer = await client.range({
-    key: toBytes(prefix),
-    rangeEnd: toBytes(prefixEnd(prefix)),
+    key: bytesOf(prefix),
+    rangeEnd: bytesOf(prefixEnd(prefix)),
     limit: 1,
     sortOrder: SortOrder.ASCEND,
     sortTarget: SortTarget.CREATE,
@@ -160,8 +161,4 @@ function isMine(leader: LeaderKey) {
     key: leader.key,
     createRevision: leader.rev,
   };
-}
-
-function prefixOf(name: Uint8Array): string {
-  return `${toText(name)}/`;
 }

@@ -1,9 +1,9 @@
 import { Lock, type LockRequest, type LockResponseInit } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { serveAbortable } from "./abortable.ts";
-import { type LocalClient, toText } from "./member-client.ts";
+import type { LocalClient } from "./member-client.ts";
 import type { MethodRegistry } from "./method-registry.ts";
-import { joinQueue, leaseOrNew, waitInQueue } from "./queue.ts";
+import { joinQueue, leaseOrNew, prefixOf, waitInQueue } from "./queue.ts";
 import type { QueueCleanup } from "./queue-cleanup.ts";
 
 /**
@@ -38,7 +38,7 @@ async function lock(
 ): Promise<LockResponseInit> {
   const lease = await leaseOrNew(client, request.lease);
   signal.throwIfAborted();
-  const prefix = `${toText(request.name)}/`;
+  const prefix = prefixOf(request.name);
   const entry = await joinQueue(client, cleanup, { prefix, lease });
   const header = await waitInQueue(client, cleanup, entry, EtcdErrors.sessionExpired, signal);
   return { key: entry.key, header };

@@ -68,24 +68,6 @@ interface LocalRange {
   readonly startRevision: number;
 }
 
-/** Keys are bytes; the queue's own names are built as latin1 text so that no byte is lost. */
-export function toText(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("latin1");
-}
-
-export function toBytes(text: string): Uint8Array {
-  return Buffer.from(text, "latin1");
-}
-
-/** The end of the range of all keys that start with a prefix: etcd's GetPrefixRangeEnd. */
-export function prefixEnd(prefix: string): string {
-  for (let at = prefix.length - 1; at >= 0; at -= 1) {
-    const code = prefix.charCodeAt(at);
-    if (code < 0xff) return prefix.slice(0, at) + String.fromCharCode(code + 1);
-  }
-  return "\0";
-}
-
 /** Maximum number of changes buffered for the lock or election service before its watch fails. */
 const CHANGES_HELD_MAX = 1_024;
 

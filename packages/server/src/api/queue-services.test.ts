@@ -2,7 +2,7 @@
 // @module-tag needs/node
 // @module-tag slow
 
-import { Status, VirtualClock } from "@conclave/base";
+import { Status, utf8ByteString, VirtualClock } from "@conclave/base";
 import { Election, KV, Lease, Lock } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { describe, expect, test } from "vitest";
@@ -93,7 +93,7 @@ async function localClient(hasEarlierMember = false) {
       throw new Error("nobody is ahead");
     },
   };
-  const place = { prefix: "q/", lease: await lease() };
+  const place = { prefix: utf8ByteString("q/"), lease: await lease() };
   const cleanup = new QueueCleanup(new VirtualClock(), () => hasEarlierMember);
   const join = () => joinQueue(client, cleanup, place);
   const wait = (entry: Awaited<ReturnType<typeof join>>, signal: AbortSignal) =>

@@ -6,6 +6,7 @@
  * cleanup deletes the key only if that write is still the last, and a call is granted only after
  * its own write has been the last at the head of the queue.
  */
+import { type ByteString, byteStringOf, bytesOf, prefixEnd, utf8ByteString } from "@conclave/base";
 import {
   type CompareInit,
   CompareResult,
@@ -20,12 +21,12 @@ import {
 } from "@conclave/wire";
 import { EtcdFailure } from "../errors/etcd-failure.ts";
 import { REROUTED } from "./abortable.ts";
-import { type LocalClient, prefixEnd, toBytes } from "./member-client.ts";
+import type { LocalClient } from "./member-client.ts";
 import type { QueueCleanup } from "./queue-cleanup.ts";
 
 /** A place in the queue of all keys under a prefix, ordered by create revision. */
 interface QueueEntry {
-  readonly prefix: string;
+  readonly prefix: ByteString;
   readonly key: Uint8Array;
   readonly createRevision: number;
   /** The revision of this call's write. It equals `createRevision` if the call created the key. */
@@ -40,10 +41,10 @@ interface QueueEntry {
 export async function joinQueue(
   client: LocalClient,
   cleanup: QueueCleanup,
-  place: { readonly prefix: string; readonly lease: bigint; readonly value?: Uint8Array },
+  place: { readonly prefix: ByteString; readonly lease: bigint; readonly value?: Uint8Array },
 ): Promise<QueueEntry> {
   const { prefix, lease, value } = place;
-  const key = toBytes(prefix + lease.toString(16));
+  const key = bytesOf(prefix.concat(utf8ByteString(lease.toString(16))));
   const read = { requestRange: { key } };
   const entryOf = ({ responses, header }: TxnResponse): QueueEntry => {
     const existing = responses[0]?.responseRange?.kvs[0];
@@ -90,15 +91,15 @@ function touch(key: Uint8Array): RequestOpInit {
  */
 async function waitForTurn(
   client: LocalClient,
-  prefix: string,
+  prefix: ByteString,
   createRevision: number,
   signal: AbortSignal,
   onWaiting: () => void,
 ): Promise<void> {
   for (;;) {
     const older = await client.range({
-      key: toBytes(prefix),
-      rangeEnd: toBytes(prefixEnd(prefix)),
+      key: bytesOf(prefix),
+      rangeEnd: bytesOf(prefixEnd(prefix)),
       limit: 1,
       maxCreateRevision: createRevision - 1,
       sortOrder: SortOrder.DESCEND,
@@ -175,4 +176,9 @@ async function claimOwnKey(
   const answer = await client.txn({ compare, success: [touch(key)] });
   if (!answer.succeeded) throw new EtcdFailure(error);
   return answer.header ?? client.header();
+}
+
+/** The common prefix of the keys in the queue of a lock or an election. */
+export function prefixOf(name: Uint8Array): ByteString {
+  return byteStringOf(name).concat(utf8ByteString("/"));
 }

@@ -1,6 +1,6 @@
-import { type ByteString, type Clock, Status, utf8ByteString } from "@conclave/base";
+import { type ByteString, NO_BYTES, Status, utf8ByteString } from "@conclave/base";
 import type { Sample, Update, Viewer, ViewName } from "@conclave/console";
-import { callDirectly, type Metadata, type RpcServer, type WebRequest } from "@conclave/rpc";
+import type { DirectCall, DirectCaller, DirectRequest, Metadata, WebRequest } from "@conclave/rpc";
 import { Auth } from "@conclave/wire";
 import type { ServerConfig } from "../config/options.ts";
 import { isEncrypted, isLoopback, isUnixSocket } from "../config/values.ts";
@@ -9,12 +9,14 @@ import { CallFailed, type Headers, httpStatusOf } from "../gateway/errors.ts";
 import { answerEvents } from "../gateway/event-stream.ts";
 import { SiteCheck } from "../gateway/site-check.ts";
 import { HostCheck } from "../http/http-service.ts";
-import type { Member } from "../member/member.ts";
-import type { Logger } from "../observe/logger.ts";
+import { SourceFailed } from "../reporting/boundary.ts";
+import type { MemberView } from "../reporting/member-view.ts";
+import type { Report } from "../reporting/report.ts";
 import { performAction } from "./actions.ts";
 import { answerAsset, SECURITY_HEADERS } from "./assets.ts";
 import { LeaseTimes } from "./feed/lease-times.ts";
 import { NameFeeds } from "./feed/name-feeds.ts";
+import type { PermanentFeed } from "./feed/permanent-feed.ts";
 import { QueueFeed } from "./feed/queue-feed.ts";
 import type { Samples } from "./feed/samples.ts";
 import type { TermRecorder } from "./feed/term-recorder.ts";
@@ -25,9 +27,8 @@ import { dependsOnFeedOnly, readersOfViews } from "./views.ts";
 
 export interface ConsoleOptions {
   /** Serves the requests of console users, so that the usual guards, permissions and audit log apply. */
-  readonly server: RpcServer;
-  readonly member: Member;
-  readonly clock: Clock;
+  readonly callApi: (request: DirectRequest, caller: DirectCaller) => DirectCall;
+  readonly member: MemberView;
   readonly config: Pick<
     ServerConfig,
     "listenClientUrls" | "listenClientHttpUrls" | "quotaBackendBytes"
@@ -36,9 +37,8 @@ export interface ConsoleOptions {
   readonly version: string;
   /** Host names that the console accepts, besides localhost and IP addresses. */
   readonly hostNames: readonly string[];
-  readonly samples: Samples;
-  readonly terms: TermRecorder;
-  readonly logger: Logger;
+  readonly samples: PermanentFeed<Samples>;
+  readonly terms: PermanentFeed<TermRecorder>;
 }
 
 /** Open page streams. Each costs a timer. Count. */
@@ -80,7 +80,7 @@ export class Console {
   readonly #isLocal: boolean;
 
   constructor(options: ConsoleOptions) {
-    const { member, clock, config, hostNames } = options;
+    const { member, config, hostNames } = options;
     const { listenClientHttpUrls: ownUrls, listenClientUrls } = config;
     const urls = ownUrls.length > 0 ? ownUrls : listenClientUrls;
     this.#o = options;
@@ -88,34 +88,17 @@ export class Console {
     this.#lists = new NameFeeds(member);
     this.#leaseTimes = new LeaseTimes(member);
     const isSecure = urls.every(isEncrypted);
-    this.#sessions = new Sessions(member.state.machine.users, clock, member.id, isSecure);
+    this.#sessions = new Sessions(member.users, member, member.id, isSecure);
     // Origins in `--cors` may use the API, but not a console user's session.
     this.#sites = new SiteCheck(new HostCheck(hostNames), false, []);
     this.#isLocal = urls.every((url) => isUnixSocket(url) || isLoopback(url.host));
   }
 
-  /** @param body null for methods without a body */
-  answer(request: WebRequest, body: Buffer | null): void {
-    try {
-      this.#answer(request, body);
-    } catch (error) {
-      this.#answerFailed(request, error);
-    }
-  }
-
-  /** A bug in the console is logged, and must not stop the member. */
-  #answerFailed(request: WebRequest, error: unknown): void {
-    this.#logFault(error);
-    answerError(request, 500, "Internal error. See the member's log for details.");
-  }
-
-  #logFault(error: unknown): void {
-    this.#o.logger.error("a console request failed with an internal error", {
-      error: error as Error,
-    });
-  }
-
-  #answer(request: WebRequest, body: Buffer | null): void {
+  /**
+   * @param body null for methods without a body
+   * @param report the request's. A stream has one of its own.
+   */
+  async answer(request: WebRequest, body: Buffer | null, report: Report): Promise<void> {
     const [path = "", query = ""] = request.path.split(/\?(.*)/s);
     if (!path.startsWith(API)) {
       if (body === null) answerAsset(request, path);
@@ -131,18 +114,19 @@ export class Console {
     if (route === "GET live") this.#follow(request, new URLSearchParams(query));
     else if (route === "GET events") this.#followEvents(request, new URLSearchParams(query));
     else if (route === "POST session")
-      void this.#answerWith(request, () => this.#signIn(request, body));
+      await this.#answerWith(request, () => this.#signIn(request, body, report));
     else if (route === "DELETE session") this.#signOut(request);
-    else if (route === "POST act") void this.#answerWith(request, () => this.#act(request, body));
+    else if (route === "POST act")
+      await this.#answerWith(request, () => this.#act(request, body, report));
     else answerError(request, 404, "Unknown path.");
   }
 
   /** @throws SignInNeeded */
   #userOf({ headers, peer }: Pick<WebRequest, "headers" | "peer">): ConsoleUser {
-    const { users } = this.#o.member.state.machine;
+    const { users } = this.#o.member;
     if (!users.isEnabled) {
       const readOnly = this.#isLocal ? null : READ_ONLY;
-      return { name: "" as ByteString, user: null, hasSession: false, readOnly };
+      return { name: NO_BYTES, user: null, hasSession: false, readOnly };
     }
     const signedIn = this.#sessions.userOf(headers);
     const name = signedIn ?? utf8ByteString(peer.certificateName ?? "");
@@ -152,12 +136,16 @@ export class Console {
   }
 
   /** Opens calls as the viewer, with the same permissions and audit records as any other request of that user. */
-  #openFor({ peer }: WebRequest, { user }: Viewer): OpenCall {
-    const { server } = this.#o;
+  #openFor({ peer }: WebRequest, { user }: Viewer, report: Report): OpenCall {
     const caller = { ...peer, certificateName: user ?? peer.certificateName };
-    const deadlineMs = Number.POSITIVE_INFINITY;
-    return (path, answered) =>
-      callDirectly(server, { path, metadata: NOTHING, peer: caller, deadlineMs }, answered);
+    return this.#openAs({ metadata: NOTHING, peer: caller }, report);
+  }
+
+  #openAs(credentials: Pick<DirectRequest, "metadata" | "peer">, report: Report): OpenCall {
+    const { member, callApi } = this.#o;
+    return member.guardCalls(report, (path, caller) =>
+      callApi({ ...credentials, path, deadlineMs: Number.POSITIVE_INFINITY }, caller),
+    );
   }
 
   #follow(request: WebRequest, query: URLSearchParams): void {
@@ -171,28 +159,29 @@ export class Console {
       return;
     }
     let lastStamp = "";
-    const newSamples = name === "overview" ? this.#o.samples.reader() : () => [];
+    let lastSample: Sample | null = null;
+    const newSamples = (): readonly Sample[] => {
+      const samples = name === "overview" ? this.#o.samples.current.after(lastSample) : [];
+      lastSample = samples.at(-1) ?? lastSample;
+      return samples;
+    };
     const { headers, peer } = request;
     const stream: LiveStream = new LiveStream(
       request,
-      this.#o.clock,
+      this.#o.member,
       () => {
         // There is no state to show while a snapshot is being loaded.
-        if (!this.#o.member.state.machine.isLoaded) return null;
+        if (!this.#o.member.state.isLoaded) return null;
         this.#feed.use();
         const viewer = this.#userOf({ headers, peer });
-        const { consensus, state } = this.#o.member;
-        const { revision } = state.machine.users;
-        const asked = [viewer.user, viewer.readOnly, revision, consensus.raft.leader];
+        const { raft, users } = this.#o.member;
+        const asked = [viewer.user, viewer.readOnly, users.revision, raft.leader];
         const stamp = `${this.#stampOf(name, query)}|${asked.join("|")}`;
         if (stamp === lastStamp) return null;
         lastStamp = stamp;
         return this.#updateOf(name as ViewName, query, viewer, newSamples);
       },
-      (fault) => {
-        this.#streams.delete(stream);
-        if (fault !== null) this.#logFault(fault);
-      },
+      () => this.#streams.delete(stream),
     );
     this.#streams.add(stream);
     stream.begin();
@@ -202,10 +191,11 @@ export class Console {
   #followEvents(request: WebRequest, query: URLSearchParams): void {
     try {
       const viewer = this.#userOf(request);
-      const open = this.#openFor(request, viewer);
+      const report = this.#o.member.beginReport("console", () => request.abort());
+      const open = this.#openFor(request, viewer, report);
       const isSignedIn = () =>
         !viewer.hasSession || this.#sessions.userOf(request.headers) !== null;
-      answerEvents({ request, open, query, cors: [] }, this.#o.clock, isSignedIn);
+      void report.run(() => answerEvents({ request, open, query, cors: [] }, report, isSignedIn));
     } catch (error) {
       if (!(error instanceof SignInNeeded)) throw error;
       answerError(request, 401, "Sign in first.");
@@ -215,7 +205,7 @@ export class Console {
   /** A string that changes whenever the view may have changed. */
   #stampOf(view: string, query: URLSearchParams): string {
     if (dependsOnFeedOnly(view, query)) return `${this.#feed.version}`;
-    return `${this.#feed.version}|${Math.floor(this.#o.clock.nowMs() / READ_AGAIN_MS)}`;
+    return `${this.#feed.version}|${Math.floor(this.#o.member.nowMs() / READ_AGAIN_MS)}`;
   }
 
   #updateOf(
@@ -225,10 +215,9 @@ export class Console {
     newSamples: () => readonly Sample[],
   ): ViewUpdate {
     const { member } = this.#o;
-    const { machine } = member.state;
-    const { raft } = member.consensus;
+    const { state, raft } = member;
     const view = this.#textOf(name, query, viewer);
-    const members = machine.members();
+    const members = state.members();
     const nameOf = (id: bigint) => members.get(id)?.name || id.toString(16);
     const { user, hasSession, readOnly } = viewer;
     const rest: Omit<Update<null>, "nowMs" | "revision" | "samples" | "view"> = {
@@ -236,7 +225,7 @@ export class Console {
       leader: raft.leader === 0n ? null : nameOf(raft.leader),
       viewer: { user, hasSession, readOnly },
     };
-    const { revision } = machine;
+    const { revision } = state;
     const head = (): string =>
       `{"nowMs":${Date.now()},"revision":${revision},"samples":${JSON.stringify(newSamples())},`;
     return { revision, head, frame: JSON.stringify(rest).slice(1, -1), view };
@@ -245,20 +234,30 @@ export class Console {
   /** The view as JSON, serialized once for all pages that show it to the same user. */
   #textOf(name: ViewName, query: URLSearchParams, { name: user }: ConsoleUser): string {
     const { member, config, version, samples, terms } = this.#o;
-    const { users } = member.state.machine;
+    const { users } = member;
     const rights = `${user} ${users.revision}`;
     const key = `${rights}\n${query}`;
     const stamp = this.#stampOf(name, query);
     const known = this.#texts.get(key);
     if (known?.stamp === stamp) return known.text;
+    const feed = this.#feed;
     const context: ViewContext = {
       member,
-      feed: this.#feed,
+      get feed() {
+        if (feed.hasFailed) throw new SourceFailed("the feed of locks and services has failed");
+        return feed;
+      },
       lists: this.#lists,
       leaseTimes: this.#leaseTimes,
-      samples,
-      terms: terms.history,
-      outages: terms.outages.periods,
+      get samples() {
+        return samples.current;
+      },
+      get terms() {
+        return terms.current.history;
+      },
+      get outages() {
+        return terms.current.outages.periods;
+      },
       version,
       quotaBytes: config.quotaBackendBytes,
       mayRead: (range) => users.refusal(user, (rights) => rights.mayWatch(range)) === null,
@@ -281,26 +280,23 @@ export class Console {
       else if (error instanceof CallFailed)
         answerError(request, httpStatusOf(error.code), asSentence(error.message));
       else if (error instanceof SyntaxError) answerError(request, 400, "The body must be JSON.");
-      else this.#answerFailed(request, error);
+      else throw error;
     }
   }
 
   /** Checks the password with an ordinary authenticated request, so the usual delays and limits on failed attempts apply. */
-  async #signIn(request: WebRequest, body: Buffer | null): Promise<Headers> {
-    const { name, password } = JSON.parse(String(body)) as Record<string, unknown>;
+  async #signIn(request: WebRequest, body: Buffer | null, report: Report): Promise<Headers> {
+    const { name, password } = Object(JSON.parse(String(body))) as Record<string, unknown>;
     const basic = Buffer.from(`${name}:${password}`).toString("base64");
     const metadata = metadataOf("authorization", `Basic ${basic}`);
-    const { server } = this.#o;
     const peer = { ...request.peer, certificateName: null };
-    const deadlineMs = Number.POSITIVE_INFINITY;
-    const open: OpenCall = (path, caller) =>
-      callDirectly(server, { path, metadata, peer, deadlineMs }, caller);
+    const open = this.#openAs({ metadata, peer }, report);
     await ask(request, open, Auth.UserGet, { name: String(name) }).catch((error: unknown) => {
       const isOutage = error instanceof CallFailed && error.code === Status.UNAVAILABLE;
-      if (!isOutage || this.#o.member.consensus.raft.leader !== 0n) throw error;
+      if (!isOutage || this.#o.member.raft.leader !== 0n) throw error;
       throw new CallFailed(error.code, NO_LEADER);
     });
-    if (!this.#o.member.state.machine.users.isEnabled) return [];
+    if (!this.#o.member.users.isEnabled) return [];
     return [["set-cookie", this.#sessions.begin(utf8ByteString(String(name)))]];
   }
 
@@ -309,13 +305,13 @@ export class Console {
     request.answer({ status: 200, headers: [...JSON_HEADERS, ["set-cookie", cookie]], body: "{}" });
   }
 
-  async #act(request: WebRequest, body: Buffer | null): Promise<Headers> {
+  async #act(request: WebRequest, body: Buffer | null, report: Report): Promise<Headers> {
     const viewer = this.#userOf(request);
     if (viewer.readOnly !== null) {
       throw new CallFailed(Status.PERMISSION_DENIED, viewer.readOnly);
     }
     await performAction(JSON.parse(String(body)), (method, message) =>
-      ask(request, this.#openFor(request, viewer), method, message),
+      ask(request, this.#openFor(request, viewer, report), method, message),
     );
     return [];
   }

@@ -1,6 +1,7 @@
-import type { Clock, Timer } from "@conclave/base";
 import type { WebRequest } from "@conclave/rpc";
 import { EVENT_HEADERS } from "../gateway/errors.ts";
+import type { MemberView } from "../reporting/member-view.ts";
+import type { Report } from "../reporting/report.ts";
 
 /** The minimum interval between two updates of a page. Milliseconds. */
 const UPDATE_INTERVAL_MS = 400;
@@ -29,55 +30,52 @@ export class SignInNeeded extends Error {}
 export class LiveStream {
   static #count = 0;
   readonly #request: WebRequest;
-  readonly #clock: Clock;
+  readonly #report: Report;
   readonly #read: () => ViewUpdate | null;
-  readonly #onEnd: (fault: unknown) => void;
   /** Its offset within each {@link UPDATE_INTERVAL_MS}. Updating all pages at once would block the event loop. */
   readonly #offsetMs = (LiveStream.#count++ * STAGGER_MS) % UPDATE_INTERVAL_MS;
-  #timer: Timer | null = null;
   #sent: ViewUpdate | null = null;
   #sentMs = 0;
   #isWritable = true;
-  #isOver = false;
 
   /**
    * @param read returns null if nothing has changed, and may throw {@link SignInNeeded}
-   * @param onEnd receives any other error of `read`, or null
+   * @param onEnd called once, however the stream ends
    */
   constructor(
     request: WebRequest,
-    clock: Clock,
+    member: Pick<MemberView, "beginReport">,
     read: () => ViewUpdate | null,
-    onEnd: (fault: unknown) => void,
+    onEnd: () => void,
   ) {
     this.#request = request;
-    this.#clock = clock;
+    this.#report = member.beginReport("console", () => this.#endWith("failed"));
     this.#read = read;
-    this.#onEnd = onEnd;
+    this.#report.atEnd(onEnd);
   }
 
   /** Call once. The stream may end immediately. */
   begin(): void {
-    this.#request.onCancel = () => this.#stop();
+    this.#request.onCancel = () => this.#report.end();
     this.#request.begin({ status: 200, headers: EVENT_HEADERS });
     this.#request.onDrain = () => {
       this.#isWritable = true;
     };
-    this.#tick();
+    void this.#report.run(() => this.#tick());
   }
 
   #tick(): void {
     if (this.#isWritable) this.#sendUpdate();
-    if (this.#isOver) return;
-    const lateMs = (this.#clock.nowMs() + UPDATE_INTERVAL_MS - this.#offsetMs) % UPDATE_INTERVAL_MS;
+    const lateMs =
+      (this.#report.nowMs() + UPDATE_INTERVAL_MS - this.#offsetMs) % UPDATE_INTERVAL_MS;
     // A timer can fire a fraction of a millisecond early, and would then fire again immediately.
-    this.#timer = this.#clock.setTimer(UPDATE_INTERVAL_MS - lateMs + 1, () => this.#tick());
+    this.#report.setTimer(UPDATE_INTERVAL_MS - lateMs + 1, () => this.#tick());
   }
 
   #sendUpdate(): void {
     try {
       const update = this.#read();
-      const nowMs = this.#clock.nowMs();
+      const nowMs = this.#report.nowMs();
       const sent = this.#sent;
       this.#sent = update ?? sent;
       if (update !== null && (update.view !== sent?.view || update.frame !== sent.frame)) {
@@ -85,27 +83,24 @@ export class LiveStream {
         this.#write(`id: ${revision}\nevent: view\ndata: ${head()}${frame},"view":${view}}\n\n`);
       } else if (nowMs - this.#sentMs >= HEARTBEAT_MS) this.#write("event: beat\ndata:\n\n");
     } catch (error) {
-      if (error instanceof SignInNeeded) this.#write("event: sign-in\ndata:\n\n");
-      this.end(error instanceof SignInNeeded ? null : error);
+      if (!(error instanceof SignInNeeded)) throw error;
+      this.#endWith("sign-in");
     }
   }
 
   #write(text: string): void {
-    this.#sentMs = this.#clock.nowMs();
+    this.#sentMs = this.#report.nowMs();
     this.#isWritable = this.#request.write(Buffer.from(text));
   }
 
-  #stop(fault: unknown = null): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
-    this.#timer?.cancel();
-    this.#onEnd(fault);
+  #endWith(event: "failed" | "sign-in"): void {
+    this.#write(`event: ${event}\ndata:\n\n`);
+    this.end();
   }
 
-  /** @param fault the error that ends the stream, if any */
-  end(fault: unknown = null): void {
-    if (this.#isOver) return;
-    this.#stop(fault);
+  /** Requires: the stream has not ended. */
+  end(): void {
+    this.#report.end();
     this.#request.end();
   }
 }

@@ -3,16 +3,14 @@
 
 import type { WebAnswer, WebRequest } from "@conclave/rpc";
 import { expect, test } from "vitest";
+import { viewedMachine } from "../testing/viewed-machine.ts";
 import { ConsoleRouter } from "./router.ts";
 
 test("the member keeps running if an upgrade has replaced the console's files", async () => {
   const errors: string[] = [];
-  const machine = { revision: 0, observeKeys() {} };
-  const nothing = { onTick() {}, clock: { nowMs: () => 0 }, state: { machine } };
-  const wal = { writeDurations: { counts: new Float64Array(1) } };
   const options = {
-    server: { methods: new Map() },
-    member: { ...nothing, consensus: { wal, raft: { leader: 0n } } },
+    member: viewedMachine({ revision: 0, observeKeys() {} }).view,
+    countRequests: () => 0,
     hostNames: [],
     logger: { error: (message: string) => errors.push(message) },
   } as unknown as ConstructorParameters<typeof ConsoleRouter>[0];

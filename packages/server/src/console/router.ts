@@ -1,7 +1,9 @@
 import type { WebRequest } from "@conclave/rpc";
-import { readWholeBody } from "../gateway/read-body.ts";
+import { type BodyLimits, readWholeBody } from "../gateway/read-body.ts";
 import { HostCheck, type HttpGateway, misdirectedText } from "../http/http-service.ts";
+import type { Logger } from "../observe/logger.ts";
 import type { Console, ConsoleOptions } from "./console.ts";
+import { PermanentFeed } from "./feed/permanent-feed.ts";
 import { Samples } from "./feed/samples.ts";
 import { TermRecorder } from "./feed/term-recorder.ts";
 
@@ -13,7 +15,22 @@ const ROOT = "/ui/";
 /** An upgrade can replace the files of a running member. */
 const NOT_LOADED = "The console's files do not match the running release. Restart this member.\n";
 
-type RouterOptions = Omit<ConsoleOptions, "samples" | "terms">;
+const FAILED = {
+  status: 500,
+  headers: [
+    ["content-type", "application/json"],
+    ["cache-control", "no-store"],
+    ["x-content-type-options", "nosniff"],
+  ],
+  body: JSON.stringify({ error: "Internal error. See the member's log for details." }),
+} as const;
+
+interface RouterOptions extends Omit<ConsoleOptions, "samples" | "terms"> {
+  readonly inputBudget: BodyLimits["budget"];
+  /** Returns the number of clients' requests since the member started. */
+  readonly countRequests: () => number;
+  readonly logger: Logger;
+}
 
 /** Loads the console's code. */
 type Load = () => Promise<{ readonly Console: typeof Console }>;
@@ -23,17 +40,20 @@ export class ConsoleRouter implements HttpGateway {
   readonly #o: RouterOptions;
   readonly #load: Load;
   readonly #hosts: HostCheck;
-  readonly #samples: Samples;
-  readonly #terms: TermRecorder;
-  #opening: Promise<Console> | null = null;
+  readonly #samples: PermanentFeed<Samples>;
+  readonly #terms: PermanentFeed<TermRecorder>;
   #console: Console | null = null;
 
   constructor(options: RouterOptions, load: Load = () => import("./console.ts")) {
     this.#o = options;
     this.#load = load;
     this.#hosts = new HostCheck(options.hostNames);
-    this.#samples = new Samples(options.server, options.member);
-    this.#terms = new TermRecorder(options.member);
+    const { member, countRequests } = options;
+    this.#samples = new PermanentFeed(
+      member,
+      (report) => new Samples(member, report, countRequests),
+    );
+    this.#terms = new PermanentFeed(member, (report) => new TermRecorder(member, report));
   }
 
   /** @returns false, without touching the request, if the path does not belong to the console */
@@ -54,34 +74,33 @@ export class ConsoleRouter implements HttpGateway {
     } else if (method === "GET" || method === "HEAD") this.#forward(request, null);
     else {
       const onTooLarge = () => request.answer({ status: 413, headers: [], body: "" });
-      const limits = { bytesMax: BODY_BYTES_MAX, budget: this.#o.server.inputBudget };
+      const limits = { bytesMax: BODY_BYTES_MAX, budget: this.#o.inputBudget };
       readWholeBody(request, limits, (body) => this.#forward(request, body), onTooLarge);
     }
     return true;
   }
 
   #forward(request: WebRequest, body: Buffer | null): void {
-    if (this.#console !== null) {
-      this.#console.answer(request, body);
-      return;
-    }
-    this.#open().then(
-      (opened) => opened.answer(request, body),
-      (error: Error) => {
-        this.#opening = null;
-        this.#o.logger.error("the console could not be loaded; restart this member", { error });
-        const headers = [["content-type", "text/plain; charset=utf-8"]] as const;
-        request.answer({ status: 503, headers, body: NOT_LOADED });
-      },
-    );
+    const report = this.#o.member.beginReport("console", () => request.answer(FAILED));
+    void report.run(async () => {
+      const opened = this.#console ?? (await this.#open());
+      if (!report.isRunning) return;
+      if (opened !== null) return opened.answer(request, body, report);
+      const headers = [["content-type", "text/plain; charset=utf-8"]] as const;
+      request.answer({ status: 503, headers, body: NOT_LOADED });
+    });
   }
 
-  #open(): Promise<Console> {
-    this.#opening ??= this.#load().then(({ Console }) => {
-      this.#console = new Console({ ...this.#o, samples: this.#samples, terms: this.#terms });
-      return this.#console;
+  /** @returns null if the console's code cannot be loaded */
+  async #open(): Promise<Console | null> {
+    const loaded = await this.#load().catch((error: Error) => {
+      this.#o.logger.error("the console could not be loaded; restart this member", { error });
+      return null;
     });
-    return this.#opening;
+    if (loaded === null) return null;
+    const options = { ...this.#o, samples: this.#samples, terms: this.#terms };
+    this.#console ??= new loaded.Console(options);
+    return this.#console;
   }
 
   /** Ends all streams. Their pages try to reconnect. */

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import type { ByteString, Clock } from "@conclave/base";
 import type { Metadata } from "@conclave/rpc";
-import type { UserDirectory } from "@conclave/state-machine";
 import { BoundedMap } from "../auth/bounded-map.ts";
+import type { UsersView } from "../reporting/member-view.ts";
 
 /** Beyond this limit, the oldest session ends. Count. */
 const SESSIONS_MAX = 10_000;
@@ -18,8 +18,8 @@ interface Session {
 
 /** The sign-in sessions of this member's console. A cookie holds only the session's ID. */
 export class Sessions {
-  readonly #users: UserDirectory;
-  readonly #clock: Clock;
+  readonly #users: UsersView;
+  readonly #clock: Pick<Clock, "nowMs">;
   readonly #byId = new BoundedMap<string, Session>(SESSIONS_MAX);
   readonly #cookie: string;
   readonly #attributes: string;
@@ -28,7 +28,7 @@ export class Sessions {
    * @param memberId part of the cookie's name, because browsers send a cookie to every port of a host, and members may share a host
    * @param isSecure whether the console is served only over TLS
    */
-  constructor(users: UserDirectory, clock: Clock, memberId: bigint, isSecure: boolean) {
+  constructor(users: UsersView, clock: Pick<Clock, "nowMs">, memberId: bigint, isSecure: boolean) {
     this.#users = users;
     this.#clock = clock;
     this.#cookie = `conclave-${memberId.toString(16)}`;

@@ -11,7 +11,13 @@ import {
 } from "@conclave/wire";
 import { ask, streamPairs } from "../gateway/direct-client.ts";
 import { CallFailed, JSON_HEADERS } from "../gateway/errors.ts";
-import { checkNames, respond, respondAsync, type TextRequest } from "../gateway/text-request.ts";
+import {
+  checkNames,
+  respond,
+  respondWithError,
+  type TextRequest,
+} from "../gateway/text-request.ts";
+import type { MemberView } from "../reporting/member-view.ts";
 
 interface TargetGroup {
   readonly targets: readonly string[];
@@ -28,37 +34,55 @@ const LABEL = "__meta_conclave";
  * Reads with the caller's credentials, so the caller needs read access to the prefix of every service that it names. The response is
  * streamed, because any amount of data may be stored under a prefix.
  */
-export function answerPrometheus(text: TextRequest): void {
-  const { request, open, query, cors } = text;
+export function answerPrometheus(member: MemberView, received: TextRequest): void {
+  const { request, query, cors } = received;
   if (request.method !== "GET" && request.method !== "HEAD") {
-    respond(text, 405, "Method Not Allowed\n", [["allow", "GET, HEAD"]]);
+    respond(received, 405, "Method Not Allowed\n", [["allow", "GET, HEAD"]]);
     return;
   }
-  respondAsync(text, async () => {
-    checkNames(query, ["service", "namespace"]);
-    const services = new Set(query.getAll("service"));
-    if (services.size === 0) throw invalid("a service is missing: add ?service=NAME");
-    if (services.size > SERVICES_MAX)
-      throw invalid(`a request may name at most ${SERVICES_MAX} services`);
-    const [namespace = "", ...others] = query.getAll("namespace");
-    if (others.length > 0) throw invalid("a request may name only one namespace");
-    // The status has to be known first. These reads are linearizable, so the later ones need not be.
-    for (const service of services) {
-      const range = new Namespace(namespace).rangeOf({ prefix: prefixOf(service) });
-      await ask(request, open, KV.Range, { ...range, countOnly: true });
-    }
-    request.begin({
-      status: 200,
-      headers: [...JSON_HEADERS, ...cors, ["cache-control", "no-store"]],
-    });
+  let isBegun = false;
+  // Prometheus keeps its targets after an error, but would accept a list that merely ends early.
+  const fail = (error: CallFailed): void =>
+    isBegun ? request.abort() : respondWithError(received, error);
+  const report = member.beginReport("discovery", () =>
+    fail(new CallFailed(Status.INTERNAL, "internal error; see the member's log")),
+  );
+  const text = { ...received, open: member.guardCalls(report, received.open) };
+  void report.run(async () => {
     try {
+      const { namespace, services } = parametersOf(query);
+      // The status has to be known first. These reads are linearizable, so the later ones need not be.
+      for (const service of services) {
+        const range = new Namespace(namespace).rangeOf({ prefix: prefixOf(service) });
+        await ask(request, text.open, KV.Range, { ...range, countOnly: true });
+      }
+      request.begin({
+        status: 200,
+        headers: [...JSON_HEADERS, ...cors, ["cache-control", "no-store"]],
+      });
+      isBegun = true;
       await writeGroups(text, namespace, services);
       request.end();
     } catch (error) {
-      request.abort();
       if (!(error instanceof CallFailed)) throw error;
+      fail(error);
     }
   });
+}
+
+/** @throws CallFailed */
+function parametersOf(query: URLSearchParams): {
+  readonly namespace: string;
+  readonly services: ReadonlySet<string>;
+} {
+  checkNames(query, ["service", "namespace"]);
+  const services = new Set(query.getAll("service"));
+  if (services.size === 0) throw invalid("a service is missing: add ?service=NAME");
+  if (services.size > SERVICES_MAX)
+    throw invalid(`a request may name at most ${SERVICES_MAX} services`);
+  const [namespace = "", ...others] = query.getAll("namespace");
+  if (others.length > 0) throw invalid("a request may name only one namespace");
+  return { namespace, services };
 }
 
 async function writeGroups(

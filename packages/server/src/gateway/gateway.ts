@@ -35,6 +35,8 @@ export interface GatewayOptions {
   readonly isLimitedToHosts: boolean;
   /** The origins of web pages that may use the API. */
   readonly origins: readonly string[];
+  /** The last revision that a restore or a recovery took over; 0 if there was none. */
+  readonly inheritedRevision: () => number;
   /** Loads the handler of `/discovery/prometheus`, which needs the formats of the SDK. */
   readonly loadDiscovery: () => Promise<(text: TextRequest) => void>;
 }
@@ -97,7 +99,7 @@ export class Gateway {
   }
 
   #serveText(request: WebRequest, path: string, parameters: string, cors: Headers): void {
-    const { clock, server } = this.#o;
+    const { clock, server, inheritedRevision } = this.#o;
     try {
       const query = queryOf(parameters);
       const text: TextRequest = { request, open: this.#openerOf(request), query, cors };
@@ -107,7 +109,7 @@ export class Gateway {
         void this.#o.loadDiscovery().then((answer) => answer(text), refuse);
       } else {
         const limits = { bytesMax: server.limits.messageBytesMax, budget: server.inputBudget };
-        answerKey(text, bytesOfPath(path.slice(TEXT_KEYS.length)), limits);
+        answerKey(text, bytesOfPath(path.slice(TEXT_KEYS.length)), { limits, inheritedRevision });
       }
     } catch (error) {
       if (!(error instanceof CallFailed)) throw error;

@@ -123,7 +123,10 @@ describe("a key", () => {
     expect((await ask("GET", `gone?wait=${deleted.etag}`)).status).toBe(400);
     const waiting = ask("GET", `old?wait=${etag}`);
     expect(await Promise.race([waiting, delay(500, "waiting")])).toBe("waiting");
+    const fromLater = ask("GET", `old?wait=${deleted.etag}`);
+    expect(await Promise.race([fromLater, delay(200, "waiting")])).toBe("waiting");
     const changed = await put("old", "1");
+    expect(await fromLater).toEqual({ ...changed, text: "1" });
     expect(await waiting).toEqual({ ...changed, text: "1" });
     expect((await ask("GET", `old?wait=${etag}`)).status).toBe(400);
   });

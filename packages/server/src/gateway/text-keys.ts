@@ -14,17 +14,22 @@ import {
   type TextRequest,
 } from "./text-request.ts";
 
-/**
- * `/v3/text/keys/<key>`: the body is the raw value, and the ETag is its revision.
- * @param limits apply to a value
- */
-export function answerKey(text: TextRequest, key: Buffer, limits: BodyLimits): void {
+interface KeyOptions {
+  /** They apply to a value. */
+  readonly limits: BodyLimits;
+  /** See `GatewayOptions`. */
+  readonly inheritedRevision: () => number;
+}
+
+/** `/v3/text/keys/<key>`: the body is the raw value, and the ETag is its revision. */
+export function answerKey(text: TextRequest, key: Buffer, options: KeyOptions): void {
   const { request, query } = text;
+  const { limits } = options;
   switch (request.method) {
     case "HEAD":
     case "GET":
       checkNames(query, ["prefix", "wait"]);
-      respondAsync(text, () => (isOn(query, "prefix") ? list(text, key) : get(text, key)));
+      respondAsync(text, () => (isOn(query, "prefix") ? list(text, key) : get(text, key, options)));
       return;
     case "PUT": {
       checkNames(query, ["lease"]);
@@ -43,10 +48,10 @@ export function answerKey(text: TextRequest, key: Buffer, limits: BodyLimits): v
   }
 }
 
-async function get(text: TextRequest, key: Buffer): Promise<void> {
+async function get(text: TextRequest, key: Buffer, options: KeyOptions): Promise<void> {
   const wait = text.query.get("wait");
   if (wait !== null) {
-    respondWithPair(text, await nextChange(text, key, revisionOf(wait)));
+    respondWithPair(text, await nextChange(text, key, revisionOf(wait), options));
     return;
   }
   const { header, kvs } = await ask(text.request, text.open, KV.Range, { key });
@@ -65,7 +70,12 @@ function respondNotFound(text: TextRequest, revision: number): void {
 }
 
 /** Waits for a change after a revision, or for the next one if that is 0. A pair that was deleted has version 0. */
-async function nextChange(text: TextRequest, key: Buffer, after: number): Promise<KeyValue> {
+async function nextChange(
+  text: TextRequest,
+  key: Buffer,
+  after: number,
+  options: KeyOptions,
+): Promise<KeyValue> {
   try {
     return await watchOnce(text, key, after);
   } catch (error) {
@@ -73,6 +83,9 @@ async function nextChange(text: TextRequest, key: Buffer, after: number): Promis
     // An unchanged key has lost no history, and reading it again would return the same ETag.
     const { header, kvs } = await ask(text.request, text.open, KV.Range, { key, keysOnly: true });
     if (kvs[0] === undefined || kvs[0].modRevision > after) throw error;
+    // A restore may have taken the key back from the state that the caller saw.
+    const { modRevision } = kvs[0];
+    if (modRevision < after && modRevision <= options.inheritedRevision()) throw error;
     return await watchOnce(text, key, header!.revision);
   }
 }

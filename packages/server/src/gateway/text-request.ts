@@ -1,8 +1,7 @@
 import { isUtf8 } from "node:buffer";
-import { Status } from "@conclave/base";
+import { byteStringOf, bytesOf, prefixEnd, Status } from "@conclave/base";
 import type { WebRequest } from "@conclave/rpc";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
-import { prefixEnd, toBytes, toText } from "../api/member-client.ts";
 import type { OpenCall } from "./direct-client.ts";
 import {
   CallFailed,
@@ -107,6 +106,6 @@ export function prefixRange(prefix: Buffer): {
 } {
   return {
     key: prefix.length === 0 ? Buffer.from([0]) : prefix,
-    rangeEnd: toBytes(prefixEnd(toText(prefix))),
+    rangeEnd: bytesOf(prefixEnd(byteStringOf(prefix))),
   };
 }

@@ -4,7 +4,6 @@ import type { Member } from "../member/member.ts";
 import type { MetricDescription, MetricsRegistry, Reading } from "../observe/metrics.ts";
 import { formatId } from "../peer/peer-protocol.ts";
 import { alarmNameOf } from "./health.ts";
-import { registerOwnershipMetrics } from "./ownership-survey.ts";
 import { registerPeerMetrics } from "./peer-metrics.ts";
 import { registerProcessMetrics } from "./process-metrics.ts";
 
@@ -320,7 +319,6 @@ export function registerMemberMetrics(
   registerSizes(registry, member, settings);
   registerFacts(registry, member, settings);
   registerPeerMetrics(registry, member);
-  registerOwnershipMetrics(registry, member);
   registerProcessMetrics(registry);
 }
 

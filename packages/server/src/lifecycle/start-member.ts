@@ -13,6 +13,7 @@ import type { HostResources } from "../observe/host-resources.ts";
 import type { Logger } from "../observe/logger.ts";
 import { MetricsRegistry } from "../observe/metrics.ts";
 import { peerDial } from "../peer/peer-channels.ts";
+import { Boundary } from "../reporting/boundary.ts";
 import { textOf } from "../storage/disk/errors.ts";
 import type { MemberStorage } from "../storage/recovery.ts";
 import { registerCertificateMetrics } from "../tls/certificate-metrics.ts";
@@ -50,8 +51,11 @@ export async function startMember(
 
     servePeers(parts.listeners, assembled);
     await checkNoSecondCluster(config.storage, profile, "answering", services);
-    const metrics = await startUpkeep(startup, assembled, profile.name);
-    serveClients(startup, assembled, host.network.clientUrls, metrics);
+    const boundary = new Boundary(clock, logger);
+    const metrics = new MetricsRegistry((error) => boundary.record("metrics", error));
+    boundary.registerMetric(metrics);
+    await startUpkeep(startup, assembled, profile.name, metrics);
+    serveClients(startup, assembled, host.network.clientUrls, metrics, boundary);
 
     const failed = run(startup, member, host.disk.storage, rejection);
     // A single member is ready almost at once. Any other may have to wait for its peers.
@@ -77,9 +81,9 @@ async function startUpkeep(
   { config, logger, parts }: Startup,
   { member, catchUp }: AssembledMember,
   storedName: string,
-): Promise<MetricsRegistry> {
+  metrics: MetricsRegistry,
+): Promise<void> {
   const { listeners, auditLog } = parts;
-  const metrics = new MetricsRegistry();
   registerCertificateMetrics(metrics, listeners.certificates);
   member.onTick((nowMs) => {
     for (const certificate of listeners.certificates) certificate.onTick(nowMs);
@@ -91,7 +95,6 @@ async function startUpkeep(
   }
   parts.backups = await startBackups(config, storedName, member, catchUp, logger, metrics);
   registerDiskMetrics(metrics, config, parts.backups?.room);
-  return metrics;
 }
 
 function serveClients(
@@ -99,9 +102,10 @@ function serveClients(
   { member, catchUp, clientApi }: AssembledMember,
   clientUrls: readonly string[],
   metrics: MetricsRegistry,
+  boundary: Boundary,
 ): void {
   const { listeners } = parts;
-  const options = { config, clientUrls, member, catchUp, clientApi, metrics, logger };
+  const options = { config, clientUrls, member, catchUp, clientApi, metrics, boundary, logger };
   parts.clientListeners = new ClientListeners({ ...options, slots: listeners.slots });
   parts.clientListeners.open(listeners.client, listeners.metrics, listeners.http);
 }

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import type { RpcServer, WebRequest } from "@conclave/rpc";
+import { callDirectly, type RpcServer, type WebRequest } from "@conclave/rpc";
 import { version } from "../../package.json";
 import type { ServerConfig } from "../config/options.ts";
 import { clusterVersionOf } from "../config/values.ts";
@@ -18,6 +18,9 @@ import type { CatchUp } from "../member/readiness/catch-up.ts";
 import type { Logger } from "../observe/logger.ts";
 import type { MetricsRegistry } from "../observe/metrics.ts";
 import { rateLimited } from "../observe/rate-limited.ts";
+import type { Boundary } from "../reporting/boundary.ts";
+import { MemberView } from "../reporting/member-view.ts";
+import { registerOwnershipMetrics } from "../surveys/ownership-survey.ts";
 import { type ClientApi, createClientServer } from "./client-api.ts";
 import type { ConnectionSlots } from "./connection-slots.ts";
 import type { Listener } from "./listener.ts";
@@ -33,6 +36,7 @@ export interface ClientListenersOptions {
   readonly slots: ConnectionSlots;
   readonly catchUp: CatchUp;
   readonly metrics: MetricsRegistry;
+  readonly boundary: Boundary;
   readonly clientApi: ClientApi;
   readonly logger: Logger;
 }
@@ -50,11 +54,14 @@ export class ClientListeners {
   /** Serves the connections beyond the limit. */
   readonly #overflow: HttpService;
   readonly #console: ConsoleRouter;
+  readonly #boundary: Boundary;
 
   constructor(options: ClientListenersOptions) {
     const { config, clientUrls, member, clientApi, catchUp, metrics, logger } = options;
     const { capacity, clock } = member;
     this.#api = clientApi.server;
+    this.#boundary = options.boundary;
+    const view = new MemberView(member, options.boundary);
     const hostNames = [
       ...config.allowedHosts,
       ...config.advertiseClientUrls.map((url) => url.host),
@@ -71,6 +78,7 @@ export class ClientListeners {
     registerCallMetrics(metrics, this.#api);
     const settings = { version: emulatedVersion, clusterVersion, quotaBytes };
     registerMemberMetrics(metrics, member, settings);
+    registerOwnershipMetrics(metrics, view);
     registerAdmissionMetrics(metrics, clientApi.services.admission);
     registerUserMetrics(metrics, member.limits);
     registerCapacityMetrics(metrics, capacity, {
@@ -98,13 +106,23 @@ export class ClientListeners {
       hostNames,
       isLimitedToHosts,
       origins,
+      // Until a cluster has its identity, any key may be a restored one.
+      inheritedRevision: () => member.state.machine.identity?.parentRevision ?? Infinity,
       // A member loads the SDK only if it is needed.
-      loadDiscovery: async () => (await import("../discovery/prometheus.ts")).answerPrometheus,
+      loadDiscovery: async () => {
+        const { answerPrometheus } = await import("../discovery/prometheus.ts");
+        return (text) => answerPrometheus(view, text);
+      },
     });
     const page = new ConsoleRouter({
-      server: this.#api,
-      member,
-      clock,
+      member: view,
+      callApi: (request, caller) => callDirectly(this.#api, request, caller),
+      inputBudget: this.#api.inputBudget,
+      countRequests: () =>
+        [...this.#api.methods.values()].reduce(
+          (sum, { counts }) => sum + counts.messagesReceived,
+          0,
+        ),
       config,
       version,
       hostNames,
@@ -165,5 +183,6 @@ export class ClientListeners {
     this.#http.close();
     this.#probes.close();
     this.#overflow.close();
+    this.#boundary.close();
   }
 }

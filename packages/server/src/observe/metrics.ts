@@ -40,9 +40,12 @@ interface Family extends FamilyDescription {
 export class MetricsRegistry {
   readonly #families = new Map<string, Family>();
   readonly #refreshers: (() => Promise<void>)[] = [];
+  readonly #onError: ((error: unknown) => void) | null;
   #leftOut = 0;
 
-  constructor() {
+  /** @param onError receives the exception of a metric, which is omitted. Default: the scrape fails. */
+  constructor(onError: ((error: unknown) => void) | null = null) {
+    this.#onError = onError;
     this.add(LEFT_OUT, () => this.#leftOut);
   }
 
@@ -96,7 +99,7 @@ export class MetricsRegistry {
     const families = [...this.#families.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
     this.#leftOut = 0;
     // Rendered last, because it counts the series that the others omit.
-    const texts = new Map(families.map((family) => [family.name, this.#render(family)]));
+    const texts = new Map(families.map((family) => [family.name, this.#renderOrOmit(family)]));
     texts.set(LEFT_OUT.name, this.#render(this.#families.get(LEFT_OUT.name)!));
     return [...texts.values()].join("");
   }
@@ -109,6 +112,16 @@ export class MetricsRegistry {
         resolve();
       });
     });
+  }
+
+  #renderOrOmit(family: Family): string {
+    try {
+      return this.#render(family);
+    } catch (error) {
+      if (this.#onError === null) throw error;
+      this.#onError(error);
+      return "";
+    }
   }
 
   #render({ name, help, type, labels, read }: Family): string {

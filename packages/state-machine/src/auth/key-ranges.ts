@@ -1,7 +1,7 @@
-import { type ByteString, byteStringOf } from "@conclave/base";
+import { type ByteString, byteStringOf, keyAfter } from "@conclave/base";
 
 /** Greater than every key, because keys are byte strings. */
-const AFTER_ALL_KEYS = "\u0100";
+const AFTER_ALL_KEYS = "\u0100" as ByteString;
 
 /**
  * The union of the key ranges of a set of permissions. Adjacent and overlapping ranges are merged, as in etcd, so permissions for `[a, b)`
@@ -9,8 +9,8 @@ const AFTER_ALL_KEYS = "\u0100";
  */
 export class KeyRanges {
   /** Sorted, disjoint and not adjacent. */
-  readonly #starts: string[] = [];
-  readonly #ends: string[] = [];
+  readonly #starts: ByteString[] = [];
+  readonly #ends: ByteString[] = [];
 
   /** @param ranges in etcd's notation: an empty end means a single key, and one zero byte means no upper bound */
   constructor(ranges: Iterable<readonly [key: Uint8Array, rangeEnd: Uint8Array]>) {
@@ -28,7 +28,7 @@ export class KeyRanges {
   }
 
   /** In order. The end of an open range is greater than every key. */
-  intervals(): (readonly [start: string, end: string])[] {
+  intervals(): (readonly [start: ByteString, end: ByteString])[] {
     return this.#starts.map((start, at) => [start, this.#ends[at]!]);
   }
 
@@ -57,7 +57,7 @@ export class KeyRanges {
   }
 
   /** @param rangeEnd null: no end */
-  coversBetween(start: string, rangeEnd: string | null): boolean {
+  coversBetween(start: ByteString, rangeEnd: ByteString | null): boolean {
     const end = rangeEnd ?? AFTER_ALL_KEYS;
     const at = this.#lastFrom(start);
     // An inverted range is empty, but its end must still be covered, as in etcd, so that the response reveals nothing.
@@ -65,7 +65,7 @@ export class KeyRanges {
   }
 
   /** The index of the last range that starts at or before `key`, or -1. */
-  #lastFrom(key: string): number {
+  #lastFrom(key: ByteString): number {
     let low = 0;
     let high = this.#starts.length;
     while (low < high) {
@@ -78,7 +78,7 @@ export class KeyRanges {
 }
 
 /** Negative if the key sorts before `text`, and 0 if they are equal. */
-function compare(key: Uint8Array, text: string): number {
+function compare(key: Uint8Array, text: ByteString): number {
   const length = Math.min(key.length, text.length);
   for (let at = 0; at < length; at += 1) {
     const difference = key[at]! - text.charCodeAt(at);
@@ -87,8 +87,8 @@ function compare(key: Uint8Array, text: string): number {
   return key.length - text.length;
 }
 
-function endOf(key: string, rangeEnd: Uint8Array): string {
-  if (rangeEnd.length === 0) return `${key}\0`;
+function endOf(key: ByteString, rangeEnd: Uint8Array): ByteString {
+  if (rangeEnd.length === 0) return keyAfter(key);
   return isOpenEnd(rangeEnd) ? AFTER_ALL_KEYS : byteStringOf(rangeEnd);
 }
 

@@ -1,4 +1,4 @@
-import type { ByteString } from "@conclave/base";
+import { type ByteString, keyAfter } from "@conclave/base";
 import {
   type DeleteRangeRequest,
   type Permission,
@@ -108,7 +108,7 @@ const NOTHING = new Uint8Array(0);
 /** A lease may have very many keys. They usually lie in one range, and then only the bounds are checked. */
 function coversAll(ranges: KeyRanges, keys: KeysOnLease): boolean {
   const { first, last } = keys;
-  if (first !== undefined && last !== undefined && ranges.coversBetween(first, `${last}\0`)) {
+  if (first !== undefined && last !== undefined && ranges.coversBetween(first, keyAfter(last))) {
     return true;
   }
   for (const key of keys) if (!ranges.coversKey(key)) return false;

@@ -29,8 +29,8 @@ export interface CreationQuery {
 }
 
 interface OrderedRange {
-  readonly start: string;
-  readonly end: string;
+  readonly start: ByteString;
+  readonly end: ByteString;
   /** The existing keys of [start, end), the oldest first. */
   readonly entries: Created[];
   sizeBytes: number;
@@ -53,8 +53,8 @@ export class CreationOrders {
    * @returns null if the range has to be scanned
    */
   select(
-    start: string,
-    end: string,
+    start: ByteString,
+    end: ByteString,
     liveCount: number,
     query: CreationQuery,
     list: () => Created[] | null,
@@ -109,7 +109,7 @@ export class CreationOrders {
     this.#ranges = [];
   }
 
-  #use(start: string, end: string, list: () => Created[] | null): OrderedRange | null {
+  #use(start: ByteString, end: ByteString, list: () => Created[] | null): OrderedRange | null {
     let range = this.#ranges.find((each) => each.start === start && each.end === end);
     if (range === undefined) {
       const entries = list()?.sort((a, b) => a.createRevision - b.createRevision);

@@ -84,8 +84,8 @@ export class KeyIndex {
    * @param mayOrder whether that many keys may be sorted now
    */
   selectByCreation(
-    start: string,
-    end: string,
+    start: ByteString,
+    end: ByteString,
     keyCount: number,
     query: CreationQuery,
     mayOrder: () => boolean,
@@ -108,8 +108,8 @@ export class KeyIndex {
 
   /** Visits the keys of [start, end) that existed at `at`, in order, until `visit` returns false. */
   visitLive(
-    start: string,
-    end: string | null,
+    start: ByteString,
+    end: ByteString | null,
     at: number,
     visit: (key: ByteString, slot: number) => boolean,
   ): void {
@@ -124,13 +124,14 @@ export class KeyIndex {
    * `at`, and possibly others. At the latest revision it skips deleted keys, which accumulate in the queues of locks and elections.
    */
   visitAt(
-    start: string,
-    end: string | null,
+    start: ByteString,
+    end: ByteString | null,
     at: number,
     visit: (key: ByteString, newest: number) => boolean,
   ): void {
     if (!this.isLatest(at)) this.visitAll(start, end, visit);
-    else this.#newest.visitCounted(start, end, visit as (key: string, newest: number) => boolean);
+    else
+      this.#newest.visitCounted(start, end, visit as (key: ByteString, newest: number) => boolean);
   }
 
   /** Whether nothing has changed since `at`. */
@@ -139,17 +140,17 @@ export class KeyIndex {
   }
 
   /** Counts the live keys of [start, end) in logarithmic time. */
-  countLive(start: string, end: string | null): number {
+  countLive(start: ByteString, end: ByteString | null): number {
     return this.#newest.countRange(start, end);
   }
 
   /** Visits the keys of [start, end) with their newest revision, deleted keys included, until `visit` returns false. */
   visitAll(
-    start: string,
-    end: string | null,
+    start: ByteString,
+    end: ByteString | null,
     visit: (key: ByteString, newest: number) => boolean,
   ): void {
-    this.#newest.visitRange(start, end, visit as (key: string, newest: number) => boolean);
+    this.#newest.visitRange(start, end, visit as (key: ByteString, newest: number) => boolean);
   }
 
   clear(): void {

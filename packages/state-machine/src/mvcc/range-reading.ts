@@ -1,4 +1,4 @@
-import { assert, type ByteString } from "@conclave/base";
+import { assert, type ByteString, keyAfter } from "@conclave/base";
 import { type RangeResponseInit, SortOrder, SortTarget } from "@conclave/wire";
 import { varintSize, writeVarint } from "../protobuf.ts";
 import type { KeyRange } from "./key-range.ts";
@@ -65,13 +65,13 @@ export class RangeReading {
   readonly #request: RangeOptions;
   /** Changes at {@link revision} that are visible; infinite unless the reading began inside that write. */
   readonly #visibleChanges: number;
-  readonly #start: string;
-  readonly #end: string | null;
+  readonly #start: ByteString;
+  readonly #end: ByteString | null;
   readonly #isBounded: boolean;
   /** Maximum number of keys selected before sorting and applying the limit. */
   readonly #selectedMax: number;
   /** Where the selection resumes. */
-  #nextKey: string;
+  #nextKey: ByteString;
   #phase: Phase = "select";
   /** The remaining work of the current step. */
   #workLeft = 0;
@@ -98,7 +98,7 @@ export class RangeReading {
     this.revision = revision;
     this.storeRevision = store.revision;
     this.#nextKey = range.key;
-    this.#end = range.isSingle ? `${range.key}\0` : range.end;
+    this.#end = range.isSingle ? keyAfter(range.key) : range.end;
     this.#isBounded = hasRevisionBounds(request);
     this.#selectedMax = selectedMax(request);
   }
@@ -328,7 +328,7 @@ export class RangeReading {
       return left > 0 && !(isCounted && this.#isSelected());
     });
     this.#workLeft = left;
-    this.#nextKey = `${lastKey}\0`;
+    this.#nextKey = keyAfter(lastKey);
   }
 
   /** Skips the changes that the write made after this reading began. */

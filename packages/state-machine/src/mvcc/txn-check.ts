@@ -1,4 +1,4 @@
-import { type ByteString, byteStringOf } from "@conclave/base";
+import { type ByteString, byteStringOf, keyAfter } from "@conclave/base";
 import {
   type DeleteRangeRequestView,
   type PutRequestView,
@@ -125,8 +125,8 @@ interface Writes {
 }
 
 interface DeletedRange {
-  readonly start: string;
-  readonly end: string;
+  readonly start: ByteString;
+  readonly end: ByteString;
 }
 
 /**
@@ -173,7 +173,7 @@ function addNested(writes: Writes, request: TxnRequestView): boolean {
 /** An open-ended delete (an end of one zero byte) yields an empty range here. etcd's check has the same gap. */
 function deletedRangeOf(request: DeleteRangeRequestView): DeletedRange {
   const start = keyOf(request);
-  const end = request.rangeEnd.length > 0 ? byteStringOf(request.rangeEnd) : `${start}\0`;
+  const end = request.rangeEnd.length > 0 ? byteStringOf(request.rangeEnd) : keyAfter(start);
   return { start, end };
 }
 
@@ -195,7 +195,7 @@ function isDeleted({ deletes }: Writes, key: ByteString): boolean {
   return range !== undefined && range.start <= key;
 }
 
-function firstEndingAfter(ranges: readonly DeletedRange[], key: string): number {
+function firstEndingAfter(ranges: readonly DeletedRange[], key: ByteString): number {
   let low = 0;
   let high = ranges.length;
   while (low < high) {

@@ -2,11 +2,14 @@
 // @module-tag needs/node
 
 import { deepEqual } from "node:assert/strict";
-import { seededPrng } from "@conclave/base";
+import { seededPrng, utf8ByteString } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { expect, test } from "vitest";
 import { Member } from "../testing/member.ts";
 import type { StoredBytes } from "./usage.ts";
+
+const interval = (start: string, end: string) =>
+  [utf8ByteString(start), utf8ByteString(end)] as const;
 
 const sumOf = (segments: readonly StoredBytes[]): StoredBytes => ({
   liveBytes: segments.reduce((sum, { liveBytes }) => sum + liveBytes, 0),
@@ -22,7 +25,11 @@ test("usage is exact although keys are written, deleted and compacted while it i
   const key = () => `${"abcd"[below(4)]}${below(5)}`;
   for (let round = 0; round < 20; round += 1) {
     usage.track([]);
-    const [all] = usage.track([[["a", "e"]], [["b", "c2"]], [["a3", "b1"]]]);
+    const [all] = usage.track([
+      [interval("a", "e")],
+      [interval("b", "c2")],
+      [interval("a3", "b1")],
+    ]);
     for (let step = 0; step < 40; step += 1) {
       const choice = below(10);
       if (choice < 5) member.put(key(), "x".repeat(below(100)));
@@ -44,9 +51,9 @@ test("an interval counts its own keys only, and keeps its count when another is 
   member.put("b/1", "value");
   const { sizeBytes } = member.machine;
   for (const key of ["a", "b0", "c"]) member.put(key, "value");
-  usage.track([[["b/", "b0"]]]);
+  usage.track([[interval("b/", "b0")]]);
   usage.countStep();
-  const [, kept] = usage.track([[["c", "d"]], [["b/", "b0"]]]);
+  const [, kept] = usage.track([[interval("c", "d")], [interval("b/", "b0")]]);
   expect(sumOf(kept!)).toEqual({ liveBytes: sizeBytes, historyBytes: 0 });
 });
 

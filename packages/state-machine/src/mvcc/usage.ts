@@ -1,9 +1,9 @@
-import type { ByteString } from "@conclave/base";
+import { type ByteString, NO_BYTES } from "@conclave/base";
 import type { KeyIndex } from "./key-index.ts";
 import { NO_SLOT } from "./revision.ts";
 
 /** Keys in `[start, end)`. */
-type KeyInterval = readonly [start: string, end: string];
+type KeyInterval = readonly [start: ByteString, end: ByteString];
 
 /** Stored bytes, in the unit of the space quota. */
 export interface StoredBytes {
@@ -15,10 +15,10 @@ export interface StoredBytes {
 
 /** An interval that lies wholly inside or outside each tracked interval. */
 export interface UsageSegment extends StoredBytes {
-  readonly start: string;
-  readonly end: string;
+  readonly start: ByteString;
+  readonly end: ByteString;
   /** The keys before it are counted. Equal to `end` when the count is complete. */
-  countedUpTo: string;
+  countedUpTo: ByteString;
 }
 
 /** Revisions visited per counting step (about a millisecond). A key's history is never split between steps. */
@@ -119,8 +119,8 @@ export class StorageUsage {
     let totals = new Map<ByteString, StoredBytes>();
     const largest = (kept: number) =>
       [...totals].sort(([, a], [, b]) => totalBytes(b) - totalBytes(a)).slice(0, kept);
-    for (let next: string | null = ""; next !== null; ) {
-      const from: string = next;
+    for (let next: ByteString | null = NO_BYTES; next !== null; ) {
+      const from: ByteString = next;
       let left = STEP_REVISIONS;
       next = null;
       this.#index.visitAll(from, null, (key, newest) => {

@@ -3,10 +3,13 @@
 // @module-tag slow
 
 import assert from "node:assert/strict"; // in loops, where expect() would take most of the time
-import { nextBelow, seededPrng } from "@conclave/base";
+import { type ByteString, nextBelow, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";
 import { KeyTree } from "./key-tree.ts";
+
+/** Each character is one byte. */
+const raw = (text: string): ByteString => text as ByteString;
 
 function isEven(number: number): boolean {
   return number % 2 === 0;
@@ -14,12 +17,12 @@ function isEven(number: number): boolean {
 
 /** Even numbers are counted. */
 function set(tree: KeyTree, key: string, number: number): void {
-  if (tree.find(key)) tree.setFound(number, isEven(number));
-  else tree.insertFound(key, number, isEven(number));
+  if (tree.find(raw(key))) tree.setFound(number, isEven(number));
+  else tree.insertFound(raw(key), number, isEven(number));
 }
 
 function get(tree: KeyTree, key: string): number | undefined {
-  return tree.find(key) ? tree.foundNumber() : undefined;
+  return tree.find(raw(key)) ? tree.foundNumber() : undefined;
 }
 
 function inOrder(model: ReadonlyMap<string, number>): [string, number][] {
@@ -30,7 +33,7 @@ describe.each([
   { keys: "short keys, in wide leaves", tail: "" },
   { keys: "long keys, in a deep tree", tail: "-".repeat(250) },
 ])("a tree of $keys", ({ tail }) => {
-  const keyOf = (number: number) => `k${String(number).padStart(5, "0")}${tail}`;
+  const keyOf = (number: number) => raw(`k${String(number).padStart(5, "0")}${tail}`);
 
   test("agrees with a sorted Map through random inserts and deletes", () => {
     const prng = seededPrng(testSeed(4711));
@@ -49,12 +52,12 @@ describe.each([
       expect(tree.size).toBe(model.size);
       expect([...tree.entries()]).toEqual(sorted);
       const seen: [string, number][] = [];
-      tree.visitRange("k02", "k03", (key, number) => seen.push([key, number]) > 0);
+      tree.visitRange(raw("k02"), raw("k03"), (key, number) => seen.push([key, number]) > 0);
       expect(seen).toEqual(sorted.filter(([key]) => key.startsWith("k02")));
       expect(sorted.map(([key]) => get(tree, key))).toEqual(tree.numbers());
     }
     // In order: an empty leaf then stands beside a full one.
-    for (const [key] of inOrder(model)) expect(tree.delete(key)).toBe(true);
+    for (const [key] of inOrder(model)) expect(tree.delete(raw(key))).toBe(true);
     expect([tree.size, tree.counted, [...tree.entries()]]).toEqual([0, 0, []]);
   });
 
@@ -152,15 +155,15 @@ test("a visit can stop early", () => {
   const tree = new KeyTree();
   for (let nth = 0; nth < 10_000; nth += 1) set(tree, String(nth).padStart(6, "0"), nth);
   const seen: number[] = [];
-  tree.visitRange("005000", null, (_key, number) => seen.push(number) < 3);
+  tree.visitRange(raw("005000"), null, (_key, number) => seen.push(number) < 3);
   expect(seen).toEqual([5000, 5001, 5002]);
 });
 
 test("findNear does not leave a stale position for the previous key", () => {
   const tree = new KeyTree();
   for (const [at, key] of ["a", "b", "c"].entries()) set(tree, key, at);
-  expect(tree.find("a")).toBe(true);
-  expect(tree.findNear("c")).toBe(true);
+  expect(tree.find(raw("a"))).toBe(true);
+  expect(tree.findNear(raw("c"))).toBe(true);
   set(tree, "a", 10);
   expect(tree.numbers()).toEqual([10, 1, 2]);
 });
@@ -175,7 +178,7 @@ test("keys of any bytes and lengths stay in order, including prefixes of each ot
   for (const [key, number] of model) set(tree, key, number);
   for (const deletesInTen of [1, 9, 5, 10]) {
     for (let step = 0; step < 8_000; step += 1) {
-      const key = draw();
+      const key = raw(draw());
       if (nextBelow(prng, 10) < deletesInTen) assert.equal(tree.delete(key), model.delete(key));
       else {
         set(tree, key, 2 * step);
@@ -184,8 +187,10 @@ test("keys of any bytes and lengths stay in order, including prefixes of each ot
     }
     const sorted = inOrder(model);
     expect([...tree.entries()]).toEqual(sorted);
-    const start = draw();
-    expect(tree.countRange(start, "\u0100")).toBe(sorted.filter(([key]) => key >= start).length);
+    const start = raw(draw());
+    expect(tree.countRange(start, raw("\u0100"))).toBe(
+      sorted.filter(([key]) => key >= start).length,
+    );
   }
 });
 
@@ -199,9 +204,9 @@ test("keys and bounds that differ at any byte of a word compare like strings", (
   const tree = new KeyTree();
   for (const key of keys) set(tree, key, 0);
   for (let step = 0; step < 1_000; step += 1) {
-    const bound = draw("\0\x7f\x80\xff\u0100\u0180");
+    const bound = raw(draw("\0\x7f\x80\xff\u0100\u0180"));
     assert.equal(tree.find(bound), keys.includes(bound));
-    assert.equal(tree.countRange("", bound), keys.filter((key) => key < bound).length);
+    assert.equal(tree.countRange(raw(""), bound), keys.filter((key) => key < bound).length);
   }
   expect(() => set(tree, "\u0100", 0)).toThrow("a key must be a byte string");
 });

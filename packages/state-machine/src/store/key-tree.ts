@@ -1,4 +1,4 @@
-import { assert } from "@conclave/base";
+import { assert, type ByteString, NO_BYTES } from "@conclave/base";
 import { PackedKeys } from "./packed-keys.ts";
 import { PositionCache } from "./position-cache.ts";
 
@@ -31,13 +31,13 @@ class Leaf extends PackedKeys {
 /** `keys[i]` is greater than every key under `children[i]`, and at most every key under `children[i + 1]`. */
 class Branch {
   parent: Branch | null = null;
-  keys: string[] = [];
+  keys: ByteString[] = [];
   children: TreeNode[] = [];
   /** Number of counted entries in the subtree. */
   counted = 0;
 
   /** Replaces the contents. */
-  fill(keys: string[], children: TreeNode[]): this {
+  fill(keys: ByteString[], children: TreeNode[]): this {
     this.keys = keys;
     this.children = children;
     this.counted = 0;
@@ -49,7 +49,7 @@ class Branch {
   }
 
   /** Moves the second half of the children to `right`. @returns the key between the halves */
-  splitInto(right: Branch): string {
+  splitInto(right: Branch): ByteString {
     const cut = this.children.length >>> 1;
     right.fill(this.keys.splice(cut), this.children.splice(cut));
     this.counted -= right.counted;
@@ -60,7 +60,7 @@ class Branch {
 type TreeNode = Leaf | Branch;
 
 /** First position at or after `from` whose key is `key` or after it. */
-function lowerBound(keys: readonly string[], key: string, from: number): number {
+function lowerBound(keys: readonly ByteString[], key: ByteString, from: number): number {
   let low = from;
   let high = keys.length;
   while (low < high) {
@@ -72,7 +72,7 @@ function lowerBound(keys: readonly string[], key: string, from: number): number 
 }
 
 /** First position whose key is after `key`: the child of a branch that holds `key`. */
-function upperBound(keys: readonly string[], key: string): number {
+function upperBound(keys: readonly ByteString[], key: ByteString): number {
   let low = 0;
   let high = keys.length;
   while (low < high) {
@@ -113,7 +113,7 @@ export class KeyTree {
   #foundLeaf: Leaf = this.#root as Leaf;
   #foundAt = 0;
   /** The key of the last search, while its position is still valid, and whether it was found. */
-  #foundKey: string | null = null;
+  #foundKey: ByteString | null = null;
   #isFound = false;
   /** Null while the tree is a single leaf, which is fast to search. */
   #places: PositionCache<Leaf> | null = null;
@@ -128,7 +128,7 @@ export class KeyTree {
   }
 
   /** Whether the key exists. Its position is kept for {@link foundNumber} and {@link setFound} until the next call. */
-  find(key: string): boolean {
+  find(key: ByteString): boolean {
     // A write looks up its key several times.
     if (key === this.#foundKey) return this.#isFound;
     if (this.#height === 0) return this.#descend(key);
@@ -149,7 +149,7 @@ export class KeyTree {
     return isFound;
   }
 
-  #descend(key: string): boolean {
+  #descend(key: ByteString): boolean {
     let node = this.#root;
     for (let level = 0; level < this.#height; level += 1) {
       const branch = node as Branch;
@@ -159,7 +159,7 @@ export class KeyTree {
   }
 
   /** Like {@link find}, but faster if the key is near the previous one, as with roughly sorted input. */
-  findNear(key: string): boolean {
+  findNear(key: ByteString): boolean {
     const { parent } = this.#foundLeaf;
     if (parent === null) return this.#descend(key);
     const { keys, children } = parent;
@@ -171,7 +171,7 @@ export class KeyTree {
     return this.#findIn(children[upperBound(keys, key)] as Leaf, key);
   }
 
-  #findIn(leaf: Leaf, key: string): boolean {
+  #findIn(leaf: Leaf, key: ByteString): boolean {
     const at = leaf.lowerBound(key);
     this.#foundLeaf = leaf;
     this.#foundAt = at;
@@ -192,7 +192,7 @@ export class KeyTree {
   }
 
   /** Adds the key just searched for. Requires: the last search was `find(key)`, and it was false. */
-  insertFound(key: string, number: number, isCounted: boolean): void {
+  insertFound(key: ByteString, number: number, isCounted: boolean): void {
     const leaf = this.#foundLeaf;
     leaf.insertKey(this.#foundAt, key);
     this.setFound(number, isCounted);
@@ -201,7 +201,7 @@ export class KeyTree {
     if (leaf.isOverfull) this.#splitLeaf(leaf);
   }
 
-  delete(key: string): boolean {
+  delete(key: ByteString): boolean {
     if (!this.find(key)) return false;
     const leaf = this.#foundLeaf;
     this.#foundKey = null;
@@ -228,9 +228,9 @@ export class KeyTree {
    * meanwhile.
    */
   visitRange(
-    start: string,
-    end: string | null,
-    visit: (key: string, number: number) => boolean,
+    start: ByteString,
+    end: ByteString | null,
+    visit: (key: ByteString, number: number) => boolean,
   ): void {
     this.find(start);
     let leaf: Leaf | null = this.#foundLeaf;
@@ -248,9 +248,9 @@ export class KeyTree {
 
   /** Like {@link visitRange}, for counted entries only. Skips nodes that have none. */
   visitCounted(
-    start: string,
-    end: string | null,
-    visit: (key: string, number: number) => boolean,
+    start: ByteString,
+    end: ByteString | null,
+    visit: (key: ByteString, number: number) => boolean,
   ): void {
     this.#visitCountedBelow(this.#root, 0, start, end, visit);
   }
@@ -259,9 +259,9 @@ export class KeyTree {
   #visitCountedBelow(
     node: TreeNode,
     level: number,
-    start: string,
-    end: string | null,
-    visit: (key: string, number: number) => boolean,
+    start: ByteString,
+    end: ByteString | null,
+    visit: (key: ByteString, number: number) => boolean,
   ): boolean {
     if (node.counted === 0) return true;
     if (level === this.#height) {
@@ -283,11 +283,11 @@ export class KeyTree {
   }
 
   /** The number of counted entries in [start, end), in logarithmic time. A null end means no upper bound. */
-  countRange(start: string, end: string | null): number {
+  countRange(start: ByteString, end: ByteString | null): number {
     return this.#countBelow(this.#root, 0, start, end);
   }
 
-  #countBelow(node: TreeNode, level: number, start: string, end: string | null): number {
+  #countBelow(node: TreeNode, level: number, start: ByteString, end: ByteString | null): number {
     if (node.counted === 0) return 0;
     if (level === this.#height) {
       const leaf = node as Leaf;
@@ -300,7 +300,7 @@ export class KeyTree {
     if (first === last) return this.#countBelow(children[first]!, level + 1, start, end);
     let counted = this.#countBelow(children[first]!, level + 1, start, null);
     for (let at = first + 1; at < last; at += 1) counted += children[at]!.counted;
-    return counted + this.#countBelow(children[last]!, level + 1, "", end);
+    return counted + this.#countBelow(children[last]!, level + 1, NO_BYTES, end);
   }
 
   /** Updates the counts of the branches above the leaf of the last search. */
@@ -312,7 +312,7 @@ export class KeyTree {
 
   /** All numbers, in the order of their keys. */
   numbers(): number[] {
-    this.find("");
+    this.find(NO_BYTES);
     const numbers: number[] = [];
     for (let leaf: Leaf | null = this.#foundLeaf; leaf !== null; leaf = leaf.next) {
       for (let at = 0; at < leaf.count; at += 1) numbers.push(leaf.numberAt(at));
@@ -321,7 +321,10 @@ export class KeyTree {
   }
 
   /** Iterates over the entries in order. The tree must not change meanwhile. */
-  *entries(start = "", end: string | null = null): IterableIterator<[string, number]> {
+  *entries(
+    start: ByteString = NO_BYTES,
+    end: ByteString | null = null,
+  ): IterableIterator<[ByteString, number]> {
     this.find(start);
     let leaf: Leaf | null = this.#foundLeaf;
     let at = this.#foundAt;
@@ -347,7 +350,7 @@ export class KeyTree {
   }
 
   /** Adds `right`, which was split off `left`, to their parent, and splits that if it overflows. */
-  #insertAfter(left: TreeNode, key: string, right: TreeNode): void {
+  #insertAfter(left: TreeNode, key: ByteString, right: TreeNode): void {
     const { parent } = left;
     if (parent === null) {
       this.#root = new Branch().fill([key], [left, right]);

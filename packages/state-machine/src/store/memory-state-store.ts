@@ -1,3 +1,4 @@
+import type { ByteString } from "@conclave/base";
 import { OrderedMap } from "./ordered-map.ts";
 import type { StateStore } from "./state-store.ts";
 
@@ -15,17 +16,17 @@ export class MemoryStateStore implements StateStore {
   }
 
   get(key: string): Uint8Array | undefined {
-    return this.#records.get(key);
+    return this.#records.get(key as ByteString);
   }
 
   put(key: string, value: Uint8Array): void {
-    if (!this.#before.has(key)) this.#before.set(key, this.#records.get(key));
-    this.#records.set(key, value);
+    if (!this.#before.has(key)) this.#before.set(key, this.#records.get(key as ByteString));
+    this.#records.set(key as ByteString, value);
   }
 
   delete(key: string): void {
-    if (!this.#before.has(key)) this.#before.set(key, this.#records.get(key));
-    this.#records.delete(key);
+    if (!this.#before.has(key)) this.#before.set(key, this.#records.get(key as ByteString));
+    this.#records.delete(key as ByteString);
   }
 
   /** Closes the open batch, so that its writes survive {@link crash}. */
@@ -38,14 +39,14 @@ export class MemoryStateStore implements StateStore {
     const before = this.#before;
     this.#before = new Map();
     for (const [key, value] of before) {
-      if (value === undefined) this.#records.delete(key);
-      else this.#records.set(key, value);
+      if (value === undefined) this.#records.delete(key as ByteString);
+      else this.#records.set(key as ByteString, value);
     }
   }
 
   /** The records of [start, end) in key order. A null end means no upper bound. */
   entries(start = "", end: string | null = null): IterableIterator<[string, Uint8Array]> {
-    return this.#records.entries(start, end);
+    return this.#records.entries(start as ByteString, end as ByteString | null);
   }
 
   clear(): void {

@@ -1,3 +1,4 @@
+import { type ByteString, NO_BYTES } from "@conclave/base";
 import { KeyTree } from "./key-tree.ts";
 
 /** A map with byte string keys, in byte order. */
@@ -11,11 +12,11 @@ export class OrderedMap<V> {
     return this.#places.size;
   }
 
-  get(key: string): V | undefined {
+  get(key: ByteString): V | undefined {
     return this.#places.find(key) ? this.#values[this.#places.foundNumber()] : undefined;
   }
 
-  set(key: string, value: V): void {
+  set(key: ByteString, value: V): void {
     if (this.#places.find(key)) {
       this.#values[this.#places.foundNumber()] = value;
       return;
@@ -25,7 +26,7 @@ export class OrderedMap<V> {
     this.#values[place] = value;
   }
 
-  delete(key: string): boolean {
+  delete(key: ByteString): boolean {
     if (!this.#places.find(key)) return false;
     const place = this.#places.foundNumber();
     this.#values[place] = undefined;
@@ -45,7 +46,10 @@ export class OrderedMap<V> {
   }
 
   /** Entries of `[start, end)` in order; the map must not change while they are read. */
-  *entries(start = "", end: string | null = null): IterableIterator<[string, V]> {
+  *entries(
+    start: ByteString = NO_BYTES,
+    end: ByteString | null = null,
+  ): IterableIterator<[ByteString, V]> {
     for (const [key, place] of this.#places.entries(start, end)) {
       yield [key, this.#values[place] as V];
     }

@@ -59,12 +59,12 @@ export class PackedKeys {
     return to;
   }
 
-  hasAt(at: number, key: string): boolean {
+  hasAt(at: number, key: ByteString): boolean {
     return at < this.count && this.#compare(at, searchKeyOf(key), 0) === 0;
   }
 
   /** First position at or after `from` whose key is `key` or after it. */
-  lowerBound(key: string, from = 0): number {
+  lowerBound(key: ByteString, from = 0): number {
     const sought = searchKeyOf(key);
     let low = from;
     let high = this.count;
@@ -99,7 +99,7 @@ export class PackedKeys {
   }
 
   /** Inserts an uncounted key. {@link setAt} sets its number. Requires: the list stays sorted. */
-  insertKey(at: number, key: string): void {
+  insertKey(at: number, key: ByteString): void {
     const { view, length, isByteString } = searchKeyOf(key);
     assert(isByteString, "a key must be a byte string");
     const size = ROW_BYTES + WORD_BYTES + length;

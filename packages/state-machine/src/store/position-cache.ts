@@ -1,3 +1,4 @@
+import type { ByteString } from "@conclave/base";
 import type { PackedKeys } from "./packed-keys.ts";
 import { searchKeyOf } from "./search-key.ts";
 
@@ -17,7 +18,7 @@ export class PositionCache<Leaf extends PackedKeys> {
   readonly #positions = new Uint16Array(PLACES);
 
   /** The cache slot of a key. On a collision, the last search wins. */
-  slotOf(key: string): number {
+  slotOf(key: ByteString): number {
     const { view, length } = searchKeyOf(key);
     let hash = length;
     let at = Math.max(0, length - HASHED_BYTES);
@@ -27,7 +28,7 @@ export class PositionCache<Leaf extends PackedKeys> {
   }
 
   /** The leaf that holds the key at {@link positionAt}, or null on a miss. */
-  leafOf(key: string, slot: number): Leaf | null {
+  leafOf(key: ByteString, slot: number): Leaf | null {
     const leaf = this.#leaves[slot]!;
     return leaf?.hasAt(this.#positions[slot]!, key) ? leaf : null;
   }

@@ -1,3 +1,5 @@
+import type { ByteString } from "@conclave/base";
+
 const NOT_A_BYTE = /[\u0100-\uffff]/;
 
 /**
@@ -17,7 +19,7 @@ export class SearchKey {
   #bytes: Buffer = Buffer.alloc(0);
   #text = "";
 
-  set(text: string): this {
+  set(text: ByteString): this {
     if (text === this.#text) return this;
     if (text.length > this.#bytes.length) {
       this.view = new DataView(new ArrayBuffer(text.length));
@@ -34,6 +36,6 @@ export class SearchKey {
 const shared = new SearchKey();
 
 /** The result is valid until the next call. */
-export function searchKeyOf(text: string): Readonly<SearchKey> {
+export function searchKeyOf(text: ByteString): Readonly<SearchKey> {
   return shared.set(text);
 }

@@ -1,5 +1,6 @@
 import type { Moment } from "@conclave/console";
-import type { Member } from "../../member/member.ts";
+import type { MemberView } from "../../reporting/member-view.ts";
+import type { Report } from "../../reporting/report.ts";
 
 /** A member that had no leader, or did not run, for longer than this may apply changes that are long past. Milliseconds. */
 export const GAP_MS = 5_000;
@@ -9,14 +10,14 @@ export const GAP_MS = 5_000;
  * their arrival. After a start or a gap, that is only an upper bound until the member has caught up.
  */
 export class ApplyTimes {
-  readonly #member: Pick<Member, "clock" | "consensus">;
+  readonly #member: MemberView;
   /** When the member was last known to follow the cluster, by the monotonic clock. */
   #currentAtMs = Number.NEGATIVE_INFINITY;
   #isReading = false;
 
-  constructor(member: Pick<Member, "clock" | "consensus" | "onTick">) {
+  constructor(member: MemberView, report: Report) {
     this.#member = member;
-    member.onTick(() => this.#onTick());
+    member.onTick(report, () => this.#onTick(report));
   }
 
   /** The time of the change that is being applied. */
@@ -25,27 +26,20 @@ export class ApplyTimes {
   }
 
   get #isCurrent(): boolean {
-    const { clock, consensus } = this.#member;
-    return consensus.isLeading || clock.nowMs() - this.#currentAtMs <= GAP_MS;
+    return this.#member.isLeading || this.#member.nowMs() - this.#currentAtMs <= GAP_MS;
   }
 
-  #onTick(): void {
-    const { clock, consensus } = this.#member;
-    if (consensus.raft.leader === 0n || this.#isReading) return;
+  #onTick(report: Report): void {
+    const member = this.#member;
+    if (member.raft.leader === 0n || this.#isReading) return;
     if (this.#isCurrent) {
-      this.#currentAtMs = clock.nowMs();
+      this.#currentAtMs = member.nowMs();
       return;
     }
-    // A linearizable read completes when everything that was committed before it is applied here.
     this.#isReading = true;
-    consensus.readLinearizable({
-      onReadable: () => {
-        this.#isReading = false;
-        this.#currentAtMs = clock.nowMs();
-      },
-      onRefused: () => {
-        this.#isReading = false;
-      },
+    member.whenCaughtUp(report, (isCaughtUp) => {
+      this.#isReading = false;
+      if (isCaughtUp) this.#currentAtMs = member.nowMs();
     });
   }
 }

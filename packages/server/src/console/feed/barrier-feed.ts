@@ -1,4 +1,11 @@
-import { type ByteString, bytesOf, type Timer, utf8ByteString } from "@conclave/base";
+import {
+  type ByteString,
+  bytesOf,
+  keyAfter,
+  NO_BYTES,
+  type Timer,
+  utf8ByteString,
+} from "@conclave/base";
 import {
   KeyValue,
   mayBeHold,
@@ -11,7 +18,8 @@ import {
 } from "@conclave/client/internal";
 import { KeyValueView, OrderedMap } from "@conclave/state-machine";
 import { KeyValue as WireKeyValue } from "@conclave/wire";
-import type { Member } from "../../member/member.ts";
+import type { MemberView } from "../../reporting/member-view.ts";
+import type { Report } from "../../reporting/report.ts";
 import { NAMES_MAX, PAUSE_MS, SLICE_MS } from "./name-feed.ts";
 import { type ReadRange, StoreReader } from "./store-reader.ts";
 
@@ -71,42 +79,38 @@ export class BarrierFeed {
   readonly #tracked = new Map<ByteString, Waited>();
   /** The keys to read again. At most {@link NAMES_MAX}; beyond it, the feed is replaced. */
   readonly #changed = new Set<ByteString>();
-  readonly #member: Pick<Member, "state" | "clock">;
+  readonly #member: MemberView;
+  readonly #report: Report;
   readonly #store: StoreReader;
   readonly #scans: Set<BarrierFeed>;
   readonly #view = new KeyValueView();
-  readonly #unobserve: () => void;
   /** Where the scan continues; null once it is complete. */
-  #next: string | null;
+  #next: ByteString | null;
   #timer: Timer | null = null;
-  #isOver = false;
   /** Whether a key has been left out. */
   isTruncated = false;
 
   /**
+   * It ends `report` if it must be replaced.
    * @param scans the member's feeds whose scan is in progress. They share the time of one scan,
    * because every prefix that a user types starts another.
-   * @param onOver called when the feed must be replaced
    */
-  constructor(
-    member: Pick<Member, "state" | "clock">,
-    prefix: string,
-    scans: Set<BarrierFeed>,
-    onOver: () => void,
-  ) {
+  constructor(member: MemberView, report: Report, prefix: string, scans: Set<BarrierFeed>) {
     this.#scans = scans.add(this);
+    report.atEnd(() => scans.delete(this));
     this.#member = member;
+    this.#report = report;
     this.#store = new StoreReader(member, "");
     this.range = this.#store.rangeOf({ prefix });
-    const start = prefix === "" ? "" : this.range.key;
+    const start = prefix === "" ? NO_BYTES : this.range.key;
     this.#next = start;
-    this.#unobserve = member.state.machine.observeKeys({
+    member.observeKeys(report, {
       onChange: ({ key, pair }) => {
         if (!key.startsWith(start) || !(this.#tracked.has(key) || this.#mayMatter(pair))) return;
-        if (this.#changed.add(key).size > NAMES_MAX) onOver();
+        if (this.#changed.add(key).size > NAMES_MAX) report.end();
         else if (this.#timer === null) this.#schedule();
       },
-      onReset: onOver,
+      onReset: () => report.end(),
     });
     this.#schedule();
   }
@@ -115,22 +119,15 @@ export class BarrierFeed {
     return this.#next === null;
   }
 
-  close(): void {
-    this.#isOver = true;
-    this.#scans.delete(this);
-    this.#timer?.cancel();
-    this.#unobserve();
-  }
-
   #schedule(): void {
-    const { clock, state } = this.#member;
     const pauseMs = PAUSE_MS * (this.isComplete ? 1 : this.#scans.size);
-    this.#timer = clock.setTimer(pauseMs, () => state.whenLoaded(() => this.#readSlice()));
+    this.#timer = this.#report.setTimer(pauseMs, () =>
+      this.#member.whenLoaded(this.#report, () => this.#readSlice()),
+    );
   }
 
   #readSlice(): void {
     this.#timer = null;
-    if (this.#isOver) return;
     const untilMs = performance.now() + SLICE_MS;
     do {
       for (const key of this.#changed) {
@@ -144,13 +141,9 @@ export class BarrierFeed {
     this.#schedule();
   }
 
-  #scanOne(start: string): void {
-    let found = null as ByteString | null;
-    this.#member.state.machine.visitIndexedKeys(start, this.range.end, (key) => {
-      found = key;
-      return false;
-    });
-    this.#next = found === null ? null : `${found}\0`;
+  #scanOne(start: ByteString): void {
+    const [found = null] = this.#member.indexedKeys(start, this.range.end, 1);
+    this.#next = found === null ? null : keyAfter(found);
     if (found === null) this.#scans.delete(this);
     else this.#read(found);
   }
@@ -163,7 +156,7 @@ export class BarrierFeed {
 
   #read(key: ByteString): void {
     this.#forget(key);
-    const stored = this.#readablePairOf(key);
+    const stored = this.#member.pairOf(key);
     if (stored === null || !this.#mayMatter(stored)) return;
     const pair = new KeyValue(NO_NAMESPACE, WireKeyValue.decode(stored));
     if (!Buffer.from(pair.keyText).equals(bytesOf(key))) return; // A name is text.
@@ -182,16 +175,6 @@ export class BarrierFeed {
     else waited.parties.set(key, party);
     this.names.set(place, waited);
     this.#tracked.set(key, waited);
-  }
-
-  /** The scan reads records that no client needs, so a damaged one must not end the member. */
-  #readablePairOf(key: ByteString): Uint8Array | null {
-    try {
-      return this.#member.state.machine.pairOf(key);
-    } catch {
-      this.isTruncated = true;
-      return null;
-    }
   }
 
   #forget(key: ByteString): void {

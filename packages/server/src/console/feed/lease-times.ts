@@ -1,6 +1,6 @@
 import type { LeaseTime } from "@conclave/console";
 import { timedEntryLease } from "@conclave/wire";
-import type { Member } from "../../member/member.ts";
+import type { MemberView } from "../../reporting/member-view.ts";
 
 /** How often the time of a displayed lease is refreshed. Milliseconds. */
 const FRESH_MS = 1_000;
@@ -14,15 +14,15 @@ interface Known {
 
 /** Caches the remaining time of displayed leases for all pages. Only the leader knows it, and is queried once a second for each. */
 export class LeaseTimes {
-  readonly #member: Pick<Member, "clock" | "consensus" | "leases" | "state">;
+  readonly #member: MemberView;
   readonly #known = new Map<bigint, Known>();
 
-  constructor(member: Pick<Member, "clock" | "consensus" | "leases" | "state">) {
+  constructor(member: MemberView) {
     this.#member = member;
   }
 
   of(id: bigint): LeaseTime {
-    const { clock, consensus, leases, state } = this.#member;
+    const member = this.#member;
     if (this.#known.size >= KNOWN_MAX) this.#known.clear();
     let known = this.#known.get(id);
     if (known === undefined) {
@@ -31,21 +31,22 @@ export class LeaseTimes {
     }
     const asked = known;
     // Without a leader nobody can renew a lease, and the last known time means nothing.
-    if (consensus.raft.leader === 0n) asked.left = null;
-    else if (clock.nowMs() - asked.queriedMs >= FRESH_MS) {
-      asked.queriedMs = clock.nowMs();
-      leases.remaining(id, (time) => {
-        if (time !== null) asked.left = Math.max(0, time.remaining);
+    if (member.raft.leader === 0n) asked.left = null;
+    else if (member.nowMs() - asked.queriedMs >= FRESH_MS) {
+      asked.queriedMs = member.nowMs();
+      const report = member.beginReport("console", () => this.#known.delete(id));
+      member.queryLeaseTime(report, id, (remainingSeconds) => {
+        asked.left = Math.max(0, remainingSeconds);
       });
     }
-    const granted = state.machine.lease(id)?.ttlSeconds ?? 0;
+    const granted = member.state.lease(id)?.ttlSeconds ?? 0;
     const time = { id: BigInt.asUintN(64, id).toString(16), left: asked.left, granted };
     return this.#isTimed(id) ? { ...time, isTimed: true } : time;
   }
 
   /** A timed lock has a lease for its names alone. While it waits, it is on the one in its key. */
   #isTimed(id: bigint): boolean {
-    const [key] = this.#member.state.machine.keysOnLease(id);
+    const [key] = this.#member.state.keysOnLease(id);
     if (key === undefined) return false;
     const waitingLease = timedEntryLease(key);
     return waitingLease !== null && waitingLease !== id;

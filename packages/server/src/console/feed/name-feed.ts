@@ -1,6 +1,14 @@
-import { type ByteString, type Timer, utf8ByteString } from "@conclave/base";
+import {
+  type ByteString,
+  bytesOf,
+  keyAfter,
+  prefixEnd,
+  type Timer,
+  utf8ByteString,
+} from "@conclave/base";
 import { OrderedMap } from "@conclave/state-machine";
-import type { Member } from "../../member/member.ts";
+import type { MemberView } from "../../reporting/member-view.ts";
+import type { Report } from "../../reporting/report.ts";
 import { type Keys, type ReadRange, StoreReader } from "./store-reader.ts";
 
 /** Tracked names. Beyond it, the page reports that the list is incomplete. Count. */
@@ -56,7 +64,8 @@ export class NameFeed<Row> {
   readonly range: ReadRange;
   readonly #prefix: ByteString;
   isComplete = false;
-  readonly #member: Pick<Member, "state" | "clock">;
+  readonly #member: MemberView;
+  readonly #report: Report;
   readonly #listing: Listing<Row>;
   /** In the order of the list. */
   readonly #rows = new OrderedMap<Listed<Row>>();
@@ -64,35 +73,27 @@ export class NameFeed<Row> {
   readonly #places = new Map<string, ByteString>();
   readonly #changed = new Map<string, Item>();
   /** Where the scan continues; null once it is complete. */
-  #next: string | null;
+  #next: ByteString | null;
   #changes = 1;
   #all: readonly Listed<Row>[] = [];
   #allAt = 0;
   #allMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | null = null;
-  #isOver = false;
-  readonly #end: () => void;
-  readonly #onOver: () => void;
 
-  /** @param onOver called when the feed must be replaced: the state was reset, or reading has fallen too far behind */
-  constructor(
-    member: Pick<Member, "state" | "clock">,
-    listing: Listing<Row>,
-    prefix: string,
-    onOver: () => void,
-  ) {
+  /** It ends `report` if it must be replaced: the state was reset, or reading has fallen behind. */
+  constructor(member: MemberView, report: Report, listing: Listing<Row>, prefix: string) {
     this.#member = member;
+    this.#report = report;
     this.#listing = listing;
     this.#prefix = utf8ByteString(prefix);
     this.#next = this.#prefix;
     this.range = new StoreReader(member, "").rangeOf({ prefix });
-    this.#end = member.state.machine.observeKeys({
+    member.observeKeys(report, {
       onChange: ({ key }) => {
         if (key.startsWith(this.#prefix)) this.#onKey(key);
       },
-      onReset: onOver,
+      onReset: () => report.end(),
     });
-    this.#onOver = onOver;
     this.#schedule();
   }
 
@@ -103,7 +104,7 @@ export class NameFeed<Row> {
 
   /** Failing items first, then by name. A new array is built only after a change, and at most every {@link VERSION_MS}. */
   get all(): readonly Listed<Row>[] {
-    const nowMs = this.#member.clock.nowMs();
+    const nowMs = this.#member.nowMs();
     if (this.#allAt !== this.#changes && nowMs - this.#allMs >= VERSION_MS) {
       this.#all = this.#rows.values();
       this.#allAt = this.#changes;
@@ -112,21 +113,15 @@ export class NameFeed<Row> {
     return this.#all;
   }
 
-  close(): void {
-    this.#isOver = true;
-    this.#timer?.cancel();
-    this.#end();
-  }
-
   /** Schedules the next slice of reading. */
   #schedule(): void {
-    const { clock, state } = this.#member;
-    this.#timer = clock.setTimer(PAUSE_MS, () => state.whenLoaded(() => this.#readSlice()));
+    this.#timer = this.#report.setTimer(PAUSE_MS, () =>
+      this.#member.whenLoaded(this.#report, () => this.#readSlice()),
+    );
   }
 
   #readSlice(): void {
     this.#timer = null;
-    if (this.#isOver) return;
     const untilMs = performance.now() + SLICE_MS;
     let isLeft = true;
     while (isLeft && performance.now() < untilMs) isLeft = this.#readOne();
@@ -151,29 +146,24 @@ export class NameFeed<Row> {
   }
 
   /** Reads at most one name. @returns where the scan continues, or null at its end */
-  #scanFrom(start: string): string | null {
+  #scanFrom(start: ByteString): ByteString | null {
     const { names } = this.#listing;
-    let last = "";
-    let left = STEP_KEYS;
-    this.#member.state.machine.visitIndexedKeys(start, this.range.end, (key) => {
-      last = key;
-      left -= 1;
-      return left > 0 && !key.includes(names, this.#prefix.length);
-    });
-    if (last === "") return null;
+    const hasName = (key: ByteString): boolean => key.includes(names, this.#prefix.length);
+    const last = this.#member.indexedKeys(start, this.range.end, STEP_KEYS, hasName).at(-1);
+    if (last === undefined) return null;
     const item = this.#itemOf(last, names);
-    if (item === null) return `${last}\0`;
+    if (item === null) return keyAfter(last);
     this.#read(item);
     const end = last.indexOf("/", item.at + names.length);
-    return end === -1 ? `${last}\0` : `${last.slice(0, end)}0`;
+    return end === -1 ? keyAfter(last) : prefixEnd(last.slice(0, end + 1));
   }
 
   /** Splits a stored key around `marker`, which is at index `at`. Null if the key lacks it. */
-  #itemOf(key: string, marker: string): (Item & { readonly at: number }) | null {
+  #itemOf(key: ByteString, marker: string): (Item & { readonly at: number }) | null {
     const at = key.indexOf(marker, this.#prefix.length);
     if (at === -1) return null;
     const [part = ""] = key.slice(at + marker.length).split("/", 1);
-    return { namespace: Buffer.from(key.slice(0, at), "latin1").toString(), part, at };
+    return { namespace: bytesOf(key.slice(0, at)).toString(), part, at };
   }
 
   #read(item: Item): void {
@@ -203,7 +193,7 @@ export class NameFeed<Row> {
     const item = this.#itemOf(key, names) ?? (details ? this.#itemOf(key, details) : null);
     if (item === null || ignored?.test(key.slice(item.at))) return;
     this.#changed.set(idOf(item), item);
-    if (this.#changed.size > NAMES_MAX) this.#onOver();
+    if (this.#changed.size > NAMES_MAX) this.#report.end();
     else if (this.#timer === null) this.#schedule();
   }
 }

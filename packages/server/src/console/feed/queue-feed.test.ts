@@ -2,10 +2,9 @@
 // @module-tag console
 // @module-tag needs/node
 
-import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { Member } from "../../../../state-machine/src/testing/member.ts";
-import type { MemberState } from "../../member/state/state.ts";
+import { viewedMachine } from "../../testing/viewed-machine.ts";
 import { IDLE_CHECK_MS, IDLE_MS } from "./idle.ts";
 import { QueueFeed } from "./queue-feed.ts";
 
@@ -16,9 +15,8 @@ function usedFeed() {
     member.grant(lease);
     member.put(`lock/${lease.toString(16)}`, "", { lease });
   }
-  const clock = new VirtualClock();
-  const state = { machine: member.machine, whenLoaded: (then: () => void) => then() };
-  const feed = new QueueFeed({ clock, state: state as MemberState });
+  const { view, clock } = viewedMachine(member.machine);
+  const feed = new QueueFeed(view);
   feed.use();
   clock.advance(10);
   const counts = () => ({ queues: feed.queues.size, shared: feed.shared.size });

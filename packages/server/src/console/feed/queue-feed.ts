@@ -1,4 +1,4 @@
-import { type ByteString, bytesOf, type Timer } from "@conclave/base";
+import { type ByteString, bytesOf } from "@conclave/base";
 import {
   KeyValue,
   Namespace,
@@ -9,8 +9,9 @@ import {
 import { INTERNAL_PREFIX } from "@conclave/console";
 import { OrderedMap } from "@conclave/state-machine";
 import { isSdkCandidate, queueOf, timedEntryLease, KeyValue as WireKeyValue } from "@conclave/wire";
-import type { Member } from "../../member/member.ts";
-import { IDLE_CHECK_MS, IDLE_MS } from "./idle.ts";
+import type { MemberView } from "../../reporting/member-view.ts";
+import type { Report } from "../../reporting/report.ts";
+import { IDLE_CHECK_MS, IDLE_MS, RETRY_MS } from "./idle.ts";
 import { prefixOf } from "./term-history.ts";
 
 /** Tracked leased keys. Beyond it, the page reports that the list is incomplete. Count. */
@@ -95,14 +96,21 @@ export class QueueFeed {
   #versionMs = Number.NEGATIVE_INFINITY;
   readonly #found = new Map<string, unknown>();
   #foundAt = 0;
-  readonly #member: Pick<Member, "state" | "clock">;
+  readonly #member: MemberView;
   readonly #tracked = new Set<ByteString>();
   #usedMs = 0;
-  #idling: Timer | null = null;
-  #end: (() => void) | null = null;
+  /** Null while the feed is closed. */
+  #report: Report | null = null;
+  /** When the feed may start again. Null unless it has failed. */
+  #retryMs: number | null = null;
 
-  constructor(member: Pick<Member, "state" | "clock">) {
+  constructor(member: MemberView) {
     this.#member = member;
+  }
+
+  /** Whether it is empty because of an exception. */
+  get hasFailed(): boolean {
+    return this.#retryMs !== null;
   }
 
   /** Whether the limit on tracked keys has been reached. */
@@ -126,7 +134,7 @@ export class QueueFeed {
 
   /** Increases after a change, but at most every {@link VERSION_MS}, so that a burst of changes rebuilds the views once. */
   get version(): number {
-    const nowMs = this.#member.clock.nowMs();
+    const nowMs = this.#member.nowMs();
     if (this.#changes !== this.#version && nowMs - this.#versionMs >= VERSION_MS) {
       this.#version = this.#changes;
       this.#versionMs = nowMs;
@@ -136,14 +144,20 @@ export class QueueFeed {
 
   /** Starts the feed, or keeps it from being closed as idle. Every reader must call it. */
   use(): void {
-    this.#usedMs = this.#member.clock.nowMs();
-    if (this.#end === null) this.#begin();
+    this.#usedMs = this.#member.nowMs();
+    if (this.#report !== null || this.#usedMs < (this.#retryMs ?? -Infinity)) return;
+    this.#retryMs = null;
+    const report = this.#member.beginReport("console", () => {
+      this.#retryMs = this.#member.nowMs() + RETRY_MS;
+      this.close();
+    });
+    this.#report = report;
+    void report.run(() => this.#begin(report));
   }
 
   close(): void {
-    this.#end?.();
-    this.#end = null;
-    this.#idling?.cancel();
+    this.#report?.end();
+    this.#report = null;
     this.queues.clear();
     this.shared.clear();
     this.#found.clear();
@@ -153,42 +167,35 @@ export class QueueFeed {
     this.#changes += 1;
   }
 
-  #begin(): void {
-    const unobserve = this.#member.state.machine.observeKeys({
+  #begin(report: Report): void {
+    this.#member.observeKeys(report, {
       onChange: ({ key, pair, isLeased }) => {
         if (isLeased) this.#onPair(key, pair);
       },
       onReset: () => this.close(),
     });
-    let isOver = false;
-    this.#end = () => {
-      isOver = true;
-      unobserve();
-    };
     const keys = this.#keysOnLeases();
     const continueScan = (): void => {
-      if (isOver) return;
       this.isComplete = this.#readSlice(keys);
       if (this.isComplete) {
         this.#changes += 1;
         this.#versionMs = Number.NEGATIVE_INFINITY; // A partial list must not be reported as complete.
-      } else this.#member.clock.setTimer(1, () => this.#member.state.whenLoaded(continueScan));
+      } else report.setTimer(1, () => this.#member.whenLoaded(report, continueScan));
     };
-    this.#member.state.whenLoaded(continueScan);
-    this.#idle();
+    this.#member.whenLoaded(report, continueScan);
+    this.#closeWhenIdle(report);
   }
 
-  #idle(): void {
-    const { clock } = this.#member;
-    this.#idling = clock.setTimer(IDLE_CHECK_MS, () => {
-      if (clock.nowMs() - this.#usedMs >= IDLE_MS) this.close();
-      else this.#idle();
+  #closeWhenIdle(report: Report): void {
+    report.setTimer(IDLE_CHECK_MS, () => {
+      if (report.nowMs() - this.#usedMs >= IDLE_MS) this.close();
+      else this.#closeWhenIdle(report);
     });
   }
 
   *#keysOnLeases(): Generator<ByteString> {
-    const { machine } = this.#member.state;
-    for (const id of machine.leaseIds()) yield* machine.keysOnLease(id);
+    const { state } = this.#member;
+    for (const id of state.leaseIds()) yield* state.keysOnLease(id);
   }
 
   /** @returns whether the scan is complete */
@@ -203,7 +210,7 @@ export class QueueFeed {
   }
 
   #read(key: ByteString): void {
-    const stored = this.#member.state.machine.pairOf(key);
+    const stored = this.#member.pairOf(key);
     if (stored !== null) this.#onPair(key, stored);
   }
 

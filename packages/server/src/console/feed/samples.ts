@@ -1,7 +1,6 @@
-import type { Histogram } from "@conclave/base";
 import type { Sample } from "@conclave/console";
-import type { RpcServer } from "@conclave/rpc";
-import type { Member } from "../../member/member.ts";
+import type { MemberView } from "../../reporting/member-view.ts";
+import type { Report } from "../../reporting/report.ts";
 
 /** The sampling interval. Milliseconds. */
 const INTERVAL_MS = 10_000;
@@ -19,28 +18,28 @@ interface Counts {
 /** The activity of the last hour, sampled every ten seconds even when no page is open. */
 export class Samples {
   readonly #samples: Sample[] = [];
-  readonly #server: Pick<RpcServer, "methods">;
-  readonly #member: Pick<Member, "clock" | "consensus" | "onTick" | "state">;
+  readonly #countRequests: () => number;
+  readonly #member: MemberView;
   #before: Counts;
 
-  constructor(
-    server: Pick<RpcServer, "methods">,
-    member: Pick<Member, "clock" | "consensus" | "onTick" | "state">,
-  ) {
-    this.#server = server;
+  /** @param countRequests returns the number of clients' requests since the member started */
+  constructor(member: MemberView, report: Report, countRequests: () => number) {
+    this.#countRequests = countRequests;
     this.#member = member;
     this.#before = this.#count();
-    member.onTick((nowMs) => {
+    member.onTick(report, (nowMs) => {
       if (nowMs - this.#before.atMs >= INTERVAL_MS) this.#add();
     });
   }
 
   #count(): Counts {
-    const { clock, consensus, state } = this.#member;
-    let requests = 0;
-    for (const { counts } of this.#server.methods.values()) requests += counts.messagesReceived;
-    const logWrites = consensus.wal.writeDurations.counts.slice();
-    return { atMs: clock.nowMs(), requests, revision: state.machine.revision, logWrites };
+    const member = this.#member;
+    return {
+      atMs: member.nowMs(),
+      requests: this.#countRequests(),
+      revision: member.state.revision,
+      logWrites: member.logWriteDurations.counts.slice(),
+    };
   }
 
   #add(): void {
@@ -49,12 +48,11 @@ export class Samples {
     const seconds = (now.atMs - before.atMs) / 1_000;
     // The revision can decrease when the state is replaced.
     const rate = (count: number): number => Math.round((Math.max(0, count) / seconds) * 10) / 10;
-    const { writeDurations } = this.#member.consensus.wal;
     this.#samples.push({
       atMs: Date.now(),
       requests: rate(now.requests - before.requests),
       writes: rate(now.revision - before.revision),
-      logWriteMs: p99Since(writeDurations, before.logWrites),
+      logWriteMs: p99Since(this.#member.logWriteDurations, before.logWrites),
     });
     if (this.#samples.length > SAMPLES_MAX) this.#samples.shift();
     this.#before = now;
@@ -64,19 +62,17 @@ export class Samples {
     return this.#samples.at(-1) ?? null;
   }
 
-  /** A function that returns each sample once, the oldest first. */
-  reader(): () => readonly Sample[] {
-    let last: Sample | null = null;
-    return () => {
-      const from = last === null ? 0 : this.#samples.lastIndexOf(last) + 1;
-      last = this.newest;
-      return this.#samples.slice(from);
-    };
+  /** The samples after `last`, the oldest first. All of them if it is not among them. */
+  after(last: Sample | null): readonly Sample[] {
+    return this.#samples.slice(last === null ? 0 : this.#samples.lastIndexOf(last) + 1);
   }
 }
 
 /** In milliseconds, estimated as by Prometheus's `histogram_quantile`. Null if there were no observations. */
-function p99Since({ upperBounds, counts }: Histogram, before: Float64Array): number | null {
+function p99Since(
+  { upperBounds, counts }: MemberView["logWriteDurations"],
+  before: Float64Array,
+): number | null {
   const since = counts.map((count, bucket) => count - before[bucket]!);
   let left = 0.99 * since.reduce((sum, count) => sum + count, 0);
   if (left === 0) return null;

@@ -8,7 +8,8 @@ import {
   statusOf,
 } from "@conclave/client/internal";
 import { rangeContains } from "@conclave/state-machine";
-import type { Member } from "../../member/member.ts";
+import type { MemberView } from "../../reporting/member-view.ts";
+import type { Report } from "../../reporting/report.ts";
 import { PAUSE_MS, SLICE_MS, VERSION_MS } from "./name-feed.ts";
 import { StoreReader } from "./store-reader.ts";
 
@@ -29,47 +30,42 @@ export function applyKey(group: GroupState, key: string, pair: KeyValue | null):
 /** One shard group, kept up to date. It is scanned once in slices; after that only changed keys are read. */
 export class ShardFeed {
   readonly group: GroupState;
-  readonly #member: Pick<Member, "state" | "clock">;
+  readonly #member: MemberView;
+  readonly #report: Report;
   readonly #store: StoreReader;
   readonly #end: string;
   readonly #changed = new Set<string>();
-  readonly #unobserve: () => void;
   /** Where the scan continues; null once it is complete. */
   #next: string | Uint8Array | null;
   #status: ShardsStatus | null = null;
   #statusMs = Number.NEGATIVE_INFINITY;
   #isStale = true;
   #timer: Timer | null = null;
-  #isClosed = false;
 
-  /** @param onOver called when the feed must be replaced: the state was reset, or reading has fallen too far behind */
-  constructor(
-    member: Pick<Member, "state" | "clock">,
-    keys: ShardKeys,
-    namespace: string,
-    onOver: () => void,
-  ) {
+  /** It ends `report` if it must be replaced: the state was reset, or reading has fallen behind. */
+  constructor(member: MemberView, report: Report, keys: ShardKeys, namespace: string) {
     this.group = new GroupState(keys);
     this.#member = member;
+    this.#report = report;
     this.#store = new StoreReader(member, namespace);
     this.#next = keys.prefix;
     this.#end = `${keys.prefix.slice(0, -1)}0`;
     const range = this.#store.rangeOf({ prefix: keys.prefix });
-    this.#unobserve = member.state.machine.observeKeys({
+    member.observeKeys(report, {
       onChange: ({ key }) => {
         if (!rangeContains(range, key)) return;
         this.#changed.add(this.#store.keyText(key));
-        if (this.#changed.size > CHANGED_MAX) onOver();
+        if (this.#changed.size > CHANGED_MAX) report.end();
         else this.#schedule();
       },
-      onReset: onOver,
+      onReset: () => report.end(),
     });
     this.#schedule();
   }
 
   /** Null during the scan. It is recomputed only after a change, and at most every {@link VERSION_MS}. */
   get status(): ShardsStatus | null {
-    const nowMs = this.#member.clock.nowMs();
+    const nowMs = this.#member.nowMs();
     if (this.#next === null && this.#isStale && nowMs - this.#statusMs >= VERSION_MS) {
       this.#status = statusOf(this.group);
       this.#statusMs = nowMs;
@@ -78,20 +74,14 @@ export class ShardFeed {
     return this.#status;
   }
 
-  close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
-    this.#unobserve();
-  }
-
   #schedule(): void {
-    const { clock, state } = this.#member;
-    this.#timer ??= clock.setTimer(PAUSE_MS, () => state.whenLoaded(() => this.#readSlice()));
+    this.#timer ??= this.#report.setTimer(PAUSE_MS, () =>
+      this.#member.whenLoaded(this.#report, () => this.#readSlice()),
+    );
   }
 
   #readSlice(): void {
     this.#timer = null;
-    if (this.#isClosed) return;
     this.#isStale = true;
     const untilMs = performance.now() + SLICE_MS;
     if (this.#next !== null) this.#scanPage(this.#next);

@@ -1,7 +1,7 @@
 import { type ByteString, byteStringOf } from "@conclave/base";
 import { KeyValue, Namespace } from "@conclave/client/internal";
-import { RangeRequest, type RangeRequestInit, RangeResponse } from "@conclave/wire";
-import type { Member } from "../../member/member.ts";
+import { type RangeRequestInit, RangeResponse } from "@conclave/wire";
+import type { MemberView } from "../../reporting/member-view.ts";
 
 /** A key range in the state machine's form. A null end is unbounded. */
 export interface ReadRange {
@@ -15,10 +15,10 @@ export type Keys = Parameters<Namespace["rangeOf"]>[0];
 
 /** Reads this member's store as a client with the given namespace sees it. */
 export class StoreReader {
-  readonly #member: Pick<Member, "state">;
+  readonly #member: MemberView;
   readonly #namespace: Namespace;
 
-  constructor(member: Pick<Member, "state">, namespace: string) {
+  constructor(member: MemberView, namespace: string) {
     this.#member = member;
     this.#namespace = new Namespace(namespace);
   }
@@ -32,8 +32,7 @@ export class StoreReader {
     keys: Keys,
     options: Omit<RangeRequestInit, "key" | "rangeEnd"> = {},
   ): { readonly items: readonly KeyValue[]; readonly count: number } {
-    const request = RangeRequest.create({ ...this.#namespace.rangeOf(keys), ...options });
-    const answer = this.#member.state.machine.range(request);
+    const answer = this.#member.range({ ...this.#namespace.rangeOf(keys), ...options });
     if (answer.kind === "refused") return { items: [], count: 0 };
     const { kvs } = RangeResponse.decode(RangeResponse.encode({ kvs: answer.kvs }));
     return { items: kvs.map((pair) => new KeyValue(this.#namespace, pair)), count: answer.count };

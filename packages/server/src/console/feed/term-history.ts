@@ -124,5 +124,5 @@ export class TermHistory {
 }
 
 export function prefixOf(key: ByteString): ByteString {
-  return key.slice(0, key.lastIndexOf("/") + 1) as ByteString;
+  return key.slice(0, key.lastIndexOf("/") + 1);
 }

@@ -1,16 +1,14 @@
 // @module-tag console
 // @module-tag needs/node
 
-import { VirtualClock } from "@conclave/base";
 import { KeyValue } from "@conclave/wire";
 import { expect, test } from "vitest";
+import { viewedMachine } from "../../testing/viewed-machine.ts";
 import { CANDIDATES_MAX, RECOUNT_MS, TermRecorder } from "./term-recorder.ts";
 
 test("with too many candidates nothing is recorded, until there are fewer", () => {
-  const clock = new VirtualClock();
   const keys = Array.from({ length: CANDIDATES_MAX }, (_, at) => `e${at}/1`);
   const pair = KeyValue.encode({ createRevision: 2, lease: 1n, value: Buffer.from("me") });
-  const ticks: ((nowMs: number) => void)[] = [];
   let onChange = (_change: object, _cause: string) => {};
   const machine = {
     isLoaded: true,
@@ -22,18 +20,10 @@ test("with too many candidates nothing is recorded, until there are fewer", () =
       onChange = observer.onChange;
     },
   };
-  const member = {
-    clock,
-    state: { machine },
-    consensus: { raft: { leader: 1n }, isLeading: true },
-    onTick: (callback: (nowMs: number) => void) => ticks.push(callback),
-  };
-  const recorder = new TermRecorder(
-    member as unknown as ConstructorParameters<typeof TermRecorder>[0],
-  );
+  const { view, tickAfter } = viewedMachine(machine);
+  const recorder = new TermRecorder(view, view.beginReport("history"));
   const countAfter = (ms: number) => {
-    clock.advance(ms);
-    for (const tick of ticks) tick(clock.nowMs());
+    tickAfter(ms);
     return recorder.history?.candidateCount;
   };
   expect(countAfter(0)).toBe(CANDIDATES_MAX);

@@ -3,7 +3,8 @@ import { INTERNAL_PREFIX, type TermEnding } from "@conclave/console";
 import { type Change, KeyValueView, type WriteCause } from "@conclave/state-machine";
 import { queueOf } from "@conclave/wire";
 import { deleterOf } from "../../api/forced-removal.ts";
-import type { Member } from "../../member/member.ts";
+import type { MemberView } from "../../reporting/member-view.ts";
+import type { Report } from "../../reporting/report.ts";
 import { ApplyTimes } from "./apply-times.ts";
 import { Outages } from "./outages.ts";
 import { type Candidate, TermHistory } from "./term-history.ts";
@@ -33,8 +34,6 @@ const ENDINGS = {
   unknown: "deleted",
 } as const;
 
-type RecordedMember = Pick<Member, "clock" | "consensus" | "leases" | "onTick" | "state">;
-
 /**
  * Keeps a {@link TermHistory} of this member's state, even when no page is open. It sees every
  * write, so it rejects the keys of locks by their shape, without decoding anything.
@@ -48,7 +47,7 @@ export class TermRecorder {
     Candidate,
     { readonly sinceMs: number; readonly ttlMs: number }
   >();
-  readonly #member: RecordedMember;
+  readonly #member: MemberView;
   readonly #times: ApplyTimes;
   readonly #view = new KeyValueView();
   /** The candidates whose process is unknown, and the remaining attempts to learn it. At most {@link CANDIDATES_MAX}. */
@@ -56,22 +55,22 @@ export class TermRecorder {
   #nextScanMs = Number.NEGATIVE_INFINITY;
   #nextLookupMs = Number.NEGATIVE_INFINITY;
 
-  constructor(member: RecordedMember) {
+  constructor(member: MemberView, report: Report) {
     this.#member = member;
-    this.#times = new ApplyTimes(member);
-    member.state.machine.observeKeys({
+    this.#times = new ApplyTimes(member, report);
+    member.observeKeys(report, {
       onChange: (change, cause) => {
         if (change.isLeased && mayBeCandidate(change.key)) this.#onChange(change, cause);
       },
       onReset: () => this.#stop(0),
     });
-    member.onTick((nowMs) => this.#onTick(nowMs));
-    this.#onTick(member.clock.nowMs());
+    member.onTick(report, (nowMs) => this.#onTick(nowMs));
+    this.#onTick(member.nowMs());
   }
 
   #onTick(nowMs: number): void {
     this.#checkLeader();
-    if (!this.#member.state.machine.isLoaded) return;
+    if (!this.#member.state.isLoaded) return;
     if (this.history === null && nowMs >= this.#nextScanMs) this.#scan();
     if (nowMs < this.#nextLookupMs) return;
     this.#nextLookupMs = nowMs + LOOKUPS.intervalMs;
@@ -79,23 +78,23 @@ export class TermRecorder {
   }
 
   #checkLeader(): void {
-    this.outages.onTick(this.#member.consensus.raft.leader !== 0n, Date.now());
+    this.outages.onTick(this.#member.raft.leader !== 0n, Date.now());
   }
 
   #stop(forMs: number): void {
     this.history = null;
     this.#unnamed.clear();
-    this.#nextScanMs = this.#member.clock.nowMs() + forMs;
+    this.#nextScanMs = this.#member.nowMs() + forMs;
   }
 
   /** Starts a history with the candidates that exist. Their terms began at an unknown time. */
   #scan(): void {
-    const { machine } = this.#member.state;
+    const { state } = this.#member;
     const candidates: Candidate[] = [];
-    for (const id of machine.eachLease()) {
-      for (const key of machine.keysOnLease(id)) {
+    for (const id of state.eachLease()) {
+      for (const key of state.keysOnLease(id)) {
         const isEntry = mayBeCandidate(key) && queueOf(key, id) !== null;
-        const candidate = isEntry ? this.#read(key, machine.pairOf(key)!) : null;
+        const candidate = isEntry ? this.#read(key, this.#member.pairOf(key)!) : null;
         if (candidate === null || !isRecorded(candidate)) continue;
         if (candidates.push(candidate) <= CANDIDATES_MAX) continue;
         this.#stop(RECOUNT_MS);
@@ -158,7 +157,7 @@ export class TermRecorder {
     const kept = pair.subarray(valueStart, Math.min(valueEnd, valueStart + VALUE_BYTES_MAX));
     const value = Buffer.from(kept).toString();
     const candidate = { key, lease, fence: createRevision, value, process: null };
-    const ttlMs = 1_000 * (this.#member.state.machine.lease(lease)?.ttlSeconds ?? 0);
+    const ttlMs = 1_000 * (this.#member.state.lease(lease)?.ttlSeconds ?? 0);
     this.#sessions.set(candidate, { sinceMs: Date.now(), ttlMs });
     return candidate;
   }
@@ -166,18 +165,18 @@ export class TermRecorder {
   /** Only the SDK names its process. */
   #lookUp(candidate: Candidate, attempts: number): void {
     if (!isOfSdk(candidate.key)) return;
-    candidate.process ??= this.#member.leases.processes.find(candidate.lease);
+    candidate.process ??= this.#member.processOfLease(candidate.lease);
     if (candidate.process === null && attempts > 1) this.#unnamed.set(candidate, attempts - 1);
     else this.#unnamed.delete(candidate);
   }
 }
 
-function isOfSdk(key: string): boolean {
+function isOfSdk(key: ByteString): boolean {
   return key[key.length - SDK_SUFFIX_LENGTH] === "-" && key[key.length - 1] === "c";
 }
 
 /** False for the keys of the SDK's locks, and for most other keys. */
-function mayBeCandidate(key: string): boolean {
+function mayBeCandidate(key: ByteString): boolean {
   if (isOfSdk(key)) return true;
   const last = key.length - 1;
   if (!key.includes("/", last - LEASE_LENGTH_MAX)) return false;

@@ -1,7 +1,7 @@
 import type { ByteString } from "@conclave/base";
 import type { Outage } from "@conclave/console";
 import type { Rights } from "@conclave/state-machine";
-import type { Member } from "../../member/member.ts";
+import type { MemberView } from "../../reporting/member-view.ts";
 import type { LeaseTimes } from "./lease-times.ts";
 import type { NameFeeds } from "./name-feeds.ts";
 import type { QueueFeed } from "./queue-feed.ts";
@@ -9,9 +9,9 @@ import type { Samples } from "./samples.ts";
 import type { ReadRange } from "./store-reader.ts";
 import type { TermHistory } from "./term-history.ts";
 
-/** The sources that views read from. */
+/** The sources that views read from. Using a feed that has failed throws `SourceFailed`. */
 export interface ViewContext {
-  readonly member: Member;
+  readonly member: MemberView;
   readonly feed: QueueFeed;
   readonly lists: NameFeeds;
   readonly leaseTimes: LeaseTimes;

@@ -1,4 +1,4 @@
-import { utf8ByteString } from "@conclave/base";
+import { bytesOf, utf8ByteString } from "@conclave/base";
 import {
   olderLatchName,
   roundsKey,
@@ -108,7 +108,7 @@ function keyRowOf({ member, leaseTimes }: ViewContext, name: string, state: KeyS
   }
   const { kind, leaseId } = state;
   if (leaseId === 0n) return { name, kind, holder: null, lease: null };
-  const holder = processIn({ ...member.leases.processes.find(leaseId) });
+  const holder = processIn({ ...member.processOfLease(leaseId) });
   return { name, kind, holder, lease: leaseTimes.of(leaseId) };
 }
 
@@ -124,10 +124,9 @@ function namesOf(
   for (const namespace of olderPrefix === null ? [] : possibleNamespacesOf(name)) {
     const range = store.rangeOf({ prefix: namespace + olderPrefix });
     if (!mayRead(range)) continue;
-    member.state.machine.visitIndexedKeys(range.key, range.end, (key) => {
-      const suffix = Buffer.from(key.slice(range.key.length), "latin1").toString();
-      return older.push(olderLatchName(suffix)) < OLDER_NAMES_MAX;
-    });
+    for (const key of member.indexedKeys(range.key, range.end, OLDER_NAMES_MAX - older.length)) {
+      older.push(olderLatchName(bytesOf(key.slice(range.key.length)).toString()));
+    }
   }
   return [...older, ...names].sort();
 }

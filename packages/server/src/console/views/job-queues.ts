@@ -80,6 +80,11 @@ export function readJobQueue(context: ViewContext, query: URLSearchParams): JobQ
   };
 }
 
+/** A field of a record, which may have been edited. Converting an object with `String` can throw. */
+function textIn(field: unknown): string {
+  return typeof field === "object" ? JSON.stringify(field) : String(field);
+}
+
 function pausedMsOf(pair: KeyValue | null): number | null {
   return msOf(pair && (/"since":"([^"]+)"/.exec(pair.text)?.[1] ?? null));
 }
@@ -87,12 +92,12 @@ function pausedMsOf(pair: KeyValue | null): number | null {
 function waitingJob(store: StoreReader, pair: KeyValue): WaitingJob {
   const { uid, header, payload } = decodeJob(pair);
   return {
-    id: String(header.id ?? uid),
+    id: textIn(header.id ?? uid),
     key: nameOfKey(store.keyOf(pair.keyText)),
     priority: header.priority,
-    addedMs: Number(header.at) || 0,
-    dueMs: Number(header.due) || null,
-    attempts: Number(header.attempt) || 0,
+    addedMs: Number(textIn(header.at)) || 0,
+    dueMs: Number(textIn(header.due)) || null,
+    attempts: Number(textIn(header.attempt)) || 0,
     preview: previewOf(payload),
   };
 }
@@ -103,7 +108,7 @@ function deadJob(store: StoreReader, keys: QueueKeys, pair: KeyValue): DeadJob {
   return {
     ...waitingJob(store, pair),
     letter,
-    error: String(header.error ?? ""),
+    error: textIn(header.error ?? ""),
     diedMs: Number(letter.split("/")[1]) || 0,
     value: shownValue(payload, VALUE_BYTES_MAX),
   };
@@ -130,13 +135,13 @@ function runningIn(store: StoreReader, keys: QueueKeys): readonly RunningJobRow[
 
 function runningRow({ id, attempt, worker, progress }: RunningJob): RunningJobRow {
   const owner = worker && {
-    host: String(worker.host),
-    pid: Number(worker.pid) || null,
+    host: textIn(worker.host),
+    pid: Number(textIn(worker.pid)) || null,
     label: null,
     text: null,
   };
   const text = progress === null ? null : JSON.stringify(progress).slice(0, 200);
-  return { id: String(id), attempt, worker: owner, progress: text };
+  return { id: textIn(id), attempt, worker: owner, progress: text };
 }
 
 /** The next jobs, in the order in which workers claim them: by priority, and from the head of each line. */
@@ -146,7 +151,10 @@ function waitingIn(store: StoreReader, keys: QueueKeys): readonly KeyValue[] {
     const line = Number(uidOf(tail.keyText));
     let head = decodeHead(store.get(keys.of(`head/${line}`)));
     for (let pages = 0; pages < PAGES_MAX && head.page <= Number(tail.text); pages += 1) {
-      const left = { keysOnly: true, minCreateRevision: Number(head.revision) || 0 };
+      const left = {
+        keysOnly: true,
+        minCreateRevision: Number.isSafeInteger(head.revision) ? head.revision : 0,
+      };
       const page = store.list({ prefix: keys.page(line, head.page) }, left).items;
       for (const { key } of unclaimedIn(page, head)) {
         if (waiting.length === WAITING_MAX) return waiting;

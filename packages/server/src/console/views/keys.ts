@@ -1,5 +1,13 @@
 import { isUtf8 } from "node:buffer";
-import { type ByteString, byteStringOf, utf8ByteString } from "@conclave/base";
+import {
+  type ByteString,
+  byteStringOf,
+  bytesOf,
+  keyAfter,
+  prefixEnd,
+  utf8ByteString,
+  ZERO_BYTE,
+} from "@conclave/base";
 import {
   INTERNAL_PREFIX,
   type KeyDetail,
@@ -10,11 +18,9 @@ import {
 import {
   type KeyValue,
   PermissionType,
-  RangeRequest,
   type RangeRequestInit,
   RangeResponse,
 } from "@conclave/wire";
-import { prefixEnd, toBytes } from "../../api/member-client.ts";
 import { StoreReader } from "../feed/store-reader.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { nameOfKey } from "./key-name.ts";
@@ -28,7 +34,7 @@ const VERSIONS_MAX = 20;
 
 /** Reads this member's state, which may lag. The page is updated when it catches up. */
 function range({ member }: ViewContext, request: RangeRequestInit) {
-  const answer = member.state.machine.range(RangeRequest.create(request));
+  const answer = member.range(request);
   if (answer.kind === "refused") return null;
   const { kvs, more, count } = answer;
   return { ...RangeResponse.decode(RangeResponse.encode({ kvs })), more, count };
@@ -46,8 +52,8 @@ export function readKeys(context: ViewContext, query: URLSearchParams): KeyList 
   const text = query.get("prefix") ?? "";
   const parent = text.slice(0, text.lastIndexOf("/") + 1);
   const prefix = utf8ByteString(text);
-  const first = (prefix === "" ? "\0" : prefix) as ByteString;
-  const end = prefixEnd(prefix) as ByteString;
+  const first = prefix || ZERO_BYTE;
+  const end = prefixEnd(prefix);
   const { readable } = readAccess(context, query);
   if (readable !== null) {
     return { readable, total: 0, parent, hidden: 0, folders: [], rows: [], next: null };
@@ -63,8 +69,8 @@ export function readKeys(context: ViewContext, query: URLSearchParams): KeyList 
 }
 
 interface PageRequest {
-  readonly prefix: string;
-  readonly from: string;
+  readonly prefix: ByteString;
+  readonly from: ByteString;
   readonly isFlat: boolean;
   readonly isInternalShown: boolean;
 }
@@ -74,13 +80,13 @@ function readPage(
   context: ViewContext,
   { prefix, from, isFlat, isInternalShown }: PageRequest,
 ): Pick<KeyList, "hidden" | "folders" | "rows" | "next"> {
-  const rangeEnd = toBytes(prefixEnd(prefix));
+  const rangeEnd = bytesOf(prefixEnd(prefix));
   const folders: KeyFolder[] = [];
   const rows: KeyRow[] = [];
   let hidden = 0;
   let cursor = from;
   for (let step = 0; ; step += 1) {
-    const pair = range(context, { key: toBytes(cursor), rangeEnd, limit: 1 })?.kvs[0];
+    const pair = range(context, { key: bytesOf(cursor), rangeEnd, limit: 1 })?.kvs[0];
     if (pair === undefined) return { hidden, folders, rows, next: null };
     if (step === STEPS_MAX || folders.length + rows.length === ROWS_MAX) {
       return { hidden, folders, rows, next: Buffer.from(pair.key).toString("base64") };
@@ -93,24 +99,24 @@ function readPage(
       hidden += countOf(context, skipped);
       cursor = prefixEnd(skipped);
     } else if (folder !== null) {
-      folders.push({ prefix: nameOfKey(toBytes(folder)).text, keys: countOf(context, folder) });
+      folders.push({ prefix: nameOfKey(bytesOf(folder)).text, keys: countOf(context, folder) });
       cursor = prefixEnd(folder);
     } else {
       rows.push(rowOf(pair));
-      cursor = `${key}\0`;
+      cursor = keyAfter(key);
     }
   }
 }
 
 /** The key up to its next slash. Null if there is none, or if that part is not text and so cannot be used as a prefix in a URL. */
-function folderOf(key: string, from: number): string | null {
+function folderOf(key: ByteString, from: number): ByteString | null {
   const folder = key.slice(0, key.indexOf("/", from) + 1);
-  return folder !== "" && isUtf8(toBytes(folder)) ? folder : null;
+  return folder !== "" && isUtf8(bytesOf(folder)) ? folder : null;
 }
 
 /** Counting uses the index and reads no key. */
-function countOf(context: ViewContext, prefix: string): number {
-  const keys = { key: toBytes(prefix || "\0"), rangeEnd: toBytes(prefixEnd(prefix)) };
+function countOf(context: ViewContext, prefix: ByteString): number {
+  const keys = { key: bytesOf(prefix || ZERO_BYTE), rangeEnd: bytesOf(prefixEnd(prefix)) };
   return range(context, { ...keys, countOnly: true })?.count ?? 0;
 }
 
@@ -127,7 +133,7 @@ function rowOf({ key, value, version, modRevision, lease }: KeyValue): KeyRow {
 
 /** The ranges that the user may read. */
 function readableBy({ member, user }: ViewContext): string[] {
-  const { users } = member.state.machine;
+  const { users } = member;
   const roles = users.user(user)?.roles ?? [];
   return roles
     .flatMap((role) => users.role(utf8ByteString(role))?.keyPermission ?? [])

@@ -10,9 +10,9 @@ const EXAMPLES_MAX = 3;
 const SEARCHED_MAX = 50;
 
 export function readLeases(context: ViewContext, query: URLSearchParams): LeaseList {
-  const { machine } = context.member.state;
+  const { state } = context.member;
   const searched = searchedIn(query);
-  const ids = machine.leaseIds();
+  const ids = state.leaseIds();
   const all = context.mayRead(EVERYTHING) ? ids : ids.filter((id) => isShownTo(context, id));
   const found = searched === "" ? all : all.filter((id) => isFound(context, id, searched));
   const rows = rowsOf(context, found, query, (id) => rowOf(context, id));
@@ -21,13 +21,13 @@ export function readLeases(context: ViewContext, query: URLSearchParams): LeaseL
 
 /** A lease without keys may be another user's idle session, unless it counts for this user. */
 function isShownTo(context: ViewContext, id: bigint): boolean {
-  const { machine } = context.member.state;
-  if (firstKeys(context, id, 1).length > 0) return context.mayReadAll(machine.keysOnLease(id));
-  return machine.leaseOwnerOf(id) === context.user;
+  const { state } = context.member;
+  if (firstKeys(context, id, 1).length > 0) return context.mayReadAll(state.keysOnLease(id));
+  return state.leaseOwnerOf(id) === context.user;
 }
 
 function endedLeases({ member, mayReadAll }: ViewContext, searched: string): EndedLease[] {
-  return member.leaseEnds.recent
+  return member.endedLeases
     .filter(({ firstKey }) => mayReadAll([firstKey]))
     .map(({ id, cause, atMs, keyCount, firstKey }) => ({
       id: BigInt.asUintN(64, id).toString(16),
@@ -43,7 +43,7 @@ function endedLeases({ member, mayReadAll }: ViewContext, searched: string): End
 /** @returns the first keys of a lease, in no particular order */
 function firstKeys({ member }: ViewContext, id: bigint, max: number): ByteString[] {
   const keys: ByteString[] = [];
-  for (const key of member.state.machine.keysOnLease(id)) {
+  for (const key of member.state.keysOnLease(id)) {
     if (keys.length === max) break;
     keys.push(key);
   }
@@ -62,7 +62,7 @@ function isFound(context: ViewContext, id: bigint, searched: string): boolean {
 }
 
 function rowOf(context: ViewContext, id: bigint): LeaseRow {
-  const keys = countOf(context.member.state.machine.keysOnLease(id));
+  const keys = countOf(context.member.state.keysOnLease(id));
   return {
     lease: context.leaseTimes.of(id),
     keys,
@@ -75,7 +75,7 @@ function ownerOfLease(context: ViewContext, id: bigint, keyCount: number): Owner
   const entry = firstEntry(context, id);
   if (entry !== undefined) return ownerOfCandidate(context, entry);
   // Permission to read its keys is what reveals a lease's process.
-  return keyCount === 0 ? null : processIn({ ...context.member.leases.processes.find(id) });
+  return keyCount === 0 ? null : processIn({ ...context.member.processOfLease(id) });
 }
 
 /** Most leases with locks have one among their first keys. */

@@ -1,18 +1,16 @@
-import { type ByteString, utf8ByteString } from "@conclave/base";
+import { type ByteString, byteStringOf, prefixEnd, utf8ByteString } from "@conclave/base";
 import type { MembersView, ResourceUsage, RoleRights, UserRights } from "@conclave/console";
-import { RESOURCES, type UserDirectory } from "@conclave/state-machine";
+import { RESOURCES } from "@conclave/state-machine";
 import { type Permission, PermissionType } from "@conclave/wire";
-import { prefixEnd } from "../../api/member-client.ts";
-import type { Account } from "../../member/limits/account.ts";
+import type { AccountView, UsersView } from "../../reporting/member-view.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { statusOfMembers } from "./overview.ts";
 
 export function readMembers({ member, user }: ViewContext): MembersView {
-  const { users } = member.state.machine;
+  const { users } = member;
   return {
     members: statusOfMembers(member),
-    users:
-      users.refusalButRoot(user) === null ? rightsOfUsers(users, member.limits.accounts) : null,
+    users: users.refusalButRoot(user) === null ? rightsOfUsers(users, member.accounts) : null,
     isSignInNeeded: users.isEnabled,
   };
 }
@@ -21,8 +19,8 @@ const textOf = (bytes: ByteString | Uint8Array): string =>
   (typeof bytes === "string" ? Buffer.from(bytes, "latin1") : Buffer.from(bytes)).toString();
 
 function rightsOfUsers(
-  users: UserDirectory,
-  accounts: ReadonlyMap<ByteString, Account>,
+  users: UsersView,
+  accounts: ReadonlyMap<ByteString, AccountView>,
 ): UserRights[] {
   return users.userNames().map((name) => ({
     name: textOf(name),
@@ -31,7 +29,7 @@ function rightsOfUsers(
   }));
 }
 
-function usageOf(account: Account | undefined): ResourceUsage[] {
+function usageOf(account: AccountView | undefined): ResourceUsage[] {
   if (account === undefined) return [];
   const usage = account.usage();
   return RESOURCES.map((resource) => ({
@@ -41,7 +39,7 @@ function usageOf(account: Account | undefined): ResourceUsage[] {
   }));
 }
 
-function rightsOfRole(users: UserDirectory, name: string): RoleRights {
+function rightsOfRole(users: UsersView, name: string): RoleRights {
   if (name === "root") return { name, rights: ["full access"] };
   return {
     name,
@@ -65,7 +63,7 @@ export function rangeText(key: Uint8Array, rangeEnd: Uint8Array): string {
   if (rangeEnd.length === 0) return from;
   if (textOf(rangeEnd) === "\0")
     return from === "" || from === "\0" ? "all keys" : `all keys from ${from}`;
-  const prefix = Buffer.from(key).toString("latin1");
-  if (prefixEnd(prefix) === Buffer.from(rangeEnd).toString("latin1")) return `${from}…`;
+  const prefix = byteStringOf(key);
+  if (prefixEnd(prefix) === byteStringOf(rangeEnd)) return `${from}…`;
   return `from ${from} to ${textOf(rangeEnd)}`;
 }

@@ -1,6 +1,6 @@
 import type { LockTotals, MemberStatus, Overview } from "@conclave/console";
 import { AlarmType, timedEntryLease } from "@conclave/wire";
-import type { Member } from "../../member/member.ts";
+import type { MemberView } from "../../reporting/member-view.ts";
 import type { Queue } from "../feed/queue-feed.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { JOB_QUEUES } from "./job-queues.ts";
@@ -18,9 +18,9 @@ const LONGEST_MAX = 6;
 
 export function readOverview(context: ViewContext): Overview {
   const { member, feed, version, quotaBytes, samples } = context;
-  const { machine } = member.state;
-  const members = machine.members();
-  const alarms = machine.alarms().map(({ memberID, alarm }) => ({
+  const { state } = member;
+  const members = state.members();
+  const alarms = state.alarms().map(({ memberID, alarm }) => ({
     memberId: memberID.toString(16),
     member: members.get(memberID)?.name || memberID.toString(16),
     alarm: alarm === AlarmType.NOSPACE ? ("NOSPACE" as const) : ("CORRUPT" as const),
@@ -28,12 +28,12 @@ export function readOverview(context: ViewContext): Overview {
   return {
     clusterId: member.clusterId.toString(16),
     version,
-    term: member.consensus.raft.term,
+    term: member.raft.term,
     members: statusOfMembers(member),
     alarms,
-    keys: machine.keyCount,
-    leases: machine.leaseCount,
-    storeBytes: machine.sizeBytes,
+    keys: state.keyCount,
+    leases: state.leaseCount,
+    storeBytes: state.sizeBytes,
     quotaBytes: Number.isFinite(quotaBytes) ? quotaBytes : null,
     newest: samples.newest,
     failures: {
@@ -52,11 +52,15 @@ export function readOverview(context: ViewContext): Overview {
   };
 }
 
-export function statusOfMembers({ id: own, consensus, state, peers }: Member): MemberStatus[] {
-  const { raft } = consensus;
-  const connected = new Set(peers.links.connected);
+export function statusOfMembers({
+  id: own,
+  raft,
+  state,
+  connectedPeers,
+}: MemberView): MemberStatus[] {
+  const connected = new Set(connectedPeers);
   const matches = new Map(raft.progress.map(({ id, match }) => [id, match]));
-  return [...state.machine.members()]
+  return [...state.members()]
     .map(([id, { name, clientUrls, peerUrls, isLearner }]) => {
       const match = id === own ? raft.commitIndex : matches.get(id);
       return {

@@ -35,10 +35,10 @@ export function processIn(facts: Readonly<Record<string, unknown>> | null): Owne
 export function ownerOfCandidate({ member, feed, mayRead }: ViewContext, kv: KeyValue): Owner {
   const owner = ownerOfEntry(kv);
   if (owner.host !== null && owner.pid !== null) return owner;
-  const named = member.leases.processes.find(kv.leaseId);
+  const named = member.processOfLease(kv.leaseId);
   if (named !== null) return { ...owner, ...named };
   let left = SEARCHED_MAX;
-  for (const key of member.state.machine.keysOnLease(kv.leaseId)) {
+  for (const key of member.state.keysOnLease(kv.leaseId)) {
     if (left-- === 0) break;
     const other = feed.entryOf(key);
     if (!other?.text.startsWith("{") || !mayRead({ key, isSingle: true, end: null })) continue;

@@ -1,9 +1,8 @@
-import { type ByteString, utf8ByteString } from "@conclave/base";
-import { prefixEnd } from "../../api/member-client.ts";
+import { prefixEnd, utf8ByteString, ZERO_BYTE } from "@conclave/base";
 import type { Queue } from "../feed/queue-feed.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 
-export const EVERYTHING = { key: "\0" as ByteString, isSingle: false, end: null };
+export const EVERYTHING = { key: ZERO_BYTE, isSingle: false, end: null };
 
 /** The queues whose keys the user may read, ordered by name. */
 export function readableQueues(context: ViewContext): readonly Queue[] {
@@ -23,5 +22,5 @@ export function isReadable(
   { mayRead }: ViewContext,
   { prefix: key }: Pick<Queue, "prefix">,
 ): boolean {
-  return mayRead({ key, isSingle: false, end: prefixEnd(key) as ByteString });
+  return mayRead({ key, isSingle: false, end: prefixEnd(key) });
 }

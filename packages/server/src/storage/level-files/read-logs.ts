@@ -1,7 +1,7 @@
 /** Reads the writes that LevelDB has not yet moved into a table. This needs no disk space. */
 import { readdir, readFile } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { byteStringOf } from "@conclave/base";
+import { type ByteString, byteStringOf } from "@conclave/base";
 import { OrderedMap } from "@conclave/state-machine";
 import { fileName, numberOf } from "./find-damage.ts";
 import { readLogRecords } from "./formats.ts";
@@ -49,7 +49,10 @@ export async function decodeLogs(logs: readonly Uint8Array[]): Promise<LoggedRec
       const { records, end } = readLogRecords(bytes, "cut-short", at, at + SLICE_BYTES);
       if (records.length === 0) throw new TableUnreadable("a LevelDB log is damaged");
       for (const record of records) {
-        for (const { key, value } of decodeBatch(record).changes) logged.set(key.toString(), value);
+        for (const { key, value } of decodeBatch(record).changes) {
+          // LevelDB has the byte string in UTF-8.
+          logged.set(key.toString() as ByteString, value);
+        }
       }
       at = end;
     }
@@ -65,7 +68,7 @@ export async function* visitWithLogged(
   to: string,
   visit: RecordVisitor,
 ): AsyncGenerator<void> {
-  const entries = logged.entries(from, to);
+  const entries = logged.entries(from as ByteString, to as ByteString);
   let next: readonly [string, Uint8Array | null] | undefined = entries.next().value;
   const visitNext = (): void => {
     const [key, value] = next!;

@@ -1,9 +1,10 @@
-import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ByteString } from "@conclave/base";
 import { KeyValueView } from "@conclave/state-machine";
 import { claimOf, isDelayValue, queueOf, whichWait } from "@conclave/wire";
-import type { Member } from "../member/member.ts";
 import type { LabelledReading, MetricsRegistry } from "../observe/metrics.ts";
+import { SourceFailed } from "../reporting/boundary.ts";
+import type { MemberView } from "../reporting/member-view.ts";
+import type { Report } from "../reporting/report.ts";
 import { ServiceTally } from "./service-tally.ts";
 
 /** How long the survey may block the event loop at a time. */
@@ -39,18 +40,19 @@ const NOTHING: Ownership = {
  * only when metrics are scraped. It runs in slices with pauses, so that it never occupies the event loop for long.
  */
 export class OwnershipSurvey {
-  readonly #member: Member;
+  readonly #member: MemberView;
   readonly #view = new KeyValueView();
-  #ownership = NOTHING;
+  #ownership: Ownership | null = NOTHING;
   #nextMs = Number.NEGATIVE_INFINITY;
   #workedMs = 0;
   #sliceEndMs = 0;
 
-  constructor(member: Member) {
+  constructor(member: MemberView) {
     this.#member = member;
   }
 
-  get ownership(): Ownership {
+  /** Null if the last survey failed. */
+  get ownership(): Ownership | null {
     return this.#ownership;
   }
 
@@ -58,24 +60,29 @@ export class OwnershipSurvey {
   async refresh(): Promise<void> {
     if (performance.now() < this.#nextMs) return;
     this.#workedMs = 0;
-    this.#checkState();
     this.#beginSlice();
-    this.#ownership = await this.#survey();
+    const report = this.#member.beginReport("metrics", () => {
+      this.#ownership = null;
+    });
+    await report.run(async () => {
+      this.#checkState(report);
+      this.#ownership = await this.#survey(report);
+    });
     this.#endSlice();
     this.#nextMs = performance.now() + REST_RATIO * this.#workedMs;
   }
 
-  async #survey(): Promise<Ownership> {
-    const { leases, state } = this.#member;
+  async #survey(report: Report): Promise<Ownership> {
+    const { leaseExpiry: leases, state } = this.#member;
     const queues = new Map<string, ByteString[]>();
     const services = new ServiceTally();
     let entries = 0;
     let leasesNearEnd: number | null = null;
-    for (const id of state.machine.eachLease()) {
+    for (const id of state.eachLease()) {
       const part = leases.partLeft(id);
       if (part !== null) leasesNearEnd = (leasesNearEnd ?? 0) + Number(part < NEAR_END_PART);
-      for (const key of state.machine.keysOnLease(id)) {
-        if (performance.now() > this.#sliceEndMs) await this.#pause();
+      for (const key of state.keysOnLease(id)) {
+        if (performance.now() > this.#sliceEndMs) await this.#pause(report);
         const queue = entries < ENTRIES_MAX ? queueOf(key, id) : null;
         if (queue === null) {
           services.add(key, () => this.#valueOf(key));
@@ -86,12 +93,12 @@ export class OwnershipSurvey {
         if (known === undefined) queues.set(queue, [key]);
         else known.push(key);
       }
-      if (performance.now() > this.#sliceEndMs) await this.#pause();
+      if (performance.now() > this.#sliceEndMs) await this.#pause(report);
     }
     const isLeading = leases.isTimekeeper;
     const found = { held: 0, waiting: 0, waitingMax: 0 };
     for (const keys of queues.values()) {
-      const { held, waiting } = keys.length === 1 ? ALONE : await this.#countQueue(keys);
+      const { held, waiting } = keys.length === 1 ? ALONE : await this.#countQueue(keys, report);
       found.held += held;
       found.waiting += waiting;
       found.waitingMax = Math.max(found.waitingMax, waiting);
@@ -101,21 +108,21 @@ export class OwnershipSurvey {
   }
 
   #valueOf(key: ByteString): Uint8Array | null {
-    const pair = this.#member.state.machine.pairOf(key);
+    const pair = this.#member.pairOf(key);
     return pair && this.#view.read(pair).value();
   }
 
   /** Counts the holders and waiters of a queue. Each entry's value holds its claim. */
-  async #countQueue(keys: readonly ByteString[]): Promise<typeof ALONE> {
+  async #countQueue(keys: readonly ByteString[], report: Report): Promise<typeof ALONE> {
     const places: { readonly createRevision: number; readonly value: string }[] = [];
     for (const key of keys) {
-      const pair = this.#member.state.machine.pairOf(key);
+      const pair = this.#member.pairOf(key);
       if (pair !== null) {
         const view = this.#view.read(pair);
         const value = Buffer.from(view.value()).toString();
         places.push({ createRevision: view.createRevision, value });
       }
-      if (performance.now() > this.#sliceEndMs) await this.#pause();
+      if (performance.now() > this.#sliceEndMs) await this.#pause(report);
     }
     // A lock-delay entry has the same revision as its holder, and counts only after the holder is gone.
     const holders = new Set(
@@ -129,16 +136,18 @@ export class OwnershipSurvey {
     return { held: claims.length - waiting, waiting };
   }
 
-  async #pause(): Promise<void> {
+  async #pause(report: Report): Promise<void> {
     this.#endSlice();
-    await nextTurn();
-    this.#checkState();
+    await report.nextTurn();
     this.#beginSlice();
+    this.#checkState(report);
   }
 
-  /** @throws Error while a snapshot replaces the state; the previous result is then reported again */
-  #checkState(): void {
-    if (!this.#member.state.machine.isLoaded) throw new Error("the state is being replaced");
+  /** While a snapshot replaces the state, the survey ends, and the previous result stays. */
+  #checkState(report: Report): void {
+    if (this.#member.state.isLoaded) return;
+    report.end();
+    throw new SourceFailed("the state is being replaced");
   }
 
   #beginSlice(): void {
@@ -151,11 +160,11 @@ export class OwnershipSurvey {
 }
 
 /** Registers the metrics of locks, services and leases. */
-export function registerOwnershipMetrics(registry: MetricsRegistry, member: Member): void {
+export function registerOwnershipMetrics(registry: MetricsRegistry, member: MemberView): void {
   const survey = new OwnershipSurvey(member);
   registry.beforeScrape(() => survey.refresh());
   const gauge = (name: string, help: string, read: (found: Ownership) => number | null): void => {
-    registry.gauge(name, help, () => read(survey.ownership));
+    registry.gauge(name, help, () => survey.ownership && read(survey.ownership));
   };
   registry.addFamily(
     {
@@ -164,7 +173,7 @@ export function registerOwnershipMetrics(registry: MetricsRegistry, member: Memb
       help: "Instances of a service. The name includes the namespace.",
       labels: ["service_name", "status"],
     },
-    () => survey.ownership.instances,
+    () => survey.ownership?.instances ?? [],
   );
   gauge("conclave_locks_held", "Holders of locks and elections.", ({ held }) => held);
   gauge("conclave_locks_waiting", "Waiters for locks and elections.", ({ waiting }) => waiting);
