@@ -23,8 +23,10 @@
  * `Network` also has `isolate`, `partition`, `impose` (delay, loss, resets), `heal`, `forgetConnections` and `spawn`. The test itself reaches
  * a member at its `endpoint`, which impairments do not affect. Programs on the hosts use `cluster.urls`.
  */
+
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { FAILURE_MESSAGE } from "../../packages/server/src/reporting/boundary.ts";
 import { dataPlace } from "./data-place.ts";
 import { eventually } from "./eventually.ts";
 import { freePorts } from "./free-ports.ts";
@@ -45,6 +47,8 @@ export const PEER_PORT = 2380;
 const START_ATTEMPTS_MAX = 4;
 const START_TIMEOUT_MS = 60_000;
 const STATUS_TIMEOUT_MS = 1_000;
+/** A member survives such a bug, but a test must not. */
+const REPORTING_FAILURE = new RegExp(`${FAILURE_MESSAGE}.*`);
 
 export interface ClusterOptions {
   /** Default "conclave". */
@@ -222,8 +226,10 @@ export class ProcessCluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.members.map((member) => member.kill()));
     this.#lastLogTail = this.logTail(25);
+    const caught = this.members.flatMap((member) => REPORTING_FAILURE.exec(member.log()) ?? []);
     await this.#network?.[Symbol.asyncDispose]();
     await rm(this.directory, { recursive: true, force: true });
+    if (caught.length > 0) throw new Error(caught.join("\n"));
   }
 
   async #reserve(name: string): Promise<Ports> {

@@ -1,8 +1,10 @@
 /** Runs before every test file. */
+
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { enableVerification } from "@conclave/base";
-import { afterAll, beforeEach } from "vitest";
+import { afterAll, afterEach, beforeEach } from "vitest";
+import { checkNoReportingFailures } from "../../packages/server/src/testing/reporting-failures.ts";
 import { checkRetry } from "./retry.ts";
 
 declare module "vitest" {
@@ -28,6 +30,8 @@ const cpuSecondsAtStart = cpuSeconds();
 enableVerification(true);
 
 beforeEach(({ task }) => checkRetry(task, root));
+afterEach(checkNoReportingFailures);
+afterAll(checkNoReportingFailures);
 
 // biome-ignore lint/correctness/noEmptyPattern: Vitest requires the first parameter to be destructured
 afterAll(({}, file) => {
