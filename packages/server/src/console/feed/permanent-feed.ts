@@ -32,7 +32,7 @@ export class PermanentFeed<Feed> {
   #startLater(): void {
     this.#feed = null;
     const startMs = this.#member.nowMs() + RETRY_MS;
-    const waiting = this.#member.beginReport("history");
+    const waiting = this.#member.beginReport("history", () => this.#startLater());
     this.#member.onTick(waiting, (nowMs) => {
       if (nowMs < startMs) return;
       waiting.end();
