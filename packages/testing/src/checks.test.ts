@@ -1,9 +1,10 @@
 // @module-tag tooling
 // @module-tag needs/node
 
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { monotonicFences, mutualExclusion, watchComplete } from "./checks.ts";
 import type { ChangeRecord, HoldRecord, Recorded, WatchRecord } from "./history.ts";
+import { simulate } from "./simulate.ts";
 
 const quiet: Recorded = {
   nowMs: 100_000,
@@ -86,4 +87,60 @@ test("a change that never reaches a waiting reader is reported after the time li
   const check = watchComplete("orders/", { withinMs: 1_000 });
   expect(check({ ...quiet, changes, watches, nowMs: 500 })).toBeNull();
   expect(check({ ...quiet, changes, watches })).toMatch(/never delivered orders\/2/);
+});
+
+test("shared holders and permits conflict only beyond what their lock admits", () => {
+  const [shared, permit] = [{ kind: "shared" }, { kind: "permits", permits: 1, of: 2 }] as const;
+  const historyOf = (...claims: HoldRecord["claim"][]) => ({
+    ...quiet,
+    holds: claims.map((claim, at) => ({
+      ...hold(`${at}`, 9 - at, at, 50),
+      ...(claim && { claim }),
+    })),
+  });
+  for (const check of [mutualExclusion("job"), monotonicFences()]) {
+    expect(check(historyOf(shared, shared, shared))).toBeNull();
+    expect(check(historyOf(permit, permit))).toBeNull();
+    expect(check(historyOf(shared, undefined))).toMatch(/two holders|did not increase/);
+    expect(check(historyOf(undefined, permit))).toMatch(/two holders|did not increase/);
+  }
+  expect(mutualExclusion("job")(historyOf(permit, permit, permit))).toMatch(/3 holders at once/);
+});
+
+test("a check that had nothing to look at passes with a warning", () => {
+  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  for (const check of [mutualExclusion("job"), monotonicFences(), watchComplete("orders/")]) {
+    expect(check({ ...quiet, watches: [watch([])] })).toBeNull();
+  }
+  expect(warn.mock.calls.map(([, options]) => options)).toEqual(
+    Array(3).fill({ code: "CONCLAVE_CHECK" }),
+  );
+});
+
+test("the checks tell namespaces apart, and take names with or without them", async () => {
+  await simulate({ members: 1 }, async (sim) => {
+    const [client, other] = [sim.client({ namespace: "zespół/" }), sim.client({ namespace: "b/" })];
+    for (const { locks } of [client, other]) {
+      await locks.acquire("job");
+      await locks.acquireFor("timed", "1m");
+      await Promise.all([1, 2].map(() => locks.acquire("pool", { permits: 1, of: 2 })));
+    }
+    const orders = client.watch("orders/");
+    await orders.started();
+    for (const id of [1, 2]) await Promise.all([client.kv.put(`orders/${id}`, ""), orders.next()]);
+    using warn = vi.spyOn(process, "emitWarning");
+    const { history } = sim;
+    history.check(
+      ...["job", "b/job", "timed", "pool"].map(mutualExclusion),
+      monotonicFences(),
+      watchComplete("orders/"),
+    );
+    expect(warn).not.toHaveBeenCalled();
+    history.watches[0]!.delivered.shift();
+    history.holds.push({ ...history.holds[0]!, client: "another" });
+    for (const prefix of ["", "zespół/"]) {
+      expect(() => history.check(watchComplete(`${prefix}orders/`))).toThrow("expected");
+      expect(() => history.check(mutualExclusion(`${prefix}job`))).toThrow("two holders");
+    }
+  });
 });

@@ -10,11 +10,13 @@ interface Interval {
 
 /**
  * Checks that no two clients hold `name` at the same time, according to their own signals. Time during which a process is suspended does not
- * count as held, since the process cannot act. Use it for exclusive locks and elections.
+ * count as held, since the process cannot act.
+ * Shared holders may overlap each other, and so may those of a semaphore within its permits.
  *
  * A timed lock counts as held for as long as its `remaining()` promised, or until it is released.
  * If the name was never held, the check passes with the process warning `CONCLAVE_CHECK`.
- * Namespaces are ignored. After `sim.expire`, the holder counts until it learns of the revocation.
+ * `name` may include the namespace. Without one, each namespace is checked by itself.
+ * After `sim.expire`, the holder counts until it learns of the revocation.
  *
  * @example
  * ```ts
@@ -28,29 +30,78 @@ interface Interval {
  */
 export function mutualExclusion(name: string): Check {
   return (history) => {
-    const holds = history.holds.filter(({ names }) => names.includes(name));
-    if (holds.length === 0) warnOfUnheldName(name);
-    for (const [at, first] of holds.entries()) {
-      for (const second of holds.slice(at + 1)) {
-        const both = overlap(activeTimes(first, history), activeTimes(second, history));
-        if (both !== null)
-          return `${JSON.stringify(name)} had two holders at once: ${describeHold(first)} and ${describeHold(second)}, from ${ms(both.fromMs)} to ${ms(both.toMs)}`;
-      }
+    const queues = [...holdsByName(history.holds)].filter(
+      ([fullName, holds]) =>
+        fullName === name || holds.some(({ namespace = "" }) => namespace + name === fullName),
+    );
+    if (queues.length === 0) {
+      warnUnchecked(
+        `mutualExclusion(${JSON.stringify(name)})`,
+        "no lock or election with this name was held",
+      );
+    }
+    for (const [, holds] of queues) {
+      const problem = conflictAmong(holds, history);
+      if (problem !== null) return `${JSON.stringify(name)} had ${problem}`;
     }
     return null;
   };
 }
 
-/** This is not a violation, because a test with random faults may never get its lock. */
-function warnOfUnheldName(name: string): void {
-  const message = `mutualExclusion(${JSON.stringify(name)}) has checked nothing, because no lock or election with this name was held`;
-  process.emitWarning(message, { code: "CONCLAVE_CHECK" });
+/** The names include their namespaces. */
+function holdsByName(holds: readonly HoldRecord[]): ReadonlyMap<string, readonly HoldRecord[]> {
+  const byName = new Map<string, HoldRecord[]>();
+  for (const hold of holds) {
+    for (const name of hold.names) {
+      const fullName = (hold.namespace ?? "") + name;
+      if (!byName.has(fullName)) byName.set(fullName, []);
+      byName.get(fullName)!.push(hold);
+    }
+  }
+  return byName;
+}
+
+/** Describes the first holders of one name that were active together, but must not be. */
+function conflictAmong(holds: readonly HoldRecord[], history: Recorded): string | null {
+  const times = holds
+    .flatMap((hold) => activeTimes(hold, history).map((time) => ({ ...time, hold })))
+    .sort((a, b) => a.fromMs - b.fromMs);
+  let active: typeof times = [];
+  for (const time of times) {
+    active = [...active.filter(({ toMs }) => toMs > time.fromMs), time];
+    const holders = active.map(({ hold }) => hold);
+    if (mayHoldTogether(holders)) continue;
+    const count = holders.length === 2 ? "two" : holders.length;
+    const untilMs = Math.min(...active.map(({ toMs }) => toMs));
+    return `${count} holders at once: ${holders.map(describeHold).join(" and ")}, from ${ms(time.fromMs)} to ${ms(untilMs)}`;
+  }
+  return null;
+}
+
+function mayHoldTogether(holders: readonly HoldRecord[]): boolean {
+  if (holders.length === 1) return true;
+  let [used, available] = [0, 0];
+  for (const { claim } of holders) {
+    if (claim?.kind === "shared") continue;
+    if (claim?.kind !== "permits") return false;
+    used += claim.permits;
+    available = Math.max(available, claim.of);
+  }
+  return used <= available;
+}
+
+/** This is not a violation, because a test with random faults may never get that far. */
+function warnUnchecked(check: string, reason: string): void {
+  process.emitWarning(`${check} has checked nothing, because ${reason}`, {
+    code: "CONCLAVE_CHECK",
+  });
 }
 
 /**
  * Checks that fences increase from one holder of a name to the next, and never decrease across the writes recorded for a resource with
  * `history.accept`. Consecutive holds of one client may share a fence, as they do with `retain`.
- * Holders of a shared lock or a semaphore can start in any order, and can fail this check.
+ * Holders of a shared lock or a semaphore can start in any order, so they are compared only with
+ * exclusive holders. Without any hold or write, it passes with the warning `CONCLAVE_CHECK`.
  *
  * @example
  * ```ts
@@ -64,16 +115,13 @@ function warnOfUnheldName(name: string): void {
  */
 export function monotonicFences(): Check {
   return ({ holds, accepted }) => {
-    const lastHolds = new Map<string, HoldRecord>();
-    for (const hold of holds) {
-      for (const name of hold.names) {
-        const last = lastHolds.get(name);
-        const isRetained = last?.client === hold.client && last.fence === hold.fence;
-        if (last !== undefined && hold.fence <= last.fence && !isRetained) {
-          return `the fence of ${JSON.stringify(name)} did not increase: ${describeHold(last)}, then ${describeHold(hold)}`;
-        }
-        lastHolds.set(name, hold);
-      }
+    if (holds.length === 0 && accepted.length === 0) {
+      warnUnchecked("monotonicFences()", "nothing was held, and no write was recorded");
+    }
+    for (const [name, ofName] of holdsByName(holds)) {
+      const problem = disorderAmong(ofName);
+      if (problem !== null)
+        return `the fence of ${JSON.stringify(name)} did not increase: ${problem}`;
     }
     const lastFences = new Map<string, number>();
     for (const { resource, fence, atMs } of accepted) {
@@ -87,29 +135,60 @@ export function monotonicFences(): Check {
   };
 }
 
+/** Describes the first two holders of one name whose fences are in the wrong order. */
+function disorderAmong(holds: readonly HoldRecord[]): string | null {
+  let highest: HoldRecord | undefined;
+  let lastExclusive: HoldRecord | undefined;
+  for (const hold of holds) {
+    const isExclusive = hold.claim === undefined;
+    const last = isExclusive ? highest : lastExclusive;
+    const isRetained = last?.client === hold.client && last.fence === hold.fence;
+    if (last !== undefined && hold.fence <= last.fence && !isRetained) {
+      return `${describeHold(last)}, then ${describeHold(hold)}`;
+    }
+    if (highest === undefined || hold.fence >= highest.fence) highest = hold;
+    if (isExclusive) lastExclusive = hold;
+  }
+  return null;
+}
+
 /**
  * Checks that every watch on `prefix` delivered each change exactly once and in order. A change counts as lost if a waiting reader does not
  * receive it within `withinMs` of virtual time (default 10 seconds).
  *
- * `prefix` must include the client's namespace. Watches of a longer prefix, watches with `only`,
- * and mirrors are not checked, and the check passes if there is no other watch.
+ * `prefix` may include the client's namespace. Watches of a longer prefix, watches with `only`,
+ * and mirrors are not checked. If no other watch has delivered a change, the check passes with the
+ * process warning `CONCLAVE_CHECK`.
  *
  * @example
  * ```ts
  * import { watchComplete, simulate } from "conclave/testing";
  *
  * await simulate({ members: 1 }, async (sim) => {
- *   await sim.client().locks.request("job", async () => {});
+ *   const client = sim.client();
+ *   await using watch = client.watch("orders/");
+ *   await watch.started();
+ *   await client.kv.put("orders/1", "new");
+ *   await watch.next();
  *   sim.history.check(watchComplete("orders/"));
  * });
  * ```
  */
 export function watchComplete(prefix: string, { withinMs = WATCH_WITHIN_MS } = {}): Check {
   return (history) => {
+    let hasChecked = false;
     for (const watch of history.watches) {
-      if (!watch.covers(prefix)) continue;
-      const problem = problemOf(watch, history, prefix, withinMs);
+      const covered = [prefix, (watch.namespace ?? "") + prefix].find((key) => watch.covers(key));
+      if (covered === undefined) continue;
+      const problem = problemOf(watch, history, covered, withinMs);
       if (problem !== null) return `the watch of ${watch.target} by ${watch.client} ${problem}`;
+      hasChecked ||= watch.delivered.some(({ key }) => key.startsWith(covered));
+    }
+    if (!hasChecked) {
+      warnUnchecked(
+        `watchComplete(${JSON.stringify(prefix)})`,
+        "no watch of this whole prefix has delivered a change",
+      );
     }
     return null;
   };
@@ -152,16 +231,6 @@ function activeTimes(hold: HoldRecord, { stops, nowMs }: Recorded): readonly Int
     times = pieces.filter(({ fromMs, toMs }) => fromMs < toMs);
   }
   return times.filter(({ fromMs, toMs }) => fromMs < toMs);
-}
-
-function overlap(some: readonly Interval[], others: readonly Interval[]): Interval | null {
-  for (const a of some) {
-    for (const b of others) {
-      const both = { fromMs: Math.max(a.fromMs, b.fromMs), toMs: Math.min(a.toMs, b.toMs) };
-      if (both.fromMs < both.toMs) return both;
-    }
-  }
-  return null;
 }
 
 function describeHold({ client, fence, fromMs, toMs, end }: HoldRecord): string {

@@ -1,3 +1,4 @@
+import type { Claim } from "@conclave/wire";
 import { Trace } from "./cluster/clock.ts";
 
 /** A held lock or leadership term, as seen by its client. Times are in virtual milliseconds. */
@@ -16,6 +17,10 @@ export interface HoldRecord {
   end: string | null;
   /** Set for a timed lock, which is held even while its client is suspended. @internal */
   readonly isTimed?: true;
+  /** Absent if the client has none. @internal */
+  readonly namespace?: string;
+  /** Absent for an exclusive hold. @internal */
+  readonly claim?: Claim;
 }
 
 /**
@@ -89,6 +94,8 @@ export interface WatchRecord {
   readonly delivered: { readonly revision: number; readonly key: string; readonly atMs: number }[];
   /** The virtual time at which the reader started waiting for the next event, or `null` if it is not waiting. */
   waitingSinceMs: number | null;
+  /** Absent if the client has none. @internal */
+  readonly namespace?: string;
 }
 
 /**

@@ -20,12 +20,14 @@ export class RecordedClient extends Client {
   readonly #name: string;
   readonly #history: History;
   readonly #namespace: Namespace;
+  readonly #namespaceText: string;
 
   constructor(name: string, history: History, parts: ClientParts) {
     super(...parts);
     this.#name = name;
     this.#history = history;
     this.#namespace = new Namespace(parts[1].namespace);
+    this.#namespaceText = namespaceTextOf(parts[1]);
   }
 
   override watch(target: Target, options: WatchOptions = {}): Watch {
@@ -38,6 +40,7 @@ export class RecordedClient extends Client {
       fromRevision: options.from ?? null,
       delivered: [],
       waitingSinceMs: null,
+      ...(this.#namespaceText !== "" && { namespace: this.#namespaceText }),
     };
     // A filtered watch cannot be compared with the full list of changes.
     if (options.only === undefined) history.watches.push(record);
@@ -67,6 +70,10 @@ export class RecordedClient extends Client {
   }
 }
 
+export function namespaceTextOf({ namespace }: ClientParts[1]): string {
+  return Buffer.from(namespace).toString();
+}
+
 function coverOf(namespace: Namespace, target: Target): (key: string) => boolean {
   const { key: from, rangeEnd: to } = namespace.rangeOf(target);
   return (key) => {
@@ -78,8 +85,13 @@ function coverOf(namespace: Namespace, target: Target): (key: string) => boolean
 }
 
 /** Records when a hold begins and ends, and why. */
-export function recordHold(history: History, client: string, hold: BegunHold): void {
-  const { names } = hold;
+export function recordHold(
+  history: History,
+  client: string,
+  hold: BegunHold,
+  namespace = "",
+): void {
+  const { names, claim } = hold;
   const fence = hold.fence.revision;
   const record = {
     client,
@@ -88,6 +100,8 @@ export function recordHold(history: History, client: string, hold: BegunHold): v
     fromMs: history.nowMs,
     toMs: Number.POSITIVE_INFINITY,
     end: null as string | null,
+    ...(namespace !== "" && { namespace }),
+    ...(claim !== undefined && claim.kind !== "exclusive" && { claim }),
   };
   history.holds.push(record);
   history.note(`${client} holds ${names} with fence ${fence}`);

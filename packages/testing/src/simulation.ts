@@ -21,7 +21,13 @@ import {
   type SimulatedMember,
 } from "./cluster/index.ts";
 import { History } from "./history.ts";
-import { RecordedClient, recordHold, SimulatedProcess, StoreRecorder } from "./recorded-client.ts";
+import {
+  namespaceTextOf,
+  RecordedClient,
+  recordHold,
+  SimulatedProcess,
+  StoreRecorder,
+} from "./recorded-client.ts";
 import { TimeDriver } from "./time-driver.ts";
 import { TimedLockRecorder } from "./timed-lock-recorder.ts";
 
@@ -647,8 +653,11 @@ export class Simulation implements AsyncDisposable {
       ...(front ? { resolve: resolverOf(front) } : { connectTimeoutMs: 1_000 }),
     });
     const { beforeContinuations } = process;
-    const onHold = (hold: BegunHold) => recordHold(this.history, name, hold);
-    const onTimedLock = (change: TimedLockChange) => this.#timedLocks.record(name, change);
+    const settings = clientSettings(options, null, front && endpoints);
+    const namespace = namespaceTextOf(settings);
+    const onHold = (hold: BegunHold) => recordHold(this.history, name, hold, namespace);
+    const onTimedLock = (change: TimedLockChange) =>
+      this.#timedLocks.record(name, change, namespace);
     const wallMs = () => process.wallMs;
     const onOutage = (message: string) => this.history.note(`${name} warns: ${message}`);
     const hooks = { beforeContinuations, onHold, onTimedLock, onOutage, checkAfterStep };
@@ -661,12 +670,7 @@ export class Simulation implements AsyncDisposable {
       isSimulated: true,
       ...hooks,
     };
-    const parts = [
-      channel,
-      clientSettings(options, null, front && endpoints),
-      runtime,
-      options.signal,
-    ] as const;
+    const parts = [channel, settings, runtime, options.signal] as const;
     const client = type ? new type(...parts) : new RecordedClient(name, this.history, [...parts]);
     this.#processes.set(client, process);
     return client;

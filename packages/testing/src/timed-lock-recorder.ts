@@ -21,12 +21,12 @@ export class TimedLockRecorder {
     this.#history = history;
   }
 
-  record(client: string, change: TimedLockChange): void {
+  record(client: string, change: TimedLockChange, namespace: string): void {
     const { kind, name, key, fence, remainingMs } = change;
     const { nowMs } = this.#history;
     const id = `${fence} ${key}`;
     if (kind === "granted" && !this.#known.has(id))
-      this.#known.set(id, this.#begin(client, change));
+      this.#known.set(id, this.#begin(client, change, namespace));
     const known = this.#known.get(id);
     if (known?.end !== "expired") return;
     if (kind === "granted") {
@@ -41,7 +41,7 @@ export class TimedLockRecorder {
     }
   }
 
-  #begin(client: string, { name, fence }: TimedLockChange): Known {
+  #begin(client: string, { name, fence }: TimedLockChange, namespace: string): Known {
     const history = this.#history;
     const known: Known = { untilMs: history.nowMs, end: "expired" };
     const record: HoldRecord = {
@@ -50,6 +50,7 @@ export class TimedLockRecorder {
       fence,
       fromMs: history.nowMs,
       isTimed: true,
+      ...(namespace !== "" && { namespace }),
       get toMs() {
         return known.untilMs <= history.nowMs ? known.untilMs : Number.POSITIVE_INFINITY;
       },

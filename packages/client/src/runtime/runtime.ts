@@ -1,6 +1,7 @@
 import { hostname } from "node:os";
 import { type Clock, nextUint64, type Prng, seededPrng, systemClock } from "@conclave/base";
 import type { AtTurnEnd, ChannelOptions, Dial } from "@conclave/rpc";
+import type { Claim } from "@conclave/wire";
 import type { Wording } from "../errors/wording.ts";
 import { beforeContinuations } from "./stall-guard.ts";
 
@@ -11,6 +12,8 @@ export interface BegunHold {
   readonly signal: AbortSignal;
   /** Aborts when the hold has ended. */
   readonly lost: AbortSignal;
+  /** Default: exclusive. @internal */
+  readonly claim?: Claim;
 }
 
 /**
