@@ -5,6 +5,7 @@
 import { join } from "node:path";
 import { testSeeds } from "@conclave/base/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type Guarantee, gapsIn, sumOfCoverage } from "../simulation/checks/coverage.ts";
 import { eventually } from "../support/eventually.ts";
 import { ProcessCluster } from "../support/process-cluster.ts";
 import { RawClient } from "../support/raw-client.ts";
@@ -23,6 +24,21 @@ const DEFAULT_RUNS = 3;
 const FIRST_SEED = 4;
 /** Allows for a concurrent run and a busy machine. */
 const RUN_TIMEOUT_MS = 120_000;
+
+const CHECKED: readonly Guarantee[] = [
+  "equalStates",
+  "responses",
+  "realTime",
+  "events",
+  "expiries",
+  "grants",
+  "fences",
+  "overlap",
+  "keptKeys",
+  "atMostOnce",
+  "outcomes",
+  "restores",
+];
 
 const seeds = testSeeds(FIRST_SEED, DEFAULT_RUNS);
 const { faults, holdMsMax, trials, isBrief, isReporting } = settings;
@@ -49,6 +65,7 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
           `seed ${seed}: npm run chaos -- --seed ${seed} --runs 1 --faults ${faults} --hold ${holdMsMax} --trials ${trials}${isBrief ? " --brief" : ""}\n${reason}`,
       );
       expect(failures).toEqual([]);
+      expect(gapsIn(sumOfCoverage(reports.map(({ coverage }) => coverage)), CHECKED)).toEqual([]);
       if (seeds.length * Math.ceil(faults / turnEveryOf(isBrief)) < FAULT_KINDS.length) return;
       // Every kind of fault must have occurred.
       const kinds = FAULT_KINDS.filter((kind) => kind !== "clock-step" || hasFaketime());

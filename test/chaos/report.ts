@@ -1,3 +1,4 @@
+import { coverageTable, sumOfCoverage } from "../simulation/checks/coverage.ts";
 import { dayAndMachine } from "../support/page-section.ts";
 import type { DisruptionReport } from "./measurements/disruption.ts";
 import type { FailoverReport } from "./measurements/failover.ts";
@@ -60,6 +61,8 @@ export function runsSection({ reports, failed, minutes }: Series): string {
         summaryOf(reports.map((each) => each.recoveryMs)),
       ],
     ]),
+    "",
+    ...coverageTable(sumOfCoverage(reports.map(({ coverage }) => coverage))),
     "",
     `Faults by kind: ${kinds.map(([kind, times]) => `${kind} ${times}`).join(", ")}.`,
   ].join("\n");

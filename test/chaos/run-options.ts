@@ -1,4 +1,5 @@
 import { nextBelow, nextChance, type Prng } from "@conclave/base";
+import type { Coverage } from "../simulation/checks/coverage.ts";
 import type { FaultKind } from "./faults/plan.ts";
 
 /** The options of one run. The seed determines the cluster and the fault plan. */
@@ -34,6 +35,7 @@ export interface RunReport {
   readonly holds: number;
   /** Successful calls of Lock and Campaign. */
   readonly grants: number;
+  readonly coverage: Coverage;
   /** From the end of the last fault to the next acknowledged write. */
   readonly recoveryMs: number;
   readonly seconds: number;

@@ -2,6 +2,7 @@ import { appendFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { seededPrng } from "@conclave/base";
 import { History as Holds } from "../../packages/testing/src/history.ts";
+import { takeCoverage } from "../simulation/checks/coverage.ts";
 import { checkMembers } from "./checks/members.ts";
 import { checkRestore } from "./checks/restore.ts";
 import { ChaosCluster } from "./cluster.ts";
@@ -146,6 +147,7 @@ function reportOf(
     eventsWatched: context.holds.watches.reduce((sum, { delivered }) => sum + delivered.length, 0),
     holds: context.holds.holds.length,
     grants: context.operations.grants.length,
+    coverage: takeCoverage(),
     recoveryMs: Math.round(recoveryMs),
     seconds: Math.round(performance.now() / 1_000),
   };

@@ -4,6 +4,7 @@ import {
   mutualExclusion,
   watchComplete,
 } from "../../packages/testing/src/checks.ts";
+import { countChecked } from "../simulation/checks/coverage.ts";
 import { checkOnce } from "../simulation/checks/once.ts";
 import { check } from "../simulation/checks/violation.ts";
 import { eventually } from "../support/eventually.ts";
@@ -31,6 +32,7 @@ export function agreedRevision({ members }: ChaosCluster): Promise<number> {
       hashes.every((each) => isDeepStrictEqual(each, first)),
       () => `R19: members have different states: ${states.join(", ")}`,
     );
+    countChecked("equalStates", hashes.length - 1);
     return first?.revision ?? 0;
   }, AGREE_TIMEOUT_MS);
 }
@@ -80,8 +82,17 @@ export function verify(
   const { namespace = "" } = cluster.app;
   recordLedger(holds, namespace, ledger, seenMs);
   for (const name of [LOCK_NAME, ELECTION_NAME]) {
-    const isHeld = holds.holds.some(({ names }) => names.includes(name));
-    check(isHeld, () => `inconclusive: ${name} was never held`);
+    const { length } = holds.holds.filter(({ names }) => names.includes(name));
+    check(length > 0, () => `inconclusive: ${name} was never held`);
+    countChecked("overlap", length);
+  }
+  countChecked("fences", holds.holds.length);
+  for (const prefix of [namespace + PREFIX.shared, namespace + PREFIX.leased]) {
+    const { length } = holds.watches
+      .filter(({ covers, fromRevision }) => covers(prefix) && fromRevision !== null)
+      .flatMap(({ delivered }) => delivered.filter(({ key }) => key.startsWith(prefix)));
+    check(length > 0, () => `inconclusive: no watch of ${prefix} delivered anything`);
+    countChecked("events", length);
   }
   holds.check(
     mutualExclusion(LOCK_NAME),

@@ -80,8 +80,8 @@ export interface ElectedTerm {
   readonly lease: bigint;
   /** Of the answer to Campaign. */
   readonly revision: number;
-  /** Its leader asked for its end: it resigned, or let its lease go. */
-  isEndAsked: boolean;
+  /** The newest revision on any member when the leader first asked for its end, or Infinity. */
+  endAskedAt: number;
   /** Of the answer to Resign; 0 without one. */
   resignedAt: number;
 }

@@ -9,6 +9,8 @@
  *     --report               prints what the runs amounted to: faults, interesting states, failpoints
  *     --demanding            fails, too, if a fault or an interesting state was not reached (see probes.ts)
  *     --first A,B,…          runs these seeds of the range, and the others only until --demanding is satisfied
+ *
+ * A batch of 40 seeds or more fails if it has not checked every guarantee. A smaller one lists them.
  */
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
@@ -19,7 +21,7 @@ import { parseScript, type ScriptedFault } from "./fault-script.ts";
 import { simulationReport } from "./report.ts";
 import { runSeed, SeedPool, serveSeedPool } from "./seed-pool.ts";
 import { SimulationFailure, simulate } from "./simulation.ts";
-import { failureText, Totals } from "./totals.ts";
+import { BATCH_SEEDS_MIN, failureText, Totals } from "./totals.ts";
 
 /** Failures whose scripts are shrunk. A fault that breaks every seed is no clearer for being shrunk a thousand times. */
 const SHRUNK_MAX = 3;
@@ -107,7 +109,10 @@ async function runMany(from: number, count: number): Promise<void> {
   const seconds = (performance.now() - startedMs) / 1000;
   const missing = values.demanding ? totals.missing(count) : [];
   for (const what of missing) console.log(`too rarely reached: ${what}`);
-  if (failed > 0 || missing.length > 0) process.exitCode = 1;
+  const { unchecked } = totals;
+  for (const what of unchecked) console.log(`too rarely checked: ${what}`);
+  const isInconclusive = unchecked.length > 0 && count >= BATCH_SEEDS_MIN;
+  if (failed > 0 || missing.length > 0 || isInconclusive) process.exitCode = 1;
   else if (values.report) console.log(simulationReport(totals, { from, count, seconds }));
   console.log(`${totals.wall}; ${failed} failed; ${seconds.toFixed(0)} s`);
 }

@@ -1,4 +1,5 @@
 import { dayAndMachine } from "../support/page-section.ts";
+import { coverageTable } from "./checks/coverage.ts";
 import { FAILPOINT_ACTIONS } from "./faults.ts";
 import type { Totals } from "./totals.ts";
 
@@ -22,6 +23,8 @@ export function simulationReport(totals: Totals, { from, count, seconds }: RunFr
     `${dayAndMachine()}, Node ${process.versions.node}, ${Math.round(seconds)} s: \`${command}\``,
     "",
     ...figures(totals, seconds),
+    "",
+    ...coverageTable(totals.coverage),
     "",
     "| fault | times |",
     "| --- | --: |",

@@ -1,3 +1,4 @@
+import type { Coverage } from "./checks/coverage.ts";
 import type { ScriptedFault } from "./fault-script.ts";
 import type { FaultCounts } from "./faults.ts";
 import type { ProbeName } from "./probes.ts";
@@ -17,6 +18,7 @@ export interface RunReport {
   readonly leasesGranted: number;
   readonly watches: number;
   readonly eventsWatched: number;
+  readonly coverage: Coverage;
   readonly faults: FaultCounts;
   /** By "point: action". */
   readonly failpoints: Readonly<Record<string, number>>;

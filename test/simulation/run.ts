@@ -1,8 +1,9 @@
 import { nextChance, type Prng } from "@conclave/base";
 import { type Cluster, forkPrng, type SimulatedMember } from "@conclave/testing/cluster";
+import { takeCoverage } from "./checks/coverage.ts";
 import { checkElections } from "./checks/elections.ts";
 import { checkEnd, isShort } from "./checks/end.ts";
-import { checkLeases } from "./checks/leases.ts";
+import { checkLeases, type LeaseTimes } from "./checks/leases.ts";
 import type { LiveChecks } from "./checks/live.ts";
 import { checkLocks, checkSdkHolds } from "./checks/locks.ts";
 import { checkOnce } from "./checks/once.ts";
@@ -102,6 +103,7 @@ export class Run {
       faultScript: this.#script.faults,
       virtualMs: clock.nowMs(),
       probes: this.#live.probes.reached,
+      coverage: takeCoverage(),
       states: this.#live.states,
     };
   }
@@ -210,26 +212,20 @@ export class Run {
     checkRegisters(registers);
     checkWatches(watches, replay.model);
     for (const watched of last) checkWatchedTo(watched, replay.model, replay.model.revision);
-    checkLeases(leases, replay.leaseEnds, {
+    const times: LeaseTimes = {
       appliedMs: (index) => state.appliedMs(index),
       longestMs: (fromMs, toMs) => this.#cluster.fastestClockMs(fromMs, toMs),
-    });
+    };
+    checkLeases(leases, replay.leaseEnds, times);
     checkLocks(holds, replay.model);
-    checkSdkHolds(sdkHolds, replay.model, this.#areClocksTrue());
-    checkRecipes(this.#history.recipes, replay);
+    checkSdkHolds(sdkHolds, replay, times);
+    checkRecipes(this.#history.recipes, replay, times);
     checkOutcomes(this.#history.sdkCalls, replay.model);
     checkOnce(
       this.#history.orders,
       replay.model.ledger.map(({ revision, pair }) => ({ revision, value: pair?.value ?? null })),
     );
     checkElections(this.#history, replay.model, replay.leaseEnds);
-  }
-
-  /** Whether a second is a second for everybody: otherwise a lease may end before its holder can know. */
-  #areClocksTrue(): boolean {
-    const { clock, members } = this.#cluster;
-    const areEven = members.every(({ clockRate }) => clockRate === 1);
-    return areEven && this.#cluster.fastestClockMs(0, clock.nowMs()) === clock.nowMs();
   }
 
   /** A watch of everything at each member of the core, from the first revision that can be watched. */

@@ -1,5 +1,6 @@
 import { enableVerification, seededPrng } from "@conclave/base";
 import { Cluster } from "@conclave/testing/cluster";
+import { takeCoverage } from "./checks/coverage.ts";
 import { LiveChecks } from "./checks/live.ts";
 import { FaultScript, type ScriptedFault } from "./fault-script.ts";
 import { drawOptions } from "./options.ts";
@@ -39,6 +40,7 @@ export class SimulationFailure extends Error {
 /** One run: first anything fails, then nothing does, and everything must be as promised. */
 export async function simulate(seed: number, options: RunOptions = {}): Promise<RunReport> {
   enableVerification(true);
+  takeCoverage(); // A run that failed has left its counts.
   const prng = seededPrng(seed);
   const traceLinesMax = options.traceLinesMax ?? 60;
   const cluster: Cluster = new Cluster({

@@ -2,6 +2,7 @@
 // @module-tag needs/cpu
 
 import { expect, test } from "vitest";
+import { GUARANTEES } from "./checks/coverage.ts";
 import { FAILPOINT_ACTIONS, FAULT_KINDS, type FaultCounts } from "./faults.ts";
 import { PROBES, type ProbeName } from "./probes.ts";
 import type { RunReport } from "./run-report.ts";
@@ -31,6 +32,7 @@ function totalsOf(changes: Partial<RunReport>): Totals {
     faultScript: [],
     virtualMs: 1,
     probes: Object.keys(PROBES) as ProbeName[],
+    coverage: {},
     states: [1],
     ...changes,
   };
@@ -41,6 +43,19 @@ function totalsOf(changes: Partial<RunReport>): Totals {
 
 test("coverage is complete when every fault, state and failpoint was reached", () => {
   expect(totalsOf({}).missing(SEEDS)).toEqual([]);
+});
+
+test("reports a guarantee that was never checked, and too many excused holds", () => {
+  const all = Object.fromEntries(
+    Object.keys(GUARANTEES).map((name) => [name, { checked: 9, excused: 1 }]),
+  );
+  expect(totalsOf({ coverage: all }).unchecked).toEqual([]);
+  const coverage = {
+    ...all,
+    overlap: { checked: 8, excused: 1 },
+    latches: { checked: 0, excused: 5 },
+  };
+  expect(totalsOf({ coverage }).unchecked.map((gap) => gap.slice(0, 2))).toEqual(["K6", "B5"]);
 });
 
 test("seeds beyond the first ones run only while coverage is incomplete", () => {

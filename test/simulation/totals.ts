@@ -1,3 +1,10 @@
+import {
+  type Coverage,
+  GUARANTEES,
+  type Guarantee,
+  gapsIn,
+  sumOfCoverage,
+} from "./checks/coverage.ts";
 import { FAILPOINT_ACTIONS } from "./faults.ts";
 import { PROBES } from "./probes.ts";
 import type { RunReport } from "./run-report.ts";
@@ -9,11 +16,15 @@ const FAULTS_PER_THOUSAND = 5;
 const PAIRS_PER_THOUSAND = 200;
 /** Of the failpoints: that many of those taken least often are listed. */
 const RAREST_MAX = 10;
+/** Fewer seeds may by chance never draw one of the workloads. */
+export const BATCH_SEEDS_MIN = 40;
+const SIMULATED = (Object.keys(GUARANTEES) as Guarantee[]).filter((each) => each !== "restores");
 const YEAR_MS = 365.25 * 24 * 3600 * 1000;
 
 /** What many runs amounted to. */
 export class Totals {
   seeds = 0;
+  coverage: Coverage = {};
   /** By name: everything that reports count. */
   readonly counts = new Map<string, number>();
   /** By name: kinds of faults, and how often each happened. */
@@ -26,7 +37,8 @@ export class Totals {
 
   add(report: RunReport): void {
     const { seed: _seed, traceHash: _hash, faultScript: _script, ...figures } = report;
-    const { faults, failpoints, probes, states, ...counts } = figures;
+    const { faults, failpoints, probes, states, coverage, ...counts } = figures;
+    this.coverage = sumOfCoverage([this.coverage, coverage]);
     this.seeds += 1;
     addAll(this.counts, Object.entries(counts));
     addAll(this.faults, Object.entries(faults));
@@ -52,6 +64,11 @@ export class Totals {
 
   get distinctStates(): number {
     return this.#states.size;
+  }
+
+  /** The guarantees that were not checked, or too often excused. */
+  get unchecked(): string[] {
+    return gapsIn(this.coverage, SIMULATED);
   }
 
   /** What happened too rarely for so many seeds to have tested it. */

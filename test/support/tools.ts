@@ -35,7 +35,8 @@ function answers(path: string, args: readonly string[]): boolean {
 
 /** A third-party server or client. Quick tests never use one, so that they are the same on every machine. */
 function foreign(name: string, path: string, versionArgs: readonly string[]): Tool {
-  return tool(name, path, () => !isQuick && answers(path, versionArgs));
+  if (isQuick) return tool(`${name}, which only the longer suites use`, path, () => false);
+  return tool(name, path, () => answers(path, versionArgs));
 }
 
 const etcdPath = process.env.ETCD_BINARY ?? "etcd";

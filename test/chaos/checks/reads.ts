@@ -1,3 +1,4 @@
+import { countChecked } from "../../simulation/checks/coverage.ts";
 import { check } from "../../simulation/checks/violation.ts";
 import type { Pair, Read, Write } from "../operations.ts";
 import type { LedgerStates } from "./ledger.ts";
@@ -18,6 +19,7 @@ export function checkRealTime(writes: readonly Write[], reads: readonly Read[]):
     for (; (acknowledged[at]?.completedMs ?? Infinity) < operation.invokedMs; at += 1) {
       newest = Math.max(newest, acknowledged[at]?.revision ?? 0);
     }
+    countChecked("realTime");
     const isChange = "succeeded" in operation && operation.succeeded;
     const oldest = isChange ? newest + 1 : newest;
     check(
@@ -31,6 +33,7 @@ export function checkRealTime(writes: readonly Write[], reads: readonly Read[]):
 /** M3: a read returns the state at its revision. */
 export function checkReads(reads: readonly Read[], states: LedgerStates): void {
   for (const read of reads) {
+    countChecked("responses");
     const expected = [...states.at(read.revision).values()]
       .filter(({ key }) => key.startsWith(read.prefix))
       .sort((a, b) => (a.key < b.key ? -1 : 1));

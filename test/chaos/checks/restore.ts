@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { connect } from "@conclave/client";
+import { countChecked } from "../../simulation/checks/coverage.ts";
 import { check } from "../../simulation/checks/violation.ts";
 import { Backup } from "../backup.ts";
 import type { ChaosCluster } from "../cluster.ts";
@@ -24,6 +25,7 @@ export async function checkRestore(
   check(after > before, () => `fence ${after} was issued after a restore, and ${before} before it`);
   const restored = await readKeys(cluster);
   check(isDeepStrictEqual(restored, saved), () => `saved ${saved}, but restored ${restored}`);
+  countChecked("restores", saved.length);
   await backup.restore(missing);
   await agreedRevision(cluster);
 }

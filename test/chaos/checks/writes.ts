@@ -1,3 +1,4 @@
+import { countChecked } from "../../simulation/checks/coverage.ts";
 import { check } from "../../simulation/checks/violation.ts";
 import type { Write } from "../operations.ts";
 import type { Ledger, LedgerStates } from "./ledger.ts";
@@ -18,6 +19,7 @@ export function checkWrites(writes: readonly Write[], ledger: Ledger, states: Le
 }
 
 function checkAnswered(write: Write, at: number | undefined, states: LedgerStates): void {
+  countChecked("responses");
   const { kind, key, revision, succeeded, expectedModRevision } = write;
   if (kind !== "delete") {
     const expected = succeeded ? revision : undefined;

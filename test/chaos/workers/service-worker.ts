@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { nextBelow, nextChance } from "@conclave/base";
 import { Election, KV, Lease, Lock } from "@conclave/wire";
+import { maybeExcuse } from "../../simulation/checks/coverage.ts";
 import { bytesOf } from "./bytes.ts";
 import type { RawClient } from "./raw-client.ts";
 import type { RunContext, Worker } from "./worker.ts";
@@ -96,7 +97,8 @@ export class ServiceWorker implements Worker {
     await sleep(nextBelow(prng, HOLD_MS_MAX));
     const { response } = await this.#client.call(KV.Range, { key: granted.key });
     const createRevision = response?.kvs[0]?.createRevision ?? Number.POSITIVE_INFINITY;
-    if (response !== null && createRevision > revision && nowMs() < validUntilMs) {
+    const isExcused = maybeExcuse("keptKeys", response === null || nowMs() >= validUntilMs);
+    if (!isExcused && createRevision > revision) {
       fail(`${key}, granted at revision ${revision}, was deleted while ${this.name} held it`);
     }
     await granted.release();

@@ -8,6 +8,7 @@ import type {
   Ready,
   Term,
 } from "@conclave/raft";
+import { maybeExcuse } from "./coverage.ts";
 import { check } from "./violation.ts";
 
 /**
@@ -81,6 +82,7 @@ export class DurableLog implements DurableView {
       // If the damaged record had overwritten an uncommitted entry, that entry is back.
       const isAsBefore = kept === null || this.#everDurable.has(`${index}/${kept}`);
       const isKept = kept === had || isOverwritten || (isAsBefore && this.#isLost(index, had));
+      maybeExcuse("durability", kept !== had);
       check(isKept, () => `R18: ${name} lost durable entry ${index} of term ${had}, has ${kept}`);
       if (kept !== had && isOverwritten) return;
     }

@@ -26,7 +26,7 @@ const none = { terms: [], proclamations: [], observed: [] };
 const noEnds = new Map();
 
 const term = (key: string, fence: number, revision: number, more: Partial<ElectedTerm> = {}) => ({
-  ...{ client: "c1", key, fence, lease: 7n, revision, isEndAsked: true, resignedAt: 0 },
+  ...{ client: "c1", key, fence, lease: 7n, revision, endAskedAt: revision, resignedAt: 0 },
   ...more,
 });
 
@@ -47,24 +47,27 @@ const observed = (...leaders: Observed["leaders"]) => ({ client: "c2", leaders }
 
 describe("terms", () => {
   test("are accepted if they start at the head of the queue and end by resignation", () => {
-    const terms = [term(A, 2, 3, { resignedAt: 6 }), term(B, 3, 7, { isEndAsked: false })];
+    const terms = [term(A, 2, 3, { resignedAt: 6 }), term(B, 3, 7, { endAskedAt: Infinity })];
     expect(() => checkElections({ ...none, terms }, model, noEnds)).not.toThrow();
   });
 
   test("may end without a resignation when their lease ends", () => {
-    const ends = new Map([[7n, { index: 9, isExpired: true }]]);
-    const terms = [term(A, 2, 3, { isEndAsked: false })];
+    const ends = new Map([[7n, { index: 9, revision: 6, isExpired: true }]]);
+    const terms = [term(A, 2, 3, { endAskedAt: Infinity })];
     expect(() => checkElections({ ...none, terms }, model, ends)).not.toThrow();
+    ends.set(7n, { index: 9, revision: 7, isExpired: true });
+    expect(() => checkElections({ ...none, terms }, model, ends)).toThrow("unasked");
   });
 
   test.each<[problem: string, why: string, terms: ElectedTerm[]]>([
+    ["unasked", "a term that ended before its resignation", [term(A, 2, 3, { endAskedAt: 6 })]],
     ["K1: c1 leads by election/b", "two leaders", [term(B, 3, 4)]],
     ["K1: c1 leads by election/a of 2 at 6", "a leader whose key was deleted", [term(A, 2, 6)]],
     ["K1: c1 leads by election/a of 7", "a leader with an outdated key", [term(A, 7, 4)]],
     [
       "ended at 6, unasked",
       "a term ended by another client",
-      [term(A, 2, 3, { isEndAsked: false })],
+      [term(A, 2, 3, { endAskedAt: Infinity })],
     ],
     [
       "K5: c1 resigned election/a of 2 by 5",

@@ -3,6 +3,7 @@ import type {
   ReferenceModel,
 } from "../../../packages/state-machine/src/testing/reference-model.ts";
 import type { ElectedTerm, History, Observed, Proclamation } from "../history.ts";
+import { countChecked, maybeExcuse } from "./coverage.ts";
 import { firstInQueue } from "./queue.ts";
 import type { LeaseEnd } from "./replay.ts";
 import { check } from "./violation.ts";
@@ -33,15 +34,18 @@ function checkTerm(
   events: readonly ModelEvent[],
   leaseEnds: ReadonlyMap<bigint, LeaseEnd>,
 ): void {
-  const { client, key, fence, revision, lease, isEndAsked, resignedAt } = term;
+  const { client, key, fence, revision, lease, endAskedAt, resignedAt } = term;
   const first = firstInQueue(model, PREFIX, revision);
   check(
     first?.key === key && first.create === fence,
     () => `K1: ${client} leads by ${key} of ${fence} at ${revision}, but first is ${first?.key}`,
   );
   const end = events.find((event) => event.key === key && event.revision > fence && !event.pair);
+  const leaseEnd = leaseEnds.get(lease);
+  const isExpired = leaseEnd?.isExpired === true && leaseEnd.revision === end?.revision;
+  countChecked("grants");
   check(
-    end === undefined || isEndAsked || leaseEnds.get(lease)?.isExpired === true,
+    maybeExcuse("keptKeys", isExpired) || end === undefined || end.revision > endAskedAt,
     () => `K5: the term of ${client} by ${key} of ${fence} ended at ${end?.revision}, unasked`,
   );
   check(
@@ -82,6 +86,7 @@ function checkObserved(
       () =>
         `K5: ${client} saw ${key} of ${pair.createRevision} lead at ${revision}, not ${first?.key}`,
     );
+    countChecked("observers");
     const next = leaders[at + 1];
     if (next === undefined) continue;
     check(next.revision > revision, () => `K5: ${client} saw ${next.revision} after ${revision}`);

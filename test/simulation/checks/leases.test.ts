@@ -18,7 +18,7 @@ function lease(renewedAtMs: number, renewals: LeaseLife["renewals"] = []): Lease
 }
 
 const ended = (isExpired: boolean): ReadonlyMap<bigint, LeaseEnd> =>
-  new Map([[7n, { index: 5, isExpired }]]);
+  new Map([[7n, { index: 5, revision: 5, isExpired }]]);
 
 test("accepts a lease that expires one TTL after its last renewal", () => {
   const renewals = [{ invokedMs: 1_000, ttlSeconds: 2 }];

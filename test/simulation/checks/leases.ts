@@ -1,4 +1,5 @@
 import type { LeaseLife } from "../history.ts";
+import { countChecked, maybeExcuse } from "./coverage.ts";
 import type { LeaseEnd } from "./replay.ts";
 import { check } from "./violation.ts";
 
@@ -22,6 +23,7 @@ export function checkLeases(
     if (end === undefined) continue;
     const endedMs = times.appliedMs(end.index);
     if (end.isExpired) checkExpiry(lease, endedMs, times);
+    countChecked("renewals", lease.renewals.length);
     for (const { invokedMs, ttlSeconds } of lease.renewals) {
       check(
         ttlSeconds <= 0 || invokedMs <= endedMs,
@@ -37,6 +39,7 @@ function checkExpiry(
   times: LeaseTimes,
 ): void {
   // A leader counts on its own clock, which may be a fast one.
+  maybeExcuse("expiries", endedMs - renewedAtMs < ttlMs);
   const livedMs = times.longestMs(renewedAtMs, endedMs);
   check(
     livedMs >= ttlMs,

@@ -1,6 +1,13 @@
-import type { ReferenceModel } from "../../../packages/state-machine/src/testing/reference-model.ts";
+import type {
+  ModelPair,
+  ReferenceModel,
+} from "../../../packages/state-machine/src/testing/reference-model.ts";
 import type { Hold, SdkHold } from "../history.ts";
+import { countChecked, maybeExcuse } from "./coverage.ts";
+import { expiredMs, isExpiredByDrift } from "./drift.ts";
+import type { LeaseTimes } from "./leases.ts";
 import { firstInQueue } from "./queue.ts";
+import type { Replay } from "./replay.ts";
 import { check } from "./violation.ts";
 
 /**
@@ -21,65 +28,83 @@ export function checkLocks(holds: readonly Hold[], model: ReferenceModel): void 
       fence > lastFence || revision === lastRevision,
       () => `K2: the key of ${client} is of ${fence}, the holder before it had one of ${lastFence}`,
     );
+    countChecked("grants");
     last = { revision, fence };
   }
 }
 
 /**
- * K2 for the SDK's recipes: fences grow from holder to holder, and the key of each fence was there. K6: who holds by its
- * own clock holds alone, as long as no clock drifts.
+ * K2 for the SDK's recipes: fences increase from holder to holder, and each is that of a key. K6: a
+ * hold ends before its lease expires, and before the next one begins.
+ * @param holds in the order of their beginnings
  */
 export function checkSdkHolds(
   holds: readonly SdkHold[],
-  model: ReferenceModel,
-  areClocksTrue: boolean,
+  { model, leaseEnds }: Pick<Replay, "model" | "leaseEnds">,
+  times: LeaseTimes,
 ): void {
   const lastByName = new Map<string, SdkHold>();
+  /** Until when each name was held. An excused hold still counts until its lease expires. */
+  const heldByName = new Map<string, Pick<SdkHold, "client" | "toMs">>();
   for (const hold of holds) {
-    const { client, name, fence } = hold;
-    const made = model.ledger.some(
-      ({ revision, pair }) => revision === fence && pair !== null && pair.create === fence,
-    );
-    check(made, () => `K2: no key was made at ${fence}, the fence of ${client} for ${name}`);
-    const last = lastByName.get(name);
-    // A fast clock can expire a lease while its grant is still on the way to the client.
-    if (!areClocksTrue && last !== undefined && isLateGrant(hold, last, holds, model)) continue;
-    // The sections of a retained lock share its key.
-    const isRetained = last?.mayRetain && last.client === client && last.fence === fence;
+    const { client, name, fence, fromMs, toMs } = hold;
+    const created = model.ledger.find(({ pair }) => pair?.create === fence)?.pair;
     check(
-      last === undefined || fence > last.fence || isRetained === true,
+      created != null,
+      () => `K2: no key was made at ${fence}, the fence of ${client} for ${name}`,
+    );
+    const end = leaseEnds.get(created!.lease);
+    const endMs = expiredMs(end, times);
+    const isExcused = maybeExcuse("overlap", isExpiredByDrift(end, toMs, times));
+    check(
+      isExcused || toMs <= endMs,
+      () => `K6: ${name}: ${client} holds until ${toMs}, but its lease expired at ${endMs}`,
+    );
+    // A fast clock can expire a lease while its grant is still on the way to the client.
+    const isLate = isExcused && endMs <= fromMs && wasGranted(hold, holds, model);
+    if (maybeExcuse("fences", isLate)) continue;
+    const last = lastByName.get(name);
+    check(
+      last === undefined || fence > last.fence || isRetained(last, hold),
       () =>
         `K2: ${name}: the fence of ${client} is ${fence}, before it ${last?.client} had ${last?.fence}`,
     );
+    const held = heldByName.get(name);
     check(
-      !areClocksTrue || last === undefined || last.toMs <= hold.fromMs,
-      () =>
-        `K6: ${name}: ${client} holds from ${hold.fromMs} on, ${last?.client} until ${last?.toMs}`,
+      held === undefined || held.toMs <= fromMs,
+      () => `K6: ${name}: ${client} holds from ${fromMs} on, ${held?.client} until ${held?.toMs}`,
     );
     lastByName.set(name, hold);
+    heldByName.set(name, { client, toMs: Math.min(toMs, endMs) });
   }
 }
 
-/** Whether `hold` was granted and had ended before the key of `last` existed, and starts once. */
-function isLateGrant(
-  { name, fence }: SdkHold,
-  last: SdkHold,
-  holds: readonly SdkHold[],
-  model: ReferenceModel,
-): boolean {
-  if (fence >= last.fence) return false;
-  if (holds.filter((each) => each.name === name && each.fence === fence).length > 1) return false;
+/** The sections of a retained lock share its key. */
+function isRetained(earlier: SdkHold, { client, fence }: SdkHold): boolean {
+  return earlier.mayRetain === true && earlier.client === client && earlier.fence === fence;
+}
+
+/** Whether the key of a hold was first in its queue when it was deleted, and was granted once. */
+function wasGranted(hold: SdkHold, holds: readonly SdkHold[], model: ReferenceModel): boolean {
+  const { name, fence } = hold;
+  const others = holds.filter(
+    (each) => each !== hold && each.name === name && each.fence === fence,
+  );
+  if (!others.every((other) => isRetained(other, hold))) return false;
   return model.ledger
     .filter(({ pair }) => pair?.create === fence)
     .every(({ key }) => {
-      const deletion = deletionOf(key, fence, model);
       const queue = key.slice(0, key.lastIndexOf("/") + 1);
-      return deletion <= last.fence && firstInQueue(model, queue, deletion - 1)?.key === key;
+      const before = model.states[deletionOf(key, fence, model) - 1]?.values();
+      // The keys of a longer name, such as `job/1`, are in another queue.
+      const isAhead = (pair: ModelPair): boolean =>
+        pair.create < fence && pair.key.startsWith(queue) && !pair.key.includes("/", queue.length);
+      return before !== undefined && ![...before].some(isAhead);
     });
 }
 
 /** The first revision after `from` that deleted the key, or Infinity. */
-function deletionOf(key: string, from: number, { ledger }: ReferenceModel): number {
+export function deletionOf(key: string, from: number, { ledger }: ReferenceModel): number {
   const deleted = ledger.find(
     (change) => change.key === key && change.revision > from && change.pair === null,
   );

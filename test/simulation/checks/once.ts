@@ -1,3 +1,4 @@
+import { countChecked, maybeExcuse } from "./coverage.ts";
 import { check } from "./violation.ts";
 
 /** The outcome of each call, by the value that only it writes. */
@@ -17,9 +18,11 @@ export function checkOnce(calls: Calls, changes: readonly Change[]): void {
   }
   for (const [value, outcome] of calls) {
     const found = revisions.get(value) ?? [];
+    countChecked("atMostOnce");
     check(found.length <= 1, () => `O1: "${value}" was applied at revisions ${found}`);
     check(
-      outcome === "unknown" || found.length === Number(outcome === "applied"),
+      maybeExcuse("outcomes", outcome === "unknown") ||
+        found.length === Number(outcome === "applied"),
       () => `O1: "${value}" was reported as ${outcome}, and is at revisions [${found}]`,
     );
   }

@@ -1,4 +1,5 @@
 import type { ReferenceModel } from "../../../packages/state-machine/src/testing/reference-model.ts";
+import { countChecked, maybeExcuse } from "./coverage.ts";
 import { check } from "./violation.ts";
 
 /** A call of the SDK, and what its caller was told. */
@@ -27,7 +28,11 @@ export function checkOutcomes(calls: readonly SdkCall[], model: ReferenceModel):
     const stored = (effect === "key" ? left : written).get(id) ?? 0;
     const count = effect === "callback" || effect === "callbacks" ? callbackRuns : stored;
     const text = () => `${method} ${id} was reported as ${outcome}, and took effect ${count} times`;
-    check(count <= 1 || (effect !== "write" && effect !== "callback"), () => `O1: ${text()}`);
+    if (effect === "write" || effect === "callback") {
+      countChecked("atMostOnce");
+      check(count <= 1, () => `O1: ${text()}`);
+    }
+    if (maybeExcuse("outcomes", outcome === "unknown")) continue;
     if (outcome === "applied") check(count > 0, () => `O2: ${text()}`);
     if (outcome === "not-applied") check(count === 0, () => `O2: ${text()}`);
   }

@@ -6,6 +6,7 @@ import {
   type Raft,
 } from "@conclave/raft";
 import type { SimulatedMember } from "@conclave/testing/cluster";
+import { countChecked } from "./coverage.ts";
 import { DurableLog } from "./durable-log.ts";
 import { check } from "./violation.ts";
 
@@ -99,6 +100,7 @@ export class RaftChecks {
     const followed = this.#followed.get(member.id);
     if (followed === undefined || member.forgot !== null) return false;
     if (!hasMoved(followed.mark, raft)) return false;
+    countChecked("raft");
     checkMember(raft);
     this.#invariants.check(this.#followed, member.id);
     return true;

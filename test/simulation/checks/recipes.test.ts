@@ -13,11 +13,16 @@ function emptyRun() {
     if (lease !== 0n) model.grant(lease, 60);
     model.put(PutRequest.create({ key: Buffer.from(key), value: Buffer.from(value), lease }));
   };
+  // The leases expire, but only after everything that is checked.
+  const leaseEnds = new Map(
+    [1n, 2n, 3n].map((id) => [id, { index: 9, revision: 99, isExpired: true }]),
+  );
+  const times = { appliedMs: () => 1_000, longestMs: () => Infinity };
   return {
     model,
     history,
     put,
-    check: () => checkRecipes(history, { model, leaseEnds: new Map() }),
+    check: () => checkRecipes(history, { model, leaseEnds }, times),
   };
 }
 

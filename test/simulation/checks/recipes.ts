@@ -1,5 +1,9 @@
 import type { ReferenceModel } from "../../../packages/state-machine/src/testing/reference-model.ts";
 import type { BarrierCall, RecipeHistory, ServiceHold } from "../recipe-history.ts";
+import { countChecked, maybeExcuse } from "./coverage.ts";
+import { isExpiredByDrift } from "./drift.ts";
+import type { LeaseTimes } from "./leases.ts";
+import { deletionOf } from "./locks.ts";
 import { type Calls, checkOnce } from "./once.ts";
 import { firstInQueue } from "./queue.ts";
 import type { Replay } from "./replay.ts";
@@ -14,10 +18,10 @@ export const LAST_TRANSFER = "bank/last";
 type Log = Pick<Replay, "model" | "leaseEnds">;
 
 /** The checks that need the committed log. The SDK's keys may begin with a namespace. */
-export function checkRecipes(history: RecipeHistory, log: Log): void {
+export function checkRecipes(history: RecipeHistory, log: Log, times: LeaseTimes): void {
   for (const hold of history.serviceHolds) checkServiceHold(hold, log);
   checkGenerations(history.barrierCalls, log.model);
-  checkPhases(history.barrierCalls, log);
+  checkPhases(history.barrierCalls, log, times);
   checkTransfers(history.transfers, log.model);
 }
 
@@ -29,9 +33,13 @@ function checkServiceHold(hold: ServiceHold, { model, leaseEnds }: Log): void {
     first?.key === key,
     () => `K1: ${key} was granted at ${grantedRevision}, but first is ${first?.key}`,
   );
-  const isKept = model.states[readRevision]?.get(key)?.create === first?.create;
+  const deletion = deletionOf(key, grantedRevision, model);
+  const isKept = deletion > readRevision;
+  const end = leaseEnds.get(lease);
+  countChecked("grants");
   check(
-    isKept || leaseEnds.get(lease)?.isExpired === true,
+    maybeExcuse("keptKeys", !isKept && end?.isExpired === true && end.revision === deletion) ||
+      isKept,
     () => `K7: ${key} was granted at ${grantedRevision}, and deleted by ${readRevision} while held`,
   );
 }
@@ -55,6 +63,8 @@ function countedLeases(model: ReferenceModel): ReadonlyMap<number, readonly bigi
 /** B1: a generation trips only with every party. B2: its parties agree on the outcome. */
 function checkGenerations(calls: readonly BarrierCall[], model: ReferenceModel): void {
   const counted = countedLeases(model);
+  /** Each of these explains one arrival that its party did not learn of. */
+  const unknown = new Set(calls.filter(({ outcome }) => outcome === "unknown"));
   for (const [generation, leases] of counted) {
     const present = calls.filter(({ lease }) => leases.includes(lease));
     const parties = new Set(present.map(({ party }) => party));
@@ -62,13 +72,21 @@ function checkGenerations(calls: readonly BarrierCall[], model: ReferenceModel):
       parties.size >= PARTIES.length,
       () => `B1: generation ${generation} tripped with only the parties ${[...parties]}`,
     );
-    const mayHavePassed = present
-      .filter((call) => call.generation === generation || call.outcome === "unknown")
-      .map(({ party }) => party);
-    check(
-      new Set(mayHavePassed).size >= PARTIES.length,
-      () => `B2: generation ${generation} counted a party that was told otherwise`,
-    );
+    countChecked("generations");
+    for (const party of parties) {
+      const own = present.filter((call) => call.party === party);
+      if (
+        !maybeExcuse(
+          "agreement",
+          own.every((call) => call.generation !== generation),
+        )
+      )
+        continue;
+      check(
+        own.some((call) => unknown.delete(call)),
+        () => `B2: generation ${generation} counted a party that was told otherwise`,
+      );
+    }
     const last = calls.filter((call) => call.generation === generation && call.isLast);
     check(last.length <= 1, () => `B2: ${last.length} parties were last in ${generation}`);
   }
@@ -80,19 +98,19 @@ function checkGenerations(calls: readonly BarrierCall[], model: ReferenceModel):
   }
 }
 
-/** B3: no party leaves a phase while another is inside with a live lease. */
-function checkPhases(calls: readonly BarrierCall[], { leaseEnds }: Log): void {
-  for (const { party, generation, leftMs } of calls) {
-    const inside = calls.find(
-      (other) =>
-        other.generation === generation &&
-        other.insideMs > leftMs &&
-        leaseEnds.get(other.lease)?.isExpired !== true,
+/** B3: no party leaves a phase while another is inside. */
+function checkPhases(calls: readonly BarrierCall[], { leaseEnds }: Log, times: LeaseTimes): void {
+  for (const { party, generation, leftMs } of calls.filter((call) => call.leftMs < Infinity)) {
+    const inside = calls.filter(
+      (other) => other.generation === generation && other.insideMs > leftMs,
     );
-    check(
-      inside === undefined,
-      () => `B3: party ${party} left generation ${generation} before party ${inside?.party}`,
-    );
+    if (!maybeExcuse("phases", inside.length > 0)) continue;
+    for (const other of inside) {
+      check(
+        isExpiredByDrift(leaseEnds.get(other.lease), leftMs, times),
+        () => `B3: party ${party} left generation ${generation} before party ${other.party}`,
+      );
+    }
   }
 }
 
@@ -102,6 +120,7 @@ function checkTransfers(transfers: Calls, model: ReferenceModel): void {
     .filter(({ key }) => key.endsWith(LAST_TRANSFER))
     .map(({ revision, pair }) => ({ revision, value: pair?.value ?? null }));
   checkOnce(transfers, commits);
+  countChecked("totals", commits.length);
   for (const { revision } of commits) {
     const total = [...(model.states[revision]?.values() ?? [])]
       .filter(({ key }) => key.includes(ACCOUNTS))

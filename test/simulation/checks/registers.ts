@@ -1,5 +1,6 @@
 import { linearizability } from "@conclave/testing";
 import type { RegisterInput, RegisterOperation } from "../history.ts";
+import { countChecked } from "./coverage.ts";
 import { check } from "./violation.ts";
 
 /** One key with a value: empty, if it does not exist. */
@@ -21,6 +22,7 @@ export function checkRegisters(operations: readonly RegisterOperation[]): void {
   const relevant = operations.filter(
     ({ input, output }) => input.kind !== "read" || output !== undefined,
   );
+  countChecked("registers", relevant.length);
   for (const key of new Set(relevant.map((operation) => operation.key))) {
     const ofKey = relevant.filter((operation) => operation.key === key);
     const verdict = linearizability(REGISTER, ofKey);

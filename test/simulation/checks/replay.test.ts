@@ -68,10 +68,10 @@ test("counts every application of a command, regardless of its result", () => {
 
 test("a lease ends at its expiry or revocation in the log, and its keys are deleted in one revision", () => {
   const expired = new Replay(ledgerOf([grant], [put("a", "1", 7n)], [expire(1)]), () => {});
-  expect(expired.leaseEnds.get(7n)).toEqual({ index: 3, isExpired: true });
+  expect(expired.leaseEnds.get(7n)).toEqual({ index: 3, revision: 3, isExpired: true });
   expect(expired.model.revision).toBe(3);
   const revoked = new Replay(ledgerOf([grant], [revoke]), () => {});
-  expect(revoked.leaseEnds.get(7n)).toEqual({ index: 2, isExpired: false });
+  expect(revoked.leaseEnds.get(7n)).toEqual({ index: 2, revision: 1, isExpired: false });
   expect(revoked.model.revision).toBe(1);
 });
 

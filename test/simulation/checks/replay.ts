@@ -23,6 +23,8 @@ type OnRevision = (revision: number, model: ReferenceModel, written: Written | n
 /** When a lease ended, by the log. */
 export interface LeaseEnd {
   readonly index: number;
+  /** The store's revision afterwards. */
+  readonly revision: number;
   readonly isExpired: boolean;
 }
 
@@ -106,7 +108,7 @@ export class Replay {
     const keys = model.leases.has(id) ? model.keysOf(id).length : 0;
     const before = model.revision;
     model.revoke(id);
-    this.leaseEnds.set(id, { index, isExpired });
+    this.leaseEnds.set(id, { index, revision: model.revision, isExpired });
     check(
       model.revision === before + (keys > 0 ? 1 : 0),
       () =>

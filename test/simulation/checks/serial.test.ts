@@ -132,7 +132,7 @@ describe("strict serializability by revisions", () => {
     ];
     expect(checkSerial([], ledgerOf(grant, key, end(2))).leaseEnds.size).toBe(0);
     const { leaseEnds, model } = checkSerial([], ledgerOf(grant, key, end(1)));
-    expect(leaseEnds.get(7n)).toEqual({ index: 3, isExpired: true });
+    expect(leaseEnds.get(7n)).toEqual({ index: 3, revision: 3, isExpired: true });
     expect(model.states[3]?.size).toBe(0);
   });
 });

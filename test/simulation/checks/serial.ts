@@ -5,6 +5,7 @@ import {
 } from "../../../packages/state-machine/src/testing/reference-model.ts";
 import type { Operation } from "../history.ts";
 import { modelAnswer } from "./answers.ts";
+import { countChecked } from "./coverage.ts";
 import { Replay } from "./replay.ts";
 import type { AppliedCommands } from "./state.ts";
 import { check, Violation } from "./violation.ts";
@@ -23,6 +24,7 @@ export function checkSerial(
   const replay = new Replay(ledger, (revision, model, written) => {
     let isClaimed = false;
     for (const operation of answered.get(revision) ?? []) {
+      countChecked("responses");
       const isWriter =
         !isClaimed &&
         written !== null &&
@@ -95,6 +97,7 @@ function checkRealTime(operations: readonly Operation[], changing: ReadonlySet<O
     for (; (acknowledged[at]?.completedMs ?? Infinity) < operation.invokedMs; at += 1) {
       newest = Math.max(newest, acknowledged[at]?.revision ?? 0);
     }
+    countChecked("realTime");
     const oldest = changing.has(operation) ? newest + 1 : newest;
     check(
       operation.revision >= oldest,

@@ -1,5 +1,6 @@
 import type { StateMachine } from "@conclave/state-machine";
 import type { SimulatedMember } from "@conclave/testing/cluster";
+import { countChecked } from "./coverage.ts";
 import { check } from "./violation.ts";
 
 /** Indexes at which the whole states of members are compared: each comparison reads all that a state holds. */
@@ -99,6 +100,9 @@ export class StateChecks {
     const known = this.#hashes.get(appliedIndex);
     const hash = machine.stateHash();
     if (known === undefined) this.#hashes.set(appliedIndex, hash);
-    else check(known === hash, () => `R19: the state of ${name} at index ${appliedIndex} differs`);
+    else {
+      countChecked("equalStates");
+      check(known === hash, () => `R19: the state of ${name} at index ${appliedIndex} differs`);
+    }
   }
 }

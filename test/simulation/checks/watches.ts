@@ -5,6 +5,7 @@ import {
   type ReferenceModel,
 } from "../../../packages/state-machine/src/testing/reference-model.ts";
 import type { Watched, WatchedEvent, WatchedPair, WatchedResponse } from "../history.ts";
+import { countChecked, maybeExcuse } from "./coverage.ts";
 import { check, Violation } from "./violation.ts";
 
 /** W1–W9: each watch was given the part of the ledger that it asked for, in order, once, from where it asked. */
@@ -124,9 +125,11 @@ class WatchCheck {
       response,
     );
     const { wantsBefore } = this.#watched;
-    const isGone = event.before === null && this.#model.compactRevision >= 0;
+    countChecked("events");
+    const isMissing = event.before === null && due.before !== null;
+    const isGone = isMissing && event.revision <= this.#model.compactRevision;
     const isBeforeRight = wantsBefore
-      ? isGone || samePair(event.before, due.before)
+      ? maybeExcuse("previousValues", isGone) || samePair(event.before, due.before)
       : event.before === null;
     this.#check(isBeforeRight, "W8", "another previous pair than there was", response);
     this.#lastRevision = event.revision;

@@ -94,13 +94,15 @@ function regressionsOf(program: Program, traces: Traces): string[] {
 }
 
 test.each(BATCHES)(
-  "a deploy cuts no section of a program that 0.7.0 or 0.8.0 left whole, in batch %i",
+  "a deploy cuts no program that 0.8.0 left whole, nor one that 0.7.0 did unless they contradict each other, in batch %i",
   OPTIONS,
   async (batch) => {
     const first = testSeed(1) * 100_000 + batch * PROGRAMS_PER_BATCH;
     const programs = Array.from({ length: PROGRAMS_PER_BATCH }, (_, at) => programOf(first + at));
     const traces = await compare(programs);
     expect(programs.flatMap((program, at) => regressionsOf(program, traces[at]!))).toEqual([]);
+    const withoutException = traces.filter(([, last]) => !cuts(last));
+    expect(withoutException.length).toBeGreaterThan(0);
   },
 );
 

@@ -209,4 +209,18 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
       },
     ],
   },
+  {
+    id: "session-ignores-margin",
+    bug: "K6",
+    title: "A session counts as alive for its whole TTL, although a leader's clock may be faster",
+    simulator: "cluster",
+    edits: [
+      {
+        file: "packages/client/src/session/validity.ts",
+        find: "this.#provenAtMs + this.#ttlMs - this.#marginMs",
+        replace: "this.#provenAtMs + this.#ttlMs",
+      },
+    ],
+    heldBy: "test/simulation/checks/drift.test.ts",
+  },
 ];

@@ -2,10 +2,11 @@ import { deferred, nextChance } from "@conclave/base";
 import type { ConnectOptions } from "@conclave/client";
 import { type BegunHold, Client, clientSettings } from "@conclave/client/simulation";
 import { Channel, clockTurn, type Dial } from "@conclave/rpc";
-import { forkPrng } from "@conclave/testing/cluster";
+import { forkPrng, type SimulatedMember } from "@conclave/testing/cluster";
 import type { Runtime } from "../../../packages/client/src/runtime/runtime.ts";
 import { withAuth } from "../../../packages/client/src/transport/auth-caller.ts";
 import { SimulatedProcess } from "../../../packages/testing/src/recorded-client.ts";
+import { SESSION } from "../checks/drift.ts";
 import type { SdkHold } from "../history.ts";
 import type { AppProcess, WorkClient } from "./client.ts";
 
@@ -39,6 +40,8 @@ export class Application implements AppProcess {
   /** Also the name of its machine. Unlike the application's name, it changes with a restart. */
   readonly processName: string;
   readonly sdk: Client;
+  /** Its endpoints: the members that existed when it started. */
+  readonly knownMembers: readonly SimulatedMember[];
   readonly #client: WorkClient;
   readonly #process: SimulatedProcess;
   readonly #stopping = new AbortController();
@@ -54,6 +57,7 @@ export class Application implements AppProcess {
     this.name = name;
     this.processName = `${client.drawUnique()}.${name}`;
     this.#process = new SimulatedProcess(this.processName, clock, network);
+    this.knownMembers = [...client.cluster.members];
     this.sdk = this.#createSdk();
     this.note("starts");
   }
@@ -152,7 +156,7 @@ export class Application implements AppProcess {
     const { cluster, namespace, user } = this.#client;
     const clock = this.#process;
     const prng = forkPrng(this.#client.prng);
-    const endpoints = cluster.members.map(({ name }) => `${name}:2379`);
+    const endpoints = this.knownMembers.map(({ name }) => `${name}:2379`);
     const atTurnEnd = clockTurn(clock);
     const channel = new Channel({
       endpoints,
@@ -178,7 +182,7 @@ export class Application implements AppProcess {
     };
     const options: ConnectOptions = {
       namespace,
-      session: { ttl: "3s", fastFailover: nextChance(prng, 0.25) },
+      session: { ...SESSION, fastFailover: nextChance(prng, 0.25) },
       ...(user && { auth: { username: user.name, password: user.password } }),
     };
     const settings = clientSettings(options);

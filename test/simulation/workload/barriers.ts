@@ -1,5 +1,6 @@
 import { nextChance } from "@conclave/base";
 import type { ArriveOptions, BarrierPhase, Session, Tripped } from "@conclave/client";
+import { countChecked } from "../checks/coverage.ts";
 import { BARRIER, PARTIES } from "../checks/recipes.ts";
 import { check } from "../checks/violation.ts";
 import type { BarrierCall } from "../recipe-history.ts";
@@ -93,6 +94,7 @@ export async function workOnHeldBarrier(client: WorkClient): Promise<void> {
   const waiter = duringFaults(client, "waiter", async (app) => {
     const before = held;
     if (!(await waitThroughFaults(client, app, GATE, app.sdk.barrier(GATE)))) return;
+    if (before !== null) countChecked("heldBarriers");
     check(held === null || held !== before, () => `B4: ${app.processName} passed a held barrier`);
   });
   await Promise.all([waiter, operator.then(() => afterFaults(client, "operator", release))]);

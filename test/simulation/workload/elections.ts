@@ -23,12 +23,17 @@ async function stand(client: WorkClient): Promise<void> {
     if (grant.response === null) continue;
     const lease = grant.response.ID;
     const last = await leadWith(client, lease);
-    if (last !== null) last.isEndAsked = true;
+    if (last !== null) noteEndAsked(client, last);
     while ((await client.call(Lease.LeaseRevoke, { ID: lease })).status.code !== Status.OK) {
       if (client.isStopping) return;
       await client.think();
     }
   }
+}
+
+function noteEndAsked({ cluster }: WorkClient, term: ElectedTerm): void {
+  const revisions = cluster.members.map(({ node }) => node?.state.machine.revision ?? 0);
+  term.endAskedAt = Math.min(term.endAskedAt, Math.max(...revisions));
 }
 
 /** Leads a few times in a row. @returns the term that its lease may still hold */
@@ -44,7 +49,7 @@ async function leadWith(client: WorkClient, lease: bigint): Promise<ElectedTerm 
     const { leader } = response;
     term = begin(client, leader, response.header?.revision ?? 0);
     await rule(client, leader, before);
-    term.isEndAsked = true;
+    noteEndAsked(client, term);
     const resigned = await client.call(Election.Resign, { leader });
     if (resigned.response === null) return term;
     term.resignedAt = resigned.response.header?.revision ?? 0;
@@ -60,7 +65,7 @@ function begin(client: WorkClient, leader: LeaderKey, revision: number): Elected
     fence: leader.rev,
     lease: leader.lease,
     revision,
-    isEndAsked: false,
+    endAskedAt: Number.POSITIVE_INFINITY,
     resignedAt: 0,
   };
   client.note(`leads by ${term.key} of ${term.fence} r${revision}`);

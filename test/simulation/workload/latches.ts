@@ -1,3 +1,4 @@
+import { countChecked } from "../checks/coverage.ts";
 import { check } from "../checks/violation.ts";
 import type { Application } from "./application.ts";
 import type { WorkClient } from "./client.ts";
@@ -53,6 +54,7 @@ async function countDown(
   if (result.outcome === "not-applied") possible.splice(possible.indexOf(by), 1);
   if (result.outcome !== "applied") return;
   certain.add(by);
+  countChecked("latches");
   const counted = NAMES.length - result.value;
   check(
     counted >= countedMin && counted <= new Set(possible).size,

@@ -1,4 +1,6 @@
+import { Status } from "@conclave/base";
 import { KV } from "@conclave/wire";
+import { countChecked } from "../checks/coverage.ts";
 import { check } from "../checks/violation.ts";
 import { bytesOfText, type WorkClient } from "./client.ts";
 
@@ -17,6 +19,10 @@ export async function workOutsidePrefix(client: WorkClient): Promise<void> {
       client.call(KV.Range, { key }),
       client.call(KV.Put, { key }),
     ]);
+    countChecked(
+      "permissions",
+      answers.filter(({ status }) => status.code === Status.PERMISSION_DENIED).length,
+    );
     const served = answers.findIndex(({ response }) => response !== null);
     check(
       served < 0,

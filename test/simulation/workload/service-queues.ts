@@ -1,9 +1,11 @@
 /** Callers of the `v3lock` and `v3election` services that keep their lease after a failed call. */
+
 import { byteStringOf, nextChance, Status } from "@conclave/base";
-import type { SimulatedMember } from "@conclave/testing/cluster";
 import { Election, KV, Lease, Lock, type ResponseHeader } from "@conclave/wire";
+import { countChecked, maybeExcuse } from "../checks/coverage.ts";
 import { check } from "../checks/violation.ts";
 import { bytesOfText, type WorkClient } from "./client.ts";
+import { isUnreachable } from "./steps.ts";
 
 export const SERVICE_PREFIX = "svc/";
 /** One caller for each entry, so that some queues are contended and others are free. */
@@ -91,29 +93,19 @@ async function giveUp(
         await client.clock.after(500);
         continue;
       }
-      const left = response?.kvs[0];
-      if (left === undefined) return;
+      if (response === null) break;
+      const [left] = response.kvs;
+      if (left === undefined) return countChecked("failedCalls");
       const hasSkippedEntries = host.snapshotsInstalled !== snapshotsInstalled;
-      if (hasSkippedEntries && left.createRevision > knownRevision) return;
+      if (hasSkippedEntries && left.createRevision > knownRevision) break;
       check(
         client.nowMs < deadlineMs,
         () => `K8: a failed call to ${host.name} left ${byteStringOf(key)} in the queue`,
       );
       await client.clock.after(500);
     }
+    maybeExcuse("failedCalls", true);
   };
-}
-
-/**
- * When the faults are over, such a member never responds. Waiting for it would use up the time
- * that V1 allows.
- */
-function isUnreachable({ cluster }: WorkClient, host: SimulatedMember): boolean {
-  const { members, network } = cluster;
-  return (
-    host.isPaused ||
-    members.some(({ name }) => network.isCut(name, host.name) || network.isCut(host.name, name))
-  );
 }
 
 /** The two services share their queues. @returns the header of the grant, if there was one */

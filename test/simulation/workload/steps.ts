@@ -1,6 +1,9 @@
 /** What the workloads of barriers, latches and transactions share. */
+
 import type { CallOptions, Outcome } from "@conclave/client";
+import type { SimulatedMember } from "@conclave/testing/cluster";
 import { ConclaveError } from "../../../packages/client/src/errors/errors.ts";
+import { maybeExcuse } from "../checks/coverage.ts";
 import { check } from "../checks/violation.ts";
 import { Application, runApplication } from "./application.ts";
 import type { WorkClient } from "./client.ts";
@@ -70,10 +73,29 @@ export async function waitThroughFaults(
   awaited: { wait(options: CallOptions): Promise<void> },
 ): Promise<boolean> {
   const result = await resultOf(app, `wait for ${name}`, awaited.wait({ timeout: WAIT_MAX }));
+  if (app.isClosing) return result.outcome === "applied";
+  maybeExcuse("waits", result.outcome !== "applied");
   if (result.outcome === "applied") return true;
+  const isServing = (member: SimulatedMember): boolean =>
+    member.isReady &&
+    !member.isRemoved &&
+    !member.node?.membership.isLearner &&
+    !isUnreachable(client, member);
   check(
-    app.isClosing || client.cluster.members.some(({ isRemoved }) => isRemoved),
+    app.knownMembers.some(({ isRemoved }) => isRemoved) && !app.knownMembers.some(isServing),
     () => `V1: the wait of ${app.processName} for ${name} ended with ${result.code}`,
   );
   return false;
+}
+
+/**
+ * When the faults are over, such a member never responds. Waiting for it would use up the time
+ * that V1 allows.
+ */
+export function isUnreachable({ cluster }: WorkClient, host: SimulatedMember): boolean {
+  const { members, network } = cluster;
+  return (
+    host.isPaused ||
+    members.some(({ name }) => network.isCut(name, host.name) || network.isCut(host.name, name))
+  );
 }

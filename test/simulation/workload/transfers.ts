@@ -1,4 +1,5 @@
 import { nextChance } from "@conclave/base";
+import { countChecked } from "../checks/coverage.ts";
 import { ACCOUNTS, LAST_TRANSFER } from "../checks/recipes.ts";
 import { check } from "../checks/violation.ts";
 import type { Application } from "./application.ts";
@@ -44,6 +45,7 @@ async function transfer(client: WorkClient, app: Application): Promise<boolean> 
   );
   const { outcome } = await resultOf(app, `transfer ${id}`, committing);
   transfers.set(id, outcome);
+  countChecked("commitCallbacks");
   check(
     callbacks === Number(outcome === "applied"),
     () => `T2: transfer ${id} was reported as ${outcome}, and onCommit ran ${callbacks} times`,
@@ -71,6 +73,7 @@ async function commitUnderLock(client: WorkClient, app: Application): Promise<vo
     isReleased = true;
   }, drawTimeout(client));
   const { outcome } = await resultOf(app, `commit under ${name}`, committing);
+  if (isReleased) countChecked("requiredLocks");
   check(
     !isReleased || outcome !== "applied",
     () => `T3: a transaction committed after the release of ${name}, which it required`,

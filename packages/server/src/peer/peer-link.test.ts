@@ -149,6 +149,8 @@ test("while the link is down an append is dropped and reported, a heartbeat only
   clock.advance(50);
   unreachable.length = 0;
   link.close();
+  link.send({ type: "heartbeat", from: 1n, to: 2n, term: 1, commit: 0, readSequence: 0 });
+  expect(unreachable).toEqual([]);
   link.send(append(10));
   expect(unreachable).toEqual([2n]);
 });
