@@ -122,7 +122,7 @@ export { shardOf } from "./shards/group/format.ts";
 export type { ShardOwner } from "./shards/group/group.ts";
 export type { RemoveIdsOptions, ShardRunOptions, ShardsOptions } from "./shards/group/options.ts";
 export { ShardOwners } from "./shards/owners.ts";
-export { Shards } from "./shards/shards.ts";
+export { type OwnersOptions, Shards } from "./shards/shards.ts";
 export type { ShardShortfall, ShardsStatus, ShardWorkerStatus } from "./shards/status.ts";
 export { Shard } from "./shards/worker/shard.ts";
 export type {

@@ -128,7 +128,8 @@ function keepRunning(
   return { stop };
 }
 
-type OnShardOptions = ShardsOptions & Omit<ShardRunOptions, "signal">;
+/** Options of {@link OnShard}: those of the group, and those of its worker. */
+export type OnShardOptions = ShardsOptions & Omit<ShardRunOptions, "signal">;
 
 /**
  * Runs a method for every shard that this process owns, with the `Shard`: see `Shards.run`. The application does not

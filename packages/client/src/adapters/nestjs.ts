@@ -7,6 +7,7 @@ export {
   Lock,
   OnLeader,
   OnShard,
+  type OnShardOptions,
 } from "./nestjs-decorators.ts";
 export type { ConclaveModuleOptions } from "./nestjs-lifecycle.ts";
 export type { InjectedOptions } from "./nestjs-methods.ts";

@@ -23,7 +23,8 @@ import { type ShardsStatus, statusOf } from "./status.ts";
 import type { Shard } from "./worker/shard.ts";
 import { runWorker } from "./worker/worker.ts";
 
-type OwnersOptions = Pick<MirrorOptions, "signal" | "onError">;
+/** Options of {@link Shards.owners}. */
+export type OwnersOptions = Pick<MirrorOptions, "signal" | "onError">;
 
 const REMOVE_RULES: Rules<RemoveIdsOptions> = { ...CALL_RULES, wait: 0 };
 

@@ -156,7 +156,7 @@ export interface ServerOptions {
   /** Origins of web pages that may use the HTTP API, such as "https://console.example"; "*" is any. Default: same origin only. */
   readonly corsOrigins?: readonly string[] | undefined;
   /**
-   * The type of token issued after password authentication: "simple", or signed tokens that survive a restart, such as
+   * The type of token issued after password authentication: "simple", or signed tokens, such as
    * "jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=10m". Must be the same on all members. Default "simple".
    */
   readonly authToken?: string | undefined;

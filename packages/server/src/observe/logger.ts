@@ -5,6 +5,8 @@ export type LogLevel = (typeof logLevels)[number];
 
 /** The log formats, named as in etcd's `--log-format`: "console" is human-readable text, and "json" is one object per line. */
 export const logFormats = ["console", "json"] as const;
+
+/** How log lines are written: as text for a terminal, or as JSON. */
 export type LogFormat = (typeof logFormats)[number];
 
 export function isLogLevel(text: string): text is LogLevel {
