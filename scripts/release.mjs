@@ -25,6 +25,9 @@ const packageOf = ({ name, version }) =>
 /** Helm's own name for it is also that of the npm tarball. @param {Release} release */
 const chartOf = ({ version }) => join(FOLDER, `conclave-chart-${version}.tgz`);
 
+/** A prerelease is installed only by those who ask for it. @param {Release} release */
+const isPrerelease = ({ version }) => version.includes("-");
+
 /** @param {string} command @param {readonly string[]} args */
 async function succeed(command, ...args) {
   const { code } = await run(command, args);
@@ -134,14 +137,23 @@ const STEPS = {
       await succeed("npm", "pack", spec, "--loglevel=warn", `--pack-destination=${FOLDER}`);
       return;
     }
-    await succeed("npm", "publish", packageOf(release), "--access=public", "--loglevel=warn");
+    const tag = isPrerelease(release) ? ["--tag=next"] : [];
+    await succeed(
+      "npm",
+      "publish",
+      packageOf(release),
+      ...tag,
+      "--access=public",
+      "--loglevel=warn",
+    );
   },
 
   async image(release) {
     const tag = `${release.image}:${release.version}`;
     if (await isInRegistry(tag, "docker", "buildx", "imagetools", "inspect", tag)) return;
+    const latest = isPrerelease(release) ? [] : [`--tag=${release.image}:latest`];
     // The version comes last, because its presence means that this step is complete.
-    const tags = [`--tag=${release.image}:latest`, `--tag=${tag}`];
+    const tags = [...latest, `--tag=${tag}`];
     await buildImage(release, `--platform=${PLATFORMS.join()}`, ...tags, "--push");
   },
 
@@ -157,6 +169,7 @@ const STEPS = {
     const tag = `v${release.version}`;
     const chart = chartOf(release);
     const texts = [`--title=${release.version}`, `--notes-file=${NOTES}`];
+    if (isPrerelease(release)) texts.push("--prerelease");
     const publicAssets = ["--json=isDraft,assets", "--jq=select(.isDraft | not) | .assets[].name"];
     const found = await run("gh", ["release", "view", tag, ...publicAssets], { isQuiet: true });
     if (found.code !== 0) {

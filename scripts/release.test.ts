@@ -7,9 +7,9 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { readJson, root } from "./commands.mjs";
+import { root } from "./commands.mjs";
 
-const { version } = readJson(join(root, "package.json"));
+const VERSION = "1.2.3";
 const COMMIT = "c0ffee";
 
 /** The shell commands with which stand-ins answer questions about what is published. */
@@ -22,12 +22,11 @@ interface Views {
 }
 
 /** Runs the publishing steps in a copy of the scripts, with only stand-ins on the path. */
-function publish({ publishCode = 0, ...views }: Views) {
+function runSteps({ publishCode = 0, ...views }: Views, version: string) {
   const folder = mkdtempSync(join(tmpdir(), "conclave-release-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  for (const path of ["scripts", "package.json"]) {
-    cpSync(join(root, path), join(folder, path), { recursive: true });
-  }
+  cpSync(join(root, "scripts"), join(folder, "scripts"), { recursive: true });
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "conclave", version }));
   mkdirSync(join(folder, ".cache/release"), { recursive: true });
   writeFileSync(join(folder, `.cache/release/conclave-${version}.tgz`), "");
   const programs = {
@@ -37,11 +36,14 @@ function publish({ publishCode = 0, ...views }: Views) {
     gh: `if [ "$2" = view ]; then ${views.gh}; else echo "$2" >> "$CALLS"; fi`,
   };
   for (const [name, body] of Object.entries(programs)) {
-    writeFileSync(join(folder, name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
+    writeFileSync(join(folder, name), `#!/bin/sh\necho "$*" >> "$ARGUMENTS"\n${body}\n`, {
+      mode: 0o755,
+    });
   }
   const env = {
     PATH: folder,
     CALLS: join(folder, "calls"),
+    ARGUMENTS: join(folder, "arguments"),
     GITHUB_REF_NAME: `v${version}`,
     GITHUB_REPOSITORY: "Owner/Name",
     GITHUB_SERVER_URL: "https://git.example",
@@ -51,8 +53,12 @@ function publish({ publishCode = 0, ...views }: Views) {
   writeFileSync(env.CALLS, "");
   const args = [join(folder, "scripts/release.mjs"), "npm", "image", "chart", "github"];
   const { status, stderr } = spawnSync(process.execPath, args, { env, encoding: "utf8" });
-  return { status, stderr, calls: readFileSync(env.CALLS, "utf8").match(/\w+/g) ?? [] };
+  const calls = readFileSync(env.CALLS, "utf8").match(/\w+/g) ?? [];
+  const tags = readFileSync(env.ARGUMENTS, "utf8").match(/--(tag=\S+|prerelease)/g);
+  return { outcome: { status, stderr, calls }, tags };
 }
+
+const publish = (views: Views) => runSteps(views, VERSION).outcome;
 
 const withShell = test.skipIf(process.platform === "win32");
 const PUBLISHED = `echo ${COMMIT}`;
@@ -64,7 +70,7 @@ withShell.each([
   ["nothing", UNPUBLISHED, ABSENT, "exit 1", ["publish", "image", "chart", "create"]],
   ["the package", PUBLISHED, ABSENT, "exit 1", ["pack", "image", "chart", "create"]],
   ["a draft", PUBLISHED, "exit 0", "exit 0", ["pack", "upload", "edit"]],
-  ["everything", PUBLISHED, "exit 0", `echo conclave-chart-${version}.tgz`, ["pack"]],
+  ["everything", PUBLISHED, "exit 0", `echo conclave-chart-${VERSION}.tgz`, ["pack"]],
 ])("a release publishes only the missing parts when %s exists", (_, npm, registry, gh, calls) => {
   expect(publish({ npm, registry, gh })).toEqual({ status: 0, stderr: "", calls });
 });
@@ -79,6 +85,17 @@ withShell.each([
     stderr,
     calls: [],
   });
+});
+
+const IMAGE = "--tag=images.example/owner/name";
+
+withShell.each([
+  ["1.0.0", [`${IMAGE}:latest`, `${IMAGE}:1.0.0`]],
+  ["1.0.0-rc.1", ["--tag=next", `${IMAGE}:1.0.0-rc.1`, "--prerelease"]],
+])("only a final version becomes the latest: %s", (version, tags) => {
+  expect(runSteps({ npm: UNPUBLISHED, registry: ABSENT, gh: "exit 1" }, version).tags).toEqual(
+    tags,
+  );
 });
 
 withShell("a release stops if npm has the package, but does not show it yet", () => {

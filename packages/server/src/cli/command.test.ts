@@ -202,7 +202,7 @@ describe("serve", () => {
     const running = runCommandLine(host, startsFine().start);
     await turn();
     expect(logOf(host)[0]).toMatchObject({
-      msg: expect.stringMatching(/^starting conclave \d+\.\d+\.\d+$/),
+      msg: expect.stringMatching(/^starting conclave \d+\.\d+\.\d+(-rc\.\d+)?$/),
       name: "m1",
       dataDirectory: "/x/y",
       clientUrls: ["http://127.0.0.1:2379"],
@@ -506,7 +506,7 @@ describe("other commands", () => {
       const lines = host.output.trimEnd().split("\n");
       expect(lines).toHaveLength(4);
       expect(lines[0]).toMatch(/^etcd Version: \d+\.\d+\.\d+$/);
-      expect(lines[1]).toMatch(/^Conclave Version: \d+\.\d+\.\d+$/);
+      expect(lines[1]).toMatch(/^Conclave Version: \d+\.\d+\.\d+(-rc\.\d+)?$/);
     },
   );
 
