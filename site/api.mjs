@@ -29,6 +29,8 @@ Most programs import only [\`createClient()\`](/functions/conclave_client.create
 | spread work over processes | [\`client.shards(name, options).run()\`](/classes/conclave_client.Shards.md#run) |
 | run a critical section | [\`client.locks.request()\`](/classes/conclave_client.Locks.md#request) |
 | register or find a service | [\`client.services.register()\` and \`use()\`](/classes/conclave_client.Services.md) |
+| wait for other processes | [\`client.latch()\`](/classes/conclave_client.Client.md#latch) and [\`client.barrier()\`](/classes/conclave_client.Client.md#barrier) |
+| change several keys atomically | [\`client.transact()\`](/classes/conclave_client.Client.md#transact) |
 | read, write and watch keys | [\`client.kv\`](/classes/conclave_client.Kv.md) and [\`client.watch()\`](/classes/conclave_client.Client.md#watch) |
 | run a cron job | [\`client.schedule()\`](/classes/conclave_client.Client.md#schedule) |
 | shut down gracefully | [\`closeOnSignals()\`](/functions/conclave_client_shutdown.closeOnSignals.md) |

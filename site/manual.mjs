@@ -9,6 +9,8 @@ import { basename, dirname, extname, join, relative } from "node:path";
 /** A code block or code span, or a link to a file of the repository with its path and anchor. */
 const CODE_OR_LINK =
   /^~{8}[\s\S]*?^~{8}$|^ *```[\s\S]*?^ *```$|`[^`\n]*`|\]\((?!\w+:)([^)\s#]+)(#[^)\s]*)?\)/gm;
+/** A code span with a path in the repository. The package lacks these files, so its pages cannot link to them. */
+const PATH_SPAN = /^`((?:packages|proto|scripts|site|test)\/[\w./-]+|[A-Z]+\.md)`$/;
 const INDEX = "docs/README.md";
 const LANGUAGES = new Map(Object.entries({ ".mjs": "js", ".ts": "ts", ".yaml": "yaml" }));
 
@@ -44,11 +46,17 @@ export class Manual {
         pages.set(`/public${address}`, Buffer.concat([Buffer.from(mark), contents]));
         continue;
       }
-      const text = this.#markdownOf(path).replaceAll(CODE_OR_LINK, (match, link, anchor = "") => {
-        if (link === undefined) return match;
-        const target = this.#targetOf(path, link);
+      const markdown = this.#markdownOf(path);
+      const addressOf = (/** @type {string} */ target) => {
         paths.add(target);
-        return `](${this.#addressOf(target)}${anchor})`;
+        return this.#addressOf(target);
+      };
+      const text = markdown.replaceAll(CODE_OR_LINK, (match, link, anchor, at) => {
+        if (link !== undefined) return `](${addressOf(this.#targetOf(path, link))}${anchor ?? ""})`;
+        const named =
+          path.endsWith(".md") && markdown[at - 1] !== "[" && PATH_SPAN.exec(match)?.[1];
+        if (!named || named.includes("/dist") || !existsSync(join(this.#root, named))) return match;
+        return `[${match}](${addressOf(this.#targetOf("README.md", named))})`;
       });
       pages.set(address, text);
     }

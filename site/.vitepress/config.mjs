@@ -6,13 +6,26 @@ import { TOPICS } from "../topics.mjs";
 const { description, version } = readJson(`${root}/package.json`);
 const topics = TOPICS.map(({ title }) => ({ text: title, link: `/api.md#${anchorOf(title)}` }));
 const api = [{ text: "API reference", link: "/api.md", items: topics }];
+/** The path at which the site is served, with a slash at both ends. GitHub Pages uses `/NAME/`. */
+const base = process.env.SITE_BASE ?? "/";
+
+const [core, ...groups] = new Manual(root).navigation();
+const isInternal = ({ items }) => items[0].link.startsWith("/docs/inside/");
+const internals = groups.filter(isInternal);
+const collapsed = groups
+  .filter((group) => !isInternal(group))
+  .map((group) => ({ ...group, collapsed: true }));
 const API_PATHS = ["api", "modules", "classes", "functions", "interfaces", "types", "variables"];
 
 /** Opened as a file, a page cannot load its modules or resolve paths from the site's root. This keeps its styles, images and links working. */
 const openedAsFile = (top) => `<script>
 if (location.protocol === "file:") for (const name of ["href", "src"]) for (const element of document.querySelectorAll(\`[\${name}^="/"]\`))
-  element.setAttribute(name, "${top}" + element.getAttribute(name).replace(/\\/(#|$)/, "/index.html$1"));
+  element.setAttribute(name, "${top}" + element.getAttribute(name).slice(${base.length - 1}).replace(/\\/(#|$)/, "/index.html$1"));
 </script>`;
+
+/** VitePress adds the base only to the links of pages, and not to images or text files. */
+const withBase = (html) =>
+  html.replaceAll(/(?<= (?:href|src)=")\/(?=[^"]+\.(?:png|svg|txt)["#])/g, base);
 
 /**
  * VitePress compiles each page as a Vue template, in which `<name>` and `{{` are syntax. These pages are written for GitHub, so they are passed
@@ -23,7 +36,7 @@ function renderAsHtml(markdown) {
   markdown.render = (source, env) => {
     const html = render(source, env);
     if (env.realPath === undefined) return html; // for the search index
-    return `<div v-html="${markdown.utils.escapeHtml(JSON.stringify(html))}" />`;
+    return `<div v-html="${markdown.utils.escapeHtml(JSON.stringify(withBase(html)))}" />`;
   };
 }
 
@@ -41,6 +54,7 @@ function highlightOnce({ options }) {
 export default {
   title: "Conclave",
   description,
+  base,
   srcDir: ".cache/pages",
   cacheDir: ".cache/vite",
   head: [["link", { rel: "icon", href: "data:," }]],
@@ -60,17 +74,19 @@ export default {
     html.replace("</body>", () => `${openedAsFile(relative(dirname(page), ".") || ".")}</body>`),
   themeConfig: {
     nav: [
-      { text: "Manual", link: "/", activeMatch: "^/($|docs/|examples/)" },
+      { text: "Manual", link: "/", activeMatch: "^/($|docs/(?!inside)|examples/)" },
       { text: "API reference", link: "/api.md" },
+      { text: "Internals", link: "/docs/inside/architecture.md", activeMatch: "^/docs/inside/" },
       { text: version, link: "/CHANGELOG.md" },
     ],
     sidebar: {
       ...Object.fromEntries(API_PATHS.map((path) => [`/${path}`, api])),
+      "/docs/inside/": internals.toReversed(),
       "/": [
         { text: "Quick start", link: "/" },
         { text: "Index", link: "/docs/index.md" },
-        ...new Manual(root).navigation(),
-        ...api,
+        core,
+        ...collapsed,
       ],
     },
     outline: [2, 3],
@@ -87,7 +103,7 @@ export default {
           },
           searchOptions: {
             // Otherwise a word such as "fence" finds a dozen properties before the page that explains it.
-            boostDocument: (id) => (/^\/docs\/(?!inside|bench)/.test(id) ? 2.5 : 1),
+            boostDocument: (id) => (/\/docs\/(?!inside|bench)/.test(id) ? 2.5 : 1),
           },
         },
       },

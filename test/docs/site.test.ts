@@ -9,10 +9,12 @@ import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { succeed } from "../compat/published/project.ts";
 import { chromium, missingOf } from "../support/tools.ts";
-import { browserOfSuite } from "../system/console/browser.ts";
+import { browserOfSuite, takeScreenshot } from "../system/console/browser.ts";
 import { root } from "./public-api.ts";
 
 const TIMEOUT_MS = 600_000;
+/** As on GitHub Pages. */
+const BASE = "/conclave/";
 const missing = missingOf([chromium]);
 
 let out = "";
@@ -21,7 +23,7 @@ const pages = new Map<string, string>();
 
 beforeAll(async () => {
   out = await mkdtemp(join(tmpdir(), "conclave-site-"));
-  await succeed(root, ["npm", "run", "docs", "--", out]);
+  await succeed(root, ["env", `SITE_BASE=${BASE}`, "npm", "run", "docs", "--", out]);
   for (const file of readdirSync(out, { recursive: true, encoding: "utf8" })) {
     if (file.endsWith(".html")) pages.set(`/${file}`, readFileSync(join(out, file), "utf8"));
   }
@@ -34,7 +36,9 @@ function linksIn(page: string, html = pages.get(page)!) {
   return [...html.matchAll(/<(?:a|img|link) [^>]*?(?:href|src)="(?!\w+:)([^"]+)"/g)].map(
     ([, link = ""]) => {
       const [path = "", anchor] = decodeURI(link).split("#");
-      const absolute = path.startsWith("/") ? path : join(dirname(page), path);
+      const absolute = path.startsWith("/")
+        ? `/${path.slice(BASE.length)}`
+        : join(dirname(page), path);
       return { path: path === "" ? page : absolute.replace(/\/$/, "/index.html"), anchor };
     },
   );
@@ -54,9 +58,12 @@ test("every link and image leads to a file of the site, and every anchor to a he
 });
 
 test("every page of the manual is in the navigation", () => {
-  const [sidebar = ""] =
-    /<aside class="VPSidebar".*?<\/aside>/s.exec(pages.get("/index.html")!) ?? [];
-  const listed = linksIn("/index.html", sidebar).map(({ path }) => path);
+  const sidebarOf = (page: string) =>
+    linksIn(page, /<aside class="VPSidebar".*?<\/aside>/s.exec(pages.get(page)!)![0]).map(
+      ({ path }) => path,
+    );
+  expect(sidebarOf("/index.html").join()).not.toContain("/inside/");
+  const listed = ["/index.html", "/docs/inside/architecture.html", "/api.html"].flatMap(sidebarOf);
   const manual = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".md") && file !== "errors.md") // only points to its new place
     .map((file) => `/docs/${file.replace("README", "index").replace(/\.md$/, ".html")}`);
@@ -95,6 +102,39 @@ test.each([
 
 describe.skipIf(missing !== "")(`in a browser${missing}`, () => {
   const browser = browserOfSuite();
+
+  async function openSite() {
+    const page = await browser().newPage();
+    await page.route("**/*", (route) => {
+      const path = join(
+        out,
+        new URL(route.request().url()).pathname.slice(BASE.length) || "index.html",
+      );
+      return route.fulfill(existsSync(path) ? { path } : { status: 404 });
+    });
+    await page.goto(`http://127.0.0.1${BASE}`, { waitUntil: "networkidle" });
+    return page;
+  }
+
+  test("the sidebar starts with only the core", async () => {
+    const page = await openSite();
+    const shown = await page.locator(".VPSidebar a:visible").allInnerTexts();
+    expect([shown.length, shown.at(-1)]).toEqual([13, "Guarantees"]);
+    await takeScreenshot(page, "site");
+  });
+
+  test.each([
+    ["mutex", "guides/guard-a-section"],
+    ["STM", "guides/transactions"],
+    ["semver", "stability"],
+  ])("a search for %s finds %s first", async (word, path) => {
+    const page = await openSite();
+    await page.getByRole("button", { name: "Search" }).click();
+    await page.locator("#localsearch-input").fill(word);
+    expect(await page.locator("a.result").first().getAttribute("href")).toContain(
+      `${BASE}docs/${path}.html`,
+    );
+  });
 
   test.each([1280, 1440, 1536, 1920])("the sidebar cuts off no label at %i px", async (width) => {
     const page = await browser().newPage();

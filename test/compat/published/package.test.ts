@@ -98,14 +98,19 @@ describe("a project that installed the tarball", { timeout }, () => {
     for (const name of names) expect(text).toContain(`# ${name}\n`);
   });
 
-  test("has the pages and images that its README links to", async () => {
+  test("has every page, image and file that its pages link to", async () => {
     const installed = join(project, "node_modules/conclave");
-    const readme = await readFile(join(installed, "README.md"), "utf8");
-    const links = [...readme.matchAll(/\]\((?!\w+:)([^)#\s]+)/g)].map(([, link = ""]) => link);
-    expect(links).toContain("docs/console.png");
-    // Sources are not published. npm resolves these links in the repository.
-    const pages = links.filter((link) => !/^packages\/[^/]+\/src\b/.test(link));
-    expect(pages.filter((link) => !existsSync(join(installed, link)))).toEqual([]);
+    const targets: string[] = [];
+    for (const page of await readdir(installed, { recursive: true })) {
+      if (!page.endsWith(".md") || page.includes("node_modules")) continue;
+      const text = await readFile(join(installed, page), "utf8");
+      const links = text
+        .replaceAll(/^ *```[\s\S]*?^ *```$/gm, "")
+        .matchAll(/\]\((?!\w+:)([^)#\s]+)/g);
+      targets.push(...[...links].map(([, link = ""]) => join(dirname(page), link)));
+    }
+    expect(targets).toContain("docs/console.png");
+    expect(targets.filter((target) => !existsSync(join(installed, target)))).toEqual([]);
   });
 
   test("has no source maps, and no file that refers to one", async () => {
