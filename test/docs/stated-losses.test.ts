@@ -18,6 +18,7 @@ test.each([
   ["lost-majority.md", "Recover from copies of the data directories"],
   ["production.md", "Restore a backup"],
   ["production.md", "Restore from the bucket"],
+  ["rehearse.md", "Restore a backup"],
   ["upgrade.md", "Return with a restore"],
 ])("%s says in the first paragraph of %j what the procedure loses", (page, heading) => {
   const text = readFileSync(new URL(`../../docs/operate/${page}`, import.meta.url), "utf8");
