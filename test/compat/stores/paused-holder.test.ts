@@ -9,6 +9,7 @@ import { startTestServer, type TestServer } from "@conclave/testing";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { root } from "../../../scripts/commands.mjs";
 import { blocksIn, onSources, SCOPE } from "../../docs/examples.ts";
+import { CuttingProxy } from "../../support/cutting-proxy.ts";
 import { installedIn } from "../../support/installed-packages.ts";
 import { runCommand } from "../../support/run-command.ts";
 import { builtClient, missingOf, node24 } from "../../support/tools.ts";
@@ -20,7 +21,9 @@ const PROGRAMS = "test/compat/stores/programs";
 /** The drivers of SQLite and MongoDB do not run on Node 20. */
 const tools = [await installedIn(PROGRAMS, "the stores' drivers"), builtClient, node24];
 const page = await readFile(join(root, GUIDE), "utf8");
-const table = blocksIn(GUIDE, "sql")[0]!.replace("TABLE", "TABLE IF NOT EXISTS");
+const table = blocksIn(GUIDE, "sql")[0]!
+  .replace("TABLE", "TABLE IF NOT EXISTS")
+  .replace("fence", "note text, fence");
 let orderCount = 0;
 
 type Edit = readonly [from: string, to: string];
@@ -39,7 +42,7 @@ async function writeRecipe(
   const directory = await mkdtemp(join(cache, "recipe-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const file = join(directory, "recipe.mts");
-  const exported = `export { ${connection} as connection };`;
+  const exported = `export { ${connection} as connection, update };`;
   await writeFile(file, onSources(`${SCOPE}${source.replace(from, to)}${exported}`));
   return file;
 }
@@ -98,9 +101,9 @@ for (const store of STORES) {
         await rm(directory, { recursive: true, force: true });
       });
 
-      async function startHolder(edit?: Edit): Promise<Holder> {
+      async function startHolder(edit?: Edit, storeEnv = running.env): Promise<Holder> {
         const args = [await writeRecipe(store, edit), store.heading, conclave.endpoint, table];
-        const env = { PATH: process.env.PATH, ...running.env };
+        const env = { PATH: process.env.PATH, ...storeEnv };
         const holder = new Holder(node24.path, [join(root, PROGRAMS, "holder.mjs"), ...args], {
           env,
         });
@@ -140,6 +143,62 @@ for (const store of STORES) {
         }
         expect(holder.outcome).toBe("acknowledged");
       });
+
+      test("changes only the price and the fence, whatever the changes contain", async () => {
+        const holder = await startHolder();
+        const id = ++orderCount;
+        await holder.ask({ command: "create", id });
+        const before = (await holder.ask({ command: "decorate", id })) as object;
+        expect(before).toMatchObject({ note: "żółć" });
+        const update = (change: string) =>
+          holder.ask({ command: "update", id, revision: 9, change });
+        const storedWith = (cents: number) => ({ ...before, cents, fence: 9 });
+        for (const [change, cents] of Object.entries({
+          negative: -7,
+          none: -7,
+          undefined: -7,
+          wider: 5,
+          zero: 0,
+        })) {
+          expect(await update(change), change).toEqual({
+            result: cents,
+            stored: storedWith(cents),
+          });
+        }
+        for (const change of ["fraction", "nan", "infinite"]) {
+          expect(await update(change), change).toEqual({
+            result: "RangeError",
+            stored: storedWith(0),
+          });
+        }
+      });
+
+      // SQLite runs in the process, so it has no response to lose.
+      if (store.name !== "SQLite") {
+        test("does not report a stored write as rejected after losing its response", async () => {
+          const env = JSON.stringify(running.env);
+          const [address] = /127\.0\.0\.1:\d+/.exec(env)!;
+          await using proxy = await CuttingProxy.start(address);
+          const previous = await startHolder(
+            undefined,
+            JSON.parse(env.replace(address, proxy.endpoint)),
+          );
+          const successor = await startHolder();
+          const id = ++orderCount;
+          await successor.ask({ command: "create", id });
+          await previous.ask({ command: "add", id, cents: 1 });
+          for (let count = 0; count < store.writeIndex; count += 1) await previous.step();
+          proxy.arm({ direction: "down", afterBytes: 0, kind: "black-hole" });
+          const writing = previous.step();
+          await expect.poll(() => successor.ask({ command: "read", id })).toBe(1);
+          await successor.ask({ command: "update", id, revision: 2 ** 40, change: "none" });
+          proxy.resetAll();
+          await writing;
+          expect(previous.outcome).toMatch(
+            /ECONNRESET|MaxRetriesPerRequestError|Connection lost|MongoNetworkError/,
+          );
+        });
+      }
 
       test("throws for a missing record", async () => {
         const holder = await startHolder();

@@ -35,6 +35,8 @@ export interface Store {
   readonly connection: string;
   /** How many statements `changePrice` sends if nothing interferes. */
   readonly statementCount: number;
+  /** How many of them precede the one that writes the price. */
+  readonly writeIndex: number;
   readonly tools: readonly Tool[];
   start(directory: string): Promise<RunningStore>;
 }
@@ -99,7 +101,10 @@ async function startMongodb(directory: string): Promise<RunningStore> {
     `--logpath=${log}`,
   ];
   const server = await startServer(mongodb, args, log, /Waiting for connections/);
-  return { server, env: { MONGODB_URL: `mongodb://127.0.0.1:${port}/shop` } };
+  return {
+    server,
+    env: { MONGODB_URL: `mongodb://127.0.0.1:${port}/shop?heartbeatFrequencyMS=${PATIENCE_MS}` },
+  };
 }
 
 async function startS3(): Promise<RunningStore> {
@@ -123,6 +128,7 @@ export const STORES: readonly Store[] = [
     heading: "MySQL and MariaDB",
     connection: "pool",
     statementCount: 4,
+    writeIndex: 2,
     tools: [tool],
     start: (directory: string) => startMysql(tool, directory),
   })),
@@ -131,6 +137,7 @@ export const STORES: readonly Store[] = [
     heading: "SQLite",
     connection: "db",
     statementCount: 2,
+    writeIndex: 1,
     tools: [],
     start: async (directory) => ({ server: null, env: { SQLITE_FILE: join(directory, "shop") } }),
   },
@@ -139,6 +146,7 @@ export const STORES: readonly Store[] = [
     heading: "MongoDB",
     connection: "orders",
     statementCount: 2,
+    writeIndex: 1,
     tools: [mongodb],
     start: startMongodb,
   },
@@ -147,6 +155,7 @@ export const STORES: readonly Store[] = [
     heading: "Redis",
     connection: "redis",
     statementCount: 2,
+    writeIndex: 1,
     tools: [redisServer],
     async start() {
       const server = await startRedis();
@@ -158,6 +167,7 @@ export const STORES: readonly Store[] = [
     heading: "S3",
     connection: "s3",
     statementCount: 4,
+    writeIndex: 3,
     tools: [seaweedfs, rclone],
     start: startS3,
   },

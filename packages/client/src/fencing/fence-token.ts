@@ -46,8 +46,10 @@ function numberOf(token: number | string): number {
 }
 
 /**
- * A resource has seen a higher fence, so the sender is a previous holder. Nothing was written. `sqlFence` also throws this
- * error if the row does not exist. It is not a `ConclaveError`, because this entry point does not depend on the client.
+ * A resource has seen a higher fence, so the sender is a previous holder.
+ * The refused request wrote nothing. If a driver has repeated it after a lost response, its first
+ * attempt may be stored. `sqlFence` also throws this error if the row does not exist.
+ * It is not a `ConclaveError`, because this entry point does not depend on the client.
  *
  * @example
  * ```ts

@@ -1,6 +1,8 @@
 /**
  * Runs a recipe of the guide. Each message has an order's `id`, and one of these:
  * - `command: "create"` or `"read"`, which use the driver directly;
+ * - `command: "decorate"`: adds other fields, and returns the record;
+ * - `command: "update"`: calls `update` with one of `CHANGES`, and returns the record or an error;
  * - `command: "add"`: calls `changePrice`, and stops this process before each statement;
  * - `command: "race"`: calls it as `count` pairs of overlapping holders, each of which adds a cent.
  */
@@ -42,10 +44,33 @@ async function add(id, lock, addedCents) {
   }
 }
 
+/** What the type `Changes` allows. An object with further fields also has that type. */
+const CHANGES = {
+  none: {},
+  undefined: { cents: undefined },
+  zero: { cents: 0 },
+  negative: { cents: -7 },
+  wider: { cents: 5, fence: 1, note: "other", id: 0, _id: 0 },
+  fraction: { cents: 1.5 },
+  nan: { cents: Number.NaN },
+  infinite: { cents: Number.POSITIVE_INFINITY },
+};
+
 const COMMANDS = {
   async create({ id }) {
     await driver.create(id);
     return "created";
+  },
+  async decorate({ id }) {
+    await driver.decorate(id);
+    return driver.inspect(id);
+  },
+  async update({ id, revision, change }) {
+    const result = await recipe.update(id, { revision }, CHANGES[change]).then(
+      ({ cents }) => cents,
+      ({ name }) => name,
+    );
+    return { result, stored: await driver.inspect(id) };
   },
   read: ({ id }) => driver.read(id),
   add: async ({ id, cents }) => add(id, await acquire(id), cents),
