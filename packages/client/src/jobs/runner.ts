@@ -2,6 +2,7 @@ import { JointSignal } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
 import { warn } from "../errors/warn.ts";
 import { op } from "../kv/op.ts";
+import { RunningJobs } from "../lifecycle/running-jobs.ts";
 import { ErrorReporter, type NextStep, supervise } from "../lifecycle/supervisor.ts";
 import type { Lock } from "../locks/options.ts";
 import { openMirror } from "../mirror/mirror.ts";
@@ -28,6 +29,7 @@ export class Runner<Result> {
   /** Aborts when no further run may start here. */
   readonly #stopped: AbortSignal;
   readonly #lanes: Lanes;
+  readonly #running: RunningJobs;
   readonly #tasks = new Set<Promise<void>>();
 
   constructor(context: ClientContext, schedule: ResolvedSchedule<Result>) {
@@ -37,6 +39,8 @@ export class Runner<Result> {
     this.#planner = new Planner(context, schedule);
     const now = () => new Date(context.singleton(AgreedClock).nowMs());
     this.#reporter = this.#reporterFor(onError, now);
+    const subject = `the schedule ${JSON.stringify(schedule.name)}`;
+    this.#running = new RunningJobs(context.runtime.clock, subject, "CONCLAVE_JOB");
     const stops = [
       this.#close.signal,
       context.lifecycle.stages.signalOf("grace"),
@@ -74,6 +78,10 @@ export class Runner<Result> {
   /** Starts no further run, and waits for those in progress. */
   async close(): Promise<void> {
     this.#close.abort();
+    await this.#running.untilClosed(this.#untilIdle());
+  }
+
+  async #untilIdle(): Promise<void> {
     while (this.#tasks.size > 0) await Promise.all(this.#tasks);
   }
 
@@ -140,8 +148,10 @@ export class Runner<Result> {
   async #attempt(lock: Lock, run: StoredRun, moment: string): Promise<boolean> {
     const { schedule } = this;
     const finalWrite = this.#finalWriteOf(moment);
+    using running = this.#running.open();
     const attempt = {
       ...schedule,
+      job: (current: ScheduledRun) => running.run(() => schedule.job(current)),
       kind: "schedule",
       moment: new Date(moment),
       finalWrite,

@@ -101,7 +101,7 @@ export class Schedule implements AsyncDisposable {
 
   /**
    * Starts no further run in this process, and resolves when its runs have ended. Other processes continue.
-   * The job itself must not await this call, because it would wait for its own end.
+   * If a job awaits this call, it waits only for the other runs.
    * @throws TypeError or RangeError for an invalid argument of {@link Client.schedule}
    */
   async close(): Promise<void> {

@@ -3,6 +3,7 @@
  * certainly await it.
  */
 
+import { functionsOnStack, lasts } from "../async/async-stack.ts";
 import type { ClientContext } from "../context.ts";
 import type { Work } from "../lifecycle/section.ts";
 import {
@@ -16,8 +17,6 @@ import type { Body } from "./options.ts";
 
 /** The stack is inspected only for waits that last longer than this, ms. */
 const INSPECT_AFTER_MS = 300;
-/** The most stack frames that are inspected. */
-const FRAMES_MAX = 200;
 /** Wrappers are reused, because creating a function with a new name is slow. At most this many are kept. */
 const IDLE_WRAPPERS_MAX = 1_024;
 
@@ -118,47 +117,17 @@ export function runIn<Result>(frame: Frame, run: () => Result): Result {
 }
 
 /**
- * If `waiting` takes long, returns the locks whose bodies await the caller; otherwise none. V8's stack trace names the async
- * functions that await the running one (https://v8.dev/docs/stack-trace-api, "Async stack traces"). A request that a body
- * started but does not await is not on its stack, and cannot block it. Bun omits these names, so there every enclosing body counts.
+ * If `waiting` takes long, returns the locks whose bodies await the caller; otherwise none.
+ * A request that a body started but does not await is not on its stack, and cannot block it. Bun's
+ * stack traces do not tell, so there every enclosing body counts.
  */
 export async function awaitedHolds(
   context: ClientContext,
   waiting: Promise<unknown>,
 ): Promise<readonly Hold[]> {
-  if (!(await lasts(context, waiting, INSPECT_AFTER_MS)) || isIdle()) return [];
+  if (!(await lasts(context.runtime.clock, waiting, INSPECT_AFTER_MS)) || isIdle()) return [];
   const locks = process.versions.bun
     ? enclosingHolds().filter((lock) => [...wrappers.values()].some((it) => it.lock === lock))
     : functionsOnStack().flatMap((name) => wrappers.get(name)?.lock ?? []);
   return locks.filter((lock) => lock.context === context);
-}
-
-/** Whether `waiting` is still pending after `durationMs`. */
-function lasts(
-  context: ClientContext,
-  waiting: Promise<unknown>,
-  durationMs: number,
-): Promise<boolean> {
-  return new Promise((resolve) => {
-    const timer = context.runtime.clock.setTimer(durationMs, () => resolve(true), true);
-    const settle = () => {
-      timer.cancel();
-      resolve(false);
-    };
-    waiting.then(settle, settle);
-  });
-}
-
-function functionsOnStack(): readonly string[] {
-  const { stackTraceLimit, prepareStackTrace } = Error;
-  const probe: { stack?: unknown } = {};
-  try {
-    Error.stackTraceLimit = FRAMES_MAX;
-    Error.prepareStackTrace = (_, sites) => sites.map((site) => site.getFunctionName() ?? "");
-    Error.captureStackTrace(probe);
-    return Array.isArray(probe.stack) ? probe.stack : [];
-  } finally {
-    Error.stackTraceLimit = stackTraceLimit;
-    Error.prepareStackTrace = prepareStackTrace;
-  }
 }

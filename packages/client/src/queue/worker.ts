@@ -4,6 +4,7 @@ import { JointSignal } from "../async/abort.ts";
 import { ConclaveError } from "../errors/errors.ts";
 import { warnIfLazy } from "../lifecycle/lazy-results.ts";
 import { runCallback, startTimeout } from "../lifecycle/run-callback.ts";
+import { type RunningJob, RunningJobs } from "../lifecycle/running-jobs.ts";
 import type { Section } from "../lifecycle/section.ts";
 import { ErrorReporter, type NextStep, supervise } from "../lifecycle/supervisor.ts";
 import { warnOfUnfinishedJob } from "../lifecycle/unfinished-job.ts";
@@ -23,7 +24,10 @@ import { WakeUpLock } from "./wake-up.ts";
 
 /** Runs jobs until it is closed. */
 export interface Worker extends AsyncDisposable {
-  /** Stops claiming jobs, and resolves when the running jobs have ended. Never rejects. */
+  /**
+   * Stops claiming jobs, and resolves when the running jobs have ended. If a handler awaits this
+   * call, it waits only for the other jobs. Never rejects.
+   */
   close(): Promise<void>;
 }
 
@@ -53,6 +57,7 @@ export class WorkerLoop<T> {
   readonly #ended: Promise<void>;
   /** Jobs whose result is not recorded yet. */
   readonly #jobs = new Set<Promise<void>>();
+  readonly #attempts: RunningJobs;
   /** Jobs whose handler has not ended. */
   #running = 0;
   #onSlotFree = (): void => {};
@@ -63,6 +68,7 @@ export class WorkerLoop<T> {
     this.#options = options;
     const subject = `a worker of the queue "${queue.keys.name}"`;
     this.#reporter = new ErrorReporter(subject, "CONCLAVE_WORKER", options.onError);
+    this.#attempts = new RunningJobs(queue.context.runtime.clock, subject, "CONCLAVE_WORKER");
     this.#gate = queue.context.singleton(IsolationGate);
     this.#section = queue.context.lifecycle.openHolder({
       isEndless: true,
@@ -74,7 +80,7 @@ export class WorkerLoop<T> {
 
   close(): Promise<void> {
     this.#closing.abort(new ConclaveError("CLOSED", "not-applied", "the worker was closed"));
-    return this.#ended;
+    return this.#attempts.untilClosed(this.#ended);
   }
 
   async #run(): Promise<void> {
@@ -148,8 +154,9 @@ export class WorkerLoop<T> {
 
   async #process(claimed: ClaimedJob, registered: Registered): Promise<void> {
     const { registration, completions } = registered;
+    using attempt = this.#attempts.open();
     this.#running += 1;
-    const completion = { ...claimed, ...(await this.#attempt(claimed, registered)) };
+    const completion = { ...claimed, ...(await this.#attempt(claimed, registered, attempt)) };
     this.#running -= 1;
     this.#onSlotFree();
     // Once the registration is lost, the sweeper ends the attempt.
@@ -158,7 +165,7 @@ export class WorkerLoop<T> {
   }
 
   /** Never rejects. */
-  async #attempt(claimed: ClaimedJob, owner: JobOwner): Promise<Attempted> {
+  async #attempt(claimed: ClaimedJob, owner: JobOwner, attempt: RunningJob): Promise<Attempted> {
     const { uid, header, payload } = claimed.job;
     if (header.removed === true) return { result: { kind: "done" }, ...NOTHING_WRITTEN };
     const { clock } = this.#queue.context.runtime;
@@ -173,7 +180,7 @@ export class WorkerLoop<T> {
       const current = new Job(owner, claimed, value, signal);
       job = current;
       const handle = async (): Promise<unknown> => {
-        const call = () => failIfRefused(() => this.#handler(current));
+        const call = () => failIfRefused(() => attempt.run(() => this.#handler(current)));
         const { lifecycle } = this.#queue.context;
         const work = () => runAsSection(lifecycle.openCallback(null, this.#section), call);
         const end = await runCallback(clock, work, signal, 0);

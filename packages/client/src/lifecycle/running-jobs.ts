@@ -1,0 +1,106 @@
+/**
+ * Lets a job await the `close` of its own schedule or worker. Async context tells which job has
+ * started a `close`, but only the async stack trace proves that the job awaits it.
+ */
+import type { Clock } from "@conclave/base";
+import { functionsOnStack, lasts } from "../async/async-stack.ts";
+import { type WarningCode, warn } from "../errors/warn.ts";
+import type { Section } from "./section.ts";
+import { enclosingSections } from "./work-context.ts";
+
+/** A job can begin to await a `close` at any time. The intervals double between these bounds. ms */
+const INSPECT_MS = { min: 10, max: 1_000 } as const;
+/** A job that has started a `close` and still runs after this time may be waiting for it. ms */
+const WARN_AFTER_MS = 3_000;
+/** Markers are reused, because creating a function with a new name is slow. Count. */
+const IDLE_MARKERS_MAX = 1_024;
+
+/** A uniquely named function that runs one callback at a time. */
+type Marker = <Result>(callback: () => Result | Promise<Result>) => Promise<Result>;
+
+const idleMarkers: Marker[] = [];
+let markerCount = 0;
+
+function newMarker(): Marker {
+  const name = `conclave job ${++markerCount}`;
+  const named: Record<string, Marker> = { [name]: async (callback) => await callback() };
+  return named[name]!;
+}
+
+/** One attempt of a job. Dispose of it when its result has been recorded. */
+export class RunningJob implements Disposable {
+  /** Null unless the user's callback is running. */
+  callback: { readonly marker: Marker; readonly section: Section | undefined } | null = null;
+  /** Never reset, so that all jobs that await a `close` continue together. */
+  hasAwaitedClose = false;
+  readonly #all: Set<RunningJob>;
+
+  constructor(all: Set<RunningJob>) {
+    this.#all = all.add(this);
+  }
+
+  /** Calls `callback` synchronously. Requires: the caller runs in the job's section. */
+  async run<Result>(callback: () => Result | Promise<Result>): Promise<Result> {
+    const marker = idleMarkers.pop() ?? newMarker();
+    this.callback = { marker, section: enclosingSections().at(-1) };
+    try {
+      return await marker(callback);
+    } finally {
+      this.callback = null;
+      if (idleMarkers.length < IDLE_MARKERS_MAX) idleMarkers.push(marker);
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#all.delete(this);
+  }
+}
+
+/** The jobs that one schedule or worker is running. */
+export class RunningJobs {
+  readonly #clock: Clock;
+  readonly #subject: string;
+  readonly #code: WarningCode;
+  readonly #jobs = new Set<RunningJob>();
+
+  /** @param subject names the schedule or the worker in a warning */
+  constructor(clock: Clock, subject: string, code: WarningCode) {
+    this.#clock = clock;
+    this.#subject = subject;
+    this.#code = code;
+  }
+
+  open(): RunningJob {
+    return new RunningJob(this.#jobs);
+  }
+
+  /**
+   * Waits for `ended`. If a job awaits the caller, it waits only for the jobs that await no `close`.
+   * @param ended resolves when the schedule or the worker has ended, with all its jobs
+   */
+  async untilClosed(ended: Promise<void>): Promise<void> {
+    const sections: readonly unknown[] = enclosingSections();
+    const starter = this.#find(({ section }) => sections.includes(section));
+    const warnAtMs = this.#clock.nowMs() + WARN_AFTER_MS;
+    let delayMs: number = INSPECT_MS.min;
+    while (this.#jobs.size > 0 && (await lasts(this.#clock, ended, delayMs))) {
+      const names = functionsOnStack();
+      const awaiting = this.#find(({ marker }) => names.includes(marker.name));
+      if (awaiting !== undefined) {
+        awaiting.hasAwaitedClose = true;
+        if ([...this.#jobs].every(({ hasAwaitedClose }) => hasAwaitedClose)) return;
+      } else if (starter?.callback && this.#clock.nowMs() >= warnAtMs) this.#warn();
+      delayMs = Math.min(INSPECT_MS.max, 2 * delayMs);
+    }
+    await ended;
+  }
+
+  #find(test: (callback: NonNullable<RunningJob["callback"]>) => boolean): RunningJob | undefined {
+    return [...this.#jobs].find(({ callback }) => callback !== null && test(callback));
+  }
+
+  #warn(): void {
+    const message = `close() of ${this.#subject} is waiting for the job that called it. If that job also waits for close(), neither will end: await the call directly, or do not wait for it`;
+    warn(this.#code, message, { owner: this });
+  }
+}
