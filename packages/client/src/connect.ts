@@ -203,7 +203,9 @@ async function reachMember(
   const signingIn = tokens?.replace("");
   if (signingIn) await (signal ? orAborted(signingIn, signal) : signingIn);
   const request = { key: NO_KEY, serializable: true, countOnly: true };
-  const probe = client.context.transport.call(KV.Range, request, "read", { ...limits, signal });
+  const { transport } = client.context;
+  const { activeClock } = transport;
+  const probe = transport.call(KV.Range, request, "read", { ...limits, activeClock, signal });
   await probe.catch((error: unknown) => {
     // A rejection also proves that the member is reachable.
     if (!hasCode(error, "INVALID_ARGUMENT") && !isKind(error, "denied")) throw error;

@@ -1,4 +1,4 @@
-import type { Clock } from "@conclave/base";
+import { type Clock, lenientClock } from "@conclave/base";
 import { ConclaveError, type Outcome } from "../errors/errors.ts";
 import { Callbacks } from "./callbacks.ts";
 
@@ -121,6 +121,16 @@ export class JointSignal implements Disposable {
   }
 }
 
+/** Timers are this late even in an idle process. ms */
+const TIMER_JITTER_MS = 2;
+
+interface OperationBounds {
+  readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number | undefined;
+  /** Measures the timeout instead of the ordinary clock. */
+  readonly activeClock?: Clock | undefined;
+}
+
 /** The caller's signal and a timeout combined, for an operation of several steps. It aborts with the error to reject with. */
 export class OperationLimit extends JointSignal {
   /** Ends it with its timeout, without waiting for the timer. Null without a timeout. */
@@ -129,7 +139,7 @@ export class OperationLimit extends JointSignal {
   constructor(
     clock: Clock,
     what: string,
-    limits: { readonly signal?: AbortSignal | undefined; readonly timeoutMs?: number | undefined },
+    limits: OperationBounds,
     /** The part of the timeout that has already passed. ms */
     spentMs = 0,
     /** Why the cluster cannot be reached at the timeout, or null. */
@@ -139,7 +149,8 @@ export class OperationLimit extends JointSignal {
     const { signal, timeoutMs } = limits;
     if (timeoutMs !== undefined) {
       this.expire = () => this.end(timeoutError(what, timeoutMs, outage?.() ?? null));
-      const timer = clock.setTimer(Math.max(0, timeoutMs - spentMs), this.expire, true);
+      const lenient = lenientClock(limits.activeClock ?? clock, TIMER_JITTER_MS);
+      const timer = lenient.setTimer(Math.max(0, timeoutMs - spentMs), this.expire, true);
       this.stopWith(() => timer.cancel());
     }
     if (signal !== undefined) {

@@ -1,6 +1,7 @@
 /** Runs the health check of a registration, and applies its thresholds. */
 import type { HealthProblem } from "@conclave/wire";
 import { OperationLimit, orAborted, pause } from "../async/abort.ts";
+import { ActiveClock } from "../runtime/active-clock.ts";
 import { type Runtime, wallNowMs } from "../runtime/runtime.ts";
 import { warnOfHealthResult } from "./warnings.ts";
 
@@ -65,7 +66,8 @@ async function ask(
   { check, timeoutMs }: HealthCheckOptions,
   signal: AbortSignal,
 ): Promise<Failure | null> {
-  using limit = new OperationLimit(clock, "the health check", { timeoutMs, signal });
+  const activeClock = new ActiveClock(clock, timeoutMs);
+  using limit = new OperationLimit(clock, "the health check", { timeoutMs, activeClock, signal });
   const checking = Promise.resolve().then(() => check(limit.signal));
   try {
     const result = await orAborted(checking, limit.signal);

@@ -136,10 +136,10 @@ export class Registration implements AsyncDisposable {
     const { addr } = this.#machine.instance;
     const instance = checkedInstance({ ...this.#machine.instance, ...change, addr });
     checkPublishedWeight(this.#settings.publish, instance.weight);
-    const { signal, timeoutMs = this.#context.transport.timeoutMs } = limitsOf(options);
+    const limits = this.#context.transport.withTimeout(limitsOf(options));
     this.#dispatch({ kind: "updated", instance });
     const what = `updating ${addr} for ${JSON.stringify(this.service)}`;
-    using limit = this.#context.limit(what, { signal, timeoutMs });
+    using limit = this.#context.limit(what, limits);
     await this.settled(limit.signal).catch((error: unknown) => {
       throw inDoubt(error, "the change may still take effect");
     });

@@ -52,7 +52,8 @@ export class Services {
     if (context.lifecycle.stages.hasReached("draining")) throw closingError();
     const registration = new Registration(context, service, checked, settings);
     const what = `registering ${checked.addr} for ${JSON.stringify(service)}`;
-    using limit = context.limit(what, { signal, timeoutMs: settings.timeoutMs });
+    const activeClock = options.timeout === undefined ? context.transport.activeClock : undefined;
+    using limit = context.limit(what, { signal, timeoutMs: settings.timeoutMs, activeClock });
     registration.start(signal);
     try {
       await registration.settled(limit.signal);

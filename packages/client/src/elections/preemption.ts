@@ -166,10 +166,8 @@ export class Preemption {
       if (this.#priority > 0 && term.ending.aborted) await this.#forgetTakeover().catch(() => {});
       return;
     }
-    using limit = context.limit("transferring", {
-      signal: context.lifecycle.stages.signalOf("grace"),
-      timeoutMs: context.transport.timeoutMs,
-    });
+    const grace = context.lifecycle.stages.signalOf("grace");
+    using limit = context.limit("transferring", context.transport.withTimeout({ signal: grace }));
     const { signal } = limit;
     if (this.#settleMs > 0)
       await this.#recordTakeover(successor.key, successor.last, signal).catch(() => {});

@@ -238,10 +238,10 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   async atLeast(revision: number, options: CallOptions = {}): Promise<void> {
     const { runtime, transport } = this.#context;
     mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
-    const { timeoutMs = transport.timeoutMs, signal } = limitsOf(options);
+    const limits = transport.withTimeout(limitsOf(options));
     const epoch = this.#storeEpoch;
     const patience = new Backoff(runtime.prng, EVENT_WAIT_MIN_MS, EVENT_WAIT_MAX_MS);
-    using limit = this.#context.limit(`waiting for revision ${revision}`, { timeoutMs, signal });
+    using limit = this.#context.limit(`waiting for revision ${revision}`, limits);
     for (;;) {
       if (epoch !== this.#storeEpoch) throw regressedError(revision);
       if (this.revision >= revision) return;

@@ -1,10 +1,11 @@
+import { KV } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError, hasCode } from "../errors/errors.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { type Op, op } from "../kv/op.ts";
+import { type Op, op, rangeRequest, rangeResult } from "../kv/op.ts";
 import { drawNonce } from "../runtime/runtime.ts";
-import { DRIFT, type LimitLeases, ROUNDING_MS } from "./limit-leases.ts";
+import { DRIFT, type LimitLeases, type RequestLimits, ROUNDING_MS } from "./limit-leases.ts";
 import type { RevisionTimes } from "./revision-times.ts";
 import {
   type CountedPermits,
@@ -39,7 +40,7 @@ export interface SharedLimit {
   readonly rate: number;
   readonly perMs: number;
   readonly isExact: boolean;
-  readonly timeoutMs: number;
+  readonly limits: RequestLimits;
 }
 
 /** The result of {@link Limiter.take}. */
@@ -170,10 +171,10 @@ export class KeyPermits {
 
   /** Returns a function that throws once `timeout` has passed. */
   #deadline(): () => void {
-    const { timeoutMs } = this.#shared;
-    const untilMs = this.#now() + timeoutMs;
+    const { timeoutMs, activeClock } = this.#shared.limits;
+    const untilMs = activeClock.nowMs() + timeoutMs;
     return () => {
-      if (this.#now() < untilMs) return;
+      if (activeClock.nowMs() < untilMs) return;
       const message = `taking permits of ${JSON.stringify(this.#key)} took longer than ${timeoutMs} ms`;
       throw new ContentionTimeout("TIMEOUT", "not-applied", message);
     };
@@ -181,7 +182,12 @@ export class KeyPermits {
 
   /** One request at a time: concurrent writes of one process would only conflict. */
   #inTurn(act: () => Promise<void>): Promise<void> {
-    this.#asking ??= act().finally(() => {
+    if (this.#asking !== null) return this.#asking;
+    const { activeClock } = this.#shared.limits;
+    activeClock.retain();
+    this.#asking = act().finally(() => {
+      activeClock.release();
+      activeClock.rest();
       this.#asking = null;
       this.#conflicts = 0;
       this.#queue.leave();
@@ -292,20 +298,23 @@ export class KeyPermits {
    * @throws ConclaveError
    */
   async #learnAges(): Promise<boolean> {
-    const { times, leases, perMs, timeoutMs } = this.#shared;
+    const { times, leases, perMs } = this.#shared;
     const toleratedMs = Math.max(ROUNDING_MS, (perMs * USE_PART) / 2);
     const isOld = ({ revision, leaseAgeMs }: TakenPermits) =>
       leaseAgeMs !== undefined &&
       revision !== THIS_WRITE &&
       times.uncertaintyMs(revision) > toleratedMs;
     const hasOld = this.#counted(this.#now()).some(isOld);
-    return hasOld && leases.learnAge(this.#seen.leaseId, timeoutMs);
+    return hasOld && leases.learnAge(this.#seen.leaseId);
   }
 
   async #read(): Promise<void> {
-    const { context, timeoutMs, times } = this.#shared;
+    const { context, limits, times } = this.#shared;
     const sentAtMs = this.#now();
-    const { items, revision } = await context.kv.getAll({ key: this.#key }, { timeout: timeoutMs });
+    const request = rangeRequest(context.namespace, { key: this.#key }, {});
+    const response = await context.transport.call(KV.Range, request, "read", limits);
+    const revision = response.header?.revision ?? 0;
+    const { items } = rangeResult(context.namespace, response, revision);
     times.note(revision, sentAtMs, this.#now());
     this.#see(items[0] ?? null);
   }
@@ -322,10 +331,10 @@ export class KeyPermits {
    * @returns whether the entries were written
    */
   async #write(taken: readonly CountedPermits[], checkDeadline: () => void): Promise<boolean> {
-    const { context, times, leases, perMs, timeoutMs } = this.#shared;
+    const { context, times, leases, perMs, limits } = this.#shared;
     if (this.#own !== null) this.#own.left = 0; // Before any await: `taken` gives up the unused permits.
     const lifeMs = (perMs + Math.max(0, ...taken.map(({ useMs }) => useMs))) * DRIFT;
-    const { leaseId, askedAtMs } = await leases.lasting(lifeMs, timeoutMs);
+    const { leaseId, askedAtMs } = await leases.lasting(lifeMs);
     const sentAtMs = this.#now();
     const isFresh = ({ revision, nonce }: TakenPermits) => revision === THIS_WRITE && nonce !== "";
     const fresh = taken.find(isFresh);
@@ -346,11 +355,13 @@ export class KeyPermits {
       throw error;
     };
     const effect = fresh === undefined ? "once" : "idempotent";
-    const result = await txn.commitAs(effect, { timeoutMs }).catch(onFailure);
+    const result = await txn.commitAs(effect, limits).catch(onFailure);
     if (result === null) return false;
     const atMs = this.#now();
     times.note(result.revision, sentAtMs, atMs);
-    this.#roundTripMs = Math.max(atMs - sentAtMs, this.#roundTripMs * 0.9);
+    // One long block must not prolong the next permits. If blocks repeat, the permits need the time.
+    const tookMs = Math.min(atMs - sentAtMs, Math.max(limits.timeoutMs, 2 * this.#roundTripMs));
+    this.#roundTripMs = Math.max(tookMs, this.#roundTripMs * 0.9);
     if (!result.succeeded) {
       this.#see(result.results[0]);
       const isWritten = ({ nonce }: TakenPermits) => nonce !== "" && nonce === fresh?.nonce;
@@ -369,9 +380,9 @@ export class KeyPermits {
   async #onConflict(leaseId: bigint, checkDeadline: () => void): Promise<void> {
     this.#conflicts += 1;
     if (this.#conflicts < CONFLICTS_MAX) return;
-    const { times, timeoutMs } = this.#shared;
+    const { times, limits } = this.#shared;
     const sentAtMs = this.#now();
-    const options = { leaseId, roundTripMs: this.#roundTripMs, timeoutMs };
+    const options = { leaseId, roundTripMs: this.#roundTripMs, limits };
     const { pair, revision } = await this.#queue.waitForTurn(this.#key, options, checkDeadline);
     times.note(revision, sentAtMs, this.#now());
     this.#see(pair);

@@ -1,5 +1,8 @@
 import type { Clock } from "@conclave/base";
-import type { Leases } from "../session/leases.ts";
+import { Lease } from "@conclave/wire";
+import type { ClientContext } from "../context.ts";
+import type { ActiveClock } from "../runtime/active-clock.ts";
+import { drawLeaseId } from "../runtime/runtime.ts";
 
 /** Keeps a per-second limit from requesting a lease every second. */
 const LEASE_MS_MIN = 60_000;
@@ -9,6 +12,12 @@ export const ROUNDING_MS = 1_000;
 export const DRIFT = 1.001;
 /** Other processes' leases whose age is cached: about one per recent writer. Count. */
 const AGES_MAX = 1_000;
+
+/** The `timeout` of a limiter. It can switch the limit off, so a busy process must not reach it. */
+export interface RequestLimits {
+  readonly timeoutMs: number;
+  readonly activeClock: ActiveClock;
+}
 
 /** A lease on which permits are written. */
 export interface LimitLease {
@@ -25,22 +34,24 @@ export interface LimitLease {
  */
 export class LimitLeases {
   readonly #clock: Clock;
-  readonly #leases: Leases;
+  readonly #context: ClientContext;
+  readonly #limits: RequestLimits;
   #last: LimitLease | null = null;
   #granting: Promise<LimitLease> | null = null;
   /** For each lease of another process, the latest time at which it can have been granted; infinity if it is gone. */
   readonly #grantedByMs = new Map<bigint, number>();
 
-  constructor(clock: Clock, leases: Leases) {
-    this.#clock = clock;
-    this.#leases = leases;
+  constructor(context: ClientContext, limits: RequestLimits) {
+    this.#clock = context.runtime.clock;
+    this.#context = context;
+    this.#limits = limits;
   }
 
   /** Returns a lease that lasts at least another `lifeMs`. @throws ConclaveError */
-  async lasting(lifeMs: number, timeoutMs: number): Promise<LimitLease> {
+  async lasting(lifeMs: number): Promise<LimitLease> {
     for (;;) {
       if (this.#last && this.#last.untilMs - this.#clock.nowMs() >= lifeMs) return this.#last;
-      this.#granting ??= this.#grant(2 * lifeMs, timeoutMs).finally(() => {
+      this.#granting ??= this.#grant(2 * lifeMs).finally(() => {
         this.#granting = null;
       });
       this.#last = await this.#granting;
@@ -53,13 +64,15 @@ export class LimitLeases {
   }
 
   /** Requests the age of a lease, unless it is known. Returns whether it did. @throws ConclaveError */
-  async learnAge(leaseId: bigint, timeoutMs: number): Promise<boolean> {
+  async learnAge(leaseId: bigint): Promise<boolean> {
     if (this.#last?.leaseId === leaseId || this.#grantedByMs.has(leaseId)) return false;
-    const lease = await this.#leases.timeToLive(leaseId, { timeout: timeoutMs });
+    const { transport } = this.#context;
+    const request = { ID: leaseId };
+    const lease = await transport.call(Lease.LeaseTimeToLive, request, "read", this.#limits);
     // A new leader restarts the TTL. The lease then seems younger than it is, which is safe.
-    const ageMs = lease === null ? 0 : lease.grantedTtl - lease.remaining - ROUNDING_MS;
+    const ageMs = (lease.grantedTTL - lease.TTL) * 1_000 - ROUNDING_MS;
     const byMs = this.#clock.nowMs() - Math.max(0, ageMs) / DRIFT;
-    this.#grantedByMs.set(leaseId, lease === null ? Number.POSITIVE_INFINITY : byMs);
+    this.#grantedByMs.set(leaseId, lease.TTL < 0 ? Number.POSITIVE_INFINITY : byMs);
     const [oldest] = this.#grantedByMs.keys();
     if (this.#grantedByMs.size > AGES_MAX) this.#grantedByMs.delete(oldest as bigint);
     return true;
@@ -71,10 +84,12 @@ export class LimitLeases {
     return (this.#grantedByMs.get(leaseId) ?? Number.POSITIVE_INFINITY) + ageMs * DRIFT;
   }
 
-  async #grant(ttlMs: number, timeoutMs: number): Promise<LimitLease> {
+  async #grant(ttlMs: number): Promise<LimitLease> {
     const askedAtMs = this.#clock.nowMs();
     const ttl = Math.max(LEASE_MS_MIN, ttlMs);
-    const { leaseId } = await this.#leases.grant(ttl, { timeout: timeoutMs });
-    return { leaseId, askedAtMs, untilMs: askedAtMs + ttl };
+    const { transport, runtime } = this.#context;
+    const request = { TTL: Math.ceil(ttl / 1_000), ID: drawLeaseId(runtime.prng) };
+    const { ID } = await transport.call(Lease.LeaseGrant, request, "once", this.#limits);
+    return { leaseId: ID, askedAtMs, untilMs: askedAtMs + ttl };
   }
 }

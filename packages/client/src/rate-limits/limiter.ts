@@ -1,3 +1,4 @@
+import { KV } from "@conclave/wire";
 import {
   checkOptions,
   must,
@@ -8,6 +9,8 @@ import {
 } from "../arguments/arguments.ts";
 import { type Duration, durationMs, timeoutMsOf } from "../arguments/limits.ts";
 import type { ClientContext } from "../context.ts";
+import { deleteRequest } from "../kv/op.ts";
+import { ActiveClock } from "../runtime/active-clock.ts";
 import { isOutage } from "../runtime/retry.ts";
 import {
   ContentionTimeout,
@@ -32,8 +35,9 @@ export interface LimiterOptions {
    */
   readonly unavailable?: "throw" | "refuse" | "allow";
   /**
-   * How long `take` waits for each of its requests, and how long it retries on a busy key. Default
-   * `"2s"`. After an outage is detected, calls return immediately for one second.
+   * How long `take` waits for each of its requests, and how long it retries on a busy key, not
+   * counting the time in which the event loop is blocked. Default `"2s"`. After an outage is
+   * detected, calls return immediately for one second.
    */
   readonly timeout?: Duration;
   /** Reserve nothing in advance: each call asks the server, and `remaining` is exact. Default false. */
@@ -130,8 +134,9 @@ export function limiterOf(
   const identity = JSON.stringify([name, rate, perMs, unavailable, timeoutMs, exact]);
   return remembered(context.singleton(Limiters).byOptions, identity, () => {
     const times = new RevisionTimes(2 * perMs);
-    const leases = new LimitLeases(context.runtime.clock, context.leases);
-    const shared = { context, times, leases, rate, perMs, isExact: exact, timeoutMs };
+    const limits = { timeoutMs, activeClock: new ActiveClock(context.runtime.clock, timeoutMs) };
+    const leases = new LimitLeases(context, limits);
+    const shared = { context, times, leases, rate, perMs, isExact: exact, limits };
     return new RateLimiter(shared, `${PREFIX}${encodeURIComponent(name)}/`, unavailable);
   });
 }
@@ -172,10 +177,11 @@ class RateLimiter implements Limiter {
   }
 
   async reset(key = ""): Promise<void> {
-    const { context, perMs, timeoutMs } = this.#shared;
+    const { context, perMs, limits } = this.#shared;
     this.#permitsOf(key);
     this.#keys.delete(key);
-    await context.kv.delete(`${this.#prefix}${perMs}/${key}`, { timeout: timeoutMs });
+    const request = deleteRequest(context.namespace, { key: `${this.#prefix}${perMs}/${key}` }, {});
+    await context.transport.call(KV.DeleteRange, request, "once", limits);
   }
 
   /** After an outage is detected, repeats its error for a moment, so that callers do not each wait for `timeout`. */

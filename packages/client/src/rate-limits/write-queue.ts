@@ -4,6 +4,7 @@ import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
 import { drawNonce } from "../runtime/runtime.ts";
+import type { RequestLimits } from "./limit-leases.ts";
 
 /** The first in the queue has this many of its own round trips to write, and at least `TURN_MS_MIN`. Then it is presumed dead. */
 const TURN_ROUND_TRIPS = 4;
@@ -55,7 +56,7 @@ export class WriteQueue {
    */
   async waitForTurn(
     key: string,
-    { leaseId, roundTripMs, timeoutMs }: TurnOptions,
+    { leaseId, roundTripMs, limits }: TurnOptions,
     checkDeadline: () => void,
   ): Promise<{ readonly pair: KeyValue | null; readonly revision: number }> {
     const { clock, prng } = this.#context.runtime;
@@ -68,7 +69,7 @@ export class WriteQueue {
     let ahead = { revision: 0, untilMs: 0 };
     for (; ; checkDeadline()) {
       const txn = this.#context.txn().then(...writes, oldest, op.get(ticket.key), op.get(key));
-      const { results, revision } = await txn.commitAs("idempotent", { timeoutMs });
+      const { results, revision } = await txn.commitAs("idempotent", limits);
       const [{ items }, own, pair] = results.slice(-3) as QueueState;
       const [first] = items;
       writes = own === null ? [enter] : [];
@@ -76,7 +77,7 @@ export class WriteQueue {
       ticket.revision = own.createRevision;
       if (first.createRevision === own.createRevision) return { pair, revision };
       if (first.createRevision !== ahead.revision) {
-        const allowedMs = Math.min(Number(first.text) || 0, timeoutMs / 2);
+        const allowedMs = Math.min(Number(first.text) || 0, limits.timeoutMs / 2);
         ahead = { revision: first.createRevision, untilMs: clock.nowMs() + allowedMs };
       }
       if (clock.nowMs() >= ahead.untilMs) writes = [op.delete(first.keyText)];
@@ -89,7 +90,7 @@ interface TurnOptions {
   /** Removes the ticket of a process that dies while no other is waiting. */
   readonly leaseId: bigint;
   readonly roundTripMs: number;
-  readonly timeoutMs: number;
+  readonly limits: RequestLimits;
 }
 
 type QueueState = [

@@ -175,18 +175,15 @@ export async function renewOnce(
   leaseId: bigint,
   limits: CallLimits,
 ): Promise<number> {
-  const timeoutMs = limits.timeoutMs ?? transport.timeoutMs;
-  using limit = new OperationLimit(runtime.clock, `keep-alive at ${transport.where}`, {
-    ...limits,
-    timeoutMs,
-  });
+  const timed = transport.withTimeout(limits);
+  using limit = new OperationLimit(runtime.clock, `keep-alive at ${transport.where}`, timed);
   const { signal } = limit;
   let avoidEndpoint: string | null = null;
   const retryIf = (error: unknown) => avoidEndpoint !== null && isOutage(error);
   // A keep-alive stream does not wait for a sign-in, but a unary call does.
   const renewWithNewToken = async (error: unknown): Promise<number> => {
     if (!(error instanceof ConclaveError) || error.code !== "UNAUTHENTICATED") throw error;
-    const bounds = { ...PRIORITY, timeoutMs, signal };
+    const bounds = { ...timed, ...PRIORITY, signal };
     return (await transport.call(Lease.LeaseKeepAlive, { ID: leaseId }, "idempotent", bounds)).TTL;
   };
   return await retry(runtime, { ...RENEW_RETRIES, signal, retryIf }, async () => {

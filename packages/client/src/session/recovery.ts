@@ -70,7 +70,9 @@ export class Recovery {
     // A repeated attempt waits for a connection for the client's whole timeout.
     const timeoutMs = reason === "failure" ? transport.timeoutMs : undefined;
     // The caller has asked for a lease, and gets the error that the grant would get.
-    const limits = { signal, timeoutMs, hasPriority: true, reportedAs: Lease.LeaseGrant.path };
+    const reportedAs = Lease.LeaseGrant.path;
+    const { activeClock } = transport;
+    const limits = { signal, timeoutMs, activeClock, hasPriority: true, reportedAs };
     let isPrompt = false;
     for (let leftMs: number = SPREAD_TOTAL_MS[reason]; leftMs >= spreadMs; ) {
       const sentAtMs = clock.nowMs();

@@ -29,12 +29,15 @@ export interface WaitLimits {
    * succeeds on a cluster that works, and still fails within the timeout on one that does not.
    */
   readonly isExtended: boolean;
+  /** Measures a timeout that is not extended. Default: the runtime's clock. */
+  readonly activeClock?: Clock | undefined;
   /** Whether it also waits for the stranded requests, which have no seats. Default false. */
   readonly awaitsStranded?: boolean;
 }
 
 /** A turn of the event loop. */
 interface Turn {
+  /** On the active clock. */
   endedAtMs: number | null;
 }
 
@@ -47,7 +50,10 @@ class Waiter implements Expiring, Abortable {
   readonly resolve: (deadlineMs: number) => void;
   readonly reject: (error: ConclaveError) => void;
   readonly #onLimit: (waiter: Waiter) => void;
-  deadlineMs: number;
+  /** When it began to wait, on the clock of its timeout. */
+  readonly sinceMs: number;
+  /** When its timeout is checked next, on the runtime's clock. */
+  deadlineMs = Number.POSITIVE_INFINITY;
   nextExpiring: Expiring | null = null;
   previousExpiring: Expiring | null = null;
   expirySlot = -1;
@@ -63,7 +69,7 @@ class Waiter implements Expiring, Abortable {
     this.seats = seats;
     this.limits = limits;
     this.turn = turn;
-    this.deadlineMs = nowMs + limits.timeoutMs;
+    this.sinceMs = nowMs;
     this.resolve = resolve;
     this.reject = reject;
     this.#onLimit = onLimit;
@@ -83,6 +89,7 @@ export class AdmissionQueue {
   /** Lowering it affects only the requests that have no seat yet. */
   seatsMax: number;
   readonly #clock: Clock;
+  readonly #activeClock: Clock;
   readonly #atTurnEnd: AtTurnEnd;
   readonly #answeredAtMs: () => number;
   readonly #waiting = new Set<Waiter>();
@@ -102,8 +109,17 @@ export class AdmissionQueue {
   #turn: Turn = { endedAtMs: null };
   #isTurnEndRequested = false;
 
-  /** @param answeredAtMs returns the time at which the cluster last answered this client */
-  constructor(runtime: Runtime, seatsMax: number, answeredAtMs: () => number) {
+  /**
+   * @param answeredAtMs returns the time at which the cluster last answered this client
+   * @param activeClock measures that time, and the timeouts that are extended
+   */
+  constructor(
+    runtime: Runtime,
+    seatsMax: number,
+    answeredAtMs: () => number,
+    activeClock: Clock = runtime.clock,
+  ) {
+    this.#activeClock = activeClock;
     this.#clock = runtime.clock;
     this.#atTurnEnd = runtime.atTurnEnd ?? ((callback) => void setImmediate(callback));
     this.seatsMax = seatsMax;
@@ -151,7 +167,7 @@ export class AdmissionQueue {
 
   /**
    * Takes seats after the earlier requests. Return them with {@link leave}.
-   * @returns the deadline of the request, on the runtime's clock
+   * @returns the deadline of the request, on the clock of its timeout
    * @throws ConclaveError TIMEOUT, TOO_MANY_REQUESTS, or the error of the signal
    */
   wait(seats: number, limits: WaitLimits): Promise<number> {
@@ -159,7 +175,7 @@ export class AdmissionQueue {
     if (signal?.aborted) return Promise.reject(endedBy(signal, "not-applied"));
     if (this.#waitingSeats + seats > WAITING_SEATS_MAX) return Promise.reject(this.#refusal());
     return new Promise((resolve, reject) => {
-      const nowMs = this.#clock.nowMs();
+      const nowMs = this.#clockOf(limits).nowMs();
       const waiter = new Waiter(
         seats,
         limits,
@@ -171,7 +187,7 @@ export class AdmissionQueue {
       this.#waiting.add(waiter);
       this.#waitingSeats += seats;
       if (signal !== undefined) this.#aborts.add(signal, waiter);
-      if (Number.isFinite(timeoutMs)) this.#watchDeadline(waiter);
+      if (Number.isFinite(timeoutMs)) this.#checkAfter(timeoutMs, waiter);
       this.#requestTurnEnd();
     });
   }
@@ -216,7 +232,7 @@ export class AdmissionQueue {
   readonly #onTurnEnd = (): void => {
     this.#isTurnEndRequested = false;
     this.#recentStarts = 0;
-    this.#turn.endedAtMs = this.#clock.nowMs();
+    this.#turn.endedAtMs = this.#activeClock.nowMs();
     this.#turn = { endedAtMs: null };
     this.#admitWaiting();
     this.#rejectEnded();
@@ -237,13 +253,12 @@ export class AdmissionQueue {
   }
 
   #admitWaiting(): void {
-    const nowMs = this.#clock.nowMs();
     for (const waiter of this.#waiting) {
       if (!this.#hasRoomFor(waiter.seats)) return;
       if (waiter.limits.awaitsStranded && this.#strandedSeats > 0) return;
       const deadlineMs = this.#deadlineOf(waiter);
       // A request that is sent too late would have an unknown outcome.
-      if (deadlineMs <= nowMs) this.#end(waiter);
+      if (deadlineMs <= this.#clockOf(waiter.limits).nowMs()) this.#end(waiter);
       else {
         this.#remove(waiter);
         this.#take(waiter.seats);
@@ -252,26 +267,28 @@ export class AdmissionQueue {
     }
   }
 
-  #deadlineOf({ deadlineMs, limits, turn }: Waiter): number {
-    if (!limits.isExtended) return deadlineMs;
-    // The cluster cannot answer while the caller is still starting its burst.
-    const sinceMs = turn.endedAtMs ?? this.#clock.nowMs();
-    return Math.max(sinceMs, this.#answeredAtMs()) + limits.timeoutMs;
+  #clockOf({ isExtended, activeClock = this.#clock }: WaitLimits): Clock {
+    return isExtended ? this.#activeClock : activeClock;
   }
 
-  #watchDeadline(waiter: Waiter): void {
+  #deadlineOf({ sinceMs, limits, turn }: Waiter): number {
+    if (!limits.isExtended) return sinceMs + limits.timeoutMs;
+    // The cluster cannot answer while the caller is still starting its burst.
+    const startedMs = turn.endedAtMs ?? this.#activeClock.nowMs();
+    return Math.max(startedMs, this.#answeredAtMs()) + limits.timeoutMs;
+  }
+
+  #checkAfter(delayMs: number, waiter: Waiter): void {
+    waiter.deadlineMs = this.#clock.nowMs() + delayMs;
     this.#deadlines ??= new DeadlineWheel(this.#clock);
     this.#deadlines.add(waiter);
   }
 
   /** The waiter's signal has aborted, or the deadline that it had has passed. */
   readonly #onLimit = (waiter: Waiter): void => {
-    const deadlineMs = this.#deadlineOf(waiter);
-    if (waiter.limits.signal?.aborted || deadlineMs <= this.#clock.nowMs()) this.#end(waiter);
-    else {
-      waiter.deadlineMs = deadlineMs;
-      this.#watchDeadline(waiter);
-    }
+    const leftMs = this.#deadlineOf(waiter) - this.#clockOf(waiter.limits).nowMs();
+    if (waiter.limits.signal?.aborted || leftMs <= 0) this.#end(waiter);
+    else this.#checkAfter(leftMs, waiter);
   };
 
   #end(waiter: Waiter): void {

@@ -2,6 +2,7 @@
  * How much work one client has in progress. Lock requests, calls with priority and bursts of large
  * calls have their own queues. Streams, and so renewals and watches, need no seat.
  */
+import type { Clock } from "@conclave/base";
 import type { TxnRequestInit } from "@conclave/wire";
 import type { Runtime } from "../runtime/runtime.ts";
 import { AdmissionQueue, REQUESTS_PER_TURN_MAX } from "./admission-queue.ts";
@@ -45,11 +46,21 @@ export class Admission {
   readonly #isProxyFull: () => boolean;
   /** The size of a burst behind a proxy; null without one. Seats. */
   #proxyBurstSeats: number | null = null;
+  readonly #activeClock: Clock;
+  /** On the active clock. */
   #answeredAtMs = Number.NEGATIVE_INFINITY;
 
-  /** @param isProxyFull returns whether writes that have a seat still wait for room at a proxy */
-  constructor(runtime: Runtime, isProxyFull: () => boolean = () => false) {
-    const queueOf = (seats: number) => new AdmissionQueue(runtime, seats, () => this.#answeredAtMs);
+  /**
+   * @param isProxyFull returns whether writes that have a seat still wait for room at a proxy
+   * @param activeClock measures the default timeout
+   */
+  constructor(
+    runtime: Runtime,
+    isProxyFull: () => boolean = () => false,
+    activeClock: Clock = runtime.clock,
+  ) {
+    const queueOf = (seats: number) =>
+      new AdmissionQueue(runtime, seats, () => this.#answeredAtMs, activeClock);
     this.lockRequests = queueOf(SEATS.lockRequests);
     this.#calls = queueOf(SEATS.calls);
     this.#largeCalls = queueOf(SEATS.calls);
@@ -57,6 +68,7 @@ export class Admission {
     this.#priorityCalls = queueOf(SEATS.priorityCalls);
     this.#ordinaryQueues = [this.#calls, this.#largeCalls, this.#proxiedCalls];
     this.#runtime = runtime;
+    this.#activeClock = activeClock;
     this.#isProxyFull = isProxyFull;
   }
 
@@ -139,7 +151,7 @@ export class Admission {
 
   /** A member has answered a call, or has refused it for a reason other than an outage. */
   onAnswered(): void {
-    this.#answeredAtMs = this.#runtime.clock.nowMs();
+    this.#answeredAtMs = this.#activeClock.nowMs();
   }
 }
 

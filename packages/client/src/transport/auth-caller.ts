@@ -74,10 +74,11 @@ export class AuthCaller implements ClosableCaller {
       this.#inner.unary(methodPath, request, withToken(options, token), callback);
       return;
     }
-    const startedMs = this.#clock.nowMs();
+    const clock = options.activeClock ?? this.#clock;
+    const startedMs = clock.nowMs();
     const rest = (): CallOptions => {
       if (options.timeoutMs === undefined) return options;
-      return { ...options, timeoutMs: options.timeoutMs - (this.#clock.nowMs() - startedMs) };
+      return { ...options, timeoutMs: options.timeoutMs - (clock.nowMs() - startedMs) };
     };
     let signIns = 0;
     const send = (attempt: CallOptions): void => {
@@ -100,11 +101,11 @@ export class AuthCaller implements ClosableCaller {
   }
 
   /** Waits for a new token, within the call's timeout. */
-  async #replace(token: string, { signal, timeoutMs }: CallOptions): Promise<void> {
+  async #replace(token: string, options: CallOptions): Promise<void> {
     const what = this.#tokens.isPending ? "authenticating" : "re-authenticating";
     // The sign-in has its own retries, and would report their cause only after this timeout.
     const outage = () => this.#tokens.failure ?? null;
-    using limit = new OperationLimit(this.#clock, what, { signal, timeoutMs }, 0, outage);
+    using limit = new OperationLimit(this.#clock, what, options, 0, outage);
     await orAborted(this.#tokens.replace(token), limit.signal);
   }
 
@@ -214,7 +215,11 @@ export function withAuth(
   const fetch = () =>
     "token" in auth
       ? ask("token", auth.token)
-      : authenticate(transport, auth, { ...limits, onTrailers });
+      : authenticate(transport, auth, {
+          ...limits,
+          activeClock: transport.activeClock,
+          onTrailers,
+        });
   const { refresh } = auth;
   const refreshMs = refresh === undefined ? undefined : durationMs(refresh, "auth.refresh");
   const refreshMsOf = (token: string) => refreshMs ?? refreshAfterMs(token, Date.now(), ttlMs);

@@ -1,3 +1,4 @@
+import type { Clock } from "@conclave/base";
 import {
   type Caller,
   type CallOptions,
@@ -24,6 +25,7 @@ import type { CallBounds } from "../arguments/limits.ts";
 import { endedBy, orAborted } from "../async/abort.ts";
 import { ConclaveError, type Outcome } from "../errors/errors.ts";
 import { SDK_WORDING, type Wording } from "../errors/wording.ts";
+import { ActiveClock } from "../runtime/active-clock.ts";
 import { isKind, isOutage, retryAfter } from "../runtime/retry.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { Admission, seatsFor } from "./admission.ts";
@@ -95,6 +97,8 @@ export interface ClosableCaller extends Caller {
 
 /** Per-call options that override the client's defaults. */
 export interface CallLimits extends CallBounds {
+  /** Measures a `timeoutMs` that is no deadline of the caller. Default: blocks count too. */
+  readonly activeClock?: ActiveClock | undefined;
   /** Only this endpoint may serve it. Default: any. */
   readonly endpoint?: string | undefined;
   /**
@@ -153,7 +157,11 @@ interface Call {
   readonly bytes: Uint8Array;
   readonly effect: Effect;
   readonly timeoutMs: number;
-  /** Valid only once it has its seats. */
+  /** Undefined if its timeout is a deadline. */
+  readonly activeClock: ActiveClock | undefined;
+  /** `activeClock`, or else that of the runtime. */
+  readonly clock: Clock;
+  /** On `clock`. Valid only once it has its seats. */
   deadlineMs: number;
   readonly limits: CallLimits;
   readonly queue: AdmissionQueue;
@@ -224,6 +232,8 @@ export class Transport {
       (await this.call(KV.Txn, { success: [{ requestTxn: {} }] }, "idempotent", PRIORITY)).header,
   );
   readonly admission: Admission;
+  /** Measures the default timeout. */
+  readonly activeClock: ActiveClock;
   /** Called with null when a member serves a call, or with the reason why none does. */
   onReachability: (failure: ConclaveError | null) => void = () => {};
   readonly #caller: Caller;
@@ -242,7 +252,8 @@ export class Transport {
     this.#caller = caller;
     this.#runtime = runtime;
     this.#defaults = defaults;
-    this.admission = new Admission(runtime, () => this.#isProxyFull);
+    this.activeClock = new ActiveClock(runtime.clock, defaults.timeoutMs);
+    this.admission = new Admission(runtime, () => this.#isProxyFull, this.activeClock);
     const probes = memberProbes(caller, runtime.clock);
     this.#reroutable = { ...probes, kind: "repeatable" };
     this.#patient = { ...probes, kind: "patient" };
@@ -251,6 +262,16 @@ export class Transport {
   /** The default timeout of a call, ms. */
   get timeoutMs(): number {
     return this.#defaults.timeoutMs;
+  }
+
+  /** Gives an operation of several steps the default timeout, unless it has its own. */
+  withTimeout(limits: CallLimits): CallLimits & { readonly timeoutMs: number } {
+    const { timeoutMs = this.timeoutMs } = limits;
+    return { ...limits, timeoutMs, activeClock: this.#activeClockOf(limits) };
+  }
+
+  #activeClockOf({ timeoutMs, activeClock }: CallLimits): ActiveClock | undefined {
+    return timeoutMs === undefined ? this.activeClock : activeClock;
   }
 
   /** How error messages name options and methods. */
@@ -336,6 +357,7 @@ export class Transport {
   /** Later calls fail with CLOSED. Calls in progress continue. */
   close(): void {
     this.#closed = true;
+    this.activeClock.rest();
   }
 
   /**
@@ -352,12 +374,17 @@ export class Transport {
     const admitted = this.#admit(call);
     // A call that need not wait is sent before this function returns.
     call.deadlineMs = typeof admitted === "number" ? admitted : await admitted;
+    // The requests that wait for its seats need the clock, even if this call does not.
+    const activeClock = call.activeClock ?? this.activeClock;
+    activeClock.retain();
     try {
       return (await this.#attempt(call)) as Response;
     } catch (error) {
       return (await this.#retry(call, error)) as Response;
     } finally {
       leaveQueue(call);
+      activeClock.release();
+      if (this.#closed) activeClock.rest();
     }
   }
 
@@ -375,12 +402,15 @@ export class Transport {
     const isProxied = this.#isProxied;
     if (isProxied) this.admission.fitToProxy(this.#streamsMax);
     const queue = this.admission.queueFor(seats, hasPriority, isProxied ? { isRepeatable } : null);
+    const activeClock = this.#activeClockOf(limits);
     return {
       method,
       request,
       bytes,
       effect,
       timeoutMs,
+      activeClock,
+      clock: activeClock ?? this.#runtime.clock,
       deadlineMs: UNLIMITED,
       limits,
       queue,
@@ -402,21 +432,21 @@ export class Transport {
   }
 
   /** @returns the deadline */
-  #takeSeats({ queue, seats, timeoutMs, limits }: Call): number | Promise<number> {
-    if (queue.maybeEnter(seats)) return this.#runtime.clock.nowMs() + timeoutMs;
+  #takeSeats({ queue, seats, timeoutMs, clock, limits }: Call): number | Promise<number> {
+    if (queue.maybeEnter(seats)) return clock.nowMs() + timeoutMs;
     return queue.wait(seats, this.waitLimitsOf(limits));
   }
 
   /** How long a call may wait for a seat. Only a timeout of the call itself is absolute. */
-  waitLimitsOf({ signal, timeoutMs }: CallBounds): WaitLimits {
+  waitLimitsOf({ signal, timeoutMs, activeClock }: CallLimits): WaitLimits {
     const isExtended = timeoutMs === undefined;
-    return { signal, timeoutMs: timeoutMs ?? this.#defaults.timeoutMs, isExtended };
+    return { signal, timeoutMs: timeoutMs ?? this.#defaults.timeoutMs, isExtended, activeClock };
   }
 
   /** @throws the last error, with the cause and the outcome of the earlier attempts: one of them may have taken effect */
   async #retry(call: Call, first: unknown): Promise<unknown> {
     if (!(first instanceof ConclaveError)) throw first;
-    const { effect, deadlineMs, limits } = call;
+    const { effect, clock, deadlineMs, limits } = call;
     const { signal } = limits;
     const { retriesMax, delayMinMs, delayMaxMs, isUntilTimeout } = this.#defaults.retry;
     let [last, cause, outcome] = [first, first, first.outcome];
@@ -440,7 +470,7 @@ export class Transport {
       return this.#attempt(call).catch(onError);
     };
     try {
-      return await retryAfter(first, this.#runtime, plan, attempt);
+      return await retryAfter(first, { ...this.#runtime, clock }, plan, attempt);
     } catch (thrown) {
       // The signal aborted before or during a delay.
       if (signal?.aborted && (thrown !== last || mayRetry(last, effect)))
@@ -474,12 +504,13 @@ export class Transport {
 
   /** What an attempt declares to the channel: its deadline, its destination, and whether it can be repeated. */
   #optionsOf(call: Call): CallOptions {
-    const { method, request, effect, limits, status, reroutes } = call;
+    const { method, request, effect, limits, status, reroutes, activeClock } = call;
     const timeoutMs = this.#attemptTimeoutMsOf(call);
     // Not `options.onStranded = () => …`: V8 allocates such a function in the old generation, where
     // it would keep the request in memory until the next full collection.
     const onStranded = () => strand(call);
-    const options: MutableOptions = { timeoutMs, reroutes, isWrite: effect !== "read", onStranded };
+    const isWrite = effect !== "read";
+    const options: MutableOptions = { timeoutMs, activeClock, reroutes, isWrite, onStranded };
     const isRouted = !limits.endpoint && NEEDS_LEADER.test(method.path);
     if (isRouted) options.destination = destinationOf(request as RangeRequestInit);
     this.#addMetadata(options, call, isRouted);
@@ -491,9 +522,9 @@ export class Transport {
     return options;
   }
 
-  #attemptTimeoutMsOf({ effect, deadlineMs }: Call): number {
+  #attemptTimeoutMsOf({ effect, clock, deadlineMs }: Call): number {
     const part = effect === "once" || this.#hasSinglePath || !this.#canReroute ? 1 : ATTEMPT_PART;
-    return Math.max(1, deadlineMs - this.#runtime.clock.nowMs()) * part;
+    return Math.max(1, deadlineMs - clock.nowMs()) * part;
   }
 
   #addMetadata(options: MutableOptions, { method, limits, status }: Call, isRouted: boolean): void {
@@ -540,9 +571,9 @@ export class Transport {
   }
 
   /** A proxy can recycle many connections before a call is served, so that is not a retry. */
-  #isResent({ deadlineMs }: Call, { cause }: CallStatus): boolean {
+  #isResent({ clock, deadlineMs }: Call, { cause }: CallStatus): boolean {
     const hasRetries = this.#defaults.retry.retriesMax > 0;
-    return cause === "goaway" && hasRetries && this.#runtime.clock.nowMs() < deadlineMs;
+    return cause === "goaway" && hasRetries && clock.nowMs() < deadlineMs;
   }
 
   /** @returns the error of the attempt */

@@ -86,6 +86,7 @@ export interface EndpointState {
  * The channel is the loop around a {@link MemberTable}: it reports events to {@link step}, and performs the resulting actions.
  */
 export class Channel implements Caller, CallOwner {
+  readonly clock: Clock;
   readonly deadlines: DeadlineWheel;
   readonly aborts = new AbortRegistry();
   readonly members: Members;
@@ -117,6 +118,7 @@ export class Channel implements Caller, CallOwner {
       onEvent: (path, event) => this.#onPathEvent(path, event),
       onRoom: () => this.#dispatch(),
     };
+    this.clock = exactClock;
     this.deadlines = new DeadlineWheel(exactClock);
     const prng = options.prng ?? seededPrng(crypto.getRandomValues(new Uint32Array(1))[0]!);
     const table = new MemberTable(prng, { ...CONNECT_BACKOFF, ...options.backoff });
@@ -358,6 +360,7 @@ export class Channel implements Caller, CallOwner {
     const connection = this.#pick(call);
     if (connection === null) return false;
     this.forget(call);
+    call.maybeExtendDeadline(); // The server is told how much time is left.
     if (call instanceof UnaryClientCall) connection.openUnary(call);
     else connection.openStream(call);
     this.onRequest(call);

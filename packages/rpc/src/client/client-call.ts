@@ -1,4 +1,4 @@
-import { Status, type StatusCode } from "@conclave/base";
+import { type Clock, Status, type StatusCode } from "@conclave/base";
 import type { Abortable, AbortRegistry } from "../grpc/abort-registry.ts";
 import type {
   CallOptions,
@@ -8,7 +8,7 @@ import type {
   ClientStreamHandler,
   UnaryCallback,
 } from "../grpc/call.ts";
-import type { DeadlineWheel, Expiring } from "../grpc/deadlines.ts";
+import { DEADLINE_TICK_MS, type DeadlineWheel, type Expiring } from "../grpc/deadlines.ts";
 import { codeOfHttpStatus, type ResponseHead } from "../grpc/heads.ts";
 import { ErrorCode, errorCodeName } from "../http2/frame.ts";
 import type { Metadata } from "../http2/header-field.ts";
@@ -16,6 +16,9 @@ import { NO_METADATA, requireValidField } from "../http2/header-field.ts";
 import { Stream, type StreamLoss } from "../http2/stream.ts";
 import type { WatchedCall } from "./routing/watched-call.ts";
 import { bufferToKeep } from "./small-buffers.ts";
+
+/** A deadline that is noticed this late is put off by as much, once: with rounding, by 50 ms. */
+const GRACE_MS = 50 - DEADLINE_TICK_MS;
 
 /** A connection, as seen by its calls. */
 export interface CallConnection {
@@ -31,6 +34,7 @@ export interface CallConnection {
 
 /** A channel, as seen by its calls. */
 export interface CallOwner {
+  readonly clock: Clock;
   readonly deadlines: DeadlineWheel;
   readonly aborts: AbortRegistry;
   /** Runs `callback` soon, outside the current call stack. */
@@ -68,12 +72,16 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
   #sent = false;
   #headSeen = false;
   #isInferred = false;
+  /** The total of `options.activeClock` that `deadlineMs` allows for. */
+  #blockedMs: number;
+  #hadGrace = false;
 
   constructor(method: string, options: CallOptions, owner: CallOwner) {
     super();
     this.method = method;
     this.options = options;
     this.owner = owner;
+    this.#blockedMs = options.activeClock?.blockedMs ?? 0;
     for (const name in options.metadata) requireValidField(name, options.metadata[name]!);
   }
 
@@ -89,8 +97,33 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
     this.seenAtMs = null;
   }
 
+  /** Puts off the deadline by the blocks that its timeout does not count. */
+  maybeExtendDeadline(): boolean {
+    const blockedMs = this.options.activeClock?.blockedMs ?? 0;
+    if (blockedMs === this.#blockedMs) return false;
+    this.#moveDeadline(this.deadlineMs + blockedMs - this.#blockedMs);
+    this.#blockedMs = blockedMs;
+    return true;
+  }
+
+  /** Node runs overdue timers before it reads its sockets, where the response may be waiting. */
   onDeadline(): void {
-    this.abort(Status.DEADLINE_EXCEEDED, "context deadline exceeded");
+    const nowMs = this.owner.clock.nowMs();
+    if (this.maybeExtendDeadline() && this.deadlineMs > nowMs) return;
+    const expire = () => this.abort(Status.DEADLINE_EXCEEDED, "context deadline exceeded");
+    if (!this.#sent) expire();
+    else if (this.#hadGrace || nowMs - this.deadlineMs <= GRACE_MS) this.owner.defer(expire);
+    else {
+      // What has arrived during a block can take several turns to read.
+      this.#hadGrace = true;
+      this.#moveDeadline(nowMs + GRACE_MS);
+    }
+  }
+
+  #moveDeadline(deadlineMs: number): void {
+    this.owner.deadlines.remove(this);
+    this.deadlineMs = deadlineMs;
+    this.owner.deadlines.add(this);
   }
 
   onAborted(): void {

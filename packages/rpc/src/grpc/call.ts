@@ -1,4 +1,4 @@
-import type { ByteString, StatusCode } from "@conclave/base";
+import type { ByteString, Clock, StatusCode } from "@conclave/base";
 import type { Metadata } from "../http2/header-field.ts";
 import type { PeerAddress } from "../http2/link.ts";
 
@@ -137,6 +137,8 @@ export interface CallOptions {
   readonly metadata?: Readonly<Record<string, string>>;
   /** Per-call limit in ms, sent as `grpc-timeout` and enforced here. Default: none. */
   readonly timeoutMs?: number;
+  /** @internal Measures `timeoutMs` without the blocks of the event loop, which it adds up. */
+  readonly activeClock?: (Clock & { readonly blockedMs: number }) | undefined;
   readonly signal?: AbortSignal;
   /**
    * Waits for a connection until the deadline, instead of failing with UNAVAILABLE. Default false: the call waits only during the first

@@ -201,11 +201,12 @@ async function watchTraces(
   write: RequestOpInit,
   after: number,
   top: number,
-  { signal, timeoutMs = transport.timeoutMs }: CallLimits,
+  { signal, timeoutMs = transport.timeoutMs, activeClock }: CallLimits,
 ): Promise<number[] | null> {
   using limit = new OperationLimit(runtime.clock, "the watch", {
     signal,
     timeoutMs: timeoutMs / 2,
+    activeClock,
   });
   const found = new Set<number>();
   const isComplete = deferred<boolean>();

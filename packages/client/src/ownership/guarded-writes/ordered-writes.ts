@@ -101,11 +101,13 @@ export class OrderedWrites {
 
   async #commit(ops: Ops, limits: CallLimits): Promise<readonly unknown[]> {
     const { runtime, transport } = this.#context;
-    const { signal, timeoutMs = transport.timeoutMs } = limits;
-    const deadlineMs = runtime.clock.nowMs() + timeoutMs;
+    const { signal, timeoutMs, activeClock } = transport.withTimeout(limits);
+    const clock = activeClock ?? runtime.clock;
+    const deadlineMs = clock.nowMs() + timeoutMs;
     const rest = () => ({
       signal,
-      timeoutMs: Math.max(1, Math.ceil(deadlineMs - runtime.clock.nowMs())),
+      timeoutMs: Math.max(1, Math.ceil(deadlineMs - clock.nowMs())),
+      activeClock,
     });
     const isDelayed = this.#repeating.size > 0;
     if (isDelayed) await this.#waitFor(this.#repeatsOf(this.#keysOf(ops)), rest());
@@ -141,7 +143,9 @@ export class OrderedWrites {
     const { ops, signal, deadlineMs, rest } = write;
     const repeated = this.#afterEarlierRepeats(ops, rest(), (isSuperseded) => {
       const repeat = () => this.#findOrRepeat(write, isSuperseded);
-      return retryAfter(first, this.#context.runtime, { signal, deadlineMs }, repeat);
+      const { runtime } = this.#context;
+      const clock = rest().activeClock ?? runtime.clock;
+      return retryAfter(first, { ...runtime, clock }, { signal, deadlineMs }, repeat);
     });
     return repeated.then(
       (results) => this.#complete(write, results),

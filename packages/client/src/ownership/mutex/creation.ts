@@ -46,7 +46,8 @@ export function recoverCreation(
   send: () => Promise<Created>,
   signal: AbortSignal,
 ): Promise<Created> {
-  const { runtime, transport } = entry.context;
+  const { transport } = entry.context;
+  const runtime = { ...entry.context.runtime, clock: transport.activeClock };
   const find = (error: unknown) => findCreated(entry, error, signal);
   const retryIf = (error: unknown) => mayRepeat(entry, error);
   // A caller that does not wait out outages still gets the time of one call.
