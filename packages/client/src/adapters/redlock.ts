@@ -265,6 +265,7 @@ export class Redlock extends EventEmitter {
 
   /**
    * Runs `routine` while all resources are locked, however long it takes. Its signal aborts if the lock is lost.
+   * @param duration how long the routine may block the event loop without losing the lock, in ms
    * @returns the result of `routine`
    * @throws any error thrown by `routine`; ExecutionError if the lock could not be acquired, or was lost
    */
@@ -296,10 +297,12 @@ export class Redlock extends EventEmitter {
     const names = namesOf(resources);
     const client = this.#client;
     const { sessions } = contextOf(client);
-    let session = sessions.shared.fork();
+    // A client of an earlier release has only `fork`.
+    const fork = () => sessions.shared.forkSurviving?.(duration) ?? sessions.shared.fork();
+    let session = fork();
     try {
       const { fence } = await this.#take(names, settings, async (isFirst) => {
-        if (session.internalSignal.aborted) session = sessions.shared.fork();
+        if (session.internalSignal.aborted) session = fork();
         return this.#store.create(names, await session.open(), isFirst);
       });
       using guard = this.#store.guard(client, names, fence, () =>

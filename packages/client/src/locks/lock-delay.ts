@@ -25,19 +25,31 @@ export interface LockDelay {
 /** Grants the companion lease. Its TTL is the session's TTL, plus the delay, plus one renewal interval. */
 export async function openLockDelay(
   { runtime: { clock, prng }, leases, transport }: ClientContext,
-  { ttlMs }: Session,
+  session: Session,
   { names, delayMs }: ResolvedLockOptions,
   signal: AbortSignal,
 ): Promise<LockDelay> {
   const leaseId = drawLeaseId(prng);
+  const { ttlMs } = session;
   const intervalMs = ttlMs / RENEWALS_PER_TTL;
-  await leases.grant(ttlMs + delayMs + intervalMs, { leaseId, signal });
+  let sentAtMs = clock.nowMs();
+  // Before the grant, because the event loop may be blocked when its response arrives.
+  session.setCompanion(leaseId, true);
+  try {
+    await leases.grant(ttlMs + delayMs + intervalMs, { leaseId, signal });
+  } catch (error) {
+    session.setCompanion(leaseId, false);
+    throw error;
+  }
+  // Counted from the request, so that a response that is read late does not shorten the delay.
+  const scheduleRenewal = (): Timer => clock.setTimer(sentAtMs + intervalMs - clock.nowMs(), renew);
   const renew = async (): Promise<void> => {
+    sentAtMs = clock.nowMs();
     // At worst, a failure shortens the delay. The lock itself depends only on its session.
     await leases.keepAliveOnce(leaseId, { timeout: intervalMs }).catch(() => {});
-    timer &&= clock.setTimer(intervalMs, renew);
+    timer &&= scheduleRenewal();
   };
-  let timer: Timer | null = clock.setTimer(intervalMs, renew);
+  let timer: Timer | null = scheduleRenewal();
   const [value, nonce] = [JSON.stringify({ delay: delayMs }), drawNonce(prng)];
   const keys = names.map((name) => entryKey(name, leaseId, nonce));
   return {
@@ -45,6 +57,7 @@ export async function openLockDelay(
     async close(isClean) {
       timer?.cancel();
       timer = null;
+      session.setCompanion(leaseId, false);
       if (isClean) await revokeLease(transport, leaseId);
     },
   };

@@ -80,6 +80,10 @@ export class WorkerKeepAlive implements KeepAlive {
     this.#link.post({ kind: "renew", leaseId: this.#lease.leaseId });
   }
 
+  setCompanion(companionId: bigint, isRenewed: boolean): void {
+    this.#link.post({ kind: "companion", leaseId: this.#lease.leaseId, companionId, isRenewed });
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#substitute?.stop();
@@ -114,7 +118,7 @@ export class WorkerKeepAlive implements KeepAlive {
 /// <reference path="./script.d.ts" />
 
 /** The main thread's heartbeat interval. */
-const BEAT_EVERY_MS = 100;
+export const BEAT_EVERY_MS = 100;
 
 /**
  * The main thread's end of the worker that renews the leases of one client.
@@ -194,7 +198,9 @@ export class KeepAliveWorker {
       post: (request) => this.#post(request),
       onStopped: () => this.#forget(lease.leaseId),
     });
-    this.#beat();
+    // A heartbeat visits every lease, so one for each new lease would take quadratic time.
+    const isBeatDue = this.#clock.nowMs() - this.#lastBeatMs >= BEAT_EVERY_MS;
+    if (isBeatDue || this.#kept.size === 0) this.#beat();
     this.#kept.set(lease.leaseId, kept);
     kept.start();
     if (this.#isDown) kept.onWorkerDown();

@@ -46,6 +46,8 @@ export interface KeepAlive {
   takeUpdate(): Renewal | "stalled" | null;
   /** Renews immediately, unless a renewal is in flight. */
   renewNow(): void;
+  /** Only for a worker: starts or stops renewing another lease after each renewal of this one. */
+  setCompanion?(leaseId: bigint, isRenewed: boolean): void;
   stop(): void;
 }
 
@@ -103,6 +105,11 @@ export class KeepAliveStream {
   renew(nowMs: number): void {
     this.#sentAtMs.push(nowMs);
     this.#stream.send({ ID: this.#leaseId });
+  }
+
+  /** Renews another lease, and ignores the response. */
+  renewCompanion(leaseId: bigint): void {
+    this.#stream.send({ ID: leaseId });
   }
 
   close(): void {

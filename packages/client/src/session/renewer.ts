@@ -12,7 +12,7 @@ import {
 } from "./keep-alive.ts";
 
 /** A lease is renewed when this fraction of its TTL has passed since the last acknowledged renewal. */
-const RENEW_AFTER_TTL_PART = 1 / 3;
+export const RENEW_AFTER_TTL_PART: number = 1 / 3;
 /** A renewal without a response after this fraction of the margin is late. */
 const LATE_AFTER_MARGIN_PART = 1 / 2;
 /**
@@ -38,6 +38,8 @@ const URGENT_TTL_PART = 0.2;
  * the channel opens on another member if there is one (failure mode 3: a renewal that hangs). The first response wins.
  */
 export class Renewer implements KeepAlive {
+  /** Leases that are renewed after each renewal. They share its stream, which outlives a token. */
+  readonly companions: Set<bigint> = new Set();
   readonly #transport: Transport;
   readonly #clock: Clock;
   readonly #lease: LeaseToKeep;
@@ -99,6 +101,7 @@ export class Renewer implements KeepAlive {
     }
     for (const stream of this.#streams) if (stream !== answering) stream.close();
     this.#streams = [answering];
+    for (const leaseId of this.companions) answering.renewCompanion(leaseId);
     const tookMs = this.#clock.nowMs() - (this.#roundBeganMs ?? sentAtMs);
     this.#update = { sentAtMs, ttlMs: ttlSeconds * 1_000, tookMs };
     this.#scheduleAfter(this.#update);

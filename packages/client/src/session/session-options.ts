@@ -73,7 +73,9 @@ export interface ResolvedSessionOptions {
   readonly ttlMs: number;
   readonly marginMs: number;
   readonly keepalive: "main" | "worker";
-  /** Unused with `keepalive: "main"`. */
+  /** With `keepalive: "main"`: whether the worker also renews the lease, if it can be started. */
+  readonly hasBackup?: boolean;
+  /** Applies only to the worker. */
   readonly stallLimitMs: number;
   readonly renewWhile: () => boolean;
   /** If undefined, it applies to service registrations only. */

@@ -13,9 +13,11 @@ import { drawLeaseId, type Runtime } from "../runtime/runtime.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type Binding, type Bindings, type FailoverStatus, failoverStatus } from "./bindings.ts";
 import type { KeepAlive, StartKeepAlive } from "./keep-alive.ts";
+import { BEAT_EVERY_MS } from "./keep-alive-worker.ts";
 import { grantLease, revokeLease } from "./leases.ts";
 import type { Recovery } from "./recovery.ts";
 import { RenewalTimes, type SessionTiming } from "./renewal-times.ts";
+import { RENEW_AFTER_TTL_PART } from "./renewer.ts";
 import {
   type ResolvedSessionOptions,
   resolveSessionOptions,
@@ -88,6 +90,7 @@ export class Session implements AsyncDisposable {
   readonly #renewalTimes: RenewalTimes;
   #phase: Phase = { kind: "idle" };
   #binding: Binding | null = null;
+  readonly #companions = new Set<bigint>();
 
   /** @internal */
   constructor(parts: SessionParts, options: ResolvedSessionOptions) {
@@ -229,6 +232,31 @@ export class Session implements AsyncDisposable {
   }
 
   /**
+   * A fork that survives a block of the event loop of `blockMs`, if a worker can be started. Its
+   * TTL is the same, so a crash is detected as soon.
+   * @internal
+   */
+  forkSurviving(blockMs: number): Session {
+    const { keepalive, ttlMs, marginMs } = this.#options;
+    const isMain = keepalive === "main";
+    if (isMain && blockMs <= ttlMs * (1 - RENEW_AFTER_TTL_PART) - marginMs) return this.fork();
+    // A stall is counted from the heartbeat before the block.
+    const neededMs = blockMs + 2 * BEAT_EVERY_MS;
+    const stallLimitMs = isMain ? neededMs : Math.max(neededMs, this.#options.stallLimitMs);
+    return this.#parts.makeFork({ ...this.#options, stallLimitMs, hasBackup: isMain });
+  }
+
+  /**
+   * If a worker renews this session, it starts or stops renewing another lease with it.
+   * @internal
+   */
+  setCompanion(leaseId: bigint, isRenewed: boolean): void {
+    if (isRenewed) this.#companions.add(leaseId);
+    else this.#companions.delete(leaseId);
+    if (this.#phase.kind === "live") this.#phase.keepAlive.setCompanion?.(leaseId, isRenewed);
+  }
+
+  /**
    * Closes the session: aborts `signal`, then revokes the lease, which atomically deletes all keys attached to it. If the server is
    * unreachable, the lease is left to expire. Never throws.
    * @example
@@ -256,12 +284,14 @@ export class Session implements AsyncDisposable {
   }
 
   /** The lease's TTL is counted from the time of the first grant request. */
-  async #grant(): Promise<bigint> {
+  async #grant(isRepeated = false): Promise<bigint> {
     const { transport, runtime } = this.#parts;
     const { clock, prng } = runtime;
     const leaseId = drawLeaseId(prng);
+    const { blockedMs } = transport.activeClock;
     let sentAtMs = 0;
     let granted: [ttlMs: number, start: StartKeepAlive];
+    transport.activeClock.retain(); // The worker can take longer to start than the grant.
     try {
       granted = await this.#parts.recovery.pass(this.#lost.internalSignal, () => {
         sentAtMs = clock.nowMs();
@@ -273,10 +303,18 @@ export class Session implements AsyncDisposable {
     } catch (error) {
       if (this.#phase.kind === "opening") this.#phase = { kind: "idle" };
       throw error;
+    } finally {
+      transport.activeClock.release();
     }
     if (this.#phase.kind === "lost") {
       await revokeLease(transport, leaseId);
       throw this.#phase.error;
+    }
+    const validMs = granted[0] - this.#options.marginMs;
+    if (!isRepeated && transport.activeClock.blockedMs - blockedMs > validMs / 2) {
+      // A block has used up much of the lease, and nothing depends on it yet.
+      void revokeLease(transport, leaseId);
+      return await this.#grant(true);
     }
     this.#goLive(leaseId, sentAtMs, ...granted);
     if (this.#options.fastFailover) {
@@ -302,6 +340,7 @@ export class Session implements AsyncDisposable {
         onRestored: () => this.onRestored(),
       },
     );
+    for (const companion of this.#companions) keepAlive.setCompanion?.(companion, true);
     const guard = this.#parts.runtime.beforeContinuations;
     const stopGuarding = guard?.(() => this.#checkForLoss()) ?? (() => {});
     this.#phase = {

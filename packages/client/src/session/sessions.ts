@@ -1,14 +1,16 @@
 import { must } from "../arguments/arguments.ts";
 import { onAbort, pause } from "../async/abort.ts";
+import { lasts } from "../async/async-stack.ts";
 import { ConclaveError, type LossReason } from "../errors/errors.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { closedError, type Transport } from "../transport/transport.ts";
+import { backedUp, NO_KEEP_ALIVE } from "./backed-up.ts";
 import { Bindings } from "./bindings.ts";
 import type { StartKeepAlive } from "./keep-alive.ts";
 import { KeepAliveWorker } from "./keep-alive-worker.ts";
 import { revokeLease } from "./leases.ts";
 import { Recovery } from "./recovery.ts";
-import { Renewer } from "./renewer.ts";
+import { RENEW_AFTER_TTL_PART, Renewer } from "./renewer.ts";
 import { Session, type SessionParts } from "./session.ts";
 import type { ResolvedSessionOptions } from "./session-options.ts";
 import type { WorkerConnection } from "./shared-cells.ts";
@@ -19,6 +21,9 @@ class KeepAlives {
   readonly #runtime: Runtime;
   readonly #connection: WorkerConnection | null;
   #worker: Promise<KeepAliveWorker> | null = null;
+  /** The start of the worker as a backup, which is not repeated if it fails. Never rejects. */
+  #backupStart: Promise<unknown> | null = null;
+  #backup: KeepAliveWorker | null = null;
   #isClosed = false;
 
   /** `connection` holds the worker's connection options. It is null with a custom transport. */
@@ -33,10 +38,27 @@ class KeepAlives {
     const { renewWhile } = options;
     const startHere: StartKeepAlive = (lease, listener) =>
       new Renewer(this.#transport, this.#runtime, lease, listener, renewWhile);
-    if (options.keepalive === "main") return startHere;
-    const worker = await this.#startedWorker();
-    return (lease, listener) =>
-      worker.keep(lease, listener, options, startHere, this.#transport.restores.mark);
+    const startIn =
+      (worker: KeepAliveWorker, substitute: StartKeepAlive): StartKeepAlive =>
+      (lease, listener) =>
+        worker.keep(lease, listener, options, substitute, this.#transport.restores.mark);
+    if (options.keepalive === "worker") return startIn(await this.#startedWorker(), startHere);
+    const backup = options.hasBackup ? await this.#backupWorker(options) : null;
+    if (backup === null) return startHere;
+    const startBackup = startIn(backup, () => NO_KEEP_ALIVE);
+    return backedUp(startHere, startBackup);
+  }
+
+  /** @returns null if no worker can be started, or none has started when a renewal is due */
+  async #backupWorker({ ttlMs }: ResolvedSessionOptions): Promise<KeepAliveWorker | null> {
+    if (this.#connection === null) return null;
+    if (this.#backup?.isDown) this.#backup = this.#backupStart = null;
+    const start = async (): Promise<void> => {
+      this.#backup = await this.#startedWorker();
+    };
+    this.#backupStart ??= lasts(this.#transport.activeClock, start(), ttlMs * RENEW_AFTER_TTL_PART);
+    await this.#backupStart;
+    return this.#backup;
   }
 
   close(): void {

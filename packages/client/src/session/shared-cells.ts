@@ -120,6 +120,12 @@ export type WorkerRequest =
     }
   | { readonly kind: "cluster"; readonly cluster: ClusterMark }
   | { readonly kind: "renew"; readonly leaseId: bigint }
+  | {
+      readonly kind: "companion";
+      readonly leaseId: bigint;
+      readonly companionId: bigint;
+      readonly isRenewed: boolean;
+    }
   | { readonly kind: "token"; readonly token: string }
   | { readonly kind: "drop"; readonly leaseId: bigint }
   | { readonly kind: "close" };

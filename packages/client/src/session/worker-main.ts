@@ -55,6 +55,12 @@ function keep(lease: LeaseToKeep, shared: SharedLease, stallLimitMs: number): vo
   renewers.set(leaseId, renewer);
 }
 
+function setCompanion(leaseId: bigint, companionId: bigint, isRenewed: boolean): void {
+  const companions = renewers.get(leaseId)?.companions;
+  if (isRenewed) companions?.add(companionId);
+  else companions?.delete(companionId);
+}
+
 function drop(leaseId: bigint): void {
   renewers.get(leaseId)?.stop();
   renewers.delete(leaseId);
@@ -76,6 +82,8 @@ port.on("message", (message: WorkerRequest) => {
       return;
     case "renew":
       return renewers.get(message.leaseId)?.renewNow();
+    case "companion":
+      return setCompanion(message.leaseId, message.companionId, message.isRenewed);
     case "token":
       tokens.token = message.token;
       return caller.reopenStreams();
