@@ -26,7 +26,7 @@ export { connect, createClient } from "./connect.ts";
 export type { Endpoint, EndpointStatus, Instance, Json } from "./discovery/endpoint.ts";
 export type { FetchOptions } from "./discovery/fetch.ts";
 export type { HealthCheck } from "./discovery/health.ts";
-export type { Balance, RegisterOptions, UseOptions } from "./discovery/options.ts";
+export type { Balance, PickOptions, RegisterOptions, UseOptions } from "./discovery/options.ts";
 export type { PublishOptions } from "./discovery/publish.ts";
 export { Registration } from "./discovery/registration.ts";
 export type { RegistrationState } from "./discovery/registration-machine.ts";

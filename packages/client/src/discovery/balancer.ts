@@ -3,17 +3,24 @@ import type { MirrorBatch } from "../mirror/mirror-state.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import type { Endpoint } from "./endpoint.ts";
 import type { BalancerOptions } from "./options.ts";
+import { type AddressHash, drawOf, hashOfAddress, hashOfKey, scoreOf } from "./rendezvous.ts";
 
 /** How long a failing endpoint is ejected, ms. The time doubles with each ejection, up to the maximum. */
 const EJECT_MIN_MS = 1_000;
 const EJECT_MAX_MS = 30_000;
 /** For p2c: how many times its share of the calls in flight an endpoint may have, compared with an endpoint of another weight. */
 const LOAD_RATIO_MAX = 2;
+/** For p2c: responses in a row without a 5xx after which a low load counts again. */
+const PROBATION_RESPONSES = 10;
 
 /** This process's statistics of one endpoint. */
 interface EndpointState {
   endpoint: Endpoint;
+  /** Null until a call with a key needs it. */
+  addressHash: AddressHash | null;
   inFlight: number;
+  /** The responses that are left of {@link PROBATION_RESPONSES}. */
+  probation: number;
   /** Consecutive ejections. */
   ejections: number;
   /** Monotonic ms. */
@@ -24,9 +31,17 @@ interface EndpointState {
   at: number;
 }
 
-const UNUSED = { inFlight: 0, ejections: 0, ejectedUntilMs: -Infinity, group: null, at: 0 };
+const UNUSED = {
+  addressHash: null,
+  inFlight: 0,
+  probation: 0,
+  ejections: 0,
+  ejectedUntilMs: -Infinity,
+  group: null,
+  at: 0,
+};
 
-/** Endpoints that are equally preferable and have the same weight. The cost of a pick depends on the number of groups, not of endpoints. */
+/** Endpoints that are equally preferable and have the same weight. The cost of a pick without a key depends on the number of groups, not of endpoints. */
 interface Group {
   readonly id: string;
   /** 0 is best. */
@@ -73,6 +88,7 @@ export class Balancer {
     for (const [key, endpoint] of puts) {
       const track = this.#tracks.get(key) ?? { ...UNUSED, endpoint };
       track.endpoint = endpoint;
+      track.addressHash = null;
       this.#tracks.set(key, track);
       this.#regroup(track);
     }
@@ -81,11 +97,14 @@ export class Balancer {
   /**
    * Picks an endpoint, preferring those that are up, not ejected, and in the preferred zone. Null if there is none.
    * @param avoid the keys of endpoints that were already tried, and are never picked
+   * @param callKey replaces the policy and the zone, in which callers can differ
    */
-  pick(avoid: ReadonlySet<string> = new Set()): Endpoint | null {
+  pick(avoid: ReadonlySet<string> = new Set(), callKey?: string): Endpoint | null {
     this.#readmit();
-    const choices = this.#best(avoid);
-    if (choices.length === 0) return null;
+    const best = this.#best(avoid);
+    if (best.length === 0) return null;
+    if (callKey !== undefined) return endpointForKey(hashOfKey(callKey), best, avoid);
+    const choices = this.#nearest(best);
     const { balance } = this.#settings;
     if (balance === "round-robin") return this.#nextInTurn(choices, avoid).endpoint;
     if (balance === "random") return this.#atRandom(choices, avoid).endpoint;
@@ -100,6 +119,13 @@ export class Balancer {
     return () => {
       track.inFlight -= 1;
     };
+  }
+
+  /** Records the status of an HTTP response. An endpoint that fails quickly only seems idle. */
+  onStatus({ key }: Endpoint, status: number): void {
+    const track = this.#tracks.get(key);
+    if (track === undefined) return;
+    track.probation = status >= 500 ? PROBATION_RESPONSES : Math.max(0, track.probation - 1);
   }
 
   onSuccess({ key }: Endpoint): void {
@@ -198,6 +224,11 @@ export class Balancer {
       if (group.rank < rank) best = [];
       best.push({ group, count });
     }
+    return best;
+  }
+
+  /** Those in the preferred zone, if it has enough endpoints. */
+  #nearest(best: readonly Choice[]): readonly Choice[] {
     const near = best.filter(({ group }) => group.isNear);
     const isEnough = near.length > 0 && countOf(near) >= this.#settings.zoneMin;
     return isEnough ? near : best;
@@ -238,8 +269,39 @@ export class Balancer {
       .filter(({ count }) => count > 0);
     if (others.length === 0) return one;
     const other = this.#atRandom(others, new Set(avoid).add(one.endpoint.key));
-    return isBusier(one, other) ? other : one;
+    return other.probation === 0 && isBusier(one, other) ? other : one;
   }
+}
+
+/** Requires: `choices` have a member that is not in `avoid`. */
+function endpointForKey(
+  keyHash: number,
+  choices: readonly Choice[],
+  avoid: ReadonlySet<string>,
+): Endpoint {
+  let best: Endpoint | null = null;
+  let bestScore = Number.NEGATIVE_INFINITY;
+  for (const { group } of choices) {
+    let highestDraw = Number.NEGATIVE_INFINITY;
+    for (const track of group.members) {
+      const { endpoint } = track;
+      track.addressHash ??= hashOfAddress(endpoint.addr);
+      const draw = drawOf(keyHash, track.addressHash);
+      if (draw < highestDraw || avoid.has(endpoint.key)) continue;
+      highestDraw = draw;
+      const score = scoreOf(draw, group.weight);
+      // Callers list the endpoints in different orders, so the address decides a tie.
+      if (
+        best === null ||
+        score > bestScore ||
+        (score === bestScore && endpoint.addr < best.addr)
+      ) {
+        best = endpoint;
+        bestScore = score;
+      }
+    }
+  }
+  return best!;
 }
 
 /** The first member at or after `start`, wrapping around, that is not in `avoid`. Requires: there is one. */

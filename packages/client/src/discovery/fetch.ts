@@ -1,5 +1,5 @@
 /** HTTP requests to a service: which instances get a request, and which of them count as failed. */
-import { type Clock, deferred, type Timer } from "@conclave/base";
+import { type Clock, deferred, lenientClock, type Timer } from "@conclave/base";
 import { must } from "../arguments/arguments.ts";
 import { type Duration, timeoutMsOf } from "../arguments/limits.ts";
 import { OperationLimit, orAborted } from "../async/abort.ts";
@@ -7,11 +7,12 @@ import { ConclaveError, messageOf } from "../errors/errors.ts";
 import type { Balancer } from "./balancer.ts";
 import { endBodyWith } from "./body-signal.ts";
 import { type Endpoint, noEndpointError, type Where } from "./endpoint.ts";
+import { checkedKey, type PickOptions } from "./options.ts";
 import { throwIfRefused, Upload } from "./request-errors.ts";
 import { isStream, type Sent, sendOnce } from "./send-once.ts";
 
-/** The options of the global `fetch`, and a timeout. */
-export interface FetchOptions extends RequestInit {
+/** The options of the global `fetch`, a key and a timeout. */
+export interface FetchOptions extends RequestInit, PickOptions {
   /**
    * Limit for all attempts together, until the response headers arrive. A GET, HEAD or OPTIONS request that has no response
    * after half of it is also sent to another instance, and the first response is used. Default: none.
@@ -42,17 +43,17 @@ export async function fetchFrom(
   options: FetchOptions,
   where?: Where,
 ): Promise<Response> {
-  const { timeout, ...init } = options;
+  const { timeout, key, ...init } = options;
   const isWithin = typeof path === "string" && /^\/(?!\/)/.test(path);
   must(isWithin, "path", "a path within the service that starts with a slash", path);
   const timeoutMs = timeout === undefined ? undefined : timeoutMsOf(timeout);
   const signal = init.signal ?? undefined;
   const what = `fetching ${path} from "${service}"`;
   using limit = new OperationLimit(clock, what, { signal, timeoutMs });
-  using attempts = new Attempts(service, balancer, path, init);
+  using attempts = new Attempts(service, balancer, path, init, checkedKey(key));
   // A slow attempt is not cancelled for the next one: it may still be the first to succeed.
   const hedge = (delayMs: number): Timer =>
-    clock.setTimer(delayMs, () => {
+    lenientClock(clock).setTimer(delayMs, () => {
       if (attempts.isSafe && attempts.maybeStart()) timer = hedge(delayMs / 2);
     });
   limit.signal.throwIfAborted();
@@ -78,6 +79,7 @@ class Attempts implements Disposable {
   readonly #balancer: Balancer;
   readonly #path: string;
   readonly #init: RequestInit;
+  readonly #key: string | undefined;
   /** Null unless the body is a stream, which can be sent only once. */
   readonly #upload: Upload | null;
   readonly #tried = new Set<string>();
@@ -85,10 +87,11 @@ class Attempts implements Disposable {
   readonly #pending: Attempt[] = [];
   #started = deferred<null>();
 
-  constructor(service: string, balancer: Balancer, path: string, init: RequestInit) {
+  constructor(service: string, balancer: Balancer, path: string, init: RequestInit, key?: string) {
     this.#service = service;
     this.#balancer = balancer;
     this.#path = path;
+    this.#key = key;
     this.#upload = isStream(init.body) ? new Upload(init.body!) : null;
     this.#init = this.#upload === null ? init : { ...init, body: this.#upload.body };
     this.isSafe = SAFE_METHODS.has((init.method ?? "GET").toUpperCase());
@@ -97,7 +100,7 @@ class Attempts implements Disposable {
   /** Sends the request to another instance. @returns false if there is none, or the request cannot be sent again */
   maybeStart(): boolean {
     if (this.#tried.size >= (this.#upload === null ? ATTEMPTS_MAX : 1)) return false;
-    const endpoint = this.#balancer.pick(this.#tried);
+    const endpoint = this.#balancer.pick(this.#tried, this.#key);
     if (endpoint === null) return false;
     this.#tried.add(endpoint.key);
     const cancel = new AbortController();
@@ -123,6 +126,7 @@ class Attempts implements Disposable {
       const at = this.#pending.indexOf(ended.attempt);
       this.#pending.splice(at, 1);
       if ("error" in ended) this.#throwIfCallerFailed(ended.error);
+      else this.#balancer.onStatus(endpoint, ended.response.status);
       if ("response" in ended && !UNAVAILABLE_STATUSES.has(ended.response.status)) {
         this.#balancer.onSuccess(endpoint);
         for (const overtaken of this.#pending.slice(0, at))

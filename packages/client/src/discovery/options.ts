@@ -46,7 +46,7 @@ export interface RegisterOptions {
   readonly health?: HealthCheck;
   /** The interval between health checks. Default `"5s"`. */
   readonly healthInterval?: Duration;
-  /** The time limit for one health check. Default `"2s"`. */
+  /** The time limit for one health check, not counting a blocked event loop. Default `"2s"`. */
   readonly healthTimeout?: Duration;
   /** Consecutive failed checks after which a healthy instance becomes unhealthy. The first check always decides alone. Default 1. */
   readonly healthFailures?: number;
@@ -188,6 +188,31 @@ export interface UseOptions {
   readonly signal?: AbortSignal;
   /** Receives errors that keep the view from updating; see {@link MirrorOptions.onError}. */
   readonly onError?: (error: unknown) => void;
+}
+
+/**
+ * Options of {@link Service.pick}, which {@link Service.call} and {@link Service.fetch} also accept.
+ *
+ * @example
+ * ```ts
+ * await using _me = await client.services.register("carts", { addr: "10.0.0.5:80" }, { drain: 0 });
+ * await using carts = await client.services.use("carts", { wait: "5s" });
+ * console.log(carts.pick({ key: "customer-7" }).addr); // 10.0.0.5:80
+ * ```
+ */
+export interface PickOptions {
+  /**
+   * Calls with the same key go to the same instance while it is available, in every process and
+   * regardless of `balance` and `prefer`. This gives no exclusion: while instances change, two of
+   * them can get calls for one key. Default: the view's policy chooses.
+   */
+  readonly key?: string | undefined;
+}
+
+/** @throws TypeError */
+export function checkedKey(key: string | undefined): string | undefined {
+  must(key === undefined || typeof key === "string", "key", "a string", key);
+  return key;
 }
 
 export interface BalancerOptions {

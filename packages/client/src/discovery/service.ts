@@ -1,5 +1,6 @@
 import { isInstanceOf } from "@conclave/wire";
-import { type CallOptions, limitsOf } from "../arguments/limits.ts";
+import { checkOptions, type Rules } from "../arguments/arguments.ts";
+import { CALL_RULES, type CallOptions, limitsOf } from "../arguments/limits.ts";
 import { inDoubt, orAborted } from "../async/abort.ts";
 import { Latest } from "../async/async-reader.ts";
 import type { ClientContext } from "../context.ts";
@@ -20,7 +21,16 @@ import {
 } from "./endpoint.ts";
 import { EndpointList } from "./endpoint-list.ts";
 import { type FetchOptions, fetchFrom, isTimeout } from "./fetch.ts";
-import { type BalancerOptions, resolveBalancerOptions, type UseOptions } from "./options.ts";
+import {
+  type BalancerOptions,
+  checkedKey,
+  type PickOptions,
+  resolveBalancerOptions,
+  type UseOptions,
+} from "./options.ts";
+
+const PICK_RULES: Rules<PickOptions> = { key: 0 };
+const KEYED_CALL_RULES: Rules<CallOptions & PickOptions> = { ...CALL_RULES, ...PICK_RULES };
 
 /**
  * An up-to-date view of the instances of a service, with client-side load balancing. Created by {@link Services.use}.
@@ -101,10 +111,11 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   /**
    * Picks an endpoint to call. Prefers endpoints that are `up` and not reported as failing, in the preferred zone if it has enough of them. If
    * there are none, picks the best of the remaining endpoints.
-   * @throws ConclaveError NO_ENDPOINT if the service has no endpoints
+   * @throws ConclaveError NO_ENDPOINT if the service has no endpoints; TypeError if `key` is not a string
    */
-  pick(): Endpoint {
-    const endpoint = this.#balancer.pick();
+  pick(options?: PickOptions): Endpoint {
+    if (options != null) checkOptions(options, PICK_RULES);
+    const endpoint = this.#balancer.pick(undefined, checkedKey(options?.key));
     if (endpoint === null) throw noEndpointError(this.name, this.#where);
     return endpoint;
   }
@@ -121,15 +132,16 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   /**
    * Picks an endpoint, calls `work` with it, and reports the result. An error of `work` is passed on. When `timeout` (default:
    * none) or `signal` ends the call, `work`'s signal aborts. A timeout counts as a failure of the endpoint.
-   * @throws ConclaveError NO_ENDPOINT; TIMEOUT or CANCELLED, with outcome `"unknown"` if `work` had started
+   * @throws ConclaveError NO_ENDPOINT; TIMEOUT or CANCELLED, with outcome `"unknown"` if `work` had started;
+   * TypeError if `key` is not a string
    */
   async call<T>(
     work: (endpoint: Endpoint, signal: AbortSignal) => T | Promise<T>,
-    options: CallOptions = {},
+    options: CallOptions & PickOptions = {},
   ): Promise<T> {
-    const endpoint = this.pick();
+    const endpoint = this.pick({ key: options?.key });
     const what = `calling ${endpoint.addr} of ${JSON.stringify(this.name)}`;
-    using limit = this.#context.limit(what, limitsOf(options));
+    using limit = this.#context.limit(what, limitsOf(options, KEYED_CALL_RULES));
     const { signal } = limit;
     signal.throwIfAborted();
     const end = this.#balancer.begin(endpoint);
@@ -151,7 +163,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * fails, times out or responds later than a parallel attempt is reported as failing. A body that is a stream is sent to only one endpoint.
    *
    * @param path the request path, starting with a slash
-   * @throws TypeError if `path` does not start with a slash, or for options that `fetch` rejects;
+   * @throws TypeError if `path` does not start with a slash, if `key` is not a string, or for options that `fetch` rejects;
    * ConclaveError NO_ENDPOINT, CANCELLED (also if a streamed body fails), TIMEOUT, or UNAVAILABLE with the last
    * failure as `cause`. `outcome` indicates whether a request with side effects may have been processed.
    */
@@ -177,8 +189,8 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * ```
    */
   async ready(options: CallOptions = {}): Promise<void> {
-    const { signal, timeoutMs = this.#context.transport.timeoutMs } = limitsOf(options);
-    using limit = this.#context.limit("ready", { signal, timeoutMs });
+    const limits = this.#context.transport.withTimeout(limitsOf(options));
+    using limit = this.#context.limit("ready", limits);
     const reader = this[Symbol.asyncIterator]();
     try {
       for (;;) {
