@@ -22,6 +22,7 @@ import {
   putOnLease,
   putOnNewLease,
   revokeEventually,
+  type Written,
 } from "../locks/timed-keys.ts";
 import { beginHold } from "../observe/diagnostics.ts";
 import { LocalQueues } from "../ownership/waiting/local-queue.ts";
@@ -74,13 +75,32 @@ export class RedlockStore {
     return putOnLease(this.#context, creation(this.#context, names, leaseId, isFirst), leaseId, {});
   }
 
-  /** {@link create} on a new lease, for a lock that ends after `durationMs`. */
-  async createFor(names: string[], durationMs: number, isFirst: boolean): Promise<number | null> {
+  /**
+   * {@link create} on a new lease, for a lock that ends after `durationMs`.
+   * @param onStart called whenever that time starts
+   */
+  async createFor(
+    names: string[],
+    durationMs: number,
+    isFirst: boolean,
+    onStart: () => void,
+    isRepeated = false,
+  ): Promise<number | null> {
+    onStart();
     const endMs = this.#context.runtime.clock.nowMs() + durationMs;
     const writeFor = (leaseId: bigint) => creation(this.#context, names, leaseId, isFirst);
     const written = await putOnNewLease(this.#context, writeFor, durationMs, PRIORITY);
+    if (written !== null && !isRepeated && this.#mayHaveExpired(written)) {
+      await this.#context.leases.revoke(written.leaseId).catch(() => {});
+      return await this.createFor(names, durationMs, isFirst, onStart, true);
+    }
     if (written !== null) this.#track(names, written.revision, written.leaseId, endMs);
     return written?.revision ?? null;
+  }
+
+  /** A blocked process can read a response when another one already has the lock. */
+  #mayHaveExpired({ validUntilMs }: Written): boolean {
+    return this.#context.runtime.clock.nowMs() >= validUntilMs;
   }
 
   /** The section of a lock from {@link createFor}, unless it has ended. */
@@ -140,7 +160,7 @@ export class RedlockStore {
       };
       const written = await extendKeys(this.#context, findAll, durationMs, {});
       if (written !== null) this.#track(names, fence, written.leaseId, endMs);
-      return written !== null;
+      return written !== null && !this.#mayHaveExpired(written);
     } finally {
       turn.end();
     }

@@ -227,8 +227,8 @@ export class Redlock extends EventEmitter {
     let expiration = 0;
     const take = () =>
       this.#take(names, settings, (isFirst) => {
-        expiration = Date.now() + duration;
-        return this.#store.createFor(names, duration, isFirst);
+        const onStart = () => (expiration = Date.now() + duration);
+        return this.#store.createFor(names, duration, isFirst, onStart);
       });
     const { fence, attempts } = await acquireForTask(this.#lifecycle, resources, take, (taken) =>
       this.#store.sectionOf(taken.fence),
@@ -303,7 +303,9 @@ export class Redlock extends EventEmitter {
     try {
       const { fence } = await this.#take(names, settings, async (isFirst) => {
         if (session.internalSignal.aborted) session = fork();
-        return this.#store.create(names, await session.open(), isFirst);
+        const created = await this.#store.create(names, await session.open(), isFirst);
+        session.assert(); // The response may have been read after a block.
+        return created;
       });
       using guard = this.#store.guard(client, names, fence, () =>
         held.abort(() => new LockLostError("LOCK_LOST", "unknown", names.join(", "), "deleted")),
