@@ -9,6 +9,7 @@ import { tenfoldSection } from "./pairs/tenfold.ts";
 import { zookeeperSection } from "./pairs/zookeeper.ts";
 import { postgresqlSection } from "./postgresql/section.ts";
 import { barriersSection } from "./recipes/barriers.ts";
+import { discoverySection } from "./recipes/discovery.ts";
 import { transactionsSection } from "./recipes/transactions.ts";
 import { sdkSection } from "./sdk/section.ts";
 import type { Section } from "./section.ts";
@@ -40,6 +41,7 @@ export const sections: readonly Section[] = [
   takeoverSection,
   transactionsSection,
   barriersSection,
+  discoverySection,
 ];
 
 /** The sections of docs/benchmarks.md. The others are written to test/bench/results.md. */

@@ -52,6 +52,43 @@ describeEachServer(
       expect([me.state, await other.kv.count("catalog/")]).toEqual(["ended", 0]);
     });
 
+    test("pick, call and fetch agree on a key, and a retry goes to its next instance", async () => {
+      const { services } = await clients.connect();
+      const names = new Map<string, string>();
+      for (const name of ["a", "b", "c", "down"]) {
+        const addr = await serve(name, name === "down" ? 503 : 200);
+        names.set(addr, name);
+        await services.register("catalog", { addr, meta: { up: name !== "down" } }, { drain: 0 });
+      }
+      await using working = await services.use("catalog", { where: { up: true } });
+      await using all = await services.use("catalog");
+      const keys = Array.from({ length: 200 }, (_, at) => `user-${at}`);
+      const retried = keys.find((key) => names.get(all.pick({ key }).addr) === "down")!;
+      for (const key of [retried, "", ...keys.slice(0, 8)]) {
+        const { addr } = working.pick({ key });
+        expect(await working.call((endpoint) => endpoint.addr, { key })).toBe(addr);
+        expect(await (await all.fetch("/", { key })).text()).toBe(names.get(addr));
+      }
+      for (const key of [7, null, Buffer.from("a")] as never[]) {
+        expect(() => all.pick({ key })).toThrow(/^key must be a string/);
+        await expect(all.call(() => {}, { key })).rejects.toThrow(TypeError);
+        await expect(all.fetch("/", { key })).rejects.toThrow(TypeError);
+      }
+    });
+
+    test("an idle instance that answers 500 gets only its share, and is not ejected", async () => {
+      const { services } = await clients.connect();
+      await services.register("catalog", { addr: await serve("busy") }, { drain: 0 });
+      await using catalog = await services.use("catalog");
+      void catalog.call(() => new Promise(() => {}));
+      const failing = await serve("failing", 500);
+      await services.register("catalog", { addr: failing }, { drain: 0 });
+      await eventually(() => expect(catalog.endpoints).toHaveLength(2));
+      expect((await catalog.fetch("/")).status).toBe(500);
+      const picks = Array.from({ length: 5_000 }, () => catalog.pick().addr);
+      expect(picks.filter((addr) => addr === failing).length / 5_000).toBeCloseTo(0.5, 1);
+    });
+
     test("a view with where follows only the instances whose metadata has these fields", async () => {
       const { services } = await clients.connect();
       const register = async (name: string, meta: Endpoint["meta"]) => {

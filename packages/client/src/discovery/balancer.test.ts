@@ -283,3 +283,73 @@ test.each(balances)(
     expect(looksAmong(1_000)).toBeLessThan(2 * looksAmong(10));
   },
 );
+
+test("after a 5xx, an endpoint wins no call by being idle until ten other responses in a row", () => {
+  const [failing, busy] = [endpoint("failing"), endpoint("busy")];
+  const { balancer } = newBalancer([failing, busy]);
+  balancer.begin(busy);
+  for (const status of [500, ...Array(9).fill(200)]) balancer.onStatus(failing, status);
+  expect(shares(balancer, 2_000).failing! / 2_000).toBeCloseTo(0.5, 1);
+  balancer.onStatus(failing, 404);
+  expect(shares(balancer, 100)).toEqual({ failing: 100 });
+});
+
+const fleet = (count: number, more = (_at: number): Partial<Endpoint> => ({})) =>
+  Array.from({ length: count }, (_, at) => endpoint(`10.0.0.${at}:8080`, more(at)));
+
+const routes = (balancer: Balancer, count: number, avoid?: ReadonlySet<string>) =>
+  Array.from({ length: count }, (_, at) => balancer.pick(avoid, `user-${at}`)!.addr);
+
+// Callers of different releases must agree. Never update these values.
+test("the instance of each key is the same in every release", () => {
+  const keys = ["", "Łódź", "😀", "\ud800", "k".repeat(1_000), ...Array(60).keys()].map(String);
+  const mappingOf = (endpoints: Endpoint[]) => {
+    const { balancer } = newBalancer(endpoints);
+    return keys.map((key) => endpoints.indexOf(balancer.pick(undefined, key)!)).join("");
+  };
+  expect(mappingOf(fleet(10))).toBe(
+    "65234083654034448997886374644442961617289983145521991230801711732",
+  );
+  expect(mappingOf(fleet(10, (at) => ({ weight: at / 2 })))).toBe(
+    "65534783654884948997886374648474965687489983345577991279855766738",
+  );
+});
+
+test.each([
+  { what: "ten equal instances", endpoints: fleet(10) },
+  { what: "weighted instances", endpoints: fleet(5, (at) => ({ weight: 0.5 + (at % 3) })) },
+])("$what are within 5 percent of their share of 100,000 keys", ({ endpoints }) => {
+  const all = routes(newBalancer(endpoints).balancer, 100_000);
+  const total = endpoints.reduce((sum, { weight }) => sum + weight, 0);
+  for (const { addr, weight } of endpoints) {
+    const share = all.filter((each) => each === addr).length / all.length;
+    expect(Math.abs(share / (weight / total) - 1)).toBeLessThan(0.05);
+  }
+});
+
+test("callers agree on keys, whatever their policy, zone, load and order of instances", () => {
+  const endpoints = fleet(6, (at) => ({ zone: `${at % 2}`, weight: 1 + (at % 3) }));
+  const options = { balance: "round-robin", prefer: { zone: "1" } } as const;
+  const { balancer } = newBalancer([...endpoints].reverse(), options);
+  balancer.begin(endpoints[0]!);
+  balancer.onStatus(endpoints[1]!, 500);
+  expect(routes(balancer, 500)).toEqual(routes(newBalancer(endpoints).balancer, 500));
+});
+
+test.each<[string, (balancer: Balancer, one: Endpoint) => void]>([
+  ["leaves", (balancer, { key }) => balancer.apply({ puts: new Map(), deletes: new Set([key]) })],
+  ["drains", (balancer, one) => balancer.apply(written({ ...one, status: "draining" }))],
+  ["fails", (balancer, one) => balancer.onFailure(one)],
+])("only the keys of an instance that %s move, as a retry does, and they return", (_, remove) => {
+  const endpoints = fleet(6, (at) => ({ weight: 1 + (at % 2) }));
+  const one = endpoints[2]!;
+  const { balancer } = newBalancer(endpoints);
+  const [before, retried] = [routes(balancer, 500), routes(balancer, 500, new Set([one.key]))];
+  remove(balancer, one);
+  const after = routes(balancer, 500);
+  expect(after).toEqual(retried);
+  expect(after).not.toContain(one.addr);
+  expect(new Set(before.filter((addr, at) => addr !== after[at]))).toEqual(new Set([one.addr]));
+  balancer.apply({ ...written({ ...one, key: "restarted" }), deletes: new Set([one.key]) });
+  expect(routes(balancer, 500)).toEqual(before);
+});

@@ -1,0 +1,121 @@
+// @module-tag jobs
+// @module-tag needs/cpu
+
+import type { Client, Worker } from "@conclave/client";
+import { simulate } from "@conclave/testing";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+
+const ONE_MEMBER = { members: 1, seed: 1 };
+
+/** Starts `count` concurrent jobs. */
+type Start = (client: Client, count: number, job: (own: Worker) => unknown) => Promise<Worker>;
+
+const startWorker: Start = async (client, count, job) => {
+  const queue = client.queue<number>("mails");
+  for (let at = 0; at < count; at += 1) await queue.add(at);
+  const worker: Worker = queue.work(() => job(worker), { concurrency: count });
+  return worker;
+};
+
+const startSchedule: Start = async (client, count, job) => {
+  const options = { overlap: true, timezone: "UTC" };
+  const schedule = client.schedule("report", "0 3 1 7 *", (): unknown => job(schedule), options);
+  for (let at = 0; at < count; at += 1) {
+    schedule.runNow().catch(() => {}); // The client may be closed first.
+    await client.sleep(100);
+  }
+  return schedule;
+};
+
+function warnings() {
+  const spy = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => spy.mockRestore());
+  return () => spy.mock.calls.filter(([message]) => String(message).startsWith("close()"));
+}
+
+describe.each([
+  { what: "a worker", start: startWorker, code: "CONCLAVE_WORKER" },
+  { what: "a schedule", start: startSchedule, code: "CONCLAVE_JOB" },
+])("the close of $what", ({ start, code }) => {
+  test.each<[string, (own: Worker, client: Client) => unknown]>([
+    ["directly", (own) => own.close()],
+    ["as a returned promise", async (own) => own[Symbol.asyncDispose]()],
+    ["in Promise.all", (own, client) => Promise.all([own.close(), client.sleep(10)])],
+    ["under a lock", (own, client) => client.locks.request("a", () => own.close())],
+    [
+      "after other work",
+      async (own, client) => {
+        const closed = own.close();
+        await client.sleep("1s");
+        await closed;
+      },
+    ],
+  ])("resolves if its job awaits it %s, and one from elsewhere waits", async (_, close) => {
+    const warned = warnings();
+    await simulate(ONE_MEMBER, async (sim) => {
+      const client = sim.client();
+      let hasEnded = false;
+      const started = await start(client, 1, async (own) => {
+        await close(own, client);
+        await client.sleep("5s");
+        hasEnded = true;
+      });
+      await sim.sleep("500ms");
+      await started.close();
+      expect([hasEnded, warned()]).toEqual([true, []]);
+    });
+  });
+
+  test("waits for the other jobs, except those that await it too", async () => {
+    await simulate(ONE_MEMBER, async (sim) => {
+      const client = sim.client();
+      const events: string[] = [];
+      let starts = 0;
+      await start(client, 3, async (own) => {
+        const isSlow = ++starts === 1;
+        await client.sleep(isSlow ? "5s" : "1s");
+        if (!isSlow) await own.close();
+        events.push(isSlow ? "slow" : "closed");
+      });
+      await sim.sleep("10s");
+      expect(events).toEqual(["slow", "closed", "closed"]);
+    });
+  });
+
+  test.each([
+    { runsMs: 1_000, count: 0 },
+    { runsMs: 9_000, count: 1 },
+  ])("waits for a job of $runsMs ms that does not await it, with $count warnings", async (row) => {
+    const warned = warnings();
+    await simulate(ONE_MEMBER, async (sim) => {
+      const client = sim.client();
+      const events: string[] = [];
+      await start(client, 1, async (own) => {
+        void own.close().then(() => events.push("closed"));
+        await client.sleep(row.runsMs);
+        events.push("ended");
+      });
+      await sim.sleep("12s");
+      expect(events).toEqual(["ended", "closed"]);
+      expect(warned().map(([, options]) => options)).toEqual(Array(row.count).fill({ code }));
+    });
+  });
+});
+
+test("a run that has closed its schedule is recorded, and another process continues", async () => {
+  await simulate(ONE_MEMBER, async (sim) => {
+    const first = sim.client().schedule("report", "* * * * * *", async (): Promise<string> => {
+      await first.close();
+      return "first";
+    });
+    await sim.sleep("2s");
+    const second = sim.client().schedule("report", "* * * * * *", () => "second");
+    await sim.sleep("4s");
+    const done = (await second.runs()).filter(({ state }) => state === "done").reverse();
+    expect(done.slice(0, 3).map(({ result }) => JSON.parse(result!))).toEqual([
+      "first",
+      "second",
+      "second",
+    ]);
+  });
+});

@@ -1,0 +1,112 @@
+// @module-tag locks
+// @module-tag network
+// @module-tag needs/processes
+
+import { setImmediate as turn } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import type { SessionOptions } from "@conclave/client";
+import { grpcTransport } from "@conclave/client/grpc-js";
+import { Redlock } from "@conclave/client/redlock";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { blockThread } from "../../contract/client/block-thread.ts";
+import { clientsOf, SHORTEST_SESSION } from "../../support/client-support.ts";
+import { describeEachServer } from "../../support/each-server.ts";
+import { RunningCommand } from "../../support/run-command.ts";
+import { sourceProgram } from "../../support/source-program.ts";
+
+let program: Awaited<ReturnType<typeof sourceProgram>>;
+beforeAll(async () => {
+  program = await sourceProgram(fileURLToPath(new URL("blocked-program.ts", import.meta.url)));
+});
+afterAll(() => program[Symbol.asyncDispose]());
+
+const MAIN = { ttl: "30s", keepalive: "main" } as const;
+const WORKER = { ...SHORTEST_SESSION, keepalive: "worker", stallLimit: "1m" } as const;
+/** As in a bundle that replaces the module with an empty one. */
+const WITHOUT_WORKERS = `
+  import threads from "node:worker_threads";
+  import { syncBuiltinESMExports } from "node:module";
+  threads.Worker = undefined;
+  syncBuiltinESMExports();`;
+
+describeEachServer(
+  "a process that blocks its event loop",
+  (server) => {
+    const clients = clientsOf(server);
+
+    function start(scenario: string, session: SessionOptions, ms: number, flags: string[] = []) {
+      const options = JSON.stringify({ namespace: clients.namespace, session });
+      const args = [server.deployment.endpoints[0]!, options, scenario, `${ms}`];
+      return new RunningCommand(process.execPath, [...flags, program.file, ...args]);
+    }
+
+    test.each([
+      { session: MAIN, blockMs: 400 },
+      { session: MAIN, blockMs: 7_000 },
+      { session: WORKER, blockMs: 400 },
+      { session: WORKER, blockMs: 11_000 },
+    ])(
+      "keeps what it holds, and finishes every recipe, after $blockMs ms with $session.keepalive",
+      async ({ session, blockMs }) => {
+        await using blocked = start("recipes", session, blockMs);
+        const { code, stderr } = await blocked.result(50_000);
+        expect(code, stderr).toBe(0);
+      },
+      60_000,
+    );
+
+    test("keeps only the lock of Redlock's using, whose lease still has the session's TTL", async () => {
+      await using holder = start("redlock", SHORTEST_SESSION, 7_000);
+      await holder.waitForOutput(/using is lost/);
+      expect(holder.stdout).toBe("using is lost: false, other is lost: true\n");
+      const client = await clients.connect();
+      const { items } = await client.kv.getAll("redlock/=account/");
+      expect((await client.leases.timeToLive(items[0]!.leaseId))?.grantedTtl).toBe(5_000);
+      holder.kill("SIGKILL");
+      const redlock = new Redlock([client], { retryCount: -1 });
+      expect(await redlock.using(["account"], 1_000, async () => "next")).toBe("next");
+    }, 60_000);
+
+    test("gets the lock of Redlock's using although no worker can start", async () => {
+      const flags = ["--import", `data:text/javascript,${encodeURIComponent(WITHOUT_WORKERS)}`];
+      await using holder = start("redlock", SHORTEST_SESSION, 0, flags);
+      await holder.waitForOutput(/using is lost/);
+      expect(holder.stdout).toBe("using is lost: false, other is lost: false\n");
+    });
+
+    test("starts one worker for Redlock, and only for a duration that needs it", async () => {
+      const redlock = new Redlock([await clients.connect()]);
+      let workers = 0;
+      const count = () => (workers += 1);
+      process.on("worker", count);
+      const counts = [];
+      for (const duration of [3_600, 3_700, 60_000])
+        counts.push(await redlock.using(["a"], duration, async () => workers));
+      process.off("worker", count);
+      expect(counts).toEqual([0, 1, 1]);
+    });
+
+    test.each([2_020, 2_400])(
+      "reads a response before a timeout of 2 s, after %i ms",
+      async (ms) => {
+        const { kv } = await clients.connect();
+        const put = kv.put("a", "", { timeout: "2s" });
+        await turn();
+        blockThread(ms);
+        expect((await put).revision).toBeGreaterThan(0);
+      },
+    );
+
+    test("with grpc-js, repeats a read, and fails a write with an unknown outcome", async () => {
+      const { kv } = await clients.connect({ transport: grpcTransport(), timeout: "2s" });
+      await turn();
+      const results = Promise.allSettled([kv.get("b"), kv.put("a", "")]);
+      blockThread(2_400);
+      expect(await results).toMatchObject([
+        { value: null },
+        { reason: { code: "TIMEOUT", outcome: "unknown" } },
+      ]);
+    });
+  },
+  { sizes: [1] },
+);
