@@ -57,7 +57,7 @@ export interface ConnectOptions {
    * The default time limit for a call, including retries. With several endpoints, each attempt of a
    * read is limited to half of the remaining time. `connect` also waits this long for a member.
    * It does not count the time that a call waits behind thousands of others while the cluster
-   * answers those. Default `"5s"`.
+   * answers those, or in which the event loop is blocked. Default `"5s"`.
    */
   readonly timeout?: Duration;
 }

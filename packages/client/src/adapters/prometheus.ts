@@ -46,7 +46,8 @@ const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
 
 /**
  * Registers metrics with the given `prom-client`: the waits and holds of all clients in this process, and the jobs in queues.
- * Of a timed lock, only the wait is measured.
+ * Of a timed lock, only the wait is measured. The SDK's own locks and elections, such as those of
+ * shard groups, are included.
  *
  * | metric | labels |
  * |---|---|
