@@ -4,7 +4,7 @@ import { Redlock } from "@conclave/client/redlock";
 
 type Use = (client: Client, name: string) => Promise<unknown>;
 
-/** One use of each recipe under a new name, with default timeouts. It rejects if a result is wrong. */
+/** One use of each recipe under a new name, with default timeouts. A wrong result rejects. */
 export const RECIPE_USES: Readonly<Record<string, Use>> = {
   async keys({ kv }, name) {
     await kv.put(name, "v");

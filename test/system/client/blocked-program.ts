@@ -1,4 +1,4 @@
-/** Blocks its event loop while it uses the SDK: `blocked-program.ts ENDPOINT OPTIONS SCENARIO MS`. */
+/** Uses the SDK, and blocks its event loop: `blocked-program.ts ENDPOINT OPTIONS SCENARIO MS`. */
 import assert from "node:assert/strict";
 import { setTimeout as sleep, setImmediate as turn } from "node:timers/promises";
 import { connect, createClient } from "@conclave/client";

@@ -1,7 +1,7 @@
 /**
  * Who awaits the running function. V8's stack trace names the async functions that do
- * (https://v8.dev/docs/stack-trace-api, "Async stack traces"). It ends at a promise that has several
- * reactions, or that a callback resolves. Bun omits the names.
+ * (https://v8.dev/docs/stack-trace-api, "Async stack traces"). It ends at a promise that has
+ * several reactions, or that a callback resolves. Bun omits the names.
  */
 import type { Clock } from "@conclave/base";
 

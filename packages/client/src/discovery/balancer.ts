@@ -41,7 +41,10 @@ const UNUSED = {
   at: 0,
 };
 
-/** Endpoints that are equally preferable and have the same weight. The cost of a pick without a key depends on the number of groups, not of endpoints. */
+/**
+ * Endpoints that are equally preferable and have the same weight. The cost of a pick without a key
+ * depends on the number of groups, not of endpoints.
+ */
 interface Group {
   readonly id: string;
   /** 0 is best. */

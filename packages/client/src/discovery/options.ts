@@ -191,7 +191,7 @@ export interface UseOptions {
 }
 
 /**
- * Options of {@link Service.pick}, which {@link Service.call} and {@link Service.fetch} also accept.
+ * Options of {@link Service.pick}, {@link Service.call} and {@link Service.fetch}.
  *
  * @example
  * ```ts

@@ -75,7 +75,7 @@ export class RunningJobs {
   }
 
   /**
-   * Waits for `ended`. If a job awaits the caller, it waits only for the jobs that await no `close`.
+   * Waits for `ended`. If a job awaits the caller, it waits only for jobs that await no `close`.
    * @param ended resolves when the schedule or the worker has ended, with all its jobs
    */
   async untilClosed(ended: Promise<void>): Promise<void> {

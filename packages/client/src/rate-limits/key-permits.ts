@@ -359,7 +359,7 @@ export class KeyPermits {
     if (result === null) return false;
     const atMs = this.#now();
     times.note(result.revision, sentAtMs, atMs);
-    // One long block must not prolong the next permits. If blocks repeat, the permits need the time.
+    // One long block must not prolong the next permits. If blocks repeat, they need the time.
     const tookMs = Math.min(atMs - sentAtMs, Math.max(limits.timeoutMs, 2 * this.#roundTripMs));
     this.#roundTripMs = Math.max(tookMs, this.#roundTripMs * 0.9);
     if (!result.succeeded) {

@@ -305,6 +305,7 @@ export class Session implements AsyncDisposable {
       throw error;
     } finally {
       transport.activeClock.release();
+      transport.activeClock.rest();
     }
     if (this.#phase.kind === "lost") {
       await revokeLease(transport, leaseId);

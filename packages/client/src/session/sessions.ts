@@ -42,11 +42,11 @@ class KeepAlives {
       (worker: KeepAliveWorker, substitute: StartKeepAlive): StartKeepAlive =>
       (lease, listener) =>
         worker.keep(lease, listener, options, substitute, this.#transport.restores.mark);
-    if (options.keepalive === "worker") return startIn(await this.#startedWorker(), startHere);
     const backup = options.hasBackup ? await this.#backupWorker(options) : null;
-    if (backup === null) return startHere;
-    const startBackup = startIn(backup, () => NO_KEEP_ALIVE);
-    return backedUp(startHere, startBackup);
+    const startBackup = backup && startIn(backup, () => NO_KEEP_ALIVE);
+    if (startBackup !== null) return backedUp(startHere, startBackup);
+    if (options.keepalive === "main") return startHere;
+    return startIn(await this.#startedWorker(), startHere);
   }
 
   /** @returns null if no worker can be started, or none has started when a renewal is due */

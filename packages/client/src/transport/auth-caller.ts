@@ -256,6 +256,8 @@ async function authenticate(
   } catch (error) {
     if (error instanceof AuthDisabledError) return "";
     throw error;
+  } finally {
+    transport.activeClock.rest(); // Nothing closes this transport.
   }
 }
 

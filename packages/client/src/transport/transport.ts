@@ -384,7 +384,7 @@ export class Transport {
     } finally {
       leaveQueue(call);
       activeClock.release();
-      if (this.#closed) activeClock.rest();
+      if (this.#closed || activeClock !== this.activeClock) activeClock.rest();
     }
   }
 
