@@ -111,7 +111,8 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   /**
    * Picks an endpoint to call. Prefers endpoints that are `up` and not reported as failing, in the preferred zone if it has enough of them. If
    * there are none, picks the best of the remaining endpoints.
-   * @throws ConclaveError NO_ENDPOINT if the service has no endpoints; TypeError if `key` is not a string
+   * @throws ConclaveError NO_ENDPOINT if the service has no endpoints;
+   * TypeError if `key` is not a string
    */
   pick(options?: PickOptions): Endpoint {
     if (options != null) checkOptions(options, PICK_RULES);
@@ -132,8 +133,8 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   /**
    * Picks an endpoint, calls `work` with it, and reports the result. An error of `work` is passed on. When `timeout` (default:
    * none) or `signal` ends the call, `work`'s signal aborts. A timeout counts as a failure of the endpoint.
-   * @throws ConclaveError NO_ENDPOINT; TIMEOUT or CANCELLED, with outcome `"unknown"` if `work` had started;
-   * TypeError if `key` is not a string
+   * @throws ConclaveError NO_ENDPOINT; TIMEOUT or CANCELLED, with outcome `"unknown"` if `work` had
+   * started; TypeError if `key` is not a string
    */
   async call<T>(
     work: (endpoint: Endpoint, signal: AbortSignal) => T | Promise<T>,
@@ -163,7 +164,8 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * fails, times out or responds later than a parallel attempt is reported as failing. A body that is a stream is sent to only one endpoint.
    *
    * @param path the request path, starting with a slash
-   * @throws TypeError if `path` does not start with a slash, if `key` is not a string, or for options that `fetch` rejects;
+   * @throws TypeError if `path` does not start with a slash, if `key` is not a string, or for
+   * options that `fetch` rejects;
    * ConclaveError NO_ENDPOINT, CANCELLED (also if a streamed body fails), TIMEOUT, or UNAVAILABLE with the last
    * failure as `cause`. `outcome` indicates whether a request with side effects may have been processed.
    */
