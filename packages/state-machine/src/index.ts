@@ -93,6 +93,7 @@ export {
 } from "./store/records.ts";
 export { errorOfRefusal, type Refusal } from "./store/refusal.ts";
 export type { StateStore } from "./store/state-store.ts";
+export { withoutDigest } from "./store/stored-digest.ts";
 export { TurnBudget } from "./turn-budget.ts";
 export { WatchHub, type WatchHubOptions } from "./watch/watch-hub.ts";
 export { keyRangeOfWatch, type WatchSink, WatchStream } from "./watch/watch-stream.ts";

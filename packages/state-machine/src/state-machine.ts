@@ -11,7 +11,7 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { KeysOnLease, Rights } from "./auth/rights.ts";
 import type { UserDirectory } from "./auth/user-directory.ts";
 import type { ClusterIdentity } from "./cluster-identity.ts";
-import { CommandKind, CommandReader } from "./command.ts";
+import { COMMAND_BATCH_VERSION, CommandKind, CommandReader } from "./command.ts";
 import { CommandExecutor } from "./command-executor.ts";
 import { type Footprint, footprintOf } from "./footprint.ts";
 import type { LeaseEnd, LeaseObserver, Lessor } from "./lessor.ts";
@@ -53,10 +53,13 @@ import {
 } from "./store/records.ts";
 import type { Refusal } from "./store/refusal.ts";
 import type { StateStore } from "./store/state-store.ts";
+import { contradictsDigest, encodeApplied, hasDigest } from "./store/stored-digest.ts";
 import type { TurnBudget } from "./turn-budget.ts";
 import { WatchHub, type WatchHubOptions } from "./watch/watch-hub.ts";
 
 const REVISION_TABLE_BYTE = TABLE.revision.charCodeAt(0);
+const NO_BYTES = new Uint8Array(0);
+
 export interface StateMachineOptions extends ReplicatedStateOptions {
   readonly watch?: WatchHubOptions;
   /** Limits the reads that are done immediately. The rest of a response is left pending. Default: no limit. */
@@ -99,6 +102,7 @@ export class StateMachine {
   #appliedTerm = 0;
   #batchVersion = 1;
   #revisionBeforeReset = 0;
+  #loadedApplied: Uint8Array = NO_BYTES;
   #loadedRevision = 0;
   #loadedCompactRevision = NEVER_COMPACTED;
   #loadedSweptRevision = NEVER_COMPACTED;
@@ -255,6 +259,19 @@ export class StateMachine {
     this.#state.mvcc.loadRecord(main, subOfRevisionKeyBytes(key), source, start, end);
   }
 
+  /** Whether the loaded state has a digest. That of a later format may be computed differently. */
+  get hasStoredDigest(): boolean {
+    return hasDigest(this.#loadedApplied) && this.#batchVersion <= COMMAND_BATCH_VERSION;
+  }
+
+  /** Whether the records have changed on disk. Requires: all are loaded, before `finishLoad`. */
+  differsFromStoredDigest(): boolean {
+    assert(!this.#isLoaded, "loading has already finished");
+    if (!this.hasStoredDigest) return false;
+    const compacted = this.#loadedCompactRevision;
+    return contradictsDigest(this.#loadedApplied, this.#digest, compacted, this.revisionCount);
+  }
+
   /** Completes the boot. Entries after {@link appliedIndex} may now be applied. */
   finishLoad(): void {
     assert(!this.#isLoaded, "loading has already finished");
@@ -281,6 +298,7 @@ export class StateMachine {
     this.#appliedIndex = 0;
     this.#appliedTerm = 0;
     this.#batchVersion = 1;
+    this.#loadedApplied = NO_BYTES;
     this.#loadedRevision = 0;
     this.#loadedCompactRevision = NEVER_COMPACTED;
     this.#loadedSweptRevision = NEVER_COMPACTED;
@@ -317,8 +335,19 @@ export class StateMachine {
     this.watchHub.sendPublished();
     this.#appliedIndex = entry.index;
     this.#appliedTerm = entry.term;
-    this.#store.put(META.applied, encodeCounts(entry.index, entry.term, this.revision));
+    this.#writeApplied();
     if (entry.index % CHECKPOINT_ENTRIES === 0) this.#takeCheckpoint();
+  }
+
+  /** Every method that writes to the store ends with this, or the next start would see damage. */
+  #writeApplied(): void {
+    const { revision } = this;
+    const digest = this.#digest.with(revision, this.compactRevision + 1);
+    const unsweptCount = this.needsCompaction ? this.revisionCount : 0;
+    this.#store.put(
+      META.applied,
+      encodeApplied(this.#appliedIndex, this.#appliedTerm, revision, digest, unsweptCount),
+    );
   }
 
   /**
@@ -332,6 +361,7 @@ export class StateMachine {
     this.watchHub.beforeReset();
     this.#state.mvcc.loadRevisions(revision, revision);
     this.watchHub.afterLoad();
+    this.#writeApplied();
   }
 
   #takeCheckpoint(): void {
@@ -492,6 +522,7 @@ export class StateMachine {
   /** For a recovery, which makes another cluster of this state without going through the log. */
   replaceIdentity(identity: ClusterIdentity): void {
     this.#state.identityRecord.write(identity);
+    this.#writeApplied();
   }
 
   /** The ids of removed members, which must not be reused. */
@@ -515,10 +546,11 @@ export class StateMachine {
    * @returns whether there is more to do
    */
   compactStep(budget: number): boolean {
-    const before = this.#sweep.sweptRevision;
+    const { sweptRevision: before, revisionCount } = this;
     const hasMore = this.#sweep.step(budget);
     const swept = this.#sweep.sweptRevision;
     if (swept !== before) this.#store.put(META.swept, encodeCounts(swept));
+    if (swept !== before || this.revisionCount !== revisionCount) this.#writeApplied();
     return hasMore;
   }
 
@@ -558,6 +590,7 @@ export class StateMachine {
   #loadMeta(key: string, value: Uint8Array): void {
     switch (key) {
       case META.applied:
+        this.#loadedApplied = value;
         this.#appliedIndex = countAt(value, 0);
         this.#appliedTerm = countAt(value, 1);
         this.#loadedRevision = countAt(value, 2);

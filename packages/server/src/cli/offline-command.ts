@@ -28,9 +28,12 @@ export const offlineCommands = {
     rows: [DATA_DIRECTORY, ["-w, --write-out json", "print JSON"]],
   },
   recover: {
-    usage: "recover --data-dir DIR",
+    usage: "recover --data-dir DIR [--skip-hash-check]",
     summary: "Make a member a cluster of one after the majority is permanently lost",
-    rows: [DATA_DIRECTORY],
+    rows: [
+      DATA_DIRECTORY,
+      ["--skip-hash-check", "accept a damaged state, whose keys may be wrong or missing"],
+    ],
   },
 } as const satisfies Readonly<Record<string, Usage>>;
 
@@ -47,10 +50,10 @@ export async function runOfflineCommand(
   args: readonly string[],
 ): Promise<number> {
   try {
-    const { directory, isJson } = argumentsOf(name, args, host.environment);
+    const { directory, isJson, checksDigest } = argumentsOf(name, args, host.environment);
     using line = new ProgressLine(isJson ? null : host, `reading ${directory}`);
     const text = await (name === "recover"
-      ? keepingOwners(directory, () => recover(directory, line))
+      ? keepingOwners(directory, () => recover(directory, checksDigest, line))
       : inspect(directory, isJson, line));
     line.clear();
     host.printLine(`${text}\n`);
@@ -66,11 +69,15 @@ function argumentsOf(
   name: OfflineCommandName,
   args: readonly string[],
   environment: Readonly<Record<string, string | undefined>>,
-): { readonly directory: string; readonly isJson: boolean } {
+): { readonly directory: string; readonly isJson: boolean; readonly checksDigest: boolean } {
   const command = offlineCommands[name];
   const { values, positionals } = parseOptions(
     args,
-    { "data-dir": { type: "string" }, "write-out": { type: "string", short: "w" } },
+    {
+      "data-dir": { type: "string" },
+      "write-out": { type: "string", short: "w" },
+      ...(name === "recover" && { "skip-hash-check": { type: "boolean" } }),
+    },
     command,
   );
   if (positionals.length > 0) {
@@ -79,7 +86,11 @@ function argumentsOf(
   const directory = values["data-dir"] ?? variableOf(environment, "ETCD_DATA_DIR") ?? "";
   if (directory === "")
     throw new ConfigError("dataDirectory", `is required: conclave ${command.usage}`);
-  return { directory, isJson: values["write-out"] === "json" };
+  return {
+    directory,
+    isJson: values["write-out"] === "json",
+    checksDigest: values["skip-hash-check"] !== true,
+  };
 }
 
 async function inspect(directory: string, isJson: boolean, line: ProgressLine): Promise<string> {
@@ -122,9 +133,13 @@ function jsonOf({ members, ...report }: DirectoryReport): string {
   return JSON.stringify({ ...report, members: list }, ids, 2);
 }
 
-async function recover(directory: string, line: ProgressLine): Promise<string> {
+async function recover(
+  directory: string,
+  checksDigest: boolean,
+  line: ProgressLine,
+): Promise<string> {
   await prepareDisk(directory, silentLogger);
-  const member = await OfflineMember.open(directory, { onProgress: line.onProgress });
+  const member = await OfflineMember.open(directory, { onProgress: line.onProgress, checksDigest });
   try {
     await checkOthersStopped(member);
     const { others } = member;
@@ -139,6 +154,7 @@ async function recover(directory: string, line: ProgressLine): Promise<string> {
       isIncomplete
         ? "Acknowledged writes are lost: this member's disk had lost them, and only the removed members had copies. Check the data for missing keys."
         : "Later writes that only the removed members had are lost.",
+      ...(checksDigest ? [] : ["The state was not verified: keys may be wrong or missing."]),
       `The next revision is ${member.machine.revision + 1}. Each recovery skips revisions, so that no fencing token is issued twice.`,
       `Removed: ${removed.join("; ") || "none"}.`,
       "Start this member as before. The removed members cannot rejoin with their old data: empty their data directories and add them as new members, one at a time.",

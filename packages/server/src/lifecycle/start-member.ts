@@ -14,10 +14,11 @@ import type { Logger } from "../observe/logger.ts";
 import { MetricsRegistry } from "../observe/metrics.ts";
 import { peerDial } from "../peer/peer-channels.ts";
 import { Boundary } from "../reporting/boundary.ts";
-import { textOf } from "../storage/disk/errors.ts";
+import { StateCorruption, textOf } from "../storage/disk/errors.ts";
+import type { MemberProfile } from "../storage/member-profile.ts";
 import type { MemberStorage } from "../storage/recovery.ts";
 import { registerCertificateMetrics } from "../tls/certificate-metrics.ts";
-import { type AssembledMember, assembleMember } from "./assemble-member.ts";
+import { type AssembledMember, assembleMember, type MemberHost } from "./assemble-member.ts";
 import { registerDiskMetrics } from "./disk-metrics.ts";
 import { Failure } from "./failure.ts";
 import { earlierRejection, storeRejection } from "./rejected-member.ts";
@@ -43,8 +44,7 @@ export async function startMember(
     const profile = await bootstrap(config, options, services);
     await checkNoSecondCluster(config.storage, profile, "before-answering", services);
 
-    const host = await openSystemHost(startup, profile);
-    const assembled = await failure.race(assembleMember(config, profile, host));
+    const { host, assembled } = await openMember(startup, profile);
     parts.assembled = assembled;
     const { member, ready } = assembled;
     const rejection = await earlierRejection(config.storage, member, host.disk.storage);
@@ -64,6 +64,29 @@ export async function startMember(
   } catch (error) {
     await stopMember(parts, failure.happened);
     throw error;
+  }
+}
+
+/**
+ * Some damage shows only when the state is loaded. The files are then opened again, which repairs
+ * or refuses them. A separate check would read every healthy state twice.
+ */
+async function openMember(
+  startup: Startup,
+  profile: MemberProfile,
+  stateDamage?: StateCorruption,
+): Promise<{ readonly host: MemberHost; readonly assembled: AssembledMember }> {
+  const { config, failure, parts } = startup;
+  const host = await openSystemHost(startup, profile, stateDamage);
+  try {
+    return { host, assembled: await failure.race(assembleMember(config, profile, host)) };
+  } catch (error) {
+    if (!(error instanceof StateCorruption) || stateDamage !== undefined) throw error;
+    await parts.held?.close();
+    await parts.storage?.close();
+    delete parts.held;
+    delete parts.storage;
+    return openMember(startup, profile, error);
   }
 }
 

@@ -17,6 +17,7 @@ import type { Logger } from "../observe/logger.ts";
 import { markForced } from "../offline/force-new-cluster.ts";
 import { peerChannels } from "../peer/peer-channels.ts";
 import { MEMBER } from "../storage/data-directory.ts";
+import type { StateCorruption } from "../storage/disk/errors.ts";
 import { diskSpaceOf, nodeDisk } from "../storage/disk/node-disk.ts";
 import { DiskAlarmMark } from "../storage/disk-alarm-mark.ts";
 import { HeldDirectory } from "../storage/held-directory.ts";
@@ -42,12 +43,14 @@ export interface Startup {
 export async function openSystemHost(
   startup: Startup,
   profile: MemberProfile,
+  stateDamage?: StateCorruption,
 ): Promise<MemberHost> {
   const { config, clock, logger, failure, parts } = startup;
   const { auditLogFile, initialUsersFile: usersFile, bcryptCost } = config;
   const defer = eventLoopTurn(() => parts.listeners.accepts.maybeExtendTurn());
   const disk = await openDisk(startup, {
     identity: profile,
+    stateDamage,
     clock,
     onFatal: failure.report,
     onRepair: (message) => logger.warn(message),

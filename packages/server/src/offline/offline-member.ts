@@ -4,7 +4,7 @@ import { type ClusterMember, StateMachine } from "@conclave/state-machine";
 import { applyEntry } from "../member/state/apply-entry.ts";
 import { readState } from "../member/state/state-loading.ts";
 import { profileOf } from "../storage/data-directory.ts";
-import { DataDirectoryError } from "../storage/disk/errors.ts";
+import { DataDirectoryError, StateCorruption } from "../storage/disk/errors.ts";
 import { nodeDisk } from "../storage/disk/node-disk.ts";
 import type { MemberProfile } from "../storage/member-profile.ts";
 import type { StorageOptions } from "../storage/open-log.ts";
@@ -13,6 +13,8 @@ import type { MemberStorage } from "../storage/recovery.ts";
 import { openStorage } from "../storage/recovery.ts";
 
 export interface OfflineOptions extends Partial<StorageOptions> {
+  /** Whether a state that does not match its stored digest counts as damaged. Default true. */
+  readonly checksDigest?: boolean;
   /** Called while the state is read. */
   readonly onProgress?: ((readBytes: number, ofBytes: number) => void) | undefined;
 }
@@ -41,7 +43,7 @@ export class OfflineMember {
   /** @throws DataDirectoryError if the directory is empty, in use, or too damaged to repair without peers */
   static async open(
     path: string,
-    { onProgress, ...options }: OfflineOptions = {},
+    { onProgress, checksDigest, ...options }: OfflineOptions = {},
   ): Promise<OfflineMember> {
     const profile = await profileOf(nodeDisk, path);
     if (profile === null) {
@@ -58,7 +60,9 @@ export class OfflineMember {
       const machine = new StateMachine({ store: storage.store, founders: profile.members });
       const ofBytes = await storage.store.sizeBytes();
       const progressTimer = setInterval(() => onProgress?.(machine.sizeBytes, ofBytes), 200);
-      await readState(storage.store, machine).finally(() => clearInterval(progressTimer));
+      await readState(storage.store, machine, { checksDigest }).finally(() =>
+        clearInterval(progressTimer),
+      );
       // These entries are not sealed, so they change only the store's memory. They remain in the log.
       for (const entry of storage.recovered.entries) {
         if (entry.index > machine.appliedIndex) applyEntry(machine, entry, { onResult() {} });
@@ -66,7 +70,8 @@ export class OfflineMember {
       return new OfflineMember(profile, storage, machine, failed);
     } catch (error) {
       await storage.close();
-      throw error;
+      if (!(error instanceof StateCorruption) || options.stateDamage !== undefined) throw error;
+      return OfflineMember.open(path, { ...options, onProgress, stateDamage: error });
     }
   }
 

@@ -95,7 +95,8 @@ async function readPointer(
 
 /** Runs before LevelDB opens the files, because it would rewrite damaged data as valid. @throws StateCorruption */
 async function checkIntact(path: string, options: StorageOptions): Promise<void> {
-  const { databases = levelDatabases } = options;
+  const { databases = levelDatabases, stateDamage } = options;
+  if (stateDamage !== undefined) throw new StateCorruption(`${path}: ${stateDamage.message}`);
   const damage = await databases.findDamage(path);
   if (damage === null) return;
   const { file, offset } = damage;

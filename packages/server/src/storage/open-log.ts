@@ -12,7 +12,13 @@ import {
 } from "@conclave/raft";
 import type { Disk } from "./disk/disk.ts";
 import type { DiskThread } from "./disk/disk-thread.ts";
-import { DataDirectoryError, type StorageFailure, WalCorruption } from "./disk/errors.ts";
+import {
+  DataDirectoryError,
+  DigestMismatch,
+  type StateCorruption,
+  type StorageFailure,
+  WalCorruption,
+} from "./disk/errors.ts";
 import { Wal, type WalOptions, type WalRecovery } from "./log/wal.ts";
 import type { WalBatch } from "./log/wal-group.ts";
 import { DAMAGED_SUFFIX } from "./log/wal-segments.ts";
@@ -33,6 +39,8 @@ export interface StorageOptions {
   readonly placeLog?: (path: string) => Promise<void>;
   /** Treats this as the only copy: damage is an error even if the member has peers. Default false. */
   readonly isLastCopy?: boolean;
+  /** @internal Damage that was found when the state was loaded, after an earlier opening. */
+  readonly stateDamage?: StateCorruption | undefined;
   /** Receives a one-line description of each repair. */
   readonly onRepair?: (message: string) => void;
   /** The disk for everything except LevelDB. Default: the real file system. */
@@ -124,11 +132,15 @@ export async function openLog(
 }
 
 /** The remedy for the error message. For an offline command, other members may still have the lost data. */
-function remedyOf({ isLastCopy = false }: StorageOptions): string {
+function remedyOf({ isLastCopy = false, stateDamage }: StorageOptions): string {
   const start = isLastCopy
     ? "if a majority of the other members is running, start this member, which then repairs itself; otherwise"
     : "no other member has a copy:";
-  return `; ${start} keep this directory, and restore a backup into a new one with conclave snapshot restore`;
+  const salvage =
+    stateDamage instanceof DigestMismatch
+      ? "; to read its keys, some of which may be wrong or missing, run conclave recover --skip-hash-check on a copy"
+      : "";
+  return `; ${start} keep this directory, and restore a backup into a new one with conclave snapshot restore${salvage}`;
 }
 
 /** Whether there are other members from which lost data can be recovered. */

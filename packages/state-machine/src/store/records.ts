@@ -35,7 +35,7 @@ export const TABLE = {
 } as const;
 
 export const META = {
-  /** Applied index, applied term, current revision: 8 bytes each. Written with every entry (etcd #13766, etcd #17780). */
+  /** See `encodeApplied`. Written with every change of the state (etcd #13766, etcd #17780). */
   applied: `${TABLE.meta}applied`,
   /** The compact revision, written when Compact is applied: 8 bytes. */
   compact: `${TABLE.meta}compact`,

@@ -13,6 +13,7 @@ import {
   type StoragePlace,
   TokenFile,
 } from "@conclave/server/simulation";
+import { META, withoutDigest } from "@conclave/state-machine";
 import type { IncarnationClock } from "./clock.ts";
 import type { Steps } from "./failpoints.ts";
 import {
@@ -87,6 +88,8 @@ export class MemberDisk {
   #medium: Medium = emptyMedium();
   #mountedState: MountedState | null = null;
   #hasDroppedState = false;
+  /** From {@link damageState} until the stored digest, which would reveal it, is gone. */
+  #isAltered = false;
 
   constructor(prng: Prng, speed: DiskSpeed, steps: Steps) {
     this.#prng = prng;
@@ -104,6 +107,7 @@ export class MemberDisk {
     this.#mountedState = { ...mounted, store: null };
     let store = damage === null ? await SteppedStore.open(database, settings) : null;
     this.#mountedState = { ...mounted, store };
+    if (store !== null && this.#isAltered) await this.#dropDigest(store);
     const memory = this.troubles.over(log);
     for (const directory of [LOG_DIRECTORY, RECORD_DIRECTORY]) {
       if (!log.hasDirectory(directory)) await memory.makeDirectory(directory);
@@ -224,12 +228,24 @@ export class MemberDisk {
     this.#medium = emptyMedium();
   }
 
-  /** Modifies the stored state, as corruption or a bug would. Requires: its member is down. */
+  /**
+   * Modifies the stored state as a bug would, so that a start does not detect it.
+   * Requires: its member is down.
+   */
   damageState(damage: (records: Map<string, Uint8Array>) => void): void {
     assert(this.#mountedState === null, "cannot damage a disk that is in use");
     const records = new Map(this.#medium.state);
     damage(records);
     this.#medium = { ...this.#medium, state: records };
+    this.#isAltered = true;
+  }
+
+  async #dropDigest(store: SteppedStore): Promise<void> {
+    const applied = store.get(META.applied);
+    if (applied !== undefined) store.put(META.applied, withoutDigest(applied));
+    store.seal(store.appliedIndex);
+    await store.sync();
+    this.#isAltered = false;
   }
 
   #unmount(log: DiskImage): void {

@@ -1,23 +1,44 @@
-import type { Clock } from "@conclave/base";
-import type { StateMachine } from "@conclave/state-machine";
+import { type Clock, InvariantViolation } from "@conclave/base";
+import { type StateMachine, TABLE } from "@conclave/state-machine";
+import { DecodeError } from "@conclave/wire";
 import type { Logger } from "../../observe/logger.ts";
+import { DigestMismatch, StateCorruption } from "../../storage/disk/errors.ts";
 import type { StateInstall } from "../../storage/state/state-install.ts";
 import type { DurableStateStore } from "../../storage/state/state-store.ts";
 import type { CompactionSweeper } from "./compaction-sweeper.ts";
 
+const REVISION_TABLE_BYTE = TABLE.revision.charCodeAt(0);
+
 /**
- * Loads the store into an empty state machine.
+ * Loads the store into an empty state machine. LevelDB gives new checksums to the damaged records
+ * that it merges, so only the stored digest reveals them.
  * @returns whether it was read from LevelDB's files
+ * @throws StateCorruption
  */
-export async function readState(store: DurableStateStore, machine: StateMachine): Promise<boolean> {
+export async function readState(
+  store: DurableStateStore,
+  machine: StateMachine,
+  { checksDigest = true }: { readonly checksDigest?: boolean | undefined } = {},
+): Promise<boolean> {
   const snapshot = await store.snapshot();
   try {
-    const visiting = snapshot.visit((key, keyLength, source, start, end) =>
-      machine.loadInPlace(key, keyLength, source, start, end),
-    );
+    const visiting = snapshot.visit((key, keyLength, source, start, end) => {
+      try {
+        machine.loadInPlace(key, keyLength, source, start, end);
+      } catch (cause) {
+        // A record of another table may be unknown because a later release wrote it.
+        const isKnown = key[0] === REVISION_TABLE_BYTE && machine.hasStoredDigest;
+        const isMalformed = cause instanceof InvariantViolation || cause instanceof DecodeError;
+        if (!isKnown || !isMalformed) throw cause;
+        throw new StateCorruption(`the state is damaged (${cause.message})`, { cause });
+      }
+    });
     for await (const _ of visiting);
   } finally {
     await snapshot.close();
+  }
+  if (checksDigest && machine.differsFromStoredDigest()) {
+    throw new DigestMismatch("the state is damaged (its records do not match their stored digest)");
   }
   machine.finishLoad();
   return snapshot.files !== null;

@@ -38,6 +38,9 @@ export class StateCorruption extends Error {
   override readonly name = "StateCorruption";
 }
 
+/** The records of the state can be read, but are not those that were written. */
+export class DigestMismatch extends StateCorruption {}
+
 /** Why a data directory cannot be used. */
 export type DataDirectoryErrorCode =
   /** The directory is not empty, and contains no Conclave data. */
