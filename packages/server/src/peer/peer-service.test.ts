@@ -39,6 +39,7 @@ import { PeerTraffics } from "./peer-traffic.ts";
 
 const SELF = 0x1n;
 const PEER = 0x2n;
+const UNAPPROVED_BOOT = 0xbadn;
 const CLUSTER = 0xc1n;
 const STATE_REPORT: StateReport = {
   checkpoints: [
@@ -87,6 +88,7 @@ function peerPort() {
       removedMembers: () => removed,
       onLink: (from, caller) => seen.push({ from, ...caller }),
       checkIntroduction: async () => null,
+      admits: (_from, boot) => boot !== UNAPPROVED_BOOT,
       checkOutsider: () => null,
       onMessage: (message) => messages.push(message),
       snapshots: {

@@ -39,6 +39,15 @@ import {
 import type { PeerTraffics } from "./peer-traffic.ts";
 import { BATCH_RENEWALS_MAX, decodeLeaseIds, renewBatch } from "./renewal-batch.ts";
 
+/** The calls that need no approval. The messages of a link are checked one by one. */
+const OPEN_PATHS: ReadonlySet<string> = new Set([PeerPath.introduce, PeerPath.ping, PeerPath.link]);
+
+/** The status tells the caller that its call had no effect. */
+const NOT_APPROVED: Refusal = {
+  code: Status.FAILED_PRECONDITION,
+  reason: "the two members have not approved each other's start",
+};
+
 /** The metadata that a peer sends when it opens its link. */
 export interface LinkCaller {
   /** Empty if missing or invalid. */
@@ -64,7 +73,9 @@ interface PeerServiceMember {
     removedMembers(): ReadonlySet<MemberId>;
     /** An accepted peer opened its link. */
     onLink(from: MemberId, caller: LinkCaller): void;
-    onMessage(message: Message): void;
+    /** Whether the calls of this start of a peer may be served. */
+    admits(from: MemberId, boot: bigint | null): boolean;
+    onMessage(message: Message, boot: bigint | null): void;
     /** Resolves with null if the caller may take part, otherwise with the reason. Rejects if its start cannot be recorded. */
     checkIntroduction(
       from: MemberId,
@@ -142,13 +153,17 @@ const DAMAGED_TEXT = "the frame was damaged in transit";
 /** Registers the methods that members call on each other. */
 export function registerPeerService(server: RpcServer, member: PeerServiceMember): void {
   const { peers, consensus, leases, health, membership } = member;
-  const identify = (metadata: Metadata): MemberId | Refusal => identifyPeer(metadata, member);
+  const identify = (path: string, metadata: Metadata): MemberId | Refusal => {
+    const from = identifyPeer(metadata, member);
+    if (typeof from === "object" || OPEN_PATHS.has(path)) return from;
+    return peers.admits(from, bootOf(metadata)) ? from : NOT_APPROVED;
+  };
   const stream = (
     path: string,
     open: (from: MemberId, stream: ServerStream) => ServerStreamHandler,
   ): void => {
     server.stream(path, (opened) => {
-      const from = identify(opened.metadata);
+      const from = identify(path, opened.metadata);
       if (typeof from === "object") return refuse(opened, from, peers.logger);
       const handler = open(from, opened);
       const traffic = peers.traffic.of(from);
@@ -166,7 +181,7 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
     serve: (call: UnaryCall, frame: Uint8Array, from: MemberId, isOwned: boolean) => void,
   ): void => {
     server.unary(path, (call, frame, isOwned = false) => {
-      const from = identify(call.metadata);
+      const from = identify(path, call.metadata);
       if (typeof from === "object") {
         const reason = path === PeerPath.introduce ? outsiderRefusal(call, frame, member) : null;
         return reason === null
@@ -197,7 +212,7 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
     const { metadata } = opened;
     peers.onLink(from, {
       peerUrls: peerUrlsOf(metadata),
-      boot: parseId(metadata.get(PeerHeader.boot)),
+      boot: bootOf(metadata),
       batchVersion: statedBatchVersion(metadata),
     });
     return linkHandler(opened, from, member);
@@ -325,6 +340,10 @@ function ownText({ id, membership }: PeerServiceMember): string {
   return name ? `${formatId(id)} (${name} at ${peerUrls?.join()})` : formatId(id);
 }
 
+function bootOf(metadata: Metadata): bigint | null {
+  return parseId(metadata.get(PeerHeader.boot));
+}
+
 /** Members of the first release do not send this header. */
 function statedBatchVersion(metadata: Metadata): number {
   const version = Number(metadata.get(PeerHeader.batchVersion));
@@ -440,6 +459,7 @@ function linkHandler(
   { id, peers }: PeerServiceMember,
 ): ServerStreamHandler {
   const { openLinks, logger } = peers;
+  const boot = bootOf(stream.metadata);
   openLinks.add(stream, from);
   return {
     ...IGNORING,
@@ -448,7 +468,7 @@ function linkHandler(
       const message = decodeLinkMessage(uncheckedBody(frame), from, id);
       if (!isIntact(frame, message === null ? [] : entryPlacesOf(message)))
         return dropDamaged(stream, from, peers.damagedFrames);
-      if (message !== null) return peers.onMessage(message);
+      if (message !== null) return peers.onMessage(message, boot);
       logger.warn(
         "closed the link of a peer: it sent a malformed message, or a message of another member",
         { peer: formatId(from) },

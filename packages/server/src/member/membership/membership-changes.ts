@@ -212,7 +212,8 @@ export class MembershipChanges {
     this.#peers.links.call(leader, PeerPath.changeMembership, body, (status, answer) => {
       const outcome = answer === null ? null : decodeMembershipOutcome(answer);
       if (status.code !== Status.OK || outcome === null) {
-        if (status.mayHaveReachedServer || status.code === Status.OK) {
+        const isRefused = status.code === Status.FAILED_PRECONDITION;
+        if ((status.mayHaveReachedServer && !isRefused) || status.code === Status.OK) {
           this.#refuse(change, EtcdErrors.timeoutDueToLeaderFail);
         } else change.phase = { at: "waiting" };
       } else this.#onOutcome(change, outcome);

@@ -11,6 +11,9 @@ import type { KnownBoot, KnownBoots, KnownPeersFile } from "../../storage/boot-r
 /** Delay before an unreachable peer is contacted again. Milliseconds. */
 const RETRY_MS = 200;
 
+/** See {@link KnownPeers.admits}. A start is heard this often, with at least this pause. */
+const UNINTRODUCED = { hearingsMin: 6, pauseMs: 2 * RETRY_MS } as const;
+
 /** A peer's response: it recorded this start and lists the removed members, it rejects this member, or it is unreachable. */
 export type Answer =
   | { readonly type: "approved"; readonly removed: readonly MemberId[] }
@@ -188,6 +191,10 @@ export class KnownPeers {
     MemberId,
     { readonly boot: bigint; readonly promise: Acknowledged | null }
   >();
+  /** For each known member, the start that has last asked for approval. */
+  readonly #asking = new Map<MemberId, bigint>();
+  /** For each known member, how often its latest link was heard without an introduction. */
+  readonly #hearings = new Map<MemberId, { readonly count: number; readonly atMs: number }>();
   /** Serializes the checks: each waits until the previous result is durable. */
   #lastCheck: Promise<unknown> = Promise.resolve();
 
@@ -206,8 +213,31 @@ export class KnownPeers {
    * must not count against a delayed introduction that it sent earlier. Requires: it is a member.
    */
   onLink(member: MemberId, boot: bigint): void {
+    this.#hearings.delete(member);
     if (this.#before.get(member)?.boot === boot) return;
     this.#before.set(member, { boot, promise: this.#promiseOf(member) });
+  }
+
+  /**
+   * Whether a message from this start of a member may take effect. Members that have lost their
+   * data can approve each other, and form another cluster with the same ids. So a known member is
+   * ignored until its start has been approved here too.
+   *
+   * Such a member repeats its introduction on the connection of its link. A start that keeps
+   * sending without any introduction is therefore not one of them, and would be ignored forever:
+   * its approval could not be stored here, or it is of an earlier release and has yet to learn of
+   * this member.
+   */
+  admits(member: MemberId, boot: bigint | null, clock: Clock): boolean {
+    const known = this.#known.get(member);
+    if (known === undefined || known.nonce === boot) return true;
+    if (this.#asking.get(member) === boot) return false;
+    const nowMs = clock.nowMs();
+    const { count = 0, atMs = Number.NEGATIVE_INFINITY } = this.#hearings.get(member) ?? {};
+    if (nowMs - atMs >= UNINTRODUCED.pauseMs) {
+      this.#hearings.set(member, { count: count + 1, atMs: nowMs });
+    }
+    return count >= UNINTRODUCED.hearingsMin;
   }
 
   /** Whether the member ever introduced itself to this one. */
@@ -229,6 +259,7 @@ export class KnownPeers {
 
   /** @returns null if the member may take part, once that is recorded durably; else the reason. Rejects if it cannot be recorded. */
   checkIntroduction(member: MemberId, request: IntroductionRequest): Promise<string | null> {
+    if (this.#known.has(member)) this.#asking.set(member, request.nonce);
     const checked = this.#lastCheck.then(() => this.#checkIntroduction(member, request));
     this.#lastCheck = checked.catch(() => {});
     return checked;

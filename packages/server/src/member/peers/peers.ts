@@ -105,7 +105,8 @@ export class Peers {
       storage,
       logger,
       offer: (message) => {
-        this.onMessage(message);
+        this.messagesReceived += 1;
+        this.#step(message);
         return message.type === "install-snapshot" && message.snapshot === raft.acceptedSnapshot;
       },
     });
@@ -279,14 +280,26 @@ export class Peers {
   }
 
   /**
-   * Messages are dropped until this member is approved, so that it promises nothing before then. A
-   * member that started empty waits for the sender's own approval: the sender may be the only one
-   * that knows of the lost data, and may rely on it.
+   * Whether this member and that start of a peer have approved each other. Either may be the only
+   * one that knows of data that the other has lost.
    */
-  onMessage(message: Message): void {
+  admits(from: MemberId, boot: bigint | null): boolean {
+    return this.#known.admits(from, boot, this.#o.clock) && this.#isApprovedBy(from);
+  }
+
+  #isApprovedBy(peer: MemberId): boolean {
+    return this.#introduction?.isApprovedBy(peer) === true;
+  }
+
+  /** A message arrived on a link. It takes effect only if {@link admits} holds. */
+  onMessage(message: Message, boot: bigint | null): void {
     this.messagesReceived += 1;
-    const isUnchecked = this.#startedEmpty && !this.#introduction?.isApprovedBy(message.from);
-    if (!this.#isApproved || isUnchecked) {
+    if (this.#known.admits(message.from, boot, this.#o.clock)) this.#step(message);
+  }
+
+  /** Drops messages until this member is approved, so that it promises nothing before then. */
+  #step(message: Message): void {
+    if (!this.#isApproved || !this.#isApprovedBy(message.from)) {
       this.#introduction?.onHeard(message.from, isOfLeader(message));
       return;
     }
