@@ -43,8 +43,9 @@ export function becomeLeader(state: RaftState): void {
     heartbeatElapsed: 0,
     stall: null,
   };
+  const first = state.log.lastIndex === 0 ? state.firstCommand?.() : undefined;
   followMembership(state);
-  appendOwn(state, "command", NO_OP);
+  appendOwn(state, "command", first ?? NO_OP);
 }
 
 function uncommittedBytes(state: RaftState): number {

@@ -51,6 +51,11 @@ export interface RaftOptions {
   /** Generates election timeouts and the ids of forwarded reads. Seeded from a secure source in production. */
   readonly prng: Prng;
   readonly restored: Restored;
+  /**
+   * The data that a leader with an empty log appends instead of its no-op. Unlike a proposal, it
+   * cannot be overtaken or lost: a log that has any entry begins with some leader's first one.
+   */
+  readonly firstCommand?: (() => Uint8Array) | undefined;
 }
 
 /** The leader's view of another member. */
@@ -99,6 +104,7 @@ export class Raft {
   constructor(options: RaftOptions) {
     const { id, prng, restored } = options;
     const state = new RaftState(id, raftConfig(options.config ?? {}), prng, restored);
+    state.firstCommand = options.firstCommand ?? null;
     this.#state = state;
     this.#handedHardState = restored.hardState;
     this.#told = {

@@ -77,6 +77,8 @@ export class RaftState {
   readonly log: RaftLog;
   readonly unstable: Unstable;
   readonly forwardedReads: ForwardedReads;
+  /** See `RaftOptions`. */
+  firstCommand: (() => Uint8Array) | null = null;
   outbox = new Outbox();
 
   role: Role = "follower";

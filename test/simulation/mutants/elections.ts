@@ -173,7 +173,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/raft/src/leader.ts",
-        find: 'followMembership(state);\n  appendOwn(state, "command", NO_OP);',
+        find: 'followMembership(state);\n  appendOwn(state, "command", first ?? NO_OP);',
         replace: "followMembership(state);",
       },
     ],

@@ -55,6 +55,7 @@ const KIND_OF: Readonly<Record<keyof ServerOptions, keyof typeof KINDS | null>> 
   discoverySrvName: "text",
   rejoinWithoutData: "switch",
   initialClusterToken: null,
+  initialRevisionFromClock: "switch",
   heartbeatIntervalMs: null,
   electionTimeoutMs: null,
   preVote: "switch",

@@ -315,6 +315,10 @@ export const flags: readonly Flag[] = [
     "none",
     "Suffix of the SRV records: _etcd-server-NAME._tcp.",
   ]),
+  flag("Cluster", "initial-revision-from-clock", "initialRevisionFromClock", boolean, [
+    "false",
+    "Start the revisions of a new cluster from the clock, so that its fences exceed those of a cluster that it replaces.",
+  ]),
   flag("Cluster", "rejoin-without-data", "rejoinWithoutData", boolean, [
     "false",
     "If this member lost its data, have the cluster remove it and add it again as a new member.",

@@ -92,6 +92,12 @@ export interface ServerOptions {
    * operator has done that. Default false.
    */
   readonly rejoinWithoutData?: boolean | undefined;
+  /**
+   * A new cluster starts its revisions from the clock instead of 1, so that its fences exceed those
+   * of a cluster that it replaces. Set it on all members. It needs correct clocks, and 64 bits
+   * wherever a fence is stored. It has no effect on existing data. Default false.
+   */
+  readonly initialRevisionFromClock?: boolean | undefined;
   /** Token of a new cluster; distinguishes clusters that were formed from the same URLs. Default "etcd-cluster". */
   readonly initialClusterToken?: string | undefined;
   /** Milliseconds between a leader's heartbeats. Default 100. */
@@ -258,6 +264,7 @@ export interface ServerConfig {
   /** If null, `initialMembers` lists the members. */
   readonly discovery: SrvDiscovery | null;
   readonly rejoinWithoutData: boolean;
+  readonly initialRevisionFromClock: boolean;
   readonly refuseEmptyCluster: boolean;
   readonly initialClusterToken: string;
   readonly heartbeatIntervalMs: number;

@@ -241,6 +241,7 @@ type Cluster = Pick<
   | "initialClusterToken"
   | "discovery"
   | "rejoinWithoutData"
+  | "initialRevisionFromClock"
   | "refuseEmptyCluster"
   | "strictReconfigCheck"
   | "forceNewCluster"
@@ -267,6 +268,7 @@ function clusterOf(
     initialClusterState,
     discovery,
     rejoinWithoutData: options.rejoinWithoutData ?? false,
+    initialRevisionFromClock: options.initialRevisionFromClock ?? false,
     refuseEmptyCluster: options.refuseEmptyCluster ?? false,
     initialClusterToken: options.initialClusterToken ?? serverDefaults.initialClusterToken,
     strictReconfigCheck: options.strictReconfigCheck ?? true,

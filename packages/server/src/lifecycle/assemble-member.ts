@@ -13,6 +13,7 @@ import { CatchUp } from "../member/readiness/catch-up.ts";
 import { IdentityProposal } from "../member/readiness/identity-proposal.ts";
 import type { Capacity } from "../member/resources/capacity.ts";
 import { DEFAULT_LOG_LIMITS } from "../member/resources/log-truncator.ts";
+import { restartRevision } from "../member/state/restart-revision.ts";
 import { PEER_SERVER_LIMITS } from "../peer/peer-channels.ts";
 import type { MemberProfile } from "../storage/member-profile.ts";
 
@@ -92,7 +93,8 @@ export async function assembleMember(
 }
 
 function optionsOf(config: ServerConfig, profile: MemberProfile, host: MemberHost): MemberOptions {
-  const { disk, network, clock, defer, prng, logger, capacity, onFatal, onRemoved } = host;
+  const { disk, network, clock, defer, prng, logger, capacity, onFatal, onRemoved, wallMs } = host;
+  const isFromClock = config.initialRevisionFromClock && wallMs !== null;
   return {
     ...disk,
     ...network,
@@ -109,6 +111,7 @@ function optionsOf(config: ServerConfig, profile: MemberProfile, host: MemberHos
     founders: profile.members,
     contacts: profile.contacts ?? [],
     clusterToken: config.initialClusterToken,
+    initialRevision: isFromClock ? () => restartRevision(1, wallMs()) : undefined,
     strictReconfigCheck: config.strictReconfigCheck,
     maxLearners: config.maxLearners,
     heartbeatIntervalMs: config.heartbeatIntervalMs,

@@ -24,6 +24,8 @@ export interface MemberOptions {
   readonly founders: readonly KnownMember[];
   /** `--initial-cluster-token`. The ids of founders derive from it, except in a restored cluster. */
   readonly clusterToken?: string;
+  /** The revision at which a new cluster starts if this member is its first leader. Default: 1. */
+  readonly initialRevision?: (() => number) | undefined;
   /** For an added member: the members at that time. They can report its removal before it has received the log. */
   readonly contacts?: readonly KnownMember[];
   /** Refuses membership changes that would lose the quorum. */

@@ -19,6 +19,7 @@ import { DEFAULT_PROPOSER_LIMITS, type ProposalWaiter, Proposer } from "../reque
 import { ReadGate, type ReadWaiter } from "../requests/read-gate.ts";
 import type { SlowRequests } from "../requests/slow-requests.ts";
 import { LogTruncator } from "../resources/log-truncator.ts";
+import { encodeRestartEntry } from "../state/restart-revision.ts";
 import type { MemberState } from "../state/state.ts";
 import type { Expiry } from "./expiry-proposer.ts";
 import { type DriverEvents, type DriverLog, RaftDriver } from "./raft-driver.ts";
@@ -54,14 +55,15 @@ export interface ConsensusListener {
 
 /** Restores the Raft core from disk. A new member starts with an empty log and the initial members. */
 export async function restoreRaft(options: MemberOptions): Promise<Raft> {
-  const { id, prng, preVote } = options;
+  const { id, prng, preVote, initialRevision } = options;
   const config = {
     ...options.raft,
     heartbeatTicks: TICKS_PER_HEARTBEAT,
     electionTicks: Math.round(options.electionTimeoutMs / tickMsOf(options)),
     preVote,
   };
-  return new Raft({ id, config, prng, restored: await restored(options) });
+  const firstCommand = initialRevision && (() => encodeRestartEntry(initialRevision()));
+  return new Raft({ id, config, prng, firstCommand, restored: await restored(options) });
 }
 
 async function restored({ storage, founders }: MemberOptions): Promise<Restored> {
