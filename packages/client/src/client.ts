@@ -91,7 +91,7 @@ export class Client implements AsyncDisposable {
     this.kv = new Kv(transport, namespace, lifecycle);
     this.connection = context.connection;
     this.leases = new Leases(transport, namespace, runtime, lifecycle);
-    this.admin = asyncFacade(lifecycle, () => new Admin(transport));
+    this.admin = asyncFacade(lifecycle, () => new Admin(context));
     this.users = asyncFacade(lifecycle, () => new Users(transport, namespace));
     this.locks = new Locks(context);
     this.services = new Services(context);

@@ -12,7 +12,7 @@ import { CALL_RULES, type CallOptions, limitsOf } from "../arguments/limits.ts";
 import { printed } from "../observe/printed.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type Call, callOn, checkMemberId, checkPeerUrls, withRemedy } from "./refusal.ts";
-import { readSnapshotBytes, saveSnapshotBytes } from "./snapshot-bytes.ts";
+import { readSnapshotBytes, type SnapshotSource, saveSnapshotBytes } from "./snapshot-bytes.ts";
 
 /** A member of the cluster. */
 export interface ClusterMember {
@@ -84,10 +84,13 @@ export interface Alarm {
  */
 export class Admin {
   readonly #transport: Transport;
+  readonly #source: SnapshotSource;
   readonly #call: Call;
 
   /** @internal */
-  constructor(transport: Transport) {
+  constructor(source: SnapshotSource) {
+    const { transport } = source;
+    this.#source = source;
     this.#transport = transport;
     this.#call = callOn(transport);
   }
@@ -338,6 +341,9 @@ export class Admin {
   /**
    * Streams a snapshot of a member's entire store, in the file format that `etcdctl snapshot restore` accepts. Data is requested from the
    * server as it is consumed.
+   *
+   * It comes from a member that has a leader. If none is found within 3 s, it comes from any
+   * member, with the warning `CONCLAVE_SNAPSHOT` that it may be old.
    * @throws during iteration: ConclaveError UNAVAILABLE if the transfer is interrupted; CANCELLED
    * @example
    * ```ts
@@ -349,7 +355,7 @@ export class Admin {
   async snapshot(
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<AsyncIterable<Uint8Array>> {
-    return readSnapshotBytes(this.#transport, options.signal);
+    return readSnapshotBytes(this.#source, { signal: options.signal });
   }
 
   /**
@@ -375,13 +381,14 @@ export class Admin {
       readonly signal?: AbortSignal;
       /** @internal The end of an earlier backup; only later changes are saved. `conclave snapshot save --since` determines it. */
       readonly since?: BackupEndInit;
+      /** @internal Replaces the process warning. */
+      readonly onWarning?: (message: string) => void;
       /** @internal Called with the number of bytes written so far. */
       readonly onProgress?: (writtenBytes: number) => void;
     } = {},
   ): Promise<number> {
     must(typeof path === "string" && path !== "", "path", "a non-empty string", path);
-    const { signal, since, onProgress } = options;
-    return saveSnapshotBytes(readSnapshotBytes(this.#transport, signal, since), path, onProgress);
+    return saveSnapshotBytes(readSnapshotBytes(this.#source, options), path, options.onProgress);
   }
 }
 

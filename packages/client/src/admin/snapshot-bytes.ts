@@ -1,9 +1,11 @@
 import { createHash } from "node:crypto";
 import { open, rename, rm } from "node:fs/promises";
 import { type BackupEndInit, Maintenance, type SnapshotResponse } from "@conclave/wire";
-import { endedBy, onAbort } from "../async/abort.ts";
+import { endedBy, onAbort, pause } from "../async/abort.ts";
 import { AsyncReader } from "../async/async-reader.ts";
 import { ConclaveError } from "../errors/errors.ts";
+import { warn } from "../errors/warn.ts";
+import type { Runtime } from "../runtime/runtime.ts";
 import type { MessageHandler } from "../transport/message-stream.ts";
 import { mayRetry, type Transport } from "../transport/transport.ts";
 
@@ -14,29 +16,70 @@ const SYNC_BYTES = 4 * 1024 * 1024;
 /** A snapshot ends with the SHA-256 of the preceding bytes. */
 const CHECKSUM_BYTES = 32;
 
-/** Streams a snapshot of a member's store. A stream that fails before its first byte is retried once. */
+/** How long a member with a leader is sought, which covers an election. Milliseconds. */
+const LEADER_WAIT_MS = 3_000;
+const LEADER_PAUSE_MS = 200;
+const MAY_BE_OLD =
+  "the snapshot may be old: no endpoint is up to date with a leader; if other members have a majority, save it again from one of them";
+
+export interface SnapshotSource {
+  readonly transport: Transport;
+  readonly runtime: Pick<Runtime, "clock">;
+}
+
+interface SnapshotOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly since?: BackupEndInit | undefined;
+  /** Default: it becomes a process warning. */
+  readonly onWarning?: ((message: string) => void) | undefined;
+}
+
+/** The route of the next attempt. Each failed attempt updates it. */
+interface Route {
+  needsLeader: boolean;
+  avoidEndpoint: string | null;
+}
+
+/**
+ * Streams a snapshot from a member that has a leader. If there is none, any member will do, because
+ * a backup matters most when the majority is lost. Any other failure before the first byte is
+ * retried once.
+ */
 export async function* readSnapshotBytes(
-  transport: Transport,
-  signal: AbortSignal | undefined,
-  since?: BackupEndInit,
+  { transport, runtime: { clock } }: SnapshotSource,
+  options: SnapshotOptions,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  let hasBegun = false;
-  try {
-    for await (const chunk of readStream(transport, signal, since)) {
-      hasBegun = true;
-      yield chunk;
+  const { signal, onWarning = (message) => warn("CONCLAVE_SNAPSHOT", message) } = options;
+  const route: Route = { needsLeader: true, avoidEndpoint: null };
+  const untilMs = clock.nowMs() + LEADER_WAIT_MS;
+  let [hasBegun, hasRetried, wasRefused] = [false, false, false];
+  for (;;) {
+    try {
+      for await (const chunk of readStream(transport, route, options)) {
+        if (!hasBegun && !route.needsLeader) onWarning(MAY_BE_OLD);
+        hasBegun = true;
+        yield chunk;
+      }
+      return;
+    } catch (error) {
+      if (hasBegun || !mayRetry(error, "read")) throw error;
+      wasRefused ||= (error as ConclaveError).code === "NO_LEADER";
+      if (route.needsLeader && wasRefused) {
+        // The next attempt reports an abort.
+        await pause(clock, LEADER_PAUSE_MS, signal).catch(() => {});
+        route.needsLeader = clock.nowMs() < untilMs;
+      } else if (hasRetried) throw error;
+      else hasRetried = true;
     }
-  } catch (error) {
-    if (hasBegun || !mayRetry(error, "read")) throw error;
-    yield* readStream(transport, signal, since);
   }
 }
 
 async function* readStream(
   transport: Transport,
-  signal: AbortSignal | undefined,
-  since?: BackupEndInit,
+  route: Route,
+  { signal, since }: SnapshotOptions,
 ): AsyncGenerator<Uint8Array, void, undefined> {
+  if (signal?.aborted) throw endedBy(signal, "not-applied");
   const chunks: Uint8Array[] = [];
   const take = () => {
     const value = chunks.shift();
@@ -51,12 +94,19 @@ async function* readStream(
       if (chunks.length >= CHUNKS_HELD_MAX) stream.pause();
       reader.wake();
     },
-    onEnd: (error) => reader.end(error),
+    onEnd: (error) => {
+      route.avoidEndpoint = stream.endpoint;
+      if (error.code === "NO_LEADER") {
+        // Several members may be cut off, and behind a balancer only a new connection helps.
+        const failure = { message: error.message };
+        transport.members?.report(stream.endpoint, { kind: "leaderless", failure });
+      }
+      reader.end(error);
+    },
     onDone: () => reader.end(null),
     onNewToken: () => {}, // A new stream would start from the beginning.
   };
-  // A backup matters most when the cluster has lost its quorum.
-  const stream = transport.stream(Maintenance.Snapshot, handler, { needsLeader: false });
+  const stream = transport.stream(Maintenance.Snapshot, handler, route);
   const stopListening = onAbort(signal, () => reader.end(null));
   stream.send(since === undefined ? {} : { since });
   stream.halfClose();

@@ -1,12 +1,14 @@
 import { deferred, Status, type Timer } from "@conclave/base";
 import type { ServerStream, ServerStreamHandler } from "@conclave/rpc";
 import { Maintenance, SnapshotRequest, SnapshotResponse } from "@conclave/wire";
+import { noLeader } from "@conclave/wire/etcd-errors";
 import { backupEndOf } from "../backup/backup-end.ts";
 import { beginBackup, type MemberBackup } from "../backup/member-backup.ts";
 import type { BackupEnd } from "../backup/snapshot-survey.ts";
 import type { Member } from "../member/member.ts";
 import { IGNORING } from "./held-stream.ts";
 import type { MethodRegistry } from "./method-registry.ts";
+import { requiresLeader } from "./move-client.ts";
 
 /** The same size as in etcd. */
 const BLOB_BYTES = 32 * 1024;
@@ -15,6 +17,8 @@ const BLOB_TAG = 0x1a;
 const SNAPSHOTS_MAX = 4;
 /** Changes made during a snapshot take space until it ends, so it is aborted if the client reads nothing for this long. */
 const BLOCKED_MS_MAX = 5 * 60_000;
+/** Short enough for the client to try other members. */
+const CATCH_UP_MS_MAX = 1_000;
 
 /** Maintenance.Snapshot: streams the state in etcd's file format. Each piece is produced when the client can receive it. */
 export function registerSnapshotCall(methods: MethodRegistry, member: Member): void {
@@ -91,6 +95,9 @@ class SnapshotCall implements ServerStreamHandler {
     try {
       const since = await this.#since.promise;
       if (this.#isOver) return;
+      const isRefused = requiresLeader(this.#stream.metadata) && !(await this.#catchUp());
+      if (this.#isOver) return;
+      if (isRefused) return this.#stream.end(Status.UNAVAILABLE, noLeader.message);
       const backup = await beginBackup(this.#member, since);
       try {
         await this.#send(backup);
@@ -102,6 +109,19 @@ class SnapshotCall implements ServerStreamHandler {
       const reason = error instanceof Error ? error.message : String(error);
       this.#stream.end(Status.UNAVAILABLE, `the snapshot is incomplete: ${reason}`);
     }
+  }
+
+  /**
+   * A member that was just cut off or restarted knows a leader, and still lacks writes.
+   * @returns whether this member has all writes that were acknowledged before the call
+   */
+  #catchUp(): Promise<boolean> {
+    const { clock, consensus } = this.#member;
+    const { promise, resolve } = deferred<boolean>();
+    const onRefused = (): void => resolve(false);
+    const timer = clock.setTimer(CATCH_UP_MS_MAX, onRefused);
+    consensus.readLinearizable({ onReadable: () => resolve(true), onRefused }, true);
+    return promise.finally(() => timer.cancel());
   }
 
   async #send({ sizeBytes, pieces, keepLast }: MemberBackup): Promise<void> {

@@ -41,7 +41,15 @@ export async function startBackups(
         fullBytes: fullBytesOf({ records: machine.revisionCount, bytes: machine.sizeBytes }),
       };
     },
-    save: (since, path, options) => saveBackup(member, writer.id, since, path, options),
+    save: (since, path, options) => {
+      if (member.consensus.raft.leader === 0n) {
+        logger.warn(
+          "this backup may be old: the member has no leader, so other members may have later writes",
+          { revision: member.state.machine.revision },
+        );
+      }
+      return saveBackup(member, writer.id, since, path, options);
+    },
     catchUp,
     clock: member.clock,
     logger,

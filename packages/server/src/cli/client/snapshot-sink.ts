@@ -35,9 +35,21 @@ function isLinkTo(descriptor: number, path: string): boolean {
   return target.dev === stream.dev && target.ino === stream.ino;
 }
 
+/** A device such as /dev/null stores nothing, and some systems do not identify their pipes. */
+function isOutputShared(): boolean {
+  const [output, errors] = [fstatSync(1, { bigint: true }), fstatSync(2, { bigint: true })];
+  if (output.isCharacterDevice() || output.ino === 0n) return false;
+  return output.dev === errors.dev && output.ino === errors.ino;
+}
+
 function standardOutput(host: ProcessHost): Sink {
   if (isatty(1)) {
     throw new UsageError("standard output is a terminal; redirect it, or name the file to save to");
+  }
+  if (isOutputShared()) {
+    throw new UsageError(
+      "standard output is also standard error, where messages would corrupt the snapshot; remove 2>&1, or name the file to save to",
+    );
   }
   return {
     name: "standard output",
