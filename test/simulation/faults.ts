@@ -9,6 +9,7 @@ import type { FaultScript } from "./fault-script.ts";
 import { drawBroken, drawCore, heal, LEFT_BROKEN, type LeftBroken } from "./faults/ending.ts";
 import type { MembershipOperator } from "./faults/operator.ts";
 import { drawPlan, FAULTS, type FaultName, type FaultPlan, isLate } from "./faults/plan.ts";
+import { canFormSecondCluster, formSecondCluster } from "./faults/second-cluster.ts";
 import { FaultWorld } from "./faults/world.ts";
 
 /** What goes wrong without a moment of its own. */
@@ -18,6 +19,7 @@ const OTHERS = [
   "failpointError",
   "driftingClock",
   "rollingRestart",
+  "secondCluster",
   "refusedDisk",
   "repairedDisk",
 ] as const;
@@ -115,6 +117,16 @@ export class Faults {
       LEFT_BROKEN[how](this.#world, member);
       this.#counts[how] += 1;
     }
+  }
+
+  /** Destroys the cluster, so it follows the checks of a run. @returns whether it took place */
+  async maybeFormSecondCluster(): Promise<boolean> {
+    const cluster = this.#cluster;
+    const isWhole = this.#core?.length === cluster.members.length && canFormSecondCluster(cluster);
+    if (!isWhole || !this.#admits("secondCluster", "")) return false;
+    const prng = seededPrng(this.#plan.endSeed);
+    await formSecondCluster(cluster, this.#world.draw(prng)!, prng);
+    return true;
   }
 
   /** After the {@link end}: the members that have to serve from now on, and to come to hold the same. */

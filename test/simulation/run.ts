@@ -33,6 +33,8 @@ const LEASES_END_ELECTIONS = 4;
 
 /** One run: first anything fails, then nothing does any more, and everything must be as promised. */
 export class Run {
+  /** Members that start from now on belong to another cluster, to which no check applies. */
+  isChecked = false;
   readonly #cluster: Cluster;
   readonly #history = new History();
   readonly #live: LiveChecks;
@@ -70,7 +72,11 @@ export class Run {
     for (const client of this.#clients) client.stop();
     await this.#rest();
     await this.#check();
-    return this.#report();
+    const report = this.#report();
+    this.isChecked = true;
+    const secondCluster = Number(await this.#faults.maybeFormSecondCluster());
+    const faults = { ...report.faults, secondCluster };
+    return { ...report, faults, faultScript: this.#script.faults };
   }
 
   /** Those that are whole in the end. */

@@ -43,16 +43,20 @@ export async function simulate(seed: number, options: RunOptions = {}): Promise<
   takeCoverage(); // A run that failed has left its counts.
   const prng = seededPrng(seed);
   const traceLinesMax = options.traceLinesMax ?? 60;
+  let run: Run | undefined;
   const cluster: Cluster = new Cluster({
     ...drawOptions(seed, prng),
     traceLinesMax,
-    onBooted: (member, node) => live.onBooted(member, node),
+    onBooted: (member, node) => {
+      if (!run?.isChecked) live.onBooted(member, node);
+    },
   });
   const live = new LiveChecks(cluster);
   const script = new FaultScript(options.faults);
   options.onCluster?.(cluster);
   try {
-    return await new Run(cluster, live, prng, script).run();
+    run = new Run(cluster, live, prng, script);
+    return await run.run();
   } catch (error) {
     throw new SimulationFailure(cluster, script.faults, error);
   }

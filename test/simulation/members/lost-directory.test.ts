@@ -2,7 +2,10 @@
 // @module-tag membership
 // @module-tag needs/cpu
 
+import { seededPrng } from "@conclave/base";
+import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { expect, test } from "vitest";
+import { canFormSecondCluster, formSecondCluster } from "../faults/second-cluster.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 /**
@@ -55,3 +58,22 @@ test("members that started empty and have run are not blank, so their removal is
   const blank = small.cluster.members.map(({ node }) => node?.peers.isBlank);
   expect(blank).toEqual([false, false, false]);
 });
+
+test.each(
+  testSeeds(1, 4).flatMap((seed) => ["leader", "follower"].map((role) => ({ role, seed }))),
+)(
+  "a $role keeps exactly its own keys when the others have formed a second cluster (seed $seed)",
+  async ({ role, seed }) => {
+    printReplayOnFailure(seed);
+    const small = new SmallCluster(seed % 4 === 0 ? 5 : 3, seed);
+    const { cluster } = small;
+    await small.until("a whole cluster", () => canFormSecondCluster(cluster));
+    await small.work(5);
+    await small.until("all have the state", () => small.isConsistent);
+    const survivor = cluster.members.find(({ node }) => node?.consensus.raft.role === role)!;
+    const { machine } = survivor.node!.state;
+    const hash = machine.stateHash();
+    await formSecondCluster(cluster, survivor, seededPrng(seed));
+    expect(machine.stateHash()).toBe(hash);
+  },
+);
