@@ -17,6 +17,7 @@ const server = await startServer({
   listenMetricsUrls: HEALTH ? [HEALTH] : [], // /readyz and /livez, for probes
   dataDirectory: DATA ?? { inMemory: true },
   rejoinWithoutData: true,
+  initialRevisionFromClock: true, // fences keep growing if all workers lose their data
   logOutputs: ["stderr"],
   logLevel: "warn", // logs unreachable workers
 });

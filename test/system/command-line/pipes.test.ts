@@ -58,6 +58,16 @@ test("a backup is not mixed with the messages on standard error", async () => {
   expect([code, stdout]).toEqual([2, expect.stringContaining("link is standard error")]);
 });
 
+test.each([
+  { redirection: "> copy 2>&1", code: 2 },
+  { redirection: "2>&1 | cat > copy", code: 2 },
+  { redirection: "> /dev/null 2>&1", code: 0 },
+  { redirection: "> copy 2> messages", code: 0 },
+])("snapshot save - $redirection exits with $code", async ({ redirection, code }) => {
+  const script = `conclave snapshot save - ${redirection}`;
+  expect(await shell(await filledMember(), script)).toMatchObject({ code });
+});
+
 test("a backup fails if its reader exits early", async () => {
   const { code } = await shell(await filledMember(), "conclave snapshot save - | head -c 1");
   expect(code).toBe(141);

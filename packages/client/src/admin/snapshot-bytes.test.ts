@@ -4,7 +4,7 @@
 import { Status } from "@conclave/base";
 import { Maintenance } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { connect } from "../connect.ts";
 import { grpcTransport } from "../grpc-js/index.ts";
 import { LoopbackServer, streamHandler } from "../testing/loopback-server.ts";
@@ -36,17 +36,51 @@ test.each(transports)(
   },
 );
 
-test("a snapshot does not require a leader", async () => {
-  await using server = new LoopbackServer();
-  let needsLeader: string | undefined;
+/** A member whose snapshot says whether it has a leader. */
+async function startMember(hasLeader: boolean): Promise<string> {
+  const server = new LoopbackServer();
+  onTestFinished(() => server[Symbol.asyncDispose]());
   server.rpc.stream(Maintenance.Snapshot.path, (stream) => {
-    needsLeader = stream.metadata.get("hasleader");
-    stream.end(Status.OK);
+    if (hasLeader || stream.metadata.get("hasleader") === undefined) {
+      const blob = Buffer.from(hasLeader ? "current" : "old");
+      stream.send(Maintenance.Snapshot.response.encode({ blob }));
+      stream.end(Status.OK);
+    } else stream.end(Status.UNAVAILABLE, EtcdErrors.noLeader.message);
     return streamHandler({});
   });
-  await using client = await connect(await server.start());
-  for await (const _ of await client.admin.snapshot());
-  expect(needsLeader).toBeUndefined();
+  return server.start();
+}
+
+async function textOf(chunks: AsyncIterable<Uint8Array>): Promise<string> {
+  let text = "";
+  for await (const chunk of chunks) text += Buffer.from(chunk);
+  return text;
+}
+
+test.each(transports)(
+  "a snapshot comes from the only endpoint with a leader, over %s",
+  async (_, options) => {
+    const endpoints = await Promise.all([false, false, true].map(startMember));
+    await using client = await connect(endpoints, options);
+    for (const _ of endpoints) expect(await textOf(await client.admin.snapshot())).toBe("current");
+  },
+);
+
+test("a snapshot does not require a leader, but warns without one", async () => {
+  using warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  await using client = await connect(await startMember(false));
+  expect(await textOf(await client.admin.snapshot())).toBe("old");
+  expect(warnings.mock.calls).toEqual([
+    [expect.stringContaining("may be old"), { code: "CONCLAVE_SNAPSHOT" }],
+  ]);
+}, 30_000);
+
+test("a snapshot can be cancelled while it waits for a leader", async () => {
+  await using client = await connect(await startMember(false));
+  const stop = new AbortController();
+  setTimeout(() => stop.abort(), 50);
+  const reading = textOf(await client.admin.snapshot({ signal: stop.signal }));
+  await expect(reading).rejects.toMatchObject({ code: "CANCELLED" });
 });
 
 test("a snapshot whose token expired is retried with a new token", async () => {

@@ -508,3 +508,22 @@ describe("a state request", () => {
     expect(ask(PeerPath.stateWanted, NO_MORE)[0]).toBe(Status.INVALID_ARGUMENT);
   });
 });
+
+test.each([
+  PeerPath.forward,
+  PeerPath.snapshot,
+  PeerPath.state,
+  PeerPath.checkpoints,
+  PeerPath.changeMembership,
+  PeerPath.leaseRenew,
+  PeerPath.probe,
+])("%s is refused for a start that is not approved", (path) => {
+  const { clock, channel } = peerPort();
+  const metadata = { ...HEADERS, [PeerHeader.boot]: formatId(UNAPPROVED_BOOT) };
+  const statuses: CallStatus[] = [];
+  channel.unary(path, sealFrame(encodeNumbers(1)), { metadata }, (status) => statuses.push(status));
+  clock.advance(100);
+  expect(statuses).toMatchObject([
+    { code: Status.FAILED_PRECONDITION, message: expect.stringContaining("not approved") },
+  ]);
+});

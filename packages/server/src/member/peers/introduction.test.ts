@@ -314,3 +314,43 @@ test.each([
   const reason = await peer.checkIntroduction(3n, request as unknown as IntroductionRequest);
   expect(new MemberRejected(3n, reason ?? "").hasLostDirectory).toBe(lost);
 });
+
+describe("the messages of a known member", () => {
+  const NEXT = { ...REQUEST, boots: 4, nonce: 40n, earlier: [30n] };
+
+  async function knowing() {
+    const clock = new VirtualClock();
+    const known = await peer().start();
+    await known.checkIntroduction(MEMBER, REQUEST);
+    /** @returns how many messages of the next start were admitted */
+    const hear = (count: number, pauseMs: number): number =>
+      Array.from({ length: count }).filter(() => {
+        clock.advance(pauseMs);
+        return known.admits(MEMBER, NEXT.nonce, clock);
+      }).length;
+    return { known, hear };
+  }
+
+  test("are admitted once its start is approved", async () => {
+    const { known, hear } = await knowing();
+    expect(hear(1_000, 0)).toBe(0);
+    await known.checkIntroduction(MEMBER, NEXT);
+    expect(hear(1, 0)).toBe(1);
+  });
+
+  test("are never admitted after its rejection", async () => {
+    const { known, hear } = await knowing();
+    await known.checkIntroduction(MEMBER, { ...NEXT, directory: 8n });
+    expect(hear(1_000, 100)).toBe(0);
+  });
+
+  test("are admitted if one link keeps delivering them without an introduction", async () => {
+    const { known, hear } = await knowing();
+    for (let links = 0; links < 10; links += 1) {
+      known.onLink(MEMBER, NEXT.nonce);
+      expect(hear(1, 60_000) + hear(15, 100)).toBe(0);
+    }
+    hear(15, 100);
+    expect(hear(10, 100)).toBe(10);
+  });
+});

@@ -35,7 +35,10 @@ export function openDirectory(
   });
 }
 
-function storageOptions(disk: MemoryDisk, clock: VirtualClock): Omit<StorageOptions, "onFatal"> {
+export function storageOptions(
+  disk: MemoryDisk,
+  clock: VirtualClock,
+): Omit<StorageOptions, "onFatal"> {
   return {
     identity: { clusterId: 0xc1n, memberId: 0xa1n, name: "one", members: MEMBERS },
     clock,

@@ -1,0 +1,54 @@
+// @module-tag backup
+// @module-tag needs/processes
+
+import { readdir } from "node:fs/promises";
+import { expect, test, vi } from "vitest";
+import { type Logger, silentLogger } from "../observe/logger.ts";
+import { clusterOf } from "../testing/restorable-cluster.ts";
+import { runConclave } from "../testing/run-conclave.ts";
+
+vi.setConfig({ testTimeout: 120_000 });
+const POLL = { timeout: 60_000, interval: 100 };
+
+test("the command warns from the moment that the majority is lost, and still saves", async () => {
+  const cluster = await clusterOf(3);
+  const save = () =>
+    runConclave("--endpoints", cluster.clientUrl(0), "snapshot", "save", cluster.backup);
+  expect(await save()).toMatchObject({ code: 0, errors: "" });
+  await cluster.stop([1, 2]);
+  expect(await save()).toMatchObject({ code: 0, errors: expect.stringContaining("may be old") });
+  await cluster.conclave("snapshot", "status", cluster.backup);
+});
+
+test("a scheduled backup without a leader warns, and a restore prefers an earlier one with more writes", async () => {
+  const cluster = await clusterOf(3);
+  const snapshotDirectory = `${cluster.directory}/backups`;
+  const options = { snapshotDirectory, snapshotScheduleMs: 300, snapshotKeep: 2 };
+  const lines: string[] = [];
+  const log = (message: string): void => void lines.push(message);
+  const logger: Logger = { ...silentLogger, info: log, warn: log, with: () => logger };
+  await cluster.stop([2]);
+  await cluster.stop([0]);
+  await cluster.start([0]);
+  const revision = await cluster.fence();
+  await cluster.stop([0]);
+  await (await cluster.launch(0, options, logger)).ready;
+  await expect.poll(() => lines.join(), POLL).toMatch(/backup written/);
+  expect(lines.join()).not.toMatch(/may be old/);
+  await cluster.stop();
+
+  lines.length = 0;
+  await cluster.launch(2, options, logger);
+  await expect.poll(() => lines.join(), POLL).toMatch(/may be old.*backup written/);
+  await cluster.stop();
+  expect((await readdir(snapshotDirectory)).join()).toMatch(/m0-.*m2-/);
+  const target = `${cluster.directory}/restored`;
+  const { output } = await runConclave(
+    "snapshot",
+    "restore",
+    snapshotDirectory,
+    "--data-dir",
+    target,
+  );
+  expect(output).toContain(`up to revision ${revision}:`);
+});
