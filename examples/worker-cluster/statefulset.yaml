@@ -66,6 +66,6 @@ spec:
             - { name: data, mountPath: /data }
       volumes:
         # Deleted with the pod. A rescheduled worker starts without data.
-        # If fences protect an external resource, use volumeClaimTemplates instead.
+        # If the keys must survive the loss of most pods, use volumeClaimTemplates instead.
         - name: data
           emptyDir: {}
