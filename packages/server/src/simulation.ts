@@ -46,4 +46,5 @@ export {
 export type { LevelBatch, LevelDatabase } from "./storage/state/level-database.ts";
 export { LevelStore } from "./storage/state/level-store.ts";
 export type { DurableStateStore, StateSnapshot } from "./storage/state/state-store.ts";
+export { dropStoredDigests } from "./storage/state/write-chain.ts";
 export { TokenFile } from "./storage/token-file.ts";

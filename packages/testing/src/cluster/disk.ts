@@ -4,6 +4,7 @@ import {
   type CrashMode,
   DAMAGED_SUFFIX,
   DiskImage,
+  dropStoredDigests,
   knownPeersFile,
   MemberStorage,
   membersOfState,
@@ -13,7 +14,6 @@ import {
   type StoragePlace,
   TokenFile,
 } from "@conclave/server/simulation";
-import { META, withoutDigest } from "@conclave/state-machine";
 import type { IncarnationClock } from "./clock.ts";
 import type { Steps } from "./failpoints.ts";
 import {
@@ -88,8 +88,6 @@ export class MemberDisk {
   #medium: Medium = emptyMedium();
   #mountedState: MountedState | null = null;
   #hasDroppedState = false;
-  /** From {@link damageState} until the stored digest, which would reveal it, is gone. */
-  #isAltered = false;
 
   constructor(prng: Prng, speed: DiskSpeed, steps: Steps) {
     this.#prng = prng;
@@ -107,7 +105,6 @@ export class MemberDisk {
     this.#mountedState = { ...mounted, store: null };
     let store = damage === null ? await SteppedStore.open(database, settings) : null;
     this.#mountedState = { ...mounted, store };
-    if (store !== null && this.#isAltered) await this.#dropDigest(store);
     const memory = this.troubles.over(log);
     for (const directory of [LOG_DIRECTORY, RECORD_DIRECTORY]) {
       if (!log.hasDirectory(directory)) await memory.makeDirectory(directory);
@@ -235,17 +232,9 @@ export class MemberDisk {
   damageState(damage: (records: Map<string, Uint8Array>) => void): void {
     assert(this.#mountedState === null, "cannot damage a disk that is in use");
     const records = new Map(this.#medium.state);
+    dropStoredDigests(records);
     damage(records);
     this.#medium = { ...this.#medium, state: records };
-    this.#isAltered = true;
-  }
-
-  async #dropDigest(store: SteppedStore): Promise<void> {
-    const applied = store.get(META.applied);
-    if (applied !== undefined) store.put(META.applied, withoutDigest(applied));
-    store.seal(store.appliedIndex);
-    await store.sync();
-    this.#isAltered = false;
   }
 
   #unmount(log: DiskImage): void {

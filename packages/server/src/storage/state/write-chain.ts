@@ -1,5 +1,11 @@
 import type { LogIndex } from "@conclave/raft";
-import { META, REVISION_KEY_BYTES, revisionKey, TABLE } from "@conclave/state-machine";
+import {
+  META,
+  REVISION_KEY_BYTES,
+  revisionKey,
+  TABLE,
+  withoutDigest,
+} from "@conclave/state-machine";
 import { StateCorruption } from "../disk/errors.ts";
 import { readUint53, writeUint53 } from "../log/wal-format.ts";
 import type { LevelBatch, LevelDatabase } from "./level-database.ts";
@@ -116,6 +122,15 @@ function decodeTrace(write: number, value: Uint8Array): WriteTrace | null {
   if (milestone !== null && !isMilestone(milestone)) return null;
   const applied = bytes.length > appliedAt ? bytes.subarray(appliedAt) : null;
   return { write, appliedIndex, marker, milestone, applied };
+}
+
+/** For the simulator: removes the digests from the traces among the records of a database. */
+export function dropStoredDigests(records: Map<string, Uint8Array>): void {
+  for (const [key, value] of records) {
+    const trace = key.startsWith(MARKER_PREFIX) || isMilestone(key) ? decodeTrace(0, value) : null;
+    if (!trace?.applied) continue;
+    records.set(key, encodeTrace({ ...trace, applied: withoutDigest(trace.applied) }));
+  }
 }
 
 function numberText(write: number): string {
