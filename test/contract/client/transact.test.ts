@@ -2,7 +2,7 @@
 // @module-tag needs/node
 // @module-tag needs/servers
 
-import { type Client, ConclaveError } from "@conclave/client";
+import { type Client, ConclaveError, op, type Transaction } from "@conclave/client";
 import { expect, expectTypeOf, test } from "vitest";
 import { z } from "zod";
 import { clientsOf } from "../../support/client-support.ts";
@@ -292,6 +292,43 @@ describeEachServer(
       await eventually(async () =>
         expect(await other.kv.count("conclave.transact/turn/hot/")).toBe(0),
       );
+    });
+
+    test("two puts of a key leave the same lease in one transaction as outside it", async () => {
+      const client = await clients.connect();
+      const { leaseId: stored } = await client.leases.grant("5m");
+      const { leaseId } = await client.leases.grant("5m");
+      const choices = [{}, { leaseId }, { keepLease: true }];
+      const leaseAfter = async (write: () => Promise<unknown>) => {
+        await client.kv.put("k", "", { leaseId: stored });
+        await write();
+        return (await client.kv.get("k"))?.leaseId;
+      };
+      for (const pair of choices.flatMap((first) => choices.map((second) => [first, second]))) {
+        const expected = await leaseAfter(async () => {
+          for (const options of pair) await client.kv.put("k", "", options);
+        });
+        const put = (tx: Transaction) => pair.map((options) => tx.put("k", "", options));
+        const add = (tx: Transaction) => pair.map((options) => tx.add(op.put("k", "", options)));
+        expect(await leaseAfter(() => client.transact(put))).toBe(expected);
+        expect(await leaseAfter(() => client.transact(add))).toBe(expected);
+      }
+      await client.transact((tx) => {
+        tx.put("new", "", { leaseId });
+        tx.put("new", "", { keepLease: true });
+      });
+      expect((await client.kv.get("new"))?.leaseId).toBe(leaseId);
+      const replace = (tx: Transaction): void => {
+        tx.delete("k");
+        tx.put("k", "", { keepLease: true });
+      };
+      expect(await leaseAfter(() => client.transact(replace))).toBe(stored);
+    });
+
+    test("the error of a transaction that is too large names opsMax", async () => {
+      const client = await clients.connect();
+      const running = client.transact((tx) => [tx.put("a", ""), tx.put("b", "")], { opsMax: 2 });
+      await expect(running).rejects.toThrow("needs 3 operations, but opsMax is 2");
     });
 
     test("a closed client leaves no markers behind", async () => {

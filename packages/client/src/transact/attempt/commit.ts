@@ -298,7 +298,9 @@ export function assertFits(
   };
   for (const [what, count] of Object.entries(counts)) {
     if (count <= opsMax) continue;
-    const message = `the transaction needs ${count} ${what}, but the server accepts at most ${opsMax}`;
+    const message =
+      `the transaction needs ${count} ${what}, but opsMax is ${opsMax}; ` +
+      "use fewer keys, or raise that option up to the servers' --max-txn-ops";
     throw new ConclaveError("TOO_LARGE", "not-applied", message);
   }
 }

@@ -1,4 +1,5 @@
 import { type ByteString, byteStringOf, bytesOf } from "@conclave/base";
+import type { PutRequestInit } from "@conclave/wire";
 import { must, requireAwait } from "../../arguments/arguments.ts";
 import { ConclaveError, hasCode } from "../../errors/errors.ts";
 import { ONCE, warn } from "../../errors/warn.ts";
@@ -18,6 +19,15 @@ interface Write {
 
 /** The pending writes of an attempt. The last write to each key wins. */
 class WriteSet extends Map<ByteString, Write> {
+  /** After an earlier put, `keepLease` refers to the lease of that put, not to the stored one. */
+  put(key: ByteString, bytes: Uint8Array, options: PutOptions): void {
+    const earlier = this.get(key);
+    if (earlier?.bytes && options.keepLease && !options.leaseId) {
+      const { leaseId = 0n, keepLease = false } = earlier.options;
+      this.set(key, { bytes, options: { ...options, leaseId, keepLease } });
+    } else this.set(key, { bytes, options });
+  }
+
   ops(): Op<unknown>[] {
     return [...this].map(([byteString, { bytes, options }]) => {
       const key = bytesOf(byteString);
@@ -217,7 +227,7 @@ export class Transaction {
   ): void {
     this.#assertOpen();
     const encoded = isTypedKey(key) ? key.encode(value) : (value as Bytes);
-    this.writes.set(idOf(key), { bytes: bytesFrom(encoded), options });
+    this.writes.put(idOf(key), bytesFrom(encoded), options);
   }
 
   /** Deletes a key when the transaction commits. @throws ConclaveError CLOSED */
@@ -235,9 +245,8 @@ export class Transaction {
     const put =
       typeof prepared?.request === "function" && prepared.request(NO_NAMESPACE).requestPut;
     must(!!put, "prepared", "a write created with op.put() or queue.op()", prepared);
-    const { key, value, lease } = put as { key: Uint8Array; value: Uint8Array; lease?: bigint };
-    const options = lease === undefined ? {} : { leaseId: lease };
-    this.writes.set(idOf(key), { bytes: bytesFrom(value), options });
+    const { key, value, lease = 0n, ignoreLease = false } = put as PutRequestInit;
+    this.writes.put(idOf(key!), bytesFrom(value!), { leaseId: lease, keepLease: ignoreLease });
   }
 
   /**
