@@ -25,7 +25,8 @@ describeEachServer(
       }).then(() => other.transact((tx) => tx.put("r/new", "")));
       const body = async (tx: Transaction): Promise<void> => {
         tx.put("count", `${(await tx.getAll({ prefix: "r/" })).length}`);
-        if (tx.attempt < 4) return void (await client.kv.put("r/old", ""));
+        const outpace = () => Promise.all([1, 2, 3].map(() => client.kv.put("r/old", "")));
+        if (tx.attempt < 4) return void (await outpace());
         onTurn();
         await eventually(() => expect(watches).toHaveBeenCalled());
       };

@@ -13,6 +13,7 @@ import {
   hangIn,
   increment,
   inSimulation,
+  outpace,
   RESERVED,
   repeat,
   silenceWarnings,
@@ -112,8 +113,8 @@ describe("a slow transaction commits", () => {
       const run = async (client: Client, at: number): Promise<number> => {
         await sim.sleep(500 * at);
         const body: Body = async (tx) => {
-          await tx.get("hot");
-          await (tx.attempt < 4 ? client.kv.put(`plain/${at}`, "") : client.sleep(4_500));
+          await tx.get(["hot", `plain/${at}`]);
+          await (tx.attempt < 4 ? outpace(client, `plain/${at}`) : client.sleep(4_500));
           tx.put(`plain/${at}`, "");
         };
         const retry = { escalateAfter: 1, lock: `lock-${at}` };
@@ -180,7 +181,7 @@ describe("a turn", () => {
       await hangIn(sim.client(), ATTEMPT_IN_TURN);
       const body: Body = async (tx) => {
         await tx.get(["hot", "plain"]);
-        await client.kv.put("plain", "");
+        await outpace(client, "plain");
         tx.put("plain", "");
       };
       client.transact(body).catch(() => {});
@@ -223,7 +224,11 @@ describe("a turn", () => {
       expect(await other.transact(body)).toMatchObject({ attempts: 1 });
     }));
 
-  test.each(["its own", "another"])("that cannot succeed leaves %s client half the time", (whose) =>
+  test.each([
+    ["its own", 100],
+    ["another", 100],
+    ["another", 4_000],
+  ])("that cannot succeed hardly delays %s client, with a body of %i ms", (whose, bodyMs) =>
     inSimulation(async (sim) => {
       const client = sim.client();
       const other = whose === "another" ? sim.client() : client;
@@ -231,11 +236,53 @@ describe("a turn", () => {
       const doomed: Body = async (tx) => {
         await tx.get("plain");
         await client.kv.put("plain", "");
-        await slowly(client, 100)(tx);
+        await slowly(client, bodyMs)(tx);
       };
-      await expect(client.transact(doomed, { timeout: "60s" })).rejects.toThrow("took longer");
+      const options = { timeout: "17s", retry: { escalateAfter: 1 } } as const;
+      await expect(client.transact(doomed, options)).rejects.toThrow("took longer");
       const timesMs = await stop();
-      expect(timesMs.reduce((sum, ms) => sum + (ms > 500 ? ms : 0), 0)).toBeLessThan(33_000);
+      expect(Math.max(...timesMs)).toBeLessThan(700);
+      expect(timesMs.reduce((sum, ms) => sum + (ms > 100 ? ms : 0), 0)).toBeLessThan(3_000);
+    }),
+  );
+
+  test("ends when its client closes, although its body is still running", () =>
+    inSimulation(async (sim) => {
+      const [holder, other] = [sim.client(), sim.client()];
+      await hangIn(holder, ATTEMPT_IN_TURN);
+      expect(await other.kv.count(RESERVED)).toBe(1);
+      await holder.close();
+      expect(await other.kv.count(RESERVED)).toBe(0);
+    }));
+
+  test.each([
+    [{}, 1_900, 2_100],
+    [{ timeout: "1s" }, 50, 200],
+    [{ retry: { retries: 7 } }, 0, 100],
+  ] as const)("follows narrow losses with %j after %i to %i ms", (options, fromMs, toMs) =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      let lockedAtMs = 0;
+      const body = async (tx: Transaction): Promise<number> => {
+        await increment(tx, "hot");
+        if ((await client.kv.count(RESERVED)) === 0) await client.kv.put("hot", "0");
+        if (tx.attempt === ATTEMPT_IN_TURN - 1) lockedAtMs = sim.nowMs;
+        return sim.nowMs - lockedAtMs;
+      };
+      const { value } = await client.transact(body, options);
+      expect(value).toBeGreaterThan(fromMs);
+      expect(value).toBeLessThan(toMs);
+    }),
+  );
+
+  test.each(["holds", "respects"])("works with the SDK of 0.9.0, which %s it", (role) =>
+    inSimulation(async (sim) => {
+      const pair = [sim.clientOfType(releasedClient("0.9.0")), sim.client()];
+      const [client, other] = (role === "holds" ? pair : pair.reverse()) as [Client, Client];
+      const stop = repeat(sim, () => other.transact((tx) => increment(tx, "hot")));
+      const { attempts } = await client.transact(slowly(client, 300), { timeout: "10s" });
+      expect(attempts).toBe(ATTEMPT_IN_TURN);
+      await stop();
     }),
   );
 
@@ -258,11 +305,11 @@ describe("a turn", () => {
       const inner: Body = async (tx) => {
         await tx.get("hot");
         await increment(tx, "busy");
-        if (tx.attempt < ATTEMPT_IN_TURN) await client.kv.put("busy", "0");
+        if (tx.attempt < ATTEMPT_IN_TURN) await outpace(client, "busy");
       };
       const outer: Body = async (tx) => {
         await increment(tx, "hot");
-        await (tx.attempt < ATTEMPT_IN_TURN ? client.kv.put("hot", "0") : client.transact(inner));
+        await (tx.attempt < ATTEMPT_IN_TURN ? outpace(client, "hot") : client.transact(inner));
       };
       expect(await durationOf(sim, client.transact(outer))).toBeLessThan(2_000);
     }));
@@ -283,7 +330,7 @@ describe("a turn", () => {
       });
       const body: Body = async (tx) => {
         await increment(tx, "hot");
-        if (tx.attempt < ATTEMPT_IN_TURN) await observer.kv.put("hot", "0");
+        if (tx.attempt < ATTEMPT_IN_TURN) await outpace(observer, "hot");
       };
       expect(await durationOf(sim, client.transact(body))).toBeLessThan(2_000);
       expect(isLost).toBe(true);
@@ -296,7 +343,7 @@ describe("a turn", () => {
       const running = client.transact(async (tx) => {
         if ((await tx.get("hot")) === "go") return;
         if (tx.attempt === ATTEMPT_IN_TURN) throw tx.wait();
-        await other.kv.put("hot", "");
+        await outpace(other, "hot");
         tx.put("hot", "");
       });
       await sim.sleep("1s");
@@ -333,6 +380,31 @@ describe("transactions of one client", () => {
       await Promise.allSettled(times(100, () => client.transact(body, { timeout: "2s" })));
       expect(body.mock.calls.length).toBeLessThanOrEqual(200);
     }));
+
+  test.each(["its own", "another"])("do not wait for other keys' slow body in %s client", (whose) =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      const update = (...keys: string[]) =>
+        client.transact((tx) => Promise.all(keys.map((key) => increment(tx, key))));
+      const losesOnce: Body = async (tx) => {
+        await Promise.all([increment(tx, "hot"), increment(tx, "b")]);
+        if (tx.attempt === 1) await client.kv.put("b", "0");
+      };
+      if (whose === "another") await hangIn(sim.client(), ATTEMPT_IN_TURN, () => sim.sleep("3s"));
+      else {
+        void client.transact(slowly(client, 3_000));
+        await sim.sleep(100);
+        await Promise.all([update("hot"), sim.sleep(3_100)]);
+      }
+      const blocked = durationOf(sim, Promise.all(times(5, () => client.transact(losesOnce))));
+      await sim.sleep(300);
+      for (let nth = 0; nth < 5; nth += 1) {
+        const others = Promise.all([update("b", "c"), update("b", "c"), update("c", "d")]);
+        expect(await durationOf(sim, others)).toBeLessThan(200);
+      }
+      expect(await blocked).toBeGreaterThan(2_000);
+    }),
+  );
 
   test("queue for a range from which each takes the first key", () =>
     inSimulation(async (sim) => {

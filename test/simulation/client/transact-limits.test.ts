@@ -11,6 +11,7 @@ import {
   hangIn,
   increment,
   inSimulation,
+  outpace,
   silenceWarnings,
   times,
 } from "./transact-support.ts";
@@ -108,7 +109,7 @@ describe.each([
       const running = client.transact(
         async (tx) => {
           await increment(tx, "hot");
-          if (tx.attempt < 4) await client.kv.put("hot", "0");
+          if (tx.attempt < 4) await outpace(client, "hot");
         },
         { retry: { lock: "own", escalateAfter: 1 }, ...TIMEOUT },
       );

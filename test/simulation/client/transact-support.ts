@@ -4,7 +4,7 @@ import { type Simulation, simulate } from "@conclave/testing";
 import { onTestFinished, vi } from "vitest";
 
 export const RESERVED = "conclave.transact/reserved/";
-/** Six conflicts lead to the lock, and the seventh to a turn. */
+/** Six conflicts lead to the lock, and the seventh to a turn if the transaction is outpaced. */
 export const ATTEMPT_IN_TURN = 8;
 
 export const inSimulation = (body: (sim: Simulation) => Promise<void>): Promise<void> =>
@@ -16,6 +16,10 @@ export const times = <Item>(length: number, make: (at: number) => Item): Item[] 
 export async function increment(tx: Transaction, key: string, amount = 1): Promise<void> {
   tx.put(key, `${Number(await tx.get(key)) + amount}`);
 }
+
+/** Writes a key so often that a running transaction that has read it counts as starving. */
+export const outpace = (client: Client, key: string): Promise<unknown> =>
+  Promise.all(times(3, () => client.kv.put(key, "0")));
 
 /** Takes one from a stock, and waits while there is none. */
 export async function takeOne(tx: Transaction, key = "stock"): Promise<void> {
@@ -64,7 +68,7 @@ export async function hangIn(
   const body = async (tx: Transaction): Promise<unknown> => {
     await increment(tx, "hot");
     await tx.get("latch");
-    if (tx.attempt < attempt) return await client.kv.put("hot", "0");
+    if (tx.attempt < attempt) return await outpace(client, "hot");
     hanging.resolve();
     return await step();
   };

@@ -100,6 +100,7 @@ class Attempts {
         this.#signal.throwIfAborted();
         const reader = new SnapshotReader(this.#context, this.#settings, this.#signal, known);
         const tx = new Transaction(attempt, reader);
+        this.#contention.onAttempt(tx, reader);
         const startMs = clock.nowMs();
         const run = await this.#runBody(tx, body);
         const isTooSlow = clock.nowMs() - startMs >= TURN_MS_MAX;
@@ -196,7 +197,8 @@ class Attempts {
     }
     this.#retriesLeft -= 1;
     const attemptMs = this.#context.runtime.clock.nowMs() - startMs;
-    return (await this.#contention.maybeWait({ tx, key, isTooSlow, attemptMs })) ? null : now;
+    const conflict = { tx, key, now, isTooSlow, attemptMs };
+    return (await this.#contention.maybeWait(conflict)) ? null : now;
   }
 
   /** Waits for a condition. @returns the new state of what the attempt has read */

@@ -13,3 +13,7 @@ export function footprintOf(reads: ReadSet, further: Iterable<ByteString> = []):
   const all = [...new Set([...reads.pairs.keys(), ...further])];
   return { keys: all.filter((key) => !prefixes.some((each) => key.startsWith(each))), prefixes };
 }
+
+export function isIn({ keys, prefixes }: Footprint, key: ByteString): boolean {
+  return keys.includes(key) || prefixes.some((prefix) => key.startsWith(prefix));
+}

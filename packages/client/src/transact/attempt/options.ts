@@ -67,7 +67,7 @@ export interface TransactRetryOptions {
   readonly attempts?: number;
   /**
    * What to do after `escalateAfter` conflicts. `"lock"`, the default, acquires a lock for the
-   * remaining attempts. After one more conflict, other transactions wait for this one, for up to
+   * remaining attempts. If it keeps losing, other transactions wait for this one, for up to
    * 5 s at a time, or less if they have `retries` or a `timeout`.
    * `"never"` keeps retrying without either.
    */

@@ -9,6 +9,8 @@ import type { ResolvedTransactOptions } from "./options.ts";
 /** A pair that a transaction has read. */
 export interface Seen extends Encoded {
   readonly modRevision: number;
+  /** Unknown for a cached pair. */
+  readonly version?: number;
 }
 
 /** The state, at one revision, of the keys and ranges that were read. */
@@ -137,6 +139,16 @@ export class ReadSet {
       prefixes.map((prefix, at) => [prefix, results[keys.length + at]?.items ?? []]),
     );
     return { revision, pairs, ranges };
+  }
+
+  /** The most writes that one of the keys is known to have had until a later snapshot. */
+  writesUntil(snapshot: Snapshot): number {
+    let most = 0;
+    for (const [key, pair] of this.pairs) {
+      const [before, after] = [pair === null ? 0 : pair.version, snapshot.pairs.get(key)?.version];
+      if (before !== undefined && after !== undefined) most = Math.max(most, after - before);
+    }
+    return most;
   }
 
   /** The first key that differs in a later snapshot, or null. */

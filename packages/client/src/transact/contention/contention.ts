@@ -7,11 +7,13 @@
  * | one conflict | queues in its client | the client's transactions that update the same key |
  * | further conflicts | backs off | |
  * | `escalateAfter` | queues for a lock | other transactions that have escalated on that key |
- * | one more | takes a turn: it reserves its keys | every transaction that writes one of them |
+ * | starving | takes a turn: it reserves its keys | every transaction that writes one of them |
  *
  * The lock alone would not stop a transaction that never loses. Turns alone would make every
  * contender read the reservations of all others. No step lets one transaction delay another for
  * longer than `TURN_MS_MAX`, and {@link Patience} ends the waits of one that has limits.
+ *
+ * Check any change with `test/simulation/client/contention`, which compares it with the releases.
  */
 import { type ByteString, utf8ByteString } from "@conclave/base";
 import { onAbort, orAborted, pause } from "../../async/abort.ts";
@@ -19,12 +21,12 @@ import type { ClientContext } from "../../context.ts";
 import type { Lock } from "../../locks/locks.ts";
 import { Backoff } from "../../runtime/retry.ts";
 import type { CommitRequest, CommitResult } from "../attempt/commit.ts";
-import { footprintOf } from "../attempt/footprint.ts";
+import { type Footprint, footprintOf } from "../attempt/footprint.ts";
 import type { Nesting } from "../attempt/nesting.ts";
 import type { ResolvedTransactOptions } from "../attempt/options.ts";
+import type { Snapshot, SnapshotReader } from "../attempt/reads.ts";
 import type { Transaction } from "../attempt/transaction.ts";
 import { lockNameOf, maybeAcquire } from "./escalation-lock.ts";
-import { TURN_MS_MAX } from "./limits.ts";
 import { LocalOrder, type Place } from "./local-order.ts";
 import { type Patience, TIMEOUT_PARTS } from "./patience.ts";
 import { Reservations } from "./reservations.ts";
@@ -33,11 +35,19 @@ import { Turn } from "./turn.ts";
 /** The initial backoff delay. The first retry has no delay. */
 const PAUSE_MIN_MS = 4;
 const NO_JITTER = { nextUint32: () => 0xffff_ffff };
+/** Writes to one key during an attempt, which show that its rivals are much faster. Count. */
+const OUTPACED_WRITES = 3;
+/** How long a transaction that may only be unlucky retries under the lock, before its turn. ms */
+const UNLUCKY_MS_MAX = 2_000;
+/** The same after a tenth of its timeout. ms */
+const HURRIED_MS_MAX = 100;
 
 export interface Conflict {
   readonly tx: Transaction;
   /** A key that has changed, if one is known. */
   readonly key: ByteString | null;
+  /** The current state of what the attempt has read, if it is known. */
+  readonly now: Snapshot | null;
   /** Whether the body ran for longer than a turn, which would then only delay others. */
   readonly isTooSlow: boolean;
   readonly attemptMs: number;
@@ -53,10 +63,13 @@ export class Contention {
   readonly #order: LocalOrder;
   readonly #backoff: Backoff;
   #conflicts = 0;
-  /** Never replaced, or a transaction that cannot win would keep delaying its client. */
+  #hasRetriedAtOnce = false;
+  /** Kept after it expires, or a transaction that cannot win would keep delaying its client. */
   #place: Place | null = null;
   #hasEscalated = false;
   #lock: Lock | null = null;
+  /** When it counts as starving. Infinity until it has lost under the lock. */
+  #starvesAtMs = Number.POSITIVE_INFINITY;
   /** The latest turn, which may have ended. */
   #turn: Turn | null = null;
 
@@ -79,7 +92,7 @@ export class Contention {
 
   /** Whether other transactions may be waiting for this one. */
   get isAhead(): boolean {
-    return this.#place?.state === "first" || this.#hasEscalated;
+    return this.#place?.state === "running" || this.#hasEscalated;
   }
 
   /** See {@link Turn.rank}. */
@@ -87,34 +100,44 @@ export class Contention {
     return this.#turn?.rank ?? Number.POSITIVE_INFINITY;
   }
 
+  onAttempt({ reads }: Transaction, reader: SnapshotReader): void {
+    this.#turn?.onAttempt({ reads, reader });
+  }
+
   /** Whether to drop the attempt, because it would overtake transactions of its client. */
   mustQueue(tx: Transaction): boolean {
-    return !this.#order.isEmpty && this.#mayQueue && this.#order.hasAny(updatedBy(tx));
+    return !this.#order.isEmpty && this.#mayQueue && this.#order.isTaken(updatedBy(tx));
   }
 
   /** Commits after the turns of other transactions on the written keys. */
   commit(tx: Transaction, request: CommitRequest): Promise<CommitResult> {
     const rank = Math.min(this.rank, this.#nesting.outerRank);
-    const contender = { keys: [...tx.writes.keys()], rank, patience: this.#patience };
+    const onWait = () => this.#stepAside();
+    const contender = { keys: [...tx.writes.keys()], rank, patience: this.#patience, onWait };
     return this.#context.singleton(Reservations).commit(request, contender, this.#signal);
   }
 
   /** Waits until the next attempt should start. @returns false if there was no wait */
   async maybeWait(conflict: Conflict): Promise<boolean> {
+    const { tx, key, attemptMs } = conflict;
     this.#conflicts += 1;
-    if (this.#mayQueue) this.#place = this.#order.maybeJoin(updatedBy(conflict.tx));
+    if (this.#mayQueue) this.#place = this.#order.maybeJoin(updatedBy(tx), attemptMs);
     const place = this.#place;
     if (place?.state === "waiting") {
-      const hurry = () => this.#order.leaveIfSlow(place, TIMEOUT_PARTS - 1, conflict.attemptMs);
+      const hurry = () => this.#order.leaveIfSlow(place, TIMEOUT_PARTS - 1);
       const stop = onAbort(this.#patience.signal, hurry);
       await orAborted(place.ready.promise, this.#signal).finally(stop);
       return true;
     }
-    if (this.#conflicts === 1) return false;
-    if (this.#conflicts <= this.#settings.escalateAfter) return await this.#backOff();
-    const turn = this.#hasEscalated && !conflict.isTooSlow ? this.#currentTurn() : null;
-    if (turn !== null) return await this.#reserve(turn, conflict.tx);
-    return this.#lock === null && (await this.#escalate(conflict.key));
+    if (this.#conflicts <= this.#settings.escalateAfter) {
+      if (this.#hasRetriedAtOnce) return await this.#backOff();
+      this.#hasRetriedAtOnce = true;
+      return false;
+    }
+    this.#turn?.onLoss(key, this.#footprintOf(tx));
+    const turn = this.#needsTurn(conflict) ? this.#currentTurn() : null;
+    if (turn !== null) return await this.#reserve(turn, tx);
+    return this.#lock === null && (await this.#escalate(key));
   }
 
   /** Without this, the queued transactions would report an outage one after another. */
@@ -124,7 +147,10 @@ export class Contention {
 
   /** Lets other transactions continue. @returns undefined if that needs no request */
   end(): Promise<unknown> | undefined {
-    if (this.#place !== null) this.#order.leave(this.#place);
+    if (this.#place !== null) {
+      if (this.#signal.aborted) this.#order.abandon(this.#place);
+      else this.#order.leave(this.#place);
+    }
     if (!this.#hasEscalated) return undefined;
     const turnEnded = this.#turn && orAborted(this.#turn.end(), this.#signal);
     return Promise.allSettled([turnEnded, this.#lock?.release()]);
@@ -133,6 +159,13 @@ export class Contention {
   get #mayQueue(): boolean {
     if (this.#patience.isOver) return false;
     return this.#place === null && !this.#hasEscalated && !this.#nesting.isOuterAhead;
+  }
+
+  /** While it waits for the turn on one of its keys, it must not occupy the others. */
+  #stepAside(): void {
+    if (this.#place?.state !== "running") return;
+    this.#order.leave(this.#place);
+    if (this.#conflicts < this.#settings.escalateAfter) this.#place = null;
   }
 
   async #backOff(): Promise<true> {
@@ -148,18 +181,36 @@ export class Contention {
     return this.#lock !== null || (await this.#backOff());
   }
 
-  /** Null after a turn has expired, for as long as it lasted, so that others are not starved. */
+  /** Among equal transactions, turns only lower the rate, because each wins sooner or later. */
+  #needsTurn({ tx, now, isTooSlow, attemptMs }: Conflict): boolean {
+    if (!this.#hasEscalated || isTooSlow) return false;
+    if (this.#turn !== null) return true;
+    if (now !== null && tx.reads.writesUntil(now) >= OUTPACED_WRITES) return true;
+    // Trying its luck would use up its retries, which waiting for the lock does not.
+    if (Number.isFinite(this.#settings.attemptsMax)) return this.#lock !== null;
+    if (this.#lock === null) return true;
+    const nowMs = this.#context.runtime.clock.nowMs();
+    const delayMs = this.#patience.isOver ? HURRIED_MS_MAX : UNLUCKY_MS_MAX;
+    this.#starvesAtMs = Math.min(this.#starvesAtMs, nowMs + delayMs);
+    return nowMs + attemptMs >= this.#starvesAtMs;
+  }
+
+  /** Null between two turns. */
   #currentTurn(): Turn | null {
     const nowMs = this.#context.runtime.clock.nowMs();
-    if (this.#turn === null || nowMs >= this.#turn.endsAtMs + TURN_MS_MAX) {
+    if (this.#turn === null || nowMs >= this.#turn.nextAtMs) {
       this.#turn = new Turn(this.#context, this.#nesting, this.#patience);
     }
     return nowMs < this.#turn.endsAtMs ? this.#turn : null;
   }
 
-  async #reserve(turn: Turn, { reads, writes }: Transaction): Promise<boolean> {
-    const footprint = footprintOf(reads, this.#settings.checksWrites ? writes.keys() : []);
-    const keys = [...reads.pairs.keys(), ...writes.keys()];
+  #footprintOf({ reads, writes }: Transaction): Footprint {
+    return footprintOf(reads, this.#settings.checksWrites ? writes.keys() : []);
+  }
+
+  async #reserve(turn: Turn, tx: Transaction): Promise<boolean> {
+    const footprint = this.#footprintOf(tx);
+    const keys = [...tx.reads.pairs.keys(), ...tx.writes.keys()];
     return await turn.maybeReserve(footprint, keys, this.#signal).catch(() => this.#backOff());
   }
 }

@@ -1,125 +1,243 @@
-import { type Clock, type Deferred, deferred, type Timer } from "@conclave/base";
+import { assert, type Deferred, deferred, type Timer } from "@conclave/base";
+import type { Runtime } from "../../runtime/runtime.ts";
 import { LOCAL_PLACES_MAX, TURN_MS_MAX } from "./limits.ts";
+
+/** A place runs for twice the time of its lost attempt, and this much more. ms */
+const RUN_SLACK_MS = 250;
+/** The later places, one after another, for which a place waits before none may pass it. Count. */
+const OVERTAKEN_MAX = 3;
 
 /** The position of a transaction in the queues of its names. */
 export interface Place {
-  readonly links: ReadonlyMap<string, Link>;
+  readonly queues: readonly Queue[];
   /** Resolves when the state is not `waiting` any more. */
   readonly ready: Deferred<void>;
-  state: "waiting" | "first" | "left";
-  readonly joinedMs: number;
-  /** Ends the state `first`, or checks the progress of a waiting place. */
+  /** The duration of the attempt that it has lost. */
+  readonly attemptMs: number;
+  state: "waiting" | "running" | "left";
+  /** When it began to wait or to run. */
+  sinceMs: number;
+  /** Lower ones run first. Unique among the places that have not left. */
+  ticket: number;
+  overtakenCount: number;
+  /** The {@link Queue.startedCount} of each of its queues when it joined. */
+  readonly startedBefore: readonly number[];
+  /** Ends the state `running`, or checks the progress of a waiting place. */
   timer: Timer | null;
 }
 
-interface Link {
-  /** Shared by the links of one name. `served` is the ticket of the latest place that was first. */
-  readonly queue: { served: number; servedAtMs: number };
-  readonly ticket: number;
-  /** The value of `served` when it joined. */
-  readonly servedBefore: number;
-  previous: Place | null;
-  next: Place | null;
+interface Queue {
+  readonly name: string;
+  running: Place | null;
+  /** In the order of their tickets. */
+  readonly waiting: Place[];
+  startedCount: number;
 }
 
+type OrderRuntime = Pick<Runtime, "clock" | "checkAfterStep">;
+
 /**
- * Orders the conflicting transactions of one client, with a queue for each name. A transaction
- * joins all its queues at once, so it waits only for earlier ones, and there is no cycle.
+ * Runs the conflicting transactions of one client one at a time, with a queue for each name.
+ * A place takes all its names at once, and occupies none while it waits. So there is no cycle, and
+ * a slow transaction does not delay other names through those that wait for it.
  */
 export class LocalOrder {
-  readonly #clock: Clock;
+  readonly #runtime: OrderRuntime;
   readonly #places = new Set<Place>();
-  readonly #lastByName = new Map<string, Place>();
+  readonly #queues = new Map<string, Queue>();
+  #lastTicket = 0;
 
-  constructor({ runtime }: { readonly runtime: { readonly clock: Clock } }) {
-    this.#clock = runtime.clock;
+  constructor({ runtime }: { readonly runtime: OrderRuntime }) {
+    this.#runtime = runtime;
   }
 
   get isEmpty(): boolean {
     return this.#places.size === 0;
   }
 
-  hasAny(names: readonly string[]): boolean {
-    return names.some((name) => this.#lastByName.has(name));
+  /** Whether a new place with these names would have to wait. */
+  isTaken(names: readonly string[]): boolean {
+    return names.some((name) => {
+      const queue = this.#queues.get(name);
+      return queue !== undefined && !isFreeFor(null, queue);
+    });
   }
 
   /** Requires: the names are distinct. @returns null if there is no name or no room */
-  maybeJoin(names: readonly string[]): Place | null {
+  maybeJoin(names: readonly string[], attemptMs: number): Place | null {
     if (names.length === 0 || this.#places.size >= LOCAL_PLACES_MAX) return null;
-    const links = new Map<string, Link>();
+    const queues = names.map(
+      (name) => this.#queues.get(name) ?? { name, running: null, waiting: [], startedCount: 0 },
+    );
     const place: Place = {
-      links,
+      queues,
       ready: deferred(),
+      attemptMs,
       state: "waiting",
-      joinedMs: this.#clock.nowMs(),
+      sinceMs: this.#runtime.clock.nowMs(),
+      ticket: ++this.#lastTicket,
+      overtakenCount: 0,
+      startedBefore: queues.map(({ startedCount }) => startedCount),
       timer: null,
     };
-    for (const name of names) {
-      const previous = this.#lastByName.get(name) ?? null;
-      const ahead = previous?.links.get(name);
-      if (ahead !== undefined) ahead.next = place;
-      const queue = ahead?.queue ?? { served: 0, servedAtMs: place.joinedMs };
-      const ticket = (ahead?.ticket ?? 0) + 1;
-      links.set(name, { queue, ticket, servedBefore: queue.served, previous, next: null });
-      this.#lastByName.set(name, place);
-    }
+    for (const queue of queues) this.#queues.set(queue.name, queue);
     this.#places.add(place);
-    this.#startIfFirst(place);
+    enqueue(place);
+    if (mayRun(place)) this.#start(place);
+    this.#runtime.checkAfterStep?.(this);
     return place;
   }
 
   leave(place: Place): void {
-    if (!this.#places.delete(place)) return;
-    place.state = "left";
-    place.timer?.cancel();
-    place.ready.resolve();
-    for (const [name, link] of place.links) {
-      const { previous, next } = link;
-      // A body that hangs must not keep all later places in memory.
-      link.previous = null;
-      link.next = null;
-      if (previous !== null) previous.links.get(name)!.next = next;
-      if (next !== null) {
-        next.links.get(name)!.previous = previous;
-        this.#startIfFirst(next);
-      } else if (previous !== null) this.#lastByName.set(name, previous);
-      else this.#lastByName.delete(name);
+    if (this.#maybeRemove(place)) this.#advance(place.queues);
+  }
+
+  /**
+   * Leaves because the caller has given up, and passes the position to the newest waiter. In an
+   * overloaded queue, every place would otherwise start just before its own caller gives up.
+   */
+  abandon(place: Place): void {
+    if (!this.#maybeRemove(place)) return;
+    const heir = place.queues
+      .map(({ waiting }) => waiting.at(-1) ?? place)
+      .reduce((newest, last) => (last.ticket > newest.ticket ? last : newest), place);
+    if (heir !== place) {
+      dequeue(heir);
+      heir.ticket = place.ticket;
+      enqueue(heir);
     }
+    this.#advance([...place.queues, ...heir.queues]);
   }
 
   /**
    * Leaves once the queues advance too slowly to serve a place within `periodsMax` times its wait
-   * so far, and their first transaction takes longer than `attemptMs`, so it can be overtaken.
+   * so far, and their running transaction takes longer than its own, so it can be overtaken.
    * A burst of equal transactions stays, because its conflicts would take longer than the queue.
    */
-  leaveIfSlow(place: Place, periodsMax: number, attemptMs: number): void {
-    const periodMs = Math.max(this.#clock.nowMs() - place.joinedMs, attemptMs, 1);
+  leaveIfSlow(place: Place, periodsMax: number): void {
+    const { clock } = this.#runtime;
+    const periodMs = Math.max(clock.nowMs() - place.sinceMs, place.attemptMs, 1);
     const check = (periods: number): void => {
-      const isSlow = ({ queue, ticket, servedBefore, previous }: Link): boolean =>
-        previous !== null &&
-        this.#clock.nowMs() - queue.servedAtMs > attemptMs &&
-        (queue.served - servedBefore) / (ticket - servedBefore) < periods / periodsMax;
-      if ([...place.links.values()].some(isSlow)) this.leave(place);
-      else place.timer = this.#clock.setTimer(periodMs, () => check(periods + 1));
+      const isSlow = (queue: Queue, at: number): boolean => {
+        const { running, startedCount } = queue;
+        if (isFreeFor(place, queue)) return false;
+        if (running !== null && clock.nowMs() - running.sinceMs <= place.attemptMs) return false;
+        const served = startedCount - place.startedBefore[at]!;
+        return served / (served + positionOf(place, queue) + 1) < periods / periodsMax;
+      };
+      if (place.queues.some(isSlow)) this.leave(place);
+      else place.timer = clock.setTimer(periodMs, () => check(periods + 1));
     };
     if (place.state === "waiting") check(1);
   }
 
   /** Lets all transactions continue. */
   clear(): void {
-    for (const place of [...this.#places].reverse()) this.leave(place);
+    for (const place of [...this.#places].reverse()) this.#maybeRemove(place);
+    this.#queues.clear();
   }
 
-  #startIfFirst(place: Place): void {
-    for (const { previous } of place.links.values()) if (previous !== null) return;
-    place.state = "first";
-    for (const { queue, ticket } of place.links.values()) {
-      queue.served = ticket;
-      queue.servedAtMs = this.#clock.nowMs();
+  assertInvariants(): void {
+    let entries = 0;
+    for (const { running, waiting } of this.#queues.values()) {
+      assert(running !== null || waiting.length > 0, "an empty queue is removed");
+      const isOrdered = waiting.every(({ ticket }, at) => ticket > (waiting[at - 1]?.ticket ?? 0));
+      assert(isOrdered, "places wait in the order of their tickets");
+      entries += waiting.length + (running === null ? 0 : 1);
     }
+    for (const place of this.#places) {
+      const isWaiting = place.state === "waiting";
+      assert(isWaiting ? !mayRun(place) : place.timer !== null, "a place is blocked, or expires");
+      for (const queue of place.queues) {
+        assert(this.#queues.get(queue.name) === queue, "a name has one queue");
+        const entry = isWaiting ? queue.waiting[positionOf(place, queue)] : queue.running;
+        assert(entry === place, "a place has the same state in all its queues");
+      }
+      entries -= place.queues.length;
+    }
+    assert(entries === 0, "a place that has left is in no queue");
+  }
+
+  #maybeRemove(place: Place): boolean {
+    if (!this.#places.delete(place)) return false;
+    if (place.state === "waiting") dequeue(place);
+    else release(place);
+    place.state = "left";
     place.timer?.cancel();
-    // Its body may hang, or await a transaction that is behind it.
-    place.timer = this.#clock.setTimer(TURN_MS_MAX, () => this.leave(place), true);
+    place.ready.resolve();
+    return true;
+  }
+
+  /** Starts the places of these queues that can run, oldest first. */
+  #advance(queues: readonly Queue[]): void {
+    for (let next = oldestReadyIn(queues); next; next = oldestReadyIn(queues)) this.#start(next);
+    for (const { name, running, waiting } of queues) {
+      if (running === null && waiting.length === 0) this.#queues.delete(name);
+    }
+    this.#runtime.checkAfterStep?.(this);
+  }
+
+  #start(place: Place): void {
+    const { clock } = this.#runtime;
+    dequeue(place);
+    for (const queue of place.queues) {
+      assert(queue.running === null, "one place runs for each name");
+      queue.running = place;
+      queue.startedCount += 1;
+    }
+    place.state = "running";
+    place.sinceMs = clock.nowMs();
+    place.timer?.cancel();
+    // Its body may hang, await a transaction that is behind it, or lose every attempt.
+    const runMs = Math.min(TURN_MS_MAX, 2 * place.attemptMs + RUN_SLACK_MS);
+    place.timer = clock.setTimer(runMs, () => this.leave(place), true);
     place.ready.resolve();
   }
+}
+
+/** A place with many names might never find them all free, so in the end they are kept for it. */
+function isFreeFor(place: Place | null, { running, waiting }: Queue): boolean {
+  const oldest = waiting[0];
+  const isKept = oldest !== undefined && oldest.overtakenCount >= OVERTAKEN_MAX;
+  return running === null && (!isKept || oldest === place);
+}
+
+const mayRun = (place: Place): boolean => place.queues.every((queue) => isFreeFor(place, queue));
+
+function oldestReadyIn(queues: readonly Queue[]): Place | undefined {
+  return queues
+    .flatMap(({ running, waiting }) => (running === null && waiting.find(mayRun)) || [])
+    .sort((a, b) => a.ticket - b.ticket)[0];
+}
+
+function release(place: Place): void {
+  for (const queue of place.queues) queue.running = null;
+  const hasRunLonger = ({ running }: Queue) => running !== null && running.sinceMs <= place.sinceMs;
+  for (const oldest of new Set(place.queues.map(({ waiting }) => waiting[0]))) {
+    if (oldest === undefined || oldest.ticket > place.ticket) continue;
+    // It has lost nothing if another transaction has blocked it all the time.
+    if (!oldest.queues.some(hasRunLonger)) oldest.overtakenCount += 1;
+  }
+}
+
+function enqueue(place: Place): void {
+  for (const queue of place.queues) queue.waiting.splice(positionOf(place, queue), 0, place);
+}
+
+function dequeue(place: Place): void {
+  for (const queue of place.queues) {
+    const [removed] = queue.waiting.splice(positionOf(place, queue), 1);
+    assert(removed === place, "a waiting place is in all its queues");
+  }
+}
+
+/** The number of waiting places with a lower ticket. */
+function positionOf({ ticket }: Place, { waiting }: Queue): number {
+  let [low, high] = [0, waiting.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (waiting[middle]!.ticket < ticket) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

@@ -32,6 +32,8 @@ export interface Contender {
   readonly patience: Patience;
   /** Whether it is queued for a turn, and so also waits for turns that have not started. */
   readonly isQueued?: boolean;
+  /** Called before it waits. */
+  readonly onWait?: () => void;
 }
 
 export class Reservations {
@@ -84,6 +86,7 @@ export class Reservations {
     this.#remember(listing);
     const blockers = this.#blockersOf(contender);
     if (blockers.length === 0 || contender.patience.isOver) return false;
+    contender.onWait?.();
     const { clock } = this.#context.runtime;
     const timeoutMs = deadlineMs - clock.nowMs();
     using limit = this.#context.limit("waiting for a turn", { signal, timeoutMs });

@@ -1,12 +1,13 @@
 import { type ByteString, nextBelow, type Timer } from "@conclave/base";
-import { pause } from "../../async/abort.ts";
+import { onAbort, pause } from "../../async/abort.ts";
 import type { ClientContext } from "../../context.ts";
 import { compare } from "../../kv/compare.ts";
 import { op, type RangeResult } from "../../kv/op.ts";
 import { revokeLease } from "../../session/leases.ts";
-import type { Footprint } from "../attempt/footprint.ts";
+import { type Footprint, isIn } from "../attempt/footprint.ts";
 import type { Nesting } from "../attempt/nesting.ts";
 import { RESERVATIONS_MAX, TURN_MS_MAX } from "./limits.ts";
+import { type RunningAttempt, untilLost } from "./lost-attempt.ts";
 import type { Patience } from "./patience.ts";
 import { queuedValue, RESERVED_PREFIX, reservationValue } from "./reservation-format.ts";
 import { LIST_RESERVATIONS, Reservations } from "./reservations.ts";
@@ -15,6 +16,10 @@ import { LIST_RESERVATIONS, Reservations } from "./reservations.ts";
 const RENEWAL_MS = 2_000;
 /** The pause between two turns, for the commits that have waited for the first. ms */
 const GAP_MS = 100;
+/** A commit that was in flight can beat a new turn, so it survives one loss in this time. ms */
+const EARLY_LOSS_MS = 500;
+/** The shortest pause between two turns of one transaction. ms */
+const REST_MS_MIN = 2_000;
 
 interface Written {
   readonly key: string;
@@ -24,9 +29,9 @@ interface Written {
 }
 
 /**
- * A period of {@link TURN_MS_MAX} in which a transaction reserves its keys. It starts after the
- * earlier turns on those keys, which would otherwise use up its time. Nobody renews its lease from
- * then on, so it also ends if the process dies, or if the outcome of a request is unknown.
+ * A period of up to {@link TURN_MS_MAX} in which a transaction reserves its keys. It starts after
+ * the earlier turns on those keys, which would otherwise use up its time. Nobody renews its lease
+ * from then on, so it also ends if the process dies, or if the outcome of a request is unknown.
  */
 export class Turn {
   /** Infinity until it starts. */
@@ -38,6 +43,13 @@ export class Turn {
   #timer: Timer | null = null;
   #leaseId: bigint | null = null;
   #written: Written | null = null;
+  #startedAtMs = 0;
+  #hasLost = false;
+  /** What the current attempt has reserved. */
+  #reserved: Footprint | null = null;
+  /** Ends the checks of the current attempt. */
+  #checking: AbortController | null = null;
+  #stopWatchingClose: (() => void) | null = null;
 
   constructor(context: ClientContext, nesting: Nesting, patience: Patience) {
     this.#context = context;
@@ -51,6 +63,35 @@ export class Turn {
       this.#nesting.outerRank,
       this.#written?.createRevision ?? Number.POSITIVE_INFINITY,
     );
+  }
+
+  /** When its transaction may take another turn. Others get at least as much time as it took. */
+  get nextAtMs(): number {
+    return this.endsAtMs + Math.max(REST_MS_MIN, this.endsAtMs - this.#startedAtMs);
+  }
+
+  /** Ends the turn while a long body is still running, if that has already lost. */
+  onAttempt(attempt: RunningAttempt): void {
+    if (this.#reserved === null) return;
+    this.#checking = new AbortController();
+    untilLost(this.#context, attempt, this.#reserved, this.#checking.signal).then(
+      () => this.#giveUp(),
+      () => {}, // The commit will show it.
+    );
+  }
+
+  /**
+   * Ends the turn if an attempt has lost to a writer that does not respect it.
+   * @param key a key that has changed, if one is known
+   */
+  onLoss(key: ByteString | null, footprint: Footprint): void {
+    this.#checking?.abort();
+    if (this.#reserved === null) return;
+    const suspects = key === null ? [...footprint.keys, ...footprint.prefixes] : [key];
+    if (!suspects.every((each) => isIn(this.#reserved!, each))) return;
+    const nowMs = this.#context.runtime.clock.nowMs();
+    if (this.#hasLost || nowMs > this.#startedAtMs + EARLY_LOSS_MS) this.#giveUp();
+    this.#hasLost = true;
   }
 
   /**
@@ -68,6 +109,7 @@ export class Turn {
     if (this.#timer === null && !(await this.#maybeStart(value, keys, signal))) return true;
     const listing = await this.#maybeWrite(value, signal);
     if (listing === null) return true;
+    this.#reserved = footprint;
     const reservations = this.#context.singleton(Reservations);
     const contender = { keys, rank: this.rank, patience: this.#patience };
     await reservations.maybeWait(listing, contender, this.endsAtMs, signal);
@@ -80,7 +122,15 @@ export class Turn {
     this.#timer?.cancel();
     this.#leaseId = null;
     this.#written = null;
+    this.#reserved = null;
+    this.#checking?.abort();
+    this.#stopWatchingClose?.();
     if (leaseId !== null) await revokeLease(this.#context.transport, leaseId);
+  }
+
+  #giveUp(): void {
+    this.endsAtMs = Math.min(this.endsAtMs, this.#context.runtime.clock.nowMs());
+    void this.end();
   }
 
   /** Queues behind the earlier turns on `keys`. If that fails, it can be called again. */
@@ -91,6 +141,8 @@ export class Turn {
   ): Promise<boolean> {
     const { clock } = this.#context.runtime;
     const reservations = this.#context.singleton(Reservations);
+    // A body may outlast its client.
+    this.#stopWatchingClose = onAbort(this.#context.closed, () => void this.end());
     try {
       let listing = await this.#maybeWrite(queuedValue(value), signal);
       if (listing === null) return false;
@@ -103,7 +155,8 @@ export class Turn {
         await pause(clock, GAP_MS, signal);
         await this.#context.leases.keepAliveOnce(this.#leaseId!, { signal });
       }
-      this.endsAtMs = clock.nowMs() + TURN_MS_MAX;
+      this.#startedAtMs = clock.nowMs();
+      this.endsAtMs = this.#startedAtMs + TURN_MS_MAX;
       this.#timer = clock.setTimer(TURN_MS_MAX, () => void this.end(), true);
       return true;
     } finally {
