@@ -1,15 +1,8 @@
 import assert from "node:assert/strict";
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { nextBelow, seededPrng } from "@conclave/base";
 import { connect } from "@conclave/client";
-import {
-  buildReleasedSdk,
-  builtRelease,
-  isInHistory,
-  releaseFolder,
-} from "../../support/built-release.ts";
-import { LAST_RELEASE } from "../../support/releases.mjs";
+import { loadSdk } from "../../compat/golden/released-sdk.ts";
+import { releaseIndex } from "../../support/releases.mjs";
 import { conclaveServer, etcdServer, postgresql } from "../../support/tools.ts";
 import { postgres } from "../locks/section.ts";
 import { cpuMicrosOf } from "../process-cost.ts";
@@ -19,15 +12,19 @@ import { withServers } from "../sdk/runner.ts";
 import { member } from "../sdk/servers.ts";
 import type { Effort, Section } from "../section.ts";
 import { ascending, cellOf, figureText, median, withWinner } from "../statistics.ts";
-import { type Bank, CLIENTS, postgresBank, sdkBank, TASKS } from "./banks.ts";
+import { type Bank, postgresBank, type Setup, sdkBank, TASKS } from "./banks.ts";
 
 const TITLE = "Transactions and counters";
-/** A row without accounts uses the counter. */
+const FEW = "Transfers among 10 accounts";
 const ROWS = [
-  { name: "many-accounts", title: "Transfers among 10,000 accounts", accounts: 10_000 },
-  { name: "few-accounts", title: "Transfers among 10 accounts", accounts: 10 },
-  { name: "counter", title: "One counter", accounts: 0 },
+  { name: "many-accounts", title: "Transfers among 10,000 accounts", accounts: 10_000, clients: 4 },
+  { name: "few-accounts", title: FEW, accounts: 10, clients: 4 },
+  { name: "many-clients", title: `${FEW}, 32 clients`, accounts: 10, clients: 32 },
+  { name: "batches", title: `${FEW}, in batches`, accounts: 10, clients: 4, isBatched: true },
+  { name: "counter", title: "One counter", accounts: 0, clients: 4 },
 ] as const;
+/** The last SDK without turns, and the first with them. They use the current members. */
+const RELEASES = ["0.8.0", "0.9.0"];
 const SERVERS = {
   Conclave: member("conclave", conclaveServer, 3),
   etcd: member("etcd", etcdServer, 3),
@@ -37,7 +34,7 @@ const SERVERS = {
 interface Contestant {
   readonly title: string;
   readonly pids: readonly number[];
-  open(accounts: number): Promise<Bank>;
+  open(setup: Setup): Promise<Bank>;
 }
 
 /** The last three are for one operation. */
@@ -46,34 +43,30 @@ type Round = Readonly<Record<(typeof FIGURES)[number], number>>;
 /** By the title of the contestant. */
 type Rounds = ReadonlyMap<string, readonly Round[]>;
 
-async function contestantsOf(
-  running: ReadonlyMap<string, BenchServer>,
-  effort: Effort,
-): Promise<readonly Contestant[]> {
+function contestantsOf(running: ReadonlyMap<string, BenchServer>): readonly Contestant[] {
   const current = [...running].map(([title, { address, pids }]) => ({
     title,
     pids,
-    open: (accounts: number) =>
-      title === "PostgreSQL" ? postgresBank(address, accounts) : sdkBank(connect, address),
+    open: (setup: Setup) =>
+      title === "PostgreSQL" ? postgresBank(address, setup) : sdkBank(connect, address, setup),
   }));
-  const { commit, version } = LAST_RELEASE;
-  if (effort.isQuick || !isInHistory(commit)) return current;
-  await builtRelease(commit);
-  await buildReleasedSdk(commit);
-  const entry = join(releaseFolder(commit), "packages/client/dist/index.js");
-  const released = await import(pathToFileURL(entry).href);
   const { address, pids } = running.get("Conclave")!;
-  const open = () => sdkBank(released.connect, address);
-  return [...current, { title: `SDK ${version}`, pids, open }];
+  const released = RELEASES.map((version) => {
+    const sdk = loadSdk(releaseIndex.pathOf(version, "sdk.cjs.gz"));
+    const open = (setup: Setup) => sdkBank(sdk.connect, address, setup);
+    return { title: `SDK ${version}`, pids, open };
+  });
+  return [...current, ...released];
 }
 
 /** Every operation that starts in time is counted, so that a starved one shows in the latency. */
 async function roundOf(
   { pids, open }: Contestant,
-  accounts: number,
+  setup: Setup,
   durationMs: number,
 ): Promise<Round> {
-  await using bank = await open(accounts);
+  await using bank = await open(setup);
+  const { accounts } = setup;
   const prng = seededPrng(1);
   const numbers = new Set<number>();
   const timesMs: number[] = [];
@@ -110,16 +103,16 @@ async function roundOf(
 
 async function roundsOf(
   contestants: readonly Contestant[],
-  accounts: number,
+  setup: Setup,
   effort: Effort,
 ): Promise<Rounds> {
   const rounds = new Map(contestants.map(({ title }) => [title, [] as Round[]]));
   if (!effort.isQuick) {
-    for (const contestant of contestants) await roundOf(contestant, accounts, effort.warmUpMs);
+    for (const contestant of contestants) await roundOf(contestant, setup, effort.warmUpMs);
   }
   for (let round = 0; round < effort.rounds; round += 1) {
     for (const contestant of contestants) {
-      rounds.get(contestant.title)!.push(await roundOf(contestant, accounts, effort.durationMs));
+      rounds.get(contestant.title)!.push(await roundOf(contestant, setup, effort.durationMs));
     }
   }
   return rounds;
@@ -159,16 +152,17 @@ export const transactionsSection: Section = {
   async run({ rows, effort, progress }) {
     const results = new Map<string, Rounds>();
     await withServers(SERVERS, progress, async (running) => {
-      const contestants = await contestantsOf(running, effort);
-      for (const { title, accounts } of ROWS.filter(({ name }) => rows.includes(name))) {
+      const contestants = contestantsOf(running);
+      for (const { title, ...setup } of ROWS.filter(({ name }) => rows.includes(name))) {
         progress(title);
-        results.set(title, await roundsOf(contestants, accounts, effort));
+        results.set(title, await roundsOf(contestants, setup, effort));
       }
     });
     const page = [
       `## ${TITLE}\n`,
-      `${CLIENTS} clients in one process run ${TASKS / CLIENTS} tasks each. A transfer reads two random accounts and writes both. Conclave and etcd have three members, and`,
-      "are used through this SDK. PostgreSQL is one server, with row locks and a connection for each task.\n",
+      `${TASKS} tasks in one process share 4 clients, or 32. A transfer reads two random accounts and writes both. Conclave and etcd have three members, and`,
+      "are used through this SDK. PostgreSQL is one server, with row locks and a connection for each task.",
+      "With [batches](guides/batch-transactions.md), the waiting transfers of a client share one transaction, in PostgreSQL too.\n",
       `etcd ${versionOf(etcdServer.path, /etcd Version: (\S+)/)}, PostgreSQL ${versionOf(postgresql.path, /\) (\S+)/)}.`,
       `${effort.rounds} rounds of ${effort.durationMs / 1_000} s after a warm-up of ${effort.warmUpMs / 1_000} s.\n`,
       `| per second (p99, ms) | ${Object.keys(SERVERS).join(" | ")} |`,
