@@ -256,7 +256,7 @@ describe("a turn", () => {
     }));
 
   test.each([
-    [{}, 1_900, 2_100],
+    [{}, 400, 1_000],
     [{ timeout: "1s" }, 50, 200],
     [{ retry: { retries: 7 } }, 0, 100],
   ] as const)("follows narrow losses with %j after %i to %i ms", (options, fromMs, toMs) =>
@@ -274,6 +274,24 @@ describe("a turn", () => {
       expect(value).toBeLessThan(toMs);
     }),
   );
+
+  test("follows after 2 s if only the commits take time", () =>
+    inSimulation(async (sim) => {
+      const [client, other] = [sim.client(), sim.client()];
+      let lockedAtMs = Number.POSITIVE_INFINITY;
+      let isReserved = false;
+      sim.delay(client, 20);
+      const running = client.transact(async (tx) => {
+        await increment(tx, "hot");
+        if (tx.attempt === ATTEMPT_IN_TURN - 1) lockedAtMs = sim.nowMs;
+        if (!isReserved) void other.kv.put("hot", "0");
+      });
+      while ((await other.kv.count(RESERVED)) === 0) await sim.sleep(20);
+      isReserved = true;
+      expect(sim.nowMs - lockedAtMs).toBeGreaterThan(1_900);
+      expect(sim.nowMs - lockedAtMs).toBeLessThan(2_300);
+      await running;
+    }));
 
   test.each(["holds", "respects"])("works with the SDK of 0.9.0, which %s it", (role) =>
     inSimulation(async (sim) => {

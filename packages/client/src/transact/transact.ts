@@ -103,11 +103,11 @@ class Attempts {
         this.#contention.onAttempt(tx, reader);
         const startMs = clock.nowMs();
         const run = await this.#runBody(tx, body);
-        const isTooSlow = clock.nowMs() - startMs >= TURN_MS_MAX;
+        const bodyMs = clock.nowMs() - startMs;
         if (run.kind !== "returned") {
           known = await (run.kind === "waits"
             ? this.#wait(tx, reader, caller)
-            : this.#afterConflict(tx, null, isTooSlow, startMs));
+            : this.#afterConflict(tx, null, bodyMs, startMs));
           continue;
         }
         const result = await this.#finish(tx, reader);
@@ -115,7 +115,7 @@ class Attempts {
           this.#onCommitted(tx, result.revision);
           return { value: run.value, revision: result.revision, attempts: attempt };
         }
-        known = await this.#afterConflict(tx, result.now, isTooSlow, startMs);
+        known = await this.#afterConflict(tx, result.now, bodyMs, startMs);
       }
     } catch (error) {
       if (this.#signal.aborted) throw this.#explainAbort(error);
@@ -185,19 +185,19 @@ class Attempts {
   async #afterConflict(
     tx: Transaction,
     now: Snapshot | null,
-    isTooSlow: boolean,
+    bodyMs: number,
     startMs: number,
   ): Promise<Snapshot | null> {
     for (const hold of tx.required) await hold.verify({ signal: this.#signal });
     const key = now && tx.reads.changedIn(now);
-    this.#conflicts.add(key, isTooSlow);
+    this.#conflicts.add(key, bodyMs >= TURN_MS_MAX);
     if (this.#retriesLeft === 0) {
       const message = `the transaction had a conflict on each of ${this.#settings.attemptsMax} attempts`;
       throw new ConclaveError("CONFLICT", "not-applied", `${message}${this.#conflicts.keysText()}`);
     }
     this.#retriesLeft -= 1;
     const attemptMs = this.#context.runtime.clock.nowMs() - startMs;
-    const conflict = { tx, key, now, isTooSlow, attemptMs };
+    const conflict = { tx, key, now, bodyMs, attemptMs };
     return (await this.#contention.maybeWait(conflict)) ? null : now;
   }
 

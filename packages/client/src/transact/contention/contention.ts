@@ -27,6 +27,7 @@ import type { ResolvedTransactOptions } from "../attempt/options.ts";
 import type { Snapshot, SnapshotReader } from "../attempt/reads.ts";
 import type { Transaction } from "../attempt/transaction.ts";
 import { lockNameOf, maybeAcquire } from "./escalation-lock.ts";
+import { TURN_MS_MAX } from "./limits.ts";
 import { LocalOrder, type Place } from "./local-order.ts";
 import { type Patience, TIMEOUT_PARTS } from "./patience.ts";
 import { Reservations } from "./reservations.ts";
@@ -41,6 +42,8 @@ const OUTPACED_WRITES = 3;
 const UNLUCKY_MS_MAX = 2_000;
 /** The same after a tenth of its timeout. ms */
 const HURRIED_MS_MAX = 100;
+/** The same, counting only its bodies. A busy cluster slows these down less than commits. ms */
+const UNLUCKY_BODIES_MS_MAX = 400;
 
 export interface Conflict {
   readonly tx: Transaction;
@@ -48,8 +51,8 @@ export interface Conflict {
   readonly key: ByteString | null;
   /** The current state of what the attempt has read, if it is known. */
   readonly now: Snapshot | null;
-  /** Whether the body ran for longer than a turn, which would then only delay others. */
-  readonly isTooSlow: boolean;
+  readonly bodyMs: number;
+  /** Including the commit. */
   readonly attemptMs: number;
 }
 
@@ -70,6 +73,8 @@ export class Contention {
   #lock: Lock | null = null;
   /** When it counts as starving. Infinity until it has lost under the lock. */
   #starvesAtMs = Number.POSITIVE_INFINITY;
+  /** The time of the bodies that have lost under the lock. */
+  #lostBodiesMs = 0;
   /** The latest turn, which may have ended. */
   #turn: Turn | null = null;
 
@@ -182,13 +187,15 @@ export class Contention {
   }
 
   /** Among equal transactions, turns only lower the rate, because each wins sooner or later. */
-  #needsTurn({ tx, now, isTooSlow, attemptMs }: Conflict): boolean {
-    if (!this.#hasEscalated || isTooSlow) return false;
+  #needsTurn({ tx, now, bodyMs, attemptMs }: Conflict): boolean {
+    if (!this.#hasEscalated || bodyMs >= TURN_MS_MAX) return false;
     if (this.#turn !== null) return true;
     if (now !== null && tx.reads.writesUntil(now) >= OUTPACED_WRITES) return true;
     // Trying its luck would use up its retries, which waiting for the lock does not.
     if (Number.isFinite(this.#settings.attemptsMax)) return this.#lock !== null;
-    if (this.#lock === null) return true;
+    if (this.#lock === null) return true; // It has already waited for the lock in vain.
+    this.#lostBodiesMs += bodyMs;
+    if (this.#lostBodiesMs >= UNLUCKY_BODIES_MS_MAX) return true;
     const nowMs = this.#context.runtime.clock.nowMs();
     const delayMs = this.#patience.isOver ? HURRIED_MS_MAX : UNLUCKY_MS_MAX;
     this.#starvesAtMs = Math.min(this.#starvesAtMs, nowMs + delayMs);
