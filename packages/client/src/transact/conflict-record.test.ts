@@ -34,12 +34,14 @@ test.each([
   expect(messageAfter(...keys)).toBe(`it took too long, ${suffix}`);
 });
 
-test("a transaction without a timeout warns after twenty conflicts over one key", async () => {
+test("a transaction without a timeout warns after twenty unexplained conflicts over one key", async () => {
   vi.resetModules(); // The warning is emitted once per process.
   const conflicts = new (await import("./conflict-record.ts")).ConflictRecord();
   const warned = once(process, "warning");
-  for (let count = 0; count < 20; count += 1) conflicts.add(byteStringOf(bytesFrom("n")));
+  conflicts.postponeWarning();
+  for (let count = 0; count < 21; count += 1) conflicts.add(byteStringOf(bytesFrom("n")));
   const [warning] = await warned;
   expect(warning).toMatchObject({ code: "CONCLAVE_TRANSACT_CONFLICTS" });
+  expect(warning.message).toContain("21 conflicts");
   expect(warning.message).toContain('key "n" changes on every attempt');
 });

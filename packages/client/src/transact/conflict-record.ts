@@ -12,6 +12,7 @@ const SHOWN_MAX = 5;
 /** Records the conflicts of one transaction, to distinguish a contended key from a body that modifies what it has read. */
 export class ConflictRecord {
   #count = 0;
+  #warnedAt = WARNED_AT;
   #isTooSlow = false;
   readonly #countByKey = new Map<ByteString, number>();
 
@@ -23,9 +24,14 @@ export class ConflictRecord {
     this.#isTooSlow = isTooSlow;
     this.#count += 1;
     if (key !== null) this.#countByKey.set(key, (this.#countByKey.get(key) ?? 0) + 1);
-    if (this.#count < WARNED_AT || this.#constantKey() === null) return;
+    if (this.#count < this.#warnedAt || this.#constantKey() === null) return;
     const message = `a transaction has had ${this.#count} conflicts and is still retrying${this.keysText()}`;
     warn("CONCLAVE_TRANSACT_CONFLICTS", message, ONCE);
+  }
+
+  /** Allows one more conflict, which ordinary contention can explain. */
+  postponeWarning(): void {
+    this.#warnedAt += 1;
   }
 
   /** Describes the changed keys, as a suffix for a message. Empty if they are unknown. */

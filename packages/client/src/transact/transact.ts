@@ -190,6 +190,7 @@ class Attempts {
   ): Promise<Snapshot | null> {
     for (const hold of tx.required) await hold.verify({ signal: this.#signal });
     const key = now && tx.reads.changedIn(now);
+    if (this.#contention.isTurnDeferred) this.#conflicts.postponeWarning();
     this.#conflicts.add(key, bodyMs >= TURN_MS_MAX);
     if (this.#retriesLeft === 0) {
       const message = `the transaction had a conflict on each of ${this.#settings.attemptsMax} attempts`;

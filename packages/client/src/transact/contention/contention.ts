@@ -100,6 +100,11 @@ export class Contention {
     return this.#place?.state === "running" || this.#hasEscalated;
   }
 
+  /** Whether it retries under the lock, because it may only be unlucky. */
+  get isTurnDeferred(): boolean {
+    return this.#turn === null && Number.isFinite(this.#starvesAtMs);
+  }
+
   /** See {@link Turn.rank}. */
   get rank(): number {
     return this.#turn?.rank ?? Number.POSITIVE_INFINITY;
