@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { coverageOf } from "./coverage.ts";
 import {
   allExamples,
+  COLUMN_GUIDE,
   compiled,
   javaScriptOf,
   POSTGRESQL_GUIDE,
@@ -42,7 +43,9 @@ test("the examples in guides and docstrings type-check", () => {
 }, 120_000);
 
 test("the program of the PostgreSQL guide compiles with the types of pg", () => {
-  expect(typeErrors(compiled([POSTGRESQL_GUIDE, SEAT_GUIDE].map(programIn)))).toEqual([]);
+  expect(typeErrors(compiled([POSTGRESQL_GUIDE, COLUMN_GUIDE, SEAT_GUIDE].map(programIn)))).toEqual(
+    [],
+  );
 }, 120_000);
 
 test("examples import the names that installing the package provides", () => {

@@ -35,7 +35,8 @@ export function guideExamples(): readonly Example[] {
 }
 
 export const POSTGRESQL_GUIDE = "docs/guides/fence-postgresql.md";
-export const SEAT_GUIDE = "docs/guides/guard-a-section.md";
+export const SEAT_GUIDE = "docs/guides/timed-locks.md";
+export const COLUMN_GUIDE = "docs/guides/fence-column.md";
 
 /** The code blocks of a page in one language. */
 export function blocksIn(page: string, language: string): readonly string[] {

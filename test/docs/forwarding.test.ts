@@ -18,7 +18,7 @@ import { sourceProgram } from "../support/source-program.ts";
 /** The guide's server. Its grace period is endless, so only its `signal` can cause a handover. */
 async function programOf(port = 0) {
   const page = await readFile(
-    new URL("../../docs/guides/run-on-the-leader.md", import.meta.url),
+    new URL("../../docs/guides/forward-to-the-leader.md", import.meta.url),
     "utf8",
   );
   const example = page.split(/^```.*$/m).find((block) => block.includes("createServer("))!;

@@ -5,7 +5,7 @@
 
 import { AsyncResource } from "node:async_hooks";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { type Client, connect } from "@conclave/client";
 import { POSTGRES_FENCE_MIGRATION, sqlFence } from "@conclave/client/fencing";
 import { startTestServer } from "@conclave/testing";
@@ -13,11 +13,17 @@ import pg from "pg";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { type PostgresProcess, startPostgres } from "../support/postgres-process.ts";
 import { missingOf, postgresql } from "../support/tools.ts";
-import { blocksIn, javaScriptOf, POSTGRESQL_GUIDE, programIn, SEAT_GUIDE } from "./examples.ts";
-
-const program = programIn(POSTGRESQL_GUIDE);
-const [invoicesTable, present, bypass, removeOldNames, ordersTable, resetFences] = blocksIn(
+import {
+  blocksIn,
+  COLUMN_GUIDE,
+  javaScriptOf,
   POSTGRESQL_GUIDE,
+  programIn,
+  SEAT_GUIDE,
+} from "./examples.ts";
+
+const [present, bypass, removeOldNames, resetFences] = blocksIn(
+  "docs/guides/maintain-fences.md",
   "sql",
 );
 
@@ -28,7 +34,6 @@ interface Guide {
 
 interface SeatGuide {
   readonly pool: pg.Pool;
-  addFee(id: number, cents: number): Promise<void>;
   reserve(seat: string): Promise<{ token: string; expiresInMs: number } | null>;
   buy(seat: string, token: string, customer: string, charge: () => Promise<void>): Promise<boolean>;
 }
@@ -36,7 +41,7 @@ interface SeatGuide {
 test("the guide shows the statement that sqlFence builds", () => {
   const fenced = sqlFence({ dialect: "postgres", table: "orders" }, 7);
   const { text } = fenced.update({ set: { cents: 1 }, where: { id: 42 } });
-  expect(blocksIn(POSTGRESQL_GUIDE, "text")).toEqual([`${text}\n`]);
+  expect(blocksIn(COLUMN_GUIDE, "text")).toEqual([`${text}\n`]);
 });
 
 const missing = missingOf([postgresql]);
@@ -56,14 +61,20 @@ describe.skipIf(missing !== "")(`the guide to fencing in PostgreSQL${missing}`, 
     const setup = new pg.Client(postgres.url);
     await setup.connect();
     await setup.query(POSTGRES_FENCE_MIGRATION);
-    await setup.query(`${invoicesTable}${ordersTable}${blocksIn(SEAT_GUIDE, "sql")[0]}`);
+    for (const page of [POSTGRESQL_GUIDE, COLUMN_GUIDE, SEAT_GUIDE]) {
+      await setup.query(blocksIn(page, "sql")[0]!);
+    }
     await setup.end();
     vi.stubEnv("DATABASE_URL", postgres.url);
     vi.stubGlobal("client", client);
-    await writeFile(join(directory, "guide.mjs"), javaScriptOf(program, ""));
-    guide = await import(join(directory, "guide.mjs"));
-    await writeFile(join(directory, "checkout.mjs"), javaScriptOf(programIn(SEAT_GUIDE), ""));
-    checkout = await import(join(directory, "checkout.mjs"));
+    const run = async (page: string) => {
+      const file = join(directory, `${basename(page)}.mjs`);
+      await writeFile(file, javaScriptOf(programIn(page), ""));
+      return import(file);
+    };
+    await (await run(POSTGRESQL_GUIDE)).pool.end();
+    guide = await run(COLUMN_GUIDE);
+    checkout = await run(SEAT_GUIDE);
   }, 120_000);
 
   afterAll(async () => {
@@ -110,25 +121,29 @@ describe.skipIf(missing !== "")(`the guide to fencing in PostgreSQL${missing}`, 
   });
 
   test.each([0, 1])(
-    "the main guide's first fence rejects a holder that is paused before statement %i",
+    "a fence column rejects a holder that is paused before statement %i",
     async (pausedAt) => {
       const id = 50 + pausedAt;
       await rows(`INSERT INTO orders VALUES (${id}, 1000)`);
-      const send = checkout.pool.query.bind(checkout.pool);
+      const send = guide.pool.query.bind(guide.pool);
       let count = 0;
       // The successor must not run in the context of the previous holder's callback.
       const succeed = AsyncResource.bind(async () => {
         await client.kv.deleteAll(`order/${id}/`);
         await using other = await connectTo(server.endpoint);
         vi.stubGlobal("client", other);
-        await checkout.addFee(id, 10).finally(() => vi.stubGlobal("client", client));
+        await guide
+          .changePrice(id, async (cents) => cents + 10)
+          .finally(() => vi.stubGlobal("client", client));
       });
-      const query = vi.spyOn(checkout.pool, "query").mockImplementation(async (...args) => {
+      const query = vi.spyOn(guide.pool, "query").mockImplementation(async (...args) => {
         if (count++ === pausedAt) await succeed();
         return send(...args);
       });
       onTestFinished(() => query.mockRestore());
-      await expect(checkout.addFee(id, 1)).rejects.toMatchObject({ code: "STALE_FENCE" });
+      await expect(guide.changePrice(id, async (cents) => cents + 1)).rejects.toMatchObject({
+        code: "STALE_FENCE",
+      });
       expect(await rows(`SELECT cents FROM orders WHERE id = ${id}`)).toEqual([{ cents: 1_010 }]);
     },
   );
