@@ -69,7 +69,7 @@ async function startMysql(tool: Tool, directory: string): Promise<RunningStore> 
     join(directory, "setup.sql"),
   ];
   await mkdir(files);
-  await writeFile(setup, "CREATE DATABASE shop;\n");
+  await writeFile(setup, "CREATE DATABASE shop CHARACTER SET utf8mb4;\n");
   const common = ["--no-defaults", `--user=${userInfo().username}`, `--datadir=${files}`];
   if (tool === mysql) {
     const { code, stderr } = await runCommand(tool.path, [...common, "--initialize-insecure"], {
