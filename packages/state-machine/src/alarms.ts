@@ -1,3 +1,4 @@
+import type { ByteString } from "@conclave/base";
 import { AlarmAction, type AlarmMember, type AlarmRequest, AlarmType } from "@conclave/wire";
 import { hashOfRecord, type StateDigest } from "./store/digest.ts";
 import { alarmAt, alarmKey } from "./store/records.ts";
@@ -13,7 +14,7 @@ export class Alarms {
   readonly #store: StateStore;
   readonly #digest: StateDigest;
   /** By record key. */
-  readonly #active = new Map<string, AlarmMember>();
+  readonly #active = new Map<ByteString, AlarmMember>();
 
   constructor(store: StateStore, digest: StateDigest) {
     this.#store = store;
@@ -67,14 +68,14 @@ export class Alarms {
       if (memberID === memberId) this.#remove(key);
   }
 
-  #remove(key: string): void {
+  #remove(key: ByteString): void {
     this.#active.delete(key);
     this.#store.delete(key);
     this.#digest.remove(hashOfRecord(key, NO_BYTES));
   }
 
   /** Loads one record of the alarm table. */
-  load(key: string): void {
+  load(key: ByteString): void {
     this.#active.set(key, alarmAt(key));
     this.#digest.add(hashOfRecord(key, NO_BYTES));
   }

@@ -1,6 +1,7 @@
 // @module-tag membership
 // @module-tag needs/node
 
+import type { ByteString } from "@conclave/base";
 import { expect, test } from "vitest";
 import { type ClusterIdentity, encodeClusterIdentity } from "./cluster-identity.ts";
 import { CommandKind } from "./command.ts";
@@ -27,7 +28,7 @@ test("the first identity in the log stays, and is in the digest and the store", 
   expect(machine.identity).toEqual(FIRST);
   expect(machine.digest).not.toBe(emptyDigest);
   expect(restarted(member)).toMatchObject({ identity: FIRST, digest: machine.digest });
-  expect(Buffer.from(member.store.get("aidentity")!).toString("hex")).toBe(
+  expect(Buffer.from(member.store.get("aidentity" as ByteString)!).toString("hex")).toBe(
     "6b3400001234567800000000000000020000000000000003",
   );
   machine.reset();

@@ -19,6 +19,7 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { KeyValueHash } from "./mvcc/compaction.ts";
 import { checkTxnRequest } from "./mvcc/txn-check.ts";
 import type { CommandResult, RangeResult, RefusedResult } from "./result.ts";
+import { TABLE } from "./store/records.ts";
 import { kvsOf, Member, type TestStream, text } from "./testing/member.ts";
 import { isInRange, ModelRefusal, ReferenceModel, wireOf } from "./testing/reference-model.ts";
 import { KEYS, LEASES, Script } from "./testing/request-script.ts";
@@ -331,6 +332,6 @@ describe.each(testSeeds(1, 3))("CONCLAVE_SEED=%i", (seed) => {
 function hashKv(member: Member, revision: number) {
   const hash = member.machine.hashKv(revision);
   if (!(hash instanceof KeyValueHash)) throw new Error(hash.refusal);
-  for (const [key, value] of member.store.entries("k", "l")) if (!hash.add(key, value)) break;
+  for (const [key, value] of member.store.entries(TABLE.revision)) if (!hash.add(key, value)) break;
   return { revision: hash.revision, compact: hash.compactRevision, crc: hash.digest() };
 }

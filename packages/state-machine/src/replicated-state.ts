@@ -1,4 +1,4 @@
-import { bytesOf, crc32c, NO_BYTES } from "@conclave/base";
+import { type ByteString, bytesOf, crc32c, NO_BYTES } from "@conclave/base";
 import { Member } from "@conclave/wire";
 import { Alarms } from "./alarms.ts";
 import { UserDirectory } from "./auth/user-directory.ts";
@@ -68,7 +68,11 @@ export function createState(options: ReplicatedStateOptions, digest: StateDigest
 }
 
 /** Loads a record into its table. @returns false for a record of the meta table or an unknown one */
-export function maybeLoadRecord(state: ReplicatedState, key: string, value: Uint8Array): boolean {
+export function maybeLoadRecord(
+  state: ReplicatedState,
+  key: ByteString,
+  value: Uint8Array,
+): boolean {
   const { mvcc, lessor, alarms, members, users, downgrade } = state;
   switch (key[0]) {
     case TABLE.revision:

@@ -233,7 +233,7 @@ export class StateMachine {
   }
 
   /** Loads one record at boot. */
-  load(key: string, value: Uint8Array): void {
+  load(key: ByteString, value: Uint8Array): void {
     assert(!this.#isLoaded, "cannot load a record after loading has finished");
     if (!maybeLoadRecord(this.#state, key, value)) this.#loadMeta(key, value);
   }

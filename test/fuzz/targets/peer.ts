@@ -1,4 +1,4 @@
-import { assert } from "@conclave/base";
+import { assert, type ByteString } from "@conclave/base";
 import { decodeMessage, encodeMessage, type Message } from "@conclave/raft";
 import { MalformedBytes } from "../../../packages/raft/src/membership.ts";
 import { openFrame, sealFrame } from "../../../packages/server/src/peer/peer-frame.ts";
@@ -110,8 +110,8 @@ export const peerTargets: readonly FuzzTarget[] = [
     name: "snapshot frame",
     corpus: [
       ...encodeState([
-        ["key", Buffer.from("value")],
-        ["k2", Buffer.from("")],
+        ["key" as ByteString, Buffer.from("value")],
+        ["k2" as ByteString, Buffer.from("")],
       ]),
     ],
     run: (input) => {

@@ -1,4 +1,4 @@
-import { assert, InvariantViolation } from "@conclave/base";
+import { assert, type ByteString, InvariantViolation } from "@conclave/base";
 import type { Entry } from "@conclave/raft";
 import { MemoryStateStore, StateMachine } from "@conclave/state-machine";
 import { DecodeError } from "@conclave/wire";
@@ -181,7 +181,10 @@ function stateRecordTarget(): FuzzTarget {
     run: (input) => {
       const machine = new StateMachine({ store: new MemoryStateStore() });
       const end = 1 + (input[0] ?? 0);
-      machine.load(Buffer.from(input.subarray(1, end)).toString("latin1"), input.subarray(end));
+      machine.load(
+        Buffer.from(input.subarray(1, end)).toString("latin1") as ByteString,
+        input.subarray(end),
+      );
       machine.finishLoad();
     },
     refusals: [InvariantViolation, DecodeError, RangeError],

@@ -1,6 +1,7 @@
 // @module-tag tooling
 // @module-tag needs/cpu
 
+import type { ByteString } from "@conclave/base";
 import { CommandBatch, CommandKind } from "@conclave/state-machine";
 import { PutRequest } from "@conclave/wire";
 import { expect, test } from "vitest";
@@ -96,7 +97,7 @@ test("R19: detects different states at the same index", () => {
 test("states are compared while members run, not only when they start", () => {
   const { boot } = watched();
   const [first, second] = [boot("m1"), boot("m2")];
-  second.member.store.put("kx", Uint8Array.of(1));
+  second.member.store.put("kx" as ByteString, Uint8Array.of(1));
   const differ = (): void => {
     for (let index = 1; index <= 64; index += 1) {
       first.apply(`${index}`);

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { utf8ByteString } from "@conclave/base";
+import { type ByteString, utf8ByteString } from "@conclave/base";
 import { countAt, encodeCounts, TABLE } from "@conclave/state-machine";
 import { Role, User } from "@conclave/wire";
 import { serverDefaults } from "../config/options.ts";
@@ -7,7 +7,7 @@ import { REVISIONS_SKIPPED } from "../member/state/restart-revision.ts";
 import { permissionFor } from "./initial-users.ts";
 import { type InitialUser, readInitialUsers } from "./initial-users-file.ts";
 
-type StateRecord = readonly [key: string, value: Uint8Array];
+type StateRecord = readonly [key: ByteString, value: Uint8Array];
 
 const SALT_BYTES = 16;
 /** A user's record starts with the revision of its password. Bytes. */
@@ -38,14 +38,14 @@ export function withUsers(
   records.set(TABLE.auth, encodeCounts(1, revision));
   for (const { name, prefix, passwordHash } of users) {
     const key = utf8ByteString(name);
-    const stored = records.get(TABLE.user + key);
+    const stored = records.get(TABLE.user.concat(key));
     const roles = new Set(
       stored === undefined ? [name] : User.decode(stored.subarray(SINCE_BYTES)).roles,
     );
     if (prefix === null) roles.add(name);
-    else if (stored === undefined && !records.has(TABLE.role + key)) {
+    else if (stored === undefined && !records.has(TABLE.role.concat(key))) {
       records.set(
-        TABLE.role + key,
+        TABLE.role.concat(key),
         Role.encode({ name: Buffer.from(name), keyPermission: [permissionFor(prefix)] }),
       );
     }
@@ -55,7 +55,7 @@ export function withUsers(
       roles: [...roles].sort(),
       options: { noPassword: passwordHash === null },
     });
-    records.set(TABLE.user + key, Buffer.concat([encodeCounts(revision), user]));
+    records.set(TABLE.user.concat(key), Buffer.concat([encodeCounts(revision), user]));
   }
   return records;
 }

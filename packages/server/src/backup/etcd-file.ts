@@ -27,7 +27,7 @@ import {
   REVISION_GROWTH_BYTES,
   RevisionRecord,
 } from "./etcd-records.ts";
-import { etcdUsers } from "./etcd-users.ts";
+import { etcdUsers, type StateRecord } from "./etcd-users.ts";
 import { type BackupBase, baseRecords, IncrementWriter } from "./increment-file.ts";
 
 /** A backup ends with the SHA-256 of its preceding bytes. */
@@ -150,7 +150,7 @@ async function smallBuckets(
   const identity = await identityOf(snapshot);
   if (identity !== null) meta.set(MetaKey.identity, Buffer.from(identity));
   if (writer !== undefined) meta.set(MetaKey.writer, Buffer.from(writer, "hex"));
-  const users: (readonly [string, Uint8Array])[] = [];
+  const users: StateRecord[] = [];
   for (const table of [TABLE.auth, TABLE.user, TABLE.role, TABLE.limits]) {
     for await (const chunk of scan(snapshot, table)) users.push(...chunk);
   }

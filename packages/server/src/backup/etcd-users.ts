@@ -10,7 +10,7 @@ import {
 import { type BackupReader, recordsOf } from "./backup-reader.ts";
 import { Bucket, type EtcdRecord, encodeUint64, readMain } from "./etcd-records.ts";
 
-export type StateRecord = readonly [key: string, value: Uint8Array];
+export type StateRecord = readonly [key: ByteString, value: Uint8Array];
 
 const AUTH_ENABLED = "authEnabled";
 const AUTH_REVISION = "authRevision";
@@ -62,14 +62,14 @@ export function* usersIn(reader: BackupReader, revisionMin: number): Generator<S
   const raised = revision > 1 ? Math.max(revision, revisionMin) : revision;
   if (settings.size > 0) yield [TABLE.auth, encodeCounts(isEnabled ? 1 : 0, raised)];
   for (const [name, user] of recordsOf(reader, Bucket.authUsers)) {
-    yield [TABLE.user + byteStringOf(name), Buffer.concat([encodeCounts(revision), user])];
+    yield [TABLE.user.concat(byteStringOf(name)), Buffer.concat([encodeCounts(revision), user])];
     const limits = settings.get(`${LIMITS_PREFIX}${name}`);
     if (limits === undefined) continue;
-    yield [TABLE.limits + byteStringOf(name), limits];
+    yield [TABLE.limits.concat(byteStringOf(name)), limits];
     // Keeps members of earlier releases out, as the command that set the limits did.
     yield [META.batchVersion, encodeCounts(batchVersionOf(CommandKind.USER_LIMITS))];
   }
   for (const [name, role] of recordsOf(reader, Bucket.authRoles)) {
-    yield [TABLE.role + byteStringOf(name), role];
+    yield [TABLE.role.concat(byteStringOf(name)), role];
   }
 }

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { access, readlink, rm, rmdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { deferred, systemClock } from "@conclave/base";
+import { type ByteString, deferred, systemClock } from "@conclave/base";
 import { type Entry, membershipOf } from "@conclave/raft";
 import {
   batchVersionOf,
@@ -282,7 +282,7 @@ async function writeState(
   reached: number,
   { config, revisionsSkipped, dropsLeases, expiresLeases, users }: RestoreOptions,
 ): Promise<void> {
-  const put = (key: string, value: Uint8Array): void => {
+  const put = (key: ByteString, value: Uint8Array): void => {
     store.put(key, value);
     store.seal(0);
   };

@@ -3,7 +3,7 @@
 // @module-tag needs/node
 // @module-tag slow
 
-import { VirtualClock } from "@conclave/base";
+import { type ByteString, VirtualClock } from "@conclave/base";
 import { encodeMessage, type Message, type Raft } from "@conclave/raft";
 import { type CallStatus, clockTurn, createRpcServer, memoryChannel } from "@conclave/rpc";
 import { describe, expect, test } from "vitest";
@@ -57,7 +57,8 @@ async function until(clock: VirtualClock, isDone: () => boolean): Promise<void> 
 async function twoMembers(records: number) {
   const clock = new VirtualClock();
   const [leader, follower] = await Promise.all([storageOf(1n, clock), storageOf(2n, clock)]);
-  for (let at = 0; at < records; at += 1) leader.store.put(recordName(at), Buffer.alloc(500, at));
+  for (let at = 0; at < records; at += 1)
+    leader.store.put(recordName(at) as ByteString, Buffer.alloc(500, at));
   leader.store.seal(50);
   const stepped: Message[] = [];
   const receiver = new SnapshotReceiver({
@@ -97,10 +98,10 @@ async function twoMembers(records: number) {
 
 describe("frames of a snapshot", () => {
   const records: StateRecord[] = [
-    ["", new Uint8Array(0)],
-    ["\u00ff\u0000k", Buffer.from([0, 255, 1])],
-    ["big", Buffer.alloc(270_000, 7)],
-    ["last", Buffer.from("v")],
+    ["" as ByteString, new Uint8Array(0)],
+    ["\u00ff\u0000k" as ByteString, Buffer.from([0, 255, 1])],
+    ["big" as ByteString, Buffer.alloc(270_000, 7)],
+    ["last" as ByteString, Buffer.from("v")],
   ];
 
   test("return every record, in order", () => {
@@ -131,11 +132,13 @@ test("a complete snapshot is offered to the core with its actual index, and only
   await until(clock, () => reports.length > 0);
   expect(reports).toEqual(["2 true"]);
   expect(stepped).toMatchObject([{ type: "install-snapshot", snapshot: { index: 50 } }]);
-  expect(follower.store.get(recordName(0))).toBeUndefined();
+  expect(follower.store.get(recordName(0) as ByteString)).toBeUndefined();
   await receiver.commit({ index: 50, term: 4, membership: MEMBERSHIP });
   expect(follower.store.appliedIndex).toBe(50);
   for (const at of [0, 1_234, 2_999]) {
-    expect(Buffer.from(follower.store.get(recordName(at))!)).toEqual(Buffer.alloc(500, at));
+    expect(Buffer.from(follower.store.get(recordName(at) as ByteString)!)).toEqual(
+      Buffer.alloc(500, at),
+    );
   }
 });
 
@@ -143,7 +146,7 @@ test("a second snapshot waits for one that Raft has accepted, and does not disca
   const { clock, leader, follower, receiver, sender, reports } = await twoMembers(10);
   sender.send(2n, wish(40));
   await until(clock, () => reports.length === 1);
-  leader.store.put("new", Buffer.from("newer"));
+  leader.store.put("new" as ByteString, Buffer.from("newer"));
   leader.store.seal(60);
   sender.send(2n, wish(40));
   for (let round = 0; round < 100; round += 1) {
@@ -154,7 +157,7 @@ test("a second snapshot waits for one that Raft has accepted, and does not disca
   expect(follower.store.appliedIndex).toBe(50);
   await until(clock, () => reports.length === 2);
   await receiver.commit({ index: 60, term: 4, membership: MEMBERSHIP });
-  expect(Buffer.from(follower.store.get("new")!).toString()).toBe("newer");
+  expect(Buffer.from(follower.store.get("new" as ByteString)!).toString()).toBe("newer");
 });
 
 test("a connection that breaks midway is reported as a failure, and the next attempt succeeds", async () => {

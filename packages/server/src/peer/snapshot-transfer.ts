@@ -1,4 +1,4 @@
-import { Status } from "@conclave/base";
+import { type ByteString, Status } from "@conclave/base";
 import {
   decodeMessage,
   encodeMessage,
@@ -441,7 +441,10 @@ export function* decodeRecords(frame: Uint8Array): Generator<StateRecord> {
     const valueStart = keyEnd + 4;
     const valueEnd = valueStart + bytes.readUInt32BE(keyEnd);
     if (valueEnd > bytes.length) throw new RangeError("the snapshot frame is truncated");
-    yield [bytes.toString("latin1", at + 4, keyEnd), bytes.subarray(valueStart, valueEnd)];
+    yield [
+      bytes.toString("latin1", at + 4, keyEnd) as ByteString,
+      bytes.subarray(valueStart, valueEnd),
+    ];
     at = valueEnd;
   }
 }

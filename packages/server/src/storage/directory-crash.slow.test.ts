@@ -1,7 +1,7 @@
 // @module-tag storage
 // @module-tag needs/cpu
 
-import { nextBelow, nextChance, type Prng, seededPrng } from "@conclave/base";
+import { type ByteString, nextBelow, nextChance, type Prng, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { afterAll, describe, expect, test } from "vitest";
 import { type CrashMode, DiskImage } from "./disk/disk-image.ts";
@@ -66,11 +66,11 @@ function checkPromises(storage: MemberStorage, { trace, at, where }: Cut): void 
   expect(store.appliedIndex, where).toBe(appliedIndex);
   expect(appliedIndex, where).toBeGreaterThanOrEqual(floor?.index ?? 0);
   for (let index = 1; index <= appliedIndex; index += 1) {
-    const value = store.get(stateKey(index));
+    const value = store.get(stateKey(index) as ByteString);
     if (value !== undefined && stateValue(index).equals(value)) continue;
     expect.fail(`${where}: the state at ${appliedIndex} lacks what ${index} did`);
   }
-  expect(store.get(stateKey(appliedIndex + 1)), where).toBeUndefined();
+  expect(store.get(stateKey(appliedIndex + 1) as ByteString), where).toBeUndefined();
 }
 
 async function boot(image: DiskImage, where: string): Promise<MemberStorage> {

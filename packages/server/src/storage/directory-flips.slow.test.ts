@@ -3,7 +3,7 @@
 
 import { cp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { nextBelow, seededPrng, VirtualClock } from "@conclave/base";
+import { type ByteString, nextBelow, seededPrng, VirtualClock } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { membershipOf } from "@conclave/raft";
 import { expect, test } from "vitest";
@@ -42,7 +42,8 @@ async function usedDirectory(members: typeof PEERS): Promise<string> {
   const founding = { ...FOUNDING, membership };
   await appendDurably(first.wal, { reset: founding, hardState: { ...VOTE, commit: 0 } });
   const install = await first.beginInstall(markAt(10));
-  for (let index = 1; index <= 10; index += 1) install.put(`entry ${index}`, textAt(index));
+  for (let index = 1; index <= 10; index += 1)
+    install.put(`entry ${index}` as ByteString, textAt(index));
   await install.commit();
   await appendDurably(first.wal, { reset: markAt(10), hardState: { ...VOTE, commit: 10 } });
   for (let index = 11; index <= LAST_INDEX; index += 1) {
@@ -57,7 +58,7 @@ async function usedDirectory(members: typeof PEERS): Promise<string> {
   for (const upTo of [20, 25, APPLIED_INDEX]) {
     const { store, wal, close } = await reopened(path, members);
     for (let index = store.appliedIndex + 1; index <= upTo; index += 1) {
-      store.put(`entry ${index}`, textAt(index));
+      store.put(`entry ${index}` as ByteString, textAt(index));
       store.seal(index);
     }
     await store.sync();
@@ -108,9 +109,9 @@ async function checkPromises(path: string, members: typeof PEERS, where: string)
   const { hardState, floor, entries: found, appliedIndex, lostTail } = storage.recovered;
   expect(hardState, where).toMatchObject(VOTE);
   for (let index = 1; index <= appliedIndex; index += 1) {
-    expect(storage.store.get(`entry ${index}`), where).toEqual(textAt(index));
+    expect(storage.store.get(`entry ${index}` as ByteString), where).toEqual(textAt(index));
   }
-  expect(storage.store.get(`entry ${appliedIndex + 1}`), where).toBeUndefined();
+  expect(storage.store.get(`entry ${appliedIndex + 1}` as ByteString), where).toBeUndefined();
   await storage.close();
   if (lostTail !== null) {
     expect(lostTail.index, where).toBeGreaterThanOrEqual(LAST_INDEX);

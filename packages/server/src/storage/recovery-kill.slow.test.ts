@@ -5,7 +5,7 @@ import { spawn } from "node:child_process";
 import { symlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { nextBelow, seededPrng, systemClock } from "@conclave/base";
+import { type ByteString, nextBelow, seededPrng, systemClock } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { build } from "vite";
 import { expect, test } from "vitest";
@@ -89,10 +89,10 @@ test("after repeated kill -9, every acknowledged entry survives and the state ma
     expect(recovered.appliedIndex).toBeLessThanOrEqual(lastIndex);
     const { appliedIndex } = recovered;
     if (appliedIndex > 0) {
-      expect(Buffer.from(store.get("last") ?? "").toString()).toBe(`${appliedIndex}`);
+      expect(Buffer.from(store.get("last" as ByteString) ?? "").toString()).toBe(`${appliedIndex}`);
     }
     for (let index = 1; index <= lastIndex; index += 1) {
-      expect(store.get(`entry ${index}`) !== undefined).toBe(index <= appliedIndex);
+      expect(store.get(`entry ${index}` as ByteString) !== undefined).toBe(index <= appliedIndex);
     }
     await storage.close();
   }

@@ -3,7 +3,7 @@
 
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { systemClock } from "@conclave/base";
+import { type ByteString, systemClock } from "@conclave/base";
 import { membershipOf } from "@conclave/raft";
 import { removedMemberKey } from "@conclave/state-machine";
 import { expect, test } from "vitest";
@@ -45,7 +45,7 @@ async function usedDirectory(memberCount: number, floorIndex: number): Promise<s
     hardState,
   });
   for (let index = 1; index <= 20; index += 1) {
-    storage.store.put(`entry ${index}`, Buffer.from(`${index}`));
+    storage.store.put(`entry ${index}` as ByteString, Buffer.from(`${index}`));
     storage.store.seal(index);
   }
   await storage.store.sync();
@@ -74,7 +74,7 @@ test.each(DAMAGES)(
     const storage = await openStorage(path, options(1, repairs));
     expect(storage.recovered).toMatchObject({ appliedIndex: 0, lostTail: null, hardState: VOTE });
     expect(storage.recovered.entries).toEqual(entries(1, 30));
-    expect(storage.store.get("entry 1")).toBeUndefined();
+    expect(storage.store.get("entry 1" as ByteString)).toBeUndefined();
     expect(repairs).toHaveLength(1);
     expect(await readdir(state)).toContain("state-1.damaged");
     await storage.close();

@@ -4,7 +4,7 @@
 
 import { mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { systemClock } from "@conclave/base";
+import { type ByteString, systemClock } from "@conclave/base";
 import { membershipOf } from "@conclave/raft";
 import { describe, expect, test } from "vitest";
 import { profileOf } from "./data-directory.ts";
@@ -49,7 +49,7 @@ async function usedDirectory(lastIndex: number, appliedIndex: number): Promise<s
 
 async function applyAll({ store }: MemberStorage, upTo: number): Promise<void> {
   for (let index = store.appliedIndex + 1; index <= upTo; index += 1) {
-    store.put(`entry ${index}`, Buffer.from(`${index}`));
+    store.put(`entry ${index}` as ByteString, Buffer.from(`${index}`));
     store.seal(index);
   }
   await store.sync();
@@ -127,10 +127,10 @@ describe("log and state are recovered together", () => {
     await applyAll(storage, 400);
     await storage.wal.release(mark(400));
     const install = await storage.beginInstall(mark(900, 2));
-    install.put("other", Buffer.of(1));
+    install.put("other" as ByteString, Buffer.of(1));
     await install.commit();
-    expect(storage.store.get("other")).toEqual(Buffer.of(1));
-    expect(storage.store.get("entry 1")).toBeUndefined();
+    expect(storage.store.get("other" as ByteString)).toEqual(Buffer.of(1));
+    expect(storage.store.get("entry 1" as ByteString)).toBeUndefined();
     expect(storage.store.appliedIndex).toBe(900);
     await storage.close();
   });
@@ -260,17 +260,18 @@ describe("installing a snapshot", () => {
 
   async function receive(storage: MemberStorage) {
     const install = await storage.beginInstall(NEW);
-    for (let nth = 1; nth <= 2500; nth += 1) install.put(`new ${nth}`, Buffer.from(`${nth}`));
+    for (let nth = 1; nth <= 2500; nth += 1)
+      install.put(`new ${nth}` as ByteString, Buffer.from(`${nth}`));
     return install;
   }
 
   test("switches to the new state immediately, and the log continues after it", async () => {
     const { path, storage } = await behind();
     const install = await receive(storage);
-    expect(storage.store.get("new 1")).toBeUndefined();
+    expect(storage.store.get("new 1" as ByteString)).toBeUndefined();
     await install.commit();
-    expect(storage.store.get("entry 1")).toBeUndefined();
-    expect(Buffer.from(storage.store.get("new 2500")!).toString()).toBe("2500");
+    expect(storage.store.get("entry 1" as ByteString)).toBeUndefined();
+    expect(Buffer.from(storage.store.get("new 2500" as ByteString)!).toString()).toBe("2500");
     await appendDurably(storage.wal, { reset: NEW, entries: entries(101, 103, 5) });
     await applyAll(storage, 102);
     await storage.close();
@@ -298,7 +299,7 @@ describe("installing a snapshot", () => {
     await again.close();
     const last = await openStorage(path, options());
     expect(last.copiedAt).toBeNull();
-    expect(Buffer.from(last.store.get("new 1")!).toString()).toBe("1");
+    expect(Buffer.from(last.store.get("new 1" as ByteString)!).toString()).toBe("1");
     await last.close();
   });
 
@@ -306,10 +307,10 @@ describe("installing a snapshot", () => {
     const { storage } = await behind();
     await receive(storage);
     const second = await storage.beginInstall(NEW);
-    second.put("second", Buffer.of(2));
+    second.put("second" as ByteString, Buffer.of(2));
     await second.commit();
-    expect(storage.store.get("new 1")).toBeUndefined();
-    expect(storage.store.get("second")).toEqual(Buffer.of(2));
+    expect(storage.store.get("new 1" as ByteString)).toBeUndefined();
+    expect(storage.store.get("second" as ByteString)).toEqual(Buffer.of(2));
     await storage.close();
   });
 
@@ -320,7 +321,7 @@ describe("installing a snapshot", () => {
     const begun = storage.beginInstall(mark(200, 6));
     await new Promise((resolve) => setTimeout(resolve, 50)); // longer than starting an install takes
     await install.commit();
-    expect(Buffer.from(storage.store.get("new 1")!).toString()).toBe("1");
+    expect(Buffer.from(storage.store.get("new 1" as ByteString)!).toString()).toBe("1");
     (await begun).accept();
     const waiting = storage.beginInstall(mark(300, 6));
     const refused = expect(waiting).rejects.toThrow("the member is stopping");
@@ -336,13 +337,13 @@ describe("installing a snapshot", () => {
     await committed;
     const second = await begun;
     await expect(repeated).rejects.toThrow("the snapshot is old");
-    second.put("second", Buffer.of(2));
+    second.put("second" as ByteString, Buffer.of(2));
     await second.commit();
     await storage.close();
     const again = await openStorage(path, options());
     expect(again.recovered.appliedIndex).toBe(200);
-    expect(again.store.get("second")).toEqual(Buffer.of(2));
-    expect(again.store.get("new 1")).toBeUndefined();
+    expect(again.store.get("second" as ByteString)).toEqual(Buffer.of(2));
+    expect(again.store.get("new 1" as ByteString)).toBeUndefined();
     await again.close();
   });
 
@@ -365,7 +366,7 @@ describe("installing a snapshot", () => {
   test("a log that contains the snapshot's last entry keeps the entries after it", async () => {
     const { path, storage } = await behind();
     const install = await storage.beginInstall(mark(25));
-    install.put("new", Buffer.of(1));
+    install.put("new" as ByteString, Buffer.of(1));
     await install.commit();
     await storage.close();
     const again = await openStorage(path, options());
@@ -392,10 +393,10 @@ describe("installing a snapshot", () => {
       expect(fatal).toHaveLength(finished ? 0 : 1);
       await storage.close();
       const again = await openStorage(path, options());
-      const isNew = again.store.get("new 1") !== undefined;
+      const isNew = again.store.get("new 1" as ByteString) !== undefined;
       outcomes.add(isNew ? "new" : "old");
-      expect(again.store.get("new 2500") !== undefined).toBe(isNew);
-      expect(again.store.get("entry 20") !== undefined).toBe(!isNew);
+      expect(again.store.get("new 2500" as ByteString) !== undefined).toBe(isNew);
+      expect(again.store.get("entry 20" as ByteString) !== undefined).toBe(!isNew);
       expect(again.recovered.appliedIndex).toBe(isNew ? 100 : 20);
       expect(again.recovered.floor).toEqual(isNew ? NEW : FOUNDING);
       await again.close();

@@ -2,7 +2,7 @@
 // @module-tag limits
 // @module-tag needs/node
 
-import { utf8ByteString } from "@conclave/base";
+import { type ByteString, utf8ByteString } from "@conclave/base";
 import {
   Auth,
   PermissionType,
@@ -26,7 +26,8 @@ const change = (kind: AuthChange, request: Uint8Array) =>
   member.execute(CommandKind.AUTH, encodeAuthChange(kind, request));
 const setLimits = (limits: UserResourcesInit, user = "shop") =>
   member.execute(CommandKind.USER_LIMITS, SetLimitsRequest.encode({ user, limits }));
-const recordOf = (key: string) => Buffer.from(member.store.get(key) ?? []).toString("hex");
+const recordOf = (key: string) =>
+  Buffer.from(member.store.get(key as ByteString) ?? []).toString("hex");
 
 beforeEach(() => {
   member = new Member();

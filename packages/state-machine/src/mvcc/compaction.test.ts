@@ -3,6 +3,7 @@
 // @module-tag needs/node
 
 import { describe, expect, test } from "vitest";
+import { TABLE } from "../store/records.ts";
 import { bytes, Member } from "../testing/member.ts";
 import { CATCH_UP_BYTES_MAX } from "../watch/catch-up.ts";
 import { KeyValueHash } from "./compaction.ts";
@@ -110,7 +111,7 @@ describe("compact", () => {
     for (let i = 0; i < 100; i += 1) member.put("hot", `${i}`);
     for (let i = 0; i < 50; i += 1) member.put(`k${i}`);
     member.compact(member.machine.revision);
-    const stored = () => [...member.store.entries("k", "l")].length;
+    const stored = () => [...member.store.entries(TABLE.revision)].length;
     let steps = 0;
     while (member.machine.needsCompaction) {
       const before = stored();
@@ -158,7 +159,7 @@ describe("compact", () => {
       expect(member.machine.compactRevision).toBe(23);
       expect(member.machine.stateHash()).toBe(hash);
     }
-    expect([...member.store.entries("k", "l")].length).toBe(1);
+    expect([...member.store.entries(TABLE.revision)].length).toBe(1);
   });
 });
 
@@ -166,7 +167,8 @@ describe("hash", () => {
   const hashOf = (member: Member, revision = 0) => {
     const hash = member.machine.hashKv(revision);
     if (!(hash instanceof KeyValueHash)) return hash;
-    for (const [key, value] of member.store.entries("k", "l")) if (!hash.add(key, value)) break;
+    for (const [key, value] of member.store.entries(TABLE.revision))
+      if (!hash.add(key, value)) break;
     return hash.digest();
   };
 

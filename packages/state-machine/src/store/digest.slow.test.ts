@@ -1,7 +1,7 @@
 // @module-tag storage
 // @module-tag needs/cpu
 
-import { nextBelow, nextChance, type Prng, seededPrng } from "@conclave/base";
+import { type ByteString, nextBelow, nextChance, type Prng, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { AlarmAction, AlarmRequest, AlarmType, Member as MemberMessage } from "@conclave/wire";
 import { describe, expect, test } from "vitest";
@@ -153,7 +153,7 @@ test("the hash of bytes depends on every bit of them, on their length and on the
 test("a record that is corrupted in the store is never served", () => {
   const member = new Member({ valueCacheBytesMax: 0 });
   member.put("a", "true");
-  const [key, pair] = [...member.store.entries("k")][0]!;
+  const [key, pair] = [...member.store.entries("k" as ByteString)][0]!;
   member.store.put(
     key,
     Buffer.from(Buffer.from(pair).toString("latin1").replace("true", "lies"), "latin1"),

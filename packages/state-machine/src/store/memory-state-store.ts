@@ -1,4 +1,4 @@
-import type { ByteString } from "@conclave/base";
+import { type ByteString, NO_BYTES } from "@conclave/base";
 import { OrderedMap } from "./ordered-map.ts";
 import type { StateStore } from "./state-store.ts";
 
@@ -9,24 +9,24 @@ import type { StateStore } from "./state-store.ts";
 export class MemoryStateStore implements StateStore {
   readonly #records = new OrderedMap<Uint8Array>();
   /** The previous values of the keys in the open batch, or undefined for a key that did not exist. */
-  #before = new Map<string, Uint8Array | undefined>();
+  #before = new Map<ByteString, Uint8Array | undefined>();
 
   get size(): number {
     return this.#records.size;
   }
 
-  get(key: string): Uint8Array | undefined {
-    return this.#records.get(key as ByteString);
+  get(key: ByteString): Uint8Array | undefined {
+    return this.#records.get(key);
   }
 
-  put(key: string, value: Uint8Array): void {
-    if (!this.#before.has(key)) this.#before.set(key, this.#records.get(key as ByteString));
-    this.#records.set(key as ByteString, value);
+  put(key: ByteString, value: Uint8Array): void {
+    if (!this.#before.has(key)) this.#before.set(key, this.#records.get(key));
+    this.#records.set(key, value);
   }
 
-  delete(key: string): void {
-    if (!this.#before.has(key)) this.#before.set(key, this.#records.get(key as ByteString));
-    this.#records.delete(key as ByteString);
+  delete(key: ByteString): void {
+    if (!this.#before.has(key)) this.#before.set(key, this.#records.get(key));
+    this.#records.delete(key);
   }
 
   /** Closes the open batch, so that its writes survive {@link crash}. */
@@ -39,14 +39,17 @@ export class MemoryStateStore implements StateStore {
     const before = this.#before;
     this.#before = new Map();
     for (const [key, value] of before) {
-      if (value === undefined) this.#records.delete(key as ByteString);
-      else this.#records.set(key as ByteString, value);
+      if (value === undefined) this.#records.delete(key);
+      else this.#records.set(key, value);
     }
   }
 
   /** The records of [start, end) in key order. A null end means no upper bound. */
-  entries(start = "", end: string | null = null): IterableIterator<[string, Uint8Array]> {
-    return this.#records.entries(start as ByteString, end as ByteString | null);
+  entries(
+    start = NO_BYTES,
+    end: ByteString | null = null,
+  ): IterableIterator<[ByteString, Uint8Array]> {
+    return this.#records.entries(start, end);
   }
 
   clear(): void {

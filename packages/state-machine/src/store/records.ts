@@ -21,30 +21,30 @@ import { type ByteString, byteStringOf } from "@conclave/base";
  * All numbers are big-endian.
  */
 export const TABLE = {
-  meta: "a",
-  alarm: "b",
-  lease: "c",
-  member: "d",
-  removedMember: "e",
-  auth: "f",
-  user: "g",
-  role: "h",
-  downgrade: "i",
-  limits: "j",
-  revision: "k",
+  meta: "a" as ByteString,
+  alarm: "b" as ByteString,
+  lease: "c" as ByteString,
+  member: "d" as ByteString,
+  removedMember: "e" as ByteString,
+  auth: "f" as ByteString,
+  user: "g" as ByteString,
+  role: "h" as ByteString,
+  downgrade: "i" as ByteString,
+  limits: "j" as ByteString,
+  revision: "k" as ByteString,
 } as const;
 
 export const META = {
   /** See `encodeApplied`. Written with every change of the state (etcd #13766, etcd #17780). */
-  applied: `${TABLE.meta}applied`,
+  applied: `${TABLE.meta}applied` as ByteString,
   /** The compact revision, written when Compact is applied: 8 bytes. */
-  compact: `${TABLE.meta}compact`,
+  compact: `${TABLE.meta}compact` as ByteString,
   /** The compact revision up to which superseded records have been removed: 8 bytes. */
-  swept: `${TABLE.meta}swept`,
+  swept: `${TABLE.meta}swept` as ByteString,
   /** The highest version of a command batch that was applied: 8 bytes. Absent: 1. */
-  batchVersion: `${TABLE.meta}batch-version`,
+  batchVersion: `${TABLE.meta}batch-version` as ByteString,
   /** See {@link encodeClusterIdentity}. Absent until the cluster has an identity. */
-  identity: `${TABLE.meta}identity`,
+  identity: `${TABLE.meta}identity` as ByteString,
 } as const;
 
 /** Bytes of a key in the revision table. */
@@ -53,7 +53,7 @@ export const REVISION_KEY_BYTES = 13;
 const TWO_32 = 2 ** 32;
 
 /** The record key for a revision. Built from character codes, which is five times faster than decoding a buffer. */
-export function revisionKey(main: number, sub: number): string {
+export function revisionKey(main: number, sub: number): ByteString {
   const high = Math.floor(main / TWO_32);
   return String.fromCharCode(
     0x6b,
@@ -69,7 +69,7 @@ export function revisionKey(main: number, sub: number): string {
     (sub >>> 16) & 0xff,
     (sub >>> 8) & 0xff,
     sub & 0xff,
-  );
+  ) as ByteString;
 }
 
 export function mainOfRevisionKey(key: string): number {
@@ -113,20 +113,20 @@ export function idKey(id: bigint): ByteString {
   return byteStringOf(bytes);
 }
 
-export function leaseKey(id: bigint): string {
-  return TABLE.lease + idKey(id);
+export function leaseKey(id: bigint): ByteString {
+  return TABLE.lease.concat(idKey(id));
 }
 
-export function memberKey(id: bigint): string {
-  return TABLE.member + idKey(id);
+export function memberKey(id: bigint): ByteString {
+  return TABLE.member.concat(idKey(id));
 }
 
-export function removedMemberKey(id: bigint): string {
-  return TABLE.removedMember + idKey(id);
+export function removedMemberKey(id: bigint): ByteString {
+  return TABLE.removedMember.concat(idKey(id));
 }
 
 /** An alarm type may be any 32-bit number, because etcd also stores unknown types. Requires: it is not 0 (NONE). */
-export function alarmKey(alarm: number, member: bigint): string {
+export function alarmKey(alarm: number, member: bigint): ByteString {
   const isShort = alarm > 0 && alarm <= 0xff;
   const type = isShort
     ? String.fromCharCode(alarm)
@@ -137,7 +137,7 @@ export function alarmKey(alarm: number, member: bigint): string {
         (alarm >>> 8) & 0xff,
         alarm & 0xff,
       );
-  return TABLE.alarm + type + idKey(member);
+  return TABLE.alarm.concat(type as ByteString, idKey(member));
 }
 
 /** The inverse of {@link alarmKey}. */

@@ -1,13 +1,15 @@
+import type { ByteString } from "@conclave/base";
+
 /**
  * The state machine's storage interface: a synchronous, sorted map. It is implemented by LevelDB with an overlay of unflushed writes, or by
  * an ordered map in memory mode and simulations.
  *
  * Writes go to the open batch, and are visible to `get` immediately. The Raft driver decides when a batch becomes durable. All writes
- * between two `seal` calls are stored atomically, together with the applied index. Keys are latin1 byte strings (see base/byte-string). The
+ * between two `seal` calls are stored atomically, together with the applied index. The
  * store takes ownership of the values.
  */
 export interface StateStore {
-  get(key: string): Uint8Array | undefined;
-  put(key: string, value: Uint8Array): void;
-  delete(key: string): void;
+  get(key: ByteString): Uint8Array | undefined;
+  put(key: ByteString, value: Uint8Array): void;
+  delete(key: ByteString): void;
 }

@@ -1,6 +1,7 @@
 // @module-tag tooling
 // @module-tag needs/node
 
+import type { ByteString } from "@conclave/base";
 import { SortOrder, SortTarget } from "@conclave/wire";
 import { describe, expect, test } from "vitest";
 import { kvsOf, Member, text } from "./member.ts";
@@ -65,7 +66,7 @@ describe("revisions", () => {
     member.delete("a");
     member.compact(3);
     member.sweep();
-    for (const [key] of [...member.store.entries("k")]) member.store.delete(key);
+    for (const [key] of [...member.store.entries("k" as ByteString)]) member.store.delete(key);
     member.store.seal();
     member.restart();
     expect(member.machine.revision).toBe(3);

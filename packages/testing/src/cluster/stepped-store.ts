@@ -1,4 +1,4 @@
-import type { Histogram } from "@conclave/base";
+import type { ByteString, Histogram } from "@conclave/base";
 import type { LogIndex } from "@conclave/raft";
 import {
   type DurableStateStore,
@@ -80,16 +80,16 @@ export class SteppedStore implements DurableStateStore {
     return this.#store.isOverlayFull;
   }
 
-  get(key: string): Uint8Array | undefined {
+  get(key: ByteString): Uint8Array | undefined {
     return this.#store.get(key);
   }
 
-  put(key: string, value: Uint8Array): void {
+  put(key: ByteString, value: Uint8Array): void {
     this.#pass(this.#database.isIncoming ? "install put" : PUTS[key[0] ?? ""]);
     this.#store.put(key, value);
   }
 
-  delete(key: string): void {
+  delete(key: ByteString): void {
     this.#pass(DELETES[key[0] ?? ""]);
     this.#store.delete(key);
   }

@@ -1,6 +1,6 @@
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { systemClock } from "@conclave/base";
+import { type ByteString, systemClock } from "@conclave/base";
 import { TABLE } from "@conclave/state-machine";
 import { LevelStore } from "../../../../packages/server/src/storage/state/level-store.ts";
 import { eventually } from "../../../support/eventually.ts";
@@ -145,7 +145,7 @@ async function changeLastRevision(path: string): Promise<void> {
   const damaged = Uint8Array.from(pair);
   const at = damaged.lastIndexOf("v".charCodeAt(0)); // in "value 40"
   damaged[at] = "m".charCodeAt(0);
-  store.put(key, damaged);
+  store.put(key as ByteString, damaged);
   store.seal(store.appliedIndex);
   await store.close();
 }

@@ -2,7 +2,14 @@
 // @module-tag needs/cpu
 
 /** The stored digest on the production store, with a power cut after every disk operation. */
-import { nextBelow, nextChance, type Prng, seededPrng, VirtualClock } from "@conclave/base";
+import {
+  type ByteString,
+  nextBelow,
+  nextChance,
+  type Prng,
+  seededPrng,
+  VirtualClock,
+} from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import {
   CommandBatch,
@@ -130,7 +137,7 @@ class Writer {
   async install(): Promise<void> {
     const { storage, machine } = this;
     const install = await storage.beginInstall(mark(machine.appliedIndex, 1), true);
-    for (const [key, value] of await this.records("")) install.put(key, value);
+    for (const [key, value] of await this.records("")) install.put(key as ByteString, value);
     machine.reset();
     await install.commit();
     await readState(storage.store, machine);
@@ -146,8 +153,8 @@ class Writer {
 
   /** Changes a record, as a merge of a damaged table does. */
   async change(key: string, value: Uint8Array | null): Promise<void> {
-    if (value === null) this.storage.store.delete(key);
-    else this.storage.store.put(key, value);
+    if (value === null) this.storage.store.delete(key as ByteString);
+    else this.storage.store.put(key as ByteString, value);
     await this.sync();
   }
 
@@ -246,7 +253,7 @@ test.each([false, true])(
     await start(writer.disk);
     for (const disk of writer.afterPowerCuts(seededPrng(1), fromOperation)) {
       const { store, recovered } = await start(disk);
-      expect(store.get(key)).toBeUndefined();
+      expect(store.get(key as ByteString)).toBeUndefined();
       expect(recovered.lostTail?.term).toBe(1);
       expect(recovered.lostTail?.index).toBeGreaterThanOrEqual(appliedIndex);
     }

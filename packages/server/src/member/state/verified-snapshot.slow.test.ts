@@ -2,7 +2,7 @@
 // @module-tag needs/cpu
 
 import { cp } from "node:fs/promises";
-import { seededPrng, systemClock } from "@conclave/base";
+import { type ByteString, seededPrng, systemClock } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { encodeCounts, META, revisionKey, StateMachine } from "@conclave/state-machine";
 import { KV, Lease } from "@conclave/wire";
@@ -94,7 +94,7 @@ test("a wrong record is not sent, although its checksum is valid", OPTIONS, asyn
   const counters = [META.compact, META.swept, META.batchVersion];
   for (const key of [...counters, "aunknown", "k", revisionKey(99, 0), "z"]) {
     await using copy = await loadCopy(original);
-    copy.store.put(key, encodeCounts(77));
+    copy.store.put(key as ByteString, encodeCounts(77));
     copy.store.seal(copy.store.appliedIndex);
     expect(await copy.transfer(), JSON.stringify(key)).toBe(REFUSED);
   }

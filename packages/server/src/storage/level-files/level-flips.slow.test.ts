@@ -3,7 +3,7 @@
 
 import { cp, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { nextBelow, seededPrng, systemClock } from "@conclave/base";
+import { type ByteString, nextBelow, seededPrng, systemClock } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { expect, test } from "vitest";
 import { DiskImage } from "../disk/disk-image.ts";
@@ -37,8 +37,8 @@ async function usedDatabase(): Promise<string> {
     const store = await open(path);
     const from = store.appliedIndex;
     for (let index = from + 1; index <= from + 60; index += 1) {
-      store.put(`entry ${index}`, textAt(index));
-      if (index % 3 === 0) store.delete(`entry ${index - 2}`);
+      store.put(`entry ${index}` as ByteString, textAt(index));
+      if (index % 3 === 0) store.delete(`entry ${index - 2}` as ByteString);
       store.seal(index);
       if (index % 10 === 0) await store.sync();
     }
@@ -54,12 +54,12 @@ async function checkIsOfOneIndex(path: string, where: string): Promise<void> {
   const applied = store.appliedIndex;
   for (let index = 1; index <= applied; index += 1) {
     const isDeleted = (index + 2) % 3 === 0 && index + 2 <= applied;
-    const value = store.get(`entry ${index}`);
+    const value = store.get(`entry ${index}` as ByteString);
     if (isDeleted ? value === undefined : value !== undefined && textAt(index).equals(value))
       continue;
     expect.fail(`${where}: the state at ${applied} is wrong about entry ${index}`);
   }
-  expect(store.get(`entry ${applied + 1}`), where).toBeUndefined();
+  expect(store.get(`entry ${applied + 1}` as ByteString), where).toBeUndefined();
   await store.close();
 }
 
@@ -118,7 +118,7 @@ test("a missing page means a torn write in the last write, and damage in an earl
   const store = await open(path);
   const ends: number[] = [];
   for (const index of [1, 2]) {
-    store.put(`entry ${index}`, Buffer.alloc(100_000, index));
+    store.put(`entry ${index}` as ByteString, Buffer.alloc(100_000, index));
     store.seal(index);
     await store.sync();
     ends.push((await readFile(join(path, "000003.log"))).length);
@@ -142,7 +142,9 @@ test("a missing page means a torn write in the last write, and damage in an earl
     }
     expect(damage, where).toBeNull();
     const left = await open(copy);
-    expect([left.appliedIndex, left.get("entry 1")?.length], where).toEqual([1, 100_000]);
+    expect([left.appliedIndex, left.get("entry 1" as ByteString)?.length], where).toEqual([
+      1, 100_000,
+    ]);
     await left.close();
   }
 });

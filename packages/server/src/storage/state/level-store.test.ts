@@ -1,7 +1,14 @@
 // @module-tag storage
 // @module-tag needs/node
 
-import { nextBelow, nextChance, seededPrng, systemClock, VirtualClock } from "@conclave/base";
+import {
+  type ByteString,
+  nextBelow,
+  nextChance,
+  seededPrng,
+  systemClock,
+  VirtualClock,
+} from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";
 import { StateCorruption, StorageFailure } from "../disk/errors.ts";
@@ -46,14 +53,14 @@ describe.each(implementations)("the $kind store", ({ open }) => {
         const key = String.fromCharCode(nextBelow(prng, 250), nextBelow(prng, 4));
         if (nextChance(prng, 0.3)) {
           model.delete(key);
-          store.delete(key);
+          store.delete(key as ByteString);
         } else {
           const text = `${index}.${nth}`.repeat(nextBelow(prng, 20));
           model.set(key, text);
-          store.put(key, Buffer.from(text, "latin1"));
+          store.put(key as ByteString, Buffer.from(text, "latin1"));
         }
         const probe = String.fromCharCode(nextBelow(prng, 250), nextBelow(prng, 4));
-        const found = store.get(probe);
+        const found = store.get(probe as ByteString);
         expect(found && Buffer.from(found).toString("latin1")).toBe(model.get(probe));
       }
       store.seal(index);
@@ -79,12 +86,12 @@ describe.each(implementations)("the $kind store", ({ open }) => {
 
   test("stores the applied index with its effects, and refuses reserved keys", async () => {
     const store: DurableStateStore = await open();
-    store.put("a", Buffer.of(1));
+    store.put("a" as ByteString, Buffer.of(1));
     store.seal(3);
     expect(store.appliedIndex).toBe(3);
     expect(await store.sync()).toBe(3);
     expect(store.durableIndex).toBe(3);
-    expect(() => store.put("\xffa", Buffer.of(1))).toThrow(/reserved/);
+    expect(() => store.put("\xffa" as ByteString, Buffer.of(1))).toThrow(/reserved/);
     await store.close();
   });
 });
@@ -93,15 +100,15 @@ describe("on disk", () => {
   test("sealed writes survive a restart with their applied index, and the open batch does not", async () => {
     const directory = await temporaryDirectory();
     const store = await openStore(directory);
-    store.put("sealed", Buffer.from("yes"));
+    store.put("sealed" as ByteString, Buffer.from("yes"));
     store.seal(41);
     await store.sync();
-    store.put("open", Buffer.from("no"));
+    store.put("open" as ByteString, Buffer.from("no"));
     await store.close();
     const again = await openStore(directory);
     expect([again.appliedIndex, again.durableIndex]).toEqual([41, 41]);
-    expect(Buffer.from(again.get("sealed")!).toString()).toBe("yes");
-    expect(again.get("open")).toBeUndefined();
+    expect(Buffer.from(again.get("sealed" as ByteString)!).toString()).toBe("yes");
+    expect(again.get("open" as ByteString)).toBeUndefined();
     await again.close();
   });
 
@@ -133,7 +140,7 @@ describe("on disk", () => {
     });
     const store = await openWatched(watch, { flushBytes: 10_000 });
     for (let index = 1; index <= 1000; index += 1) {
-      store.put(`key ${index}`, Buffer.alloc(100));
+      store.put(`key ${index}` as ByteString, Buffer.alloc(100));
       store.seal(index);
     }
     await store.sync();
@@ -160,7 +167,7 @@ describe("on disk", () => {
     const clock = new VirtualClock();
     const directory = await temporaryDirectory();
     const store = await openStore(directory, { clock, flushAfterMs: 100 });
-    store.put("a", Buffer.of(1));
+    store.put("a" as ByteString, Buffer.of(1));
     store.seal(1);
     clock.advance(99);
     expect(store.overlayBytes).toBeGreaterThan(0);
@@ -173,14 +180,14 @@ describe("on disk", () => {
   test("the flush delay of a small write starts at the previous write", async () => {
     const clock = new VirtualClock();
     const store = await openStore(await temporaryDirectory(), { clock, flushAfterMs: 100 });
-    store.put("a", Buffer.of(1));
+    store.put("a" as ByteString, Buffer.of(1));
     store.seal(1);
     clock.advance(90);
     await store.sync();
-    store.put("b", Buffer.of(2));
+    store.put("b" as ByteString, Buffer.of(2));
     store.seal(2);
     clock.advance(99);
-    store.put("c", Buffer.of(3));
+    store.put("c" as ByteString, Buffer.of(3));
     store.seal(3);
     clock.advance(1);
     await store.sync();
@@ -193,7 +200,7 @@ describe("on disk", () => {
     let index = 0;
     while (!store.isOverlayFull) {
       index += 1;
-      store.put(`key ${index}`, Buffer.alloc(1000));
+      store.put(`key ${index}` as ByteString, Buffer.alloc(1000));
       store.seal(index);
       expect(index).toBeLessThan(100);
     }
@@ -214,11 +221,11 @@ describe("on disk", () => {
       write: (options) => (isBroken ? Promise.reject(new Error("EIO")) : batch.write(options)),
     });
     const store = await openWatched(fail, { onFatal: (error) => fatal.push(error) });
-    store.put("a", Buffer.of(1));
+    store.put("a" as ByteString, Buffer.of(1));
     store.seal(1);
     await store.sync();
     isBroken = true;
-    store.put("b", Buffer.of(1));
+    store.put("b" as ByteString, Buffer.of(1));
     store.seal(2);
     await expect(store.sync()).rejects.toThrow(StorageFailure);
     isBroken = false;
@@ -243,7 +250,7 @@ describe("on disk", () => {
     });
     const store = await openWatched(loseThird, {}, directory);
     for (let index = 1; index <= 4; index += 1) {
-      store.put(`key ${index}`, Buffer.of(index));
+      store.put(`key ${index}` as ByteString, Buffer.of(index));
       store.seal(index);
       await store.sync();
     }
@@ -253,12 +260,13 @@ describe("on disk", () => {
 
   test("compaction frees the space of deleted records", async () => {
     const store = await openStore(await temporaryDirectory());
-    for (let index = 1; index <= 2000; index += 1) store.put(`key ${index}`, noise(1000, index));
+    for (let index = 1; index <= 2000; index += 1)
+      store.put(`key ${index}` as ByteString, noise(1000, index));
     store.seal(1);
     await store.sync();
     await store.compactRange("", "\xff");
     expect(await store.sizeBytes()).toBeGreaterThan(1_000_000);
-    for (let index = 1; index <= 2000; index += 1) store.delete(`key ${index}`);
+    for (let index = 1; index <= 2000; index += 1) store.delete(`key ${index}` as ByteString);
     store.seal(2);
     await store.sync();
     await store.compactRange("", "\xff");

@@ -1,4 +1,4 @@
-import { assert, type Clock, type Timer } from "@conclave/base";
+import { assert, type ByteString, type Clock, type Timer } from "@conclave/base";
 import type { LogIndex } from "@conclave/raft";
 import { META } from "@conclave/state-machine";
 import { diskDurations } from "../disk/disk-durations.ts";
@@ -146,7 +146,7 @@ export class LevelStore implements DurableStateStore {
     return this.#openSnapshots > 0;
   }
 
-  get(key: string): Uint8Array | undefined {
+  get(key: ByteString): Uint8Array | undefined {
     const filling = this.#filling.get(key);
     if (filling !== undefined) return filling ?? undefined;
     const writing = this.#writing?.get(key);
@@ -155,7 +155,7 @@ export class LevelStore implements DurableStateStore {
     return this.#level.getSync(key);
   }
 
-  put(key: string, value: Uint8Array): void {
+  put(key: ByteString, value: Uint8Array): void {
     this.#filling.put(key, value);
     if (key === META.applied) {
       // Updated by every entry, and only the last value matters, so it is stored in the write's trace.
@@ -166,7 +166,7 @@ export class LevelStore implements DurableStateStore {
     this.#fillingBytes += key.length + value.length + RECORD_OVERHEAD_BYTES;
   }
 
-  delete(key: string): void {
+  delete(key: ByteString): void {
     assert(key !== META.applied, "the applied record must not be deleted");
     this.#openBatch(key).del(key);
     this.#filling.delete(key);
@@ -251,7 +251,7 @@ export class LevelStore implements DurableStateStore {
     return { ...held, release };
   }
 
-  #openBatch(key: string): LevelBatch {
+  #openBatch(key: ByteString): LevelBatch {
     assert(key < RESERVED_KEYS, "this key is reserved");
     this.#hasUnsealed = true;
     this.#compactions.onKey(key);

@@ -4,7 +4,7 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { deferred, systemClock } from "@conclave/base";
+import { type ByteString, deferred, systemClock } from "@conclave/base";
 import { revisionKey, TABLE } from "@conclave/state-machine";
 import { expect, onTestFinished, test } from "vitest";
 import { type LevelDatabase, openLevel } from "./level-database.ts";
@@ -21,7 +21,7 @@ test("a compaction of a range ends although leases and revisions are written at 
   let revision = 0;
   const write = (): Promise<unknown> => {
     revision += 1;
-    store.put(`${TABLE.lease}1`, Buffer.of(revision));
+    store.put(`${TABLE.lease}1` as ByteString, Buffer.of(revision));
     store.put(revisionKey(revision, 0), VALUE);
     store.seal(revision);
     return store.sync();

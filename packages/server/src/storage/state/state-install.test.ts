@@ -1,7 +1,7 @@
 // @module-tag storage
 // @module-tag needs/node
 
-import { systemClock } from "@conclave/base";
+import { type ByteString, systemClock } from "@conclave/base";
 import { membershipOf } from "@conclave/raft";
 import { expect, test } from "vitest";
 import { temporaryDirectory } from "../testing/directory-run.ts";
@@ -33,7 +33,7 @@ test.each([
   const install = await installOnLevel(256 * KIB);
   let waits = 0;
   for (let at = 0; at < example.records; at += 1) {
-    install.put(`k${at}`, Buffer.alloc(example.valueBytes, at));
+    install.put(`k${at}` as ByteString, Buffer.alloc(example.valueBytes, at));
     if (!install.isFull) continue;
     waits += 1;
     await new Promise<void>((resolve) => install.whenBelowLimit(resolve));

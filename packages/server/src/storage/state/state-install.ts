@@ -1,4 +1,4 @@
-import { assert, deferred } from "@conclave/base";
+import { assert, type ByteString, deferred } from "@conclave/base";
 import type { SnapshotMark } from "@conclave/raft";
 import type { DurableStateStore } from "./state-store.ts";
 
@@ -59,7 +59,7 @@ export class StateInstall {
     return this.#ended.promise;
   }
 
-  put(key: string, value: Uint8Array): void {
+  put(key: ByteString, value: Uint8Array): void {
     assert(this.#phase === "receiving", "the install has ended");
     this.#store.put(key, value);
     // A partial snapshot is never read, so each record may be flushed at any time.

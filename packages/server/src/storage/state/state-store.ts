@@ -1,4 +1,4 @@
-import type { Histogram } from "@conclave/base";
+import type { ByteString, Histogram } from "@conclave/base";
 import type { LogIndex } from "@conclave/raft";
 import type { StateStore } from "@conclave/state-machine";
 import type { RecordVisitor } from "../level-files/read-tables.ts";
@@ -55,7 +55,7 @@ export interface DurableStateStore extends StateStore {
   close(): Promise<void>;
 }
 
-export type StateRecord = readonly [key: string, value: Uint8Array];
+export type StateRecord = readonly [key: ByteString, value: Uint8Array];
 
 /** A consistent view of the store that later writes do not change. Its ranges are [from, to), and default to all records. */
 export interface StateSnapshot {
@@ -113,13 +113,13 @@ export class SwitchableStore implements DurableStateStore {
     return this.#store.hasOpenSnapshots ?? false;
   }
 
-  get(key: string): Uint8Array | undefined {
+  get(key: ByteString): Uint8Array | undefined {
     return this.#store.get(key);
   }
-  put(key: string, value: Uint8Array): void {
+  put(key: ByteString, value: Uint8Array): void {
     this.#store.put(key, value);
   }
-  delete(key: string): void {
+  delete(key: ByteString): void {
     this.#store.delete(key);
   }
   seal(appliedIndex: LogIndex): void {

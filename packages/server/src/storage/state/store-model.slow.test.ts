@@ -4,7 +4,14 @@
 /** The simulator assumes that LevelDB is correct. This test compares the real one with a map, under everything that a member does to it. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { nextBelow, nextChance, type Prng, seededPrng, systemClock } from "@conclave/base";
+import {
+  type ByteString,
+  nextBelow,
+  nextChance,
+  type Prng,
+  seededPrng,
+  systemClock,
+} from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { leaseKey, revisionKey, TABLE } from "@conclave/state-machine";
 import { test } from "vitest";
@@ -101,10 +108,10 @@ class Subject {
     this.#keys.add(key);
     if (value === null) {
       this.#model.delete(key);
-      store.delete(key);
+      store.delete(key as ByteString);
     } else {
       this.#model.set(key, value);
-      store.put(key, value);
+      store.put(key as ByteString, value);
     }
     store.seal(store.appliedIndex + 1);
     if (store.overlayBytes > 4 * SIZES.writeBufferSize) await store.sync();
@@ -124,7 +131,7 @@ class Subject {
     const to = keys[nextBelow(this.#prng, keys.length)]!;
     await this.#store.sync();
     await this.#store.compactRange(nextChance(this.#prng, 0.5) ? "" : table, to);
-    for (const key of keys) assertRecord(key, this.#store.get(key), this.#model);
+    for (const key of keys) assertRecord(key, this.#store.get(key as ByteString), this.#model);
   }
 
   async beginReading(): Promise<void> {
@@ -166,7 +173,8 @@ class Subject {
   async compare(): Promise<void> {
     const snapshot = await this.#store.snapshot();
     await assertRecords(snapshot, this.#model).finally(() => snapshot.close());
-    for (const key of this.#keys) assertRecord(key, this.#store.get(key), this.#model);
+    for (const key of this.#keys)
+      assertRecord(key, this.#store.get(key as ByteString), this.#model);
   }
 
   /** Finds split records that have not come back yet. Requires: the store is closed. */

@@ -1,4 +1,4 @@
-import { assert } from "@conclave/base";
+import { assert, type ByteString } from "@conclave/base";
 import type { LogIndex } from "@conclave/raft";
 import { META, MemoryStateStore } from "@conclave/state-machine";
 import { diskDurations } from "../disk/disk-durations.ts";
@@ -25,23 +25,23 @@ export class VolatileStore implements DurableStateStore {
     return this.#appliedIndex;
   }
 
-  get(key: string): Uint8Array | undefined {
+  get(key: ByteString): Uint8Array | undefined {
     return this.#records.get(key);
   }
 
-  put(key: string, value: Uint8Array): void {
+  put(key: ByteString, value: Uint8Array): void {
     assert(key < RESERVED_KEYS, "this key is reserved");
     this.#forgetSize(key);
     this.#bytes += key.length + value.length;
     this.#records.put(key, value);
   }
 
-  delete(key: string): void {
+  delete(key: ByteString): void {
     this.#forgetSize(key);
     this.#records.delete(key);
   }
 
-  #forgetSize(key: string): void {
+  #forgetSize(key: ByteString): void {
     const before = this.#records.get(key);
     if (before !== undefined) this.#bytes -= key.length + before.length;
   }

@@ -3,7 +3,14 @@
 
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { nextBelow, nextChance, type Prng, seededPrng, systemClock } from "@conclave/base";
+import {
+  type ByteString,
+  nextBelow,
+  nextChance,
+  type Prng,
+  seededPrng,
+  systemClock,
+} from "@conclave/base";
 import { testSeeds } from "@conclave/base/testing";
 import { META } from "@conclave/state-machine";
 import { describe, expect, test, vi } from "vitest";
@@ -58,7 +65,7 @@ class Writer {
     if (kind >= 3) this.#put(store, this.#nextRevision(), 33 * KIB);
     if (this.#revision > 0 && nextChance(this.#prng, 0.2)) {
       const key = revisionKey(1 + nextBelow(this.#prng, this.#revision));
-      store.delete(key);
+      store.delete(key as ByteString);
       this.expected.delete(key);
     }
     store.put(META.applied, appliedRecord(index));
@@ -74,7 +81,7 @@ class Writer {
 
   #put(store: LevelStore, key: string, size: number): void {
     const text = String.fromCharCode(97 + nextBelow(this.#prng, 26)).repeat(size);
-    store.put(key, Buffer.from(text));
+    store.put(key as ByteString, Buffer.from(text));
     this.expected.set(key, text);
   }
 }
@@ -196,7 +203,7 @@ async function milestonesIn(openDatabase: OpenDatabase): Promise<number> {
 async function putRevisions(store: LevelStore, first: number, last: number): Promise<void> {
   const value = Buffer.alloc(33 * KIB);
   for (let revision = first; revision <= last; revision += 1) {
-    store.put(revisionKey(revision), value);
+    store.put(revisionKey(revision) as ByteString, value);
     store.seal(revision);
     await store.sync();
   }
@@ -231,7 +238,7 @@ describe("milestones", () => {
       for await (const _ of snapshot.scan());
       await snapshot.close();
     }
-    store.delete(revisionKey(101));
+    store.delete(revisionKey(101) as ByteString);
     await putRevisions(store, MANY + 1, MANY + 1);
     await store.close();
     expect(await milestonesIn(openDatabase)).toBe(MANY + 1 - 100);
@@ -249,7 +256,7 @@ describe("milestones", () => {
     const snapshot = await store.snapshot();
     for await (const _ of snapshot.visit(() => {}));
     await snapshot.close();
-    store.delete(revisionKey(MANY));
+    store.delete(revisionKey(MANY) as ByteString);
     await putRevisions(store, MANY + 1, MANY + 1);
     await store.close();
     expect(await milestonesIn(() => openLevel(path))).toBe(MANY + 1 - MILESTONES_MAX);
@@ -287,7 +294,7 @@ describe("milestones", () => {
     const value = Buffer.alloc(10 * KIB);
     // More writes than a chain has milestones.
     for (let revision = 4; revision <= 9_000; revision += 1) {
-      store.put(revisionKey(revision), value);
+      store.put(revisionKey(revision) as ByteString, value);
       store.seal(revision);
       if (revision % 25 === 0) await store.sync();
     }

@@ -1,7 +1,14 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { nextBelow, nextChance, type Prng, seededPrng, VirtualClock } from "@conclave/base";
+import {
+  type ByteString,
+  nextBelow,
+  nextChance,
+  type Prng,
+  seededPrng,
+  VirtualClock,
+} from "@conclave/base";
 import type { Entry, SnapshotMark } from "@conclave/raft";
 import { onTestFinished } from "vitest";
 import type { DiskImage, DiskOperation } from "../disk/disk-image.ts";
@@ -217,7 +224,7 @@ export class DirectoryRun {
     const { store } = this.#storage;
     const upTo = Math.min(this.#commit, this.#durableIndex);
     for (let index = store.appliedIndex + 1; index <= upTo; index += 1) {
-      store.put(stateKey(index), stateValue(index));
+      store.put(stateKey(index) as ByteString, stateValue(index));
       store.seal(index);
     }
   }

@@ -3,7 +3,7 @@
  * it prints its index and applies it.
  */
 import { writeSync } from "node:fs";
-import { systemClock } from "@conclave/base";
+import { type ByteString, systemClock } from "@conclave/base";
 import { openStorage } from "../recovery.ts";
 import { entry, FOUNDING, mark } from "./wal-fixture.ts";
 
@@ -44,7 +44,7 @@ function appendNext(): void {
 }
 
 function apply(index: number): void {
-  store.put(`entry ${index}`, Buffer.from(`${index}`));
-  store.put("last", Buffer.from(`${index}`));
+  store.put(`entry ${index}` as ByteString, Buffer.from(`${index}`));
+  store.put("last" as ByteString, Buffer.from(`${index}`));
   store.seal(index);
 }
