@@ -74,6 +74,12 @@ describeEachServer(
       expect(holder.stdout).toBe("using is lost: false, other is lost: false\n");
     });
 
+    test("exits although a close still waits for a job that never ends", async () => {
+      await using closed = start("abandon", MAIN, 0);
+      const { code, stderr } = await closed.result(15_000);
+      expect(code, stderr).toBe(0);
+    }, 20_000);
+
     test("starts one worker for Redlock, and only for a duration that needs it", async () => {
       const redlock = new Redlock([await clients.connect()]);
       let workers = 0;

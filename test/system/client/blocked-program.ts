@@ -67,5 +67,17 @@ async function redlock(): Promise<void> {
   });
 }
 
-await (scenario === "redlock" ? redlock() : recipes());
-process.exit();
+async function abandonJobs(): Promise<void> {
+  const owners: { close(): Promise<void> }[] = [];
+  await client.queue("mails").add(1);
+  await signalOf((body) => owners.push(client.queue("mails").work(body)));
+  await signalOf((body) => owners.push(client.schedule("report", "* * * * * *", body)));
+  for (const owner of owners) void owner.close();
+  await client.close();
+}
+
+if (scenario === "abandon") await abandonJobs();
+else {
+  await (scenario === "redlock" ? redlock() : recipes());
+  process.exit();
+}

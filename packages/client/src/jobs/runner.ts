@@ -40,7 +40,7 @@ export class Runner<Result> {
     const now = () => new Date(context.singleton(AgreedClock).nowMs());
     this.#reporter = this.#reporterFor(onError, now);
     const subject = `the schedule ${JSON.stringify(schedule.name)}`;
-    this.#running = new RunningJobs(context.runtime.clock, subject, "CONCLAVE_JOB");
+    this.#running = new RunningJobs(context.runtime, subject, "CONCLAVE_JOB");
     const stops = [
       this.#close.signal,
       context.lifecycle.stages.signalOf("grace"),

@@ -5,6 +5,7 @@
 import type { Clock } from "@conclave/base";
 import { functionsOnStack, lasts } from "../async/async-stack.ts";
 import { type WarningCode, warn } from "../errors/warn.ts";
+import type { Runtime } from "../runtime/runtime.ts";
 import type { Section } from "./section.ts";
 import { enclosingSections } from "./work-context.ts";
 
@@ -59,13 +60,20 @@ export class RunningJob implements Disposable {
 /** The jobs that one schedule or worker is running. */
 export class RunningJobs {
   readonly #clock: Clock;
+  /** For repeated inspections. A job may never end, so it keeps no process or fake timer going. */
+  readonly #idleClock: Clock;
   readonly #subject: string;
   readonly #code: WarningCode;
   readonly #jobs = new Set<RunningJob>();
 
   /** @param subject names the schedule or the worker in a warning */
-  constructor(clock: Clock, subject: string, code: WarningCode) {
-    this.#clock = clock;
+  constructor(runtime: Runtime, subject: string, code: WarningCode) {
+    this.#clock = runtime.clock;
+    const clock = runtime.backgroundClock ?? runtime.clock;
+    this.#idleClock = {
+      nowMs: () => clock.nowMs(),
+      setTimer: (delayMs, callback) => clock.setTimer(delayMs, callback),
+    };
     this.#subject = subject;
     this.#code = code;
   }
@@ -83,7 +91,8 @@ export class RunningJobs {
     const starter = this.#find(({ section }) => sections.includes(section));
     const warnAtMs = this.#clock.nowMs() + WARN_AFTER_MS;
     let delayMs: number = INSPECT_MS.min;
-    while (this.#jobs.size > 0 && (await lasts(this.#clock, ended, delayMs))) {
+    let clock = this.#clock;
+    while (this.#jobs.size > 0 && (await lasts(clock, ended, delayMs))) {
       const names = functionsOnStack();
       const awaiting = this.#find(({ marker }) => names.includes(marker.name));
       if (awaiting !== undefined) {
@@ -91,6 +100,7 @@ export class RunningJobs {
         if ([...this.#jobs].every(({ hasAwaitedClose }) => hasAwaitedClose)) return;
       } else if (starter?.callback && this.#clock.nowMs() >= warnAtMs) this.#warn();
       delayMs = Math.min(INSPECT_MS.max, 2 * delayMs);
+      clock = this.#idleClock;
     }
     await ended;
   }

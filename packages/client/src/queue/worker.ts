@@ -68,7 +68,7 @@ export class WorkerLoop<T> {
     this.#options = options;
     const subject = `a worker of the queue "${queue.keys.name}"`;
     this.#reporter = new ErrorReporter(subject, "CONCLAVE_WORKER", options.onError);
-    this.#attempts = new RunningJobs(queue.context.runtime.clock, subject, "CONCLAVE_WORKER");
+    this.#attempts = new RunningJobs(queue.context.runtime, subject, "CONCLAVE_WORKER");
     this.#gate = queue.context.singleton(IsolationGate);
     this.#section = queue.context.lifecycle.openHolder({
       isEndless: true,
