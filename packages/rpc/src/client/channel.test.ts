@@ -367,3 +367,20 @@ test("the same seed gives the same run, to the last timer", () => {
   };
   expect(run()).toBe(run());
 });
+
+test("an overdue call ends with its grace, because the rest of that turn may block again", () => {
+  const timers = new VirtualClock();
+  let blockedMs = 0;
+  const clock = { nowMs: () => timers.nowMs() + blockedMs, setTimer: timers.setTimer.bind(timers) };
+  const cluster = new Cluster(["a"], { endpoints: ["a:1"], clock });
+  expect(cluster.who().name).toBe("a");
+  const codes: number[] = [];
+  cluster.channel.unary("/t.S/Who", Buffer.alloc(0), { timeoutMs: 80 }, ({ code }) =>
+    codes.push(code),
+  );
+  blockedMs = 400;
+  timers.advance(80); // Turns end only on the cluster's clock.
+  expect(codes).toEqual([]);
+  timers.advance(50);
+  expect(codes).toEqual([Status.DEADLINE_EXCEEDED]);
+});

@@ -111,8 +111,8 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
     const nowMs = this.owner.clock.nowMs();
     if (this.maybeExtendDeadline() && this.deadlineMs > nowMs) return;
     const expire = () => this.abort(Status.DEADLINE_EXCEEDED, "context deadline exceeded");
-    if (!this.#sent) expire();
-    else if (this.#hadGrace || nowMs - this.deadlineMs <= GRACE_MS) this.owner.defer(expire);
+    if (!this.#sent || this.#hadGrace) expire();
+    else if (nowMs - this.deadlineMs <= GRACE_MS) this.owner.defer(expire);
     else {
       // What has arrived during a block can take several turns to read.
       this.#hadGrace = true;
