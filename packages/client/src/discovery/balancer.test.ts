@@ -9,6 +9,7 @@ import { expect, test } from "vitest";
 import { Balancer } from "./balancer.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { resolveBalancerOptions, type UseOptions } from "./options.ts";
+import { drawOf, hashOfAddress, hashOfKey, scoreOf } from "./rendezvous.ts";
 
 const endpoint = (key: string, more: Partial<Endpoint> = {}): Endpoint => ({
   key,
@@ -324,6 +325,17 @@ test.each([
   for (const { addr, weight } of endpoints) {
     const share = all.filter((each) => each === addr).length / all.length;
     expect(Math.abs(share / (weight / total) - 1)).toBeLessThan(0.05);
+  }
+});
+
+test("a key gets the highest score among 100 different weights", () => {
+  const endpoints = fleet(100, (at) => ({ weight: 1 + at }));
+  for (const [at, picked] of routes(newBalancer(endpoints).balancer, 1_000).entries()) {
+    const keyHash = hashOfKey(`user-${at}`);
+    const scores = endpoints.map(({ addr, weight }) =>
+      scoreOf(drawOf(keyHash, hashOfAddress(addr)), weight),
+    );
+    expect(picked).toBe(endpoints[scores.indexOf(Math.max(...scores))]!.addr);
   }
 });
 

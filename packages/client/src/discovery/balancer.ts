@@ -3,7 +3,14 @@ import type { MirrorBatch } from "../mirror/mirror-state.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import type { Endpoint } from "./endpoint.ts";
 import type { BalancerOptions } from "./options.ts";
-import { type AddressHash, drawOf, hashOfAddress, hashOfKey, scoreOf } from "./rendezvous.ts";
+import {
+  type AddressHash,
+  drawOf,
+  hashOfAddress,
+  hashOfKey,
+  scoreBoundOf,
+  scoreOf,
+} from "./rendezvous.ts";
 
 /** How long a failing endpoint is ejected, ms. The time doubles with each ejection, up to the maximum. */
 const EJECT_MIN_MS = 1_000;
@@ -104,9 +111,9 @@ export class Balancer {
    */
   pick(avoid: ReadonlySet<string> = new Set(), callKey?: string): Endpoint | null {
     this.#readmit();
+    if (callKey !== undefined) return endpointForKey(hashOfKey(callKey), this.#tracks, avoid);
     const best = this.#best(avoid);
     if (best.length === 0) return null;
-    if (callKey !== undefined) return endpointForKey(hashOfKey(callKey), best, avoid);
     const choices = this.#nearest(best);
     const { balance } = this.#settings;
     if (balance === "round-robin") return this.#nextInTurn(choices, avoid).endpoint;
@@ -276,35 +283,36 @@ export class Balancer {
   }
 }
 
-/** Requires: `choices` have a member that is not in `avoid`. */
+/** The highest score among the endpoints of the best rank, excluding `avoid`. */
 function endpointForKey(
   keyHash: number,
-  choices: readonly Choice[],
+  tracks: ReadonlyMap<string, EndpointState>,
   avoid: ReadonlySet<string>,
-): Endpoint {
+): Endpoint | null {
   let best: Endpoint | null = null;
+  let bestRank = Number.POSITIVE_INFINITY;
   let bestScore = Number.NEGATIVE_INFINITY;
-  for (const { group } of choices) {
-    let highestDraw = Number.NEGATIVE_INFINITY;
-    for (const track of group.members) {
-      const { endpoint } = track;
-      track.addressHash ??= hashOfAddress(endpoint.addr);
-      const draw = drawOf(keyHash, track.addressHash);
-      if (draw < highestDraw || avoid.has(endpoint.key)) continue;
-      highestDraw = draw;
-      const score = scoreOf(draw, group.weight);
-      // Callers list the endpoints in different orders, so the address decides a tie.
-      if (
-        best === null ||
-        score > bestScore ||
-        (score === bestScore && endpoint.addr < best.addr)
-      ) {
-        best = endpoint;
-        bestScore = score;
-      }
+  for (const track of tracks.values()) {
+    const { endpoint } = track;
+    const { rank, weight } = track.group!;
+    if (rank > bestRank) continue;
+    track.addressHash ??= hashOfAddress(endpoint.addr);
+    const draw = drawOf(keyHash, track.addressHash);
+    if (rank === bestRank && scoreBoundOf(draw, weight) < bestScore) continue;
+    if (avoid.has(endpoint.key)) continue;
+    const score = scoreOf(draw, weight);
+    // Callers list the endpoints in different orders, so the address decides a tie.
+    if (
+      rank < bestRank ||
+      score > bestScore ||
+      (score === bestScore && endpoint.addr < best!.addr)
+    ) {
+      best = endpoint;
+      bestRank = rank;
+      bestScore = score;
     }
   }
-  return best!;
+  return best;
 }
 
 /** The first member at or after `start`, wrapping around, that is not in `avoid`. Requires: there is one. */

@@ -17,8 +17,15 @@ export function drawOf(keyHash: number, address: AddressHash): number {
 
 /** The negative of an exponential variable, which is the highest in proportion to its rate. */
 export function scoreOf(draw: number, weight: number): number {
-  return Math.log((draw + 2 ** 31 + 0.5) / 2 ** 32) / weight;
+  return Math.log(fractionOf(draw)) / weight;
 }
+
+/** At least {@link scoreOf}, and faster to compute, because log(x) <= x - 1. */
+export function scoreBoundOf(draw: number, weight: number): number {
+  return (fractionOf(draw) - 1) / weight;
+}
+
+const fractionOf = (draw: number): number => (draw + 2 ** 31 + 0.5) / 2 ** 32;
 
 /** Hashes the UTF-16 code units. */
 function hashOf(text: string, seed: number): number {
