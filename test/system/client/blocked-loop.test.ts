@@ -2,12 +2,13 @@
 // @module-tag network
 // @module-tag needs/processes
 
+import { writeFile } from "node:fs/promises";
 import { setImmediate as turn } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import type { SessionOptions } from "@conclave/client";
 import { grpcTransport } from "@conclave/client/grpc-js";
 import { Redlock } from "@conclave/client/redlock";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { blockThread } from "../../contract/client/block-thread.ts";
 import { clientsOf, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
@@ -79,6 +80,16 @@ describeEachServer(
       const { code, stderr } = await closed.result(15_000);
       expect(code, stderr).toBe(0);
     }, 20_000);
+
+    test("does not run the preloads of NODE_OPTIONS again for Redlock", async () => {
+      const preload = `${program.file}.preload.cjs`;
+      await writeFile(preload, 'require("node:fs").writeSync(1, "preloaded ");');
+      vi.stubEnv("NODE_OPTIONS", `--require ${JSON.stringify(preload)}`);
+      await using holder = start("redlock", MAIN, 0);
+      vi.unstubAllEnvs();
+      await holder.waitForOutput(/using is lost/);
+      expect(holder.stdout).toBe("preloaded using is lost: false, other is lost: false\n");
+    });
 
     test("starts one worker for Redlock, and only for a duration that needs it", async () => {
       const redlock = new Redlock([await clients.connect()]);

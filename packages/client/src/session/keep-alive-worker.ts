@@ -150,10 +150,15 @@ export class KeepAliveWorker {
     worker.on("exit", () => this.#onExit());
   }
 
-  /** @throws the error that prevented the thread from starting */
+  /**
+   * @param isBackup whether the program has not asked for the thread, and so does not expect the
+   * modules that `NODE_OPTIONS` preloads to run again
+   * @throws the error that prevented the thread from starting
+   */
   static start(
     clock: Clock,
     { endpoints, tls, tokens }: WorkerConnection,
+    isBackup = false,
   ): Promise<KeepAliveWorker> {
     const heartbeat = new Heartbeat();
     const token = tokens?.token ?? "";
@@ -161,7 +166,10 @@ export class KeepAliveWorker {
     // The process's flags may preload modules that this thread does not need, or cannot load.
     const options = { eval: true, name: "conclave-keep-alive", workerData, execArgv: [] };
     return new Promise((resolve, reject) => {
-      const worker = new Worker(script, options);
+      // Deno would ask for the permission to read the environment.
+      const hasFlags = isBackup && !process.versions.deno && process.env.NODE_OPTIONS;
+      const env = hasFlags ? { env: { ...process.env, NODE_OPTIONS: "" } } : {};
+      const worker = new Worker(script, { ...options, ...env });
       worker.unref();
       const stopFollowing = tokens?.follow(() =>
         worker.postMessage({ kind: "token", token: tokens.token } satisfies WorkerRequest),

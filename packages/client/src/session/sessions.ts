@@ -21,7 +21,7 @@ class KeepAlives {
   readonly #runtime: Runtime;
   readonly #connection: WorkerConnection | null;
   #worker: Promise<KeepAliveWorker> | null = null;
-  /** The start of the worker as a backup, which is not repeated if it fails. Never rejects. */
+  /** The start of a second worker for backups, which is not repeated if it fails. Never rejects. */
   #backupStart: Promise<unknown> | null = null;
   #backup: KeepAliveWorker | null = null;
   #isClosed = false;
@@ -54,7 +54,7 @@ class KeepAlives {
     if (this.#connection === null) return null;
     if (this.#backup?.isDown) this.#backup = this.#backupStart = null;
     const start = async (): Promise<void> => {
-      this.#backup = await this.#startedWorker();
+      this.#backup = await this.#startWorker(true);
     };
     this.#backupStart ??= lasts(this.#transport.activeClock, start(), ttlMs * RENEW_AFTER_TTL_PART);
     await this.#backupStart;
@@ -63,6 +63,7 @@ class KeepAlives {
 
   close(): void {
     this.#isClosed = true;
+    this.#backup?.close();
     void this.#worker?.then((worker) => worker.close()).catch(() => {});
   }
 
@@ -80,11 +81,11 @@ class KeepAlives {
     return this.#startedWorker();
   }
 
-  async #startWorker(): Promise<KeepAliveWorker> {
+  async #startWorker(isBackup = false): Promise<KeepAliveWorker> {
     if (this.#connection === null) {
       throw new TypeError('session.keepalive: "worker" requires the default transport');
     }
-    const worker = await KeepAliveWorker.start(this.#runtime.clock, this.#connection);
+    const worker = await KeepAliveWorker.start(this.#runtime.clock, this.#connection, isBackup);
     if (this.#isClosed) worker.close();
     return worker;
   }
