@@ -23,9 +23,8 @@ if (location.protocol === "file:") for (const name of ["href", "src"]) for (cons
   element.setAttribute(name, "${top}" + element.getAttribute(name).slice(${base.length - 1}).replace(/\\/(#|$)/, "/index.html$1"));
 </script>`;
 
-/** VitePress adds the base only to the links of pages, and not to images or text files. */
-const withBase = (html) =>
-  html.replaceAll(/(?<= (?:href|src)=")\/(?=[^"]+\.(?:png|svg|txt)["#])/g, base);
+/** VitePress adds the base to links, but not to images. */
+const withBase = (html) => html.replaceAll(' src="/', ` src="${base}`);
 
 /**
  * VitePress compiles each page as a Vue template, in which `<name>` and `{{` are syntax. These pages are written for GitHub, so they are passed

@@ -19,7 +19,7 @@ const step = (typed: string) => ({ page: "the test", typed, shown: null });
 
 /** Writes the arguments of the page's `createClient` to a file, for the witness. */
 const SAVE_SETTINGS = `node --input-type=module > app.json <<'END'
-const createClient = (endpoints, options) => console.log(JSON.stringify({ endpoints, ...options }));
+const createClient = (endpoints, options) => console.log(JSON.stringify({ endpoints, options }));
 ${blocksIn("docs/operate/rehearse.md", "js")[0]!.replace(/^import \{ createClient.*/m, "")}
 END`;
 

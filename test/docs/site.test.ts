@@ -81,7 +81,7 @@ test("the API reference lists every export with a summary, and starts with the t
   ]);
   const rows = [...index.matchAll(/<td><a href="([^"]+)">.*?<\/td>\s*<td>(?!<\/td>)/g)];
   const exported = [...pages.keys()].filter((page) => /^\/(?!modules)\w+\/conclave_/.test(page));
-  expect(rows.map(([, page]) => page).sort()).toEqual(exported.sort());
+  expect(rows.map(([, page]) => page!.replace(BASE, "/")).sort()).toEqual(exported.sort());
 });
 
 test.each([
