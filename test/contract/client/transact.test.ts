@@ -304,6 +304,7 @@ describeEachServer(
         await write();
         return (await client.kv.get("k"))?.leaseId;
       };
+      const noLease = await leaseAfter(() => client.kv.put("k", ""));
       for (const pair of choices.flatMap((first) => choices.map((second) => [first, second]))) {
         const expected = await leaseAfter(async () => {
           for (const options of pair) await client.kv.put("k", "", options);
@@ -311,7 +312,9 @@ describeEachServer(
         const put = (tx: Transaction) => pair.map((options) => tx.put("k", "", options));
         const add = (tx: Transaction) => pair.map((options) => tx.add(op.put("k", "", options)));
         expect(await leaseAfter(() => client.transact(put))).toBe(expected);
-        expect(await leaseAfter(() => client.transact(add))).toBe(expected);
+        expect(await leaseAfter(() => client.transact(add))).toBe(
+          expected === stored ? noLease : expected,
+        );
       }
       await client.transact((tx) => {
         tx.put("new", "", { leaseId });
@@ -323,6 +326,17 @@ describeEachServer(
         tx.put("k", "", { keepLease: true });
       };
       expect(await leaseAfter(() => client.transact(replace))).toBe(stored);
+    });
+
+    test("tx.add creates a missing key despite keepLease", async () => {
+      const client = await clients.connect();
+      const { leaseId } = await client.leases.grant("5m");
+      await client.transact((tx) => {
+        tx.add(op.put("plain", "1", { keepLease: true }));
+        tx.add(op.put("leased", "2", { keepLease: true, leaseId }));
+      });
+      expect(await client.kv.get("plain")).toMatchObject({ text: "1" });
+      expect(await client.kv.get("leased")).toMatchObject({ text: "2", leaseId });
     });
 
     test("the error of a transaction that is too large names opsMax", async () => {

@@ -238,6 +238,7 @@ export class Transaction {
 
   /**
    * Adds a prepared write, such as a queue job: `tx.add(mails.op(mail))`.
+   * Its `keepLease` keeps only the `leaseId` of an earlier put. To keep a stored lease, use {@link put}.
    * @throws TypeError if the operation is not a put; ConclaveError CLOSED
    */
   add(prepared: Op<unknown>): void {
@@ -246,7 +247,10 @@ export class Transaction {
       typeof prepared?.request === "function" && prepared.request(NO_NAMESPACE).requestPut;
     must(!!put, "prepared", "a write created with op.put() or queue.op()", prepared);
     const { key, value, lease = 0n, ignoreLease = false } = put as PutRequestInit;
-    this.writes.put(idOf(key!), bytesFrom(value!), { leaseId: lease, keepLease: ignoreLease });
+    const id = idOf(key!);
+    // Keeping the stored lease would fail for a missing key, which this method creates.
+    const keptId = ignoreLease ? this.writes.get(id)?.options.leaseId : undefined;
+    this.writes.put(id, bytesFrom(value!), { leaseId: lease || (keptId ?? 0n) });
   }
 
   /**
