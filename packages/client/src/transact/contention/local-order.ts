@@ -19,6 +19,8 @@ export interface Place {
   sinceMs: number;
   /** Lower ones run first. Unique among the places that have not left. */
   ticket: number;
+  /** Whether its ticket is that of an abandoned place. */
+  isHeir: boolean;
   overtakenCount: number;
   /** The {@link Queue.startedCount} of each of its queues when it joined. */
   readonly startedBefore: readonly number[];
@@ -76,6 +78,7 @@ export class LocalOrder {
       state: "waiting",
       sinceMs: this.#runtime.clock.nowMs(),
       ticket: ++this.#lastTicket,
+      isHeir: false,
       overtakenCount: 0,
       startedBefore: queues.map(({ startedCount }) => startedCount),
       timer: null,
@@ -97,6 +100,8 @@ export class LocalOrder {
    * overloaded queue, every place would otherwise start just before its own caller gives up.
    */
   abandon(place: Place): void {
+    // A position that passed from one cancelled run to the next would starve those behind it.
+    if (place.isHeir && place.state === "running") this.leave(place);
     if (!this.#maybeRemove(place)) return;
     const heir = place.queues
       .map(({ waiting }) => waiting.at(-1) ?? place)
@@ -104,6 +109,7 @@ export class LocalOrder {
     if (heir !== place) {
       dequeue(heir);
       heir.ticket = place.ticket;
+      heir.isHeir = true;
       enqueue(heir);
     }
     this.#advance([...place.queues, ...heir.queues]);
