@@ -5,6 +5,7 @@ import { deferred } from "@conclave/base";
 import { type Client, ConclaveError, type Transaction } from "@conclave/client";
 import type { Simulation } from "@conclave/testing";
 import { beforeEach, describe, expect, test, vi } from "vitest";
+import { ConflictRecord } from "../../../packages/client/src/transact/conflict-record.ts";
 import { RESERVATIONS_MAX } from "../../../packages/client/src/transact/contention/limits.ts";
 import { releasedClient } from "./deploy-outcomes.ts";
 import {
@@ -274,6 +275,18 @@ describe("a turn", () => {
       expect(value).toBeLessThan(toMs);
     }),
   );
+
+  test("does not postpone the warning once the body has become too slow for it", () =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      using postpone = vi.spyOn(ConflictRecord.prototype, "postponeWarning");
+      await client.transact(async (tx) => {
+        await increment(tx, "hot");
+        if (tx.attempt < ATTEMPT_IN_TURN + 3) await client.kv.put("hot", "0");
+        if (tx.attempt > ATTEMPT_IN_TURN) await client.sleep("6s");
+      });
+      expect(postpone).toHaveBeenCalledTimes(1);
+    }));
 
   test("follows after 2 s if only the commits take time", () =>
     inSimulation(async (sim) => {

@@ -71,6 +71,7 @@ export class Contention {
   #place: Place | null = null;
   #hasEscalated = false;
   #lock: Lock | null = null;
+  #isLockCrowded = false;
   /** When it counts as starving. Infinity until it has lost under the lock. */
   #starvesAtMs = Number.POSITIVE_INFINITY;
   /** The time of the bodies that have lost under the lock. */
@@ -102,7 +103,8 @@ export class Contention {
 
   /** Whether it retries under the lock, because it may only be unlucky. */
   get isTurnDeferred(): boolean {
-    return this.#turn === null && Number.isFinite(this.#starvesAtMs);
+    if (this.#turn !== null || !Number.isFinite(this.#starvesAtMs)) return false;
+    return this.#context.runtime.clock.nowMs() < this.#starvesAtMs;
   }
 
   /** See {@link Turn.rank}. */
@@ -111,7 +113,7 @@ export class Contention {
   }
 
   onAttempt({ reads }: Transaction, reader: SnapshotReader): void {
-    this.#turn?.onAttempt({ reads, reader });
+    if (!this.#hasRetryLimit) this.#turn?.onAttempt({ reads, reader });
   }
 
   /** Whether to drop the attempt, because it would overtake transactions of its client. */
@@ -144,7 +146,7 @@ export class Contention {
       this.#hasRetriedAtOnce = true;
       return false;
     }
-    this.#turn?.onLoss(key, this.#footprintOf(tx));
+    if (!this.#hasRetryLimit) this.#turn?.onLoss(key, this.#footprintOf(tx));
     const turn = this.#needsTurn(conflict) ? this.#currentTurn() : null;
     if (turn !== null) return await this.#reserve(turn, tx);
     return this.#lock === null && (await this.#escalate(key));
@@ -164,6 +166,11 @@ export class Contention {
     if (!this.#hasEscalated) return undefined;
     const turnEnded = this.#turn && orAborted(this.#turn.end(), this.#signal);
     return Promise.allSettled([turnEnded, this.#lock?.release()]);
+  }
+
+  /** Such a transaction keeps its turn, because it would use up its retries until the next. */
+  get #hasRetryLimit(): boolean {
+    return Number.isFinite(this.#settings.attemptsMax);
   }
 
   get #mayQueue(): boolean {
@@ -187,7 +194,9 @@ export class Contention {
     this.#hasEscalated = true;
     if (this.#nesting.isOuterAhead) return await this.#backOff();
     const name = this.#settings.lockName ?? lockNameOf(key);
-    this.#lock = await maybeAcquire(this.#context, name, this.#patience, this.#signal);
+    const result = await maybeAcquire(this.#context, name, this.#patience, this.#signal);
+    this.#isLockCrowded = result === "crowded";
+    if (result !== "crowded") this.#lock = result;
     return this.#lock !== null || (await this.#backOff());
   }
 
@@ -196,8 +205,10 @@ export class Contention {
     if (!this.#hasEscalated || bodyMs >= TURN_MS_MAX) return false;
     if (this.#turn !== null) return true;
     if (now !== null && tx.reads.writesUntil(now) >= OUTPACED_WRITES) return true;
-    // Trying its luck would use up its retries, which waiting for the lock does not.
-    if (Number.isFinite(this.#settings.attemptsMax)) return this.#lock !== null;
+    if (this.#hasRetryLimit) {
+      // The turns of a crowd would overlap, so it queues again while it has a retry to spare.
+      return !this.#isLockCrowded || this.#conflicts + 2 > this.#settings.attemptsMax;
+    }
     if (this.#lock === null) return true; // It has already waited for the lock in vain.
     this.#lostBodiesMs += bodyMs;
     if (this.#lostBodiesMs >= UNLUCKY_BODIES_MS_MAX) return true;

@@ -14,7 +14,8 @@ export function lockNameOf(key: ByteString | null): string {
 
 /**
  * Waits for a lock for {@link TURN_MS_MAX}, and then while it has patience and the queue advances.
- * @returns null if one holder keeps it for too long, or if it cannot be acquired
+ * @returns "crowded" if its patience ends in a queue that advances; null if one holder keeps the
+ * lock for too long, or if it cannot be acquired
  * @throws the signal's reason
  */
 export async function maybeAcquire(
@@ -22,18 +23,22 @@ export async function maybeAcquire(
   name: string,
   patience: Patience,
   signal: AbortSignal,
-): Promise<Lock | null> {
+): Promise<Lock | "crowded" | null> {
   const over = new AbortController();
   using waiting = new JointSignal(signal, over.signal);
   const giveUp = () => over.abort();
-  untilStalled(context, name, patience, over.signal).then(giveUp, giveUp);
+  let failure: "crowded" | null = null;
+  untilStalled(context, name, patience, over.signal).then((cause) => {
+    failure = cause;
+    giveUp();
+  }, giveUp);
   try {
     const lock = await new Locks(context).acquire(name, { signal: waiting.signal });
     void lock.fence; // Suppresses the warning about a lost lock, which only affects fairness here.
     return lock;
   } catch {
     signal.throwIfAborted();
-    return null;
+    return failure;
   } finally {
     giveUp();
   }
@@ -45,15 +50,15 @@ async function untilStalled(
   name: string,
   patience: Patience,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<"crowded" | null> {
   const intervalMs = TURN_MS_MAX / 2;
   const oldest = { sort: { by: "create" }, limit: 1, keysOnly: true } as const;
   for (let before: number | null = null; ; ) {
     await pause(runtime.clock, intervalMs, signal);
-    if (before !== null && patience.isOver) return;
     const { items } = await kv.getAll(`${name}/`, { ...oldest, signal, timeout: intervalMs });
     const first = items[0]?.createRevision ?? 0;
-    if (first === before) return;
+    if (first === before) return null;
+    if (before !== null && patience.isOver) return "crowded";
     before = first;
   }
 }

@@ -1,0 +1,83 @@
+// @module-tag kv
+// @module-tag compatibility
+// @module-tag needs/cpu
+
+/** Transactions that commit with the first SDK that has turns, and so must with this one. */
+import { Client, type Transaction } from "@conclave/client";
+import { beforeEach, describe, expect, test } from "vitest";
+import { releasedClient } from "./deploy-outcomes.ts";
+import {
+  ATTEMPT_IN_TURN,
+  hangIn,
+  increment,
+  inSimulation,
+  repeat,
+  silenceWarnings,
+  times,
+} from "./transact-support.ts";
+
+beforeEach(silenceWarnings);
+
+describe.each([
+  ["0.9.0", releasedClient("0.9.0")],
+  ["this version", Client],
+])("with the SDK of %s, a transaction commits", (_, sdk) => {
+  const retry = { retries: 10 };
+
+  test("within its retries, although the holder of the lock hangs", () =>
+    inSimulation(async (sim) => {
+      const [client, other] = [sim.clientOfType(sdk), sim.clientOfType(sdk)];
+      await hangIn(sim.clientOfType(sdk), ATTEMPT_IN_TURN - 1);
+      const stop = repeat(sim, async () => {
+        await other.transact((tx) => increment(tx, "hot"));
+        await sim.sleep(200);
+      });
+      const body = (tx: Transaction) => increment(tx, "hot").then(() => client.sleep(400));
+      const { attempts } = await client.transact(body, { retry }).finally(stop);
+      expect(attempts).toBe(ATTEMPT_IN_TURN);
+    }));
+
+  test("within its retries, although the queue of the lock is always too long", () =>
+    inSimulation(async (sim) => {
+      const [client, other] = [sim.clientOfType(sdk), sim.clientOfType(sdk)];
+      const hold = (holder: Client) =>
+        repeat(sim, () => holder.locks.request("crowded", () => holder.sleep("2s")));
+      const stops = times(5, () => hold(sim.clientOfType(sdk)));
+      const stop = repeat(sim, async () => {
+        await other.transact((tx) => increment(tx, "hot"));
+        await sim.sleep(200);
+      });
+      const body = (tx: Transaction) => increment(tx, "hot").then(() => client.sleep(400));
+      const running = client.transact(body, { retry: { retries: 8, lock: "crowded" } });
+      expect((await running.finally(stop)).attempts).toBeGreaterThanOrEqual(ATTEMPT_IN_TURN);
+      await Promise.all(stops.map((stopHolder) => stopHolder()));
+    }));
+
+  test("within its retries, although one plain write defeats it in its turn", () =>
+    inSimulation(async (sim) => {
+      const [client, other] = [sim.clientOfType(sdk), sim.clientOfType(sdk)];
+      const stop = repeat(sim, () => other.transact((tx) => increment(tx, "hot")));
+      const body = async (tx: Transaction): Promise<void> => {
+        await increment(tx, "hot");
+        if (tx.attempt === ATTEMPT_IN_TURN) await other.kv.put("hot", "0");
+        await client.sleep(600);
+      };
+      const { attempts } = await client.transact(body, { retry }).finally(stop);
+      expect(attempts).toBe(ATTEMPT_IN_TURN + 1);
+    }));
+
+  test("behind a stream of calls that are cancelled in their second attempt", () =>
+    inSimulation(async (sim) => {
+      const client = sim.clientOfType(sdk);
+      const body = (tx: Transaction) => increment(tx, "hot").then(() => client.sleep(200));
+      const stop = repeat(sim, async () => {
+        const cancel = new AbortController();
+        void sim.sleep(350).then(() => cancel.abort());
+        client.transact(body, { signal: cancel.signal }).catch(() => {});
+      });
+      await sim.sleep("1s");
+      const startMs = sim.nowMs;
+      await client.transact(body, { timeout: "20s" }).finally(stop);
+      expect(sim.nowMs - startMs).toBeLessThan(2_000);
+    }));
+});
