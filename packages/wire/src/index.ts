@@ -13,6 +13,7 @@ export {
   UnsafeIntegerError,
 } from "./codec/reader.ts";
 export { sizeOfInt64Bigint, Writer } from "./codec/writer.ts";
+export { WANTS_CURRENT_HEADER } from "./current-header.ts";
 export { type EtcdError, goErrorText } from "./etcd-error.ts";
 export * from "./failover.ts";
 export * from "./generated/index.ts";

@@ -2,7 +2,7 @@
 // @module-tag needs/node
 
 import { Status } from "@conclave/base";
-import { Maintenance } from "@conclave/wire";
+import { Maintenance, WANTS_CURRENT_HEADER } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { connect } from "../connect.ts";
@@ -37,11 +37,15 @@ test.each(transports)(
 );
 
 /** A member whose snapshot says whether it has a leader. */
-async function startMember(hasLeader: boolean): Promise<string> {
+async function startMember(hasLeader: boolean, knowsHeader = true): Promise<string> {
   const server = new LoopbackServer();
   onTestFinished(() => server[Symbol.asyncDispose]());
+  if (!knowsHeader) {
+    const status = Maintenance.Status.response.encode({ leader: hasLeader ? 1n : 0n });
+    server.rpc.unary(Maintenance.Status.path, (call) => call.reply(status));
+  }
   server.rpc.stream(Maintenance.Snapshot.path, (stream) => {
-    if (hasLeader || stream.metadata.get("hasleader") === undefined) {
+    if (hasLeader || !knowsHeader || stream.metadata.get(WANTS_CURRENT_HEADER) === undefined) {
       const blob = Buffer.from(hasLeader ? "current" : "old");
       stream.send(Maintenance.Snapshot.response.encode({ blob }));
       stream.end(Status.OK);
@@ -57,10 +61,16 @@ async function textOf(chunks: AsyncIterable<Uint8Array>): Promise<string> {
   return text;
 }
 
-test.each(transports)(
-  "a snapshot comes from the only endpoint with a leader, over %s",
-  async (_, options) => {
-    const endpoints = await Promise.all([false, false, true].map(startMember));
+test.each(
+  transports.flatMap(([name, options]) =>
+    [true, false].map((knowsHeader) => ({ name, options, knowsHeader })),
+  ),
+)(
+  "a snapshot comes from the only endpoint with a leader, over $name (header known: $knowsHeader)",
+  async ({ options, knowsHeader }) => {
+    const endpoints = await Promise.all(
+      [false, false, true].map((hasLeader) => startMember(hasLeader, knowsHeader)),
+    );
     await using client = await connect(endpoints, options);
     for (const _ of endpoints) expect(await textOf(await client.admin.snapshot())).toBe("current");
   },

@@ -1,6 +1,11 @@
 import { createHash } from "node:crypto";
 import { open, rename, rm } from "node:fs/promises";
-import { type BackupEndInit, Maintenance, type SnapshotResponse } from "@conclave/wire";
+import {
+  type BackupEndInit,
+  Maintenance,
+  type SnapshotResponse,
+  WANTS_CURRENT_HEADER,
+} from "@conclave/wire";
 import { endedBy, onAbort, pause } from "../async/abort.ts";
 import { AsyncReader } from "../async/async-reader.ts";
 import { ConclaveError } from "../errors/errors.ts";
@@ -19,6 +24,7 @@ const CHECKSUM_BYTES = 32;
 /** How long a member with a leader is sought, which covers an election. Milliseconds. */
 const LEADER_WAIT_MS = 3_000;
 const LEADER_PAUSE_MS = 200;
+const STATUS_TIMEOUT_MS = 1_000;
 const MAY_BE_OLD =
   "the snapshot may be old: no endpoint is up to date with a leader; if other members have a majority, save it again from one of them";
 
@@ -94,34 +100,60 @@ async function* readStream(
       if (chunks.length >= CHUNKS_HELD_MAX) stream.pause();
       reader.wake();
     },
-    onEnd: (error) => {
-      route.avoidEndpoint = stream.endpoint;
-      if (error.code === "NO_LEADER") {
-        // Several members may be cut off, and behind a balancer only a new connection helps.
-        const failure = { message: error.message };
-        transport.members?.report(stream.endpoint, { kind: "leaderless", failure });
-      }
-      reader.end(error);
-    },
+    onEnd: (error) => reader.end(error),
     onDone: () => reader.end(null),
     onNewToken: () => {}, // A new stream would start from the beginning.
   };
-  const stream = transport.stream(Maintenance.Snapshot, handler, route);
+  const stream = transport.stream(Maintenance.Snapshot, handler, {
+    needsLeader: false,
+    avoidEndpoint: route.avoidEndpoint,
+    ...(route.needsLeader && { metadata: { [WANTS_CURRENT_HEADER]: "true" } }),
+  });
   const stopListening = onAbort(signal, () => reader.end(null));
   stream.send(since === undefined ? {} : { since });
   stream.halfClose();
+  let needsCheck = route.needsLeader;
   try {
     for await (const chunk of reader) {
+      if (needsCheck) await checkLeader(transport, stream.endpoint, signal);
+      needsCheck = false;
       signal?.throwIfAborted();
       yield chunk;
     }
     signal?.throwIfAborted();
   } catch (error) {
+    route.avoidEndpoint = stream.endpoint;
+    if (error instanceof ConclaveError && error.code === "NO_LEADER") {
+      // Several members may be cut off, and behind a balancer only a new connection helps.
+      const failure = { message: error.message };
+      transport.members?.report(stream.endpoint, { kind: "leaderless", failure });
+    }
     throw signal?.aborted ? endedBy(signal, "not-applied") : error;
   } finally {
     stopListening();
     stream.cancel();
   }
+}
+
+/**
+ * For etcd and releases up to 0.9.0, which ignore the header. A member that does not report its
+ * status may still make the backup.
+ * @throws ConclaveError NO_LEADER
+ */
+async function checkLeader(
+  transport: Transport,
+  endpoint: string | null,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const limits = {
+    endpoint: endpoint ?? undefined,
+    signal,
+    timeoutMs: STATUS_TIMEOUT_MS,
+    hasPriority: true,
+  };
+  const status = await transport.call(Maintenance.Status, {}, "read", limits).catch(() => null);
+  if (status?.leader === 0n)
+    throw new ConclaveError("NO_LEADER", "not-applied", "the member has no leader");
 }
 
 /** Writes a snapshot to a temporary file, verifies its checksum, and renames it to `path`. @returns its size in bytes */

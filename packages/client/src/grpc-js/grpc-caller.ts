@@ -173,7 +173,8 @@ export class GrpcCaller implements ClosableCaller {
     const ready = allowed.filter(({ isReady }) => isReady);
     const preferred = ready.filter((each) => each.endpoint !== avoidEndpoint);
     const candidates = withoutBacklogged(preferred.length > 0 ? preferred : ready);
-    this.#next += 1;
+    // Otherwise, calls that alternate with those for one endpoint would skip some endpoints.
+    if (endpoint === undefined) this.#next += 1;
     if (candidates.length > 0) return candidates[this.#next % candidates.length]!;
     const isHopeless = waitForReady !== true && allowed.every(({ hasFailed }) => hasFailed);
     return isHopeless && allowed.length > 0 ? allowed[this.#next % allowed.length]! : null;

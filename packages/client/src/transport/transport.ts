@@ -141,6 +141,8 @@ export interface StreamOptions {
   readonly avoidEndpoint?: string | null;
   /** Whether a member without a leader rejects or ends the stream. Default true. */
   readonly needsLeader?: boolean;
+  /** The headers of a stream that needs no leader. */
+  readonly metadata?: Readonly<Record<string, string>>;
   /** Whether to dial again, without waiting for the connection backoff. Default false. */
   readonly isUrgent?: boolean;
   /** Ends the stream when its member stops responding, so that its owner can reopen it. Default: it stays open. */
@@ -634,12 +636,13 @@ export class Transport {
     handler: MessageHandler<Response>,
     { endpoint, preferredEndpoint, avoidEndpoint, failover, ...more }: StreamOptions = {},
   ): MessageStream<RequestInit> {
-    const { needsLeader = true, isUrgent } = more;
+    const { needsLeader = true, isUrgent, metadata } = more;
     if (this.#closed) return refusedStream(handler, closedError());
     const options: MutableOptions = {
       preferredEndpoint,
       destination: method.path === Watch.Watch.path ? "near" : "any",
       ...(endpoint && { endpoint: withoutCredentials(endpoint), waitForReady: true }),
+      ...(metadata && { metadata }),
       ...(needsLeader && { metadata: REQUIRE_LEADER }),
       ...(avoidEndpoint && { avoidEndpoint }),
       ...(isUrgent && { isUrgent }),

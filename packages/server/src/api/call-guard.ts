@@ -6,7 +6,7 @@ import type {
   StreamOpener,
   UnaryHandler,
 } from "@conclave/rpc";
-import { type EtcdError, Maintenance } from "@conclave/wire";
+import type { EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { failWith } from "./answers.ts";
 import { IGNORING } from "./held-stream.ts";
@@ -177,9 +177,7 @@ class GuardedStream implements ServerStream {
     this.#stream = stream;
     this.method = method;
     this.#onEnd = onEnd;
-    // A snapshot that has begun is as current as it can be.
-    const isSnapshot = method.path === Maintenance.Snapshot.path;
-    this.requiresLeader = !isSnapshot && requiresLeader(stream.metadata);
+    this.requiresLeader = requiresLeader(stream.metadata);
   }
 
   cutOff(error: EtcdError): void {

@@ -1,7 +1,14 @@
 import { Status } from "@conclave/base";
 import { firstValueOf, type Metadata } from "@conclave/rpc";
 import { isTxnReadOnly, isTxnSerializable } from "@conclave/state-machine";
-import { DecodeError, type EtcdError, KV, RangeRequest, TxnRequestView } from "@conclave/wire";
+import {
+  DecodeError,
+  type EtcdError,
+  KV,
+  RangeRequest,
+  TxnRequestView,
+  WANTS_CURRENT_HEADER,
+} from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 
 /**
@@ -24,6 +31,11 @@ const RETRY_ELSEWHERE: EtcdError = {
 /** Whether the client asked to be refused by a member without a leader. */
 export function requiresLeader(metadata: Metadata): boolean {
   return firstValueOf(metadata, LEADER_HEADER) === "true";
+}
+
+/** Whether the client prefers another member to a snapshot that may be old. */
+export function wantsCurrent(metadata: Metadata): boolean {
+  return metadata.get(WANTS_CURRENT_HEADER) !== undefined;
 }
 
 export function isFromGo(metadata: Metadata): boolean {

@@ -8,7 +8,7 @@ import type { BackupEnd } from "../backup/snapshot-survey.ts";
 import type { Member } from "../member/member.ts";
 import { IGNORING } from "./held-stream.ts";
 import type { MethodRegistry } from "./method-registry.ts";
-import { requiresLeader } from "./move-client.ts";
+import { wantsCurrent } from "./move-client.ts";
 
 /** The same size as in etcd. */
 const BLOB_BYTES = 32 * 1024;
@@ -95,7 +95,7 @@ class SnapshotCall implements ServerStreamHandler {
     try {
       const since = await this.#since.promise;
       if (this.#isOver) return;
-      const isRefused = requiresLeader(this.#stream.metadata) && !(await this.#catchUp());
+      const isRefused = wantsCurrent(this.#stream.metadata) && !(await this.#catchUp());
       if (this.#isOver) return;
       if (isRefused) return this.#stream.end(Status.UNAVAILABLE, noLeader.message);
       const backup = await beginBackup(this.#member, since);
@@ -117,6 +117,7 @@ class SnapshotCall implements ServerStreamHandler {
    */
   #catchUp(): Promise<boolean> {
     const { clock, consensus } = this.#member;
+    if (consensus.raft.leader === 0n) return Promise.resolve(false);
     const { promise, resolve } = deferred<boolean>();
     const onRefused = (): void => resolve(false);
     const timer = clock.setTimer(CATCH_UP_MS_MAX, onRefused);

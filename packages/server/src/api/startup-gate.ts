@@ -7,7 +7,13 @@ import { failWith } from "./answers.ts";
 import { HeldStream, IGNORING } from "./held-stream.ts";
 import type { Layer } from "./method-registry.ts";
 import type { ClientMethod } from "./method-table.ts";
-import { isFromGo, isSerializable, requiresLeader, retryElsewhere } from "./move-client.ts";
+import {
+  isFromGo,
+  isSerializable,
+  requiresLeader,
+  retryElsewhere,
+  wantsCurrent,
+} from "./move-client.ts";
 
 /** How long a call is held if its client will retry on another member. It keeps such clients from spinning. Milliseconds. */
 const BRIEF_HOLD_MS = 100;
@@ -103,7 +109,8 @@ export class StartupGate implements Layer {
     }
     const nowMs = clock.nowMs();
     const { metadata } = call;
-    const holdMs = isFromGo(metadata) || requiresLeader(metadata) ? BRIEF_HOLD_MS : holdMsMax;
+    const canMove = isFromGo(metadata) || requiresLeader(metadata) || wantsCurrent(metadata);
+    const holdMs = canMove ? BRIEF_HOLD_MS : holdMsMax;
     // The refusal must arrive before the deadline, with time left to try another member.
     const untilMs = nowMs + Math.min(holdMs, (call.deadlineMs - nowMs) / 2);
     this.#held.add({ call, untilMs, sizeBytes, release });
