@@ -53,6 +53,8 @@ export const PeerPath = {
 
 export const PeerHeader = {
   clusterId: "conclave-cluster-id",
+  /** The identity of the caller's cluster, once it has one. Releases up to 0.9.0 send none. */
+  identity: "conclave-identity",
   from: "conclave-from",
   to: "conclave-to",
   version: "conclave-peer-version",

@@ -85,6 +85,7 @@ function peerPort() {
       damagedFrames,
       openLinks,
       traffic: new PeerTraffics(),
+      identity: () => null,
       removedMembers: () => removed,
       onLink: (from, caller) => seen.push({ from, ...caller }),
       checkIntroduction: async () => null,

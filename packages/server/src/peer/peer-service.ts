@@ -39,8 +39,8 @@ import {
 import type { PeerTraffics } from "./peer-traffic.ts";
 import { BATCH_RENEWALS_MAX, decodeLeaseIds, renewBatch } from "./renewal-batch.ts";
 
-/** The calls that need no approval. The messages of a link are checked one by one. */
-const OPEN_PATHS: ReadonlySet<string> = new Set([PeerPath.introduce, PeerPath.ping, PeerPath.link]);
+/** Like an introduction, these need no approval. The messages of a link are checked one by one. */
+const OPEN_PATHS: ReadonlySet<string> = new Set([PeerPath.ping, PeerPath.link]);
 
 /** The status tells the caller that its call had no effect. */
 const NOT_APPROVED: Refusal = {
@@ -71,11 +71,13 @@ interface PeerServiceMember {
     readonly traffic: PeerTraffics;
     /** Removed members are rejected permanently. Unknown members are served, because the local log may be behind. */
     removedMembers(): ReadonlySet<MemberId>;
+    /** The identity of this member's cluster, once it has one. */
+    identity(): bigint | null;
     /** An accepted peer opened its link. */
     onLink(from: MemberId, caller: LinkCaller): void;
     /** Whether the calls of this start of a peer may be served. */
-    admits(from: MemberId, boot: bigint | null): boolean;
-    onMessage(message: Message, boot: bigint | null): void;
+    admits(from: MemberId, boot: bigint | null, hasIdentity: boolean): boolean;
+    onMessage(message: Message, boot: bigint | null, hasIdentity: boolean): void;
     /** Resolves with null if the caller may take part, otherwise with the reason. Rejects if its start cannot be recorded. */
     checkIntroduction(
       from: MemberId,
@@ -155,8 +157,14 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
   const { peers, consensus, leases, health, membership } = member;
   const identify = (path: string, metadata: Metadata): MemberId | Refusal => {
     const from = identifyPeer(metadata, member);
-    if (typeof from === "object" || OPEN_PATHS.has(path)) return from;
-    return peers.admits(from, bootOf(metadata)) ? from : NOT_APPROVED;
+    // The answer to an introduction stops a member that has lost its data.
+    if (typeof from === "object" || path === PeerPath.introduce) return from;
+    const identity = identityOf(metadata);
+    const refusal = foreignRefusal(from, identity, peers.identity());
+    if (refusal !== null) return refusal;
+    return OPEN_PATHS.has(path) || peers.admits(from, bootOf(metadata), identity !== null)
+      ? from
+      : NOT_APPROVED;
   };
   const stream = (
     path: string,
@@ -340,6 +348,19 @@ function ownText({ id, membership }: PeerServiceMember): string {
   return name ? `${formatId(id)} (${name} at ${peerUrls?.join()})` : formatId(id);
 }
 
+/** A member that has outlived its cluster has valid ids, and does not introduce itself again. */
+function foreignRefusal(from: MemberId, stated: bigint | null, own: bigint | null): Refusal | null {
+  if (stated === null || own === null || stated === own) return null;
+  return {
+    code: Status.PERMISSION_DENIED,
+    reason: `cluster identity mismatch: ${formatId(from)} belongs to ${formatId(stated)}, but its peer belongs to ${formatId(own)}: two clusters were formed with the same settings; stop the members of one`,
+  };
+}
+
+function identityOf(metadata: Metadata): bigint | null {
+  return parseId(metadata.get(PeerHeader.identity));
+}
+
 function bootOf(metadata: Metadata): bigint | null {
   return parseId(metadata.get(PeerHeader.boot));
 }
@@ -460,15 +481,22 @@ function linkHandler(
 ): ServerStreamHandler {
   const { openLinks, logger } = peers;
   const boot = bootOf(stream.metadata);
+  const identity = identityOf(stream.metadata);
   openLinks.add(stream, from);
   return {
     ...IGNORING,
     onMessage: (received, isOwned) => {
+      // This member may have got its identity after the link was opened.
+      const refusal = foreignRefusal(from, identity, peers.identity());
+      if (refusal !== null) {
+        openLinks.delete(stream);
+        return stream.end(refusal.code, refusal.reason);
+      }
       const frame = retainable(received, isOwned);
       const message = decodeLinkMessage(uncheckedBody(frame), from, id);
       if (!isIntact(frame, message === null ? [] : entryPlacesOf(message)))
         return dropDamaged(stream, from, peers.damagedFrames);
-      if (message !== null) return peers.onMessage(message, boot);
+      if (message !== null) return peers.onMessage(message, boot, identity !== null);
       logger.warn(
         "closed the link of a peer: it sent a malformed message, or a message of another member",
         { peer: formatId(from) },

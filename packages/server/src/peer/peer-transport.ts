@@ -30,6 +30,8 @@ export type Dial = (to: MemberId, peerUrls: readonly string[], onRefused: () => 
 interface PeerTransportOptions {
   readonly self: MemberId;
   readonly clusterId: bigint;
+  /** The identity of the cluster, once it has one. */
+  readonly identity?: () => bigint | null;
   readonly clock: Clock;
   readonly logger: Logger;
   /** A member's name; empty if unknown. */
@@ -86,6 +88,8 @@ export class PeerTransport {
   readonly #peers = new Map<MemberId, Peer>();
   /** The URLs that this member advertises. */
   #ownUrls: readonly string[];
+  /** The identity that the headers contain. */
+  #identity: bigint | null = null;
 
   constructor(options: PeerTransportOptions) {
     this.#o = options;
@@ -100,6 +104,7 @@ export class PeerTransport {
     peerUrlsById: ReadonlyMap<MemberId, readonly string[]>,
     removed: ReadonlySet<MemberId>,
   ): void {
+    this.#followIdentity();
     // The configured URLs may predate a `member update`, and the stored ones may lag behind it, so both are advertised.
     const stored = peerUrlsById.get(this.#o.self)?.filter(isPeerUrl) ?? [];
     this.#ownUrls = [...new Set([...stored, ...this.#o.peerUrls])].slice(0, PEER_URLS_MAX);
@@ -161,8 +166,16 @@ export class PeerTransport {
 
   /** Called at every keep-alive interval. */
   onInterval(): void {
+    this.#followIdentity();
     for (const { connection } of this.#peers.values()) connection.onInterval();
     for (const id of this.connected) this.#maybePing(id);
+  }
+
+  #followIdentity(): void {
+    const identity = this.#o.identity?.() ?? this.#identity;
+    if (identity === this.#identity) return;
+    this.#identity = identity;
+    for (const [id, peer] of this.#peers) peer.headers = this.#headers(id);
   }
 
   #maybePing(id: MemberId): void {
@@ -207,6 +220,7 @@ export class PeerTransport {
     const { boot } = this.#o;
     return {
       ...(boot === null ? {} : { [PeerHeader.boot]: formatId(boot) }),
+      ...(this.#identity === null ? {} : { [PeerHeader.identity]: formatId(this.#identity) }),
       [PeerHeader.clusterId]: formatId(this.#o.clusterId),
       [PeerHeader.from]: formatId(this.#o.self),
       [PeerHeader.to]: formatId(to),

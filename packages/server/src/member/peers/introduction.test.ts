@@ -315,6 +315,21 @@ test.each([
   expect(new MemberRejected(3n, reason ?? "").hasLostDirectory).toBe(lost);
 });
 
+test("a strict member awaits an unknown peer, and then admits only the start that it has approved", async () => {
+  const clock = new VirtualClock();
+  const known = await peer().start();
+  const hear = (boot: bigint): boolean[] =>
+    Array.from({ length: 10 }, () => {
+      clock.advance(500);
+      return known.admits(MEMBER, boot, clock, true);
+    });
+  const unknown = hear(99n);
+  expect([unknown[0], unknown.at(-1)]).toEqual([false, true]);
+  await known.checkIntroduction(MEMBER, REQUEST);
+  expect(hear(99n)).not.toContain(true);
+  expect(hear(REQUEST.nonce)).not.toContain(false);
+});
+
 describe("the messages of a known member", () => {
   const NEXT = { ...REQUEST, boots: 4, nonce: 40n, earlier: [30n] };
 

@@ -193,7 +193,7 @@ export class KnownPeers {
   >();
   /** For each known member, the start that has last asked for approval. */
   readonly #asking = new Map<MemberId, bigint>();
-  /** For each known member, how often its latest link was heard without an introduction. */
+  /** For each member, how often its latest link was heard without an introduction. */
   readonly #hearings = new Map<MemberId, { readonly count: number; readonly atMs: number }>();
   /** Serializes the checks: each waits until the previous result is durable. */
   #lastCheck: Promise<unknown> = Promise.resolve();
@@ -227,10 +227,13 @@ export class KnownPeers {
    * sending without any introduction is therefore not one of them, and would be ignored forever:
    * its approval could not be stored here, or it is of an earlier release and has yet to learn of
    * this member.
+   * @param isStrict neither reason can apply. An unknown member is then awaited too, because the
+   * process that has approved this one may be another one with the same id
    */
-  admits(member: MemberId, boot: bigint | null, clock: Clock): boolean {
+  admits(member: MemberId, boot: bigint | null, clock: Clock, isStrict = false): boolean {
     const known = this.#known.get(member);
-    if (known === undefined || known.nonce === boot) return true;
+    if (known === undefined ? !isStrict : known.nonce === boot) return true;
+    if (known !== undefined && isStrict) return false;
     if (this.#asking.get(member) === boot) return false;
     const nowMs = clock.nowMs();
     const { count = 0, atMs = Number.NEGATIVE_INFINITY } = this.#hearings.get(member) ?? {};

@@ -233,6 +233,10 @@ export class Peers {
     return this.#sender.sendState(to);
   }
 
+  identity(): bigint | null {
+    return this.#state.machine.identity?.id ?? null;
+  }
+
   removedMembers(): ReadonlySet<MemberId> {
     return this.#state.machine.removedMembers();
   }
@@ -283,8 +287,19 @@ export class Peers {
    * Whether this member and that start of a peer have approved each other. Either may be the only
    * one that knows of data that the other has lost.
    */
-  admits(from: MemberId, boot: bigint | null): boolean {
-    return this.#known.admits(from, boot, this.#o.clock) && this.#isApprovedBy(from);
+  admits(from: MemberId, boot: bigint | null, hasIdentity: boolean): boolean {
+    return this.#admitsStart(from, boot, hasIdentity) && this.#isApprovedBy(from);
+  }
+
+  /**
+   * A new member has no identity to compare. It has lost no approval either, and a peer that states
+   * an identity is of a release that always introduces itself.
+   */
+  #admitsStart(from: MemberId, boot: bigint | null, hasIdentity: boolean): boolean {
+    const isNew = this.#startedEmpty && this.identity() === null;
+    // Until the peer has approved this member, its messages only prompt an introduction.
+    const isStrict = hasIdentity && isNew && this.#isApprovedBy(from);
+    return this.#known.admits(from, boot, this.#o.clock, isStrict);
   }
 
   #isApprovedBy(peer: MemberId): boolean {
@@ -292,9 +307,9 @@ export class Peers {
   }
 
   /** A message arrived on a link. It takes effect only if {@link admits} holds. */
-  onMessage(message: Message, boot: bigint | null): void {
+  onMessage(message: Message, boot: bigint | null, hasIdentity: boolean): void {
     this.messagesReceived += 1;
-    if (this.#known.admits(message.from, boot, this.#o.clock)) this.#step(message);
+    if (this.#admitsStart(message.from, boot, hasIdentity)) this.#step(message);
   }
 
   /** Drops messages until this member is approved, so that it promises nothing before then. */
@@ -321,6 +336,7 @@ export class Peers {
     return new PeerTransport({
       self: id,
       clusterId,
+      identity: () => this.identity(),
       clock,
       logger: this.logger,
       nameOf,
