@@ -105,6 +105,18 @@ test("shared holders and permits conflict only beyond what their lock admits", (
     expect(check(historyOf(undefined, permit))).toMatch(/two holders|did not increase/);
   }
   expect(mutualExclusion("job")(historyOf(permit, permit, permit))).toMatch(/3 holders at once/);
+  const most = { kind: "permits", permits: 2, of: 3 } as const;
+  expect(monotonicFences()(historyOf(most, most))).toMatch(/did not increase/);
+  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  expect(monotonicFences()(historyOf(shared, permit))).toBeNull();
+  expect(warn).toHaveBeenCalledOnce();
+});
+
+test("a prefix that starts like the namespace is also checked within the namespace", () => {
+  const changes = [{ atMs: 0, revision: 9, key: "orderorders/1", value: "" }];
+  const covers = (key: string): boolean => key.startsWith("order");
+  const watches = [{ ...watch([]), covers, namespace: "order", waitingSinceMs: 0 }];
+  expect(watchComplete("orders/")({ ...quiet, changes, watches })).toMatch(/never delivered/);
 });
 
 test("a check that had nothing to look at passes with a warning", () => {

@@ -100,8 +100,8 @@ function warnUnchecked(check: string, reason: string): void {
 /**
  * Checks that fences increase from one holder of a name to the next, and never decrease across the writes recorded for a resource with
  * `history.accept`. Consecutive holds of one client may share a fence, as they do with `retain`.
- * Holders of a shared lock or a semaphore can start in any order, so they are compared only with
- * exclusive holders. Without any hold or write, it passes with the warning `CONCLAVE_CHECK`.
+ * Two holders that a shared lock or a semaphore admits together can start in any order. If there
+ * are no other holders and no writes, the check passes with the warning `CONCLAVE_CHECK`.
  *
  * @example
  * ```ts
@@ -115,8 +115,8 @@ function warnUnchecked(check: string, reason: string): void {
  */
 export function monotonicFences(): Check {
   return ({ holds, accepted }) => {
-    if (holds.length === 0 && accepted.length === 0) {
-      warnUnchecked("monotonicFences()", "nothing was held, and no write was recorded");
+    if (accepted.length === 0 && holds.every((hold) => mayHoldTogether([hold, hold]))) {
+      warnUnchecked("monotonicFences()", "nothing was held exclusively, and no write was recorded");
     }
     for (const [name, ofName] of holdsByName(holds)) {
       const problem = disorderAmong(ofName);
@@ -137,17 +137,15 @@ export function monotonicFences(): Check {
 
 /** Describes the first two holders of one name whose fences are in the wrong order. */
 function disorderAmong(holds: readonly HoldRecord[]): string | null {
-  let highest: HoldRecord | undefined;
-  let lastExclusive: HoldRecord | undefined;
+  const highestByClaim = new Map<string, HoldRecord>();
   for (const hold of holds) {
-    const isExclusive = hold.claim === undefined;
-    const last = isExclusive ? highest : lastExclusive;
-    const isRetained = last?.client === hold.client && last.fence === hold.fence;
-    if (last !== undefined && hold.fence <= last.fence && !isRetained) {
+    for (const last of highestByClaim.values()) {
+      const isRetained = last.client === hold.client && last.fence === hold.fence;
+      if (hold.fence > last.fence || isRetained || mayHoldTogether([last, hold])) continue;
       return `${describeHold(last)}, then ${describeHold(hold)}`;
     }
-    if (highest === undefined || hold.fence >= highest.fence) highest = hold;
-    if (isExclusive) lastExclusive = hold;
+    const claim = JSON.stringify(hold.claim ?? null);
+    if (hold.fence >= (highestByClaim.get(claim)?.fence ?? 0)) highestByClaim.set(claim, hold);
   }
   return null;
 }
@@ -178,11 +176,13 @@ export function watchComplete(prefix: string, { withinMs = WATCH_WITHIN_MS } = {
   return (history) => {
     let hasChecked = false;
     for (const watch of history.watches) {
-      const covered = [prefix, (watch.namespace ?? "") + prefix].find((key) => watch.covers(key));
-      if (covered === undefined) continue;
-      const problem = problemOf(watch, history, covered, withinMs);
-      if (problem !== null) return `the watch of ${watch.target} by ${watch.client} ${problem}`;
-      hasChecked ||= watch.delivered.some(({ key }) => key.startsWith(covered));
+      // A watch can cover both, as with the namespace `order` and the prefix `orders/`.
+      for (const covered of new Set([prefix, (watch.namespace ?? "") + prefix])) {
+        if (!watch.covers(covered)) continue;
+        const problem = problemOf(watch, history, covered, withinMs);
+        if (problem !== null) return `the watch of ${watch.target} by ${watch.client} ${problem}`;
+        hasChecked ||= watch.delivered.some(({ key }) => key.startsWith(covered));
+      }
     }
     if (!hasChecked) {
       warnUnchecked(
