@@ -6,7 +6,7 @@ import { signal } from "./signal.ts";
 /** The member sends a heartbeat every five seconds. A longer silence ends the connection, which reports no error after a laptop sleeps. */
 const SILENCE_MAX_MS = 11_000;
 const RETRY_MS = 1_000;
-const FAILURE_RETRY_MS = 3_000;
+export const FAILURE_RETRY_MS = 3_000;
 /** A hidden page closes its connection, because browsers allow only six per host. Milliseconds. */
 const HIDDEN_MAX_MS = 5_000;
 /** One hour of samples. */
@@ -24,13 +24,22 @@ export const isSignInNeeded = signal(false);
 /** The latest update of any view. It names the user and the member. */
 export const latest = signal<Update<unknown> | null>(null);
 
+/** Returns the function with which one stream counts itself in {@link failedViews}. */
+export function failureSetter(): (hasFailed: boolean) => void {
+  let isCounted = false;
+  return (hasFailed) => {
+    if (hasFailed !== isCounted) failedViews.set(failedViews.get() + (hasFailed ? 1 : -1));
+    isCounted = hasFailed;
+  };
+}
+
 /** Streams one view from the member while the page is visible. */
 class Follower {
   readonly #url: string;
   readonly #onUpdate: (update: Update<never> | null) => void;
   #source: EventSource | null = null;
   #receivedMs = 0;
-  #hasFailed = false;
+  readonly #setFailed = failureSetter();
   #hidden: ReturnType<typeof setTimeout> | undefined;
   #retry: ReturnType<typeof setTimeout> | undefined;
   readonly #watchdog: ReturnType<typeof setInterval>;
@@ -84,11 +93,6 @@ class Follower {
       this.#retry = setTimeout(() => this.#open(), FAILURE_RETRY_MS);
     });
     source.addEventListener("error", () => this.#lose());
-  }
-
-  #setFailed(hasFailed: boolean): void {
-    if (hasFailed !== this.#hasFailed) failedViews.set(failedViews.get() + (hasFailed ? 1 : -1));
-    this.#hasFailed = hasFailed;
   }
 
   /** Reconnects explicitly, because a browser gives up permanently if a starting member refuses the request. */

@@ -121,6 +121,7 @@ test("three embedded members lose nothing when reporting code throws wherever th
         .then((response) => response.text())
         .catch(() => "aborted");
     await get("/ui/api/events?prefix=written", { signal: AbortSignal.timeout(300) });
+    await get("/ui/api/events?after=1000000000", { signal: AbortSignal.timeout(300) });
     await get("/ui/api/session", { method: "POST", body: "{}" });
     // A list that fails must not look like a complete one without the instance.
     const targets = await get(

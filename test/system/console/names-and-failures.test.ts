@@ -4,6 +4,7 @@
 import { seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { connect } from "@conclave/client";
+import { WatchResponse } from "@conclave/wire";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { MemberView } from "../../../packages/server/src/reporting/member-view.ts";
 import { takeReportingFailures } from "../../../packages/server/src/testing/reporting-failures.ts";
@@ -53,6 +54,27 @@ describe.skipIf(missing !== "")(`the console in a browser${missing}`, { timeout:
       await takeScreenshot(page, "failed");
     }
     await page.getByText("second-latch").waitFor();
+    expect(await page.getByRole("alert").count()).toBe(0);
+    expect(new Set(takeReportingFailures().map(String))).toEqual(new Set(["Error: injected"]));
+  });
+
+  test("the Events page says that its stream has failed, and then misses no change", async () => {
+    const { url } = await startMember({ logLevel: "fatal" });
+    const put = (key: string) => fetch(`${url}/v3/text/keys/${key}`, { method: "PUT" });
+    const page = await openPage(browser(), `${url}/ui/events`);
+    await page.getByRole("status").getByText("Live").waitFor();
+    await vi.waitUntil(() => put("first-key").then(() => page.getByText("first-key").count()), {
+      timeout: 30_000,
+    });
+    {
+      using _bug = vi.spyOn(WatchResponse, "decode").mockImplementation(() => {
+        throw new Error("injected");
+      });
+      await put("second-key");
+      await page.getByRole("alert").getByText("This page failed").waitFor();
+      expect(await page.locator("body").textContent()).not.toContain("Live");
+    }
+    await page.getByText("second-key").waitFor();
     expect(await page.getByRole("alert").count()).toBe(0);
     expect(new Set(takeReportingFailures().map(String))).toEqual(new Set(["Error: injected"]));
   });

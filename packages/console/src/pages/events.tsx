@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { count, exact } from "../format.ts";
-import { connection, latest, useLive } from "../live.ts";
+import { connection, FAILURE_RETRY_MS, failureSetter, latest, useLive } from "../live.ts";
 import { NoAccess } from "../no-access.tsx";
 import { memberNow, useNow } from "../now.ts";
 import { Badge, Empty, Page } from "../parts.tsx";
@@ -36,6 +36,7 @@ class Changes {
   /** The revision up to which all changes have been received. */
   #revision = "";
   #id = 0;
+  readonly #setFailed = failureSetter();
   readonly #ends: readonly (() => void)[];
 
   constructor(prefix: string, onChange: (change: Change) => void) {
@@ -70,6 +71,12 @@ class Changes {
       this.#revision = "";
       this.#tell("gap", { ...JSON.parse(data), key: "" });
     });
+    source.addEventListener("open", () => this.#setFailed(false));
+    source.addEventListener("failed", () => {
+      this.#close();
+      this.#setFailed(true);
+      this.#retry = setTimeout(() => this.#open(), FAILURE_RETRY_MS);
+    });
     source.addEventListener("error", () => {
       if (source.readyState !== EventSource.CLOSED) return; // The browser reconnects.
       this.#retry = setTimeout(() => this.#open(), RETRY_MS);
@@ -90,6 +97,7 @@ class Changes {
 
   close(): void {
     this.#close();
+    this.#setFailed(false);
     for (const end of this.#ends) end();
   }
 }

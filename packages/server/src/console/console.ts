@@ -6,7 +6,7 @@ import type { ServerConfig } from "../config/options.ts";
 import { isEncrypted, isLoopback, isUnixSocket } from "../config/values.ts";
 import { ask, type OpenCall } from "../gateway/direct-client.ts";
 import { CallFailed, type Headers, httpStatusOf } from "../gateway/errors.ts";
-import { answerEvents } from "../gateway/event-stream.ts";
+import { answerEvents, type EventHooks } from "../gateway/event-stream.ts";
 import { SiteCheck } from "../gateway/site-check.ts";
 import { HostCheck } from "../http/http-service.ts";
 import { SourceFailed } from "../reporting/boundary.ts";
@@ -191,11 +191,17 @@ export class Console {
   #followEvents(request: WebRequest, query: URLSearchParams): void {
     try {
       const viewer = this.#userOf(request);
-      const report = this.#o.member.beginReport("console", () => request.abort());
+      let fail = (): void => request.abort();
+      const report = this.#o.member.beginReport("console", () => fail());
       const open = this.#openFor(request, viewer, report);
-      const isSignedIn = () =>
-        !viewer.hasSession || this.#sessions.userOf(request.headers) !== null;
-      void report.run(() => answerEvents({ request, open, query, cors: [] }, report, isSignedIn));
+      const hooks: EventHooks = {
+        isSignedIn: () => !viewer.hasSession || this.#sessions.userOf(request.headers) !== null,
+        onOpen(failStream) {
+          fail = failStream;
+        },
+        run: (work) => void report.run(work),
+      };
+      void report.run(() => answerEvents({ request, open, query, cors: [] }, report, hooks));
     } catch (error) {
       if (!(error instanceof SignInNeeded)) throw error;
       answerError(request, 401, "Sign in first.");

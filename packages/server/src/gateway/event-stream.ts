@@ -18,21 +18,26 @@ const HEARTBEAT_MS = 15_000;
 const SIGNED_OUT = "the session has ended; sign in again";
 const COMPACTED = "older changes were compacted; read the keys again";
 
-/**
- * `/v3/text/watch?prefix=…`, or `?key=…`.
- * @param isSignedIn is asked before anything is sent. The stream ends once it returns false.
- */
-export function answerEvents(
-  text: TextRequest,
-  clock: Clock,
-  isSignedIn = (): boolean => true,
-): void {
+/** How the console supervises the stream of its Events page. */
+export interface EventHooks {
+  /** Called before anything is sent. The stream ends once it returns false. */
+  isSignedIn(): boolean;
+  /** Called first, with a function that ends the response after an internal error. */
+  onOpen(fail: () => void): void;
+  /** Runs the work that continues outside the callbacks of the calls and the clock. */
+  run(work: () => void | Promise<void>): void;
+}
+
+const NO_HOOKS: EventHooks = { isSignedIn: () => true, onOpen() {}, run: (work) => void work() };
+
+/** `/v3/text/watch?prefix=…`, or `?key=…`. */
+export function answerEvents(text: TextRequest, clock: Clock, hooks = NO_HOOKS): void {
   if (text.request.method !== "GET") {
     respond(text, 405, "Method Not Allowed\n", [["allow", "GET"]]);
     return;
   }
   try {
-    new EventStream(text, clock, isSignedIn);
+    new EventStream(text, clock, hooks);
   } catch (error) {
     if (!(error instanceof CallFailed)) throw error;
     respondWithError(text, error);
@@ -50,7 +55,7 @@ class EventStream implements Watcher {
   readonly #range: { readonly key: Uint8Array; readonly rangeEnd?: Uint8Array };
   readonly #watch: OpenWatch;
   readonly #clock: Clock;
-  readonly #isSignedIn: () => boolean;
+  readonly #hooks: EventHooks;
   /** The revision that the client has seen. */
   readonly #after: number;
   #heartbeat: Timer | null = null;
@@ -59,10 +64,11 @@ class EventStream implements Watcher {
   /** Whether the watch starts in the past. The revision of its creation response is then ahead of the events sent. */
   #isBehind = false;
 
-  constructor(text: TextRequest, clock: Clock, isSignedIn: () => boolean) {
+  constructor(text: TextRequest, clock: Clock, hooks: EventHooks) {
     this.#text = text;
-    this.#isSignedIn = isSignedIn;
+    this.#hooks = hooks;
     this.#clock = clock;
+    hooks.onOpen(() => this.#fail());
     const { request, query, open } = text;
     this.#range = rangeOf(query);
     const after = revisionOf(request.headers.get("last-event-id") ?? query.get("after") ?? "");
@@ -95,6 +101,18 @@ class EventStream implements Watcher {
     this.#watch.cancel();
   }
 
+  /** The caller cancels the watch and the heartbeat. */
+  #fail(): void {
+    // The response may have ended, and a write after that is an uncaught error in Node.js.
+    if (this.#isOver) {
+      this.#text.request.abort();
+      return;
+    }
+    this.#isOver = true;
+    this.#write("event: failed\ndata:\n\n");
+    this.#text.request.end();
+  }
+
   #create(startRevision: number): void {
     this.#isBehind = startRevision > 0;
     this.#watch.create({ ...this.#range, startRevision, progressNotify: true });
@@ -103,7 +121,7 @@ class EventStream implements Watcher {
   onResponse(response: WatchResponse): boolean {
     if (this.#isOver) return true;
     const isRefused = response.canceled && response.compactRevision === 0;
-    if (isRefused || !this.#isSignedIn()) {
+    if (isRefused || !this.#hooks.isSignedIn()) {
       this.onEnd(
         isRefused ? refusalOf(response) : new CallFailed(Status.UNAUTHENTICATED, SIGNED_OUT),
       );
@@ -111,7 +129,9 @@ class EventStream implements Watcher {
       return true;
     }
     this.writable = this.#write(this.#textOf(response));
-    if (response.created && response.header!.revision < this.#after) void this.#checkAfter();
+    if (response.created && response.header!.revision < this.#after) {
+      this.#hooks.run(() => this.#checkAfter());
+    }
     return this.writable;
   }
 
@@ -137,7 +157,7 @@ class EventStream implements Watcher {
   #textOf({ header, created, canceled, compactRevision, events }: WatchResponse): string {
     if (canceled) {
       // Continue with the remaining history. The client has to reread the keys for the compacted part.
-      queueMicrotask(() => this.#create(compactRevision));
+      queueMicrotask(() => this.#hooks.run(() => this.#create(compactRevision)));
       const payload = JSON.stringify({ revision: compactRevision, reason: COMPACTED });
       return `event: compacted\ndata: ${payload}\n\n`;
     }
