@@ -1,7 +1,7 @@
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type ByteString, systemClock } from "@conclave/base";
-import { TABLE } from "@conclave/state-machine";
+import { META, TABLE } from "@conclave/state-machine";
 import { LevelStore } from "../../../../packages/server/src/storage/state/level-store.ts";
 import { eventually } from "../../../support/eventually.ts";
 import type { MemberProcess } from "../../../support/member-process.ts";
@@ -137,7 +137,7 @@ async function changeLastRevision(path: string): Promise<void> {
     },
   });
   const snapshot = await store.snapshot();
-  let last: readonly [string, Uint8Array] | undefined;
+  let last: readonly [ByteString, Uint8Array] | undefined;
   for await (const chunk of snapshot.scan(TABLE.revision)) last = chunk.at(-1) ?? last;
   await snapshot.close();
   if (last === undefined) throw new Error("nothing to damage");
@@ -145,7 +145,9 @@ async function changeLastRevision(path: string): Promise<void> {
   const damaged = Uint8Array.from(pair);
   const at = damaged.lastIndexOf("v".charCodeAt(0)); // in "value 40"
   damaged[at] = "m".charCodeAt(0);
-  store.put(key as ByteString, damaged);
+  store.put(key, damaged);
+  // Without its digest, the member starts, and only the comparison with the others finds the change.
+  store.put(META.applied, store.get(META.applied)!.subarray(0, 24));
   store.seal(store.appliedIndex);
   await store.close();
 }
