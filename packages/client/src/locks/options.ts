@@ -93,8 +93,7 @@ export interface LockOptions {
    * so that its requests in flight can reach a resource that cannot check fences. A release takes effect immediately. A
    * waiter that crashes also delays those behind it. Whole seconds; other etcd clients respect it too.
    *
-   * The wait can be longer by four thirds of the session's TTL, and a `steal` skips it. The main
-   * thread renews the delay even with `keepalive: "worker"`, so blocking it can shorten or end it.
+   * The wait can be longer by four thirds of the session's TTL, and a `steal` skips it.
    */
   readonly delay?: Duration;
   /**
