@@ -353,7 +353,7 @@ function foreignRefusal(from: MemberId, stated: bigint | null, own: bigint | nul
   if (stated === null || own === null || stated === own) return null;
   return {
     code: Status.PERMISSION_DENIED,
-    reason: `cluster identity mismatch: ${formatId(from)} belongs to ${formatId(stated)}, but its peer belongs to ${formatId(own)}: two clusters were formed with the same settings; stop the members of one`,
+    reason: `cluster identity mismatch: ${formatId(from)} belongs to ${formatId(stated)}, but its peer belongs to ${formatId(own)}: two clusters were formed with the same settings; stop the members of one, or replace the member if it is the only one that differs`,
   };
 }
 
