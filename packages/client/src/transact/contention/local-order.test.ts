@@ -97,3 +97,39 @@ test("a transaction gets no place while the queues are full", () => {
   order.leave(first!);
   expect(join("b").state).toBe("running");
 });
+
+test("places stop expiring when all bodies have become slower", () => {
+  const { clock, order, join } = setUp();
+  const places = [..."aaaa"].map((name) => join(name, 10));
+  clock.advance(270);
+  for (const at of [1, 2, 3]) {
+    clock.advance(1_000);
+    expect(runningOf(places)).toEqual([at]);
+    order.leave(places[at]!);
+  }
+});
+
+test("a place passes blocked ones only once it is among the first 128", () => {
+  const { order, join } = setUp();
+  join("a");
+  const blocked = Array.from({ length: 128 }, () => join("ab"));
+  const last = join("b");
+  expect(last.state).toBe("waiting");
+  order.leave(blocked[5]!);
+  expect(last.state).toBe("running");
+});
+
+test("long queues keep their invariants while places leave and are abandoned", () => {
+  const prng = seededPrng(testSeed(1));
+  const { order, join } = setUp();
+  const places = Array.from({ length: 500 }, () =>
+    join(["ab", "bc", "ac", "c"][nextBelow(prng, 4)]!),
+  );
+  while (!order.isEmpty) {
+    order.abandon(places[nextBelow(prng, places.length)]!);
+    order.assertInvariants();
+    for (const at of runningOf(places).slice(0, 1)) order.leave(places[at]!);
+    order.assertInvariants();
+  }
+  expect(places.filter(({ state }) => state !== "left")).toEqual([]);
+});

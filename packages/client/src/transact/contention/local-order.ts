@@ -4,6 +4,10 @@ import { LOCAL_PLACES_MAX, TURN_MS_MAX } from "./limits.ts";
 
 /** A place runs for twice the time of its lost attempt, and this much more. ms */
 const RUN_SLACK_MS = 250;
+/** After a place has expired, the later ones of its queues run this many times as long. */
+const RUN_GROWTH = 4;
+/** The places at the front of a queue that may run. It limits the search for one. Count. */
+const CANDIDATES_MAX = 128;
 /** The later places, one after another, for which a place waits before none may pass it. Count. */
 const OVERTAKEN_MAX = 3;
 
@@ -34,6 +38,8 @@ interface Queue {
   /** In the order of their tickets. */
   readonly waiting: Place[];
   startedCount: number;
+  /** The shortest time for which a place may run. */
+  runMsMin: number;
 }
 
 type OrderRuntime = Pick<Runtime, "clock" | "checkAfterStep">;
@@ -69,7 +75,14 @@ export class LocalOrder {
   maybeJoin(names: readonly string[], attemptMs: number): Place | null {
     if (names.length === 0 || this.#places.size >= LOCAL_PLACES_MAX) return null;
     const queues = names.map(
-      (name) => this.#queues.get(name) ?? { name, running: null, waiting: [], startedCount: 0 },
+      (name) =>
+        this.#queues.get(name) ?? {
+          name,
+          running: null,
+          waiting: [],
+          startedCount: 0,
+          runMsMin: 0,
+        },
     );
     const place: Place = {
       queues,
@@ -194,15 +207,27 @@ export class LocalOrder {
     place.state = "running";
     place.sinceMs = clock.nowMs();
     place.timer?.cancel();
-    // Its body may hang, await a transaction that is behind it, or lose every attempt.
-    const runMs = Math.min(TURN_MS_MAX, 2 * place.attemptMs + RUN_SLACK_MS);
-    place.timer = clock.setTimer(runMs, () => this.leave(place), true);
+    place.timer = this.#expireLater(place);
     place.ready.resolve();
+  }
+
+  /** Its body may hang, await a transaction that is behind it, or lose every attempt. */
+  #expireLater(place: Place): Timer {
+    const minimums = place.queues.map(({ runMsMin }) => runMsMin);
+    const runMs = Math.min(TURN_MS_MAX, Math.max(2 * place.attemptMs + RUN_SLACK_MS, ...minimums));
+    const expire = (): void => {
+      // If all bodies have become slower, they would otherwise all expire, overlap and conflict.
+      for (const queue of place.queues) queue.runMsMin = RUN_GROWTH * runMs;
+      this.leave(place);
+    };
+    return this.#runtime.clock.setTimer(runMs, expire, true);
   }
 }
 
 /** A place with many names might never find them all free, so in the end they are kept for it. */
 function isFreeFor(place: Place | null, { running, waiting }: Queue): boolean {
+  const lastCandidate = waiting[CANDIDATES_MAX - 1];
+  if (lastCandidate && (place === null || place.ticket > lastCandidate.ticket)) return false;
   const oldest = waiting[0];
   const isKept = oldest !== undefined && oldest.overtakenCount >= OVERTAKEN_MAX;
   return running === null && (!isKept || oldest === place);
@@ -212,7 +237,8 @@ const mayRun = (place: Place): boolean => place.queues.every((queue) => isFreeFo
 
 function oldestReadyIn(queues: readonly Queue[]): Place | undefined {
   return queues
-    .flatMap(({ running, waiting }) => (running === null && waiting.find(mayRun)) || [])
+    .filter(({ running }) => running === null)
+    .flatMap(({ waiting }) => waiting.slice(0, CANDIDATES_MAX).find(mayRun) ?? [])
     .sort((a, b) => a.ticket - b.ticket)[0];
 }
 
