@@ -121,22 +121,31 @@ describe.each(testSeeds(1, 1))("slow disks (seed %i)", (seed) => {
       }),
   );
 
-  test("a stalled leader is replaced soon after the return of a member that its successor needs", () =>
-    simulate({ seed, members: 3 }, async (sim) => {
-      const client = sim.client();
-      await client.kv.put("data", "x");
-      const slow = sim.leader!;
-      sim.kill((slow + 1) % 3);
-      // The put must reach the leader, so the client has to notice first that the member is gone.
-      await client.kv.get("data");
-      slowDown(sim, [slow], 200_000);
-      await client.kv.put("data", "y").catch(() => {});
-      await sim.sleep(10_000);
-      await sim.restart((slow + 1) % 3);
-      const isReplaced = () => sim.leader !== null && sim.leader !== slow;
-      expect(await msUntil(sim, isReplaced, 60_000)).toBeLessThan(4_000);
-      slowDown(sim, [slow], 0);
-    }));
+  test.each([0, 1])(
+    "a stalled leader is replaced soon after the return of a member that its successor needs (%i failed starts)",
+    (failedStarts) =>
+      simulate({ seed, members: 3 }, async (sim) => {
+        const client = sim.client();
+        await client.kv.put("data", "x");
+        const slow = sim.leader!;
+        sim.kill((slow + 1) % 3);
+        // The put must reach the leader, so the client has to notice first that the member is gone.
+        await client.kv.get("data");
+        slowDown(sim, [slow], 200_000);
+        await client.kv.put("data", "y").catch(() => {});
+        await sim.sleep(10_000);
+        if (failedStarts > 0) {
+          await sim.restart((slow + 1) % 3);
+          await sim.sleep(50);
+          sim.kill((slow + 1) % 3);
+          await sim.sleep(3_000);
+        }
+        await sim.restart((slow + 1) % 3);
+        const isReplaced = () => sim.leader !== null && sim.leader !== slow;
+        expect(await msUntil(sim, isReplaced, 60_000)).toBeLessThan(4_000);
+        slowDown(sim, [slow], 0);
+      }),
+  );
 
   test("a member with a fast disk waits for the vote of one with a slow disk", () =>
     simulate({ seed, members: 3 }, async (sim) => {

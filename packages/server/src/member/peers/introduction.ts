@@ -191,11 +191,12 @@ export class KnownPeers {
     MemberId,
     { readonly boot: bigint; readonly promise: Acknowledged | null }
   >();
+  readonly #knownAtStart: ReadonlySet<MemberId>;
   /** For each known member, the start that has last asked for approval. */
   readonly #asking = new Map<MemberId, bigint>();
   /** For each member, how often its latest link was heard without an introduction. */
   readonly #hearings = new Map<MemberId, { readonly count: number; readonly atMs: number }>();
-  /** Serializes the checks: each waits until the previous result is durable. */
+  /** Serializes the answers: each waits until the previous result is durable. */
   #lastCheck: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -205,6 +206,7 @@ export class KnownPeers {
   ) {
     this.#file = file;
     this.#known = new Map(known);
+    this.#knownAtStart = new Set(this.#known.keys());
     this.#promiseOf = promiseOf;
   }
 
@@ -248,6 +250,11 @@ export class KnownPeers {
     return this.#known.has(member);
   }
 
+  /** Whether the member introduced itself to an earlier start of this one. */
+  wasKnownAtStart(member: MemberId): boolean {
+    return this.#knownAtStart.has(member);
+  }
+
   #promisedBefore(member: MemberId, boot: bigint): Acknowledged | null {
     const now = this.#promiseOf(member);
     const before = this.#before.get(member);
@@ -263,20 +270,18 @@ export class KnownPeers {
   /** @returns null if the member may take part, once that is recorded durably; else the reason. Rejects if it cannot be recorded. */
   checkIntroduction(member: MemberId, request: IntroductionRequest): Promise<string | null> {
     if (this.#known.has(member)) this.#asking.set(member, request.nonce);
-    const checked = this.#lastCheck.then(() => this.#checkIntroduction(member, request));
-    this.#lastCheck = checked.catch(() => {});
-    return checked;
-  }
-
-  async #checkIntroduction(member: MemberId, request: IntroductionRequest): Promise<string | null> {
     const known = this.#known.get(member);
     const refusal = refusalOf(request, known, this.#promisedBefore(member, request.nonce));
-    if (refusal !== null) return refusal;
-    if (known?.nonce === request.nonce) return null;
     const { directory, boots, nonce } = request;
-    this.#known.set(member, { directory, boots, nonce });
-    await this.#file.write(this.#known);
-    return null;
+    const isNew = refusal === null && known?.nonce !== nonce;
+    // Only the answer waits for the disk. A leader whose disk is stalled must still hear its peers.
+    if (isNew) this.#known.set(member, { directory, boots, nonce });
+    const checked = this.#lastCheck.then(async () => {
+      if (isNew) await this.#file.write(this.#known);
+      return refusal;
+    });
+    this.#lastCheck = checked.catch(() => {});
+    return checked;
   }
 }
 

@@ -283,12 +283,9 @@ export class Peers {
     return displaced.some(({ id }) => isNew || this.#known.has(id)) ? REPLACED_DIRECTORY : null;
   }
 
-  /**
-   * Whether this member and that start of a peer have approved each other. Either may be the only
-   * one that knows of data that the other has lost.
-   */
+  /** Whether the messages and calls of that start of a peer may take effect. */
   admits(from: MemberId, boot: bigint | null, hasIdentity: boolean): boolean {
-    return this.#admitsStart(from, boot, hasIdentity) && this.#isApprovedBy(from);
+    return this.#admitsStart(from, boot, hasIdentity) && !this.#awaitsApprovalOf(from);
   }
 
   /**
@@ -300,6 +297,15 @@ export class Peers {
     // Until the peer has approved this member, its messages only prompt an introduction.
     const isStrict = hasIdentity && isNew && this.#isApprovedBy(from);
     return this.#known.admits(from, boot, this.#o.clock, isStrict);
+  }
+
+  /**
+   * The peer may be the only one that knows of data that this member has lost. One that this data
+   * has already run with is not awaited, because it cannot approve while its disk is stalled.
+   */
+  #awaitsApprovalOf(peer: MemberId): boolean {
+    if (this.#isApprovedBy(peer)) return false;
+    return this.#startedEmpty || !this.#known.wasKnownAtStart(peer);
   }
 
   #isApprovedBy(peer: MemberId): boolean {
@@ -314,10 +320,11 @@ export class Peers {
 
   /** Drops messages until this member is approved, so that it promises nothing before then. */
   #step(message: Message): void {
-    if (!this.#isApproved || !this.#isApprovedBy(message.from)) {
+    const isDropped = !this.#isApproved || this.#awaitsApprovalOf(message.from);
+    if (isDropped || !this.#isApprovedBy(message.from)) {
       this.#introduction?.onHeard(message.from, isOfLeader(message));
-      return;
     }
+    if (isDropped) return;
     // The message may begin a new term, which clears the vote.
     this.#hasVoted ||= this.#raft.vote !== 0n;
     this.#listener?.step(message);
