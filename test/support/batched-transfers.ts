@@ -1,5 +1,4 @@
 /** The recipe of docs/guides/batch-transactions.md. A test keeps the two the same. */
-import { setImmediate } from "node:timers/promises";
 import type { Transaction } from "@conclave/client";
 
 export type Transfer = { from: number; to: number; cents: number };
@@ -30,7 +29,8 @@ export function batched(commit: (transfers: Transfer[]) => Promise<boolean[]>) {
   async function drain() {
     isRunning = true;
     while (waiting.length > 0) {
-      await setImmediate(); // lets the callers of the last batch join this one
+      // Lets the callers of the last batch join this one.
+      await new Promise((resolve) => process.nextTick(resolve));
       const batch = waiting.splice(0, BATCH_MAX);
       const results = Promise.resolve(batch.map(({ transfer }) => transfer)).then(commit);
       for (const [at, { resolve }] of batch.entries()) resolve(results.then((all) => all[at]!));
