@@ -106,7 +106,7 @@ export class Peers {
       logger,
       offer: (message) => {
         this.messagesReceived += 1;
-        this.#step(message);
+        this.#step(message, false);
         return message.type === "install-snapshot" && message.snapshot === raft.acceptedSnapshot;
       },
     });
@@ -285,7 +285,7 @@ export class Peers {
 
   /** Whether the messages and calls of that start of a peer may take effect. */
   admits(from: MemberId, boot: bigint | null, hasIdentity: boolean): boolean {
-    return this.#admitsStart(from, boot, hasIdentity) && !this.#awaitsApprovalOf(from);
+    return this.#admitsStart(from, boot, hasIdentity) && !this.#awaitsApprovalOf(from, hasIdentity);
   }
 
   /**
@@ -300,12 +300,14 @@ export class Peers {
   }
 
   /**
-   * The peer may be the only one that knows of data that this member has lost. One that this data
-   * has already run with is not awaited, because it cannot approve while its disk is stalled.
+   * The peer may be the only one that knows of data that this member has lost. One that is known
+   * to be of this cluster is not awaited, because it cannot approve while its disk is stalled.
    */
-  #awaitsApprovalOf(peer: MemberId): boolean {
+  #awaitsApprovalOf(peer: MemberId, hasIdentity: boolean): boolean {
     if (this.#isApprovedBy(peer)) return false;
-    return this.#startedEmpty || !this.#known.wasKnownAtStart(peer);
+    // A peer that states another identity has already been refused.
+    const hasSameIdentity = hasIdentity && this.identity() !== null;
+    return this.#startedEmpty || !(hasSameIdentity || this.#known.wasKnownAtStart(peer));
   }
 
   #isApprovedBy(peer: MemberId): boolean {
@@ -315,12 +317,12 @@ export class Peers {
   /** A message arrived on a link. It takes effect only if {@link admits} holds. */
   onMessage(message: Message, boot: bigint | null, hasIdentity: boolean): void {
     this.messagesReceived += 1;
-    if (this.#admitsStart(message.from, boot, hasIdentity)) this.#step(message);
+    if (this.#admitsStart(message.from, boot, hasIdentity)) this.#step(message, hasIdentity);
   }
 
   /** Drops messages until this member is approved, so that it promises nothing before then. */
-  #step(message: Message): void {
-    const isDropped = !this.#isApproved || this.#awaitsApprovalOf(message.from);
+  #step(message: Message, hasIdentity: boolean): void {
+    const isDropped = !this.#isApproved || this.#awaitsApprovalOf(message.from, hasIdentity);
     if (isDropped || !this.#isApprovedBy(message.from)) {
       this.#introduction?.onHeard(message.from, isOfLeader(message));
     }
