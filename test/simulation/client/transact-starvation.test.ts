@@ -24,6 +24,21 @@ describe.each([
 ])("with the SDK of %s, a transaction commits", (_, sdk) => {
   const retry = { retries: 10 };
 
+  test.each([500, 1_200, 3_000])("in a burst whose bodies all slow down to %i ms", (bodyMs) =>
+    inSimulation(async (sim) => {
+      const client = sim.clientOfType(sdk);
+      let [calls, freeAtMs] = [0, 0];
+      const body = async (tx: Transaction) => {
+        await increment(tx, "hot");
+        if (++calls <= 20) return;
+        freeAtMs = Math.max(freeAtMs, sim.nowMs) + bodyMs; // one call at a time
+        await client.sleep(freeAtMs - sim.nowMs);
+      };
+      await Promise.all(Array.from({ length: 20 }, () => client.transact(body)));
+      expect(calls).toBeLessThanOrEqual(40);
+    }),
+  );
+
   test("within its retries, although the holder of the lock hangs", () =>
     inSimulation(async (sim) => {
       const [client, other] = [sim.clientOfType(sdk), sim.clientOfType(sdk)];

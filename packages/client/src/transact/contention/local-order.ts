@@ -4,8 +4,6 @@ import { LOCAL_PLACES_MAX, TURN_MS_MAX } from "./limits.ts";
 
 /** A place runs for twice the time of its lost attempt, and this much more. ms */
 const RUN_SLACK_MS = 250;
-/** After a place has expired, the later ones of its queues run this many times as long. */
-const RUN_GROWTH = 4;
 /** The places at the front of a queue that may run. It limits the search for one. Count. */
 const CANDIDATES_MAX = 128;
 /** The later places, one after another, for which a place waits before none may pass it. Count. */
@@ -38,8 +36,8 @@ interface Queue {
   /** In the order of their tickets. */
   readonly waiting: Place[];
   startedCount: number;
-  /** The shortest time for which a place may run. */
-  runMsMin: number;
+  /** The first place that has expired. If all bodies have become slower, no other should. */
+  expired: Place | null;
 }
 
 type OrderRuntime = Pick<Runtime, "clock" | "checkAfterStep">;
@@ -81,7 +79,7 @@ export class LocalOrder {
           running: null,
           waiting: [],
           startedCount: 0,
-          runMsMin: 0,
+          expired: null,
         },
     );
     const place: Place = {
@@ -106,6 +104,7 @@ export class LocalOrder {
 
   leave(place: Place): void {
     if (this.#maybeRemove(place)) this.#advance(place.queues);
+    else this.#extendSuccessors(place);
   }
 
   /**
@@ -211,13 +210,25 @@ export class LocalOrder {
     place.ready.resolve();
   }
 
+  /** An expired place has ended after all, so those that run beside it need two attempts. */
+  #extendSuccessors(place: Place): void {
+    for (const { expired, running } of place.queues) {
+      if (expired !== place || running === null) continue;
+      running.timer?.cancel();
+      running.timer = this.#runtime.clock.setTimer(
+        2 * TURN_MS_MAX,
+        () => this.leave(running),
+        true,
+      );
+    }
+  }
+
   /** Its body may hang, await a transaction that is behind it, or lose every attempt. */
   #expireLater(place: Place): Timer {
-    const minimums = place.queues.map(({ runMsMin }) => runMsMin);
-    const runMs = Math.min(TURN_MS_MAX, Math.max(2 * place.attemptMs + RUN_SLACK_MS, ...minimums));
+    const isFirst = place.queues.every(({ expired }) => expired === null);
+    const runMs = isFirst ? Math.min(TURN_MS_MAX, 2 * place.attemptMs + RUN_SLACK_MS) : TURN_MS_MAX;
     const expire = (): void => {
-      // If all bodies have become slower, they would otherwise all expire, overlap and conflict.
-      for (const queue of place.queues) queue.runMsMin = RUN_GROWTH * runMs;
+      for (const queue of place.queues) queue.expired ??= place;
       this.leave(place);
     };
     return this.#runtime.clock.setTimer(runMs, expire, true);
