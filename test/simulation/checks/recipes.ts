@@ -75,13 +75,8 @@ function checkGenerations(calls: readonly BarrierCall[], model: ReferenceModel):
     countChecked("generations");
     for (const party of parties) {
       const own = present.filter((call) => call.party === party);
-      if (
-        !maybeExcuse(
-          "agreement",
-          own.every((call) => call.generation !== generation),
-        )
-      )
-        continue;
+      const isUntold = own.every((call) => call.generation !== generation);
+      if (!maybeExcuse("agreement", isUntold)) continue;
       check(
         own.some((call) => unknown.delete(call)),
         () => `B2: generation ${generation} counted a party that was told otherwise`,
