@@ -189,8 +189,10 @@ export class LocalOrder {
   /** Starts the places of these queues that can run, oldest first. */
   #advance(queues: readonly Queue[]): void {
     for (let next = oldestReadyIn(queues); next; next = oldestReadyIn(queues)) this.#start(next);
-    for (const { name, running, waiting } of queues) {
-      if (running === null && waiting.length === 0) this.#queues.delete(name);
+    for (const queue of queues) {
+      if (queue.running !== null || queue.waiting.length > 0) continue;
+      this.#queues.delete(queue.name);
+      queue.expired = null; // Expired places and their queues could form an endless chain.
     }
     this.#runtime.checkAfterStep?.(this);
   }
