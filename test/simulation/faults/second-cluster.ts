@@ -6,6 +6,7 @@ import { PutRequest } from "@conclave/wire";
 import { Violation } from "../checks/violation.ts";
 
 const FOREIGN = Buffer.from("written in the second cluster");
+const FOREIGN_IDENTITY = 2n;
 const PATIENCE_MS = 120_000;
 
 /** Whether all members run, and would recognize the loss of each other's directories. */
@@ -38,6 +39,7 @@ export async function formSecondCluster(
     network.cut(survivor.name, member.name);
     member.crash();
     member.forget("starts", null);
+    member.identityId = FOREIGN_IDENTITY;
   }
   // A pause keeps its role. Otherwise it becomes a candidate.
   if (nextChance(prng, 0.7)) survivor.pause(Number.POSITIVE_INFINITY);

@@ -73,6 +73,11 @@ export class SimulatedMember {
   hasStartupGate = true;
   /** Called when its process has ended, for any reason. */
   onDown: () => void = () => {};
+  /**
+   * The identity that it proposes for a cluster without one. Default: one that follows from the
+   * cluster's id, so that a wiped cluster is the same one. Real members draw it at random.
+   */
+  identityId: bigint | null = null;
   /** Whether it stays down permanently. */
   isBroken = false;
   /** Whether it exited because it was removed from the cluster. */
@@ -394,8 +399,7 @@ export class SimulatedMember {
       defer: clockTurn(clock),
       prng: forkPrng(this.#prng),
       secrets: simulatedSecrets(clock, forkPrng(this.#prng)),
-      // A wiped cluster is the same one, unless the test changes its id.
-      drawIdentityId: () => nextUint64(seededPrng(Number(profile.clusterId))),
+      drawIdentityId: () => this.identityId ?? nextUint64(seededPrng(Number(profile.clusterId))),
       readInitialUsers: users === undefined ? null : async () => users.map(initialUserOf),
       capacity: new Capacity(UNLIMITED_HOST, clock, logger),
       logger,
