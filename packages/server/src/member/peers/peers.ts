@@ -106,7 +106,7 @@ export class Peers {
       logger,
       offer: (message) => {
         this.messagesReceived += 1;
-        this.#step(message, false);
+        this.#step(message); // Its stream was admitted when it was opened.
         return message.type === "install-snapshot" && message.snapshot === raft.acceptedSnapshot;
       },
     });
@@ -317,15 +317,19 @@ export class Peers {
   /** A message arrived on a link. It takes effect only if {@link admits} holds. */
   onMessage(message: Message, boot: bigint | null, hasIdentity: boolean): void {
     this.messagesReceived += 1;
-    if (this.#admitsStart(message.from, boot, hasIdentity)) this.#step(message, hasIdentity);
+    if (!this.#admitsStart(message.from, boot, hasIdentity)) return;
+    if (this.#awaitsApprovalOf(message.from, hasIdentity)) this.#seekApproval(message);
+    else this.#step(message);
+  }
+
+  #seekApproval(message: Message): void {
+    this.#introduction?.onHeard(message.from, isOfLeader(message));
   }
 
   /** Drops messages until this member is approved, so that it promises nothing before then. */
-  #step(message: Message, hasIdentity: boolean): void {
-    const isDropped = !this.#isApproved || this.#awaitsApprovalOf(message.from, hasIdentity);
-    if (isDropped || !this.#isApprovedBy(message.from)) {
-      this.#introduction?.onHeard(message.from, isOfLeader(message));
-    }
+  #step(message: Message): void {
+    const isDropped = !this.#isApproved;
+    if (isDropped || !this.#isApprovedBy(message.from)) this.#seekApproval(message);
     if (isDropped) return;
     // The message may begin a new term, which clears the vote.
     this.#hasVoted ||= this.#raft.vote !== 0n;
