@@ -9,7 +9,10 @@ import { basename, dirname, extname, join, relative } from "node:path";
 /** A code block or code span, or a link to a file of the repository with its path and anchor. */
 const CODE_OR_LINK =
   /^~{8}[\s\S]*?^~{8}$|^ *```[\s\S]*?^ *```$|`[^`\n]*`|\]\((?!\w+:)([^)\s#]+)(#[^)\s]*)?\)/gm;
-/** A code span with a path in the repository. The package lacks these files, so its pages cannot link to them. */
+/**
+ * A code span with a path in the repository. The package lacks these files, so its pages cannot
+ * link to them.
+ */
 const PATH_SPAN = /^`((?:packages|proto|scripts|site|test)\/[\w./-]+|[A-Z]+\.md)`$/;
 const INDEX = "docs/README.md";
 const LANGUAGES = new Map(Object.entries({ ".mjs": "js", ".ts": "ts", ".yaml": "yaml" }));

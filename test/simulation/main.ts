@@ -10,7 +10,8 @@
  *     --demanding            fails, too, if a fault or an interesting state was not reached (see probes.ts)
  *     --first A,B,…          runs these seeds of the range, and the others only until --demanding is satisfied
  *
- * A batch of 40 seeds or more fails if it has not checked every guarantee. A smaller one lists them.
+ * A batch of 40 seeds or more fails if it has not checked every guarantee. A smaller one lists
+ * them.
  */
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";

@@ -118,8 +118,9 @@ class Follower {
 }
 
 /**
- * The latest update of a view, or null before the first and after a failure. After the parameters change, the previous update is returned until the next one
- * arrives. Its `samples` are all that the stream has sent.
+ * The latest update of a view, or null before the first and after a failure. After the parameters
+ * change, the previous update is returned until the next one arrives. Its `samples` are all that
+ * the stream has sent.
  */
 export function useLive<Name extends ViewName>(
   view: Name,

@@ -2,7 +2,9 @@
 // @module-tag storage
 // @module-tag needs/processes
 
-/** 0.9.0 stores no digest, and leaves that of a later release in place until it applies an entry. */
+/**
+ * 0.9.0 stores no digest, and leaves that of a later release in place until it applies an entry.
+ */
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@conclave/client";

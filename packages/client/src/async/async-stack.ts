@@ -1,5 +1,5 @@
 /**
- * Who awaits the running function. V8's stack trace names the async functions that do
+ * Finds the async functions that await the running one. V8's stack trace names them
  * (https://v8.dev/docs/stack-trace-api, "Async stack traces"). It ends at a promise that has
  * several reactions, or that a callback resolves. Bun omits the names.
  */

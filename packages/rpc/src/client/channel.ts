@@ -360,7 +360,7 @@ export class Channel implements Caller, CallOwner {
     const connection = this.#pick(call);
     if (connection === null) return false;
     this.forget(call);
-    call.maybeExtendDeadline(); // The server is told how much time is left.
+    call.maybeExtendDeadline(); // The request includes the remaining time.
     if (call instanceof UnaryClientCall) connection.openUnary(call);
     else connection.openStream(call);
     this.onRequest(call);

@@ -51,7 +51,8 @@ export function answerPrometheus(member: MemberView, received: TextRequest): voi
   void report.run(async () => {
     try {
       const { namespace, services } = parametersOf(query);
-      // The status has to be known first. These reads are linearizable, so the later ones need not be.
+      // The status has to be known first. These reads are linearizable, so the later ones need not
+      // be.
       for (const service of services) {
         const range = new Namespace(namespace).rangeOf({ prefix: prefixOf(service) });
         await ask(request, text.open, KV.Range, { ...range, countOnly: true });

@@ -43,7 +43,9 @@ export class MetricsRegistry {
   readonly #onError: ((error: unknown) => void) | null;
   #leftOut = 0;
 
-  /** @param onError receives the exception of a metric, which is omitted. Default: the scrape fails. */
+  /**
+   * @param onError receives the exception of a metric, which is omitted. Default: the scrape fails.
+   */
   constructor(onError: ((error: unknown) => void) | null = null) {
     this.#onError = onError;
     this.add(LEFT_OUT, () => this.#leftOut);

@@ -27,7 +27,9 @@ export class Report implements Clock {
     return this.#state === "failed";
   }
 
-  /** Wraps a callback. It returns undefined if it throws, and does not run after the report's end. */
+  /**
+   * Wraps a callback. It returns undefined if it throws, and does not run after the report's end.
+   */
   guard<Inputs extends readonly unknown[], Result>(
     callback: (...inputs: Inputs) => Result,
   ): (...inputs: Inputs) => Result | undefined {

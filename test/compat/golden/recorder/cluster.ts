@@ -146,7 +146,8 @@ async function changeLastRevision(path: string): Promise<void> {
   const at = damaged.lastIndexOf("v".charCodeAt(0)); // in "value 40"
   damaged[at] = "m".charCodeAt(0);
   store.put(key, damaged);
-  // Without its digest, the member starts, and only the comparison with the others finds the change.
+  // Without its digest, the member starts, and only the comparison with the others finds the
+  // change.
   store.put(META.applied, store.get(META.applied)!.subarray(0, 24));
   store.seal(store.appliedIndex);
   await store.close();

@@ -238,7 +238,8 @@ export class Transaction {
 
   /**
    * Adds a prepared write, such as a queue job: `tx.add(mails.op(mail))`.
-   * Its `keepLease` keeps only the `leaseId` of an earlier put. To keep a stored lease, use {@link put}.
+   * Its `keepLease` keeps only the `leaseId` of an earlier put. To keep a stored lease, use
+   * {@link put}.
    * @throws TypeError if the operation is not a put; ConclaveError CLOSED
    */
   add(prepared: Op<unknown>): void {

@@ -80,7 +80,9 @@ export function readJobQueue(context: ViewContext, query: URLSearchParams): JobQ
   };
 }
 
-/** A field of a record, which may have been edited. Converting an object with `String` can throw. */
+/**
+ * A field of a record, which may have been edited. Converting an object with `String` can throw.
+ */
 function textIn(field: unknown): string {
   return typeof field === "object" ? JSON.stringify(field) : String(field);
 }
