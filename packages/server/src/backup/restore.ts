@@ -21,6 +21,7 @@ import {
   MEMBER,
   makeDirectories,
   REJECTED,
+  takeLock,
   UNFINISHED_RESTORE,
 } from "../storage/data-directory.ts";
 import { DataDirectoryError, errorCode, textOf } from "../storage/disk/errors.ts";
@@ -190,7 +191,8 @@ async function removeUnfinished(path: string): Promise<void> {
     () => false,
   );
   if (isBegun) {
-    const held = await levelDatabases.open(lock).catch((cause: unknown) => {
+    const held = await takeLock(nodeDisk, levelDatabases, path, lock).catch((cause: unknown) => {
+      if (errorCode(cause) !== "LOCKED") throw cause;
       throw new DataDirectoryError("LOCKED", `another restore is writing to ${dirname(path)}`, {
         cause,
       });
