@@ -11,6 +11,7 @@ import {
   hangIn,
   increment,
   inSimulation,
+  RESERVED,
   repeat,
   silenceWarnings,
   times,
@@ -39,6 +40,55 @@ describe.each([
     }),
   );
 
+  test("5 s after a slow one of its client, although the one between them hangs", () =>
+    inSimulation(async (sim) => {
+      const client = sim.clientOfType(sdk);
+      const steps = [() => client.sleep("1s"), () => new Promise(() => {})];
+      const body = async (tx: Transaction): Promise<void> => {
+        await increment(tx, "hot");
+        if (tx.attempt === 2) await steps.shift()?.();
+      };
+      times(3, () => client.transact(body).catch(() => {}));
+      await sim.sleep(100);
+      const startMs = sim.nowMs;
+      await client.transact(body);
+      expect(steps).toEqual([]);
+      expect(sim.nowMs - startMs).toBeLessThan(6_200);
+    }));
+
+  test("beside short ones of its client, although its body slows down after a conflict", () =>
+    inSimulation(async (sim) => {
+      const client = sim.clientOfType(sdk);
+      const stop = repeat(sim, () => client.transact((tx) => increment(tx, "hot")));
+      const body = (tx: Transaction) =>
+        increment(tx, "hot").then(() => client.sleep(tx.attempt === 1 ? 300 : 1_000));
+      const { attempts } = await client.transact(body, { timeout: "5s" }).finally(stop);
+      expect(attempts).toBeLessThanOrEqual(3);
+    }));
+
+  test.each([
+    { writes: 1, bodyMs: 600, delayMs: 0, lock: "free" },
+    { writes: 1, bodyMs: 2_400, delayMs: 0, lock: "free" },
+    { writes: 2, bodyMs: 1_400, delayMs: 2_000, lock: "free" },
+    { writes: 2, bodyMs: 600, delayMs: 2_000, lock: "held" },
+  ])("soon after plain writes have defeated it in its turn: %j", (row) =>
+    inSimulation(async (sim) => {
+      const { writes, bodyMs, delayMs, lock } = row;
+      const [client, other] = [sim.clientOfType(sdk), sim.clientOfType(sdk)];
+      await other.locks.acquire("held");
+      const stop = repeat(sim, () => other.transact((tx) => increment(tx, "hot")));
+      const endsMs: number[] = [];
+      const body = async (tx: Transaction): Promise<void> => {
+        await increment(tx, "hot");
+        await client.sleep(bodyMs);
+        if ((await client.kv.count(RESERVED)) === 0) return;
+        if (endsMs.push(sim.nowMs) <= writes) await other.kv.put("hot", "0");
+      };
+      await client.transact(body, { retry: { escalateAfter: 1, lock } }).finally(stop);
+      expect(endsMs[writes]! - endsMs[0]!).toBeLessThan(writes * (bodyMs + 100) + delayMs);
+    }),
+  );
+
   test("within its retries, although the holder of the lock hangs", () =>
     inSimulation(async (sim) => {
       const [client, other] = [sim.clientOfType(sdk), sim.clientOfType(sdk)];
@@ -52,7 +102,7 @@ describe.each([
       expect(attempts).toBe(ATTEMPT_IN_TURN);
     }));
 
-  test("within its retries, although the queue of the lock is always too long", () =>
+  test("within its retries and its timeout, although the queue of the lock is always too long", () =>
     inSimulation(async (sim) => {
       const [client, other] = [sim.clientOfType(sdk), sim.clientOfType(sdk)];
       const hold = (holder: Client) =>
@@ -63,8 +113,9 @@ describe.each([
         await sim.sleep(200);
       });
       const body = (tx: Transaction) => increment(tx, "hot").then(() => client.sleep(400));
-      const running = client.transact(body, { retry: { retries: 8, lock: "crowded" } });
-      expect((await running.finally(stop)).attempts).toBeGreaterThanOrEqual(ATTEMPT_IN_TURN);
+      const options = { retry: { ...retry, lock: "crowded" }, timeout: 10_000 };
+      const { attempts } = await client.transact(body, options).finally(stop);
+      expect(attempts).toBe(ATTEMPT_IN_TURN);
       await Promise.all(stops.map((stopHolder) => stopHolder()));
     }));
 

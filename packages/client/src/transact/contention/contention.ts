@@ -10,8 +10,9 @@
  * | starving | takes a turn: it reserves its keys | every transaction that writes one of them |
  *
  * The lock alone would not stop a transaction that never loses. Turns alone would make every
- * contender read the reservations of all others. No step lets one transaction delay another for
- * longer than `TURN_MS_MAX`, and {@link Patience} ends the waits of one that has limits.
+ * contender read the reservations of all others. A step lets one transaction delay another for
+ * `TURN_MS_MAX`, not counting the time that it loses to an expired place of {@link LocalOrder}.
+ * {@link Patience} ends the waits of one that has limits.
  *
  * Check any change with `test/simulation/client/contention`, which compares it with the releases.
  */
@@ -28,7 +29,7 @@ import type { Snapshot, SnapshotReader } from "../attempt/reads.ts";
 import type { Transaction } from "../attempt/transaction.ts";
 import { lockNameOf, maybeAcquire } from "./escalation-lock.ts";
 import { TURN_MS_MAX } from "./limits.ts";
-import { LocalOrder, type Place } from "./local-order.ts";
+import { isOutgrown, LocalOrder, type Place } from "./local-order.ts";
 import { type Patience, TIMEOUT_PARTS } from "./patience.ts";
 import { Reservations } from "./reservations.ts";
 import { Turn } from "./turn.ts";
@@ -131,9 +132,9 @@ export class Contention {
 
   /** Waits until the next attempt should start. @returns false if there was no wait */
   async maybeWait(conflict: Conflict): Promise<boolean> {
-    const { tx, key, attemptMs } = conflict;
+    const { tx, key } = conflict;
     this.#conflicts += 1;
-    if (this.#mayQueue) this.#place = this.#order.maybeJoin(updatedBy(tx), attemptMs);
+    this.#updatePlace(conflict);
     const place = this.#place;
     if (place?.state === "waiting") {
       const hurry = () => this.#order.leaveIfSlow(place, TIMEOUT_PARTS - 1);
@@ -147,8 +148,15 @@ export class Contention {
       return false;
     }
     if (!this.#hasRetryLimit) this.#turn?.onLoss(key, this.#footprintOf(tx));
-    const turn = this.#needsTurn(conflict) ? this.#currentTurn() : null;
-    if (turn !== null) return await this.#reserve(turn, tx);
+    if (this.#turn?.isOverlapping && this.#isLockCrowded && this.#hasRetryLimit) {
+      // The turns of a crowd defeat each other, and would use up its retries.
+      void this.#turn.end();
+      this.#turn = null;
+    } else if (this.#needsTurn(conflict)) {
+      const turn = this.#latestTurn();
+      if (!turn.isOver) return await this.#reserve(turn, tx);
+      if (turn.wasBrief) return false; // A wait for the lock would delay its next turn.
+    }
     return this.#lock === null && (await this.#escalate(key));
   }
 
@@ -178,6 +186,13 @@ export class Contention {
     return this.#place === null && !this.#hasEscalated && !this.#nesting.isOuterAhead;
   }
 
+  #updatePlace({ tx, bodyMs, attemptMs }: Conflict): void {
+    const place = this.#place;
+    const mayRejoin = place !== null && !this.#hasEscalated && isOutgrown(place, bodyMs);
+    if (this.#mayQueue || mayRejoin) this.#place = this.#order.maybeJoin(updatedBy(tx), attemptMs);
+    else if (place !== null) this.#order.onConflict(place);
+  }
+
   /** While it waits for the turn on one of its keys, it must not occupy the others. */
   #stepAside(): void {
     if (this.#place?.state !== "running") return;
@@ -203,12 +218,8 @@ export class Contention {
   /** Among equal transactions, turns only lower the rate, because each wins sooner or later. */
   #needsTurn({ tx, now, bodyMs, attemptMs }: Conflict): boolean {
     if (!this.#hasEscalated || bodyMs >= TURN_MS_MAX) return false;
-    if (this.#turn !== null) return true;
+    if (this.#turn !== null || this.#hasRetryLimit) return true;
     if (now !== null && tx.reads.writesUntil(now) >= OUTPACED_WRITES) return true;
-    if (this.#hasRetryLimit) {
-      // The turns of a crowd would overlap, so it queues again while it has a retry to spare.
-      return !this.#isLockCrowded || this.#conflicts + 2 > this.#settings.attemptsMax;
-    }
     if (this.#lock === null) return true; // It has already waited for the lock in vain.
     this.#lostBodiesMs += bodyMs;
     if (this.#lostBodiesMs >= UNLUCKY_BODIES_MS_MAX) return true;
@@ -218,13 +229,13 @@ export class Contention {
     return nowMs + attemptMs >= this.#starvesAtMs;
   }
 
-  /** Null between two turns. */
-  #currentTurn(): Turn | null {
+  /** A new one if that is due. */
+  #latestTurn(): Turn {
     const nowMs = this.#context.runtime.clock.nowMs();
     if (this.#turn === null || nowMs >= this.#turn.nextAtMs) {
-      this.#turn = new Turn(this.#context, this.#nesting, this.#patience);
+      this.#turn = new Turn(this.#context, this.#nesting, this.#patience, this.#turn);
     }
-    return nowMs < this.#turn.endsAtMs ? this.#turn : null;
+    return this.#turn;
   }
 
   #footprintOf({ reads, writes }: Transaction): Footprint {

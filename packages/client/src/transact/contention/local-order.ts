@@ -23,6 +23,8 @@ export interface Place {
   ticket: number;
   /** Whether its ticket is that of an abandoned place. */
   isHeir: boolean;
+  /** Whether an expired place has ended during its current attempt, and may have defeated it. */
+  isDisturbed: boolean;
   overtakenCount: number;
   /** The {@link Queue.startedCount} of each of its queues when it joined. */
   readonly startedBefore: readonly number[];
@@ -90,6 +92,7 @@ export class LocalOrder {
       sinceMs: this.#runtime.clock.nowMs(),
       ticket: ++this.#lastTicket,
       isHeir: false,
+      isDisturbed: false,
       overtakenCount: 0,
       startedBefore: queues.map(({ startedCount }) => startedCount),
       timer: null,
@@ -105,6 +108,12 @@ export class LocalOrder {
   leave(place: Place): void {
     if (this.#maybeRemove(place)) this.#advance(place.queues);
     else this.#extendSuccessors(place);
+  }
+
+  /** An attempt that has lost to an expired place does not count toward the time of this one. */
+  onConflict(place: Place): void {
+    if (place.isDisturbed && place.state === "running") this.#expireLater(place);
+    place.isDisturbed = false;
   }
 
   /**
@@ -207,34 +216,37 @@ export class LocalOrder {
     }
     place.state = "running";
     place.sinceMs = clock.nowMs();
-    place.timer?.cancel();
-    place.timer = this.#expireLater(place);
+    this.#expireLater(place);
     place.ready.resolve();
   }
 
-  /** An expired place has ended after all, so those that run beside it need two attempts. */
+  /** An expired place has ended after all, so the time of those that run beside it starts now. */
   #extendSuccessors(place: Place): void {
     for (const { expired, running } of place.queues) {
       if (expired !== place || running === null) continue;
-      running.timer?.cancel();
-      running.timer = this.#runtime.clock.setTimer(
-        2 * TURN_MS_MAX,
-        () => this.leave(running),
-        true,
-      );
+      running.isDisturbed = true;
+      this.#expireLater(running);
     }
   }
 
   /** Its body may hang, await a transaction that is behind it, or lose every attempt. */
-  #expireLater(place: Place): Timer {
+  #expireLater(place: Place): void {
     const isFirst = place.queues.every(({ expired }) => expired === null);
-    const runMs = isFirst ? Math.min(TURN_MS_MAX, 2 * place.attemptMs + RUN_SLACK_MS) : TURN_MS_MAX;
+    const runMs = isFirst ? Math.min(TURN_MS_MAX, shortRunMsOf(place)) : TURN_MS_MAX;
     const expire = (): void => {
       for (const queue of place.queues) queue.expired ??= place;
       this.leave(place);
     };
-    return this.#runtime.clock.setTimer(runMs, expire, true);
+    place.timer?.cancel();
+    place.timer = this.#runtime.clock.setTimer(runMs, expire, true);
   }
+}
+
+const shortRunMsOf = ({ attemptMs }: Place): number => 2 * attemptMs + RUN_SLACK_MS;
+
+/** Whether a body has become too slow for the place that it had, but would fit a new one. */
+export function isOutgrown(place: Place, bodyMs: number): boolean {
+  return place.state === "left" && bodyMs > shortRunMsOf(place) && bodyMs < TURN_MS_MAX;
 }
 
 /** A place with many names might never find them all free, so in the end they are kept for it. */

@@ -100,6 +100,11 @@ export class Reservations {
     return true;
   }
 
+  /** Whether a reservation of the latest listing concerns the contender. */
+  isBlocked(contender: Contender): boolean {
+    return this.#blockersOf(contender).length > 0;
+  }
+
   /** @returns the reservations instead of a result, if they may be the only obstacle */
   async #commitIfUnreserved(
     request: CommitRequest,

@@ -18,8 +18,10 @@ const RENEWAL_MS = 2_000;
 const GAP_MS = 100;
 /** A commit that was in flight can beat a new turn, so it survives one loss in this time. ms */
 const EARLY_LOSS_MS = 500;
-/** The shortest pause between two turns of one transaction. ms */
-const REST_MS_MIN = 2_000;
+/** The pauses after the first turns of a transaction, if they were brief. ms */
+const BRIEF_RESTS_MS: readonly number[] = [0, 1_000, 1_000];
+/** The same after later turns. ms */
+const BRIEF_REST_MS_MAX = 2_000;
 
 interface Written {
   readonly key: string;
@@ -36,9 +38,13 @@ interface Written {
 export class Turn {
   /** Infinity until it starts. */
   endsAtMs: number = Number.POSITIVE_INFINITY;
+  /** Whether it has started during an earlier turn on its keys, for lack of patience. */
+  isOverlapping = false;
   readonly #context: ClientContext;
   readonly #nesting: Nesting;
   readonly #patience: Patience;
+  /** The earlier turns of its transaction. */
+  readonly #earlierCount: number;
   /** Null until it starts. */
   #timer: Timer | null = null;
   #leaseId: bigint | null = null;
@@ -51,10 +57,11 @@ export class Turn {
   #checking: AbortController | null = null;
   #stopWatchingClose: (() => void) | null = null;
 
-  constructor(context: ClientContext, nesting: Nesting, patience: Patience) {
+  constructor(context: ClientContext, nesting: Nesting, patience: Patience, previous: Turn | null) {
     this.#context = context;
     this.#nesting = nesting;
     this.#patience = patience;
+    this.#earlierCount = previous === null ? 0 : previous.#earlierCount + 1;
   }
 
   /** The revision that orders it among other turns: its own or an outer turn's, else Infinity. */
@@ -65,9 +72,21 @@ export class Turn {
     );
   }
 
-  /** When its transaction may take another turn. Others get at least as much time as it took. */
+  get isOver(): boolean {
+    return this.#context.runtime.clock.nowMs() >= this.endsAtMs;
+  }
+
+  /** Whether it was given up in the first half of its time. */
+  get wasBrief(): boolean {
+    return this.endsAtMs - this.#startedAtMs < TURN_MS_MAX / 2;
+  }
+
+  /** When its transaction may take another turn. A single plain write should not delay it. */
   get nextAtMs(): number {
-    return this.endsAtMs + Math.max(REST_MS_MIN, this.endsAtMs - this.#startedAtMs);
+    const restMs = this.wasBrief
+      ? (BRIEF_RESTS_MS[this.#earlierCount] ?? BRIEF_REST_MS_MAX)
+      : this.endsAtMs - this.#startedAtMs;
+    return this.endsAtMs + restMs;
   }
 
   /** Ends the turn while a long body is still running, if that has already lost. */
@@ -112,7 +131,8 @@ export class Turn {
     this.#reserved = footprint;
     const reservations = this.#context.singleton(Reservations);
     const contender = { keys, rank: this.rank, patience: this.#patience };
-    await reservations.maybeWait(listing, contender, this.endsAtMs, signal);
+    const hasWaited = await reservations.maybeWait(listing, contender, this.endsAtMs, signal);
+    this.isOverlapping = !hasWaited && reservations.isBlocked(contender);
     return true;
   }
 
