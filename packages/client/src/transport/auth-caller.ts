@@ -1,7 +1,8 @@
 import type { Clock } from "@conclave/base";
 import { Status } from "@conclave/base";
 import type { CallOptions, CallStatus, ClientStream, Members, UnaryCallback } from "@conclave/rpc";
-import { Auth, Lease, TOKEN_TTL_TRAILER } from "@conclave/wire";
+import { Auth, Lease, Maintenance, TOKEN_TTL_TRAILER } from "@conclave/wire";
+import { noLeader } from "@conclave/wire/etcd-errors";
 import { durationMs } from "../arguments/limits.ts";
 import { OperationLimit, onAbort, orAborted } from "../async/abort.ts";
 import { ConclaveError } from "../errors/errors.ts";
@@ -156,6 +157,9 @@ export class AuthCaller implements ClosableCaller {
   }
 
   #onStreamEnd(methodPath: string, status: CallStatus): CallStatus {
+    // The next attempt must keep the token, because signing in needs a leader.
+    if (methodPath === Maintenance.Snapshot.path && status.message === noLeader.message)
+      return status;
     if (status.code !== Status.OK && status.code !== Status.CANCELLED) this.#isTokenSuspect = true;
     if (!isTokenRefusal(status) || !mayWait(methodPath)) return status;
     this.#refusedStreams += 1;

@@ -2,6 +2,8 @@
 // @module-tag needs/processes
 
 import { readdir } from "node:fs/promises";
+import { createClient } from "@conclave/client";
+import { Auth } from "@conclave/wire";
 import { expect, test, vi } from "vitest";
 import { type Logger, silentLogger } from "../observe/logger.ts";
 import { clusterOf } from "../testing/restorable-cluster.ts";
@@ -17,6 +19,24 @@ test("the command warns from the moment that the majority is lost, and still sav
   expect(await save()).toMatchObject({ code: 0, errors: "" });
   await cluster.stop([1, 2]);
   expect(await save()).toMatchObject({ code: 0, errors: expect.stringContaining("may be old") });
+  await cluster.conclave("snapshot", "status", cluster.backup);
+});
+
+test("a client that has signed in still saves when the majority is lost", async () => {
+  const cluster = await clusterOf(3);
+  const call = cluster.callAt(0);
+  const auth = { username: "root", password: "secret" };
+  const user = { name: auth.username, password: auth.password };
+  // Users need every member to have connected.
+  await vi.waitFor(() => call(Auth.UserAdd, user), POLL);
+  await call(Auth.UserGrantRole, { user: "root", role: "root" });
+  await call(Auth.AuthEnable, {});
+  await using client = createClient(cluster.clientUrl(0), { auth });
+  await client.kv.get("key");
+  await cluster.stop([1, 2]);
+  const onWarning = vi.fn();
+  await client.admin.saveSnapshot(cluster.backup, { onWarning });
+  expect(onWarning.mock.calls).toEqual([[expect.stringContaining("may be old")]]);
   await cluster.conclave("snapshot", "status", cluster.backup);
 });
 
