@@ -16,6 +16,9 @@ import { findLevelDamage } from "./find-damage.ts";
 /** Flips; CONCLAVE_FLIPS raises it. */
 const FLIPS = Number(process.env.CONCLAVE_FLIPS) || 3000;
 const DIRECTORY = "/state";
+const SESSIONS = 7;
+const ENTRIES_PER_SESSION = 60;
+const MAGIC_BYTES = 8;
 /** The unit in which a power failure loses data. */
 const PAGE_BYTES = 4096;
 /** LevelDB's info log and lock file, whose contents are never read. */
@@ -33,10 +36,10 @@ function open(path: string): Promise<LevelStore> {
 /** A database with tables on two levels, and a log of several writes. */
 async function usedDatabase(): Promise<string> {
   const path = join(await temporaryDirectory(), "state-1");
-  for (let session = 1; session <= 7; session += 1) {
+  for (let session = 1; session <= SESSIONS; session += 1) {
     const store = await open(path);
     const from = store.appliedIndex;
-    for (let index = from + 1; index <= from + 60; index += 1) {
+    for (let index = from + 1; index <= from + ENTRIES_PER_SESSION; index += 1) {
       store.put(`entry ${index}` as ByteString, textAt(index));
       if (index % 3 === 0) store.delete(`entry ${index - 2}` as ByteString);
       store.seal(index);
@@ -48,8 +51,17 @@ async function usedDatabase(): Promise<string> {
   return path;
 }
 
-/** Checks that the state matches its applied index. */
-async function checkIsOfOneIndex(path: string, where: string): Promise<void> {
+/**
+ * Whether this is the continuation bit of the last varint in a table's footer. Only zeros and the
+ * magic number follow, so setting it does not change the value.
+ */
+function isSpareBit(table: Buffer, offset: number, bit: number): boolean {
+  const beforeMagic = table.subarray(0, -MAGIC_BYTES);
+  return bit === 7 && offset === beforeMagic.findLastIndex((byte) => byte !== 0);
+}
+
+/** Checks that the state matches its applied index. @returns that index */
+async function checkIsOfOneIndex(path: string, where: string): Promise<number> {
   const store = await open(path);
   const applied = store.appliedIndex;
   for (let index = 1; index <= applied; index += 1) {
@@ -61,9 +73,10 @@ async function checkIsOfOneIndex(path: string, where: string): Promise<void> {
   }
   expect(store.get(`entry ${applied + 1}` as ByteString), where).toBeUndefined();
   await store.close();
+  return applied;
 }
 
-test(`every bit flip in a database is detected before opening, or truncates it to an earlier write (${FLIPS} flips)`, async () => {
+test(`every bit flip that changes a database is detected before opening, or truncates it to an earlier write (${FLIPS} flips)`, async () => {
   const prng = seededPrng(testSeed(3));
   const path = await usedDatabase();
   const image = new DiskImage({ tracksDurability: false });
@@ -95,15 +108,19 @@ test(`every bit flip in a database is detected before opening, or truncates it t
       found.set(kind, (found.get(kind) ?? 0) + 1);
       continue;
     }
-    // Only damage to the last write is indistinguishable from a torn write.
-    expect(name, where).toMatch(/\.log$/);
-    torn += 1;
     const copy = join(await temporaryDirectory(), "state-1");
     await cp(path, copy, { recursive: true });
     const changed = Buffer.from(bytes);
     changed[offset] = flipped[0]!;
     await writeFile(join(copy, name), changed);
-    await checkIsOfOneIndex(copy, where);
+    const applied = await checkIsOfOneIndex(copy, where);
+    if (name.endsWith(".ldb") && isSpareBit(bytes, offset, bit)) {
+      expect(applied, where).toBe(SESSIONS * ENTRIES_PER_SESSION);
+      continue;
+    }
+    // Only damage to the last write is indistinguishable from a torn write.
+    expect(name, where).toMatch(/\.log$/);
+    torn += 1;
   }
   for (const kind of [".ldb", ".log", "MANIFEST-", "CURRENT"]) {
     expect(found.get(kind) ?? 0, kind).toBeGreaterThan(FLIPS / 20);
