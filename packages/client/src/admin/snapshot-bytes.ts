@@ -43,6 +43,8 @@ interface SnapshotOptions {
 /** The route of the next attempt. Each failed attempt updates it. */
 interface Route {
   needsLeader: boolean;
+  /** Whether an attempt has found a member without a leader. */
+  wasRefused: boolean;
   avoidEndpoint: string | null;
 }
 
@@ -56,9 +58,9 @@ export async function* readSnapshotBytes(
   options: SnapshotOptions,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const { signal, onWarning = (message) => warn("CONCLAVE_SNAPSHOT", message) } = options;
-  const route: Route = { needsLeader: true, avoidEndpoint: null };
+  const route: Route = { needsLeader: true, wasRefused: false, avoidEndpoint: null };
   const untilMs = clock.nowMs() + LEADER_WAIT_MS;
-  let [hasBegun, hasRetried, wasRefused] = [false, false, false];
+  let [hasBegun, hasRetried] = [false, false];
   for (;;) {
     try {
       for await (const chunk of readStream(transport, route, options)) {
@@ -69,8 +71,8 @@ export async function* readSnapshotBytes(
       return;
     } catch (error) {
       if (hasBegun || !mayRetry(error, "read")) throw error;
-      wasRefused ||= (error as ConclaveError).code === "NO_LEADER";
-      if (route.needsLeader && wasRefused) {
+      route.wasRefused ||= (error as ConclaveError).code === "NO_LEADER";
+      if (route.needsLeader && route.wasRefused) {
         // The next attempt reports an abort.
         await pause(clock, LEADER_PAUSE_MS, signal).catch(() => {});
         route.needsLeader = clock.nowMs() < untilMs;
@@ -103,6 +105,7 @@ async function* readStream(
     onEnd: (error) => reader.end(error),
     onDone: () => reader.end(null),
     onNewToken: () => {}, // A new stream would start from the beginning.
+    keepsToken: route.wasRefused,
   };
   const stream = transport.stream(Maintenance.Snapshot, handler, {
     needsLeader: false,

@@ -113,7 +113,8 @@ export class AuthCaller implements ClosableCaller {
   stream(methodPath: string, options: CallOptions, handler: TokenStreamHandler): ClientStream {
     const { isPending, token } = this.#tokens;
     const isSuspect = mayWait(methodPath) && this.#isTokenSuspect && token !== "";
-    if (!isPending && !isSuspect) return this.#open(methodPath, options, handler);
+    const isKept = handler.keepsToken === true && this.#refusedStreams === 0;
+    if (!isPending && (!isSuspect || isKept)) return this.#open(methodPath, options, handler);
     const cancelled = new AbortController();
     const signal = AbortSignal.any([cancelled.signal, ...(options.signal ? [options.signal] : [])]);
     const stream = new DeferredStream(() => cancelled.abort());
@@ -157,7 +158,7 @@ export class AuthCaller implements ClosableCaller {
   }
 
   #onStreamEnd(methodPath: string, status: CallStatus): CallStatus {
-    // The next attempt must keep the token, because signing in needs a leader.
+    // The next snapshot must keep the token, because signing in needs a leader.
     if (methodPath === Maintenance.Snapshot.path && status.message === noLeader.message)
       return status;
     if (status.code !== Status.OK && status.code !== Status.CANCELLED) this.#isTokenSuspect = true;

@@ -34,12 +34,16 @@ export interface MessageHandler<Response> {
   onDone?(): void;
   /** As for {@link TokenStreamHandler}. */
   onNewToken?(): void;
+  /** As for {@link TokenStreamHandler}. */
+  readonly keepsToken?: boolean;
 }
 
 /** The handler of an authenticated stream. */
 export interface TokenStreamHandler extends ClientStreamHandler {
   /** The token has changed, and the stream continues with the old one. If this is omitted, the stream ends and its owner reopens it. */
   onNewToken?(): void;
+  /** Whether to sign in first only if the token was rejected, because that needs a leader. */
+  readonly keepsToken?: boolean;
 }
 
 /** A stream that ends with `error` without being opened. */
@@ -87,7 +91,7 @@ export function openMessageStream<Request, Response, RequestInit, ResponseInit>(
     handler.onEnd(error);
   };
   const errorOf = (status: CallStatus) => errorOfStatus(status, "read", method.path, 0, wording);
-  const { onNewToken } = handler;
+  const { onNewToken, keepsToken = false } = handler;
   const bytesHandler: TokenStreamHandler = {
     onMessage: (bytes) => {
       if (over) return;
@@ -113,6 +117,7 @@ export function openMessageStream<Request, Response, RequestInit, ResponseInit>(
       }
     },
     ...(onNewToken && { onNewToken }),
+    keepsToken,
   };
   const stream: ClientStream = caller.stream(method.path, options, bytesHandler);
   return {

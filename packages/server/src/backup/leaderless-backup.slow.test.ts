@@ -31,12 +31,19 @@ test("a client that has signed in still saves when the majority is lost", async 
   await vi.waitFor(() => call(Auth.UserAdd, user), POLL);
   await call(Auth.UserGrantRole, { user: "root", role: "root" });
   await call(Auth.AuthEnable, {});
-  await using client = createClient(cluster.clientUrl(0), { auth });
-  await client.kv.get("key");
+  await using idle = createClient(cluster.clientUrl(0), { auth });
+  await using watching = createClient(cluster.clientUrl(0), { auth });
+  await using spread = createClient([0, 1, 2].map(cluster.clientUrl), { auth });
+  const clients = [idle, watching, spread];
+  await using _watch = watching.watch("key");
+  for (const client of clients) await client.kv.get("key");
   await cluster.stop([1, 2]);
   const onWarning = vi.fn();
-  await client.admin.saveSnapshot(cluster.backup, { onWarning });
-  expect(onWarning.mock.calls).toEqual([[expect.stringContaining("may be old")]]);
+  await Promise.all(
+    clients.map(({ admin }, at) => admin.saveSnapshot(`${cluster.backup}${at}`, { onWarning })),
+  );
+  expect(onWarning.mock.calls).toEqual(clients.map(() => [expect.stringContaining("may be old")]));
+  await spread.admin.saveSnapshot(cluster.backup, { onWarning });
   await cluster.conclave("snapshot", "status", cluster.backup);
 });
 
