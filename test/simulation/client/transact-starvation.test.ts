@@ -102,6 +102,24 @@ describe.each([
       expect(attempts).toBe(ATTEMPT_IN_TURN);
     }));
 
+  test("with its last retry, after it has lost to a turn that overlapped its own", () =>
+    inSimulation(async (sim) => {
+      const other = sim.clientOfType(sdk);
+      const hold = (holder: Client) =>
+        repeat(sim, () => holder.locks.request("crowded", () => holder.sleep("2s")));
+      const stops = times(5, () => hold(sim.clientOfType(sdk)));
+      const stop = repeat(sim, async () => {
+        await other.transact((tx) => increment(tx, "hot"));
+        await sim.sleep(200);
+      });
+      const options = { retry: { retries: ATTEMPT_IN_TURN, lock: "crowded" } };
+      const run = (client: Client) =>
+        client.transact((tx) => increment(tx, "hot").then(() => client.sleep(400)), options);
+      const results = await Promise.all(times(2, () => run(sim.clientOfType(sdk)))).finally(stop);
+      expect(Math.max(...results.map(({ attempts }) => attempts))).toBe(ATTEMPT_IN_TURN + 1);
+      await Promise.all(stops.map((stopHolder) => stopHolder()));
+    }));
+
   test("within its retries and its timeout, although the queue of the lock is always too long", () =>
     inSimulation(async (sim) => {
       const [client, other] = [sim.clientOfType(sdk), sim.clientOfType(sdk)];

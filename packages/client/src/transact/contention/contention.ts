@@ -152,7 +152,12 @@ export class Contention {
       // The turns of a crowd defeat each other, and would use up its retries.
       void this.#turn.end();
       this.#turn = null;
-    } else if (this.#needsTurn(conflict)) {
+      await this.#escalate(key);
+      const isLastRetry = this.#conflicts + 1 >= this.#settings.attemptsMax;
+      if (isLastRetry) await this.#reserve(this.#latestTurn(), tx);
+      return true;
+    }
+    if (this.#needsTurn(conflict)) {
       const turn = this.#latestTurn();
       if (!turn.isOver) return await this.#reserve(turn, tx);
       if (turn.wasBrief) return false; // A wait for the lock would delay its next turn.
