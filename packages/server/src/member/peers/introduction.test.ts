@@ -330,6 +330,22 @@ test("a strict member awaits an unknown peer, and then admits only the start tha
   expect(hear(REQUEST.nonce)).not.toContain(false);
 });
 
+test("after a failed write, an approval that needs a record waits for a successful one", async () => {
+  let stored: KnownBoots = new Map();
+  let isFull = true;
+  const write = async (boots: KnownBoots): Promise<void> => {
+    if (isFull) throw new Error("ENOSPC");
+    stored = new Map(boots);
+  };
+  const known = new KnownPeers({ read: async () => stored, write }, stored, () => null);
+  await expect(known.checkIntroduction(MEMBER, REQUEST, true)).rejects.toThrow("ENOSPC");
+  await expect(known.checkIntroduction(MEMBER, REQUEST, true)).rejects.toThrow("ENOSPC");
+  expect(await known.checkIntroduction(MEMBER, REQUEST, false)).toBeNull();
+  isFull = false;
+  expect(await known.checkIntroduction(MEMBER, REQUEST, true)).toBeNull();
+  expect(stored.get(MEMBER)?.nonce).toBe(REQUEST.nonce);
+});
+
 describe("the messages of a known member", () => {
   const NEXT = { ...REQUEST, boots: 4, nonce: 40n, earlier: [30n] };
 

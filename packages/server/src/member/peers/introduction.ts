@@ -198,6 +198,8 @@ export class KnownPeers {
   readonly #hearings = new Map<MemberId, { readonly count: number; readonly atMs: number }>();
   /** Serializes the answers: each waits until the previous result is durable. */
   #lastCheck: Promise<unknown> = Promise.resolve();
+  /** Whether the last write has failed, or is in progress. */
+  #isFileOutdated = false;
 
   constructor(
     file: KnownPeersFile,
@@ -267,8 +269,17 @@ export class KnownPeers {
     return this.#lastCheck;
   }
 
-  /** @returns null if the member may take part, once that is recorded durably; else the reason. Rejects if it cannot be recorded. */
-  checkIntroduction(member: MemberId, request: IntroductionRequest): Promise<string | null> {
+  /**
+   * Rejects if the start cannot be recorded. A repeated introduction is then approved without a
+   * record, so that a full disk does not keep peers from restarting.
+   * @param needsRecord whether to repeat the failed write instead
+   * @returns null if the member may take part; else the reason
+   */
+  checkIntroduction(
+    member: MemberId,
+    request: IntroductionRequest,
+    needsRecord = false,
+  ): Promise<string | null> {
     if (this.#known.has(member)) this.#asking.set(member, request.nonce);
     const known = this.#known.get(member);
     const refusal = refusalOf(request, known, this.#promisedBefore(member, request.nonce));
@@ -277,11 +288,18 @@ export class KnownPeers {
     // Only the answer waits for the disk. A leader whose disk is stalled must still hear its peers.
     if (isNew) this.#known.set(member, { directory, boots, nonce });
     const checked = this.#lastCheck.then(async () => {
-      if (isNew) await this.#file.write(this.#known);
+      const repeatsWrite = refusal === null && needsRecord && this.#isFileOutdated;
+      if (isNew || repeatsWrite) await this.#write();
       return refusal;
     });
     this.#lastCheck = checked.catch(() => {});
     return checked;
+  }
+
+  async #write(): Promise<void> {
+    this.#isFileOutdated = true;
+    await this.#file.write(this.#known);
+    this.#isFileOutdated = false;
   }
 }
 

@@ -255,7 +255,9 @@ export class Peers {
     batchVersion: number,
   ): Promise<string | null> {
     const refusal = this.sharedCommands.refusalOfMember(batchVersion);
-    return refusal ?? (await this.#known.checkIntroduction(from, request));
+    // After a restart with an empty log, it would ignore a start without a record forever.
+    const needsRecord = this.#o.storage.wal.lastIndex === 0;
+    return refusal ?? (await this.#known.checkIntroduction(from, request, needsRecord));
   }
 
   /**
