@@ -149,13 +149,7 @@ export class Contention {
     }
     if (!this.#hasRetryLimit) this.#turn?.onLoss(key, this.#footprintOf(tx));
     if (this.#turn?.isOverlapping && this.#isLockCrowded && this.#hasRetryLimit) {
-      // The turns of a crowd defeat each other, and would use up its retries.
-      void this.#turn.end();
-      this.#turn = null;
-      await this.#escalate(key);
-      const isLastRetry = this.#conflicts + 1 >= this.#settings.attemptsMax;
-      if (isLastRetry) await this.#reserve(this.#latestTurn(), tx);
-      return true;
+      return await this.#escalateAgain(conflict);
     }
     if (this.#needsTurn(conflict)) {
       const turn = this.#latestTurn();
@@ -218,6 +212,16 @@ export class Contention {
     this.#isLockCrowded = result === "crowded";
     if (result !== "crowded") this.#lock = result;
     return this.#lock !== null || (await this.#backOff());
+  }
+
+  /** The turns of a crowd defeat each other, and would use up its retries. */
+  async #escalateAgain({ tx, key }: Conflict): Promise<true> {
+    void this.#turn?.end();
+    this.#turn = null;
+    await this.#escalate(key);
+    const isLastRetry = this.#conflicts + 1 >= this.#settings.attemptsMax;
+    if (isLastRetry) await this.#reserve(this.#latestTurn(), tx);
+    return true;
   }
 
   /** Among equal transactions, turns only lower the rate, because each wins sooner or later. */
