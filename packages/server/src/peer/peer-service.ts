@@ -396,7 +396,11 @@ function introduce(
       }
       reject(call, refusal, peers.logger);
     },
-    () => call.fail(Status.UNAVAILABLE, "the peer's start could not be recorded on disk"),
+    (error: unknown) => {
+      const fields = { peer: formatId(from), reason: String(error) };
+      peers.logger.warn("cannot record the start of a peer; check the data directory", fields);
+      call.fail(Status.UNAVAILABLE, "the peer's start could not be recorded on disk");
+    },
   );
 }
 

@@ -256,7 +256,8 @@ export class Peers {
   ): Promise<string | null> {
     const refusal = this.sharedCommands.refusalOfMember(batchVersion);
     // After a restart with an empty log, it would ignore a start without a record forever.
-    const needsRecord = this.#o.storage.wal.lastIndex === 0;
+    // An applied entry is durable, which an appended one need not be.
+    const needsRecord = this.#startedEmpty && this.#raft.appliedIndex === 0;
     return refusal ?? (await this.#known.checkIntroduction(from, request, needsRecord));
   }
 
