@@ -198,7 +198,7 @@ class Attempts {
     }
     this.#retriesLeft -= 1;
     const attemptMs = this.#context.runtime.clock.nowMs() - startMs;
-    const conflict = { tx, key, now, bodyMs, attemptMs };
+    const conflict = { tx, key, now, bodyMs, attemptMs, isLastRetry: this.#retriesLeft === 0 };
     return (await this.#contention.maybeWait(conflict)) ? null : now;
   }
 

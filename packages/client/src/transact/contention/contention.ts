@@ -55,6 +55,8 @@ export interface Conflict {
   readonly bodyMs: number;
   /** Including the commit. */
   readonly attemptMs: number;
+  /** Whether only one more attempt is allowed. */
+  readonly isLastRetry: boolean;
 }
 
 /** The state of one transaction, until it ends or waits for a condition. */
@@ -215,11 +217,10 @@ export class Contention {
   }
 
   /** The turns of a crowd defeat each other, and would use up its retries. */
-  async #escalateAgain({ tx, key }: Conflict): Promise<true> {
+  async #escalateAgain({ tx, key, isLastRetry }: Conflict): Promise<true> {
     void this.#turn?.end();
     this.#turn = null;
     await this.#escalate(key);
-    const isLastRetry = this.#conflicts + 1 >= this.#settings.attemptsMax;
     if (isLastRetry) await this.#reserve(this.#latestTurn(), tx);
     return true;
   }
