@@ -385,3 +385,26 @@ describe("the messages of a known member", () => {
     expect(hear(10, 100)).toBe(10);
   });
 });
+
+test.each([
+  { answer: { type: "unavailable" }, repeats: 25 },
+  { answer: { type: "refused", reason: "replaced" }, repeats: 1 },
+] as const)("a repeated introduction that is $answer.type ends without harm", (each) => {
+  const clock = new VirtualClock();
+  const logs: unknown[] = [];
+  const log = { term: 0, lastIndex: 0 };
+  const introduction = new Introduction({
+    peers: [MEMBER],
+    clock,
+    request: () => ({ ...REQUEST, log }),
+    ask: (_, request, onAnswer) =>
+      onAnswer(logs.push(request.log) === 1 ? { type: "approved", removed: [] } : each.answer),
+    onApproved() {},
+    onRefused: (reason) => expect.unreachable(reason),
+  });
+  introduction.repeat(MEMBER); // It has no approval to repeat yet.
+  introduction.begin();
+  introduction.repeat(MEMBER);
+  clock.advance(60_000);
+  expect(logs).toEqual([log, ...Array(each.repeats).fill(null)]);
+});

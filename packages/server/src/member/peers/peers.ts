@@ -258,7 +258,12 @@ export class Peers {
     // After a restart with an empty log, it would ignore a start without a record forever.
     // An applied entry is durable, which an appended one need not be.
     const needsRecord = this.#startedEmpty && this.#raft.appliedIndex === 0;
-    return refusal ?? (await this.#known.checkIntroduction(from, request, needsRecord));
+    const reason = refusal ?? (await this.#known.checkIntroduction(from, request, needsRecord));
+    // Releases up to 0.9.0 may have approved this start without that record.
+    const { boots, log } = request;
+    const hasRestartedEmpty = boots > 1 && log?.lastIndex === 0 && log.term === 0;
+    if (reason === null && hasRestartedEmpty) this.#introduction?.repeat(from);
+    return reason;
   }
 
   /**
