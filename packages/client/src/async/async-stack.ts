@@ -26,6 +26,7 @@ export function lasts(
 
 /** Requires: the caller has resumed from an `await`, or its synchronous callers are included. */
 export function functionsOnStack(): readonly string[] {
+  if (Object.isFrozen(Error)) return []; // as with --frozen-intrinsics
   const { stackTraceLimit, prepareStackTrace } = Error;
   const probe: { stack?: unknown } = {};
   try {
