@@ -4,6 +4,7 @@
 
 /** Transactions that commit with the first SDK that has turns, and so must with this one. */
 import { Client, type Transaction } from "@conclave/client";
+import type { Simulation } from "@conclave/testing";
 import { beforeEach, describe, expect, test } from "vitest";
 import { releasedClient } from "./deploy-outcomes.ts";
 import {
@@ -102,23 +103,57 @@ describe.each([
       expect(attempts).toBe(ATTEMPT_IN_TURN);
     }));
 
+  /** Runs two calls whose turns overlap. @returns the attempts of the one that loses */
+  async function overlap(
+    sim: Simulation,
+    run: (client: Client, at: number) => Promise<{ readonly attempts: number }>,
+  ): Promise<number> {
+    const other = sim.clientOfType(sdk);
+    const hold = (holder: Client) =>
+      repeat(sim, () => holder.locks.request("crowded", () => holder.sleep("2s")));
+    const stops = times(5, () => hold(sim.clientOfType(sdk)));
+    const stop = repeat(sim, async () => {
+      await other.transact((tx) => increment(tx, "hot"));
+      await sim.sleep(200);
+    });
+    const results = await Promise.all(times(2, (at) => run(sim.clientOfType(sdk), at)))
+      .finally(stop)
+      .finally(() => Promise.all(stops.map((stopHolder) => stopHolder())));
+    return Math.max(...results.map(({ attempts }) => attempts));
+  }
+
   test("with its last retry, after it has lost to a turn that overlapped its own", () =>
     inSimulation(async (sim) => {
-      const other = sim.clientOfType(sdk);
-      const hold = (holder: Client) =>
-        repeat(sim, () => holder.locks.request("crowded", () => holder.sleep("2s")));
-      const stops = times(5, () => hold(sim.clientOfType(sdk)));
-      const stop = repeat(sim, async () => {
-        await other.transact((tx) => increment(tx, "hot"));
-        await sim.sleep(200);
-      });
       const options = { retry: { retries: ATTEMPT_IN_TURN, lock: "crowded" } };
       const run = (client: Client) =>
         client.transact((tx) => increment(tx, "hot").then(() => client.sleep(400)), options);
-      const results = await Promise.all(times(2, () => run(sim.clientOfType(sdk)))).finally(stop);
-      expect(Math.max(...results.map(({ attempts }) => attempts))).toBe(ATTEMPT_IN_TURN + 1);
-      await Promise.all(stops.map((stopHolder) => stopHolder()));
+      expect(await overlap(sim, run)).toBe(ATTEMPT_IN_TURN + 1);
     }));
+
+  test("with its last retry among overlapping turns, if it has used one before tx.wait()", () =>
+    inSimulation(async (sim) => {
+      const options = { retry: { retries: ATTEMPT_IN_TURN + 1, lock: "crowded" } };
+      const run = (client: Client, at: number) =>
+        client.transact(async (tx) => {
+          if (tx.attempt > 2) return await increment(tx, "hot").then(() => client.sleep(400));
+          await increment(tx, `own/${at}`);
+          await client.kv.put(`own/${at}`, `${tx.attempt}`);
+          if (tx.attempt === 2) throw tx.wait();
+        }, options);
+      expect(await overlap(sim, run)).toBe(ATTEMPT_IN_TURN + 3);
+    }));
+
+  test.each(["timeout", "signal"])("within its retries and its %s among overlapping turns", (by) =>
+    inSimulation(async (sim) => {
+      const cancel = new AbortController();
+      void sim.sleep(12_000).then(() => cancel.abort());
+      const limit = by === "timeout" ? { timeout: 12_000 } : { signal: cancel.signal };
+      const options = { retry: { ...retry, lock: "crowded" }, ...limit };
+      const run = (client: Client) =>
+        client.transact((tx) => increment(tx, "hot").then(() => client.sleep(400)), options);
+      expect(await overlap(sim, run)).toBe(ATTEMPT_IN_TURN + 1);
+    }),
+  );
 
   test("within its retries and its timeout, although the queue of the lock is always too long", () =>
     inSimulation(async (sim) => {

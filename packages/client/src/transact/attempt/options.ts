@@ -140,6 +140,8 @@ export interface ResolvedTransactOptions extends IsolationRules {
   readonly isJittered: boolean;
   readonly pauseMaxMs: number;
   readonly attemptsMax: number;
+  /** Whether a timeout or a signal may end the call. */
+  readonly isTimeLimited: boolean;
   /** Infinity: never. */
   readonly escalateAfter: number;
   readonly lockName: string | null;
@@ -168,6 +170,7 @@ export function resolveTransactOptions(options: TransactOptions): ResolvedTransa
     isJittered: retry.jitter ?? true,
     pauseMaxMs: durationMs(retry.max ?? "1s", "retry.max"),
     attemptsMax: attempts,
+    isTimeLimited: options.timeout != null || options.signal != null,
     escalateAfter: escalate === "lock" ? escalateAfter : Number.POSITIVE_INFINITY,
     lockName: retry.lock === undefined ? null : nameOf(retry.lock, "retry.lock"),
     opsMax,

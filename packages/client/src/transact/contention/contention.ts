@@ -150,7 +150,7 @@ export class Contention {
       return false;
     }
     if (!this.#hasRetryLimit) this.#turn?.onLoss(key, this.#footprintOf(tx));
-    if (this.#turn?.isOverlapping && this.#isLockCrowded && this.#hasRetryLimit) {
+    if (this.#turn?.isOverlapping && this.#isLockCrowded && this.#hasOnlyRetryLimit) {
       return await this.#escalateAgain(conflict);
     }
     if (this.#needsTurn(conflict)) {
@@ -180,6 +180,11 @@ export class Contention {
   /** Such a transaction keeps its turn, because it would use up its retries until the next. */
   get #hasRetryLimit(): boolean {
     return Number.isFinite(this.#settings.attemptsMax);
+  }
+
+  /** Such a transaction can spend any time to save a retry. */
+  get #hasOnlyRetryLimit(): boolean {
+    return this.#hasRetryLimit && !this.#settings.isTimeLimited;
   }
 
   get #mayQueue(): boolean {
