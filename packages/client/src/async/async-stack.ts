@@ -24,18 +24,22 @@ export function lasts(
   });
 }
 
+function namesOf(_: Error, sites: readonly NodeJS.CallSite[]): string[] {
+  return sites.map((site) => site.getFunctionName() ?? "");
+}
+
 /** Requires: the caller has resumed from an `await`, or its synchronous callers are included. */
 export function functionsOnStack(): readonly string[] {
-  if (Object.isFrozen(Error)) return []; // as with --frozen-intrinsics
   const { stackTraceLimit, prepareStackTrace } = Error;
   const probe: { stack?: unknown } = {};
   try {
-    Error.stackTraceLimit = FRAMES_MAX;
-    Error.prepareStackTrace = (_, sites) => sites.map((site) => site.getFunctionName() ?? "");
+    // An assignment would throw if they are read-only, as with --frozen-intrinsics.
+    Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
+    if (!Reflect.set(Error, "prepareStackTrace", namesOf)) return [];
     Error.captureStackTrace(probe);
     return Array.isArray(probe.stack) ? probe.stack : [];
   } finally {
-    Error.stackTraceLimit = stackTraceLimit;
-    Error.prepareStackTrace = prepareStackTrace;
+    Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+    Reflect.set(Error, "prepareStackTrace", prepareStackTrace);
   }
 }
