@@ -387,9 +387,10 @@ describe("the messages of a known member", () => {
 });
 
 test.each([
-  { answer: { type: "unavailable" }, repeats: 25 },
-  { answer: { type: "refused", reason: "replaced" }, repeats: 1 },
-] as const)("a repeated introduction that is $answer.type ends without harm", (each) => {
+  { answer: { type: "unavailable" }, delayMs: 0, repeats: 25 },
+  { answer: { type: "unavailable" }, delayMs: 7_000, repeats: 1 },
+  { answer: { type: "refused", reason: "replaced" }, delayMs: 0, repeats: 1 },
+] as const)("a repeated introduction ends if it is $answer.type after $delayMs ms", (each) => {
   const clock = new VirtualClock();
   const logs: unknown[] = [];
   const log = { term: 0, lastIndex: 0 };
@@ -397,8 +398,10 @@ test.each([
     peers: [MEMBER],
     clock,
     request: () => ({ ...REQUEST, log }),
-    ask: (_, request, onAnswer) =>
-      onAnswer(logs.push(request.log) === 1 ? { type: "approved", removed: [] } : each.answer),
+    ask: (_, request, onAnswer) => {
+      if (logs.push(request.log) === 1) onAnswer({ type: "approved", removed: [] });
+      else clock.setTimer(each.delayMs, () => onAnswer(each.answer));
+    },
     onApproved() {},
     onRefused: (reason) => expect.unreachable(reason),
   });

@@ -11,8 +11,8 @@ import type { KnownBoot, KnownBoots, KnownPeersFile } from "../../storage/boot-r
 /** Delay before an unreachable peer is contacted again. Milliseconds. */
 const RETRY_MS = 200;
 
-/** See {@link Introduction.repeat}. Count. */
-const REPEATS_MAX = 25;
+/** See {@link Introduction.repeat}. Milliseconds. */
+const REPEAT_MS_MAX = 5_000;
 
 /** See {@link KnownPeers.admits}. A start is heard this often, with at least this pause. */
 const UNINTRODUCED = { hearingsMin: 6, pauseMs: 2 * RETRY_MS } as const;
@@ -101,15 +101,15 @@ export class Introduction {
 
   /**
    * Announces this start again to a peer that has approved it, and has just restarted. The answer
-   * changes nothing here. Attempts are limited, because the address may pass to another cluster.
+   * changes nothing here. It stops soon, because the address may pass to another cluster.
    */
-  repeat(peer: MemberId, attempts: number = REPEATS_MAX): void {
-    if (!this.#approvedBy.has(peer) || this.#isStopped || attempts === 0) return;
+  repeat(peer: MemberId, untilMs: number = this.#o.clock.nowMs() + REPEAT_MS_MAX): void {
+    if (!this.#approvedBy.has(peer) || this.#isStopped || this.#o.clock.nowMs() >= untilMs) return;
     // The log has been checked. Without it, the request prompts no repetition in return either.
     this.#o.ask(peer, { ...this.#o.request(true), log: null }, ({ type }) => {
       if (type !== "unavailable" || this.#isStopped) return;
       this.#timers.get(peer)?.cancel();
-      const again = this.#o.clock.setTimer(RETRY_MS, () => this.repeat(peer, attempts - 1));
+      const again = this.#o.clock.setTimer(RETRY_MS, () => this.repeat(peer, untilMs));
       this.#timers.set(peer, again);
     });
   }
