@@ -214,7 +214,7 @@ export function encodeWorker(record: WorkerRecord): string {
 
 /** Translates the registrations of earlier releases. @throws ConclaveError INVALID_VALUE */
 export function decodeWorker(pair: KeyValue): WorkerRegistration {
-  const record = fieldsOf(pair);
+  const { since, settleMs, outageSince, ...record } = fieldsOf(pair);
   const { leaseId, createRevision, modRevision } = pair;
   if (leaseId === 0n || !isWorkerRecord(record)) {
     throw invalid(pair, "the registration of a worker, on a lease");
@@ -222,7 +222,12 @@ export function decodeWorker(pair: KeyValue): WorkerRegistration {
   const stored = { answersPings: "stage" in record, leaseId, createRevision, modRevision };
   const { trialSize = 0 } = record;
   const report = { stage: stageIn(record), age: ageIn(record), trialSize };
-  return { ...record, ...stored, ...report } as WorkerRegistration;
+  const times = {
+    ...(typeof since === "string" && { since }),
+    ...(typeof settleMs === "number" && { settleMs }),
+    ...(typeof outageSince === "string" && { outageSince }),
+  };
+  return { ...record, ...stored, ...report, ...times } as WorkerRegistration;
 }
 
 /** Checks the fields that placement computes with. */
