@@ -9,8 +9,8 @@ import { ACCOUNTS, BARRIER, checkRecipes, LAST_TRANSFER, PARTIES } from "./recip
 
 function emptyRun() {
   const [model, history] = [new ReferenceModel(), new RecipeHistory()];
+  for (const lease of [1n, 2n, 3n]) model.grant(lease, 60);
   const put = (key: string, value: string, lease = 0n): void => {
-    if (lease !== 0n) model.grant(lease, 60);
     model.put(PutRequest.create({ key: Buffer.from(key), value: Buffer.from(value), lease }));
   };
   // The leases expire, but only after everything that is checked.
@@ -46,6 +46,23 @@ test.each<[string, Partial<BarrierCall>]>([
   check();
   Object.assign(history.barrierCalls[0]!, change);
   expect(check).toThrow(message);
+});
+
+test("a surplus party is not counted because it shares the lease of the others", () => {
+  const { model, history, put, check } = emptyRun();
+  const common = { lease: 1n, isLast: false, insideMs: 0, leftMs: Infinity };
+  for (const party of PARTIES) {
+    put(`${BARRIER}/by:${party}:1`, "", 1n);
+    history.barrierCalls.push({ ...common, party, outcome: "applied", generation: 1 });
+  }
+  const round = { generation: 1, upTo: model.revision, tripped: true };
+  put(`${BARRIER}/by:late:1`, "", 1n);
+  put(`${BARRIER}/rounds`, JSON.stringify([round]));
+  const late: BarrierCall = { ...common, party: "late", outcome: "not-applied", generation: 0 };
+  history.barrierCalls.push(late);
+  check();
+  Object.assign(late, { outcome: "applied", generation: 1 });
+  expect(check).toThrow("B2: party late passed generation 1, which did not count it");
 });
 
 test("a transfer that changes the total is reported", () => {

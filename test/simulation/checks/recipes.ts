@@ -44,17 +44,27 @@ function checkServiceHold(hold: ServiceHold, { model, leaseEnds }: Log): void {
   );
 }
 
-/** The leases of the keys that each generation counted, if it tripped. */
-function countedLeases(model: ReferenceModel): ReadonlyMap<number, readonly bigint[]> {
-  const counted = new Map<number, readonly bigint[]>();
+interface Arrival {
+  readonly lease: bigint;
+  /** The name in its key. Only parties with names share a lease. */
+  readonly by: string | undefined;
+}
+
+function isAmong({ lease, party }: BarrierCall, arrivals: readonly Arrival[]): boolean {
+  return arrivals.some((arrival) => arrival.lease === lease && (arrival.by ?? party) === party);
+}
+
+/** The keys that each generation counted, if it tripped. */
+function countedArrivals(model: ReferenceModel): ReadonlyMap<number, readonly Arrival[]> {
+  const counted = new Map<number, readonly Arrival[]>();
   let after = 0;
   for (const { key, pair } of model.ledger) {
     if (pair === null || !key.endsWith(`${BARRIER}/rounds`)) continue;
     const { generation, upTo, tripped } = JSON.parse(pair.value).at(-1);
-    const leases = [...(model.states[upTo]?.values() ?? [])]
+    const arrivals = [...(model.states[upTo]?.values() ?? [])]
       .filter((each) => each.key.includes(`${BARRIER}/`) && each.create > after)
-      .map(({ lease }) => lease);
-    if (tripped) counted.set(generation, leases);
+      .map((each) => ({ lease: each.lease, by: /\/by:([^:]+):/.exec(each.key)?.[1] }));
+    if (tripped) counted.set(generation, arrivals);
     after = upTo;
   }
   return counted;
@@ -62,11 +72,11 @@ function countedLeases(model: ReferenceModel): ReadonlyMap<number, readonly bigi
 
 /** B1: a generation trips only with every party. B2: its parties agree on the outcome. */
 function checkGenerations(calls: readonly BarrierCall[], model: ReferenceModel): void {
-  const counted = countedLeases(model);
+  const counted = countedArrivals(model);
   /** Each of these explains one arrival that its party did not learn of. */
   const unknown = new Set(calls.filter(({ outcome }) => outcome === "unknown"));
-  for (const [generation, leases] of counted) {
-    const present = calls.filter(({ lease }) => leases.includes(lease));
+  for (const [generation, arrivals] of counted) {
+    const present = calls.filter((call) => isAmong(call, arrivals));
     const parties = new Set(present.map(({ party }) => party));
     check(
       parties.size >= PARTIES.length,
@@ -85,9 +95,10 @@ function checkGenerations(calls: readonly BarrierCall[], model: ReferenceModel):
     const last = calls.filter((call) => call.generation === generation && call.isLast);
     check(last.length <= 1, () => `B2: ${last.length} parties were last in ${generation}`);
   }
-  for (const { party, lease, generation } of calls) {
+  for (const call of calls) {
+    const { party, generation } = call;
     check(
-      generation === 0 || counted.get(generation)?.includes(lease) === true,
+      generation === 0 || isAmong(call, counted.get(generation) ?? []),
       () => `B2: party ${party} passed generation ${generation}, which did not count it`,
     );
   }
