@@ -110,7 +110,8 @@ function shortfallsIn(
     if (owned.get(name)!.length >= share) continue;
     const wait = waitOf(worker, group.turnover, required);
     if (wait === null) continue;
-    const until = Number.isNaN(wait.untilMs) ? null : new Date(wait.untilMs);
+    const end = new Date(wait.untilMs);
+    const until = Number.isNaN(end.getTime()) ? null : end;
     shortfalls.set(name, { reason: wait.reason, share, until });
   }
   return shortfalls;
