@@ -4,7 +4,7 @@
 import { nextBelow, seededPrng, VirtualClock } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { expect, test } from "vitest";
-import { LOCAL_PLACES_MAX } from "./limits.ts";
+import { LOCAL_PLACES_MAX, TURN_MS_MAX } from "./limits.ts";
 import { LocalOrder, type Place } from "./local-order.ts";
 
 function setUp() {
@@ -86,7 +86,7 @@ test("random operations keep the invariants, and every place leaves in the end",
     else clock.advance(below(20));
     order.assertInvariants();
   }
-  clock.advance(60_000);
+  clock.advance(places.length * TURN_MS_MAX);
   expect(order.isEmpty).toBe(true);
 });
 
