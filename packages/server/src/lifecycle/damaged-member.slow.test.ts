@@ -56,9 +56,14 @@ async function settle(cluster: RestorableCluster, at: number): Promise<void> {
   await cluster.callAt(at)(Maintenance.Defragment, {});
 }
 
-async function damage(cluster: RestorableCluster, at: number, place: Place): Promise<void> {
+async function damage(
+  cluster: RestorableCluster,
+  at: number,
+  place: Place,
+  containing?: string,
+): Promise<void> {
   await settle(cluster, at);
-  await flipBit(firstStateOf(cluster, at), place, seededPrng(testSeed(1)));
+  await flipBit(firstStateOf(cluster, at), place, seededPrng(testSeed(1)), containing);
 }
 
 /** The member may refuse for a while, but its first answer must be right. */
@@ -263,7 +268,8 @@ test.each([{ hasAlarms: false }, { hasAlarms: true }])(
   async ({ hasAlarms }) => {
     const cluster = await threeMembers(true);
     const damaged = [LEADER, INTACT];
-    for (const at of damaged) await damage(cluster, at, "value");
+    // The follower's start rewrites its member record, which would undo damage there.
+    for (const at of damaged) await damage(cluster, at, "value", "value 1");
     await cluster.launch(FOLLOWER);
     const call = cluster.callAt(LEADER);
     const alarms = async () => (await call(Maintenance.Alarm, {})).alarms;

@@ -20,11 +20,21 @@ export async function largestTable(directory: string): Promise<string> {
   return paths[sizes.indexOf(Math.max(...sizes))]!;
 }
 
-/** Flips a random bit in the first block of the largest table, which every reader reaches. */
-export async function flipBit(directory: string, place: Place, prng: Prng): Promise<void> {
+/**
+ * Flips a random bit in the first block of the largest table, which every reader reaches.
+ * @param text what the key or value must contain
+ */
+export async function flipBit(
+  directory: string,
+  place: Place,
+  prng: Prng,
+  text = "",
+): Promise<void> {
   await using file = await open(await largestTable(directory), "r+");
   const bytes = await file.readFile();
-  const spans = spansOf(bytes, place).filter(([start, end]) => end > start);
+  const spans = spansOf(bytes, place).filter(
+    ([start, end]) => end > start && bytes.subarray(start, end).includes(text),
+  );
   const [start, end] = spans[nextBelow(prng, spans.length)]!;
   const at = start + nextBelow(prng, end - start);
   await file.write(Buffer.of(bytes[at]! ^ (1 << nextBelow(prng, 8))), 0, 1, at);
