@@ -47,13 +47,14 @@ function isDue(
 /**
  * Whether a cut is one of the {@link CONTRADICTIONS}: the bound is reached, or a payment has lost
  * a request that 0.8.0 refuses too, in order to stop a program, and no further payment is cut.
+ * A request counts as refused by 0.8.0 if its client has closed by then.
  */
 function isContradiction(program: Program, last: Trace, current: Trace): boolean {
   if (current.wasHolding) return current.closedMs >= 4 * GRACE_MS;
   const refused = [...current.refusedMs.keys()];
   const stopping = refused.filter(
     (path) =>
-      last.refusedMs.has(path) &&
+      (last.refusedMs.has(path) || current.refusedMs.get(path)! > last.closedMs) &&
       (isDue(path, current, program) || isDue(refused[0]!, current, program)),
   );
   if (!current.cut.every((payment) => last.cut.includes(payment))) return false;
