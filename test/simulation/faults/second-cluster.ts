@@ -33,6 +33,7 @@ export async function formSecondCluster(
     if (await cluster.run(clock.nowMs() + PATIENCE_MS, { onEvent() {} }, isDone)) return;
     throw new Violation(`V1: ${what} does not happen`);
   };
+  const own = leadershipOf(survivor);
   for (const member of cluster.members) member.onDown = () => {};
   for (const member of others) {
     network.cut(member.name, survivor.name);
@@ -57,21 +58,31 @@ export async function formSecondCluster(
     leader()?.consensus.propose(CommandKind.PUT, put, { onResult, onRefused: onResult });
     await until("a write in the second cluster", () => isAnswered);
   }
-  await until("the rejection of the second cluster", watchReturn(cluster, survivor, others));
+  await until("the rejection of the second cluster", watchReturn(cluster, survivor, others, own));
 }
 
-/** Lets the survivor return. @returns a check of it, which is true once the others are rejected */
+function leadershipOf({ node }: SimulatedMember): string {
+  return `${node?.consensus.raft.leader} in term ${node?.consensus.raft.term}`;
+}
+
+/**
+ * Lets the survivor return.
+ * @param own the last leadership of its own cluster, whose messages may still be in flight
+ * @returns a check of the survivor, which is true once the others are rejected
+ */
 function watchReturn(
   { network }: Cluster,
   survivor: SimulatedMember,
   others: readonly SimulatedMember[],
+  own: string,
 ): () => boolean {
   const { raft } = survivor.node!.consensus;
   const { term, leader } = raft;
   network.heal();
   if (survivor.isPaused) network.goOn(survivor.name);
   return () => {
-    const follows = raft.leader !== 0n && (raft.leader !== leader || raft.term !== term);
+    const isOwn = leadershipOf(survivor) === own && !others.map(leadershipOf).includes(own);
+    const follows = raft.leader !== 0n && (raft.leader !== leader || raft.term !== term) && !isOwn;
     const hasForeignTerm = raft.term !== term && raft.vote !== raft.id;
     if (!survivor.isUp || follows || hasForeignTerm || hasForeignEntry(raft)) {
       throw new Violation(`${survivor.name} was changed by a message of another cluster`);
