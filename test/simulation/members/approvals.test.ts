@@ -31,7 +31,7 @@ test.each(["empty", "not durable"])(
     const { troubles } = empty.disk;
     if (log === "not durable") {
       small.cluster.tampering.end();
-      await small.until("an entry", () => empty.node!.consensus.wal.lastIndex > 0);
+      await small.until("an entry", () => empty.node!.consensus.raft.lastIndex > 0);
       troubles.isHanging = true;
     }
     troubles.isFull = true;

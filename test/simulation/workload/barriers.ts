@@ -28,7 +28,7 @@ export async function workOnBarriers(client: WorkClient): Promise<void> {
 
 const sessions = new WeakMap<Application, Session>();
 
-/** The checker attributes keys to parties by their leases, so each call must know its session. */
+/** The checker attributes keys by their names and leases, so each call must know its session. */
 function sessionOf(app: Application): Session {
   const last = sessions.get(app) ?? app.sdk.session;
   const session = last.state === "lost" ? last.fork() : last;
