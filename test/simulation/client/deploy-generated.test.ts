@@ -47,14 +47,18 @@ function isDue(
 /**
  * Whether a cut is one of the {@link CONTRADICTIONS}: the bound is reached, or a payment has lost
  * a request that 0.8.0 refuses too, in order to stop a program, and no further payment is cut.
- * A request counts as refused by 0.8.0 if its client has closed by then.
+ * A request counts as refused by 0.8.0 if that has closed by then, after the same first refusal.
  */
 function isContradiction(program: Program, last: Trace, current: Trace): boolean {
   if (current.wasHolding) return current.closedMs >= 4 * GRACE_MS;
   const refused = [...current.refusedMs.keys()];
+  const isAfterLastClosed = (path: string): boolean =>
+    last.refusedMs.has(refused[0]!) &&
+    !last.grantedMs.has(path) &&
+    current.refusedMs.get(path)! > last.closedMs;
   const stopping = refused.filter(
     (path) =>
-      (last.refusedMs.has(path) || current.refusedMs.get(path)! > last.closedMs) &&
+      (last.refusedMs.has(path) || isAfterLastClosed(path)) &&
       (isDue(path, current, program) || isDue(refused[0]!, current, program)),
   );
   if (!current.cut.every((payment) => last.cut.includes(payment))) return false;
@@ -126,6 +130,14 @@ const EXAMPLES: Record<string, Program> = {
   "the same, longer than the hook's grace": {
     host: "nest with hook",
     body: ["all", ["each", 12, "check"], ["each", 8, pay(18)]],
+  },
+  "the same, with a record after the close of 0.8.0": {
+    host: "nest with hook",
+    body: [
+      "all",
+      ["each", 13, RECORD],
+      ["each", 6, ["request", 6, ["acquire", ["payment", 13, RECORD]]]],
+    ],
   },
   "parallel loops": {
     host: "nest",

@@ -78,10 +78,12 @@ function watchReturn(
 ): () => boolean {
   const { raft } = survivor.node!.consensus;
   const { term, leader } = raft;
+  let isAmbiguous = false;
   network.heal();
   if (survivor.isPaused) network.goOn(survivor.name);
   return () => {
-    const isOwn = leadershipOf(survivor) === own && !others.map(leadershipOf).includes(own);
+    isAmbiguous ||= others.map(leadershipOf).includes(own);
+    const isOwn = leadershipOf(survivor) === own && !isAmbiguous;
     const follows = raft.leader !== 0n && (raft.leader !== leader || raft.term !== term) && !isOwn;
     const hasForeignTerm = raft.term !== term && raft.vote !== raft.id;
     if (!survivor.isUp || follows || hasForeignTerm || hasForeignEntry(raft)) {
