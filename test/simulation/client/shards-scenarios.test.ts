@@ -74,6 +74,9 @@ const titleOf = ({ perPodMs, hasSurge }: Deploy) =>
  */
 const fewestMoves = ({ hasSurge }: Deploy) => COUNT + (hasSurge ? 0 : (2 * COUNT) / WORKERS);
 
+/** Trials can end one at a time, so the new pods take a share among seven, eight and nine. */
+const MOVES_TO_NINE = [7, 8, 9].reduce((sum, pods) => sum + Math.floor(COUNT / pods), 0);
+
 /** One round of a sickness. @returns the pod of the next round */
 type Round = (fleet: Fleet, pod: Pod) => Promise<Pod>;
 
@@ -255,7 +258,7 @@ const SCENARIOS: readonly Scenario[] = [
   {
     title: "scaling from 6 to 9",
     events: async (fleet) => [1, 2, 3].map(() => fleet.start()),
-    target: { seconds: 15, moves: 20 },
+    target: { seconds: 15, moves: MOVES_TO_NINE },
   },
   // A replacement that starts before the session has expired may be in a crash loop, so it waits longer.
   ...[0, 11, 30].map((seconds) => ({
@@ -321,7 +324,7 @@ const SCENARIOS: readonly Scenario[] = [
       await fleet.sim.sleep("1m");
     },
     events: async (fleet) => [1, 2, 3].map(() => fleet.start()),
-    target: { seconds: 15, moves: 20 },
+    target: { seconds: 15, moves: MOVES_TO_NINE },
   },
   {
     title: "three broken pods join",
