@@ -27,6 +27,8 @@ const RUN_TIMEOUT_MS = 120_000;
 
 const CHECKED: readonly Guarantee[] = [
   "equalStates",
+  "members",
+  "model",
   "responses",
   "realTime",
   "events",
@@ -37,6 +39,7 @@ const CHECKED: readonly Guarantee[] = [
   "keptKeys",
   "atMostOnce",
   "outcomes",
+  "recovery",
   "restores",
 ];
 

@@ -1,6 +1,6 @@
 import { nextChance, type Prng } from "@conclave/base";
 import { type Cluster, forkPrng, type SimulatedMember } from "@conclave/testing/cluster";
-import { takeCoverage } from "./checks/coverage.ts";
+import { countChecked, sumOfCoverage, takeCoverage } from "./checks/coverage.ts";
 import { checkElections } from "./checks/elections.ts";
 import { checkEnd, isShort } from "./checks/end.ts";
 import { checkLeases, type LeaseTimes } from "./checks/leases.ts";
@@ -76,7 +76,8 @@ export class Run {
     this.isChecked = true;
     const secondCluster = Number(await this.#faults.maybeFormSecondCluster());
     const faults = { ...report.faults, secondCluster };
-    return { ...report, faults, faultScript: this.#script.faults };
+    const coverage = sumOfCoverage([report.coverage, takeCoverage()]);
+    return { ...report, faults, coverage, faultScript: this.#script.faults };
   }
 
   /** Those that are whole in the end. */
@@ -143,6 +144,7 @@ export class Run {
       const open = this.#clients.filter((client) => !client.isDone).map(({ name }) => name);
       throw new Violation(`V1: after healing, calls of ${open} do not end`);
     }
+    countChecked("recovery", this.#clients.length);
   }
 
   /**
@@ -220,7 +222,7 @@ export class Run {
     for (const watched of last) checkWatchedTo(watched, replay.model, replay.model.revision);
     const times: LeaseTimes = {
       appliedMs: (index) => state.appliedMs(index),
-      longestMs: (fromMs, toMs) => this.#cluster.fastestClockMs(fromMs, toMs),
+      longestMs: (fromMs, toMs) => this.#live.clocks.longestMs(fromMs, toMs),
     };
     checkLeases(leases, replay.leaseEnds, times);
     checkLocks(holds, replay.model);

@@ -18,7 +18,11 @@ const PAIRS_PER_THOUSAND = 200;
 const RAREST_MAX = 10;
 /** Fewer seeds may by chance never draw one of the workloads. */
 export const BATCH_SEEDS_MIN = 40;
-const SIMULATED = (Object.keys(GUARANTEES) as Guarantee[]).filter((each) => each !== "restores");
+/** Real processes check the first two. The last is rare, and has the minimum of its fault. */
+const OPTIONAL: readonly Guarantee[] = ["members", "restores", "secondCluster"];
+const SIMULATED = (Object.keys(GUARANTEES) as Guarantee[]).filter(
+  (each) => !OPTIONAL.includes(each),
+);
 const YEAR_MS = 365.25 * 24 * 3600 * 1000;
 
 /** What many runs amounted to. */

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { countChecked } from "../../simulation/checks/coverage.ts";
 import { check } from "../../simulation/checks/violation.ts";
 import { eventually } from "../../support/eventually.ts";
 import type { ChaosCluster } from "../cluster.ts";
@@ -26,6 +27,7 @@ export async function checkMembers(cluster: ChaosCluster): Promise<void> {
       );
     }
   }, AGREE_TIMEOUT_MS);
+  countChecked("members", cluster.members.length);
   for (const { name, process } of cluster.retired) {
     const code = await process.ended(AGREE_TIMEOUT_MS).catch(() => "none");
     check(

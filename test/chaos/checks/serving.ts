@@ -1,4 +1,5 @@
 import { connect } from "@conclave/client";
+import { countChecked } from "../../simulation/checks/coverage.ts";
 import { Violation } from "../../simulation/checks/violation.ts";
 import { eventually } from "../../support/eventually.ts";
 import type { ChaosCluster } from "../cluster.ts";
@@ -11,6 +12,7 @@ const SERVE_TIMEOUT_MS = 60_000;
  * @returns the lock's fence
  */
 export function checkServing(cluster: ChaosCluster, when: string): Promise<number> {
+  countChecked("recovery");
   return eventually(
     async () => {
       await using client = await connect(cluster.endpoints, cluster.app);

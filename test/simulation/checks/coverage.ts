@@ -5,6 +5,9 @@ export const GUARANTEES = {
   raft: "R1–R15: Raft's invariants (steps)",
   durability: "R18: a restart keeps the durable log (entries)",
   equalStates: "R19: members have equal states (comparisons)",
+  members: "R13: members list exactly the running members (members)",
+  secondCluster: "a survivor takes nothing from a second cluster (survivors)",
+  model: "M1, M2: revisions and keys follow the model (revisions)",
   responses: "R16, M3: a response matches the log (responses)",
   realTime: "R17: operations are linearizable (operations)",
   registers: "M6: the same, by a search (operations)",
@@ -30,6 +33,7 @@ export const GUARANTEES = {
   outcomes: "O2: a reported outcome is true (calls)",
   permissions: "U1: a user stays within its prefix (requests)",
   waits: "V1: a wait survives the faults (waits)",
+  recovery: "V1: a majority serves its clients (clients)",
   restores: "a restore keeps the keys, and raises the fences (keys)",
 } as const;
 
@@ -50,6 +54,10 @@ function countsOf(coverage: Coverage, guarantee: Guarantee) {
 
 export function countChecked(guarantee: Guarantee, count = 1): void {
   countsOf(current, guarantee).checked += count;
+}
+
+export function countExcused(guarantee: Guarantee, count: number): void {
+  countsOf(current, guarantee).excused += count;
 }
 
 /** Counts one case as excused or as checked. @returns `isExcused` */

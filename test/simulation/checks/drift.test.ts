@@ -44,7 +44,7 @@ test.each([
     takeCoverage();
     checkSdkHolds(history.sdkHolds, new Replay(live.state.ledger, () => {}), {
       appliedMs: (index) => live.state.appliedMs(index),
-      longestMs: (fromMs, toMs) => cluster.fastestClockMs(fromMs, toMs),
+      longestMs: (fromMs, toMs) => live.clocks.longestMs(fromMs, toMs),
     });
     expect(takeCoverage().overlap).toEqual({ checked: 2 - excused, excused });
   },

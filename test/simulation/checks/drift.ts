@@ -10,7 +10,7 @@ export function expiredMs(end: LeaseEnd | undefined, times: LeaseTimes): number 
 }
 
 /**
- * The only exception for holders: the session expired by `byMs`, and just before that a member's
+ * The only exception for holders: the session expired by `byMs`, and just before that a leader's
  * clock gained more than the margin. A session trusts a renewal for its TTL less the margin, so a
  * whole TTL must have passed on that clock in this time.
  */

@@ -8,7 +8,7 @@ import type {
   Ready,
   Term,
 } from "@conclave/raft";
-import { maybeExcuse } from "./coverage.ts";
+import { countExcused, maybeExcuse } from "./coverage.ts";
 import { check } from "./violation.ts";
 
 /**
@@ -70,12 +70,12 @@ export class DurableLog implements DurableView {
     check(term >= hardState.term, () => `R11: ${name} forgot term ${hardState.term}, has ${term}`);
     const isVoteKept = term > hardState.term || hardState.vote === 0n || vote === hardState.vote;
     check(isVoteKept, () => `R11: ${name} forgot its vote of term ${term} for ${hardState.vote}`);
-    if (this.#isReplacedBySnapshot(log.compactedIndex, log.termAt(log.compactedIndex))) return;
-    for (
-      let index = Math.max(log.firstIndex, this.snapshot.index + 1);
-      index <= this.lastIndex;
-      index += 1
-    ) {
+    const firstIndex = Math.max(log.firstIndex, this.snapshot.index + 1);
+    if (this.#isReplacedBySnapshot(log.compactedIndex, log.termAt(log.compactedIndex))) {
+      countExcused("durability", Math.max(0, this.lastIndex - firstIndex + 1));
+      return;
+    }
+    for (let index = firstIndex; index <= this.lastIndex; index += 1) {
       const [kept, had] = [log.termAt(index), this.termAt(index)];
       const isOverwritten = kept !== null && this.#isHanded(index, kept);
       // What is damaged is not kept, but the member knows that it may have acknowledged it.
@@ -84,7 +84,10 @@ export class DurableLog implements DurableView {
       const isKept = kept === had || isOverwritten || (isAsBefore && this.#isLost(index, had));
       maybeExcuse("durability", kept !== had);
       check(isKept, () => `R18: ${name} lost durable entry ${index} of term ${had}, has ${kept}`);
-      if (kept !== had && isOverwritten) return;
+      if (kept !== had && isOverwritten) {
+        countExcused("durability", this.lastIndex - index);
+        return;
+      }
     }
   }
 

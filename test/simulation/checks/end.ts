@@ -1,5 +1,6 @@
 import { byteStringOf } from "@conclave/base";
 import type { StateMachine } from "@conclave/state-machine";
+import { countChecked } from "./coverage.ts";
 import type { Replay } from "./replay.ts";
 import { check } from "./violation.ts";
 
@@ -12,6 +13,7 @@ export function isShort(ttlSeconds: number): boolean {
 
 /** M1, M2, L2, L5: what the members have come to is what the model has come to. */
 export function checkEnd(machine: StateMachine, { model }: Replay): void {
+  countChecked("model", model.revision);
   const pairs = model.states[model.revision] ?? new Map();
   check(
     machine.revision === model.revision,

@@ -3,7 +3,7 @@ import { countChecked, maybeExcuse } from "./coverage.ts";
 import type { LeaseEnd } from "./replay.ts";
 import { check } from "./violation.ts";
 
-/** When an entry of the log was applied first, by any member, and the most that passed on any clock since. Virtual ms. */
+/** When an entry of the log was applied first, by any member, and the most that passed on a leader's clock since. Virtual ms. */
 export interface LeaseTimes {
   appliedMs(index: number): number;
   longestMs(fromMs: number, toMs: number): number;

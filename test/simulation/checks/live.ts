@@ -2,6 +2,7 @@ import type { Raft } from "@conclave/raft";
 import type { Cluster, Observer, SimulatedMember } from "@conclave/testing/cluster";
 import { Probes } from "../probes.ts";
 import { ClusterShapes } from "./cluster-shapes.ts";
+import { LeaderClocks } from "./leader-clocks.ts";
 import { RaftChecks } from "./raft.ts";
 import { StateChecks } from "./state.ts";
 
@@ -11,12 +12,14 @@ type MemberNode = NonNullable<SimulatedMember["node"]>;
 export class LiveChecks implements Observer {
   readonly raft: RaftChecks;
   readonly state: StateChecks;
+  readonly clocks: LeaderClocks;
   readonly probes = new Probes();
   readonly #shapes: ClusterShapes;
 
   constructor(cluster: Cluster) {
     this.raft = new RaftChecks();
     this.state = new StateChecks(() => cluster.clock.nowMs());
+    this.clocks = new LeaderClocks(() => cluster.clock.nowMs());
     this.#shapes = new ClusterShapes(this.probes, this.raft);
   }
 
@@ -64,6 +67,7 @@ export class LiveChecks implements Observer {
     for (const member of cluster.members) {
       const raft: Raft | undefined = member.node?.consensus.raft;
       if (raft !== undefined && this.raft.look(member, raft)) hasMoved = true;
+      this.clocks.onRole(member, raft?.role === "leader");
     }
     if (hasMoved || this.#shapes.isMemberCountNew(cluster)) this.#shapes.look(cluster);
   }

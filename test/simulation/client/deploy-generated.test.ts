@@ -47,7 +47,7 @@ function isDue(
 /**
  * Whether a cut is one of the {@link CONTRADICTIONS}: the bound is reached, or a payment has lost
  * a request that 0.8.0 refuses too, in order to stop a program, and no further payment is cut.
- * A request counts as refused by 0.8.0 if that has closed by then, after the same first refusal.
+ * A request counts as refused by 0.8.0 if that has closed by then, and refused the first one.
  */
 function isContradiction(program: Program, last: Trace, current: Trace): boolean {
   if (current.wasHolding) return current.closedMs >= 4 * GRACE_MS;

@@ -3,6 +3,7 @@ import type { Raft } from "@conclave/raft";
 import { CommandKind } from "@conclave/state-machine";
 import type { Cluster, SimulatedMember } from "@conclave/testing/cluster";
 import { PutRequest } from "@conclave/wire";
+import { countChecked } from "../checks/coverage.ts";
 import { Violation } from "../checks/violation.ts";
 
 const FOREIGN = Buffer.from("written in the second cluster");
@@ -59,6 +60,7 @@ export async function formSecondCluster(
     await until("a write in the second cluster", () => isAnswered);
   }
   await until("the rejection of the second cluster", watchReturn(cluster, survivor, others, own));
+  countChecked("secondCluster");
 }
 
 function leadershipOf({ node }: SimulatedMember): string {

@@ -73,9 +73,9 @@ export async function waitThroughFaults(
   awaited: { wait(options: CallOptions): Promise<void> },
 ): Promise<boolean> {
   const result = await resultOf(app, `wait for ${name}`, awaited.wait({ timeout: WAIT_MAX }));
-  if (app.isClosing) return result.outcome === "applied";
   maybeExcuse("waits", result.outcome !== "applied");
   if (result.outcome === "applied") return true;
+  if (app.isClosing) return false;
   const isServing = (member: SimulatedMember): boolean =>
     member.isReady &&
     !member.isRemoved &&
