@@ -25,6 +25,8 @@ export interface Operation {
   isRefused: boolean;
   /** Refused because the revision asked for was compacted away. */
   isCompacted: boolean;
+  /** The newest compaction when a refusal arrived. */
+  compactedThen?: number;
 }
 
 export type RegisterInput =
@@ -134,6 +136,8 @@ export interface WatchedResponse {
   readonly isFragment: boolean;
   /** Of a watch that asked for what is compacted away, else 0. */
   readonly compactRevision: number;
+  /** The newest compaction when this response arrived. */
+  readonly compactedThen: number;
   readonly events: readonly WatchedEvent[];
 }
 
@@ -152,7 +156,15 @@ export interface Watched {
   readonly responses: WatchedResponse[];
 }
 
+/** The highest revisions that any member has applied. */
+export interface Newest {
+  revision: number;
+  compactRevision: number;
+}
+
 export class History {
+  /** Changes during the run. What happens after a response cannot excuse it. */
+  readonly newest: Readonly<Newest>;
   readonly operations: Operation[] = [];
   /** They are among the operations as well. */
   readonly registers: RegisterOperation[] = [];
@@ -169,6 +181,10 @@ export class History {
   /** Calls that have not ended. */
   pendingCalls = 0;
   tokensRejected = 0;
+
+  constructor(newest: Readonly<Newest> = { revision: 1, compactRevision: 0 }) {
+    this.newest = newest;
+  }
 
   /** Everything whose outcome is checked. */
   get operationCount(): number {

@@ -12,6 +12,8 @@ export interface ServiceHold {
 export interface BarrierCall {
   readonly party: string;
   readonly lease: bigint;
+  /** The newest revision when it began. */
+  readonly startRevision: number;
   outcome: "applied" | "not-applied" | "unknown";
   /** 0 unless it passed. */
   generation: number;

@@ -36,7 +36,7 @@ export class Run {
   /** Members that start from now on belong to another cluster, to which no check applies. */
   isChecked = false;
   readonly #cluster: Cluster;
-  readonly #history = new History();
+  readonly #history: History;
   readonly #live: LiveChecks;
   readonly #script: FaultScript;
   readonly #faults: Faults;
@@ -48,6 +48,7 @@ export class Run {
   constructor(cluster: Cluster, live: LiveChecks, prng: Prng, script: FaultScript) {
     this.#cluster = cluster;
     this.#live = live;
+    this.#history = new History(live.state.newest);
     this.#script = script;
     const faultsMs = nextChance(prng, 0.95) ? FAULTS_MS : 0;
     this.#startsWhenReady = cluster.options.users !== undefined && nextChance(prng, 0.8);

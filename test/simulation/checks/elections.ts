@@ -43,9 +43,10 @@ function checkTerm(
   const end = events.find((event) => event.key === key && event.revision > fence && !event.pair);
   const leaseEnd = leaseEnds.get(lease);
   const isExpired = leaseEnd?.isExpired === true && leaseEnd.revision === end?.revision;
+  const isKept = end === undefined || end.revision > endAskedAt;
   countChecked("grants");
   check(
-    maybeExcuse("keptKeys", isExpired) || end === undefined || end.revision > endAskedAt,
+    maybeExcuse("keptKeys", !isKept && isExpired) || isKept,
     () => `K5: the term of ${client} by ${key} of ${fence} ended at ${end?.revision}, unasked`,
   );
   check(

@@ -13,7 +13,7 @@ export function isShort(ttlSeconds: number): boolean {
 
 /** M1, M2, L2, L5: what the members have come to is what the model has come to. */
 export function checkEnd(machine: StateMachine, { model }: Replay): void {
-  countChecked("model", model.revision);
+  countChecked("model", model.revision - 1);
   const pairs = model.states[model.revision] ?? new Map();
   check(
     machine.revision === model.revision,

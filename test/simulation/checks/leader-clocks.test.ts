@@ -4,7 +4,7 @@
 import { expect, test } from "vitest";
 import { LeaderClocks } from "./leader-clocks.ts";
 
-test("a member's fast clock counts only in an interval in which it has led", () => {
+test("a member's fast clock counts only while it leads", () => {
   let nowMs = 0;
   const clocks = new LeaderClocks(() => nowMs);
   const exact = { clockRate: 1, jumpClock(_byMs: number) {} };
@@ -16,6 +16,7 @@ test("a member's fast clock counts only in an interval in which it has led", () 
     nowMs += 500;
   }
   expect(clocks.longestMs(100, 900)).toBe(800);
+  expect(clocks.longestMs(100, 1_100)).toBe(1_100);
   expect(clocks.longestMs(1_100, 1_900)).toBe(1_630);
   expect(clocks.longestMs(2_100, 2_900)).toBe(800);
 });

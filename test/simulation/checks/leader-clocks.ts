@@ -27,17 +27,18 @@ export class LeaderClocks {
     if (isLeader && !wasLeader) leaderships.push({ fromMs: this.#nowMs(), toMs: Infinity });
   }
 
-  /** The most time that can have passed on the clocks of the members that led in this interval. */
+  /** The length of an interval, plus what the clocks of its leaders gained while they led. */
   longestMs(fromMs: number, toMs: number): number {
-    const leaders = [...this.#timelines].filter(([, { leaderships }]) =>
-      leaderships.some((each) => each.fromMs <= toMs && each.toMs >= fromMs),
-    );
-    if (leaders.length === 0) return toMs - fromMs;
-    const rate = Math.max(...leaders.map(([{ clockRate }]) => clockRate));
-    const jumps = leaders
-      .flatMap(([, timeline]) => timeline.jumps)
-      .filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
-    return (toMs - fromMs) * rate + jumps.reduce((sum, { byMs }) => sum + byMs, 0);
+    let totalMs = toMs - fromMs;
+    for (const [{ clockRate }, { leaderships, jumps }] of this.#timelines) {
+      for (const leadership of leaderships) {
+        const startMs = Math.max(fromMs, leadership.fromMs);
+        const endMs = Math.min(toMs, leadership.toMs);
+        totalMs += Math.max(0, endMs - startMs) * Math.max(0, clockRate - 1);
+        for (const { atMs, byMs } of jumps) if (atMs >= startMs && atMs <= endMs) totalMs += byMs;
+      }
+    }
+    return totalMs;
   }
 
   #follow(member: Clocked): Timeline {

@@ -29,7 +29,16 @@ const operation = (more: Partial<Operation>): Operation => ({
 const watch = (compactRevision: number): Watched => ({
   ...{ client: "c1", key: "a", rangeEnd: "", from: 1, wantsPuts: true, wantsDeletes: true },
   ...{ wantsBefore: false, takesFragments: false },
-  responses: [{ revision: 5, kind: "canceled", isFragment: false, compactRevision, events: [] }],
+  responses: [
+    {
+      revision: 5,
+      kind: "canceled",
+      isFragment: false,
+      compactRevision,
+      compactedThen: compactRevision,
+      events: [],
+    },
+  ],
 });
 
 test("a run without problems reaches no probe", () => {

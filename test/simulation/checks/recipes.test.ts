@@ -29,6 +29,7 @@ function emptyRun() {
 test.each<[string, Partial<BarrierCall>]>([
   ["B1: generation 1 tripped with only", { party: "b" }],
   ["B2: generation 1 counted a party", { outcome: "not-applied", generation: 0 }],
+  ["B1: generation 1 tripped with only", { outcome: "unknown", generation: 0, startRevision: 5 }],
   ["B2: 2 parties were last", { isLast: true }],
   ["B3: party a left", { leftMs: 5 }],
 ])("a wrong barrier is reported as %s", (message, change) => {
@@ -37,7 +38,7 @@ test.each<[string, Partial<BarrierCall>]>([
     const lease = BigInt(at + 1);
     put(`${BARRIER}/${party}`, "", lease);
     const passed = { outcome: "applied", generation: 1, insideMs: 10 * at, leftMs: 30 } as const;
-    history.barrierCalls.push({ party, lease, isLast: at === 2, ...passed });
+    history.barrierCalls.push({ party, lease, startRevision: 1, isLast: at === 2, ...passed });
   }
   put(
     `${BARRIER}/rounds`,
@@ -50,7 +51,7 @@ test.each<[string, Partial<BarrierCall>]>([
 
 test("a surplus party is not counted because it shares the lease of the others", () => {
   const { model, history, put, check } = emptyRun();
-  const common = { lease: 1n, isLast: false, insideMs: 0, leftMs: Infinity };
+  const common = { lease: 1n, startRevision: 1, isLast: false, insideMs: 0, leftMs: Infinity };
   for (const party of PARTIES) {
     put(`${BARRIER}/by:${party}:1`, "", 1n);
     history.barrierCalls.push({ ...common, party, outcome: "applied", generation: 1 });

@@ -48,10 +48,15 @@ interface Arrival {
   readonly lease: bigint;
   /** The name in its key. Only parties with names share a lease. */
   readonly by: string | undefined;
+  readonly createRevision: number;
 }
 
-function isAmong({ lease, party }: BarrierCall, arrivals: readonly Arrival[]): boolean {
-  return arrivals.some((arrival) => arrival.lease === lease && (arrival.by ?? party) === party);
+/** Whether the call can have written one of these keys. */
+function isAmong(call: BarrierCall, arrivals: readonly Arrival[]): boolean {
+  return arrivals.some(
+    ({ lease, by = call.party, createRevision }) =>
+      lease === call.lease && by === call.party && createRevision > call.startRevision,
+  );
 }
 
 /** The keys that each generation counted, if it tripped. */
@@ -63,7 +68,11 @@ function countedArrivals(model: ReferenceModel): ReadonlyMap<number, readonly Ar
     const { generation, upTo, tripped } = JSON.parse(pair.value).at(-1);
     const arrivals = [...(model.states[upTo]?.values() ?? [])]
       .filter((each) => each.key.includes(`${BARRIER}/`) && each.create > after)
-      .map((each) => ({ lease: each.lease, by: /\/by:([^:]+):/.exec(each.key)?.[1] }));
+      .map((each) => ({
+        lease: each.lease,
+        by: /\/by:([^:]+):/.exec(each.key)?.[1],
+        createRevision: each.create,
+      }));
     if (tripped) counted.set(generation, arrivals);
     after = upTo;
   }

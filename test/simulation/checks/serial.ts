@@ -71,16 +71,16 @@ function evaluate(operation: Operation, model: ReferenceModel): void {
 }
 
 /** R16: what was acknowledged is in the log once; what was certainly refused is not. M5: what is refused as compacted was. */
-function checkFate(operation: Operation, { applied, model }: Replay): void {
-  const { isUnique, isRefused, isCompacted, atRevision } = operation;
+function checkFate(operation: Operation, { applied }: Replay): void {
+  const { isUnique, isRefused, isCompacted, atRevision, compactedThen = 0 } = operation;
   if (isUnique) {
     const times = applied.get(byteStringOf(operation.body)) ?? 0;
     check(times <= 1, () => `R16: applied ${times} times: ${told(operation)}`);
     check(times === 0 || !isRefused, () => `R16: refused, and applied: ${told(operation)}`);
   }
   check(
-    !isCompacted || atRevision < model.compactRevision,
-    () => `M5: refused as compacted, but only ${model.compactRevision} is: ${told(operation)}`,
+    !isCompacted || atRevision < compactedThen,
+    () => `M5: refused as compacted, but only ${compactedThen} was: ${told(operation)}`,
   );
 }
 

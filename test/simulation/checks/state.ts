@@ -1,5 +1,6 @@
 import type { StateMachine } from "@conclave/state-machine";
 import type { SimulatedMember } from "@conclave/testing/cluster";
+import type { Newest } from "../history.ts";
 import { countChecked } from "./coverage.ts";
 import { check } from "./violation.ts";
 
@@ -25,6 +26,7 @@ interface Seen {
 export class StateChecks {
   /** By index; an entry is written once. */
   readonly ledger: AppliedCommands[] = [{ term: 0, data: new Uint8Array(0) }];
+  readonly newest: Newest = { revision: 1, compactRevision: 0 };
   /** The revision after each index: the same on all members. */
   readonly #revisions: number[] = [];
   readonly #hashes = new Map<number, number>();
@@ -83,6 +85,8 @@ export class StateChecks {
         `R19: ${name} is at revision ${revision} at index ${appliedIndex}, another was at ${known}`,
     );
     this.#revisions[appliedIndex] = revision;
+    this.newest.revision = Math.max(this.newest.revision, revision);
+    this.newest.compactRevision = Math.max(this.newest.compactRevision, compactRevision);
     const seen = this.#seen.get(name);
     if (seen === undefined) return;
     check(appliedIndex >= seen.appliedIndex, () => `R10: the applied index of ${name} fell`);

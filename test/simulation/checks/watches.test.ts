@@ -27,7 +27,7 @@ const events: WatchedEvent[] = model.ledger.map(({ revision, key, pair }) => ({
 }));
 
 const response = (kind: WatchedResponse["kind"], revision: number, some: WatchedEvent[] = []) => ({
-  ...{ kind, revision, events: some, isFragment: false, compactRevision: 0 },
+  ...{ kind, revision, events: some, isFragment: false, compactRevision: 0, compactedThen: 0 },
 });
 const created = response("created", 1);
 
@@ -99,6 +99,18 @@ test.each<[invariant: string, why: string, watch: Watched]>([
     "W6",
     "a cancellation for a compaction that did not happen",
     watched([created, { ...response("canceled", 5), compactRevision: 3 }]),
+  ],
+  ["W6", "a cancellation without a compaction", watched([created, response("canceled", 5)])],
+  [
+    "W6",
+    "a cancellation for a compaction before the watch",
+    watched(
+      [
+        response("created", 4),
+        { ...response("canceled", 5), compactRevision: 3, compactedThen: 3 },
+      ],
+      { from: 0 },
+    ),
   ],
   [
     "W8",

@@ -54,18 +54,13 @@ class WatchCheck {
 
   /** W6: a watch ends by itself only if what it is to deliver is gone. */
   #onCanceled(response: WatchedResponse): void {
-    const { compactRevision } = response;
-    if (compactRevision === 0) return;
+    const { compactRevision, compactedThen } = response;
+    countChecked("cancellations");
     const due = this.#peek()?.revision ?? Number.POSITIVE_INFINITY;
-    const from = Math.max(this.#watched.from, this.#lastRevision + 1);
+    const from = Math.max(this.#progressRevision, this.#lastRevision) + 1;
     const isGone = Math.min(due, from) < compactRevision;
     this.#check(isGone, "W6", "nothing that it still had to deliver is compacted", response);
-    this.#check(
-      compactRevision <= this.#model.compactRevision,
-      "W6",
-      "nobody compacted so much",
-      response,
-    );
+    this.#check(compactRevision <= compactedThen, "W6", "nobody compacted so much", response);
   }
 
   /** W7: nothing up to here is still to come. */
@@ -127,7 +122,7 @@ class WatchCheck {
     const { wantsBefore } = this.#watched;
     countChecked("events");
     const isMissing = event.before === null && due.before !== null;
-    const isGone = isMissing && event.revision <= this.#model.compactRevision;
+    const isGone = isMissing && event.revision <= response.compactedThen;
     const isBeforeRight = wantsBefore
       ? maybeExcuse("previousValues", isGone) || samePair(event.before, due.before)
       : event.before === null;

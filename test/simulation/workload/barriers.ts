@@ -49,6 +49,7 @@ async function meet(
     // Without a name, a restarted process is another party.
     party: options.by ?? app.processName,
     lease: opened.value,
+    startRevision: client.history.newest.revision,
     outcome: "unknown",
     generation: 0,
     isLast: false,

@@ -205,6 +205,7 @@ export async function runOperation(
   if (response === null) {
     operation.isRefused = REFUSALS.has(status.code) || !status.mayHaveReachedServer;
     operation.isCompacted = status.message.includes("compacted");
+    operation.compactedThen = client.history.newest.compactRevision;
   } else {
     operation.completedMs = client.nowMs;
     operation.revision = response.header?.revision ?? 0;

@@ -25,7 +25,7 @@ export class StreamWatches {
   }
 
   onResponse(response: WatchResponse): void {
-    const told = responseOf(response);
+    const told = responseOf(response, this.#client.history.newest.compactRevision);
     if (response.watchId !== ALL_WATCHES) {
       this.#watches.get(response.watchId)?.responses.push(told);
       return;
@@ -41,7 +41,7 @@ export function isCanceled({ responses }: Watched): boolean {
   return responses.at(-1)?.kind === "canceled";
 }
 
-function responseOf(response: WatchResponse): WatchedResponse {
+function responseOf(response: WatchResponse, compactedThen: number): WatchedResponse {
   const { created, canceled, events, fragment, compactRevision, header } = response;
   const kind = created
     ? "created"
@@ -55,6 +55,7 @@ function responseOf(response: WatchResponse): WatchedResponse {
     kind,
     isFragment: fragment,
     compactRevision,
+    compactedThen,
     events: events.map(eventOf),
   };
 }
