@@ -93,7 +93,11 @@ test.each<[invariant: string, why: string, watch: Watched]>([
   [
     "W9",
     "an event after the cancellation",
-    watched([created, response("canceled", 5), response("events", 5, events)]),
+    watched([
+      created,
+      { ...response("canceled", 5), compactRevision: 3, compactedThen: 3 },
+      response("events", 5, events),
+    ]),
   ],
   [
     "W6",
