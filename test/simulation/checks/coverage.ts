@@ -12,7 +12,7 @@ export const GUARANTEES = {
   realTime: "R17: operations are linearizable (operations)",
   registers: "M6: the same, by a search (operations)",
   events: "W1–W5: a watch delivers once and in order (events)",
-  cancellations: "W6: only a compaction cancels a watch (cancellations)",
+  cancellations: "W6: a member does not cancel a watch (watches)",
   previousValues: "W8: an event has the previous value (events)",
   expiries: "L1: no lease expires early (expiries)",
   renewals: "L4: an ended lease is not renewed (renewals)",

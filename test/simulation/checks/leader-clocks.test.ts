@@ -20,3 +20,9 @@ test("a member's fast clock counts only while it leads", () => {
   expect(clocks.longestMs(1_100, 1_900)).toBe(1_630);
   expect(clocks.longestMs(2_100, 2_900)).toBe(800);
 });
+
+test("a slow leader counts less than the interval", () => {
+  const clocks = new LeaderClocks(() => 0);
+  clocks.onRole({ clockRate: 0.5, jumpClock() {} }, true);
+  expect(clocks.longestMs(0, 1_000)).toBe(500);
+});

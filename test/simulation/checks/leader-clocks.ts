@@ -27,18 +27,24 @@ export class LeaderClocks {
     if (isLeader && !wasLeader) leaderships.push({ fromMs: this.#nowMs(), toMs: Infinity });
   }
 
-  /** The length of an interval, plus what the clocks of its leaders gained while they led. */
+  /** The most time that the leaders can have counted in an interval. */
   longestMs(fromMs: number, toMs: number): number {
-    let totalMs = toMs - fromMs;
+    const rates: number[] = [];
+    let gainedMs = 0;
+    let jumpedMs = 0;
     for (const [{ clockRate }, { leaderships, jumps }] of this.#timelines) {
       for (const leadership of leaderships) {
         const startMs = Math.max(fromMs, leadership.fromMs);
         const endMs = Math.min(toMs, leadership.toMs);
-        totalMs += Math.max(0, endMs - startMs) * Math.max(0, clockRate - 1);
-        for (const { atMs, byMs } of jumps) if (atMs >= startMs && atMs <= endMs) totalMs += byMs;
+        if (endMs < startMs) continue;
+        rates.push(clockRate);
+        // A slow leader that is already deposed takes no time from its successor.
+        gainedMs += (endMs - startMs) * Math.max(0, clockRate - 1);
+        for (const { atMs, byMs } of jumps) if (atMs >= startMs && atMs <= endMs) jumpedMs += byMs;
       }
     }
-    return totalMs;
+    const lengthMs = toMs - fromMs;
+    return Math.min(lengthMs + gainedMs, lengthMs * Math.max(0, ...rates)) + jumpedMs;
   }
 
   #follow(member: Clocked): Timeline {

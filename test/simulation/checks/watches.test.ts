@@ -125,3 +125,12 @@ test.each<[invariant: string, why: string, watch: Watched]>([
 ])("%s: %s", (invariant, _why, watch) => {
   expect(() => checkWatches([watch], model)).toThrow(invariant);
 });
+
+test("W8: only a compaction before the response excuses a missing previous pair", () => {
+  const check = (compactedThen: number) => () => {
+    const responses = [created, { ...response("events", 5, events), compactedThen }];
+    checkWatches([watched(responses, { wantsBefore: true })], model);
+  };
+  expect(check(5)).not.toThrow();
+  expect(check(3)).toThrow("W8");
+});

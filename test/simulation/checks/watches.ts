@@ -44,6 +44,7 @@ class WatchCheck {
       } else if (response.kind === "progress") this.#onProgress(response);
       else this.#onEvents(response);
     }
+    if (stage !== "waiting") maybeExcuse("cancellations", stage === "canceled");
   }
 
   #begin({ revision }: WatchedResponse): void {
@@ -55,7 +56,6 @@ class WatchCheck {
   /** W6: a watch ends by itself only if what it is to deliver is gone. */
   #onCanceled(response: WatchedResponse): void {
     const { compactRevision, compactedThen } = response;
-    countChecked("cancellations");
     const due = this.#peek()?.revision ?? Number.POSITIVE_INFINITY;
     const from = Math.max(this.#progressRevision, this.#lastRevision) + 1;
     const isGone = Math.min(due, from) < compactRevision;
