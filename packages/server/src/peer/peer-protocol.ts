@@ -55,6 +55,8 @@ export const PeerHeader = {
   clusterId: "conclave-cluster-id",
   /** The identity of the caller's cluster, once it has one. Releases up to 0.9.0 send none. */
   identity: "conclave-identity",
+  /** Present if that identity may be damaged, and the caller knew the receiver before this start. */
+  unverifiedIdentity: "conclave-identity-unverified",
   from: "conclave-from",
   to: "conclave-to",
   version: "conclave-peer-version",

@@ -86,6 +86,7 @@ function peerPort() {
       openLinks,
       traffic: new PeerTraffics(),
       identity: () => null,
+      toleratesOtherIdentity: () => false,
       removedMembers: () => removed,
       onLink: (from, caller) => seen.push({ from, ...caller }),
       checkIntroduction: async () => null,

@@ -73,6 +73,8 @@ interface PeerServiceMember {
     removedMembers(): ReadonlySet<MemberId>;
     /** The identity of this member's cluster, once it has one. */
     identity(): bigint | null;
+    /** Whether damage can explain that this start of a peer states another identity. */
+    toleratesOtherIdentity(from: MemberId, boot: bigint | null, isUnverified: boolean): boolean;
     /** An accepted peer opened its link. */
     onLink(from: MemberId, caller: LinkCaller): void;
     /** Whether the calls of this start of a peer may be served. */
@@ -160,7 +162,7 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
     // The answer to an introduction stops a member that has lost its data.
     if (typeof from === "object" || path === PeerPath.introduce) return from;
     const identity = identityOf(metadata);
-    const refusal = foreignRefusal(from, identity, peers.identity());
+    const refusal = foreignRefusal(from, identity, metadata, peers);
     if (refusal !== null) return refusal;
     return OPEN_PATHS.has(path) || peers.admits(from, bootOf(metadata), identity !== null)
       ? from
@@ -349,8 +351,16 @@ function ownText({ id, membership }: PeerServiceMember): string {
 }
 
 /** A member that has outlived its cluster has valid ids, and does not introduce itself again. */
-function foreignRefusal(from: MemberId, stated: bigint | null, own: bigint | null): Refusal | null {
+function foreignRefusal(
+  from: MemberId,
+  stated: bigint | null,
+  metadata: Metadata,
+  peers: PeerServiceMember["peers"],
+): Refusal | null {
+  const own = peers.identity();
   if (stated === null || own === null || stated === own) return null;
+  const isUnverified = metadata.get(PeerHeader.unverifiedIdentity) !== undefined;
+  if (peers.toleratesOtherIdentity(from, bootOf(metadata), isUnverified)) return null;
   return {
     code: Status.PERMISSION_DENIED,
     reason: `cluster identity mismatch: ${formatId(from)} belongs to ${formatId(stated)}, but its peer belongs to ${formatId(own)}: two clusters were formed with the same settings; stop the members of one, or replace the member if it is the only one that differs`,
@@ -491,7 +501,7 @@ function linkHandler(
     ...IGNORING,
     onMessage: (received, isOwned) => {
       // This member may have got its identity after the link was opened.
-      const refusal = foreignRefusal(from, identity, peers.identity());
+      const refusal = foreignRefusal(from, identity, stream.metadata, peers);
       if (refusal !== null) {
         openLinks.delete(stream);
         return stream.end(refusal.code, refusal.reason);

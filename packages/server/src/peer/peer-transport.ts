@@ -32,6 +32,8 @@ interface PeerTransportOptions {
   readonly clusterId: bigint;
   /** The identity of the cluster, once it has one. */
   readonly identity?: () => bigint | null;
+  /** See `PeerHeader.unverifiedIdentity`. */
+  readonly isIdentityUnverifiedFor?: (to: MemberId) => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
   /** A member's name; empty if unknown. */
@@ -221,6 +223,7 @@ export class PeerTransport {
     return {
       ...(boot === null ? {} : { [PeerHeader.boot]: formatId(boot) }),
       ...(this.#identity === null ? {} : { [PeerHeader.identity]: formatId(this.#identity) }),
+      ...(this.#o.isIdentityUnverifiedFor?.(to) ? { [PeerHeader.unverifiedIdentity]: "1" } : {}),
       [PeerHeader.clusterId]: formatId(this.#o.clusterId),
       [PeerHeader.from]: formatId(this.#o.self),
       [PeerHeader.to]: formatId(to),

@@ -265,6 +265,11 @@ export class KnownPeers {
     return count >= UNINTRODUCED.hearingsMin;
   }
 
+  /** Whether this is the latest start of the member that was approved here. */
+  hasApproved(member: MemberId, boot: bigint | null): boolean {
+    return this.#known.get(member)?.nonce === boot;
+  }
+
   /** Whether the member ever introduced itself to this one. */
   has(member: MemberId): boolean {
     return this.#known.has(member);

@@ -237,6 +237,22 @@ export class Peers {
     return this.#state.machine.identity?.id ?? null;
   }
 
+  /**
+   * An identity that was loaded without a digest may be damaged, and the member is then repaired
+   * only if it can be compared with the others. The directories must show that both members
+   * belonged to one cluster before that start.
+   * @param isUnverified the peer's own {@link #isIdentityUnverifiedFor}
+   */
+  toleratesOtherIdentity(from: MemberId, boot: bigint | null, isUnverified: boolean): boolean {
+    const mayBeDamaged = isUnverified || this.#isIdentityUnverifiedFor(from);
+    return mayBeDamaged && this.#known.hasApproved(from, boot);
+  }
+
+  #isIdentityUnverifiedFor(peer: MemberId): boolean {
+    const lacksDigest = !this.#startedEmpty && !this.#state.machine.hasStoredDigest;
+    return lacksDigest && this.#known.wasKnownAtStart(peer);
+  }
+
   removedMembers(): ReadonlySet<MemberId> {
     return this.#state.machine.removedMembers();
   }
@@ -313,7 +329,7 @@ export class Peers {
    */
   #awaitsApprovalOf(peer: MemberId, hasIdentity: boolean): boolean {
     if (this.#isApprovedBy(peer)) return false;
-    // A peer that states another identity has already been refused.
+    // A peer of a cluster with another identity has already been refused.
     const hasSameIdentity = hasIdentity && this.identity() !== null;
     return this.#startedEmpty || !(hasSameIdentity || this.#known.wasKnownAtStart(peer));
   }
@@ -358,6 +374,7 @@ export class Peers {
       self: id,
       clusterId,
       identity: () => this.identity(),
+      isIdentityUnverifiedFor: (peer) => this.#isIdentityUnverifiedFor(peer),
       clock,
       logger: this.logger,
       nameOf,
