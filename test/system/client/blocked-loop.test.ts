@@ -29,6 +29,17 @@ const WITHOUT_WORKERS = `
   import { syncBuiltinESMExports } from "node:module";
   threads.Worker = undefined;
   syncBuiltinESMExports();`;
+/** A thread that gets no CPU time for a minute. */
+const WITH_SLOW_WORKERS = `
+  import threads from "node:worker_threads";
+  import { syncBuiltinESMExports } from "node:module";
+  const pause = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60000);";
+  threads.Worker = class extends threads.Worker {
+    constructor(script, options) {
+      super(pause + script, options);
+    }
+  };
+  syncBuiltinESMExports();`;
 
 describeEachServer(
   "a process that blocks its event loop",
@@ -71,6 +82,14 @@ describeEachServer(
     test("gets the lock of Redlock's using although no worker can start", async () => {
       const flags = ["--import", `data:text/javascript,${encodeURIComponent(WITHOUT_WORKERS)}`];
       await using holder = start("redlock", SHORTEST_SESSION, 0, flags);
+      await holder.waitForOutput(/using is lost/);
+      expect(holder.stdout).toBe("using is lost: false, other is lost: false\n");
+    });
+
+    test("runs the routine of Redlock's using without waiting for its worker", async () => {
+      const flags = ["--import", `data:text/javascript,${encodeURIComponent(WITH_SLOW_WORKERS)}`];
+      // A third of this TTL is longer than the test.
+      await using holder = start("redlock", { ...MAIN, ttl: "5m" }, 0, flags);
       await holder.waitForOutput(/using is lost/);
       expect(holder.stdout).toBe("using is lost: false, other is lost: false\n");
     });

@@ -127,58 +127,49 @@ export const BEAT_EVERY_MS = 100;
  * forever (failure mode 18), and a busy main thread does not lose them immediately (failure mode 19).
  */
 export class KeepAliveWorker {
+  /** Rejects with the error that prevented the thread from starting. */
+  readonly started: Promise<void>;
   readonly #worker: Worker;
   readonly #clock: Clock;
-  readonly #heartbeat: Heartbeat;
+  readonly #heartbeat = new Heartbeat();
   readonly #kept = new Map<bigint, WorkerKeepAlive>();
   #lastBeatMs = 0;
   #nextBeat: Timer | null = null;
+  #hasStarted = false;
   #isDown = false;
   readonly #tokens: TokenRefresher | undefined;
 
-  private constructor(
-    worker: Worker,
-    clock: Clock,
-    heartbeat: Heartbeat,
-    tokens: TokenRefresher | undefined,
-  ) {
-    this.#worker = worker;
-    this.#clock = clock;
-    this.#heartbeat = heartbeat;
-    this.#tokens = tokens;
-    worker.on("message", (report: WorkerReport) => this.#onReport(report));
-    worker.on("exit", () => this.#onExit());
-  }
-
   /**
+   * Starts the thread. Leases can be kept at once: it reads the requests when it has started, even
+   * if this thread is blocked by then.
    * @param isBackup whether the program has not asked for the thread, and so does not expect the
    * modules that `NODE_OPTIONS` preloads to run again
-   * @throws the error that prevented the thread from starting
+   * @throws if there are no threads
    */
-  static start(
-    clock: Clock,
-    { endpoints, tls, tokens }: WorkerConnection,
-    isBackup = false,
-  ): Promise<KeepAliveWorker> {
-    const heartbeat = new Heartbeat();
+  constructor(clock: Clock, { endpoints, tls, tokens }: WorkerConnection, isBackup = false) {
     const token = tokens?.token ?? "";
-    const workerData: WorkerStart = { endpoints, tls, token, heartbeat: heartbeat.buffer };
+    const workerData: WorkerStart = { endpoints, tls, token, heartbeat: this.#heartbeat.buffer };
     // The process's flags may preload modules that this thread does not need, or cannot load.
     const options = { eval: true, name: "conclave-keep-alive", workerData, execArgv: [] };
-    return new Promise((resolve, reject) => {
-      // Deno would ask for the permission to read the environment.
-      const hasFlags = isBackup && !process.versions.deno && process.env.NODE_OPTIONS;
-      const env = hasFlags ? { env: { ...process.env, NODE_OPTIONS: "" } } : {};
-      const worker = new Worker(script, { ...options, ...env });
-      worker.unref();
-      const stopFollowing = tokens?.follow(() =>
-        worker.postMessage({ kind: "token", token: tokens.token } satisfies WorkerRequest),
-      );
-      worker.once("exit", () => stopFollowing?.());
+    // Deno would ask for the permission to read the environment.
+    const hasFlags = isBackup && !process.versions.deno && process.env.NODE_OPTIONS;
+    const env = hasFlags ? { env: { ...process.env, NODE_OPTIONS: "" } } : {};
+    const worker = new Worker(script, { ...options, ...env });
+    worker.unref();
+    this.#worker = worker;
+    this.#clock = clock;
+    this.#tokens = tokens;
+    const stopFollowing = tokens?.follow(() => this.#post({ kind: "token", token: tokens.token }));
+    worker.on("message", (report: WorkerReport) => this.#onReport(report));
+    worker.once("exit", () => {
+      stopFollowing?.();
+      this.#onExit();
+    });
+    this.started = new Promise((resolve, reject) => {
       // Without a listener, an error in the thread would crash the process. After startup, the "exit" event is sufficient.
       worker.on("error", reject);
       worker.once("exit", () => reject(new Error("the worker thread exited")));
-      worker.once("message", () => resolve(new KeepAliveWorker(worker, clock, heartbeat, tokens)));
+      worker.once("message", () => resolve());
     });
   }
 
@@ -242,6 +233,7 @@ export class KeepAliveWorker {
   }
 
   #onReport(report: WorkerReport): void {
+    if (report.kind === "ready") this.#hasStarted = true;
     // The next call reports the failure.
     if (report.kind === "refused") this.#tokens?.replace(report.token).catch(() => {});
     const kept = "leaseId" in report ? this.#kept.get(report.leaseId) : undefined;
@@ -255,10 +247,8 @@ export class KeepAliveWorker {
   #onExit(): void {
     if (this.#isDown) return;
     this.#isDown = true;
-    warn(
-      "CONCLAVE_KEEPALIVE_WORKER",
-      "the keep-alive worker exited; the main thread now renews the leases",
-    );
+    const message = "the keep-alive worker exited; the main thread now renews the leases";
+    if (this.#hasStarted) warn("CONCLAVE_KEEPALIVE_WORKER", message);
     for (const kept of this.#kept.values()) kept.onWorkerDown();
   }
 }

@@ -1,6 +1,5 @@
 import { must } from "../arguments/arguments.ts";
 import { onAbort, pause } from "../async/abort.ts";
-import { lasts } from "../async/async-stack.ts";
 import { ConclaveError, type LossReason } from "../errors/errors.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { closedError, type Transport } from "../transport/transport.ts";
@@ -10,7 +9,7 @@ import type { StartKeepAlive } from "./keep-alive.ts";
 import { KeepAliveWorker } from "./keep-alive-worker.ts";
 import { revokeLease } from "./leases.ts";
 import { Recovery } from "./recovery.ts";
-import { RENEW_AFTER_TTL_PART, Renewer } from "./renewer.ts";
+import { Renewer } from "./renewer.ts";
 import { Session, type SessionParts } from "./session.ts";
 import type { ResolvedSessionOptions } from "./session-options.ts";
 import type { WorkerConnection } from "./shared-cells.ts";
@@ -21,9 +20,10 @@ class KeepAlives {
   readonly #runtime: Runtime;
   readonly #connection: WorkerConnection | null;
   #worker: Promise<KeepAliveWorker> | null = null;
-  /** The start of a second worker for backups, which is not repeated if it fails. Never rejects. */
-  #backupStart: Promise<unknown> | null = null;
+  /** A second worker, for sessions that the main thread renews too. */
   #backup: KeepAliveWorker | null = null;
+  /** Its start is not repeated if it fails. */
+  #hasBackupFailed = false;
   #isClosed = false;
 
   /** `connection` holds the worker's connection options. It is null with a custom transport. */
@@ -42,22 +42,30 @@ class KeepAlives {
       (worker: KeepAliveWorker, substitute: StartKeepAlive): StartKeepAlive =>
       (lease, listener) =>
         worker.keep(lease, listener, options, substitute, this.#transport.restores.mark);
-    const backup = options.hasBackup ? await this.#backupWorker(options) : null;
+    const backup = options.hasBackup ? this.#backupWorker() : null;
     const startBackup = backup && startIn(backup, () => NO_KEEP_ALIVE);
     if (startBackup !== null) return backedUp(startHere, startBackup);
     if (options.keepalive === "main") return startHere;
     return startIn(await this.#startedWorker(), startHere);
   }
 
-  /** @returns null if no worker can be started, or none has started when a renewal is due */
-  async #backupWorker({ ttlMs }: ResolvedSessionOptions): Promise<KeepAliveWorker | null> {
-    if (this.#connection === null) return null;
-    if (this.#backup?.isDown) this.#backup = this.#backupStart = null;
-    const start = async (): Promise<void> => {
-      this.#backup = await this.#startWorker(true);
+  /**
+   * Its start is not awaited, because on a busy machine that would use up the new lease.
+   * @returns null if no worker can be started
+   */
+  #backupWorker(): KeepAliveWorker | null {
+    if (this.#connection === null || this.#isClosed || this.#hasBackupFailed) return null;
+    if (this.#backup?.isDown === false) return this.#backup;
+    const onFailed = (): null => {
+      this.#hasBackupFailed = true;
+      return null;
     };
-    this.#backupStart ??= lasts(this.#transport.activeClock, start(), ttlMs * RENEW_AFTER_TTL_PART);
-    await this.#backupStart;
+    try {
+      this.#backup = new KeepAliveWorker(this.#runtime.clock, this.#connection, true);
+    } catch {
+      return onFailed();
+    }
+    this.#backup.started.catch(onFailed);
     return this.#backup;
   }
 
@@ -81,11 +89,12 @@ class KeepAlives {
     return this.#startedWorker();
   }
 
-  async #startWorker(isBackup = false): Promise<KeepAliveWorker> {
+  async #startWorker(): Promise<KeepAliveWorker> {
     if (this.#connection === null) {
       throw new TypeError('session.keepalive: "worker" requires the default transport');
     }
-    const worker = await KeepAliveWorker.start(this.#runtime.clock, this.#connection, isBackup);
+    const worker = new KeepAliveWorker(this.#runtime.clock, this.#connection);
+    await worker.started;
     if (this.#isClosed) worker.close();
     return worker;
   }
