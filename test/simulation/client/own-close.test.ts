@@ -66,6 +66,25 @@ describe.each([
     });
   });
 
+  test("from elsewhere waits for a job that races its work against it", async () => {
+    await simulate(ONE_MEMBER, async (sim) => {
+      const client = sim.client();
+      const events: string[] = [];
+      const shutDown = async (): Promise<void> => {
+        await sim.sleep("1s");
+        await started.close();
+        events.push("closed");
+      };
+      const shutdown = shutDown();
+      const started = await start(client, 1, async () => {
+        await Promise.race([client.sleep("3s"), shutdown]);
+        events.push("ended");
+      });
+      await sim.sleep("5s");
+      expect(events).toEqual(["ended", "closed"]);
+    });
+  });
+
   test("waits for the other jobs, except those that await it too", async () => {
     await simulate(ONE_MEMBER, async (sim) => {
       const client = sim.client();

@@ -83,7 +83,8 @@ export class RunningJobs {
   }
 
   /**
-   * Waits for `ended`. If a job awaits the caller, it waits only for jobs that await no `close`.
+   * Waits for `ended`. If a job has started the call, and a job awaits it, it waits only for jobs
+   * that await no `close`.
    * @param ended resolves when the schedule or the worker has ended, with all its jobs
    */
   async untilClosed(ended: Promise<void>): Promise<void> {
@@ -95,10 +96,11 @@ export class RunningJobs {
     while (this.#jobs.size > 0 && (await lasts(clock, ended, delayMs))) {
       const names = functionsOnStack();
       const awaiting = this.#find(({ marker }) => names.includes(marker.name));
-      if (awaiting !== undefined) {
+      // A job may race its work against a `close` from elsewhere, which must wait for that work.
+      if (awaiting !== undefined && starter !== undefined) {
         awaiting.hasAwaitedClose = true;
         if ([...this.#jobs].every(({ hasAwaitedClose }) => hasAwaitedClose)) return;
-      } else if (starter?.callback && this.#clock.nowMs() >= warnAtMs) this.#warn();
+      } else if ((awaiting ?? starter)?.callback && this.#clock.nowMs() >= warnAtMs) this.#warn();
       delayMs = Math.min(INSPECT_MS.max, 2 * delayMs);
       clock = this.#idleClock;
     }
@@ -110,7 +112,7 @@ export class RunningJobs {
   }
 
   #warn(): void {
-    const message = `close() of ${this.#subject} is waiting for the job that called it. If that job also waits for close(), neither will end: await the call directly, or do not wait for it`;
+    const message = `close() of ${this.#subject} is waiting for a job that has called or awaited it. If that job waits for close(), neither will end: make the call in the job and await it directly, or do not wait for it`;
     warn(this.#code, message, { owner: this });
   }
 }
