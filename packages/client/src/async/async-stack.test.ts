@@ -4,13 +4,16 @@
 import { expect, test, vi } from "vitest";
 import { functionsOnStack } from "./async-stack.ts";
 
-test("a frozen Error, as with --frozen-intrinsics, hides the stack without an exception", () => {
-  const caller = () => functionsOnStack();
-  expect(caller()).toContain("caller");
-  vi.stubGlobal("Error", Object.freeze(class extends Error {}));
-  try {
-    expect(caller()).toEqual([]);
-  } finally {
-    vi.unstubAllGlobals();
-  }
-});
+test.each([false, true])(
+  "names the functions that await the caller (Error is frozen, as with --frozen-intrinsics: %s)",
+  async (isFrozen) => {
+    const inspect = async (): Promise<readonly string[]> => {
+      await Promise.resolve();
+      return functionsOnStack();
+    };
+    const receiver = { "conclave holds 1": async () => await inspect() };
+    if (isFrozen) vi.stubGlobal("Error", Object.freeze(class extends Error {}));
+    const names = await receiver["conclave holds 1"]().finally(() => vi.unstubAllGlobals());
+    expect(names).toEqual(expect.arrayContaining(["inspect", "conclave holds 1"]));
+  },
+);

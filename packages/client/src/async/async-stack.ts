@@ -28,6 +28,12 @@ function namesOf(_: Error, sites: readonly NodeJS.CallSite[]): string[] {
   return sites.map((site) => site.getFunctionName() ?? "");
 }
 
+/** Parses lines such as `at async Receiver.name (file:1:2)`. */
+function namesInText(stack: string): string[] {
+  const frames = stack.matchAll(/^\s+at (?:async )?(?:\w+\.)?(.+?) (?:\[as \w+\] )?\(/gm);
+  return Array.from(frames, ([, name]) => name!);
+}
+
 /** Requires: the caller has resumed from an `await`, or its synchronous callers are included. */
 export function functionsOnStack(): readonly string[] {
   const { stackTraceLimit, prepareStackTrace } = Error;
@@ -35,8 +41,9 @@ export function functionsOnStack(): readonly string[] {
   try {
     // An assignment would throw if they are read-only, as with --frozen-intrinsics.
     Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
-    if (!Reflect.set(Error, "prepareStackTrace", namesOf)) return [];
+    Reflect.set(Error, "prepareStackTrace", namesOf);
     Error.captureStackTrace(probe);
+    if (typeof probe.stack === "string") return namesInText(probe.stack);
     return Array.isArray(probe.stack) ? probe.stack : [];
   } finally {
     Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
