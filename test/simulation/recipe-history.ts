@@ -14,6 +14,8 @@ export interface BarrierCall {
   readonly lease: bigint;
   /** The newest revision when it began. */
   readonly startRevision: number;
+  /** The newest revision when it ended. */
+  endRevision: number;
   outcome: "applied" | "not-applied" | "unknown";
   /** 0 unless it passed. */
   generation: number;

@@ -145,7 +145,7 @@ export class Run {
       const open = this.#clients.filter((client) => !client.isDone).map(({ name }) => name);
       throw new Violation(`V1: after healing, calls of ${open} do not end`);
     }
-    countChecked("recovery", this.#clients.length);
+    countChecked("endedCalls", this.#clients.length);
   }
 
   /**

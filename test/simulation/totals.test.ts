@@ -11,6 +11,9 @@ import { Totals } from "./totals.ts";
 const SEEDS = 1_000;
 const everywhere = (names: readonly string[], count: number): Record<string, number> =>
   Object.fromEntries(names.map((name) => [name, count]));
+const CHECKED = Object.fromEntries(
+  Object.keys(GUARANTEES).map((name) => [name, { checked: 9, excused: 1 }]),
+);
 
 /** A thousand times the same run. */
 function totalsOf(changes: Partial<RunReport>): Totals {
@@ -32,7 +35,7 @@ function totalsOf(changes: Partial<RunReport>): Totals {
     faultScript: [],
     virtualMs: 1,
     probes: Object.keys(PROBES) as ProbeName[],
-    coverage: {},
+    coverage: CHECKED,
     states: [1],
     ...changes,
   };
@@ -46,12 +49,9 @@ test("coverage is complete when every fault, state and failpoint was reached", (
 });
 
 test("reports a guarantee that was never checked, and too many excused holds", () => {
-  const all = Object.fromEntries(
-    Object.keys(GUARANTEES).map((name) => [name, { checked: 9, excused: 1 }]),
-  );
-  expect(totalsOf({ coverage: all }).unchecked).toEqual([]);
+  expect(totalsOf({}).unchecked).toEqual([]);
   const coverage = {
-    ...all,
+    ...CHECKED,
     overlap: { checked: 8, excused: 1 },
     latches: { checked: 0, excused: 5 },
   };
@@ -63,6 +63,7 @@ test("seeds beyond the first ones run only while coverage is incomplete", () => 
   expect([...totalsOf({}).seedsToRun(range, [3, 7, SEEDS])]).toEqual([3, 7]);
   const others = range.filter((seed) => seed !== 7);
   expect([...totalsOf({ probes: [] }).seedsToRun(range, [7])]).toEqual([7, ...others]);
+  expect([...totalsOf({ coverage: {} }).seedsToRun(range, [7])]).toEqual([7, ...others]);
 });
 
 test("reports too few pairs of failpoint and action, and lists an unused pair as the rarest", () => {

@@ -18,10 +18,10 @@ const PAIRS_PER_THOUSAND = 200;
 const RAREST_MAX = 10;
 /** Fewer seeds may by chance never draw one of the workloads. */
 export const BATCH_SEEDS_MIN = 40;
-/** Real processes check the first two. The last is rare, and has the minimum of its fault. */
-const OPTIONAL: readonly Guarantee[] = ["members", "restores", "secondCluster"];
+/** Only the runs with real processes check these. */
+const NOT_SIMULATED: readonly Guarantee[] = ["members", "recovery", "restores"];
 const SIMULATED = (Object.keys(GUARANTEES) as Guarantee[]).filter(
-  (each) => !OPTIONAL.includes(each),
+  (each) => !NOT_SIMULATED.includes(each),
 );
 const YEAR_MS = 365.25 * 24 * 3600 * 1000;
 
@@ -96,14 +96,16 @@ export class Totals {
   }
 
   /**
-   * The seeds of `range` that are in `first`, and then the others while something is {@link missing}. Totals only grow, so the seeds that
-   * are left out could not change that verdict.
+   * The seeds of `range` that are in `first`, and then the others while something is
+   * {@link missing} or {@link unchecked}.
    */
   *seedsToRun(range: readonly number[], first: readonly number[]): Generator<number> {
     const chosen = new Set(first);
     yield* range.filter((seed) => chosen.has(seed));
     for (const seed of range) {
-      if (!chosen.has(seed) && this.missing(range.length).length > 0) yield seed;
+      if (chosen.has(seed)) continue;
+      const isUnchecked = range.length >= BATCH_SEEDS_MIN && this.unchecked.length > 0;
+      if (isUnchecked || this.missing(range.length).length > 0) yield seed;
     }
   }
 

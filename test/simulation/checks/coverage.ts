@@ -6,7 +6,7 @@ export const GUARANTEES = {
   durability: "R18: a restart keeps the durable log (entries)",
   equalStates: "R19: members have equal states (comparisons)",
   members: "R13: members list exactly the running members (members)",
-  secondCluster: "a survivor takes nothing from a second cluster (survivors)",
+  secondCluster: "R21: a survivor takes nothing from a second cluster (survivors)",
   model: "M1, M2: revisions and keys follow the model (revisions)",
   responses: "R16, M3: a response matches the log (responses)",
   realTime: "R17: operations are linearizable (operations)",
@@ -34,6 +34,7 @@ export const GUARANTEES = {
   outcomes: "O2: a reported outcome is true (calls)",
   permissions: "U1: a user stays within its prefix (requests)",
   waits: "V1: a wait survives the faults (waits)",
+  endedCalls: "V1: calls end after the faults (clients)",
   recovery: "V1: a majority serves its clients (clients)",
   restores: "a restore keeps the keys, and raises the fences (keys)",
 } as const;

@@ -15,6 +15,8 @@ export class LiveChecks implements Observer {
   readonly clocks: LeaderClocks;
   readonly probes = new Probes();
   readonly #shapes: ClusterShapes;
+  /** The highest term of which a member has applied an entry. */
+  #committedTerm = 0;
 
   constructor(cluster: Cluster) {
     this.raft = new RaftChecks();
@@ -67,7 +69,10 @@ export class LiveChecks implements Observer {
     for (const member of cluster.members) {
       const raft: Raft | undefined = member.node?.consensus.raft;
       if (raft !== undefined && this.raft.look(member, raft)) hasMoved = true;
-      this.clocks.onRole(member, raft?.role === "leader");
+      const appliedTerm = member.node?.state.machine.appliedTerm ?? 0;
+      this.#committedTerm = Math.max(this.#committedTerm, appliedTerm);
+      // A deposed leader can end no lease once a later term has committed an entry.
+      this.clocks.onRole(member, raft?.role === "leader" && raft.term >= this.#committedTerm);
     }
     if (hasMoved || this.#shapes.isMemberCountNew(cluster)) this.#shapes.look(cluster);
   }

@@ -7,6 +7,8 @@ import { ReferenceModel } from "../../../packages/state-machine/src/testing/refe
 import { type BarrierCall, RecipeHistory } from "../recipe-history.ts";
 import { ACCOUNTS, BARRIER, checkRecipes, LAST_TRANSFER, PARTIES } from "./recipes.ts";
 
+const ALL_ALONG = { startRevision: 1, endRevision: Infinity };
+
 function emptyRun() {
   const [model, history] = [new ReferenceModel(), new RecipeHistory()];
   for (const lease of [1n, 2n, 3n]) model.grant(lease, 60);
@@ -38,7 +40,7 @@ test.each<[string, Partial<BarrierCall>]>([
     const lease = BigInt(at + 1);
     put(`${BARRIER}/${party}`, "", lease);
     const passed = { outcome: "applied", generation: 1, insideMs: 10 * at, leftMs: 30 } as const;
-    history.barrierCalls.push({ party, lease, startRevision: 1, isLast: at === 2, ...passed });
+    history.barrierCalls.push({ party, lease, ...ALL_ALONG, isLast: at === 2, ...passed });
   }
   put(
     `${BARRIER}/rounds`,
@@ -51,7 +53,7 @@ test.each<[string, Partial<BarrierCall>]>([
 
 test("a surplus party is not counted because it shares the lease of the others", () => {
   const { model, history, put, check } = emptyRun();
-  const common = { lease: 1n, startRevision: 1, isLast: false, insideMs: 0, leftMs: Infinity };
+  const common = { lease: 1n, ...ALL_ALONG, isLast: false, insideMs: 0, leftMs: Infinity };
   for (const party of PARTIES) {
     put(`${BARRIER}/by:${party}:1`, "", 1n);
     history.barrierCalls.push({ ...common, party, outcome: "applied", generation: 1 });
@@ -64,6 +66,26 @@ test("a surplus party is not counted because it shares the lease of the others",
   check();
   Object.assign(late, { outcome: "applied", generation: 1 });
   expect(check).toThrow("B2: party late passed generation 1, which did not count it");
+});
+
+test("a call that ended in an earlier round does not excuse a wrong outcome", () => {
+  const { model, history, put, check } = emptyRun();
+  const endRound = (generation: number, tripped: boolean): void =>
+    put(`${BARRIER}/rounds`, JSON.stringify([{ generation, upTo: model.revision, tripped }]));
+  const common = { lease: 1n, ...ALL_ALONG, isLast: false, insideMs: 0, leftMs: Infinity };
+  put(`${BARRIER}/by:a:0`, "", 1n);
+  const earlier: BarrierCall = { ...common, party: "a", outcome: "unknown", generation: 0 };
+  earlier.endRevision = model.revision;
+  endRound(1, false);
+  for (const party of PARTIES) {
+    put(`${BARRIER}/by:${party}:1`, "", 1n);
+    history.barrierCalls.push({ ...common, party, outcome: "applied", generation: 2 });
+  }
+  endRound(2, true);
+  history.barrierCalls.push(earlier);
+  check();
+  Object.assign(history.barrierCalls[0]!, { outcome: "not-applied", generation: 0 });
+  expect(check).toThrow("B2: generation 2 counted a party");
 });
 
 test("a transfer that changes the total is reported", () => {

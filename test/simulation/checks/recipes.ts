@@ -49,13 +49,18 @@ interface Arrival {
   /** The name in its key. Only parties with names share a lease. */
   readonly by: string | undefined;
   readonly createRevision: number;
+  /** When the previous round ended. A call writes its key only if it has read that revision. */
+  readonly roundRevision: number;
 }
 
 /** Whether the call can have written one of these keys. */
 function isAmong(call: BarrierCall, arrivals: readonly Arrival[]): boolean {
   return arrivals.some(
-    ({ lease, by = call.party, createRevision }) =>
-      lease === call.lease && by === call.party && createRevision > call.startRevision,
+    ({ lease, by = call.party, createRevision, roundRevision }) =>
+      lease === call.lease &&
+      by === call.party &&
+      createRevision > call.startRevision &&
+      roundRevision <= call.endRevision,
   );
 }
 
@@ -63,6 +68,7 @@ function isAmong(call: BarrierCall, arrivals: readonly Arrival[]): boolean {
 function countedArrivals(model: ReferenceModel): ReadonlyMap<number, readonly Arrival[]> {
   const counted = new Map<number, readonly Arrival[]>();
   let after = 0;
+  const roundRevisions: number[] = [];
   for (const { key, pair } of model.ledger) {
     if (pair === null || !key.endsWith(`${BARRIER}/rounds`)) continue;
     const { generation, upTo, tripped } = JSON.parse(pair.value).at(-1);
@@ -72,9 +78,11 @@ function countedArrivals(model: ReferenceModel): ReadonlyMap<number, readonly Ar
         lease: each.lease,
         by: /\/by:([^:]+):/.exec(each.key)?.[1],
         createRevision: each.create,
+        roundRevision: roundRevisions.findLast((revision) => revision < each.create) ?? 0,
       }));
     if (tripped) counted.set(generation, arrivals);
     after = upTo;
+    roundRevisions.push(pair.mod);
   }
   return counted;
 }

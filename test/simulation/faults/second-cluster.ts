@@ -89,7 +89,7 @@ function watchReturn(
     const follows = raft.leader !== 0n && (raft.leader !== leader || raft.term !== term) && !isOwn;
     const hasForeignTerm = raft.term !== term && raft.vote !== raft.id;
     if (!survivor.isUp || follows || hasForeignTerm || hasForeignEntry(raft)) {
-      throw new Violation(`${survivor.name} was changed by a message of another cluster`);
+      throw new Violation(`R21: ${survivor.name} was changed by a message of another cluster`);
     }
     return others.every(({ refusal }) => refusal !== null);
   };

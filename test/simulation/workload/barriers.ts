@@ -50,6 +50,7 @@ async function meet(
     party: options.by ?? app.processName,
     lease: opened.value,
     startRevision: client.history.newest.revision,
+    endRevision: Number.POSITIVE_INFINITY,
     outcome: "unknown",
     generation: 0,
     isLast: false,
@@ -65,6 +66,7 @@ async function meet(
   }
   const result = await resultOf<Tripped | BarrierPhase>(app, method, arriving);
   call.outcome = result.outcome;
+  call.endRevision = client.history.newest.revision;
   if (result.outcome !== "applied") return false;
   const passed = result.value;
   call.generation = passed.generation;

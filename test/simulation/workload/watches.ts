@@ -1,6 +1,9 @@
 import { nextChance } from "@conclave/base";
 import type { Channel } from "@conclave/rpc";
 import { Watch, WatchRequest, WatchResponse } from "@conclave/wire";
+import * as EtcdErrors from "@conclave/wire/etcd-errors";
+import { maybeExcuse } from "../checks/coverage.ts";
+import { check } from "../checks/violation.ts";
 import type { Watched } from "../history.ts";
 import { bytesOfText, isTokenRejection, type WorkClient } from "./client.ts";
 import { isCanceled, StreamWatches, type WatchSettings } from "./stream-watches.ts";
@@ -114,6 +117,24 @@ interface WatchLife {
   readonly isDone?: (watched: Watched) => boolean;
 }
 
+/**
+ * W6: a watch is refused only for its token or its range.
+ * @param requested the watches of the stream, because a refusal does not name its watch
+ */
+function checkRefusal(
+  { name, user }: WorkClient,
+  reason: string,
+  requested: readonly WatchSettings[],
+): void {
+  const isForbidden =
+    reason.endsWith(EtcdErrors.permissionDenied.message) &&
+    requested.some(({ key }) => !key.startsWith(user?.prefix ?? ""));
+  check(
+    maybeExcuse("cancellations", isForbidden || isTokenRejection(reason)),
+    () => `W6: a watch of ${name} was refused: ${reason}`,
+  );
+}
+
 async function watchOnce(
   client: WorkClient,
   settings: WatchSettings,
@@ -122,6 +143,7 @@ async function watchOnce(
   await client.signIn(life.channel);
   const watches = new StreamWatches(client);
   const watched = watches.begin(0, settings);
+  const requested = [settings];
   return new Promise((resolve) => {
     let isOver = false;
     const stream = client.stream(
@@ -132,7 +154,8 @@ async function watchOnce(
           const response = WatchResponse.decode(bytes);
           const isDenied = response.created && response.canceled;
           if (isTokenRejection(response.cancelReason)) client.dropToken();
-          if (!isDenied) watches.onResponse(response);
+          if (isDenied) checkRefusal(client, response.cancelReason, requested);
+          else watches.onResponse(response);
           if (isDenied || isCanceled(watched) || life.isDone?.(watched)) end();
         },
         onEnd: () => {
@@ -154,6 +177,7 @@ async function watchOnce(
         if (isOver) return;
         const watchId = at + 1;
         watches.begin(watchId, joiner);
+        requested.push(joiner);
         stream.send(
           WatchRequest.encode({ createRequest: { ...createRequestOf(joiner), watchId } }),
         );
