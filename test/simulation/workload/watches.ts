@@ -118,19 +118,23 @@ interface WatchLife {
 }
 
 /**
- * W6: a watch is refused only for its token or its range.
+ * W6: a watch is refused only for its range, or for a rejected or missing token.
  * @param requested the watches of the stream, because a refusal does not name its watch
  */
 function checkRefusal(
   { name, user }: WorkClient,
   reason: string,
   requested: readonly WatchSettings[],
+  hasToken: boolean,
 ): void {
+  const isUnknown = hasToken
+    ? isTokenRejection(reason)
+    : reason.endsWith(EtcdErrors.userEmpty.message);
   const isForbidden =
     reason.endsWith(EtcdErrors.permissionDenied.message) &&
     requested.some(({ key }) => !key.startsWith(user?.prefix ?? ""));
   check(
-    maybeExcuse("cancellations", isForbidden || isTokenRejection(reason)),
+    maybeExcuse("cancellations", isUnknown || isForbidden),
     () => `W6: a watch of ${name} was refused: ${reason}`,
   );
 }
@@ -140,7 +144,7 @@ async function watchOnce(
   settings: WatchSettings,
   life: WatchLife,
 ): Promise<Watched> {
-  await client.signIn(life.channel);
+  const hasToken = (await client.signIn(life.channel)) === null;
   const watches = new StreamWatches(client);
   const watched = watches.begin(0, settings);
   const requested = [settings];
@@ -154,7 +158,7 @@ async function watchOnce(
           const response = WatchResponse.decode(bytes);
           const isDenied = response.created && response.canceled;
           if (isTokenRejection(response.cancelReason)) client.dropToken();
-          if (isDenied) checkRefusal(client, response.cancelReason, requested);
+          if (isDenied) checkRefusal(client, response.cancelReason, requested, hasToken);
           else watches.onResponse(response);
           if (isDenied || isCanceled(watched) || life.isDone?.(watched)) end();
         },
