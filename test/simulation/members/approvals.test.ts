@@ -2,7 +2,7 @@
 // @module-tag needs/cpu
 
 import type { SimulatedMember } from "@conclave/testing/cluster";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { SmallCluster } from "./small-cluster.ts";
 
 /** A cluster with an identity, and a member that knows its peers but gets no Raft messages. */
@@ -79,4 +79,22 @@ test("a member accepts the snapshot of a leader of its identity that cannot appr
   behind.start();
   await small.until("a snapshot", () => behind.snapshotsInstalled > 0);
   expect([small.leader?.name, behind.isKnownTo(leader)]).toEqual([leader.name, false]);
+});
+
+test("an unverified identity is tolerated only from a peer that has approved this member", async () => {
+  const small = new SmallCluster(3, 1);
+  await small.until("an identity", () => small.cluster.members.every(hasIdentity));
+  using received = vi.spyOn(small.leader!.node!.peers, "onMessage");
+  await small.pass(2_000);
+  const [member, peer] = small.cluster.members.filter((each) => each !== small.leader);
+  const [, boot] = received.mock.calls.find(([{ from }]) => from === peer!.id)!;
+  const tolerates = (isUnverified: boolean): boolean =>
+    member!.node!.peers.toleratesOtherIdentity(peer!.id, boot, isUnverified);
+  peer!.disk.troubles.isHanging = true;
+  restart(member!);
+  await small.pass(2_000);
+  expect(tolerates(true)).toBe(false);
+  peer!.disk.troubles.end();
+  await small.until("the approval", () => tolerates(true));
+  expect(tolerates(false)).toBe(false);
 });

@@ -244,7 +244,9 @@ export class Peers {
    * @param isUnverified the peer's own {@link #isIdentityUnverifiedFor}
    */
   toleratesOtherIdentity(from: MemberId, boot: bigint | null, isUnverified: boolean): boolean {
-    const mayBeDamaged = isUnverified || this.#isIdentityUnverifiedFor(from);
+    // A peer approves only the directory that it knew before.
+    const mayBeDamaged =
+      this.#isIdentityUnverifiedFor(from) || (isUnverified && this.#isApprovedBy(from));
     return mayBeDamaged && this.#known.hasApproved(from, boot);
   }
 
