@@ -66,24 +66,33 @@ describe.each([
     });
   });
 
-  test("from elsewhere waits for a job that races its work against it", async () => {
-    await simulate(ONE_MEMBER, async (sim) => {
-      const client = sim.client();
-      const events: string[] = [];
-      const shutDown = async (): Promise<void> => {
-        await sim.sleep("1s");
-        await started.close();
-        events.push("closed");
-      };
-      const shutdown = shutDown();
-      const started = await start(client, 1, async () => {
-        await Promise.race([client.sleep("3s"), shutdown]);
-        events.push("ended");
+  test.each(["the program", "another job"])(
+    "by %s waits for a job that races its work against it",
+    async (caller) => {
+      await simulate(ONE_MEMBER, async (sim) => {
+        const client = sim.client();
+        const events: string[] = [];
+        const shutDown = async (): Promise<void> => {
+          await sim.sleep("1s");
+          await started.close();
+          events.push("closed");
+        };
+        let shutdown = caller === "the program" ? shutDown() : null;
+        let starts = 0;
+        const started = await start(client, 2, async () => {
+          if (++starts === 1) {
+            shutdown ??= shutDown();
+            await client.sleep("2s");
+            return;
+          }
+          await Promise.race([client.sleep("3s"), shutdown]);
+          events.push("ended");
+        });
+        await sim.sleep("5s");
+        expect(events).toEqual(["ended", "closed"]);
       });
-      await sim.sleep("5s");
-      expect(events).toEqual(["ended", "closed"]);
-    });
-  });
+    },
+  );
 
   test("waits for the other jobs, except those that await it too", async () => {
     await simulate(ONE_MEMBER, async (sim) => {
@@ -136,5 +145,21 @@ test("a run that has closed its schedule is recorded, and another process contin
       "second",
       "second",
     ]);
+  });
+});
+
+test("a run that has lost its lock can await the close of its schedule", async () => {
+  await simulate(ONE_MEMBER, async (sim) => {
+    const client = sim.client();
+    let hasClosed = false;
+    const schedule = client.schedule("report", "0 3 1 7 *", async ({ signal }): Promise<void> => {
+      await client.leases.revoke(await client.session.open());
+      while (!signal.aborted) await sim.sleep(100);
+      await schedule.close();
+      hasClosed = true;
+    });
+    schedule.runNow().catch(() => {}); // The run is lost.
+    await sim.sleep("10s");
+    expect(hasClosed).toBe(true);
   });
 });

@@ -7,7 +7,7 @@ import { functionsOnStack, lasts } from "../async/async-stack.ts";
 import { type WarningCode, warn } from "../errors/warn.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import type { Section } from "./section.ts";
-import { enclosingSections } from "./work-context.ts";
+import { enclosingSections, isStartedBy } from "./work-context.ts";
 
 /** A job can begin to await a `close` at any time. The intervals double between these bounds. ms */
 const INSPECT_MS = { min: 10, max: 1_000 } as const;
@@ -83,13 +83,12 @@ export class RunningJobs {
   }
 
   /**
-   * Waits for `ended`. If a job has started the call, and a job awaits it, it waits only for jobs
-   * that await no `close`.
+   * Waits for `ended`. If a job has made the call and awaits it, it waits only for jobs that await
+   * no `close`.
    * @param ended resolves when the schedule or the worker has ended, with all its jobs
    */
   async untilClosed(ended: Promise<void>): Promise<void> {
-    const sections: readonly unknown[] = enclosingSections();
-    const starter = this.#find(({ section }) => sections.includes(section));
+    const starter = this.#find(({ section }) => section !== undefined && isStartedBy(section));
     const warnAtMs = this.#clock.nowMs() + WARN_AFTER_MS;
     let delayMs: number = INSPECT_MS.min;
     let clock = this.#clock;
@@ -97,7 +96,7 @@ export class RunningJobs {
       const names = functionsOnStack();
       const awaiting = this.#find(({ marker }) => names.includes(marker.name));
       // A job may race its work against a `close` from elsewhere, which must wait for that work.
-      if (awaiting !== undefined && starter !== undefined) {
+      if (awaiting !== undefined && awaiting === starter) {
         awaiting.hasAwaitedClose = true;
         if ([...this.#jobs].every(({ hasAwaitedClose }) => hasAwaitedClose)) return;
       } else if ((awaiting ?? starter)?.callback && this.#clock.nowMs() >= warnAtMs) this.#warn();

@@ -50,7 +50,11 @@ let isLingering = false;
 export const enclosingSections = (): readonly Section[] =>
   enclosing.getStore()?.filter(({ isRunning }) => isRunning) ?? NONE;
 
-/** Those of them that belong to one client. */
+/** Whether a callback has started the caller, even if its hold has been lost since. */
+export const isStartedBy = (section: Section): boolean =>
+  enclosing.getStore()?.includes(section) === true;
+
+/** The running ones that belong to one client. */
 export function sectionsOfTask(lifecycle: TaskLifecycle): readonly Section[] {
   const sections = enclosingSections();
   return sections.length === 0 ? NONE : sections.filter((section) => lifecycle.owns(section));
