@@ -163,3 +163,23 @@ test("a run that has lost its lock can await the close of its schedule", async (
     expect(hasClosed).toBe(true);
   });
 });
+
+// With this seed, the response to `runNow` precedes its event, so the first run starts the second.
+test("a run that another has triggered can await the close of its schedule", async () => {
+  await simulate({ members: 3, seed: 2 }, async (sim) => {
+    const events: string[] = [];
+    let starts = 0;
+    const job = async (): Promise<void> => {
+      const isFirst = ++starts === 1;
+      if (isFirst) schedule.runNow().catch(() => {}); // The schedule is closed first.
+      await (isFirst ? sim.sleep("2s") : schedule.close());
+      events.push(isFirst ? "ended" : "closed");
+    };
+    const schedule = sim
+      .client()
+      .schedule("r", "0 3 1 7 *", job, { overlap: true, timezone: "UTC" });
+    schedule.runNow().catch(() => {});
+    await sim.sleep("10s");
+    expect(events).toEqual(["ended", "closed"]);
+  });
+});

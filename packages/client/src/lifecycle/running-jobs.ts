@@ -106,8 +106,9 @@ export class RunningJobs {
     await ended;
   }
 
+  /** The newest, because a job that another has triggered can inherit its async context. */
   #find(test: (callback: NonNullable<RunningJob["callback"]>) => boolean): RunningJob | undefined {
-    return [...this.#jobs].find(({ callback }) => callback !== null && test(callback));
+    return [...this.#jobs].findLast(({ callback }) => callback !== null && test(callback));
   }
 
   #warn(): void {
