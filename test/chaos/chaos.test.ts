@@ -48,6 +48,13 @@ const { faults, holdMsMax, trials, isBrief, isReporting } = settings;
 const missing = conclaveServer.present ? sandbox().missing : "conclave: not built";
 const because = missing === null ? "" : ` (${missing})`;
 
+/** The workload of a brief run is too slow to reach these reliably. A plain run has no users. */
+function rareChecksOf(reports: readonly { readonly isPlain: boolean }[]): Guarantee[] {
+  if (isBrief) return [];
+  const hasUsers = reports.some(({ isPlain }) => !isPlain);
+  return hasUsers ? ["gracePeriods", "permissions"] : ["gracePeriods"];
+}
+
 describe.skipIf(missing !== null)(`member processes on an unreliable network${because}`, () => {
   let launcher: Launcher;
   beforeAll(async () => {
@@ -68,7 +75,8 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
           `seed ${seed}: npm run chaos -- --seed ${seed} --runs 1 --faults ${faults} --hold ${holdMsMax} --trials ${trials}${isBrief ? " --brief" : ""}\n${reason}`,
       );
       expect(failures).toEqual([]);
-      expect(gapsIn(sumOfCoverage(reports.map(({ coverage }) => coverage)), CHECKED)).toEqual([]);
+      const coverage = sumOfCoverage(reports.map((report) => report.coverage));
+      expect(gapsIn(coverage, [...CHECKED, ...rareChecksOf(reports)])).toEqual([]);
       if (seeds.length * Math.ceil(faults / turnEveryOf(isBrief)) < FAULT_KINDS.length) return;
       // Every kind of fault must have occurred.
       const kinds = FAULT_KINDS.filter((kind) => kind !== "clock-step" || hasFaketime());

@@ -19,7 +19,7 @@ const RAREST_MAX = 10;
 /** Fewer seeds may by chance never draw one of the workloads. */
 export const BATCH_SEEDS_MIN = 40;
 /** Only the runs with real processes check these. */
-const NOT_SIMULATED: readonly Guarantee[] = ["members", "recovery", "restores"];
+const NOT_SIMULATED: readonly Guarantee[] = ["members", "recovery", "gracePeriods", "restores"];
 const SIMULATED = (Object.keys(GUARANTEES) as Guarantee[]).filter(
   (each) => !NOT_SIMULATED.includes(each),
 );

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { nextBelow } from "@conclave/base";
 import { type Client, ConclaveError, type Lock } from "@conclave/client";
+import { countChecked, countExcused } from "../../simulation/checks/coverage.ts";
 import { FENCED_KEY, LOCK_NAME } from "./lock-worker.ts";
 import { openClient } from "./sdk-client.ts";
 import { ignoreSdkErrors } from "./sdk-writer.ts";
@@ -57,19 +58,18 @@ export class ClosingWorker implements Worker {
     await sleep(nextBelow(prng, FINISH_MS_MAX));
     try {
       await lock.kv.put(FENCED_KEY, `closing ${lock.fence.revision} ${nowMs()}`);
+      countChecked("gracePeriods");
     } catch (error) {
       const afterMs = nowMs() - closedMs;
       const { reason } = lock.lost;
       // A holder that has lost its lock to a fault is not waited for.
       const isLostToFault = lock.lost.aborted && reason?.reason !== "shutdown";
       const isClosed = error instanceof ConclaveError && error.code === "CLOSED";
-      if (
-        (isClosed || lock.lost.aborted) &&
-        !isLostToFault &&
-        afterMs < GRACE_MS - TIMER_SLACK_MS
-      ) {
+      const isInGrace = afterMs < GRACE_MS - TIMER_SLACK_MS;
+      const isCut = (isClosed || lock.lost.aborted) && !isLostToFault && isInGrace;
+      if (isCut) {
         fail(`${this.name} was closed after ${afterMs} ms of its grace period: ${error}`);
-      }
+      } else countExcused("gracePeriods", 1);
       throw error;
     }
   }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { nextBelow, nextChance, type Prng } from "@conclave/base";
+import { nextBelow, nextChance, type Prng, Status } from "@conclave/base";
 import { CompareResult, CompareTarget, type KeyValue, KV } from "@conclave/wire";
+import { countChecked } from "../../simulation/checks/coverage.ts";
 import type { CallResult } from "../call-unary.ts";
 import type { Pair, Read, Write } from "../operations.ts";
 import { bytesOf, prefixEnd, textOf } from "./bytes.ts";
@@ -57,7 +58,9 @@ export class RawWorker implements Worker {
 
   /** The user has no permission for this key, so it must never appear in the ledger. */
   async #putOutside(): Promise<boolean> {
-    return (await this.#client.call(KV.Put, { key: bytesOf("outside") })).response !== null;
+    const { status, response } = await this.#client.call(KV.Put, { key: bytesOf("outside") });
+    if (status.code === Status.PERMISSION_DENIED) countChecked("permissions");
+    return response !== null;
   }
 
   async #put(key: string): Promise<boolean> {

@@ -36,6 +36,7 @@ export const GUARANTEES = {
   waits: "V1: a wait survives the faults (waits)",
   endedCalls: "V1: calls end after the faults (clients)",
   recovery: "V1: a majority serves its clients (clients)",
+  gracePeriods: "a holder keeps its lock during the grace period (shutdowns)",
   restores: "a restore keeps the keys, and raises the fences (keys)",
 } as const;
 
