@@ -39,7 +39,9 @@ const CHECKED: readonly Guarantee[] = [
   "keptKeys",
   "atMostOnce",
   "outcomes",
+  "endedCalls",
   "recovery",
+  "gracePeriods",
   "restores",
 ];
 
@@ -47,13 +49,6 @@ const seeds = testSeeds(FIRST_SEED, DEFAULT_RUNS);
 const { faults, holdMsMax, trials, isBrief, isReporting } = settings;
 const missing = conclaveServer.present ? sandbox().missing : "conclave: not built";
 const because = missing === null ? "" : ` (${missing})`;
-
-/** The workload of a brief run is too slow to reach these reliably. A plain run has no users. */
-function rareChecksOf(reports: readonly { readonly isPlain: boolean }[]): Guarantee[] {
-  if (isBrief) return [];
-  const hasUsers = reports.some(({ isPlain }) => !isPlain);
-  return hasUsers ? ["gracePeriods", "permissions"] : ["gracePeriods"];
-}
 
 describe.skipIf(missing !== null)(`member processes on an unreliable network${because}`, () => {
   let launcher: Launcher;
@@ -76,7 +71,8 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
       );
       expect(failures).toEqual([]);
       const coverage = sumOfCoverage(reports.map((report) => report.coverage));
-      expect(gapsIn(coverage, [...CHECKED, ...rareChecksOf(reports)])).toEqual([]);
+      const hasUsers = reports.some(({ isPlain }) => !isPlain);
+      expect(gapsIn(coverage, hasUsers ? [...CHECKED, "permissions"] : CHECKED)).toEqual([]);
       if (seeds.length * Math.ceil(faults / turnEveryOf(isBrief)) < FAULT_KINDS.length) return;
       // Every kind of fault must have occurred.
       const kinds = FAULT_KINDS.filter((kind) => kind !== "clock-step" || hasFaketime());

@@ -27,7 +27,7 @@ export async function checkMembers(cluster: ChaosCluster): Promise<void> {
       );
     }
   }, AGREE_TIMEOUT_MS);
-  countChecked("members", cluster.members.length);
+  countChecked("members", cluster.members.length + cluster.retired.length);
   for (const { name, process } of cluster.retired) {
     const code = await process.ended(AGREE_TIMEOUT_MS).catch(() => "none");
     check(

@@ -13,7 +13,10 @@ export function checkWrites(writes: readonly Write[], ledger: Ledger, states: Le
   }
   for (const write of writes) {
     const at = revisionOfValue.get(write.value);
-    if (write.isRefused) check(at === undefined, () => `refused, but applied: ${textOf(write)}`);
+    if (write.isRefused) {
+      check(at === undefined, () => `refused, but applied: ${textOf(write)}`);
+      countChecked("outcomes");
+    }
     if (write.revision > 0) checkAnswered(write, at, states);
   }
 }

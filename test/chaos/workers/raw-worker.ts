@@ -24,6 +24,8 @@ export class RawWorker implements Worker {
   /** Mod revisions last seen, for compare-and-put. */
   readonly #seen = new Map<string, number>();
   #isStopping = false;
+  /** Until then, it only tries the forbidden write, so that every run with users checks it. */
+  #wasDenied = false;
 
   constructor(name: string, context: RunContext, client: RawClient) {
     this.name = name;
@@ -48,7 +50,8 @@ export class RawWorker implements Worker {
   /** @returns whether there was a response */
   #operate(): Promise<boolean> {
     const key = `${PREFIX.shared}${nextBelow(this.#prng, SHARED_KEYS)}`;
-    if (this.#context.cluster.app.auth && nextChance(this.#prng, 0.02)) return this.#putOutside();
+    const { auth } = this.#context.cluster.app;
+    if (auth && (nextChance(this.#prng, 0.02) || !this.#wasDenied)) return this.#putOutside();
     const draw = nextBelow(this.#prng, 10);
     if (draw < 3) return this.#put(key);
     if (draw < 5) return this.#compareAndPut(key);
@@ -59,7 +62,10 @@ export class RawWorker implements Worker {
   /** The user has no permission for this key, so it must never appear in the ledger. */
   async #putOutside(): Promise<boolean> {
     const { status, response } = await this.#client.call(KV.Put, { key: bytesOf("outside") });
-    if (status.code === Status.PERMISSION_DENIED) countChecked("permissions");
+    if (status.code === Status.PERMISSION_DENIED) {
+      this.#wasDenied = true;
+      countChecked("permissions");
+    }
     return response !== null;
   }
 

@@ -1,4 +1,5 @@
 import { seededPrng } from "@conclave/base";
+import { countChecked } from "../../simulation/checks/coverage.ts";
 import { placeOrders, reactToOrders } from "../../simulation/workload/orders.ts";
 import { eventually } from "../../support/eventually.ts";
 import type { Ledger } from "../checks/ledger.ts";
@@ -119,6 +120,7 @@ export class Workload implements AsyncDisposable {
       SERVED_TIMEOUT_MS,
       POLL_MS * 5,
     );
+    countChecked("recovery", this.#direct.length);
   }
 
   stopWriting(): void {
@@ -139,6 +141,7 @@ export class Workload implements AsyncDisposable {
       STOP_TIMEOUT_MS,
       POLL_MS,
     );
+    countChecked("endedCalls", this.#writers.length);
   }
 
   /** L2: leases that are not renewed expire. */

@@ -14,7 +14,7 @@ export const GUARANTEES = {
   events: "W1–W5: a watch delivers once and in order (events)",
   cancellations: "W6: a member does not cancel a watch (watches)",
   previousValues: "W8: an event has the previous value (events)",
-  expiries: "L1: no lease expires early (expiries)",
+  expiries: "L1, L2: a lease expires, and not early (expiries)",
   renewals: "L4: an ended lease is not renewed (renewals)",
   grants: "K1: the services grant to the first in the queue (grants)",
   fences: "K2: fences increase (holds)",
