@@ -55,7 +55,7 @@ export const PeerHeader = {
   clusterId: "conclave-cluster-id",
   /** The identity of the caller's cluster, once it has one. Releases up to 0.9.0 send none. */
   identity: "conclave-identity",
-  /** Present if that identity may be damaged, and the caller knew the receiver before this start. */
+  /** Present if that identity may be damaged, and an earlier start knew the receiver. */
   unverifiedIdentity: "conclave-identity-unverified",
   from: "conclave-from",
   to: "conclave-to",
