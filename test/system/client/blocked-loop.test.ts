@@ -3,7 +3,7 @@
 // @module-tag needs/processes
 
 import { writeFile } from "node:fs/promises";
-import { setImmediate as turn } from "node:timers/promises";
+import { setTimeout as sleep, setImmediate as turn } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import type { SessionOptions } from "@conclave/client";
 import { grpcTransport } from "@conclave/client/grpc-js";
@@ -120,6 +120,14 @@ describeEachServer(
         counts.push(await redlock.using(["a"], duration, async () => workers));
       process.off("worker", count);
       expect(counts).toEqual([0, 1, 1]);
+    });
+
+    test("calls renewWhile only before a renewal during Redlock's using", async () => {
+      const renewWhile = vi.fn(() => true);
+      // No renewal is due during the test.
+      const client = await clients.connect({ session: { ...MAIN, ttl: "5m", renewWhile } });
+      await new Redlock([client]).using(["a"], 600_000, () => sleep(500));
+      expect(renewWhile).not.toHaveBeenCalled();
     });
 
     test.each([2_020, 2_400])(

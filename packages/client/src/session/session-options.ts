@@ -82,6 +82,9 @@ export interface ResolvedSessionOptions {
   readonly fastFailover?: boolean | undefined;
 }
 
+/** The default of `renewWhile`. */
+export const ALWAYS_RENEW = (): boolean => true;
+
 const TTL_DEFAULT_MS = 10_000;
 const MARGIN_DEFAULT_PART = 0.3;
 /** A larger margin would put the deadline before the renewal, which is sent after a third of the TTL. */
@@ -110,7 +113,7 @@ export function resolveSessionOptions(
   const keepalive = options.keepalive ?? defaults?.keepalive ?? "main";
   const isThread = keepalive === "main" || keepalive === "worker";
   must(isThread, "keepalive", '"main" or "worker"', keepalive);
-  const renewWhile = options.renewWhile ?? defaults?.renewWhile ?? (() => true);
+  const renewWhile = options.renewWhile ?? defaults?.renewWhile ?? ALWAYS_RENEW;
   const fastFailover = options.fastFailover ?? defaults?.fastFailover;
   const isSwitch = fastFailover === undefined || typeof fastFailover === "boolean";
   must(isSwitch, "fastFailover", "a boolean", fastFailover);

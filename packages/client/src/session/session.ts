@@ -19,6 +19,7 @@ import type { Recovery } from "./recovery.ts";
 import { RenewalTimes, type SessionTiming } from "./renewal-times.ts";
 import { RENEW_AFTER_TTL_PART } from "./renewer.ts";
 import {
+  ALWAYS_RENEW,
   type ResolvedSessionOptions,
   resolveSessionOptions,
   type SessionOptions,
@@ -237,8 +238,10 @@ export class Session implements AsyncDisposable {
    * @internal
    */
   forkSurviving(blockMs: number): Session {
-    const { keepalive, ttlMs, marginMs } = this.#options;
+    const { keepalive, ttlMs, marginMs, renewWhile } = this.#options;
     const isMain = keepalive === "main";
+    // A worker would call it at every heartbeat, but it may report the progress since its last call.
+    if (isMain && renewWhile !== ALWAYS_RENEW) return this.fork();
     if (isMain && blockMs <= ttlMs * (1 - RENEW_AFTER_TTL_PART) - marginMs) return this.fork();
     // A stall is counted from the heartbeat before the block.
     const neededMs = blockMs + 2 * BEAT_EVERY_MS;
