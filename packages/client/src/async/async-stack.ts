@@ -3,6 +3,7 @@
  * (https://v8.dev/docs/stack-trace-api, "Async stack traces"). It ends at a promise that has
  * several reactions, or that a callback resolves. Bun omits the names.
  */
+import { runInNewContext } from "node:vm";
 import type { Clock } from "@conclave/base";
 
 /** The most stack frames that are inspected. */
@@ -34,15 +35,23 @@ function namesInText(stack: string): string[] {
   return Array.from(frames, ([, name]) => name!);
 }
 
+/** The `Error` of another realm, whose limit can be raised even with --frozen-intrinsics. */
+let otherError: ErrorConstructor | undefined;
+
+function unfrozenError(): ErrorConstructor {
+  otherError ??= runInNewContext(`Error.stackTraceLimit = ${FRAMES_MAX}; Error`);
+  return otherError!;
+}
+
 /** Requires: the caller has resumed from an `await`, or its synchronous callers are included. */
 export function functionsOnStack(): readonly string[] {
   const { stackTraceLimit, prepareStackTrace } = Error;
   const probe: { stack?: unknown } = {};
   try {
     // An assignment would throw if they are read-only, as with --frozen-intrinsics.
-    Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
+    const isWritable = Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
     Reflect.set(Error, "prepareStackTrace", namesOf);
-    Error.captureStackTrace(probe);
+    (isWritable ? Error : unfrozenError()).captureStackTrace(probe);
     if (typeof probe.stack === "string") return namesInText(probe.stack);
     return Array.isArray(probe.stack) ? probe.stack : [];
   } finally {
