@@ -66,7 +66,7 @@ const HEADERS: Record<string, string> = {
 };
 
 /** A member's peer methods behind an in-memory connection, and what reached the member through them. */
-function peerPort() {
+function peerPort(identity: bigint | null = null) {
   const clock = new VirtualClock();
   const server = createRpcServer({ clock, atTurnEnd: clockTurn(clock) });
   const damagedFrames = new DamagedFrames(silentLogger);
@@ -85,8 +85,8 @@ function peerPort() {
       damagedFrames,
       openLinks,
       traffic: new PeerTraffics(),
-      identity: () => null,
-      toleratesOtherIdentity: () => false,
+      identity: () => identity,
+      toleratesOtherIdentity: (_from, _boot, isUnverified) => isUnverified,
       removedMembers: () => removed,
       onLink: (from, caller) => seen.push({ from, ...caller }),
       checkIntroduction: async () => null,
@@ -195,6 +195,16 @@ test("a member that is not yet in the local log is served, and its metadata is p
     { from: 4n, peerUrls: urls.split(","), boot: 0xb0n, batchVersion: 2 },
     { from: PEER, peerUrls: [], boot: null, batchVersion: 1 },
   ]);
+});
+
+test("a peer with another identity is refused, unless it is unverified as 1.0.0-rc.1 states that", () => {
+  const { clock, channel } = peerPort(0x1n);
+  const foreign = { ...HEADERS, "conclave-identity": "2" };
+  const { link: verified } = openLink(channel, foreign);
+  const { link } = openLink(channel, { ...foreign, "conclave-identity-unverified": "1" });
+  clock.advance(100);
+  expect(verified.status).toMatchObject({ code: Status.PERMISSION_DENIED });
+  expect(link).toEqual({ isOpen: true, status: null });
 });
 
 test("a joining process can list the members without being one", () => {
