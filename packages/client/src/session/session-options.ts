@@ -49,6 +49,7 @@ export interface SessionOptions {
   /**
    * A health check that is called on the main thread before each renewal. While it returns `false`, the lease is not renewed: the session
    * enters the `doubt` state, and is lost at its deadline. Use it for work that can hang without blocking the event loop. It must not throw.
+   * With `keepalive: "worker"` it is called every 100 ms, so it must not depend on its last call.
    */
   readonly renewWhile?: () => boolean;
   /**
