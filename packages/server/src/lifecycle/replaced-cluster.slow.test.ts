@@ -2,7 +2,9 @@
 // @module-tag needs/processes
 
 import { readdir } from "node:fs/promises";
+import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
+import { pipeline } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { systemClock } from "@conclave/base";
 import { META, withoutDigest } from "@conclave/state-machine";
@@ -29,6 +31,16 @@ async function dropDigest(directory: string, change?: (store: LevelStore) => voi
   change?.(store);
   store.seal(store.appliedIndex);
   await store.close();
+}
+
+/** Closing it refuses new connections, and keeps the open ones. */
+function forwarder(from: string, to: string): Server {
+  const server = createServer({ noDelay: true }, (socket) => {
+    const target = connect({ host: "127.0.0.1", port: Number(new URL(to).port), noDelay: true });
+    pipeline(socket, target, socket, () => {});
+  });
+  onTestFinished(() => void server.close());
+  return server.listen(Number(new URL(from).port), "127.0.0.1");
 }
 
 function damageIdentity(store: LevelStore): void {
@@ -69,14 +81,19 @@ test.each([false, true])(
     const termAt = async (at: number) =>
       (await cluster.callAt(at)(Maintenance.Status, {})).raftTerm;
     // Two members move to other ports, as pods do that have lost their names. They keep a leader.
-    const urls = (await freePorts(4)).map((port) => `http://127.0.0.1:${port}`);
+    const urls = (await freePorts(6)).map((port) => `http://127.0.0.1:${port}`);
     const initialCluster = `m0=${cluster.peerUrl(0)},m1=${urls[0]},m2=${urls[1]}`;
     await cluster.stop();
     await cluster.start();
     await cluster.stop();
     if (isUpgraded) await Promise.all([0, 1, 2].map((at) => dropDigest(cluster.pathOf(at))));
+    const forwarders = [0, 1].map((at) => forwarder(urls[at]!, urls[at + 4]!));
     const move = async (at: number): Promise<void> => {
-      const ports = { listenPeerUrls: [urls[at - 1]!], listenClientUrls: [urls[at + 1]!] };
+      const ports = {
+        initialAdvertisePeerUrls: [urls[at - 1]!],
+        listenClientUrls: [urls[at + 1]!],
+        listenPeerUrls: [urls[at + 3]!],
+      };
       const server = await cluster.launch(at, { ...ports, initialCluster });
       onTestFinished(() => server.close());
       await server.ready;
@@ -85,6 +102,8 @@ test.each([false, true])(
     await cluster.start([0]);
     await sleep(1_000);
     await cluster.stop([0]);
+    // A new member that dialed them back would be rejected for its empty directory.
+    for (const each of forwarders) each.close();
 
     const lines: string[] = [];
     const warn = (...line: unknown[]): void => void lines.push(JSON.stringify(line));
