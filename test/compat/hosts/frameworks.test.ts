@@ -2,7 +2,7 @@
 // @module-tag adapters
 // @module-tag needs/cores
 
-/** The advice of docs/guides/with-your-framework.md that needs a process or a database. */
+/** The advice of with-your-framework.md and adapters.md that needs a process or a database. */
 import { connect } from "@conclave/client";
 import ts from "typescript";
 import { expect, test, vi } from "vitest";
@@ -16,6 +16,7 @@ vi.setConfig({ testTimeout: PATIENCE_MS });
 
 const transactional = await installed("typeorm-transactional");
 const advice = (text: string): string => codeOf("with-your-framework", text);
+const remedy = (text: string): string => codeOf("../reference/adapters", text);
 
 /** Starts a Nest application with the class `Service` of `provider`, and then runs `main`. */
 function startNest(app: Application, provider: string, main = "") {
@@ -73,12 +74,12 @@ test("the pipe of an @OnLeader method starts no step of its backlog after the te
     class Service {
       @OnLeader("relay") async relay(term) {
         console.log("leads");
-        const pipe = interval(10).pipe(${advice("takeUntil(")}, concatMap(async (step) => {
-          ${advice("term.signal.throwIfAborted")};
+        const pipe = interval(10).pipe(${remedy("takeUntil(")}, concatMap(async (step) => {
+          ${remedy("term.signal.throwIfAborted")};
           console.log(term.lost.aborted ? "late" : "step", step);
           await sleep(100);
         }));
-        await ${advice("lastValueFrom(pipe")};
+        await ${remedy("lastValueFrom(pipe")};
       }
     }`,
   );
