@@ -9,6 +9,7 @@
  */
 import { Client } from "@conclave/client";
 import { beforeEach, expect, test } from "vitest";
+import { HAS_SHORTCUTS } from "../../../support/client-support.ts";
 import { isFullSuite } from "../../../support/full.ts";
 import { releasedClient } from "../deploy-outcomes.ts";
 import { silenceWarnings } from "../transact-support.ts";
@@ -46,6 +47,7 @@ beforeEach(silenceWarnings);
 test.for(Object.keys(SAMPLE))("0.9.0 alone is worse: %s", { timeout: 120_000 }, async (title) => {
   const found = await measure(WORKLOADS.find((each) => titleOf(each) === title)!, [1]);
   expect(shortcomingsOf(found.withTurns, [found.withoutTurns])).toContain(SAMPLE[title]);
+  if (!HAS_SHORTCUTS) return; // The targets are those of the SDK that users run.
   expect(found.shortcomings, JSON.stringify(found)).toEqual([]);
 });
 
