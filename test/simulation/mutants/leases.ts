@@ -55,6 +55,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     bug: "L4",
     title: "A renewal overlooks the revocations in the queue of entries to apply",
     simulator: "cluster",
+    heldBy: "packages/server/src/member/consensus/pending-revocations.test.ts",
     edits: [
       {
         file: "packages/server/src/member/consensus/pending-revocations.ts",

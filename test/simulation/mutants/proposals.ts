@@ -22,7 +22,7 @@ export const PROPOSAL_MUTANTS: readonly Mutant[] = [
     bug: "R16",
     title: "A late refusal of a batch is taken for one of its second sending",
     simulator: "cluster",
-    isRare: true,
+    heldBy: "packages/server/src/member/consensus/raft-driver.test.ts",
     edits: [
       {
         file: SENT,
