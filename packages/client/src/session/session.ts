@@ -240,7 +240,7 @@ export class Session implements AsyncDisposable {
   forkSurviving(blockMs: number): Session {
     const { keepalive, ttlMs, marginMs, renewWhile } = this.#options;
     const isMain = keepalive === "main";
-    // A worker would call it at every heartbeat, but it may report the progress since its last call.
+    // A worker needs `renewWhile` at every heartbeat, which breaks one that keeps state.
     if (isMain && renewWhile !== ALWAYS_RENEW) return this.fork();
     if (isMain && blockMs <= ttlMs * (1 - RENEW_AFTER_TTL_PART) - marginMs) return this.fork();
     // A stall is counted from the heartbeat before the block.
