@@ -47,8 +47,9 @@ beforeEach(silenceWarnings);
 test.for(Object.keys(SAMPLE))("0.9.0 alone is worse: %s", { timeout: 120_000 }, async (title) => {
   const found = await measure(WORKLOADS.find((each) => titleOf(each) === title)!, [1]);
   expect(shortcomingsOf(found.withTurns, [found.withoutTurns])).toContain(SAMPLE[title]);
-  if (!HAS_SHORTCUTS) return; // The targets are those of the SDK that users run.
-  expect(found.shortcomings, JSON.stringify(found)).toEqual([]);
+  // The target for the rate is that of the SDK that users run.
+  const shortcomings = found.shortcomings.filter((each) => HAS_SHORTCUTS || each !== "rate");
+  expect(shortcomings, JSON.stringify(found)).toEqual([]);
 });
 
 for (const workload of isFullSuite ? WORKLOADS : []) {
