@@ -19,7 +19,7 @@ function microsPerPick(service: Service, durationMs: number): number {
   const startedMs = performance.now();
   let picks = 0;
   do {
-    for (const key of KEYS) service.pick({ key });
+    for (const affinityKey of KEYS) service.pick({ affinityKey });
     picks += KEYS.length;
   } while (performance.now() - startedMs < durationMs);
   return ((performance.now() - startedMs) * 1_000) / picks;

@@ -63,16 +63,33 @@ describeEachServer(
       await using working = await services.use("catalog", { where: { up: true } });
       await using all = await services.use("catalog");
       const keys = Array.from({ length: 200 }, (_, at) => `user-${at}`);
-      const retried = keys.find((key) => names.get(all.pick({ key }).addr) === "down")!;
-      for (const key of [retried, "", ...keys.slice(0, 8)]) {
-        const { addr } = working.pick({ key });
-        expect(await working.call((endpoint) => endpoint.addr, { key })).toBe(addr);
-        expect(await (await all.fetch("/", { key })).text()).toBe(names.get(addr));
+      const retried = keys.find(
+        (key) => names.get(all.pick({ affinityKey: key }).addr) === "down",
+      )!;
+      for (const affinityKey of [retried, "", ...keys.slice(0, 8)]) {
+        const { addr } = working.pick({ affinityKey });
+        expect(await working.call((endpoint) => endpoint.addr, { affinityKey })).toBe(addr);
+        expect(await (await all.fetch("/", { affinityKey })).text()).toBe(names.get(addr));
       }
-      for (const key of [7, null, Buffer.from("a")] as never[]) {
-        expect(() => all.pick({ key })).toThrow(/^key must be a string/);
-        await expect(all.call(() => {}, { key })).rejects.toThrow(TypeError);
-        await expect(all.fetch("/", { key })).rejects.toThrow(TypeError);
+      for (const affinityKey of [7, null, Buffer.from("a")] as never[]) {
+        expect(() => all.pick({ affinityKey })).toThrow(/^affinityKey must be a string/);
+        await expect(all.call(() => {}, { affinityKey })).rejects.toThrow(TypeError);
+        await expect(all.fetch("/", { affinityKey })).rejects.toThrow(TypeError);
+      }
+    });
+
+    test("options with an unrelated key, such as a lock, leave calls balanced", async () => {
+      const { services, locks } = await clients.connect();
+      for (const name of ["a", "b"]) {
+        await services.register("catalog", { addr: await serve(name) }, { drain: 0 });
+      }
+      await using catalog = await services.use("catalog", { balance: "round-robin" });
+      await using lock = await locks.acquire("import");
+      for (const options of [lock, { signal: lock.signal, key: Buffer.from("a") }]) {
+        const call = () => catalog.call(({ addr }) => addr, options);
+        const get = async () => (await catalog.fetch("/", options)).text();
+        expect(await call()).not.toBe(await call());
+        expect(await get()).not.toBe(await get());
       }
     });
 

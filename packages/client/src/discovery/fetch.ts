@@ -11,7 +11,7 @@ import { checkedKey, type PickOptions } from "./options.ts";
 import { throwIfRefused, Upload } from "./request-errors.ts";
 import { isStream, type Sent, sendOnce } from "./send-once.ts";
 
-/** The options of the global `fetch`, a key and a timeout. */
+/** The options of the global `fetch`, an affinity key and a timeout. */
 export interface FetchOptions extends RequestInit, PickOptions {
   /**
    * Limit for all attempts together, until the response headers arrive. A GET, HEAD or OPTIONS request that has no response
@@ -43,14 +43,14 @@ export async function fetchFrom(
   options: FetchOptions,
   where?: Where,
 ): Promise<Response> {
-  const { timeout, key, ...init } = options;
+  const { timeout, affinityKey, ...init } = options;
   const isWithin = typeof path === "string" && /^\/(?!\/)/.test(path);
   must(isWithin, "path", "a path within the service that starts with a slash", path);
   const timeoutMs = timeout === undefined ? undefined : timeoutMsOf(timeout);
   const signal = init.signal ?? undefined;
   const what = `fetching ${path} from "${service}"`;
   using limit = new OperationLimit(clock, what, { signal, timeoutMs });
-  using attempts = new Attempts(service, balancer, path, init, checkedKey(key));
+  using attempts = new Attempts(service, balancer, path, init, checkedKey(affinityKey));
   // A slow attempt is not cancelled for the next one: it may still be the first to succeed.
   const hedge = (delayMs: number): Timer =>
     lenientClock(clock).setTimer(delayMs, () => {

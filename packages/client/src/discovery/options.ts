@@ -197,7 +197,7 @@ export interface UseOptions {
  * ```ts
  * await using _me = await client.services.register("carts", { addr: "10.0.0.5:80" }, { drain: 0 });
  * await using carts = await client.services.use("carts", { wait: "5s" });
- * console.log(carts.pick({ key: "customer-7" }).addr); // 10.0.0.5:80
+ * console.log(carts.pick({ affinityKey: "customer-7" }).addr); // 10.0.0.5:80
  * ```
  */
 export interface PickOptions {
@@ -206,12 +206,12 @@ export interface PickOptions {
    * regardless of `balance` and `prefer`. This gives no exclusion: while instances change, two of
    * them can get calls for one key. Default: the view's policy chooses.
    */
-  readonly key?: string | undefined;
+  readonly affinityKey?: string | undefined;
 }
 
 /** @throws TypeError */
 export function checkedKey(key: string | undefined): string | undefined {
-  must(key === undefined || typeof key === "string", "key", "a string", key);
+  must(key === undefined || typeof key === "string", "affinityKey", "a string", key);
   return key;
 }
 

@@ -29,7 +29,7 @@ import {
   type UseOptions,
 } from "./options.ts";
 
-const PICK_RULES: Rules<PickOptions> = { key: 0 };
+const PICK_RULES: Rules<PickOptions> = { affinityKey: 0 };
 const KEYED_CALL_RULES: Rules<CallOptions & PickOptions> = { ...CALL_RULES, ...PICK_RULES };
 
 /**
@@ -112,11 +112,11 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * Picks an endpoint to call. Prefers endpoints that are `up` and not reported as failing, in the preferred zone if it has enough of them. If
    * there are none, picks the best of the remaining endpoints.
    * @throws ConclaveError NO_ENDPOINT if the service has no endpoints;
-   * TypeError if `key` is not a string
+   * TypeError if `affinityKey` is not a string
    */
   pick(options?: PickOptions): Endpoint {
     if (options != null) checkOptions(options, PICK_RULES);
-    const endpoint = this.#balancer.pick(undefined, checkedKey(options?.key));
+    const endpoint = this.#balancer.pick(undefined, checkedKey(options?.affinityKey));
     if (endpoint === null) throw noEndpointError(this.name, this.#where);
     return endpoint;
   }
@@ -134,13 +134,13 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * Picks an endpoint, calls `work` with it, and reports the result. An error of `work` is passed on. When `timeout` (default:
    * none) or `signal` ends the call, `work`'s signal aborts. A timeout counts as a failure of the endpoint.
    * @throws ConclaveError NO_ENDPOINT; TIMEOUT or CANCELLED, with outcome `"unknown"` if `work` had
-   * started; TypeError if `key` is not a string
+   * started; TypeError if `affinityKey` is not a string
    */
   async call<T>(
     work: (endpoint: Endpoint, signal: AbortSignal) => T | Promise<T>,
     options: CallOptions & PickOptions = {},
   ): Promise<T> {
-    const endpoint = this.pick({ key: options?.key });
+    const endpoint = this.pick({ affinityKey: options?.affinityKey });
     const what = `calling ${endpoint.addr} of ${JSON.stringify(this.name)}`;
     using limit = this.#context.limit(what, limitsOf(options, KEYED_CALL_RULES));
     const { signal } = limit;
@@ -164,8 +164,8 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * fails, times out or responds later than a parallel attempt is reported as failing. A body that is a stream is sent to only one endpoint.
    *
    * @param path the request path, starting with a slash
-   * @throws TypeError if `path` does not start with a slash, if `key` is not a string, or for
-   * options that `fetch` rejects;
+   * @throws TypeError if `path` does not start with a slash, if `affinityKey` is not a string, or
+   * for options that `fetch` rejects;
    * ConclaveError NO_ENDPOINT, CANCELLED (also if a streamed body fails), TIMEOUT, or UNAVAILABLE with the last
    * failure as `cause`. `outcome` indicates whether a request with side effects may have been processed.
    */
