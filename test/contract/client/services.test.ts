@@ -93,7 +93,7 @@ describeEachServer(
       }
     });
 
-    test("an idle instance that answers 500 gets only its share, and is not ejected", async () => {
+    test("an idle instance that answers 500 gets only its share, until calls succeed", async () => {
       const { services } = await clients.connect();
       await services.register("catalog", { addr: await serve("busy") }, { drain: 0 });
       await using catalog = await services.use("catalog");
@@ -104,6 +104,9 @@ describeEachServer(
       expect((await catalog.fetch("/")).status).toBe(500);
       const picks = Array.from({ length: 5_000 }, () => catalog.pick().addr);
       expect(picks.filter((addr) => addr === failing).length / 5_000).toBeCloseTo(0.5, 1);
+      for (let n = 0; n < 100; n += 1) await catalog.call(() => {});
+      const later = Array.from({ length: 100 }, () => catalog.pick().addr);
+      expect(new Set(later)).toEqual(new Set([failing]));
     });
 
     test("a view with where follows only the instances whose metadata has these fields", async () => {

@@ -83,19 +83,27 @@ test.each([
   },
 );
 
-/** Callers that each start a call when their last one ends. Durations are exponential. @returns the calls of each endpoint */
+/**
+ * Callers that each start a call when their last one ends. Durations are exponential, except that a
+ * failed call gets a 500 at once.
+ * @returns the calls of each endpoint
+ */
 function runCallers(
   balancer: Balancer,
   concurrency: number,
   calls: number,
   meanOf: (each: Endpoint) => number = () => 1,
+  failureRateOf?: (each: Endpoint) => number,
 ): Map<string, number> {
   const prng = seededPrng(testSeed(1));
   const counts = new Map<string, number>();
-  const running = new Heap<{ at: number; end: () => void; of: Endpoint }>((a, b) => a.at < b.at);
+  const running = new Heap<{ at: number; end: () => void; of: Endpoint; status: number }>(
+    (a, b) => a.at < b.at,
+  );
   const endNext = (): number => {
-    const { at, end, of } = running.pop()!;
+    const { at, end, of, status } = running.pop()!;
     end();
+    balancer.onResponse(of, status);
     balancer.onSuccess(of);
     return at;
   };
@@ -104,7 +112,9 @@ function runCallers(
     const of = balancer.pick()!;
     counts.set(of.key, (counts.get(of.key) ?? 0) + 1);
     const duration = -Math.log(1 - prng.nextUint32() / 2 ** 32) * meanOf(of);
-    running.push({ at: now + duration, end: balancer.begin(of), of });
+    const fails = failureRateOf !== undefined && prng.nextUint32() / 2 ** 32 < failureRateOf(of);
+    const [at, status] = fails ? [now, 500] : [now + duration, 200];
+    running.push({ at, end: balancer.begin(of), of, status });
   }
   while (running.size > 0) endNext();
   return counts;
@@ -285,15 +295,40 @@ test.each(balances)(
   },
 );
 
-test("after a 5xx, an endpoint wins no call by being idle until ten other responses in a row", () => {
+test("an endpoint whose last ten responses were 5xx wins no call by being idle", () => {
   const [failing, busy] = [endpoint("failing"), endpoint("busy")];
   const { balancer } = newBalancer([failing, busy]);
-  balancer.begin(busy);
-  for (const status of [500, ...Array(9).fill(200)]) balancer.onStatus(failing, status);
+  for (let n = 0; n < 1_000; n += 1) balancer.begin(busy);
+  for (const status of [200, ...Array(10).fill(500)]) balancer.onResponse(failing, status);
   expect(shares(balancer, 2_000).failing! / 2_000).toBeCloseTo(0.5, 1);
-  balancer.onStatus(failing, 404);
+  for (let n = 0; n < 10; n += 1) balancer.onResponse(failing, 404);
   expect(shares(balancer, 100)).toEqual({ failing: 100 });
 });
+
+test.each([0.2, 0.5, 0.9, 1])(
+  "an endpoint that fails %d of its calls at once gets its share within 10 percent",
+  (rate) => {
+    for (const weight of [1, 2]) {
+      for (const concurrency of [2, 24, 200]) {
+        const { balancer } = newBalancer(weighted([1, weight, weight]));
+        const failureRateOf = ({ key }: Endpoint): number => (key === "e0" ? rate : 0);
+        const calls = 10_000 * (1 + 2 * weight);
+        const counts = runCallers(balancer, concurrency, calls, () => 1, failureRateOf);
+        expect(counts.get("e0"), `${concurrency} callers, weight ${weight}`).toBeLessThan(11_000);
+      }
+    }
+  },
+);
+
+test.each([3, 24])(
+  "%d callers avoid a slow endpoint although all sometimes answer 500",
+  (callers) => {
+    const { balancer } = newBalancer(weighted([1, 1, 1]));
+    const meanOf = ({ key }: Endpoint): number => (key === "e0" ? 50 : 1);
+    const counts = runCallers(balancer, callers, 10_000, meanOf, () => 0.1);
+    expect(counts.get("e0")).toBeLessThan(600);
+  },
+);
 
 const fleet = (count: number, more = (_at: number): Partial<Endpoint> => ({})) =>
   Array.from({ length: count }, (_, at) => endpoint(`10.0.0.${at}:8080`, more(at)));
@@ -344,7 +379,7 @@ test("callers agree on keys, whatever their policy, zone, load and order of inst
   const options = { balance: "round-robin", prefer: { zone: "1" } } as const;
   const { balancer } = newBalancer([...endpoints].reverse(), options);
   balancer.begin(endpoints[0]!);
-  balancer.onStatus(endpoints[1]!, 500);
+  balancer.onResponse(endpoints[1]!, 500);
   expect(routes(balancer, 500)).toEqual(routes(newBalancer(endpoints).balancer, 500));
 });
 

@@ -17,8 +17,8 @@ const EJECT_MIN_MS = 1_000;
 const EJECT_MAX_MS = 30_000;
 /** For p2c: how many times its share of the calls in flight an endpoint may have, compared with an endpoint of another weight. */
 const LOAD_RATIO_MAX = 2;
-/** For p2c: responses in a row without a 5xx after which a low load counts again. */
-const PROBATION_RESPONSES = 10;
+/** For p2c: how many responses make up an endpoint's success rate. */
+const RECENT_RESPONSES = 10;
 
 /** This process's statistics of one endpoint. */
 interface EndpointState {
@@ -26,8 +26,8 @@ interface EndpointState {
   /** Null until a call with a key needs it. */
   addressHash: AddressHash | null;
   inFlight: number;
-  /** The responses that are left of {@link PROBATION_RESPONSES}. */
-  probation: number;
+  /** For up to {@link RECENT_RESPONSES}, oldest first: false for a 5xx status. */
+  responses: readonly boolean[];
   /** Consecutive ejections. */
   ejections: number;
   /** Monotonic ms. */
@@ -41,7 +41,7 @@ interface EndpointState {
 const UNUSED = {
   addressHash: null,
   inFlight: 0,
-  probation: 0,
+  responses: [],
   ejections: 0,
   ejectedUntilMs: -Infinity,
   group: null,
@@ -131,11 +131,12 @@ export class Balancer {
     };
   }
 
-  /** Records the status of an HTTP response. An endpoint that fails quickly only seems idle. */
-  onStatus({ key }: Endpoint, status: number): void {
+  /** Records a response for {@link adjustedLoadOf}. Only HTTP responses have a `status`. */
+  onResponse({ key }: Endpoint, status?: number): void {
     const track = this.#tracks.get(key);
     if (track === undefined) return;
-    track.probation = status >= 500 ? PROBATION_RESPONSES : Math.max(0, track.probation - 1);
+    const isSuccess = status === undefined || status < 500;
+    track.responses = [...track.responses, isSuccess].slice(-RECENT_RESPONSES);
   }
 
   onSuccess({ key }: Endpoint): void {
@@ -279,7 +280,7 @@ export class Balancer {
       .filter(({ count }) => count > 0);
     if (others.length === 0) return one;
     const other = this.#atRandom(others, new Set(avoid).add(one.endpoint.key));
-    return other.probation === 0 && isBusier(one, other) ? other : one;
+    return isBusier(one, other) ? other : one;
   }
 }
 
@@ -332,8 +333,20 @@ function countOf(choices: readonly Choice[]): number {
  */
 function isBusier(one: EndpointState, other: EndpointState): boolean {
   const ratio = weightOf(one.endpoint) / weightOf(other.endpoint);
-  if (ratio === 1) return one.inFlight > other.inFlight;
-  return one.inFlight > LOAD_RATIO_MAX * (ratio * (other.inFlight + 1) + 1);
+  const otherLoad = adjustedLoadOf(other);
+  if (ratio === 1) return one.inFlight > otherLoad;
+  return one.inFlight > LOAD_RATIO_MAX * (ratio * (otherLoad + 1) + 1);
+}
+
+/**
+ * The calls in flight, raised for an endpoint that may only seem idle because it fails quickly.
+ * Infinity if all its recent responses have failed. The rate is squared because so few responses
+ * often overestimate it.
+ */
+function adjustedLoadOf({ inFlight, responses }: EndpointState): number {
+  if (!responses.includes(false)) return inFlight;
+  const successRate = responses.filter(Boolean).length / responses.length;
+  return (inFlight + 1) / successRate ** 2 - 1;
 }
 
 /** Among endpoints that all have weight 0, each counts as 1. */

@@ -126,7 +126,7 @@ class Attempts implements Disposable {
       const at = this.#pending.indexOf(ended.attempt);
       this.#pending.splice(at, 1);
       if ("error" in ended) this.#throwIfCallerFailed(ended.error);
-      else this.#balancer.onStatus(endpoint, ended.response.status);
+      else this.#balancer.onResponse(endpoint, ended.response.status);
       if ("response" in ended && !UNAVAILABLE_STATUSES.has(ended.response.status)) {
         this.#balancer.onSuccess(endpoint);
         for (const overtaken of this.#pending.slice(0, at))

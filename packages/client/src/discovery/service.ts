@@ -126,7 +126,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * A report without an error resets this. Calls made through {@link Service.call} and {@link Service.fetch} are reported automatically.
    */
   report(endpoint: Endpoint, error?: unknown): void {
-    if (error === undefined || error === null) this.#balancer.onSuccess(endpoint);
+    if (error === undefined || error === null) this.#onSuccess(endpoint);
     else this.#balancer.onFailure(endpoint);
   }
 
@@ -148,7 +148,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     const end = this.#balancer.begin(endpoint);
     try {
       const result = await orAborted(Promise.resolve(work(endpoint, signal)), signal);
-      this.#balancer.onSuccess(endpoint);
+      this.#onSuccess(endpoint);
       return result;
     } catch (error) {
       if (!signal.aborted || isTimeout(signal)) this.#balancer.onFailure(endpoint);
@@ -229,6 +229,11 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
       this.#createdBalancer.apply({ puts, deletes: new Set() });
     }
     return this.#createdBalancer;
+  }
+
+  #onSuccess(endpoint: Endpoint): void {
+    this.#balancer.onResponse(endpoint);
+    this.#balancer.onSuccess(endpoint);
   }
 
   #refresh(all: MirrorBatch<Endpoint>): void {
