@@ -14,6 +14,7 @@ import { clientsOf, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { RunningCommand } from "../../support/run-command.ts";
 import { sourceProgram } from "../../support/source-program.ts";
+import { missingOf, prlimit } from "../../support/tools.ts";
 
 let program: Awaited<ReturnType<typeof sourceProgram>>;
 beforeAll(async () => {
@@ -37,6 +38,20 @@ const WITH_SLOW_WORKERS = `
   threads.Worker = class extends threads.Worker {
     constructor(script, options) {
       super(pause + script, options);
+    }
+  };
+  syncBuiltinESMExports();`;
+/** As with `ulimit -v`: the process can reserve 500 MiB more when it starts a thread. */
+const WITH_LIMITED_ADDRESS_SPACE = `
+  import threads from "node:worker_threads";
+  import { execFileSync } from "node:child_process";
+  import { readFileSync } from "node:fs";
+  import { syncBuiltinESMExports } from "node:module";
+  threads.Worker = class extends threads.Worker {
+    constructor(script, options) {
+      const usedKiB = parseInt(readFileSync("/proc/self/status", "utf8").split("VmSize:")[1]);
+      execFileSync("prlimit", ["--pid=" + process.pid, "--as=" + (usedKiB + 500 * 1024) * 1024]);
+      super(script, options);
     }
   };
   syncBuiltinESMExports();`;
@@ -93,6 +108,17 @@ describeEachServer(
       await holder.waitForOutput(/using is lost/);
       expect(holder.stdout).toBe("using is lost: false, other is lost: false\n");
     });
+
+    test.skipIf(!prlimit.present)(
+      `keeps the lock of Redlock's using with a limited address space${missingOf([prlimit])}`,
+      async () => {
+        const preload = `data:text/javascript,${encodeURIComponent(WITH_LIMITED_ADDRESS_SPACE)}`;
+        await using holder = start("redlock", SHORTEST_SESSION, 7_000, ["--import", preload]);
+        await holder.waitForOutput(/using is lost/);
+        expect(holder.stdout).toBe("using is lost: false, other is lost: true\n");
+      },
+      60_000,
+    );
 
     test("exits although a close still waits for a job that never ends", async () => {
       await using closed = start("abandon", MAIN, 0);

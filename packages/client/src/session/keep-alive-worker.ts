@@ -119,6 +119,8 @@ export class WorkerKeepAlive implements KeepAlive {
 
 /** The main thread's heartbeat interval. */
 export const BEAT_EVERY_MS = 100;
+/** By default, V8 reserves up to 512 MiB, and aborts the process if that exceeds `ulimit -v`. */
+const BACKUP_CODE_RANGE_MIB = 16;
 
 /**
  * The main thread's end of the worker that renews the leases of one client.
@@ -154,7 +156,8 @@ export class KeepAliveWorker {
     // Deno would ask for the permission to read the environment.
     const hasFlags = isBackup && !process.versions.deno && process.env.NODE_OPTIONS;
     const env = hasFlags ? { env: { ...process.env, NODE_OPTIONS: "" } } : {};
-    const worker = new Worker(script, { ...options, ...env });
+    const limits = isBackup ? { resourceLimits: { codeRangeSizeMb: BACKUP_CODE_RANGE_MIB } } : {};
+    const worker = new Worker(script, { ...options, ...env, ...limits });
     worker.unref();
     this.#worker = worker;
     this.#clock = clock;
