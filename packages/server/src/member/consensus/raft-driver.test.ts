@@ -10,8 +10,8 @@ import {
   Raft,
   type RaftConfig,
 } from "@conclave/raft";
-import { CommandKind, StateMachine } from "@conclave/state-machine";
-import { PutRequest } from "@conclave/wire";
+import { CommandBatch, CommandKind, StateMachine } from "@conclave/state-machine";
+import { LeaseRevokeRequest, PutRequest } from "@conclave/wire";
 import { expect, test, vi } from "vitest";
 import { VolatileStore } from "../../storage/state/volatile-store.ts";
 import { DEFAULT_PROPOSER_LIMITS, type ProposalBatch, Proposer } from "../requests/proposer.ts";
@@ -31,6 +31,17 @@ test("a member without memory for its apply backlog accepts no entries or propos
   driver.holdApplying();
   append(1, 3, 1);
   expect([raft.lastIndex, driver.isOverloaded]).toEqual([3, false]);
+});
+
+test("a lease may be revoked by an entry that waits to be applied, or is not committed yet", () => {
+  const { driver, append } = follower();
+  const batch = new CommandBatch(1_000);
+  batch.append(CommandKind.LEASE_REVOKE, 9, 1, LeaseRevokeRequest.encode({ ID: 7n }));
+  driver.holdApplying();
+  append(1, 1, 0, batch.take());
+  expect(driver.mayRevoke(7n, 1)).toBe(true);
+  expect(driver.mayRevoke(8n, 1)).toBe(false);
+  expect(driver.mayRevoke(8n, 2)).toBe(true);
 });
 
 interface Forwarded {
