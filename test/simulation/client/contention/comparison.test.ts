@@ -9,7 +9,6 @@
  */
 import { Client } from "@conclave/client";
 import { beforeEach, expect, test } from "vitest";
-import { HAS_SHORTCUTS } from "../../../support/client-support.ts";
 import { isFullSuite } from "../../../support/full.ts";
 import { releasedClient } from "../deploy-outcomes.ts";
 import { silenceWarnings } from "../transact-support.ts";
@@ -42,21 +41,23 @@ async function measure(workload: Workload, seeds: readonly number[]) {
   return { withoutTurns, withTurns, current, shortcomings: shortcomingsOf(current, releases) };
 }
 
+/** Near a limit, chance decides which SDK is better, so a difference needs a larger sample. */
+async function compare(workload: Workload): ReturnType<typeof measure> {
+  const found = await measure(workload, [1]);
+  return found.shortcomings.length === 0 ? found : await measure(workload, [1, 2, 3, 4, 5, 6]);
+}
+
 beforeEach(silenceWarnings);
 
-test.for(Object.keys(SAMPLE))("0.9.0 alone is worse: %s", { timeout: 120_000 }, async (title) => {
-  const found = await measure(WORKLOADS.find((each) => titleOf(each) === title)!, [1]);
+test.for(Object.keys(SAMPLE))("0.9.0 alone is worse: %s", { timeout: 600_000 }, async (title) => {
+  const found = await compare(WORKLOADS.find((each) => titleOf(each) === title)!);
   expect(shortcomingsOf(found.withTurns, [found.withoutTurns])).toContain(SAMPLE[title]);
-  // The target for the rate is that of the SDK that users run.
-  const shortcomings = found.shortcomings.filter((each) => HAS_SHORTCUTS || each !== "rate");
-  expect(shortcomings, JSON.stringify(found)).toEqual([]);
+  expect(found.shortcomings, JSON.stringify(found)).toEqual([]);
 });
 
 for (const workload of isFullSuite ? WORKLOADS : []) {
   test(`no release is better: ${titleOf(workload)}`, { timeout: 600_000 }, async () => {
-    // Near a limit, chance decides which SDK fails a call, so a difference needs a larger sample.
-    let found = await measure(workload, [1]);
-    if (found.shortcomings.length > 0) found = await measure(workload, [1, 2, 3, 4, 5, 6]);
+    const found = await compare(workload);
     expect(found.shortcomings, JSON.stringify(found)).toEqual([]);
   });
 }
