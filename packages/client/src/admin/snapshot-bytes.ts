@@ -13,6 +13,7 @@ import { warn } from "../errors/warn.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import type { MessageHandler } from "../transport/message-stream.ts";
 import { mayRetry, type Transport } from "../transport/transport.ts";
+import { checkLeader, respondingEndpoint } from "./snapshot-member.ts";
 
 /** Chunks that are buffered before the stream is paused. Count; etcd's chunks are 32 KiB. */
 const CHUNKS_HELD_MAX = 16;
@@ -24,7 +25,6 @@ const CHECKSUM_BYTES = 32;
 /** How long a member with a leader is sought, which covers an election. Milliseconds. */
 const LEADER_WAIT_MS = 3_000;
 const LEADER_PAUSE_MS = 200;
-const STATUS_TIMEOUT_MS = 1_000;
 const MAY_BE_OLD =
   "the snapshot may be old: no endpoint is up to date with a leader; if other members have a majority, save it again from one of them";
 
@@ -46,6 +46,8 @@ interface Route {
   /** Whether an attempt has found a member without a leader. */
   wasRefused: boolean;
   avoidEndpoint: string | null;
+  /** Null lets the transport choose. */
+  endpoint: string | null;
 }
 
 /**
@@ -58,7 +60,12 @@ export async function* readSnapshotBytes(
   options: SnapshotOptions,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const { signal, onWarning = (message) => warn("CONCLAVE_SNAPSHOT", message) } = options;
-  const route: Route = { needsLeader: true, wasRefused: false, avoidEndpoint: null };
+  const route: Route = {
+    needsLeader: true,
+    wasRefused: false,
+    avoidEndpoint: null,
+    endpoint: null,
+  };
   const untilMs = clock.nowMs() + LEADER_WAIT_MS;
   let [hasBegun, hasRetried] = [false, false];
   for (;;) {
@@ -75,6 +82,7 @@ export async function* readSnapshotBytes(
       if (route.needsLeader && route.wasRefused) {
         // The next attempt reports an abort.
         await pause(clock, LEADER_PAUSE_MS, signal).catch(() => {});
+        route.endpoint = await respondingEndpoint(transport, route.avoidEndpoint, signal);
         route.needsLeader = clock.nowMs() < untilMs;
       } else if (hasRetried) throw error;
       else hasRetried = true;
@@ -110,6 +118,7 @@ async function* readStream(
   const stream = transport.stream(Maintenance.Snapshot, handler, {
     needsLeader: false,
     avoidEndpoint: route.avoidEndpoint,
+    ...(route.endpoint !== null && { endpoint: route.endpoint, waitForReady: false }),
     ...(route.needsLeader && { metadata: { [WANTS_CURRENT_HEADER]: "true" } }),
   });
   const stopListening = onAbort(signal, () => reader.end(null));
@@ -126,6 +135,7 @@ async function* readStream(
     signal?.throwIfAborted();
   } catch (error) {
     route.avoidEndpoint = stream.endpoint;
+    route.endpoint = null;
     if (error instanceof ConclaveError && error.code === "NO_LEADER") {
       // Several members may be cut off, and behind a balancer only a new connection helps.
       const failure = { message: error.message };
@@ -136,27 +146,6 @@ async function* readStream(
     stopListening();
     stream.cancel();
   }
-}
-
-/**
- * For etcd and releases up to 0.9.0, which ignore the header. A member that does not report its
- * status may still make the backup.
- * @throws ConclaveError NO_LEADER
- */
-async function checkLeader(
-  transport: Transport,
-  endpoint: string | null,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const limits = {
-    endpoint: endpoint ?? undefined,
-    signal,
-    timeoutMs: STATUS_TIMEOUT_MS,
-    hasPriority: true,
-  };
-  const status = await transport.call(Maintenance.Status, {}, "read", limits).catch(() => null);
-  if (status?.leader === 0n)
-    throw new ConclaveError("NO_LEADER", "not-applied", "the member has no leader");
 }
 
 /** Writes a snapshot to a temporary file, verifies its checksum, and renames it to `path`. @returns its size in bytes */

@@ -133,8 +133,10 @@ export interface CallLimits extends CallBounds {
 export const PRIORITY: CallLimits = { hasPriority: true };
 
 export interface StreamOptions {
-  /** Only this endpoint may serve it, and the stream waits for a connection. Default: any. */
+  /** Only this endpoint may serve it. Default: any. */
   readonly endpoint?: string;
+  /** Whether a stream with an `endpoint` waits for a connection. Default true. */
+  readonly waitForReady?: boolean;
   /** Used while it is healthy. Default: a near member for a watch, and any member for other streams. */
   readonly preferredEndpoint?: string | undefined;
   /** The stream is opened on another endpoint, if there is one. */
@@ -284,6 +286,12 @@ export class Transport {
   /** The endpoints, for error messages. */
   get where(): string {
     return this.#defaults.endpoints?.join(", ") || "the cluster";
+  }
+
+  /** The endpoints to which a call can be directed. */
+  get endpoints(): readonly string[] {
+    const paths = this.members?.table.paths;
+    return paths?.map(({ endpoint }) => endpoint) ?? this.#defaults.endpoints ?? [];
   }
 
   /** The table of members; undefined for a custom transport. */
@@ -636,12 +644,12 @@ export class Transport {
     handler: MessageHandler<Response>,
     { endpoint, preferredEndpoint, avoidEndpoint, failover, ...more }: StreamOptions = {},
   ): MessageStream<RequestInit> {
-    const { needsLeader = true, isUrgent, metadata } = more;
+    const { needsLeader = true, waitForReady = true, isUrgent, metadata } = more;
     if (this.#closed) return refusedStream(handler, closedError());
     const options: MutableOptions = {
       preferredEndpoint,
       destination: method.path === Watch.Watch.path ? "near" : "any",
-      ...(endpoint && { endpoint: withoutCredentials(endpoint), waitForReady: true }),
+      ...(endpoint && { endpoint: withoutCredentials(endpoint), waitForReady }),
       ...(metadata && { metadata }),
       ...(needsLeader && { metadata: REQUIRE_LEADER }),
       ...(avoidEndpoint && { avoidEndpoint }),
