@@ -2,6 +2,7 @@
 // @module-tag needs/cpu
 
 /** Which member makes a backup after the first one has refused, while others do not respond. */
+import { testSeeds } from "@conclave/base/testing";
 import type { Client } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { expect, test, vi } from "vitest";
@@ -9,7 +10,7 @@ import { expect, test, vi } from "vitest";
 // The bounds are in virtual time. Simulating them can take long on a busy machine.
 vi.setConfig({ testTimeout: 120_000 });
 
-const SEEDS = [1, 2, 3, 4, 5, 6];
+const SEEDS = testSeeds(1, 6);
 
 /** Starts a backup whose first attempt goes to member 0. The `vanished` members respond no more. */
 async function backUp(sim: Simulation, client: Client, vanished: readonly number[]) {
@@ -36,7 +37,7 @@ test.each(SEEDS)(
       await client.kv.put("key", "before the failure");
       await sim.sleep("1s");
       for (const peer of [1, 2]) sim.partition(0, peer);
-      await sim.sleep((seed - 1) * 500);
+      await sim.sleep((seed % 6) * 500);
       const { bytes, tookMs, hasWarned } = await backUp(sim, client, [1, 2]);
       expect(bytes.includes("before the failure")).toBe(true);
       expect(tookMs).toBeLessThan(5_000);
@@ -55,5 +56,36 @@ test.each(SEEDS)("a backup finds the leader's side despite a vanished member (se
     expect(bytes.includes("after the failure")).toBe(true);
     expect(tookMs).toBeLessThan(3_000);
     expect(hasWarned).toBe(false);
+  }),
+);
+
+test.each([300, 600, 1_000])("a backup prefers a current member that is %d ms away", (delayMs) =>
+  simulate({ seed: SEEDS[0]! }, async (sim) => {
+    const client = sim.client();
+    await client.kv.put("key", "before the failure");
+    for (const peer of [1, 2]) sim.partition(0, peer);
+    await sim.sleep("5s");
+    await sim.client().kv.put("key", "after the failure");
+    await sim.sleep("1s");
+    sim.delay(1, delayMs);
+    const { bytes } = await backUp(sim, client, [2]);
+    expect(bytes.includes("after the failure")).toBe(true);
+  }),
+);
+
+test.each([0, 1, 2])("without a leader, a backup avoids member %d if it is behind", (behind) =>
+  simulate({ seed: SEEDS[0]! }, async (sim) => {
+    const client = sim.client();
+    await client.kv.put("key", "before the failure");
+    const [one, other] = [(behind + 1) % 3, (behind + 2) % 3];
+    for (const peer of [one, other]) sim.partition(behind, peer);
+    await sim.sleep("5s");
+    await sim.client().kv.put("key", "after the failure");
+    await sim.sleep("1s");
+    sim.partition(one, other);
+    await sim.sleep("5s");
+    const { bytes, hasWarned } = await backUp(sim, client, []);
+    expect(bytes.includes("after the failure")).toBe(true);
+    expect(hasWarned).toBe(true);
   }),
 );

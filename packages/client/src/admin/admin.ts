@@ -342,7 +342,7 @@ export class Admin {
    * Streams a snapshot of a member's entire store, in the file format that `etcdctl snapshot restore` accepts. Data is requested from the
    * server as it is consumed.
    *
-   * It comes from a member that has a leader. If none is found in 3 to 5 s, it comes from any
+   * It comes from a member that has a leader. If none is found within 3 s, it comes from any
    * member, with the warning `CONCLAVE_SNAPSHOT` that it may be old.
    * @throws during iteration: ConclaveError UNAVAILABLE if the transfer is interrupted; CANCELLED
    * @example

@@ -13,7 +13,7 @@ import { warn } from "../errors/warn.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import type { MessageHandler } from "../transport/message-stream.ts";
 import { mayRetry, type Transport } from "../transport/transport.ts";
-import { checkLeader, respondingEndpoint } from "./snapshot-member.ts";
+import { MemberStatuses } from "./member-statuses.ts";
 
 /** Chunks that are buffered before the stream is paused. Count; etcd's chunks are 32 KiB. */
 const CHUNKS_HELD_MAX = 16;
@@ -25,6 +25,7 @@ const CHECKSUM_BYTES = 32;
 /** How long a member with a leader is sought, which covers an election. Milliseconds. */
 const LEADER_WAIT_MS = 3_000;
 const LEADER_PAUSE_MS = 200;
+const STATUS_TIMEOUT_MS = 1_000;
 const MAY_BE_OLD =
   "the snapshot may be old: no endpoint is up to date with a leader; if other members have a majority, save it again from one of them";
 
@@ -67,6 +68,7 @@ export async function* readSnapshotBytes(
     endpoint: null,
   };
   const untilMs = clock.nowMs() + LEADER_WAIT_MS;
+  using statuses = new MemberStatuses(transport);
   let [hasBegun, hasRetried] = [false, false];
   for (;;) {
     try {
@@ -80,10 +82,11 @@ export async function* readSnapshotBytes(
       if (hasBegun || !mayRetry(error, "read")) throw error;
       route.wasRefused ||= (error as ConclaveError).code === "NO_LEADER";
       if (route.needsLeader && route.wasRefused) {
+        statuses.refresh();
         // The next attempt reports an abort.
         await pause(clock, LEADER_PAUSE_MS, signal).catch(() => {});
-        route.endpoint = await respondingEndpoint(transport, route.avoidEndpoint, signal);
         route.needsLeader = clock.nowMs() < untilMs;
+        route.endpoint = statuses.bestEndpoint(route.needsLeader ? route.avoidEndpoint : null);
       } else if (hasRetried) throw error;
       else hasRetried = true;
     }
@@ -146,6 +149,27 @@ async function* readStream(
     stopListening();
     stream.cancel();
   }
+}
+
+/**
+ * For etcd and releases up to 0.9.0, which ignore the header. A member that does not report its
+ * status may still make the backup.
+ * @throws ConclaveError NO_LEADER
+ */
+async function checkLeader(
+  transport: Transport,
+  endpoint: string | null,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const limits = {
+    endpoint: endpoint ?? undefined,
+    signal,
+    timeoutMs: STATUS_TIMEOUT_MS,
+    hasPriority: true,
+  };
+  const status = await transport.call(Maintenance.Status, {}, "read", limits).catch(() => null);
+  if (status?.leader === 0n)
+    throw new ConclaveError("NO_LEADER", "not-applied", "the member has no leader");
 }
 
 /** Writes a snapshot to a temporary file, verifies its checksum, and renames it to `path`. @returns its size in bytes */
