@@ -12,6 +12,8 @@ export class MemberStatuses implements Disposable {
   readonly #transport: Transport;
   readonly #latest = new Map<string, StatusResponse>();
   readonly #pending = new Set<string>();
+  /** They stay excluded, because the learners of etcd refuse every snapshot. */
+  readonly #failedLearners = new Set<string>();
   readonly #disposed = new AbortController();
 
   constructor(transport: Transport) {
@@ -25,14 +27,22 @@ export class MemberStatuses implements Disposable {
     for (const endpoint of endpoints) if (!this.#pending.has(endpoint)) void this.#ask(endpoint);
   }
 
+  /** Excludes an endpoint that has failed, until it reports its status again. */
+  forget(endpoint: string | null): void {
+    if (endpoint === null) return;
+    if (this.#latest.get(endpoint)?.isLearner) this.#failedLearners.add(endpoint);
+    this.#latest.delete(endpoint);
+  }
+
   /**
-   * Prefers a member with a leader, then any other than `avoided`, then the highest Raft index.
+   * Prefers a voter with a leader, then any other than `avoided`, then the highest Raft index.
    * @returns null if no status is known
    */
   bestEndpoint(avoided: string | null): string | null {
-    const [best] = [...this.#latest].sort(
+    const usable = [...this.#latest].filter(([endpoint]) => !this.#failedLearners.has(endpoint));
+    const [best] = usable.sort(
       ([oneEndpoint, one], [otherEndpoint, other]) =>
-        Number(one.leader === 0n) - Number(other.leader === 0n) ||
+        Number(hasLeader(other)) - Number(hasLeader(one)) ||
         Number(oneEndpoint === avoided) - Number(otherEndpoint === avoided) ||
         other.raftIndex - one.raftIndex,
     );
@@ -53,4 +63,9 @@ export class MemberStatuses implements Disposable {
     );
     this.#pending.delete(endpoint);
   }
+}
+
+/** A learner starts no election, so it keeps naming a leader that it has lost. */
+function hasLeader({ leader, isLearner }: StatusResponse): boolean {
+  return leader !== 0n && !isLearner;
 }

@@ -1,8 +1,9 @@
 // @module-tag backup
 // @module-tag needs/node
+// @module-tag slow
 
 import { Status } from "@conclave/base";
-import { Maintenance, WANTS_CURRENT_HEADER } from "@conclave/wire";
+import { Maintenance, type StatusResponseInit, WANTS_CURRENT_HEADER } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { connect } from "../connect.ts";
@@ -55,6 +56,32 @@ async function startMember(hasLeader: boolean, knowsHeader = true): Promise<stri
   return server.start();
 }
 
+/**
+ * A member that cannot confirm that it is current. Its snapshot is its name. With a `fault`, it
+ * fails those that must be current with another error, and if it hangs, reports its status once.
+ */
+async function startCutOff(
+  name: string,
+  status: StatusResponseInit,
+  fault?: "refuses" | "hangs",
+): Promise<string> {
+  const server = new LoopbackServer();
+  onTestFinished(() => server[Symbol.asyncDispose]());
+  let isHung = false;
+  server.rpc.unary(Maintenance.Status.path, (call) => {
+    if (!isHung) call.reply(Maintenance.Status.response.encode(status));
+    isHung = fault === "hangs";
+  });
+  server.rpc.stream(Maintenance.Snapshot.path, (stream) => {
+    if (stream.metadata.get(WANTS_CURRENT_HEADER) === undefined) {
+      stream.send(Maintenance.Snapshot.response.encode({ blob: Buffer.from(name) }));
+      stream.end(Status.OK);
+    } else stream.end(Status.UNAVAILABLE, fault ?? EtcdErrors.noLeader.message);
+    return streamHandler({});
+  });
+  return server.start();
+}
+
 async function textOf(chunks: AsyncIterable<Uint8Array>): Promise<string> {
   let text = "";
   for await (const chunk of chunks) text += Buffer.from(chunk);
@@ -84,6 +111,30 @@ test("a snapshot does not require a leader, but warns without one", async () => 
     [expect.stringContaining("may be old"), { code: "CONCLAVE_SNAPSHOT" }],
   ]);
 }, 30_000);
+
+const LEARNER = { leader: 1n, isLearner: true };
+
+test.each([
+  { why: "a learner that is behind", status: { ...LEARNER, raftIndex: 11 }, source: "voter" },
+  { why: "a learner that is ahead", status: { ...LEARNER, raftIndex: 13 }, source: "other" },
+  {
+    why: "a learner of etcd",
+    status: { ...LEARNER, raftIndex: 13 },
+    fault: "refuses",
+    source: "voter",
+  },
+  { why: "hung after its status", status: { raftIndex: 13 }, fault: "hangs", source: "voter" },
+] as const)(
+  "without a leader, a snapshot comes from the $source if the other member is $why",
+  async ({ status, fault, source }) => {
+    using _warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    const voter = await startCutOff("voter", { raftIndex: 12 });
+    const other = await startCutOff("other", status, fault);
+    await using client = await connect([voter, other]);
+    expect(await textOf(await client.admin.snapshot())).toBe(source);
+  },
+  30_000,
+);
 
 test("a snapshot can be cancelled while it waits for a leader", async () => {
   await using client = await connect(await startMember(false));

@@ -80,7 +80,8 @@ export async function* readSnapshotBytes(
       return;
     } catch (error) {
       if (hasBegun || !mayRetry(error, "read")) throw error;
-      route.wasRefused ||= (error as ConclaveError).code === "NO_LEADER";
+      if ((error as ConclaveError).code === "NO_LEADER") route.wasRefused = true;
+      else statuses.forget(route.avoidEndpoint);
       if (route.needsLeader && route.wasRefused) {
         statuses.refresh();
         // The next attempt reports an abort.
@@ -137,7 +138,7 @@ async function* readStream(
     }
     signal?.throwIfAborted();
   } catch (error) {
-    route.avoidEndpoint = stream.endpoint;
+    route.avoidEndpoint = stream.endpoint ?? route.endpoint;
     route.endpoint = null;
     if (error instanceof ConclaveError && error.code === "NO_LEADER") {
       // Several members may be cut off, and behind a balancer only a new connection helps.
