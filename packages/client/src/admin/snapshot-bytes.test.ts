@@ -58,7 +58,7 @@ async function startMember(hasLeader: boolean, knowsHeader = true): Promise<stri
 
 /**
  * A member that cannot confirm that it is current. Its snapshot is its name. With a `fault`, it
- * fails those that must be current with another error, and if it hangs, reports its status once.
+ * fails those that must be current with another error. If it hangs, it reports no status after two.
  */
 async function startCutOff(
   name: string,
@@ -67,12 +67,13 @@ async function startCutOff(
 ): Promise<string> {
   const server = new LoopbackServer();
   onTestFinished(() => server[Symbol.asyncDispose]());
-  let isHung = false;
+  let attempts = 0;
   server.rpc.unary(Maintenance.Status.path, (call) => {
+    const isHung = fault === "hangs" && attempts >= 2;
     if (!isHung) call.reply(Maintenance.Status.response.encode(status));
-    isHung = fault === "hangs";
   });
   server.rpc.stream(Maintenance.Snapshot.path, (stream) => {
+    attempts += 1;
     if (stream.metadata.get(WANTS_CURRENT_HEADER) === undefined) {
       stream.send(Maintenance.Snapshot.response.encode({ blob: Buffer.from(name) }));
       stream.end(Status.OK);
