@@ -12,7 +12,7 @@ vi.setConfig({ testTimeout: 120_000 });
 
 const SEEDS = testSeeds(1, 6);
 
-/** Starts a backup whose first attempt goes to member 0. The `vanished` members respond no more. */
+/** Starts a backup whose first attempt goes to member 0. The `vanished` members do not respond. */
 async function backUp(sim: Simulation, client: Client, vanished: readonly number[]) {
   using warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   const { transport } = client.context;

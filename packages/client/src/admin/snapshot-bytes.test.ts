@@ -57,8 +57,9 @@ async function startMember(hasLeader: boolean, knowsHeader = true): Promise<stri
 }
 
 /**
- * A member that cannot confirm that it is current. Its snapshot is its name. With a `fault`, it
- * fails those that must be current with another error. If it hangs, it reports no status after two.
+ * A member that cannot confirm that it is current. Its snapshot is its name.
+ * @param fault replaces the error "no leader". With "hangs", the member also stops reporting its
+ * status after two snapshot requests.
  */
 async function startCutOff(
   name: string,
