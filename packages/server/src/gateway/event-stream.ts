@@ -10,6 +10,7 @@ import {
   respond,
   respondWithError,
   revisionOf,
+  startAfter,
   type TextRequest,
 } from "./text-request.ts";
 
@@ -79,7 +80,7 @@ class EventStream implements Watcher {
       this.writable = true;
       this.#watch.drained();
     };
-    this.#create(after === 0 ? 0 : after + 1);
+    this.#create(startAfter(after));
     this.#scheduleHeartbeat();
   }
 

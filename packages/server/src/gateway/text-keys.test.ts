@@ -225,18 +225,19 @@ const compactedAt = (revision: number): string =>
   JSON.stringify({ revision, reason: "older changes were compacted; read the keys again" });
 
 describe("a watch as Server-Sent Events", () => {
-  test("from a future revision reports that the keys must be read again", async () => {
+  const FUTURE = [999_999, Number.MAX_SAFE_INTEGER];
+  test.each(FUTURE)("from the future revision %d says to read the keys again", async (future) => {
     const { text } = await put("r", "1");
     const revision = text.trim();
     const seen: ServerSentEvent[] = [];
-    for await (const event of events("key=r", "999999")) seen.push(event);
+    for await (const event of events("key=r", String(future))) seen.push(event);
     const reason = new RegExp(`^{"revision":${revision},"reason":"the store is at revision`);
     expect(seen.at(-1)).toEqual({
       id: revision,
       event: "compacted",
       data: expect.stringMatching(reason),
     });
-    expect(await ask("GET", "r?wait=999999")).toMatchObject({
+    expect(await ask("GET", `r?wait=${future}`)).toMatchObject({
       status: 400,
       text: expect.stringContaining("it was wiped or restored"),
     });

@@ -11,6 +11,7 @@ import {
   respond,
   respondAsync,
   revisionOf,
+  startAfter,
   type TextRequest,
 } from "./text-request.ts";
 
@@ -114,7 +115,7 @@ async function watchOnce(text: TextRequest, key: Buffer, after: number): Promise
       });
       end = () => watch.cancel();
       text.request.onCancel = () => reject(clientDisconnected());
-      watch.create({ key, startRevision: after === 0 ? 0 : after + 1 });
+      watch.create({ key, startRevision: startAfter(after) });
     });
   } finally {
     end();

@@ -99,6 +99,12 @@ export function revisionOf(text: string): number {
   );
 }
 
+/** The start revision of a watch for the changes after a revision, or for new ones if that is 0. */
+export function startAfter(revision: number): number {
+  // No store reaches the largest revision, so the watch reports that the store is behind.
+  return revision === 0 ? 0 : Math.min(revision + 1, Number.MAX_SAFE_INTEGER);
+}
+
 /** The range of all keys with a prefix. An empty prefix selects all keys. */
 export function prefixRange(prefix: Buffer): {
   readonly key: Uint8Array;
