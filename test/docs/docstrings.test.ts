@@ -19,6 +19,7 @@ import {
   documentsRejection,
   isAsynchronous,
   isDeprecated,
+  newProjectOptions,
   type PublicSymbol,
   publicSymbolsIn,
 } from "./public-api.ts";
@@ -46,6 +47,13 @@ test("the program of the PostgreSQL guide compiles with the types of pg", () => 
   expect(typeErrors(compiled([POSTGRESQL_GUIDE, COLUMN_GUIDE, SEAT_GUIDE].map(programIn)))).toEqual(
     [],
   );
+}, 120_000);
+
+test("the examples compile with the settings of tsc --init", () => {
+  const settings = newProjectOptions();
+  expect(settings.exactOptionalPropertyTypes).toBe(true);
+  const programs = [POSTGRESQL_GUIDE, COLUMN_GUIDE, SEAT_GUIDE].map(programIn);
+  expect(typeErrors(compiled([...examples.sources.keys(), ...programs], settings))).toEqual([]);
 }, 120_000);
 
 test("examples import the names that installing the package provides", () => {

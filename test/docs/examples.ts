@@ -74,14 +74,17 @@ export interface ExampleProgram {
   readonly sources: ReadonlyMap<Example, ts.SourceFile>;
 }
 
-export function compiled(examples: readonly Example[]): ExampleProgram {
+export function compiled(
+  examples: readonly Example[],
+  settings?: ts.CompilerOptions,
+): ExampleProgram {
   // The files are placed in this directory, so that their imports resolve.
   const fileOf = (index: number) => join(import.meta.dirname, `example-${index}.ts`);
   const files = new Map([[join(import.meta.dirname, "example-scope.d.ts"), onSources(SCOPE)]]);
   for (const [index, { source }] of examples.entries()) {
     files.set(fileOf(index), `${onSources(source)}\nexport {};\n`);
   }
-  const program = programWith(files);
+  const program = programWith(files, settings);
   const sources = examples.map(
     (example, index) => [example, program.getSourceFile(fileOf(index))!] as const,
   );

@@ -1,4 +1,6 @@
-import { readFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import ts from "typescript";
@@ -29,6 +31,21 @@ export function compilerOptions(): ts.CompilerOptions {
   return ts.parseJsonConfigFileContent(config, ts.sys, root).options;
 }
 
+/** The settings that `tsc --init` writes, with those for Node and for importing our sources. */
+export function newProjectOptions(): ts.CompilerOptions {
+  const cwd = mkdtempSync(join(tmpdir(), "conclave-tsc-"));
+  try {
+    const compiler = join(root, "node_modules/typescript/bin/tsc");
+    execFileSync(process.execPath, [compiler, "--init"], { cwd });
+    const { config } = ts.readConfigFile(join(cwd, "tsconfig.json"), ts.sys.readFile);
+    const { options } = ts.convertCompilerOptionsFromJson(config.compilerOptions, root);
+    const forSources = { customConditions: ["conclave-source"], allowImportingTsExtensions: true };
+    return { ...options, types: ["node"], ...forSources };
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
 /** Entry points that only other packages of this repository import. */
 const INTERNAL_ENTRIES = ["./simulation", "./internal", "./cluster"];
 
@@ -57,8 +74,11 @@ export function publicSymbols(): readonly PublicSymbol[] {
 const parsed = new Map<string, ts.SourceFile | undefined>();
 
 /** A program with the entry points of our packages and the in-memory `files`. */
-export function programWith(files: ReadonlyMap<string, string>): ts.Program {
-  const options = { ...compilerOptions(), noEmit: true };
+export function programWith(
+  files: ReadonlyMap<string, string>,
+  settings = compilerOptions(),
+): ts.Program {
+  const options = { ...settings, noEmit: true };
   const host = ts.createCompilerHost(options, true);
   const { getSourceFile, fileExists, readFile } = host;
   host.fileExists = (file) => files.has(file) || fileExists(file);
@@ -66,8 +86,9 @@ export function programWith(files: ReadonlyMap<string, string>): ts.Program {
   host.getSourceFile = (file, target) => {
     const text = files.get(file);
     if (text !== undefined) return ts.createSourceFile(file, text, target, true);
-    if (!parsed.has(file)) parsed.set(file, getSourceFile(file, target));
-    return parsed.get(file);
+    const key = `${options.module} ${file}`;
+    if (!parsed.has(key)) parsed.set(key, getSourceFile(file, target));
+    return parsed.get(key);
   };
   return ts.createProgram([...publicEntries(), ...files.keys()], options, host);
 }

@@ -18,6 +18,7 @@ export { codeName, Status, type StatusCode } from "./grpc-status.ts";
 export { Heap } from "./heap.ts";
 export { exponentialBounds, Histogram } from "./histogram.ts";
 export { lenientClock } from "./lenient-clock.ts";
+export { type Loose, withoutUndefined } from "./loose.ts";
 export { memoizeLast } from "./memoize-last.ts";
 export { editDistance, nearestOf } from "./nearest.ts";
 export { nextBelow, nextChance, nextUint64, type Prng, seededPrng } from "./prng.ts";

@@ -1,5 +1,6 @@
 /** Creates clients: validates the arguments, opens the channel and checks that a member responds. */
 
+import type { Loose } from "@conclave/base";
 import { KV } from "@conclave/wire";
 import { checkOptions, must } from "./arguments/arguments.ts";
 import { onAbort, orAborted } from "./async/abort.ts";
@@ -17,7 +18,7 @@ import { withCauses } from "./transport/custom-caller.ts";
 import { openChannel } from "./transport/h2.ts";
 import { type LastingFailure, MisconfigurationDetector } from "./transport/misconfiguration.ts";
 import { errorOfStatus, methodOf } from "./transport/status-errors.ts";
-import { hasUnreadFile, loadedTls } from "./transport/tls-files.ts";
+import { hasUnreadFile, loadedTls, type TlsOptions } from "./transport/tls-files.ts";
 import type { Tokens } from "./transport/tokens.ts";
 import type { CallLimits, ClosableCaller } from "./transport/transport.ts";
 
@@ -45,7 +46,7 @@ const NO_KEY = Uint8Array.of(0);
  */
 export async function connect(
   endpoints: string | readonly string[],
-  options: ConnectOptions = {},
+  options: Loose<ConnectOptions> = {},
 ): Promise<Client> {
   const prepared = prepareFor(endpoints, options);
   void prepared.detector
@@ -72,7 +73,7 @@ export async function connect(
  */
 export function createClient(
   endpoints: string | readonly string[],
-  options: ConnectOptions = {},
+  options: Loose<ConnectOptions> = {},
 ): Client {
   const { client } = prepareFor(endpoints, options, { isLazy: true });
   client.context.isLazy = true;
@@ -86,7 +87,7 @@ export function createClient(
  */
 export async function connectWithWording(
   endpoints: readonly string[],
-  options: ConnectOptions,
+  options: Loose<ConnectOptions>,
   wording: Wording,
 ): Promise<Client> {
   const prepared = prepareFor(endpoints, options, { wording });
@@ -115,7 +116,7 @@ interface Prepared {
 
 function prepareFor(
   endpoints: string | readonly string[],
-  options: ConnectOptions,
+  options: Loose<ConnectOptions>,
   { isLazy = false, wording }: { readonly isLazy?: boolean; readonly wording?: Wording } = {},
 ): Prepared {
   const list = typeof endpoints === "string" ? [endpoints] : endpoints;
@@ -126,7 +127,9 @@ function prepareFor(
   checkOptions(options, CONNECT_RULES);
   const { transport } = options;
   const readsLater = isLazy && !transport && options.tls && hasUnreadFile(options.tls);
-  const tls = readsLater ? options.tls : options.tls && loadedTls(options.tls, wording);
+  const tls = readsLater
+    ? (options.tls as TlsOptions)
+    : options.tls && loadedTls(options.tls, wording);
   const open = () => (transport ? withCauses(transport(list, tls)) : openChannel(list, tls));
   const worker = transport === undefined ? { endpoints: list, tls } : null;
   const checked = { ...options, ...(tls && { tls }) };
@@ -142,7 +145,7 @@ function prepareFor(
 /** {@link connect} over another channel. @internal */
 export async function connectOver(
   openCaller: () => ClosableCaller,
-  options: ConnectOptions,
+  options: Loose<ConnectOptions>,
   runtime: Runtime = systemRuntime(),
 ): Promise<Client> {
   return connected(prepare(openCaller, options, runtime, null, []), options.signal);
@@ -150,7 +153,7 @@ export async function connectOver(
 
 function prepare(
   openCaller: () => ClosableCaller,
-  options: ConnectOptions,
+  options: Loose<ConnectOptions>,
   runtime: Runtime,
   worker: WorkerConnection | null,
   endpoints: readonly string[],

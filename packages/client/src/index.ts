@@ -1,3 +1,4 @@
+export type { Loose } from "@conclave/base";
 export { Admin, type Alarm, type ClusterMember, type MemberStatus } from "./admin/admin.ts";
 export {
   type AuthState,

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { withoutCredentials } from "@conclave/rpc";
 import { checkOptions, mustCount, type Rules } from "./arguments/arguments.ts";
 import { type Duration, durationMs, FOREVER } from "./arguments/limits.ts";
@@ -88,7 +89,7 @@ export interface ClientSettings {
  * @throws RangeError or TypeError that names the invalid option
  */
 export function clientSettings(
-  options: ConnectOptions,
+  options: Loose<ConnectOptions>,
   worker: WorkerConnection | null = null,
   endpoints: readonly string[] = [],
 ): ClientSettings {

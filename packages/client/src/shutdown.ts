@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import type { Server } from "node:net";
-import { deferred, systemClock } from "@conclave/base";
+import { deferred, type Loose, systemClock } from "@conclave/base";
 import { checkOptions, must, type Rules } from "./arguments/arguments.ts";
 import { type Duration, durationMs } from "./arguments/limits.ts";
 import type { Client } from "./client.ts";
@@ -121,7 +121,7 @@ const EXIT_DELAY_MIN_MS = 1_000;
  */
 export function closeOnSignals(
   clients: Client | readonly Client[],
-  options: ShutdownOptions = {},
+  options: Loose<ShutdownOptions> = {},
 ): Shutdown {
   checkOptions(options, RULES);
   const all: readonly Client[] = Array.isArray(clients) ? [...new Set(clients)] : [clients];
@@ -149,7 +149,7 @@ export function closeOnSignals(
  */
 export async function runUntilShutdown<Result>(
   work: (signal: AbortSignal) => Promise<Result>,
-  options: Omit<ShutdownOptions, "server" | "onDrained" | "onClosed"> = {},
+  options: Loose<Omit<ShutdownOptions, "server" | "onDrained" | "onClosed">> = {},
 ): Promise<Result> {
   must(typeof work === "function", "work", "a function", work);
   checkOptions(options, { signals: 0, grace: 0 });
@@ -168,7 +168,11 @@ export async function runUntilShutdown<Result>(
 }
 
 /** @param hookName names `options.onDrained` in warnings */
-function listen(clients: readonly Client[], options: ShutdownOptions, hookName: string): Shutdown {
+function listen(
+  clients: readonly Client[],
+  options: Loose<ShutdownOptions>,
+  hookName: string,
+): Shutdown {
   const { signals = SIGNALS_DEFAULT, grace = GRACE_DEFAULT, server, onDrained, onClosed } = options;
   const graceMs = durationMs(grace, "grace");
   const serverStep = server == null ? null : new ServerStep(server, signals);
@@ -251,7 +255,11 @@ function allowManyListeners(signal: AbortSignal): void {
  * launcher listens. Unless it has used `onClosed`, such a program may go on with cleanup of its
  * own, and exit with its own code. Under a launcher, that cleanup has no time limit.
  */
-function endAfterShutdown(name: NodeJS.Signals, graceMs: number, options: ShutdownOptions): void {
+function endAfterShutdown(
+  name: NodeJS.Signals,
+  graceMs: number,
+  options: Loose<ShutdownOptions>,
+): void {
   const hasDefaultEffect = process.pid !== 1 && process.rawListeners(name).length === 0;
   if (hasDefaultEffect || options.onClosed != null) endProcess(name);
   else if (options.server === "framework" || !hasLauncherListener(name)) {

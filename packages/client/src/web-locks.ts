@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { onAbort } from "./async/abort.ts";
 import type { Client } from "./client.ts";
 import { hasCode, LockLostError } from "./errors/errors.ts";
@@ -77,7 +78,7 @@ export interface WebLockManager {
   ): Promise<Result>;
   request<Result>(
     name: string,
-    options: WebLockOptions | undefined,
+    options: Loose<WebLockOptions> | undefined,
     callback: (lock: WebLock | null) => Result | PromiseLike<Result>,
   ): Promise<Result>;
   /**
@@ -99,7 +100,7 @@ type WebLockRequest = Required<Omit<WebLockOptions, "signal">> & {
  */
 function checkedRequest(
   name: string,
-  options: WebLockOptions | undefined,
+  options: Loose<WebLockOptions> | undefined,
   callback: unknown,
 ): WebLockRequest {
   if (typeof callback !== "function") throw new TypeError("callback must be a function");
@@ -152,7 +153,7 @@ export interface WebLocksOptions {
  * });
  * ```
  */
-export function webLocks(client: Client, options: WebLocksOptions = {}): WebLockManager {
+export function webLocks(client: Client, options: Loose<WebLocksOptions> = {}): WebLockManager {
   const prefix = options.prefix ?? "web-locks/";
   return {
     async request<Result>(given: string, ...rest: readonly unknown[]): Promise<Result> {

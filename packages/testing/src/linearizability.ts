@@ -54,7 +54,7 @@ const STEPS_MAX = 1_000_000;
 export function linearizability<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
   operations: readonly TimedOperation<Input, Output>[],
-  { stepsMax = STEPS_MAX }: { readonly stepsMax?: number } = {},
+  { stepsMax = STEPS_MAX }: { readonly stepsMax?: number | undefined } = {},
 ): LinearizabilityVerdict {
   return new Search(model, operations, stepsMax).run();
 }

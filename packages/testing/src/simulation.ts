@@ -1,4 +1,4 @@
-import { type Prng, seededPrng } from "@conclave/base";
+import { type Loose, type Prng, seededPrng } from "@conclave/base";
 import type { Client, ConnectOptions, Duration } from "@conclave/client";
 import {
   type BegunHold,
@@ -118,7 +118,7 @@ export class Simulation implements AsyncDisposable {
   #operator: Client | null = null;
 
   /** @internal */
-  constructor(options: SimulateOptions) {
+  constructor(options: Loose<SimulateOptions>) {
     checkOptions(options, RULES);
     const { members = 3, seed = drawSeed() } = options;
     const isSize = Number.isInteger(members) && members >= 1 && members <= 5;
@@ -159,17 +159,17 @@ export class Simulation implements AsyncDisposable {
   }
 
   /** Creates a client in its own simulated process and machine. It connects on its first call. */
-  client(options: SimulatedClientOptions = {}): Client {
+  client(options: Loose<SimulatedClientOptions> = {}): Client {
     return this.#newClient(`client ${this.#processes.size + 1}`, options);
   }
 
   /** @internal Creates a client whose only endpoint is a load balancer, or a name with several addresses. */
-  clientBehind(front: Front, options: SimulatedClientOptions = {}): Client {
+  clientBehind(front: Front, options: Loose<SimulatedClientOptions> = {}): Client {
     return this.#newClient(`client ${this.#processes.size + 1}`, options, front);
   }
 
   /** @internal Creates a client of another copy of the SDK, such as that of an earlier release. */
-  clientOfType(type: typeof Client, options: SimulatedClientOptions = {}): Client {
+  clientOfType(type: typeof Client, options: Loose<SimulatedClientOptions> = {}): Client {
     return this.#newClient(`client ${this.#processes.size + 1}`, options, undefined, type);
   }
 
@@ -556,7 +556,11 @@ export class Simulation implements AsyncDisposable {
    * });
    * ```
    */
-  async wipe({ identity = "same" }: { readonly identity?: "same" | "new" } = {}): Promise<void> {
+  async wipe({
+    identity = "same",
+  }: {
+    readonly identity?: "same" | "new" | undefined;
+  } = {}): Promise<void> {
     this.history.note("the store is wiped");
     for (const member of this.#cluster.members) {
       if (member.isUp) member.crash();
@@ -625,7 +629,7 @@ export class Simulation implements AsyncDisposable {
 
   #newClient(
     name: string,
-    options: SimulatedClientOptions,
+    options: Loose<SimulatedClientOptions>,
     front?: Front,
     type?: typeof Client,
   ): Client {

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { JointSignal } from "../async/abort.ts";
 import type { Client } from "../client.ts";
 import type { ElectionOptions } from "../elections/election.ts";
@@ -13,7 +14,7 @@ import type { Shard } from "../shards/worker/shard.ts";
 import { contextOf } from "./adapter-context.ts";
 import { applicationOf } from "./nestjs-lifecycle.ts";
 import {
-  type InjectedOptions,
+  type DecoratorOptions,
   isInjected,
   type MarkMethod,
   methodDecorator,
@@ -39,16 +40,16 @@ import { onLockDeclared } from "./nestjs-routes.ts";
  */
 export function Lock<Args extends unknown[] = string[]>(
   name: LockName | ((...args: Args) => LockName),
-  options?: RequestOptions | InjectedOptions<RequestOptions>,
+  options?: DecoratorOptions<RequestOptions>,
 ): MarkMethod;
 // `Parameters<typeof Lock>` selects the last overload, in which arguments are strings.
 export function Lock(
   name: LockName | ((...args: string[]) => LockName),
-  options?: RequestOptions | InjectedOptions<RequestOptions>,
+  options?: DecoratorOptions<RequestOptions>,
 ): MarkMethod;
 export function Lock(
   name: LockName | ((...args: string[]) => LockName),
-  options: RequestOptions | InjectedOptions<RequestOptions> = {},
+  options: DecoratorOptions<RequestOptions> = {},
 ): MarkMethod {
   onLockDeclared();
   return methodDecorator(
@@ -68,7 +69,11 @@ export function Lock(
   );
 }
 
-function lockRequestOf({ locks }: Client, name: LockName, options: RequestOptions): RequestLock {
+function lockRequestOf(
+  { locks }: Client,
+  name: LockName,
+  options: Loose<RequestOptions>,
+): RequestLock {
   return async (body, signal) => {
     using joint = signal && new JointSignal(signal, options?.signal ?? signal);
     return await locks.request(
@@ -96,7 +101,7 @@ function lockRequestOf({ locks }: Client, name: LockName, options: RequestOption
  */
 export function OnLeader(
   election: string,
-  options: ElectionOptions | InjectedOptions<ElectionOptions> = {},
+  options: DecoratorOptions<ElectionOptions> = {},
 ): MarkMethod {
   return startsWithApplication(async (application, call) => {
     const { client } = application;
@@ -145,10 +150,7 @@ export type OnShardOptions = ShardsOptions & Omit<ShardRunOptions, "signal">;
  * }
  * ```
  */
-export function OnShard(
-  name: string,
-  options: OnShardOptions | InjectedOptions<OnShardOptions> = {},
-): MarkMethod {
+export function OnShard(name: string, options: DecoratorOptions<OnShardOptions> = {}): MarkMethod {
   return startsWithApplication(async (application, call) => {
     const { client } = application;
     const { count, ids, ...runOptions } = await application.resolve(options);
@@ -190,7 +192,7 @@ export interface ClusterCronOptions extends ScheduleOptions {
  */
 export function ClusterCron(
   pattern: string,
-  options: ClusterCronOptions | InjectedOptions<ClusterCronOptions> = {},
+  options: DecoratorOptions<ClusterCronOptions> = {},
 ): MarkMethod {
   return startsWithApplication(async (application, call, defaultName) => {
     const { client } = application;

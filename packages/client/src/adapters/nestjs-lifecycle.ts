@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { type Duration, durationMs } from "../arguments/limits.ts";
 import { onAbort } from "../async/abort.ts";
 import type { Client } from "../client.ts";
@@ -56,7 +57,7 @@ export function applicationOf(instance: object): Application | undefined {
   return applicationsOfInstances.get(instance) ?? [...running].at(-1);
 }
 
-export async function connected(options: ConclaveModuleOptions): Promise<Client> {
+export async function connected(options: Loose<ConclaveModuleOptions>): Promise<Client> {
   const { client, endpoints, grace: _, ...more } = options;
   if (client !== undefined) return client;
   if (endpoints !== undefined) return connect(endpoints, more);
@@ -66,7 +67,7 @@ export async function connected(options: ConclaveModuleOptions): Promise<Client>
 /** Starts the decorated methods once the application has started, and stops them when it closes. */
 export class ClientLifecycle implements Application {
   readonly client: Client;
-  readonly #options: ConclaveModuleOptions;
+  readonly #options: Loose<ConclaveModuleOptions>;
   readonly #discovery: Discovery;
   readonly #providers: Providers;
   /** The result of each `useFactory` of a decorator. */
@@ -79,7 +80,7 @@ export class ClientLifecycle implements Application {
 
   constructor(
     client: Client,
-    options: ConclaveModuleOptions,
+    options: Loose<ConclaveModuleOptions>,
     discovery: Discovery,
     providers: Providers,
   ) {
@@ -105,7 +106,7 @@ export class ClientLifecycle implements Application {
   }
 
   async resolve<Options extends object>(
-    options: Options | InjectedOptions<Options>,
+    options: Options | Loose<InjectedOptions<Options>>,
   ): Promise<Options> {
     if (!isInjected(options)) return options;
     if (!this.#resolved.has(options)) {

@@ -1,4 +1,5 @@
 /** Marks and wraps methods, with standard and with experimental decorators, and finds the marked methods of an instance. */
+import type { Loose } from "@conclave/base";
 import type { Client } from "../client.ts";
 import type { Work } from "../lifecycle/section.ts";
 
@@ -25,6 +26,9 @@ export interface InjectedOptions<Options> {
   readonly useFactory: (...given: never[]) => Options | Promise<Options>;
 }
 
+/** The options of a decorator, or the way to get them. */
+export type DecoratorOptions<Options> = Loose<Options> | Loose<InjectedOptions<Loose<Options>>>;
+
 type Method = (this: object, ...args: unknown[]) => unknown;
 
 /** A running application, as its decorated methods see it. */
@@ -33,7 +37,9 @@ export interface Application {
   /** Makes the work under a term or a shard, or else that of the current job, stop with the application. */
   adopt(hold?: Work): void;
   /** The options of a decorator. */
-  resolve<Options extends object>(options: Options | InjectedOptions<Options>): Promise<Options>;
+  resolve<Options extends object>(
+    options: Options | Loose<InjectedOptions<Options>>,
+  ): Promise<Options>;
 }
 
 /** Starts the background work of a decorated method. `name` is unique to the decorator. */
@@ -124,8 +130,8 @@ export function startsWithApplication(start: Start): MarkMethod {
 }
 
 export function isInjected<Options>(
-  options: Options | InjectedOptions<Options>,
-): options is InjectedOptions<Options> {
+  options: Options | Loose<InjectedOptions<Options>>,
+): options is Loose<InjectedOptions<Options>> {
   return typeof (options as Partial<InjectedOptions<Options>>)?.useFactory === "function";
 }
 

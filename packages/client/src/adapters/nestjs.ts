@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import type { Client } from "../client.ts";
 import { ClientLifecycle, type ConclaveModuleOptions, connected } from "./nestjs-lifecycle.ts";
 
@@ -16,13 +17,16 @@ export type { InjectedOptions } from "./nestjs-methods.ts";
 export const CONCLAVE = "CONCLAVE_CLIENT";
 
 /** Builds the module's options from other providers, such as Nest's `ConfigService`. */
-export interface ConclaveModuleAsyncOptions<Given extends readonly unknown[]> {
+export interface ConclaveModuleAsyncOptions<
+  Given extends readonly unknown[],
+  Options = ConclaveModuleOptions,
+> {
   /** The modules that export those providers. */
   readonly imports?: unknown[];
   /** The tokens of the providers to pass to `useFactory`. */
   readonly inject?: unknown[];
   /** Returns the module's options. */
-  readonly useFactory: (...given: Given) => ConclaveModuleOptions | Promise<ConclaveModuleOptions>;
+  readonly useFactory: (...given: Given) => Options | Promise<Options>;
 }
 
 /** The subset of `@nestjs/core`, installed by the application, that is used here. */
@@ -69,7 +73,7 @@ const OPTIONS = "CONCLAVE_OPTIONS";
 // biome-ignore lint/complexity/noStaticOnlyClass: Nest requires a module to be a class
 export class ConclaveModule {
   /** Registers the module with static options. @throws the errors of `connect`, when the application starts */
-  static forRoot(options: ConclaveModuleOptions): Promise<DynamicModule> {
+  static forRoot(options: Loose<ConclaveModuleOptions>): Promise<DynamicModule> {
     return ConclaveModule.forRootAsync({ useFactory: () => options });
   }
 
@@ -102,7 +106,7 @@ export class ConclaveModule {
    * ```
    */
   static async forRootAsync<Given extends readonly unknown[]>(
-    options: ConclaveModuleAsyncOptions<Given>,
+    options: Loose<ConclaveModuleAsyncOptions<Given, Loose<ConclaveModuleOptions>>>,
   ): Promise<DynamicModule> {
     const { imports = [], inject = [], useFactory } = options;
     const nestCore = "@nestjs/core"; // A variable, so that the declarations do not depend on Nest.

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { type Duration, durationMs } from "../arguments/limits.ts";
 import type { Client } from "../client.ts";
 import { compare } from "../kv/compare.ts";
@@ -39,7 +40,10 @@ interface RunCoordinator {
  * await task.destroy();
  * ```
  */
-export function nodeCronCoordinator(client: Client, options: NodeCronOptions = {}): RunCoordinator {
+export function nodeCronCoordinator(
+  client: Client,
+  options: Loose<NodeCronOptions> = {},
+): RunCoordinator {
   const { prefix = "node-cron/", keep = "1h" } = options;
   const keepMs = durationMs(keep, "keep");
   return {

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import {
   type Attributes,
   context,
@@ -20,7 +21,7 @@ export interface TraceOptions {
   readonly tracer?: Tracer;
 }
 
-const tracerOf = ({ tracer }: TraceOptions): Tracer =>
+const tracerOf = ({ tracer }: Loose<TraceOptions>): Tracer =>
   tracer ?? trace.getTracer("@conclave/client");
 
 /** Set in the context of a job that has a span. */
@@ -77,7 +78,7 @@ function endSpan(span: Span, error: unknown): void {
  * stop();
  * ```
  */
-export function traceConclave(options: TraceOptions = {}): () => void {
+export function traceConclave(options: Loose<TraceOptions> = {}): () => void {
   const tracer = tracerOf(options);
   const begin = (what: string, names: readonly string[], more: Attributes = {}) =>
     tracer.startSpan(what, { attributes: { "conclave.names": [...names], ...more } });
@@ -142,7 +143,7 @@ export function traceConclave(options: TraceOptions = {}): () => void {
 export function traceJobs<T>(
   queueName: string,
   handler: (job: Job<T>) => unknown,
-  options: TraceOptions = {},
+  options: Loose<TraceOptions> = {},
 ): (job: Job<T>) => Promise<unknown> {
   const tracer = tracerOf(options);
   return async (job) => {

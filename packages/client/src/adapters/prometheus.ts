@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import type { Client } from "../client.ts";
 import { observe } from "./observe.ts";
 
@@ -78,7 +79,7 @@ const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
  */
 export function meterConclave<Registry>(
   { Gauge, Histogram }: PromClient<Registry>,
-  options: MeterOptions<Registry> = {},
+  options: Loose<MeterOptions<Registry>> = {},
 ): () => void {
   const { register, clients = [], queues = [], shards = [] } = options;
   const registers = register === undefined ? {} : { registers: [register] };

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import type { Client } from "../client.ts";
 import { ConclaveError } from "../errors/errors.ts";
 import type { RatePermission } from "../rate-limits/key-permits.ts";
@@ -33,10 +34,10 @@ const REFUND_LATE_MS = 1_000;
 class LimitCounter {
   readonly #client: Client;
   readonly #name: string;
-  readonly #options: RateLimitStoreOptions;
+  readonly #options: Loose<RateLimitStoreOptions>;
   readonly #refusals = new Map<string, Refusals>();
 
-  constructor(client: Client, name: string, options: RateLimitStoreOptions) {
+  constructor(client: Client, name: string, options: Loose<RateLimitStoreOptions>) {
     this.#client = client;
     this.#name = name;
     this.#options = options;
@@ -129,7 +130,7 @@ interface ExpressStore {
  */
 export function expressRateLimitStore(
   client: Client,
-  options: RateLimitStoreOptions = {},
+  options: Loose<RateLimitStoreOptions> = {},
 ): ExpressStore {
   const { name = "express" } = options;
   const counter = new LimitCounter(client, name, options);
@@ -192,7 +193,7 @@ interface FastifySettings {
  */
 export function fastifyRateLimitStore(
   client: Client,
-  options: RateLimitStoreOptions = {},
+  options: Loose<RateLimitStoreOptions> = {},
 ): new (
   settings: object,
 ) => FastifyStore {
@@ -269,7 +270,7 @@ interface NestStorage {
  */
 export function nestThrottlerStorage(
   client: Client,
-  options: RateLimitStoreOptions = {},
+  options: Loose<RateLimitStoreOptions> = {},
 ): NestStorage {
   const { name = "nest", ...more } = options;
   const seconds = (ms: number) => Math.ceil(ms / 1_000);

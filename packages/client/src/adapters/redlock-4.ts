@@ -1,4 +1,5 @@
 import { EventEmitter } from "node:events";
+import type { Loose } from "@conclave/base";
 import type { Client } from "../client.ts";
 import { ExecutionError, Lock, Redlock, ResourceLockedError, type Settings } from "./redlock.ts";
 
@@ -66,7 +67,7 @@ export class RedlockV4 extends EventEmitter {
   static readonly LockError: typeof LockError = LockError;
   readonly #redlock: Redlock;
 
-  constructor(clients: Client | Iterable<Client>, settings: Partial<Settings> = {}) {
+  constructor(clients: Client | Iterable<Client>, settings: Loose<Partial<Settings>> = {}) {
     super();
     this.#redlock = new Redlock(clients, settings);
     this.#redlock.on("error", (error) => {
@@ -93,7 +94,7 @@ export class RedlockV4 extends EventEmitter {
   lockWithOptions(
     resource: string | string[],
     ttl: number,
-    options: Partial<Settings>,
+    options: Loose<Partial<Settings>>,
     callback?: Callback<LockV4>,
   ): Promise<LockV4> {
     return withCallback(this.#lock([resource].flat(), ttl, options), callback);
@@ -103,7 +104,7 @@ export class RedlockV4 extends EventEmitter {
   acquireWithOptions(
     resource: string | string[],
     ttl: number,
-    options: Partial<Settings>,
+    options: Loose<Partial<Settings>>,
     callback?: Callback<LockV4>,
   ): Promise<LockV4> {
     return this.lockWithOptions(resource, ttl, options, callback);
@@ -124,7 +125,7 @@ export class RedlockV4 extends EventEmitter {
     return withCallback(this.#extend(lock, ttl), callback);
   }
 
-  async #lock(resource: string[], ttl: number, options: Partial<Settings>): Promise<LockV4> {
+  async #lock(resource: string[], ttl: number, options: Loose<Partial<Settings>>): Promise<LockV4> {
     const retryCount = options.retryCount || this.#redlock.settings.retryCount;
     let lock: Lock;
     try {

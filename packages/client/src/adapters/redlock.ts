@@ -1,5 +1,5 @@
 import { EventEmitter } from "node:events";
-import type { Timer } from "@conclave/base";
+import { type Loose, type Timer, withoutUndefined } from "@conclave/base";
 import { checkOptions, type Rules } from "../arguments/arguments.ts";
 import { JointSignal, pause } from "../async/abort.ts";
 import type { Client } from "../client.ts";
@@ -188,7 +188,7 @@ export class Redlock extends EventEmitter {
   readonly #lifecycle: HolderLifecycle;
   readonly #store: RedlockStore;
 
-  constructor(clients: Client | Iterable<Client>, settings: Partial<Settings> = {}) {
+  constructor(clients: Client | Iterable<Client>, settings: Loose<Partial<Settings>> = {}) {
     super();
     const [client, ...others] = Symbol.iterator in clients ? clients : [clients];
     if (typeof client?.locks?.acquire !== "function") {
@@ -220,7 +220,7 @@ export class Redlock extends EventEmitter {
   async acquire(
     resources: string[],
     duration: number,
-    settings: Partial<Settings> = {},
+    settings: Loose<Partial<Settings>> = {},
   ): Promise<Lock> {
     checkDuration(duration);
     const names = namesOf(resources);
@@ -240,7 +240,7 @@ export class Redlock extends EventEmitter {
    * Releases a lock, which any instance in any process may have acquired.
    * @throws ExecutionError if it has ended, or the server is unreachable
    */
-  async release(lock: Lock, _settings?: Partial<Settings>): Promise<{ attempts: Attempts }> {
+  async release(lock: Lock, _settings?: Loose<Partial<Settings>>): Promise<{ attempts: Attempts }> {
     lock.expiration = 0;
     const releasing = this.#store.release(namesOf(lock.resources), Number(lock.value));
     return { attempts: await this.#applied(releasing, lock.resources) };
@@ -250,7 +250,11 @@ export class Redlock extends EventEmitter {
    * Makes a lock expire `duration` ms from now.
    * @throws ExecutionError if it has ended, or the server is unreachable
    */
-  async extend(existing: Lock, duration: number, _settings?: Partial<Settings>): Promise<Lock> {
+  async extend(
+    existing: Lock,
+    duration: number,
+    _settings?: Loose<Partial<Settings>>,
+  ): Promise<Lock> {
     checkDuration(duration);
     const { resources, value } = existing;
     const nowMs = Date.now();
@@ -272,7 +276,7 @@ export class Redlock extends EventEmitter {
   using<Result>(
     resources: string[],
     duration: number,
-    settings: Partial<Settings>,
+    settings: Loose<Partial<Settings>>,
     routine: (signal: RedlockAbortSignal) => Promise<Result>,
   ): Promise<Result>;
   using<Result>(
@@ -283,12 +287,12 @@ export class Redlock extends EventEmitter {
   async using<Result>(
     resources: string[],
     duration: number,
-    ...rest: [Routine<Result>] | [Partial<Settings>, Routine<Result>]
+    ...rest: [Routine<Result>] | [Loose<Partial<Settings>>, Routine<Result>]
   ): Promise<Result> {
     checkDuration(duration);
     const [given, routine] = rest.length === 1 ? [{}, rest[0]] : rest;
     if (typeof routine !== "function") throw new Error("INVARIANT: routine is not a function.");
-    const settings = { ...this.settings, ...given };
+    const settings = { ...this.settings, ...withoutUndefined(given) };
     if (settings.automaticExtensionThreshold > duration - 100) {
       throw new Error(
         "A lock `duration` must be at least 100ms greater than the `automaticExtensionThreshold` setting.",
@@ -335,10 +339,10 @@ export class Redlock extends EventEmitter {
   /** Counts attempts as redlock does: one for each error, and one for each `retryDelay` spent in the queue. */
   async #take(
     names: string[],
-    given: Partial<Settings>,
+    given: Loose<Partial<Settings>>,
     create: (isFirst: boolean) => Promise<number | null>,
   ): Promise<{ fence: number; attempts: Attempts }> {
-    const settings = { ...this.settings, ...given };
+    const settings = { ...this.settings, ...withoutUndefined(given) };
     const { runtime } = contextOf(this.#client);
     const attempts: Promise<ExecutionStats>[] = [];
     const exhausted = new AbortController();

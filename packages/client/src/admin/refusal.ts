@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import type { MethodDescriptor } from "@conclave/wire";
 import * as Etcd from "@conclave/wire/etcd-errors";
 import { must } from "../arguments/arguments.ts";
@@ -52,7 +53,7 @@ export type Call = <Request, Response, RequestInit, ResponseInit>(
   method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
   request: RequestInit,
   effect: Effect,
-  options: CallOptions,
+  options: Loose<CallOptions>,
   named?: Named,
 ) => Promise<Response>;
 

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { Auth, Limits, PermissionType, type Permission as WirePermission } from "@conclave/wire";
 import { checkOptions, must, mustCount, nameOf, type Rules } from "../arguments/arguments.ts";
 import type { CallOptions } from "../arguments/limits.ts";
@@ -106,7 +107,7 @@ export class Users {
    * }
    * ```
    */
-  async enableAuth(options: CallOptions = {}): Promise<void> {
+  async enableAuth(options: Loose<CallOptions> = {}): Promise<void> {
     await this.#call(Auth.AuthEnable, {}, "idempotent", options);
   }
 
@@ -125,7 +126,7 @@ export class Users {
    * }
    * ```
    */
-  async disableAuth(options: CallOptions = {}): Promise<void> {
+  async disableAuth(options: Loose<CallOptions> = {}): Promise<void> {
     await this.#call(Auth.AuthDisable, {}, "idempotent", options);
   }
 
@@ -144,7 +145,7 @@ export class Users {
    * }
    * ```
    */
-  async authState(options: CallOptions = {}): Promise<AuthState> {
+  async authState(options: Loose<CallOptions> = {}): Promise<AuthState> {
     const answer = await this.#call(Auth.AuthStatus, {}, "read", options);
     return { isEnabled: answer.enabled, revision: answer.authRevision };
   }
@@ -153,7 +154,11 @@ export class Users {
    * Adds a user. If `password` is `null`, the user cannot authenticate with a password, and needs another method such as a client certificate.
    * @throws ConclaveError FAILED_PRECONDITION if the user already exists
    */
-  async add(name: string, password: string | null, options: CallOptions = {}): Promise<void> {
+  async add(
+    name: string,
+    password: string | null,
+    options: Loose<CallOptions> = {},
+  ): Promise<void> {
     const user = nameOf(name);
     checkPassword(password, " or null (for a user who authenticates with a certificate)");
     const noPassword = password === null;
@@ -165,13 +170,13 @@ export class Users {
    * Deletes a user.
    * @throws ConclaveError FAILED_PRECONDITION if the user does not exist
    */
-  async remove(name: string, options: CallOptions = {}): Promise<void> {
+  async remove(name: string, options: Loose<CallOptions> = {}): Promise<void> {
     const user = nameOf(name);
     await this.#call(Auth.UserDelete, { name: user }, "once", options, { user });
   }
 
   /** Lists the roles of a user. @throws ConclaveError FAILED_PRECONDITION if the user does not exist */
-  async rolesOf(name: string, options: CallOptions = {}): Promise<readonly string[]> {
+  async rolesOf(name: string, options: Loose<CallOptions> = {}): Promise<readonly string[]> {
     const user = nameOf(name);
     return (await this.#call(Auth.UserGet, { name: user }, "read", options, { user })).roles;
   }
@@ -180,7 +185,7 @@ export class Users {
    * Lists the names of all users.
    * @throws ConclaveError PERMISSION_DENIED if authentication is enabled and the user lacks permission
    */
-  async list(options: CallOptions = {}): Promise<readonly string[]> {
+  async list(options: Loose<CallOptions> = {}): Promise<readonly string[]> {
     return (await this.#call(Auth.UserList, {}, "read", options)).users;
   }
 
@@ -188,7 +193,11 @@ export class Users {
    * Changes a user's password, and invalidates the user's existing tokens.
    * @throws ConclaveError FAILED_PRECONDITION if the user does not exist
    */
-  async changePassword(name: string, password: string, options: CallOptions = {}): Promise<void> {
+  async changePassword(
+    name: string,
+    password: string,
+    options: Loose<CallOptions> = {},
+  ): Promise<void> {
     const user = nameOf(name);
     checkPassword(password);
     const request = { name: user, password };
@@ -211,8 +220,8 @@ export class Users {
    */
   async setLimits(
     name: string,
-    changes: Partial<UserLimits>,
-    options: CallOptions = {},
+    changes: Loose<Partial<UserLimits>>,
+    options: Loose<CallOptions> = {},
   ): Promise<void> {
     const user = nameOf(name);
     checkOptions(changes, LIMIT_RULES, "limits");
@@ -230,7 +239,7 @@ export class Users {
    * The limits and usage of a user, or null if it has no limits. Every user may ask for its own.
    * @throws ConclaveError FAILED_PRECONDITION if there is no such user
    */
-  async usageOf(name: string, options: CallOptions = {}): Promise<UserUsage | null> {
+  async usageOf(name: string, options: Loose<CallOptions> = {}): Promise<UserUsage | null> {
     const named = { user: nameOf(name) };
     const response = await this.#call(Limits.GetLimits, named, "read", options, named);
     const { limits, usage, historyBytes } = response;
@@ -243,7 +252,7 @@ export class Users {
    * Grants a role to a user.
    * @throws ConclaveError FAILED_PRECONDITION if the user or the role does not exist
    */
-  async grantRole(user: string, role: string, options: CallOptions = {}): Promise<void> {
+  async grantRole(user: string, role: string, options: Loose<CallOptions> = {}): Promise<void> {
     const named = { user: nameOf(user, "user"), role: nameOf(role, "role") };
     await this.#call(Auth.UserGrantRole, named, "once", options, named);
   }
@@ -252,14 +261,14 @@ export class Users {
    * Revokes a role from a user.
    * @throws ConclaveError FAILED_PRECONDITION if the user does not have the role
    */
-  async revokeRole(user: string, role: string, options: CallOptions = {}): Promise<void> {
+  async revokeRole(user: string, role: string, options: Loose<CallOptions> = {}): Promise<void> {
     const named = { user: nameOf(user, "user"), role: nameOf(role, "role") };
     const request = { name: named.user, role: named.role };
     await this.#call(Auth.UserRevokeRole, request, "once", options, named);
   }
 
   /** Adds a role without any permissions. @throws ConclaveError FAILED_PRECONDITION if the role already exists */
-  async addRole(name: string, options: CallOptions = {}): Promise<void> {
+  async addRole(name: string, options: Loose<CallOptions> = {}): Promise<void> {
     const role = nameOf(name);
     await this.#call(Auth.RoleAdd, { name: role }, "once", options, { role });
   }
@@ -268,7 +277,7 @@ export class Users {
    * Deletes a role, and revokes it from all users.
    * @throws ConclaveError FAILED_PRECONDITION if the role does not exist
    */
-  async removeRole(role: string, options: CallOptions = {}): Promise<void> {
+  async removeRole(role: string, options: Loose<CallOptions> = {}): Promise<void> {
     const named = { role: nameOf(role, "role") };
     await this.#call(Auth.RoleDelete, named, "once", options, named);
   }
@@ -286,7 +295,10 @@ export class Users {
    * }
    * ```
    */
-  async permissionsOf(role: string, options: CallOptions = {}): Promise<readonly Permission[]> {
+  async permissionsOf(
+    role: string,
+    options: Loose<CallOptions> = {},
+  ): Promise<readonly Permission[]> {
     const named = { role: nameOf(role, "role") };
     return (await this.#call(Auth.RoleGet, named, "read", options, named)).perm.map(permissionFrom);
   }
@@ -295,7 +307,7 @@ export class Users {
    * Lists the names of all roles.
    * @throws ConclaveError PERMISSION_DENIED if authentication is enabled and the user lacks permission
    */
-  async listRoles(options: CallOptions = {}): Promise<readonly string[]> {
+  async listRoles(options: Loose<CallOptions> = {}): Promise<readonly string[]> {
     return (await this.#call(Auth.RoleList, {}, "read", options)).roles;
   }
 
@@ -307,7 +319,7 @@ export class Users {
     role: string,
     kind: PermissionKind,
     target: Target,
-    options: CallOptions = {},
+    options: Loose<CallOptions> = {},
   ): Promise<void> {
     const permType = TYPE_OF_KIND[kind];
     must(permType !== undefined, "kind", '"read", "write" or "readwrite"', kind);
@@ -320,7 +332,11 @@ export class Users {
    * Revokes a permission. `target` must exactly match the target that was granted.
    * @throws ConclaveError FAILED_PRECONDITION if the role does not exist, or has no permission for that target
    */
-  async revokePermission(role: string, target: Target, options: CallOptions = {}): Promise<void> {
+  async revokePermission(
+    role: string,
+    target: Target,
+    options: Loose<CallOptions> = {},
+  ): Promise<void> {
     const request = { role: nameOf(role, "role"), ...this.#namespace.rangeOf(target) };
     await this.#call(Auth.RoleRevokePermission, request, "once", options, { role });
   }

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { checkOptions, mustCount, type Rules, type RuleTable, shown } from "./arguments.ts";
 import { warnOfSeconds } from "./ignored-options.ts";
 
@@ -109,7 +110,7 @@ export const CALL_RULES: Rules<CallOptions> = { timeout: 0, signal: "signal" };
  * @param rules the validation rules for the call's options
  * @throws TypeError, RangeError
  */
-export function limitsOf(options: CallOptions, rules: RuleTable = CALL_RULES): CallBounds {
+export function limitsOf(options: Loose<CallOptions>, rules: RuleTable = CALL_RULES): CallBounds {
   checkOptions(options, rules);
   return {
     timeoutMs: options.timeout === undefined ? undefined : timeoutMsOf(options.timeout),

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { type Event, EventType } from "@conclave/wire";
 import { checkOptions, nameOf, type Rules } from "../arguments/arguments.ts";
 import { CALL_RULES, type CallOptions } from "../arguments/limits.ts";
@@ -45,22 +46,22 @@ export interface Barrier {
    * await writer;
    * ```
    */
-  hold(options?: HoldBarrierOptions): Promise<void>;
+  hold(options?: Loose<HoldBarrierOptions>): Promise<void>;
   /**
    * Lets all waiters continue. Resolves to whether the barrier was held.
    * @throws ConclaveError, with outcome `"unknown"` if it may have been released
    */
-  release(options?: CallOptions): Promise<boolean>;
+  release(options?: Loose<CallOptions>): Promise<boolean>;
   /**
    * Waits until the barrier is not held. Without `timeout` or `signal` it waits indefinitely, through outages.
    * @throws ConclaveError BARRIER_BROKEN if it was tied to a session, and that was lost or the key was deleted
    */
-  wait(options?: CallOptions): Promise<void>;
+  wait(options?: Loose<CallOptions>): Promise<void>;
   /**
    * Whether the barrier is held now.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  isHeld(options?: CallOptions): Promise<boolean>;
+  isHeld(options?: Loose<CallOptions>): Promise<boolean>;
 }
 
 /** Written to a leased key before it is deleted, so that waiters can tell a release from an expiry. */
@@ -85,7 +86,7 @@ class KeyBarrier implements Barrier {
     this.#limit = limiterFor(context, key, RULES);
   }
 
-  async hold(options: HoldBarrierOptions = {}): Promise<void> {
+  async hold(options: Loose<HoldBarrierOptions> = {}): Promise<void> {
     const { sessions, runtime, kv } = this.#context;
     using limit = this.#limit("holding", options);
     const { signal } = limit;
@@ -136,11 +137,11 @@ class KeyBarrier implements Barrier {
     throw new ConclaveError("ALREADY_EXISTS", "not-applied", message);
   }
 
-  #deleteTicket(options: CallOptions = {}): Promise<unknown> {
+  #deleteTicket(options: Loose<CallOptions> = {}): Promise<unknown> {
     return this.#context.kv.delete(this.#ticket, options).catch(nullIfDenied);
   }
 
-  async release(options: CallOptions = {}): Promise<boolean> {
+  async release(options: Loose<CallOptions> = {}): Promise<boolean> {
     using limit = this.#limit("releasing", options);
     const { signal } = limit;
     const key = this.#key;
@@ -164,7 +165,7 @@ class KeyBarrier implements Barrier {
     return wasHeld;
   }
 
-  async wait(options: CallOptions = {}): Promise<void> {
+  async wait(options: Loose<CallOptions> = {}): Promise<void> {
     using limit = this.#limit("waiting at", options);
     let awaited: KeyValue | null = null;
     let hasExpired = false;
@@ -195,7 +196,7 @@ class KeyBarrier implements Barrier {
     if (hasExpired) throw broken("not-applied");
   }
 
-  async isHeld(options: CallOptions = {}): Promise<boolean> {
+  async isHeld(options: Loose<CallOptions> = {}): Promise<boolean> {
     const pair = await this.#context.kv.get(this.#key, options);
     return pair !== null && pair.text !== RELEASED;
   }

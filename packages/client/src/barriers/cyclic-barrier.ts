@@ -1,4 +1,4 @@
-import { escaped } from "@conclave/base";
+import { escaped, type Loose } from "@conclave/base";
 import type { Rules } from "../arguments/arguments.ts";
 import { CALL_RULES, type CallOptions, type Duration } from "../arguments/limits.ts";
 import { inDoubt } from "../async/abort.ts";
@@ -75,7 +75,7 @@ export interface BarrierPhase extends Tripped, AsyncDisposable {
    * await Promise.all([copy(1), copy(2)]);
    * ```
    */
-  leave(options?: CallOptions): Promise<void>;
+  leave(options?: Loose<CallOptions>): Promise<void>;
 }
 
 /**
@@ -103,19 +103,19 @@ export interface CyclicBarrier {
    * await Promise.all(parties);
    * ```
    */
-  arriveAndWait(options?: ArriveOptions): Promise<Tripped>;
+  arriveAndWait(options?: Loose<ArriveOptions>): Promise<Tripped>;
   /**
    * Waits until all parties have entered. They also leave together (a double barrier). A party that
    * dies inside counts as having left once its session expires. The phase is left with
    * {@link BarrierPhase.leave}, or by `await using`.
    * @throws as `arriveAndWait` does
    */
-  enter(options?: ArriveOptions): Promise<BarrierPhase>;
+  enter(options?: Loose<ArriveOptions>): Promise<BarrierPhase>;
   /**
    * The number of parties that are waiting now.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  waiting(options?: CallOptions): Promise<number>;
+  waiting(options?: Loose<CallOptions>): Promise<number>;
   /**
    * Deletes the stored state of a barrier that is no longer needed.
    * @throws ConclaveError FAILED_PRECONDITION while parties are present. A party of another client
@@ -128,7 +128,7 @@ export interface CyclicBarrier {
    * await barrier.remove();
    * ```
    */
-  remove(options?: CallOptions): Promise<void>;
+  remove(options?: Loose<CallOptions>): Promise<void>;
 }
 
 const RULES: Rules<ArriveOptions> = { ...CALL_RULES, session: 0, by: 0 };
@@ -148,13 +148,13 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     this.#limit = limiterFor(context, name, RULES);
   }
 
-  async arriveAndWait(options: ArriveOptions = {}): Promise<Tripped> {
+  async arriveAndWait(options: Loose<ArriveOptions> = {}): Promise<Tripped> {
     const { party, round } = await this.#arrive(options);
     party.leave();
     return { generation: round.generation, isLast: party.isLastOf(round) };
   }
 
-  async enter(options: ArriveOptions = {}): Promise<BarrierPhase> {
+  async enter(options: Loose<ArriveOptions> = {}): Promise<BarrierPhase> {
     const { party, round } = await this.#arrive(options);
     // Reading the session's `signal` would keep the promise hook installed after the phase.
     const { internalSignal } = party.session;
@@ -163,7 +163,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
       phase.startGuard();
       return internalSignal;
     };
-    const leave = async (limits: CallOptions = {}) => {
+    const leave = async (limits: Loose<CallOptions> = {}) => {
       using limit = this.#limit("leaving", limits);
       try {
         await party.untilAllLeft(round, limit.signal);
@@ -188,7 +188,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     };
   }
 
-  async waiting(options: CallOptions = {}): Promise<number> {
+  async waiting(options: Loose<CallOptions> = {}): Promise<number> {
     const name = this.#name;
     const { items } = await this.#context.kv.getAll({ prefix: queuePrefix(name) }, options);
     const stored = items.find(({ keyText }) => keyText === roundsKey(name));
@@ -196,7 +196,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     return arrivalsAmong(name, items).filter(({ revision }) => revision > upTo).length;
   }
 
-  async remove(options: CallOptions = {}): Promise<void> {
+  async remove(options: Loose<CallOptions> = {}): Promise<void> {
     // Otherwise the transaction could overtake the deletions of this client's finished parties.
     const left = this.#context.singleton(PendingReleases).keysBelow(queuePrefix(this.#name));
     await Promise.all(left.map((key) => this.#context.txn().then(op.delete(key)).commit(options)));
@@ -210,7 +210,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
   }
 
-  async #arrive(options: ArriveOptions): Promise<{ party: Party; round: Round }> {
+  async #arrive(options: Loose<ArriveOptions>): Promise<{ party: Party; round: Round }> {
     const { lifecycle, sessions } = this.#context;
     const session = sessionFor(sessions, options.session);
     using limit = this.#limit("waiting at", options);

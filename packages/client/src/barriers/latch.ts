@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { type Event, EventType } from "@conclave/wire";
 import { checkOptions, nameOf, type Rules } from "../arguments/arguments.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../arguments/limits.ts";
@@ -55,13 +56,13 @@ export interface Latch {
    * await Promise.all(caches);
    * ```
    */
-  countDown(options?: CountDownOptions): Promise<number>;
+  countDown(options?: Loose<CountDownOptions>): Promise<number>;
   /**
    * Waits until the count is 0. The latch need not exist yet. Without `timeout` or `signal` it waits indefinitely, through outages.
    * @throws ConclaveError TIMEOUT, CANCELLED; FAILED_PRECONDITION if the latch has a different count; INVALID_VALUE if its key
    *   holds something else
    */
-  wait(options?: CallOptions): Promise<void>;
+  wait(options?: Loose<CallOptions>): Promise<void>;
   /**
    * The remaining count; null if the latch does not exist and no count was given.
    * @throws as `wait` does
@@ -73,12 +74,12 @@ export interface Latch {
    * await latch.remove(); // the name can now be used with another count
    * ```
    */
-  left(options?: CallOptions): Promise<number | null>;
+  left(options?: Loose<CallOptions>): Promise<number | null>;
   /**
    * Deletes the latch. Waiters continue to wait for a new one of the same name.
    * @throws ConclaveError, with outcome `"unknown"` if it may have been deleted
    */
-  remove(options?: CallOptions): Promise<void>;
+  remove(options?: Loose<CallOptions>): Promise<void>;
 }
 
 const RULES: Rules<CountDownOptions> = { ...CALL_RULES, by: 0 };
@@ -90,7 +91,7 @@ export class KeyLatch implements Latch {
   readonly #limit: ReturnType<typeof limiterFor>;
 
   /** @throws TypeError or RangeError for an invalid argument */
-  constructor(context: ClientContext, name: string, options: LatchOptions) {
+  constructor(context: ClientContext, name: string, options: Loose<LatchOptions>) {
     checkOptions(options, { count: 0 } satisfies Rules<LatchOptions>);
     this.#context = context;
     this.#count = options.count === undefined ? undefined : positiveCount(options.count, "count");
@@ -98,7 +99,7 @@ export class KeyLatch implements Latch {
     this.#limit = limiterFor(context, this.#key, RULES);
   }
 
-  async countDown(options: CountDownOptions = {}): Promise<number> {
+  async countDown(options: Loose<CountDownOptions> = {}): Promise<number> {
     using limit = this.#limit("counting down", options);
     const { by } = options;
     checkCallerName(by);
@@ -108,7 +109,7 @@ export class KeyLatch implements Latch {
     return await batcher.add(`${this.#count} ${this.#key}`, by, write, limit.signal, timeoutMs);
   }
 
-  async wait(options: CallOptions = {}): Promise<void> {
+  async wait(options: Loose<CallOptions> = {}): Promise<void> {
     using limit = this.#limit("waiting for", options);
     await waitForKey(this.#context, this.#key, limit, {
       isOver: (pair) => pair !== null && this.#stateOf(pair.text).left === 0,
@@ -129,12 +130,12 @@ export class KeyLatch implements Latch {
     });
   }
 
-  async left(options: CallOptions = {}): Promise<number | null> {
+  async left(options: Loose<CallOptions> = {}): Promise<number | null> {
     const pair = await this.#context.kv.get(this.#key, options);
     return pair === null ? (this.#count ?? null) : this.#stateOf(pair.text).left;
   }
 
-  async remove(options: CallOptions = {}): Promise<void> {
+  async remove(options: Loose<CallOptions> = {}): Promise<void> {
     const { kv } = this.#context;
     const { previous } = await kv.delete(this.#key, { ...options, previous: true });
     const prefix = overflowOf(parseLatch(previous[0]?.text ?? "")?.by ?? []);
@@ -144,7 +145,7 @@ export class KeyLatch implements Latch {
     });
   }
 
-  async #removeNames(prefix: string, options: CallOptions): Promise<void> {
+  async #removeNames(prefix: string, options: Loose<CallOptions>): Promise<void> {
     const { kv } = this.#context;
     for (;;) {
       const page = { ...options, limit: REMOVED_MAX, keysOnly: true };

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { type Loose, withoutUndefined } from "@conclave/base";
 import { endpointOf, fieldsOf } from "@conclave/wire";
 import {
   checkOptions,
@@ -72,7 +73,7 @@ export interface Endpoint {
 const INSTANCE_RULES: Rules<Instance> = { addr: 0, weight: 0, zone: 0, meta: 0 };
 
 /** @throws TypeError, RangeError */
-export function checkedInstance(instance: Instance): Instance {
+export function checkedInstance(instance: Loose<Instance>): Instance {
   mustHave(instance, "instance", "addr");
   checkOptions(instance, INSTANCE_RULES);
   const { addr, weight = 1, zone } = instance;
@@ -80,7 +81,7 @@ export function checkedInstance(instance: Instance): Instance {
   mustCount(Number.isFinite(weight) && weight >= 0, "weight", "at least 0", weight);
   must(zone === undefined || typeof zone === "string", "zone", "a string", zone);
   if (instance.meta !== undefined) jsonText(instance.meta, "meta");
-  return { ...instance, weight };
+  return { ...withoutUndefined(instance), weight };
 }
 
 /** Key prefix of a service's registrations. @throws TypeError */
@@ -118,7 +119,7 @@ export function noEndpointError(service: string, where?: Where, cause?: unknown)
 
 /** Encodes the value of a registration. `instanceId` identifies this particular registration. */
 export function encodeEndpoint(
-  instance: Instance,
+  instance: Loose<Instance>,
   status: EndpointStatus,
   instanceId: string,
   isDrained = false,

@@ -1,5 +1,12 @@
 /** HTTP requests to a service: which instances get a request, and which of them count as failed. */
-import { type Clock, deferred, lenientClock, type Timer } from "@conclave/base";
+import {
+  type Clock,
+  deferred,
+  type Loose,
+  lenientClock,
+  type Timer,
+  withoutUndefined,
+} from "@conclave/base";
 import { must } from "../arguments/arguments.ts";
 import { type Duration, timeoutMsOf } from "../arguments/limits.ts";
 import { OperationLimit, orAborted } from "../async/abort.ts";
@@ -40,10 +47,11 @@ export async function fetchFrom(
   balancer: Balancer,
   clock: Clock,
   path: string,
-  options: FetchOptions,
+  options: Loose<FetchOptions>,
   where?: Where,
 ): Promise<Response> {
-  const { timeout, affinityKey, ...init } = options;
+  const { timeout, affinityKey, ...rest } = options;
+  const init = withoutUndefined(rest);
   const isWithin = typeof path === "string" && /^\/(?!\/)/.test(path);
   must(isWithin, "path", "a path within the service that starts with a slash", path);
   const timeoutMs = timeout === undefined ? undefined : timeoutMsOf(timeout);

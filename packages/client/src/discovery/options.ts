@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { checkOptions, must, mustCount, type Rules } from "../arguments/arguments.ts";
 import { type Duration, durationMs, leaseTtlMs, timeoutMsOf } from "../arguments/limits.ts";
 import type { Session } from "../session/session.ts";
@@ -91,7 +92,7 @@ export interface ResolvedRegisterOptions {
   readonly health: HealthCheckOptions | null;
   readonly whenUnhealthy: "remove" | "mark";
   readonly drainMs: number;
-  readonly publish: PublishOptions;
+  readonly publish: Loose<PublishOptions>;
   /** Null if the registration has no session of its own. */
   readonly ttl: Duration | null;
   readonly session: Session | null;
@@ -117,7 +118,7 @@ const REGISTER_RULES: Rules<RegisterOptions> = {
 };
 
 /** @throws TypeError, RangeError */
-export function resolveRegisterOptions(options: RegisterOptions): ResolvedRegisterOptions {
+export function resolveRegisterOptions(options: Loose<RegisterOptions>): ResolvedRegisterOptions {
   checkOptions(options, REGISTER_RULES);
   const { health, whenUnhealthy = "remove", ttl = null, session = null, publish = {} } = options;
   if (ttl !== null && session !== null) throw new TypeError("pass either ttl or session, not both");
@@ -231,7 +232,7 @@ const USE_RULES: Rules<UseOptions> = {
 };
 
 /** @throws TypeError, RangeError */
-export function resolveBalancerOptions(options: UseOptions): BalancerOptions {
+export function resolveBalancerOptions(options: Loose<UseOptions>): BalancerOptions {
   checkOptions(options, USE_RULES);
   const { balance = "p2c", prefer } = options;
   const { zone = null, min: zoneMin = 1 } = prefer ?? {};

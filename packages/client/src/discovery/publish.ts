@@ -1,5 +1,6 @@
 /** The keys with which Traefik and CoreDNS find an instance. docs/reference/discovery.md describes their formats. */
 import { createHash } from "node:crypto";
+import type { Loose } from "@conclave/base";
 import { must, mustCount } from "../arguments/arguments.ts";
 import { type Duration, durationMs } from "../arguments/limits.ts";
 import { warn } from "../errors/warn.ts";
@@ -71,7 +72,7 @@ const DNS_LABEL = /^(?!-)[\w-]{1,63}(?<!-)$/;
 const KEY_PATH = /^[\w-][\w.-]*(\/[\w-][\w.-]*)*$/;
 
 /** How long the programs may still send requests to an instance after its keys were deleted. @throws RangeError */
-export function publishedDrainMs({ traefik, coredns }: PublishOptions): number {
+export function publishedDrainMs({ traefik, coredns }: Loose<PublishOptions>): number {
   return Math.max(
     traefik ? TRAEFIK_DRAIN_MS : 0,
     coredns ? (ttlSecondsOf(coredns.ttl) + 1) * 1_000 : 0,
@@ -90,7 +91,10 @@ export function registrationKeyOf(service: string, addr: string): string {
 }
 
 /** A weight that is not an integer would make Traefik ignore all further changes of its configuration. @throws RangeError */
-export function checkPublishedWeight({ traefik, coredns }: PublishOptions, weight = 1): void {
+export function checkPublishedWeight(
+  { traefik, coredns }: Loose<PublishOptions>,
+  weight = 1,
+): void {
   if (!traefik && !coredns) return;
   const isValid = Number.isInteger(weight) && weight <= WEIGHT_MAX;
   const expected = `an integer up to ${WEIGHT_MAX}`;
@@ -102,7 +106,7 @@ export function publicationsOf(
   namespace: Namespace,
   service: string,
   addr: string,
-  { name = service, traefik, coredns }: PublishOptions,
+  { name = service, traefik, coredns }: Loose<PublishOptions>,
 ): readonly Publication[] {
   if (!traefik && !coredns) return [];
   const address = parseAddress(addr);
@@ -129,7 +133,7 @@ interface Target {
 function forTraefik(
   namespace: Namespace,
   { name, id, address: { scheme, authority } }: Target,
-  { root }: { readonly root?: string },
+  { root }: Loose<{ readonly root?: string }>,
 ): readonly Publication[] {
   const characters = 'letters, digits, "-", "_" and ".", and not a number';
   mustMatch(name, TRAEFIK_NAME, "a name published to Traefik", characters);
@@ -158,7 +162,7 @@ function forTraefik(
 
 function forCoreDns(
   { name, id, address: { host, port } }: Target,
-  { zone, path = "/skydns", ttl }: NonNullable<PublishOptions["coredns"]>,
+  { zone, path = "/skydns", ttl }: Loose<NonNullable<PublishOptions["coredns"]>>,
 ): Publication {
   const what = "a name published to CoreDNS";
   mustMatch(name, DNS_LABEL, what, 'one DNS label: at most 63 letters, digits, "_" and inner "-"');

@@ -1,4 +1,4 @@
-import { type Deferred, deferred } from "@conclave/base";
+import { type Deferred, deferred, type Loose } from "@conclave/base";
 import { HEALTH_PREFIX } from "@conclave/wire";
 import { type CallOptions, limitsOf } from "../arguments/limits.ts";
 import { inDoubt, onAbort, orAborted, pause } from "../async/abort.ts";
@@ -126,12 +126,15 @@ export class Registration implements AsyncDisposable {
   }
 
   /**
-   * Changes any field except the address. Resolves when callers can see the change, or when the instance is known to be
-   * hidden (`unhealthy`).
+   * Changes any field except the address; `undefined` restores its default. Resolves when callers
+   * can see the change, or when the instance is known to be hidden (`unhealthy`).
    * @throws ConclaveError TIMEOUT, CANCELLED or PERMISSION_DENIED, with the outcome `"unknown"`
    *   because the change is still retried; CLOSED
    */
-  async update(change: Partial<Omit<Instance, "addr">>, options: CallOptions = {}): Promise<void> {
+  async update(
+    change: Loose<Partial<Omit<Instance, "addr">>>,
+    options: Loose<CallOptions> = {},
+  ): Promise<void> {
     if (isClosing(this.#machine)) throw endedError(this.error);
     const { addr } = this.#machine.instance;
     const instance = checkedInstance({ ...this.#machine.instance, ...change, addr });
@@ -269,8 +272,8 @@ printed(Registration.prototype, ({ key, state, error }) => ({ key, state, error 
 /** Validates the arguments of `register` without a client. @throws TypeError, RangeError */
 export function checkRegistration(
   service: string,
-  instance: Instance,
-  options: RegisterOptions,
+  instance: Loose<Instance>,
+  options: Loose<RegisterOptions>,
 ): void {
   const { publish } = resolveRegisterOptions(options);
   checkPublishedWeight(publish, checkedInstance(instance).weight);

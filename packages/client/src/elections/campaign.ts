@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { EXCLUSIVE } from "@conclave/wire";
 import { limitsOf } from "../arguments/limits.ts";
 import type { ClientContext } from "../context.ts";
@@ -27,7 +28,7 @@ type Candidacy = CampaignOptions & { readonly value: ElectionValue; readonly pri
 export async function campaign(
   context: ClientContext,
   name: string,
-  options: Candidacy,
+  options: Loose<Candidacy>,
   onQueued?: () => void,
 ): Promise<Term> {
   const { priority: _, ...given } = options;
@@ -65,7 +66,7 @@ async function enterIfFree(acquisition: Acquisition, options: EntryOptions): Pro
 
 async function campaignOnce(
   name: string,
-  options: Candidacy,
+  options: Loose<Candidacy>,
   acquisition: Acquisition,
   enter: (options: EntryOptions) => Promise<Entry>,
 ): Promise<Term> {

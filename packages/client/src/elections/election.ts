@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { checkOptions, must, nameOf, type Rules } from "../arguments/arguments.ts";
 import type { CallOptions } from "../arguments/limits.ts";
 import type { ClientContext } from "../context.ts";
@@ -40,7 +41,7 @@ export class Election {
   readonly #priority: number;
 
   /** @internal */
-  constructor(context: ClientContext, name: string, options: ElectionOptions) {
+  constructor(context: ClientContext, name: string, options: Loose<ElectionOptions>) {
     this.name = nameOf(name);
     checkOptions(options, { value: 0, priority: 0 } satisfies Rules<ElectionOptions>);
     this.#context = context;
@@ -53,7 +54,7 @@ export class Election {
    * @throws ConclaveError TIMEOUT or CANCELLED, after which the candidacy is withdrawn; SessionLostError if there is no
    *   `timeout` and the candidate loses its place together with its session: pass `FOREVER`, or use {@link lead}
    */
-  async campaign(options: CampaignOptions = {}): Promise<Term> {
+  async campaign(options: Loose<CampaignOptions> = {}): Promise<Term> {
     // The copy below would hide a callback or a bare value from the check of the options.
     if (typeof options !== "object") checkOptions(options, { value: 0 });
     const value = options.value ?? this.#value;
@@ -87,7 +88,10 @@ export class Election {
    * );
    * ```
    */
-  async lead(body: (term: Term) => void | Promise<void>, options: LeadOptions = {}): Promise<void> {
+  async lead(
+    body: (term: Term) => void | Promise<void>,
+    options: Loose<LeadOptions> = {},
+  ): Promise<void> {
     this.#context.sessions.assertOpen();
     must(typeof body === "function", "body", "a function", body);
     const candidate = { value: this.#value, priority: this.#priority };
@@ -116,7 +120,7 @@ export class Election {
    * await term.resign();
    * ```
    */
-  async resume(token: string, options: ResumeOptions = {}): Promise<Term | null> {
+  async resume(token: string, options: Loose<ResumeOptions> = {}): Promise<Term | null> {
     return resumeTerm(this.#context, this.name, token, options);
   }
 
@@ -124,7 +128,7 @@ export class Election {
    * The current leader, from a linearizable read; null if there is none.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  async leader(options: CallOptions = {}): Promise<Leader | null> {
+  async leader(options: Loose<CallOptions> = {}): Promise<Leader | null> {
     return this.#context.lifecycle.trackCall(readFirst(this.#context, this.name, options));
   }
 
@@ -132,7 +136,7 @@ export class Election {
    * All candidates in the order in which they will lead, the leader first.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  async candidates(options: CallOptions = {}): Promise<readonly Leader[]> {
+  async candidates(options: Loose<CallOptions> = {}): Promise<readonly Leader[]> {
     const reading = readCandidates(this.#context, this.name, options);
     return (await this.#context.lifecycle.trackCall(reading)).map((kv) => new Leader(kv));
   }
@@ -145,7 +149,7 @@ export class Election {
    *   before the first value
    */
   async *observe(
-    options: { readonly signal?: AbortSignal } = {},
+    options: Loose<{ readonly signal?: AbortSignal }> = {},
   ): AsyncGenerator<Leader | null, void, undefined> {
     checkOptions(options, { signal: "signal" });
     this.#context.sessions.assertOpen();

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { checkOptions, type Rules } from "../arguments/arguments.ts";
 import { type Duration, durationMs } from "../arguments/limits.ts";
 import { JointSignal } from "../async/abort.ts";
@@ -90,7 +91,7 @@ export async function lead(
   name: string,
   candidate: { readonly value: ElectionValue; readonly priority: number },
   body: Body,
-  options: LeadOptions,
+  options: Loose<LeadOptions>,
 ): Promise<void> {
   checkOptions(options, RULES);
   const graceMs = options.grace === undefined ? null : durationMs(options.grace, "grace");
@@ -158,7 +159,7 @@ export async function lead(
   });
 }
 
-function afterError(error: unknown, { onError }: LeadOptions): AfterError {
+function afterError(error: unknown, { onError }: Loose<LeadOptions>): AfterError {
   const chosen = typeof onError === "function" ? onError(error) : onError;
   if (chosen === "stand-again" || chosen === "throw") return chosen;
   return isOutage(error) || hasCode(error, "UNAUTHENTICATED") ? "stand-again" : "throw";

@@ -1,4 +1,4 @@
-import { byteStringOf } from "@conclave/base";
+import { byteStringOf, type Loose } from "@conclave/base";
 import type { CallOptions } from "../arguments/limits.ts";
 import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
@@ -13,14 +13,18 @@ import { Leader } from "./leader.ts";
 export async function readFirst(
   context: ClientContext,
   name: string,
-  options: CallOptions,
+  options: Loose<CallOptions>,
 ): Promise<Leader | null> {
   const { leader } = await readLeader(context, name, options);
   return leader && new Leader(leader);
 }
 
 /** The keys below the name, oldest first. Those that {@link isEntry} accepts are the candidates. */
-function readQueue({ kv }: ClientContext, name: string, options: CallOptions & RangeOptions) {
+function readQueue(
+  { kv }: ClientContext,
+  name: string,
+  options: Loose<CallOptions & RangeOptions>,
+) {
   return kv.getAll({ prefix: queuePrefix(name) }, { ...options, sort: { by: "create" } });
 }
 
@@ -28,7 +32,7 @@ function readQueue({ kv }: ClientContext, name: string, options: CallOptions & R
 export async function readCandidates(
   context: ClientContext,
   name: string,
-  options: CallOptions,
+  options: Loose<CallOptions>,
 ): Promise<readonly KeyValue[]> {
   return (await readQueue(context, name, options)).items.filter(isEntry);
 }
@@ -37,7 +41,7 @@ export async function readCandidates(
 export async function readLeader(
   context: ClientContext,
   name: string,
-  options: CallOptions,
+  options: Loose<CallOptions>,
 ): Promise<{ readonly leader: KeyValue | null; readonly revision: number }> {
   let { items, revision } = await readQueue(context, name, { ...options, limit: 1 });
   if (!items.every(isEntry)) ({ items, revision } = await readQueue(context, name, options));

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { EXCLUSIVE } from "@conclave/wire";
 import { limitsOf } from "../arguments/limits.ts";
 import { inDoubt } from "../async/abort.ts";
@@ -26,7 +27,7 @@ export async function resumeTerm(
   context: ClientContext,
   name: string,
   token: string,
-  options: ResumeOptions,
+  options: Loose<ResumeOptions>,
 ): Promise<Term | null> {
   const id = entryIdOf(name, token, "term");
   const limits = limitsOf(options, CAMPAIGN_RULES);

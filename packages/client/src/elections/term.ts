@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { must } from "../arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../arguments/limits.ts";
 import { inDoubt } from "../async/abort.ts";
@@ -36,7 +37,7 @@ async function transferLead(
   context: ClientContext,
   term: Term,
   to: string,
-  options: CallOptions,
+  options: Loose<CallOptions>,
   onEffect: () => void,
 ): Promise<boolean> {
   using limit = context.limit(`transferring ${JSON.stringify(term.name)}`, limitsOf(options));
@@ -156,7 +157,7 @@ export class Term extends Hold {
    * Changes the value that observers see, without resigning. Calls take effect in order.
    * @throws LockLostError (code LEADERSHIP_LOST, outcome `"not-applied"`) if the leadership is lost; ConclaveError
    */
-  async proclaim(value: ElectionValue, options: CallOptions = {}): Promise<void> {
+  async proclaim(value: ElectionValue, options: Loose<CallOptions> = {}): Promise<void> {
     const bytes = electionBytes(value);
     this.assert();
     const put = op.put(this.key, bytes, { leaseId: this.#leaseId });
@@ -190,7 +191,7 @@ export class Term extends Hold {
    * await (await next).resign();
    * ```
    */
-  async transfer(to: Leader | string, options: CallOptions = {}): Promise<void> {
+  async transfer(to: Leader | string, options: Loose<CallOptions> = {}): Promise<void> {
     const key = typeof to === "string" ? to : to?.key;
     must(typeof key === "string", "to", "a candidate or its key", to);
     if (key === this.key) throw new TypeError("to must not be the current leader");

@@ -291,7 +291,7 @@ export class LockLostError extends ConclaveError {
     outcome: Outcome,
     holdName: string,
     reason: LossReason,
-    options?: ErrorOptions & { readonly explanation?: string },
+    options?: ErrorOptions & { readonly explanation?: string | undefined },
   ) {
     const what = code === "LOCK_LOST" ? "lock" : "leadership of";
     const cause = options?.cause;

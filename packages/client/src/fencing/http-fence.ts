@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import type { FenceGate } from "./fence-gate.ts";
 import { type FenceToken, fenceText, StaleFenceError } from "./fence-token.ts";
 import { must } from "./must.ts";
@@ -64,7 +65,7 @@ export interface FenceRefusal {
  * ```
  */
 export async function fenceRefusal<Request>(
-  check: FenceCheck<Request>,
+  check: Loose<FenceCheck<Request>>,
   request: Request,
   header: string | readonly string[] | null | undefined,
 ): Promise<FenceRefusal | null> {
@@ -89,7 +90,7 @@ export async function fenceRefusal<Request>(
 }
 
 /** Validates the configuration at setup rather than on the first request. @throws TypeError */
-export function assertValidCheck<Request>(check: FenceCheck<Request>): void {
+export function assertValidCheck<Request>(check: Loose<FenceCheck<Request>>): void {
   const isValid = typeof check?.gate?.admit === "function" && typeof check.resource === "function";
   must(isValid, "check", "an object with gate and resource", check);
 }
@@ -119,7 +120,7 @@ interface ExpressResponse {
  * // app.put("/orders/:id", fenced, writeOrder);
  * ```
  */
-export function expressFence<Request extends HeadersOfNode>(check: FenceCheck<Request>) {
+export function expressFence<Request extends HeadersOfNode>(check: Loose<FenceCheck<Request>>) {
   assertValidCheck(check);
   return (request: Request, response: ExpressResponse, next: (error?: unknown) => void): void => {
     fenceRefusal(check, request, request.headers[FENCE_HEADER]).then((refusal) => {
@@ -149,7 +150,7 @@ interface FastifyReply {
  * // app.put("/orders/:id", { preHandler }, writeOrder);
  * ```
  */
-export function fastifyFence<Request extends HeadersOfNode>(check: FenceCheck<Request>) {
+export function fastifyFence<Request extends HeadersOfNode>(check: Loose<FenceCheck<Request>>) {
   assertValidCheck(check);
   return async (request: Request, reply: FastifyReply): Promise<unknown> => {
     const refusal = await fenceRefusal(check, request, request.headers[FENCE_HEADER]);
@@ -182,7 +183,7 @@ interface HonoContext {
  * // app.put("/orders/:id", fenced, writeOrder);
  * ```
  */
-export function honoFence<Context extends HonoContext>(check: FenceCheck<Context>) {
+export function honoFence<Context extends HonoContext>(check: Loose<FenceCheck<Context>>) {
   assertValidCheck(check);
   return async (context: Context, next: () => Promise<void>): Promise<Response | undefined> => {
     const refusal = await fenceRefusal(check, context, context.req.header(FENCE_HEADER));

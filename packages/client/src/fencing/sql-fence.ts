@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { type FenceToken, fenceRevision, StaleFenceError } from "./fence-token.ts";
 import { must, mustHave } from "./must.ts";
 
@@ -91,7 +92,7 @@ export interface SqlFence {
  * });
  * ```
  */
-export function sqlFence(target: SqlFenceColumn, token: FenceToken): SqlFence {
+export function sqlFence(target: Loose<SqlFenceColumn>, token: FenceToken): SqlFence {
   mustHave(target, "target", "dialect, table and column");
   const { dialect, table, column = "fence" } = target;
   must(DIALECTS.includes(dialect), "target.dialect", DIALECTS.join(", "), dialect);

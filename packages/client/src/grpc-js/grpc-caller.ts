@@ -1,4 +1,11 @@
-import { type Clock, Status, type StatusCode, systemClock } from "@conclave/base";
+import {
+  type Clock,
+  type Loose,
+  Status,
+  type StatusCode,
+  systemClock,
+  withoutUndefined,
+} from "@conclave/base";
 import {
   AbortRegistry,
   type CallOptions,
@@ -79,11 +86,14 @@ export class GrpcCaller implements ClosableCaller {
   constructor(
     endpoints: readonly string[],
     tls: TlsOptions | undefined,
-    options: GrpcTransportOptions,
+    options: Loose<GrpcTransportOptions>,
   ) {
     if (endpoints.length === 0) throw new TypeError("a channel requires at least one endpoint");
     const targets = [...new Set(endpoints)].map(parseTarget);
-    const channelOptions = { ...CHANNEL_OPTIONS, ...options.channelOptions };
+    const channelOptions = {
+      ...CHANNEL_OPTIONS,
+      ...withoutUndefined(options.channelOptions ?? {}),
+    };
     this.#pendingCallsMax = options.pendingCallsMax ?? PENDING_CALLS_MAX;
     this.#endpoints = targets.map(
       (target) =>

@@ -3,6 +3,7 @@
  * it. `@grpc/grpc-js` is a peer dependency, so the application's own copy is used.
  * @module
  */
+import type { Loose } from "@conclave/base";
 import type { OpenTransport } from "../transport/h2.ts";
 import { GrpcCaller, type GrpcTransportOptions } from "./grpc-caller.ts";
 
@@ -25,6 +26,6 @@ export { type GrpcResolverOptions, registerGrpcResolver } from "./resolver.ts";
  * await overGrpc.kv.put("greeting", "hello");
  * ```
  */
-export function grpcTransport(options: GrpcTransportOptions = {}): OpenTransport {
+export function grpcTransport(options: Loose<GrpcTransportOptions> = {}): OpenTransport {
   return (endpoints, tls) => new GrpcCaller(endpoints, tls, options);
 }

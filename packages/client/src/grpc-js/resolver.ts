@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { type ChannelOptions, experimental, type ServiceConfig, status } from "@grpc/grpc-js";
 import type { Client } from "../client.ts";
 import { checkedWhere, type Endpoint, noEndpointError, type Where } from "../discovery/endpoint.ts";
@@ -176,7 +177,10 @@ class ServiceResolver implements experimental.Resolver {
  * catalog.close();
  * ```
  */
-export function registerGrpcResolver(client: Client, options: GrpcResolverOptions = {}): void {
+export function registerGrpcResolver(
+  client: Client,
+  options: Loose<GrpcResolverOptions> = {},
+): void {
   const { scheme = "etcd", balance, prefer } = options;
   const rules = resolveBalancerOptions({ balance: "round-robin", ...(prefer && { prefer }) });
   const where = checkedWhere(options.where);

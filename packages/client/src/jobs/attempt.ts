@@ -1,5 +1,6 @@
 /** One attempt of a job under its lock: the part that `once` and schedules share. */
 
+import type { Loose } from "@conclave/base";
 import { mustCount } from "../arguments/arguments.ts";
 import { type Duration, durationMs, FOREVER } from "../arguments/limits.ts";
 import { JointSignal, pause } from "../async/abort.ts";
@@ -39,7 +40,7 @@ export interface JobRetries {
 }
 
 /** @throws TypeError, RangeError */
-export function jobRetries(options: { retries?: number; backoff?: Duration }): JobRetries {
+export function jobRetries(options: Loose<{ retries?: number; backoff?: Duration }>): JobRetries {
   const { retries = 0, backoff = "1s" } = options;
   mustCount(Number.isSafeInteger(retries) && retries >= 0, "retries", "at least 0", retries);
   return { retries, backoffMs: durationMs(backoff, "backoff") };

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { must, type Rules } from "../arguments/arguments.ts";
 import {
   CALL_RULES,
@@ -72,7 +73,7 @@ export async function once<Result>(
   context: ClientContext,
   name: string,
   job: (run: JobRun) => Result | Promise<Result>,
-  options: OnceOptions<Result>,
+  options: Loose<OnceOptions<Result>>,
 ): Promise<Result> {
   must(typeof job === "function", "body", "a function (the options come after it)", job);
   let hasRun = false;
@@ -91,7 +92,7 @@ async function runOrWait<Result>(
   context: ClientContext,
   name: string,
   job: (run: JobRun) => Result | Promise<Result>,
-  options: OnceOptions<Result>,
+  options: Loose<OnceOptions<Result>>,
 ): Promise<Result> {
   const limits = limitsOf(options, RULES);
   const { runtime } = context;
@@ -168,7 +169,7 @@ async function waitForRunner(
 export async function forgetOnce(
   context: ClientContext,
   name: string,
-  options: CallOptions,
+  options: Loose<CallOptions>,
 ): Promise<boolean> {
   const section = context.lifecycle.openCall();
   const run = () => forgetUnderLock(context, name, options);
@@ -179,7 +180,7 @@ export async function forgetOnce(
 async function forgetUnderLock(
   context: ClientContext,
   name: string,
-  options: CallOptions,
+  options: Loose<CallOptions>,
 ): Promise<boolean> {
   using limit = context.limit(`forgetting ${JSON.stringify(name)}`, limitsOf(options));
   const { signal } = limit;

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { checkOptions, must, mustCount, type Rules } from "../arguments/arguments.ts";
 import { type Duration, timeoutMsOf } from "../arguments/limits.ts";
 import type { KeyCodec } from "../kv/typed-key.ts";
@@ -126,7 +127,7 @@ export function resolveSchedule<Result>(
   name: string,
   cron: string,
   job: Job<Result>,
-  options: ScheduleOptions<Result>,
+  options: Loose<ScheduleOptions<Result>>,
 ): ResolvedSchedule<Result> {
   const afterName = 'a pattern such as "0 3 * * *" (the first argument is the schedule\'s name)';
   must(typeof cron !== "function", "cron", afterName, cron);

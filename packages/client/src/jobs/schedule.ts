@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { type CallOptions, limitsOf } from "../arguments/limits.ts";
 import { inDoubt } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
@@ -67,7 +68,7 @@ export class Schedule implements AsyncDisposable {
    * The most recent runs of all processes, newest first. See {@link RunReport}.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  async runs(options: RunsOptions = {}): Promise<readonly RunReport[]> {
+  async runs(options: Loose<RunsOptions> = {}): Promise<readonly RunReport[]> {
     using _call = this.#context.lifecycle.openCall();
     const { keys } = (await this.#runner).schedule;
     const { items } = await this.#context.kv.getAll(
@@ -83,7 +84,7 @@ export class Schedule implements AsyncDisposable {
    * @param options limit the wait, not the run
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED; ABORTED if the record is deleted before it is read
    */
-  async runNow(options: CallOptions = {}): Promise<RunReport> {
+  async runNow(options: Loose<CallOptions> = {}): Promise<RunReport> {
     const runner = await this.#runner;
     using limit = this.#context.limit("the run", limitsOf(options));
     const key = runner.schedule.keys.runs + (await runner.request(limit.signal));
@@ -127,7 +128,7 @@ recognizeCopies({ Schedule }); // For `runUntilShutdown`.
 function reporterOfInvalid(
   context: ClientContext,
   name: string,
-  { onError, signal }: ScheduleOptions,
+  { onError, signal }: Loose<ScheduleOptions>,
 ): Pick<ErrorReporter, "report"> | null {
   const subject = `the schedule ${JSON.stringify(String(name))}`;
   if (typeof onError === "function") {
@@ -143,7 +144,7 @@ function reporterOfInvalid(
 export async function removeSchedule(
   context: ClientContext,
   name: string,
-  options: CallOptions,
+  options: Loose<CallOptions>,
 ): Promise<boolean> {
   using _call = context.lifecycle.openCall();
   const { definition, floor, runs, open, lock } = scheduleKeys(name);

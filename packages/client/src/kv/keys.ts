@@ -16,7 +16,7 @@ export type Target =
   | Bytes
   | { readonly key: Bytes }
   | { readonly prefix: Bytes }
-  | { readonly from: Bytes; readonly to?: Bytes };
+  | { readonly from: Bytes; readonly to?: Bytes | undefined };
 
 /** The range `[key, rangeEnd)` in protocol form. An empty `rangeEnd` selects only `key`; `"\0"` means no upper bound. */
 export interface KeyRange {

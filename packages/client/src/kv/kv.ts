@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { KV } from "@conclave/wire";
 import { mustCount, requireAwait } from "../arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../arguments/limits.ts";
@@ -56,11 +57,14 @@ export class Kv {
    * Reads one key. Resolves to `null` if the key does not exist.
    * @throws ConclaveError INVALID_VALUE if the key is typed and its value fails validation
    */
-  get(key: Bytes, options?: ReadOptions & CallOptions): Promise<KeyValue | null>;
-  get<T>(key: TypedKey<T>, options?: ReadOptions & CallOptions): Promise<TypedPair<T> | null>;
+  get(key: Bytes, options?: Loose<ReadOptions & CallOptions>): Promise<KeyValue | null>;
+  get<T>(
+    key: TypedKey<T>,
+    options?: Loose<ReadOptions & CallOptions>,
+  ): Promise<TypedPair<T> | null>;
   get(
     key: Bytes | TypedKey<unknown>,
-    options: ReadOptions & CallOptions = {},
+    options: Loose<ReadOptions & CallOptions> = {},
   ): Promise<KeyValue | TypedPair<unknown> | null> {
     const read = async () => found(key, await this.getAll(targetOf(key), options));
     return requireAwait(read());
@@ -70,7 +74,10 @@ export class Kv {
    * Reads a range of keys. The results are ordered by key unless `sort` is set.
    * @throws CompactedError if `revision` has been compacted; ConclaveError FUTURE_REVISION if it does not exist yet
    */
-  async getAll(target: Target, options: RangeOptions & CallOptions = {}): Promise<RangeResult> {
+  async getAll(
+    target: Target,
+    options: Loose<RangeOptions & CallOptions> = {},
+  ): Promise<RangeResult> {
     const limits = limitsOf(options, READ_RULES);
     const request = rangeRequest(this.#namespace, target, options);
     const response = await this.#calls.trackCall(
@@ -88,7 +95,7 @@ export class Kv {
    * console.log(await client.kv.count("queue/")); // 1
    * ```
    */
-  count(target: Target, options: ReadOptions & CallOptions = {}): Promise<number> {
+  count(target: Target, options: Loose<ReadOptions & CallOptions> = {}): Promise<number> {
     const read = this.getAll(target, { ...options, countOnly: true });
     return requireAwait(read.then(({ count }) => count));
   }
@@ -101,7 +108,7 @@ export class Kv {
   async put<T, Key extends Bytes | TypedKey<unknown> = TypedKey<T>>(
     key: Key,
     value: WrittenTo<Key>,
-    options: PutOptions & CallOptions = {},
+    options: Loose<PutOptions & CallOptions> = {},
   ): Promise<PutResult> {
     const limits = limitsOf(options, WRITE_RULES);
     const request = putRequest(this.#namespace, key, value, options);
@@ -117,7 +124,7 @@ export class Kv {
    */
   delete(
     key: Bytes | TypedKey<unknown>,
-    options: DeleteOptions & CallOptions = {},
+    options: Loose<DeleteOptions & CallOptions> = {},
   ): Promise<DeleteResult> {
     return this.deleteAll(targetOf(key), options);
   }
@@ -128,7 +135,7 @@ export class Kv {
    */
   async deleteAll(
     target: Target,
-    options: DeleteOptions & CallOptions = {},
+    options: Loose<DeleteOptions & CallOptions> = {},
   ): Promise<DeleteResult> {
     const limits = limitsOf(options, WRITE_RULES);
     const request = deleteRequest(this.#namespace, target, options);
@@ -142,7 +149,7 @@ export class Kv {
    * Discards the history before `revision`. Earlier revisions can no longer be read or watched.
    * @throws CompactedError if `revision` has already been compacted; ConclaveError FUTURE_REVISION if it does not exist yet
    */
-  async compact(revision: number, options: CallOptions = {}): Promise<void> {
+  async compact(revision: number, options: Loose<CallOptions> = {}): Promise<void> {
     mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
     await this.#calls.trackCall(
       this.#transport.call(KV.Compact, { revision }, "once", limitsOf(options)),

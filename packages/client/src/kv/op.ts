@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import {
   type DeleteRangeRequestInit,
   type DeleteRangeResponse,
@@ -201,7 +202,7 @@ export const WRITE_RULES: Rules<PutOptions & DeleteOptions & CallOptions> = {
 export function rangeRequest(
   namespace: Namespace,
   target: Target,
-  options: RangeOptions,
+  options: Loose<RangeOptions>,
 ): RangeRequestInit {
   const { sort } = options;
   const descending = sort?.order === "descend";
@@ -240,7 +241,7 @@ export function putRequest(
   namespace: Namespace,
   key: Bytes | TypedKey<unknown>,
   value: unknown,
-  options: PutOptions,
+  options: Loose<PutOptions>,
 ): PutRequestInit {
   return {
     key: namespace.keyOf(targetOf(key).key),
@@ -263,7 +264,7 @@ export function putResult(
 export function deleteRequest(
   namespace: Namespace,
   target: Target,
-  options: DeleteOptions,
+  options: Loose<DeleteOptions>,
 ): DeleteRangeRequestInit {
   const { key, rangeEnd } = namespace.rangeOf(target);
   return { key, rangeEnd, prevKv: options.previous };
@@ -305,7 +306,7 @@ export function deleteResult(
 export const op = {
   get: getOp,
 
-  getAll(target: Target, options: RangeOptions = {}): Op<RangeResult> {
+  getAll(target: Target, options: Loose<RangeOptions> = {}): Op<RangeResult> {
     checkOptions(options, READ_RULES);
     return {
       isRead: true,
@@ -318,11 +319,11 @@ export const op = {
   put: putOp,
 
   /** Deletes one key. */
-  delete(key: Bytes | TypedKey<unknown>, options: DeleteOptions = {}): Op<DeleteResult> {
+  delete(key: Bytes | TypedKey<unknown>, options: Loose<DeleteOptions> = {}): Op<DeleteResult> {
     return op.deleteAll(targetOf(key), options);
   },
 
-  deleteAll(target: Target, options: DeleteOptions = {}): Op<DeleteResult> {
+  deleteAll(target: Target, options: Loose<DeleteOptions> = {}): Op<DeleteResult> {
     checkOptions(options, WRITE_RULES);
     return {
       isRead: false,
@@ -334,9 +335,9 @@ export const op = {
   },
 };
 
-function getOp(key: Bytes, options?: ReadOptions): Op<KeyValue | null>;
-function getOp<T>(key: TypedKey<T>, options?: ReadOptions): Op<TypedPair<T> | null>;
-function getOp(key: Bytes | TypedKey<unknown>, options: ReadOptions = {}): Op<unknown> {
+function getOp(key: Bytes, options?: Loose<ReadOptions>): Op<KeyValue | null>;
+function getOp<T>(key: TypedKey<T>, options?: Loose<ReadOptions>): Op<TypedPair<T> | null>;
+function getOp(key: Bytes | TypedKey<unknown>, options: Loose<ReadOptions> = {}): Op<unknown> {
   const all = op.getAll(targetOf(key), options);
   return { ...all, result: (...response) => found(key, all.result(...response)) };
 }
@@ -344,7 +345,7 @@ function getOp(key: Bytes | TypedKey<unknown>, options: ReadOptions = {}): Op<un
 function putOp<T, Key extends Bytes | TypedKey<unknown> = TypedKey<T>>(
   key: Key,
   value: WrittenTo<Key>,
-  options: PutOptions = {},
+  options: Loose<PutOptions> = {},
 ): Op<PutResult> {
   if (!isTypedKey(key)) checkBytes(value, "value");
   checkOptions(options, WRITE_RULES);

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { KV, type TxnRequestInit, type TxnResponse } from "@conclave/wire";
 import { must } from "../arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../arguments/limits.ts";
@@ -131,7 +132,7 @@ export class Txn<
    * been applied.
    * @throws ConclaveError, with the outcome `"unknown"` if the transaction may have been applied
    */
-  commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {
+  commit(options: Loose<CallOptions> = {}): Promise<TxnResult<Then, Else>> {
     const limits = { ...limitsOf(options, WRITE_RULES), mayBeGuarded: true };
     return this.commitAs(this.#isRead() ? "read" : "once", limits);
   }

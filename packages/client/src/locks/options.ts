@@ -1,4 +1,4 @@
-import { memoizeLast } from "@conclave/base";
+import { type Loose, memoizeLast } from "@conclave/base";
 import { type Claim, EXCLUSIVE } from "@conclave/wire";
 import {
   checkOptions,
@@ -200,7 +200,7 @@ export interface ResolvedLockOptions {
 export function resolveLockOptions(
   runtime: Runtime,
   name: string | readonly string[],
-  options: RequestOptions,
+  options: Loose<RequestOptions>,
 ): ResolvedLockOptions {
   // With a body in place of the options, the lock would be held forever and the body would never run.
   must(
@@ -238,27 +238,27 @@ export function resolveLockOptions(
   };
 }
 
-function maxHoldMsOf({ maxHold }: LockOptions): number | null {
+function maxHoldMsOf({ maxHold }: Loose<LockOptions>): number | null {
   const maxHoldMs = maxHold === undefined ? null : durationMs(maxHold, "maxHold");
   mustCount(maxHoldMs !== 0, "maxHold", "greater than 0", maxHoldMs);
   return maxHoldMs;
 }
 
-function withinOf({ within }: LockOptions): readonly Hold[] {
+function withinOf({ within }: Loose<LockOptions>): readonly Hold[] {
   const holds = within instanceof Hold ? [within] : (within ?? []);
   const areHeld = Array.isArray(holds) && holds.every((each) => each instanceof Hold);
   must(areHeld, "within", "a lock or an array of locks", within);
   return holds;
 }
 
-function stealsOf({ steal = false }: LockOptions, claim: Claim): boolean {
+function stealsOf({ steal = false }: Loose<LockOptions>, claim: Claim): boolean {
   if (steal && claim.kind === "permits") {
     throw new TypeError("steal cannot be combined with permits");
   }
   return steal;
 }
 
-function delayMsOf({ delay, releaseInBackground }: RequestOptions): number {
+function delayMsOf({ delay, releaseInBackground }: Loose<RequestOptions>): number {
   const delayMs = delay === undefined || delay === 0 ? 0 : lenientLeaseTtlMs(delay, "delay");
   // Closing the client would cancel the release, and start the delay.
   if (delayMs > 0 && releaseInBackground) {
@@ -268,7 +268,7 @@ function delayMsOf({ delay, releaseInBackground }: RequestOptions): number {
 }
 
 /** @param isPlain whether it is an exclusive lock on one name, without `delay` or `steal` */
-function retainMsOf({ retain, session }: LockOptions, isPlain: boolean): number {
+function retainMsOf({ retain, session }: Loose<LockOptions>, isPlain: boolean): number {
   const retainMs = retain === undefined ? 0 : durationMs(retain, "retain");
   if (retainMs > 0 && (!isPlain || session === "own")) {
     throw new TypeError(
@@ -294,7 +294,7 @@ export function namesOf(given: string | Iterable<string>): readonly string[] {
   return names;
 }
 
-function claimAsked({ mode = "exclusive", permits, of }: LockOptions): Claim {
+function claimAsked({ mode = "exclusive", permits, of }: Loose<LockOptions>): Claim {
   if (permits === undefined && of === undefined) {
     return mode === "shared" ? { kind: "shared" } : EXCLUSIVE;
   }
@@ -313,7 +313,7 @@ const quotedHost = memoizeLast((host: string) => JSON.stringify(host));
 /** The JSON value of the queue entry, which describes the requester. */
 export function entryValue(
   runtime: Runtime,
-  { label }: LockOptions,
+  { label }: Loose<LockOptions>,
   claim: Claim,
   names: readonly string[],
 ): string {

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { timedEntryLease } from "@conclave/wire";
 import { type CallOptions, timeoutMsOf } from "../arguments/limits.ts";
 import { endedBy, OperationLimit } from "../async/abort.ts";
@@ -15,7 +16,7 @@ const LOOKUPS_MAX = 64;
 export async function remainingTimes(
   { leases, runtime: { clock }, transport }: ClientContext,
   pairs: readonly KeyValue[],
-  { signal, timeout = transport.timeoutMs }: CallOptions,
+  { signal, timeout = transport.timeoutMs }: Loose<CallOptions>,
   startedMs: number,
 ): Promise<ReadonlyMap<bigint, number>> {
   const times = new Map<bigint, number>();

@@ -2,6 +2,8 @@
  * Acquires timed locks. A free lock is created on its own lease. A waiter queues on a session, and
  * its entry is reattached to that lease when it is granted.
  */
+
+import type { Loose } from "@conclave/base";
 import { EXCLUSIVE, TIMED_SUFFIX } from "@conclave/wire";
 import type { Rules } from "../arguments/arguments.ts";
 import { CALL_RULES, type Duration, limitsOf } from "../arguments/limits.ts";
@@ -56,7 +58,7 @@ export function resolveTimedRequest(
   runtime: Runtime,
   given: LockName,
   ttl: Duration,
-  options: TimedLockOptions,
+  options: Loose<TimedLockOptions>,
 ): TimedRequest {
   const [names, ttlMs] = [namesOf(given), lockTtlMs(ttl)];
   const limits = acquisitionLimitsOf(limitsOf(options, RULES));

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { timedEntryLease } from "@conclave/wire";
 import { mustCount } from "../arguments/arguments.ts";
 import { type CallOptions, type Duration, leaseTtlMs, limitsOf } from "../arguments/limits.ts";
@@ -108,7 +109,7 @@ export class TimedLock {
     context: ClientContext,
     names: readonly string[],
     id: TimedLockId,
-    options: CallOptions,
+    options: Loose<CallOptions>,
   ): Promise<TimedLock | null> {
     const lock = new TimedLock(context, names, id);
     using limit = lock.#limit("resuming", options);
@@ -191,7 +192,7 @@ export class TimedLock {
    * store is full or the user is at its lease limit.
    * @throws LockLostError if it has ended; ConclaveError, with outcome `"unknown"` if it may have been extended
    */
-  async extend(ttl: Duration, options: CallOptions = {}): Promise<void> {
+  async extend(ttl: Duration, options: Loose<CallOptions> = {}): Promise<void> {
     const ttlMs = lockTtlMs(ttl);
     using limit = this.#limit("extending", options);
     const limits = { ...limitsOf(options), signal: limit.signal, hasPriority: true };
@@ -226,7 +227,7 @@ export class TimedLock {
    * Checks the lock with a linearizable read.
    * @throws LockLostError if it has ended; ConclaveError if the server cannot be reached
    */
-  async verify(options: CallOptions = {}): Promise<void> {
+  async verify(options: Loose<CallOptions> = {}): Promise<void> {
     using _call = this.#context.lifecycle.openCall();
     if ((await this.#find(limitsOf(options))).length === 0) throw this.#onLost();
   }
@@ -235,7 +236,7 @@ export class TimedLock {
    * Releases the lock, unless it has ended.
    * @throws ConclaveError if the server cannot be reached. Call it again, or let the lock expire
    */
-  async release(options: CallOptions = {}): Promise<"released" | "already-lost"> {
+  async release(options: Loose<CallOptions> = {}): Promise<"released" | "already-lost"> {
     using limit = this.#limit("releasing", options);
     const limits = { ...limitsOf(options), signal: limit.signal, hasPriority: true };
     const pairs = await this.#find(limits);
@@ -266,7 +267,7 @@ export class TimedLock {
   }
 
   /** Applies the caller's timeout to all steps together. */
-  #limit(verb: string, options: CallOptions) {
+  #limit(verb: string, options: Loose<CallOptions>) {
     return this.#context.beginCall(`${verb} ${JSON.stringify(this.name)}`, limitsOf(options));
   }
 

@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError, hasCode, messageOf } from "../errors/errors.ts";
 import { KeyValue } from "../kv/key-value.ts";
@@ -47,7 +48,7 @@ async function readFallbackFile<T>(path: string, key: Bytes, codec: ValueCodec<T
 export interface LiveOptions<T> extends MirrorOptions {
   /**
    * The value to use if the key does not exist, has never had a valid value, or cannot be read at startup because no server responds. Without
-   * a fallback, `live` rejects in these cases.
+   * a fallback, `live` rejects in these cases. Unlike in other options, `undefined` is a value here.
    */
   readonly fallback?: T;
   /**
@@ -96,7 +97,12 @@ export class Live<T> implements AsyncDisposable {
   #shown: LiveValue<T> | null;
 
   /** @internal */
-  constructor(context: ClientContext, key: Bytes, codec: ValueCodec<T>, options: LiveOptions<T>) {
+  constructor(
+    context: ClientContext,
+    key: Bytes,
+    codec: ValueCodec<T>,
+    options: Loose<LiveOptions<T>>,
+  ) {
     this.#key = typeof key === "string" ? key : textOf(bytesFrom(key, "key"));
     const fallback = { value: options.fallback as T, revision: null, source: "fallback" } as const;
     this.#fallback = "fallback" in options ? fallback : null;
@@ -206,12 +212,12 @@ export async function openLive<T>(
   context: ClientContext,
   key: Bytes,
   codec: ValueCodec<T>,
-  options: LiveOptions<T>,
+  options: Loose<LiveOptions<T>>,
 ): Promise<Live<T>> {
   const { fallbackFile } = options;
   let all = options;
   if (fallbackFile !== undefined) {
-    if ("fallback" in options)
+    if (options.fallback !== undefined)
       throw new TypeError("pass either fallback or fallbackFile, not both");
     all = { ...options, fallback: await readFallbackFile(fallbackFile, key, codec) };
   }

@@ -1,4 +1,4 @@
-import { type Deferred, deferred } from "@conclave/base";
+import { type Deferred, deferred, type Loose } from "@conclave/base";
 import { KV, type RangeResponse } from "@conclave/wire";
 import { checkOptions, mustCount, type Rules } from "../arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../arguments/limits.ts";
@@ -111,7 +111,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     context: ClientContext,
     target: Target,
     decode: (pair: KeyValue) => T,
-    options: MirrorOptions,
+    options: Loose<MirrorOptions>,
     listener: (batch: MirrorBatch<T>) => void = () => {},
   ) {
     checkOptions(options, RULES);
@@ -235,7 +235,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
    * @throws ConclaveError TIMEOUT, CANCELLED, or REVISION_REGRESSED if the store was wiped or restored in the meantime; the mirror's error if
    * it has ended
    */
-  async atLeast(revision: number, options: CallOptions = {}): Promise<void> {
+  async atLeast(revision: number, options: Loose<CallOptions> = {}): Promise<void> {
     const { runtime, transport } = this.#context;
     mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
     const limits = transport.withTimeout(limitsOf(options));
@@ -380,7 +380,7 @@ export function openMirror<T>(
   context: ClientContext,
   target: Target,
   codec: ValueCodec<T>,
-  options: MirrorOptions,
+  options: Loose<MirrorOptions>,
 ): Promise<Mirror<T>> {
   return opened(new Mirror(context, target, decoderOf(codec), options), (mirror) => mirror.ready());
 }

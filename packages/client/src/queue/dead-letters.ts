@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { checkOptions, must, mustCount, type Rules } from "../arguments/arguments.ts";
 import { CALL_RULES, type CallOptions } from "../arguments/limits.ts";
 import { inDoubt } from "../async/abort.ts";
@@ -67,7 +68,7 @@ export class DeadLetters<T> {
   }
 
   /** Lists letters, the oldest first. @throws ConclaveError */
-  async list(options: DeadLetterOptions = {}): Promise<readonly DeadLetter<T>[]> {
+  async list(options: Loose<DeadLetterOptions> = {}): Promise<readonly DeadLetter<T>[]> {
     checkOptions(options, RULES);
     const { context, keys } = this.#queue;
     const { limit = 100, after, timeout, signal } = options;

@@ -1,4 +1,5 @@
 import { types } from "node:util";
+import type { Loose } from "@conclave/base";
 import {
   checkOptions,
   jsonText,
@@ -72,7 +73,7 @@ export function jobCodec<T>(codec: KeyCodec<T> | undefined): TypedKey<T> {
 }
 
 /** Validates and encodes a job. @throws TypeError, RangeError; ConclaveError INVALID_VALUE, TOO_LARGE */
-export function newJob<T>(queue: QueueParts<T>, value: T, options: AddOptions): StoredJob {
+export function newJob<T>(queue: QueueParts<T>, value: T, options: Loose<AddOptions>): StoredJob {
   checkOptions(options, ADD_RULES);
   const { id, delay = 0, priority = PRIORITY_DEFAULT } = options;
   if (id !== undefined) checkSegment(id, "id");

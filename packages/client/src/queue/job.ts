@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { type CallOptions, limitsOf } from "../arguments/limits.ts";
 import type { Json } from "../discovery/endpoint.ts";
 import { ConclaveError, LockLostError } from "../errors/errors.ts";
@@ -155,7 +156,7 @@ export class Job<T> {
   }
 
   /** Checks {@link guard} at the server. @throws LockLostError if it is false; ConclaveError if the server is unreachable */
-  async verify(options: CallOptions = {}): Promise<void> {
+  async verify(options: Loose<CallOptions> = {}): Promise<void> {
     this.assert();
     const { context } = this.#owner.queue;
     using _call = context.lifecycle.openCall();

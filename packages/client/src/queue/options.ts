@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { checkOptions, must, mustCount, type Rules } from "../arguments/arguments.ts";
 import { type Duration, durationMs, timeoutMsOf } from "../arguments/limits.ts";
 import type { KeyCodec } from "../kv/typed-key.ts";
@@ -58,7 +59,7 @@ const WORK_RULES: Rules<WorkOptions> = {
 const BACKOFF_MAX_MS = 3_600_000;
 
 /** @throws TypeError, RangeError */
-export function keepMsOf<T>(options: QueueOptions<T>): number {
+export function keepMsOf<T>(options: Loose<QueueOptions<T>>): number {
   checkOptions(options, QUEUE_RULES);
   const { keep, remember } = options;
   if (remember === undefined) return durationMs(keep ?? "1h", "keep");
@@ -67,7 +68,7 @@ export function keepMsOf<T>(options: QueueOptions<T>): number {
 }
 
 /** @throws TypeError, RangeError */
-export function resolveWorkOptions(options: WorkOptions): ResolvedWorkOptions {
+export function resolveWorkOptions(options: Loose<WorkOptions>): ResolvedWorkOptions {
   checkOptions(options, WORK_RULES);
   const { concurrency = 1, attempts = 5, retries = attempts - 1, backoff = "1s" } = options;
   const hasBoth = options.attempts !== undefined && options.retries !== undefined;

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { KV } from "@conclave/wire";
 import {
   checkOptions,
@@ -67,7 +68,7 @@ export interface Limiter {
    * console.log(allowed, remaining, retryAfter); // true 7 0
    * ```
    */
-  take(key?: string, options?: TakeOptions): Promise<RatePermission>;
+  take(key?: string, options?: Loose<TakeOptions>): Promise<RatePermission>;
   /**
    * Returns permits that were taken but not needed. Call it soon after `take`: it returns recent
    * permits of the key, which may be those of a later call, so that the rate is exceeded.
@@ -82,7 +83,7 @@ export interface Limiter {
    * await logins.reset("ada"); // for example, after support unlocks the account
    * ```
    */
-  giveBack(key?: string, options?: TakeOptions): Promise<void>;
+  giveBack(key?: string, options?: Loose<TakeOptions>): Promise<void>;
   /**
    * Reads the number of free permits (linearizable). Takes none.
    * @throws ConclaveError if the server is unreachable
@@ -121,7 +122,7 @@ class Limiters {
 export function limiterOf(
   context: ClientContext,
   givenName: string,
-  options: LimiterOptions,
+  options: Loose<LimiterOptions>,
 ): Limiter {
   const name = nameOf(givenName);
   mustHave(options, "options", "rate and per");
@@ -154,7 +155,7 @@ class RateLimiter implements Limiter {
     this.#unavailable = unavailable;
   }
 
-  async take(key = "", options: TakeOptions = {}): Promise<RatePermission> {
+  async take(key = "", options: Loose<TakeOptions> = {}): Promise<RatePermission> {
     const permits = this.#permitsOf(key);
     const count = this.#countOf(options);
     try {
@@ -167,7 +168,7 @@ class RateLimiter implements Limiter {
     }
   }
 
-  async giveBack(key = "", options: TakeOptions = {}): Promise<void> {
+  async giveBack(key = "", options: Loose<TakeOptions> = {}): Promise<void> {
     await this.#permitsOf(key).giveBack(this.#countOf(options));
   }
 
@@ -197,7 +198,7 @@ class RateLimiter implements Limiter {
     }
   }
 
-  #countOf(options: TakeOptions): number {
+  #countOf(options: Loose<TakeOptions>): number {
     checkOptions(options, TAKE_RULES);
     const { count = 1 } = options;
     const { rate } = this.#shared;

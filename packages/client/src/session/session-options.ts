@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { checkOptions, must, mustCount, type Rules } from "../arguments/arguments.ts";
 import { type Duration, durationMs, leaseTtlMs } from "../arguments/limits.ts";
 
@@ -100,7 +101,7 @@ const STALL_LIMIT_MIN_MS = 500;
  * @throws RangeError, TypeError
  */
 export function resolveSessionOptions(
-  options: SessionOptions,
+  options: Loose<SessionOptions>,
   defaults?: ResolvedSessionOptions,
 ): ResolvedSessionOptions {
   checkOptions(options, RULES, defaults === undefined ? "session" : undefined);
@@ -129,7 +130,7 @@ export function resolveSessionOptions(
 }
 
 function marginOf(
-  options: SessionOptions,
+  options: Loose<SessionOptions>,
   ttlMs: number,
   inherited?: ResolvedSessionOptions,
 ): number {
@@ -147,7 +148,7 @@ function marginOf(
 }
 
 function stallLimitOf(
-  options: SessionOptions,
+  options: Loose<SessionOptions>,
   ttlMs: number,
   keepalive: "main" | "worker",
   inherited?: ResolvedSessionOptions,

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { checkOptions, must, nameOf, type Rules } from "../arguments/arguments.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../arguments/limits.ts";
 import { inDoubt } from "../async/abort.ts";
@@ -46,10 +47,10 @@ export class Shards {
   readonly name: string;
   readonly #context: ClientContext;
   readonly #keys: ShardKeys;
-  readonly #declared: ShardsOptions;
+  readonly #declared: Loose<ShardsOptions>;
 
   /** @internal */
-  constructor(context: ClientContext, name: string, options: ShardsOptions) {
+  constructor(context: ClientContext, name: string, options: Loose<ShardsOptions>) {
     this.#context = context;
     this.#keys = new ShardKeys(name);
     this.#declared = resolveShards(options);
@@ -67,7 +68,7 @@ export class Shards {
    * @throws ConclaveError FAILED_PRECONDITION if the stored group has another count, at the start or after a {@link resize};
    *   PERMISSION_DENIED or UNAUTHENTICATED at the start; CLOSED if the client was closed before the call
    */
-  async run(body: (shard: Shard) => unknown, options: ShardRunOptions = {}): Promise<void> {
+  async run(body: (shard: Shard) => unknown, options: Loose<ShardRunOptions> = {}): Promise<void> {
     this.#context.sessions.assertOpen();
     must(typeof body === "function", "body", "a function", body);
     const resolved = resolveRun(options, this.#context.sessions.shared.ttlMs);
@@ -86,7 +87,7 @@ export class Shards {
    * console.log(feeds.owns("3") ? "handle the request here" : "forward the request");
    * ```
    */
-  async joined(options: CallOptions = {}): Promise<void> {
+  async joined(options: Loose<CallOptions> = {}): Promise<void> {
     const what = `joining the shards ${JSON.stringify(this.name)}`;
     using limit = this.#context.limit(what, limitsOf(options));
     limit.alsoEndWith(this.#context.lifecycle.stages.signalOf("grace"));
@@ -102,12 +103,12 @@ export class Shards {
    * Loads the owners of all shards into a cache that stays up to date. It needs only read access.
    * @throws ConclaveError FAILED_PRECONDITION if the stored group has another count; UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  async owners(options: OwnersOptions = {}): Promise<ShardOwners> {
+  async owners(options: Loose<OwnersOptions> = {}): Promise<ShardOwners> {
     checkOptions(options, { signal: "signal", onError: "function" } satisfies Rules<OwnersOptions>);
     return await this.#context.onceReachable(options, () => this.#loadOwners(options));
   }
 
-  async #loadOwners(options: OwnersOptions): Promise<ShardOwners> {
+  async #loadOwners(options: Loose<OwnersOptions>): Promise<ShardOwners> {
     const group = new GroupState(this.#keys);
     const mirror = await opened(this.#follow(group, options), async (each) => {
       await each.ready();
@@ -135,7 +136,7 @@ export class Shards {
    * console.log(`${unowned.length} of ${total} shards have no owner`);
    * ```
    */
-  async status(options: CallOptions = {}): Promise<ShardsStatus> {
+  async status(options: Loose<CallOptions> = {}): Promise<ShardsStatus> {
     const what = `reading the shards ${JSON.stringify(this.name)}`;
     using limit = this.#context.beginCall(what, limitsOf(options));
     const group = new GroupState(this.#keys);
@@ -156,14 +157,14 @@ export class Shards {
    * }
    * ```
    */
-  drain(worker: string, options: CallOptions = {}): Promise<void> {
+  drain(worker: string, options: Loose<CallOptions> = {}): Promise<void> {
     return this.#context.lifecycle.trackCall(
       setDrained(this.#context, this.#keys, worker, true, options),
     );
   }
 
   /** Lets a drained worker own shards again. @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED */
-  undrain(worker: string, options: CallOptions = {}): Promise<void> {
+  undrain(worker: string, options: Loose<CallOptions> = {}): Promise<void> {
     return this.#context.lifecycle.trackCall(
       setDrained(this.#context, this.#keys, worker, false, options),
     );
@@ -180,7 +181,7 @@ export class Shards {
    * await client.shards("orders").resize(128);
    * ```
    */
-  async resize(count: number, options: CallOptions = {}): Promise<void> {
+  async resize(count: number, options: Loose<CallOptions> = {}): Promise<void> {
     checkShardCount(count);
     await this.#context.lifecycle.trackCall(resizeGroup(this.#context, this.#keys, count, options));
   }
@@ -202,7 +203,7 @@ export class Shards {
    */
   async setIds(
     ids: readonly string[] | ((current: readonly string[]) => readonly string[]),
-    options: CallOptions = {},
+    options: Loose<CallOptions> = {},
   ): Promise<void> {
     const isChange = typeof ids === "function";
     const initial = isChange ? (this.#declared.ids ?? []) : checkedIds(ids);
@@ -218,7 +219,7 @@ export class Shards {
    * Adds ids to the group, or creates the group. Ids that exist are ignored. Concurrent calls do not conflict.
    * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION for a group with a count; UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  async addIds(ids: readonly string[], options: CallOptions = {}): Promise<void> {
+  async addIds(ids: readonly string[], options: Loose<CallOptions> = {}): Promise<void> {
     await this.#change({ add: checkedIds(ids), remove: [] }, limitsOf(options), false);
   }
 
@@ -226,7 +227,7 @@ export class Shards {
    * Removes ids from the group, which stops their bodies. Unknown ids are ignored. Concurrent calls do not conflict. See also {@link setIds}.
    * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION for a group with a count; UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  async removeIds(ids: readonly string[], options: RemoveIdsOptions = {}): Promise<void> {
+  async removeIds(ids: readonly string[], options: Loose<RemoveIdsOptions> = {}): Promise<void> {
     const change = { add: [], remove: checkedIds(ids) };
     await this.#change(change, limitsOf(options, REMOVE_RULES), options.wait);
   }
@@ -245,7 +246,7 @@ export class Shards {
     }
   }
 
-  #follow(group: GroupState, { signal, onError }: OwnersOptions) {
+  #follow(group: GroupState, { signal, onError }: Loose<OwnersOptions>) {
     const subject = `following the shards ${JSON.stringify(this.name)}`;
     const reporter = new ErrorReporter(subject, WARNING_CODE, onError ?? undefined);
     const options = { ...(signal && { signal }), onError: reporter.report.bind(reporter) };

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { limitsOf } from "../arguments/limits.ts";
 import { orAborted } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
@@ -51,7 +52,7 @@ const DROPPED = { kind: "conflict", now: null } as const;
 export async function transact<Value>(
   context: ClientContext,
   body: TransactBody<Value>,
-  options: TransactOptions,
+  options: Loose<TransactOptions>,
   hooks: TransactHooks = {},
 ): Promise<Transacted<Value>> {
   const limits = limitsOf(options, TRANSACT_RULES);

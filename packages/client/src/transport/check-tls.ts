@@ -1,5 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
+import { type Loose, withoutUndefined } from "@conclave/base";
 import { certificatesAmong, pemBlocksOf, type TlsClientOptions as TlsOptions } from "@conclave/rpc";
 import { must } from "../arguments/arguments.ts";
 import { warn } from "../errors/warn.ts";
@@ -13,11 +14,11 @@ const ENCRYPTED = /-----BEGIN ENCRYPTED|^Proc-Type: .*ENCRYPTED/m;
  * Normalizes the PEM text of certificates and keys, and checks that they can be used.
  * @throws TypeError naming the invalid option and the remedy
  */
-export function checkedTls(given: TlsOptions, wording: Wording = SDK_WORDING): TlsOptions {
+export function checkedTls(given: Loose<TlsOptions>, wording: Wording = SDK_WORDING): TlsOptions {
   // JavaScript callers may pass `true` for Node's defaults.
   const isOptions = typeof given === "object" || given === true;
   must(isOptions, "tls", "an object such as { ca, cert, key }", given);
-  const tls = { ...given };
+  const tls = withoutUndefined(given);
   for (const name of ["ca", "cert", "key"] as const) {
     if (tls[name] != null) Object.assign(tls, { [name]: asText(tls[name], wording[name]) });
   }
@@ -87,7 +88,7 @@ const holds = (given: unknown, what: RegExp): boolean =>
 function mustHold(
   name: "ca" | "cert" | "key",
   normalized: TlsOptions,
-  given: TlsOptions & { readonly [File in `${typeof name}File`]?: string },
+  given: Loose<TlsOptions & { readonly [File in `${typeof name}File`]?: string }>,
   wording: Wording,
 ): void {
   const [pattern, label] =

@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
+import type { Loose } from "@conclave/base";
 import { type Dial, socketDial, type TlsClientOptions } from "@conclave/rpc";
 import { must } from "../arguments/arguments.ts";
 import { messageOf } from "../errors/errors.ts";
@@ -33,11 +34,11 @@ export interface TlsOptions extends TlsClientOptions {
 const NAMES = ["ca", "cert", "key"] as const;
 
 /** Reads the files into `ca`, `cert` and `key`, and checks the result. @throws TypeError naming the invalid option */
-export function loadedTls(given: TlsOptions, wording?: Wording): TlsOptions {
+export function loadedTls(given: Loose<TlsOptions>, wording?: Wording): TlsOptions {
   return checkedTls(withContents(given), wording);
 }
 
-function withContents(given: TlsOptions): TlsOptions {
+function withContents(given: Loose<TlsOptions>): Loose<TlsOptions> {
   let tls = given;
   for (const name of NAMES) {
     const path = given[`${name}File`];
@@ -62,7 +63,7 @@ function withContext(tls: TlsOptions): TlsOptions {
 }
 
 /** Whether a file is named that has not been read yet. */
-export const hasUnreadFile = (tls: TlsOptions): boolean =>
+export const hasUnreadFile = (tls: Loose<TlsOptions>): boolean =>
   NAMES.some((name) => typeof tls[`${name}File`] === "string" && tls[name] === undefined);
 
 /**
@@ -76,7 +77,7 @@ export function tlsDial(
   if (!NAMES.some((name) => given?.[`${name}File`])) return socketDial(given, options);
   const reporter = new ErrorReporter("reloading the TLS files", "CONCLAVE_TLS");
   let dial = hasUnreadFile(given!) ? null : socketDial(given, options);
-  let parsed: TlsOptions | null = null;
+  let parsed: Loose<TlsOptions> | null = null;
   return (target, result) => {
     try {
       const contents = withContents(given!);

@@ -1,4 +1,4 @@
-import type { Timer } from "@conclave/base";
+import type { Loose, Timer } from "@conclave/base";
 import { Status, type StatusCode } from "@conclave/base";
 import type { CallStatus } from "@conclave/rpc";
 import type { Duration } from "../arguments/limits.ts";
@@ -158,7 +158,7 @@ export interface TokenAuth {
 export type AuthOptions = PasswordAuth | TokenAuth;
 
 /** @throws TypeError */
-export function checkAuthOptions(auth: AuthOptions): void {
+export function checkAuthOptions(auth: Loose<AuthOptions>): void {
   const { token, username, password } = Object(auth);
   const isWhole =
     token === undefined

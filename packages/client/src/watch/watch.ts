@@ -1,4 +1,4 @@
-import { type Deferred, deferred } from "@conclave/base";
+import { type Deferred, deferred, type Loose } from "@conclave/base";
 import { EventType, FilterType, type Event as WireEvent } from "@conclave/wire";
 import { checkOptions, mustCount, type Rules } from "../arguments/arguments.ts";
 import { endedBy, onAbort } from "../async/abort.ts";
@@ -189,7 +189,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     hub: WatchHub,
     namespace: Namespace,
     target: Target,
-    options: WatchOptions,
+    options: Loose<WatchOptions>,
     finished?: AbortSignal,
   ) {
     checkOptions(options, RULES);

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { electionTimeoutWarningOf } from "../config/election-timeout.ts";
 import type { ServerConfig, ServerOptions } from "../config/options.ts";
 import { resolveServerConfig } from "../config/resolve.ts";
@@ -30,7 +31,7 @@ export interface ServerServices {
  */
 export async function startServer(
   options: ServerOptions = {},
-  services: ServerServices = {},
+  services: Loose<ServerServices> = {},
 ): Promise<RunningServer> {
   if (process.versions.bun !== undefined) {
     throw new Error(

@@ -1,4 +1,11 @@
-import { type Clock, type Prng, seededPrng, type Timer, type VirtualClock } from "@conclave/base";
+import {
+  type Clock,
+  type Loose,
+  type Prng,
+  seededPrng,
+  type Timer,
+  type VirtualClock,
+} from "@conclave/base";
 
 /** The minimum positive delay, so that rounding cannot keep time from advancing. `setTimeout` similarly waits at least 1 ms. */
 const WAIT_MS_MIN = 0.001;
@@ -34,7 +41,7 @@ export class IncarnationClock implements Clock {
   #jumpedMs = 0;
   #isAlive = true;
 
-  constructor(clock: VirtualClock, settings: ClockSettings = {}) {
+  constructor(clock: VirtualClock, settings: Loose<ClockSettings> = {}) {
     this.#clock = clock;
     this.#rate = settings.rate ?? 1;
     this.#whenRunning = settings.whenRunning ?? ((callback) => callback());

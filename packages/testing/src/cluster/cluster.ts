@@ -1,4 +1,11 @@
-import { assert, type Prng, seededPrng, VirtualClock } from "@conclave/base";
+import {
+  assert,
+  type Loose,
+  type Prng,
+  seededPrng,
+  VirtualClock,
+  withoutUndefined,
+} from "@conclave/base";
 import type { Checkable } from "@conclave/client/simulation";
 import type { MemberNode } from "@conclave/server/simulation";
 import { forkPrng, microtasksDone, Trace } from "./clock.ts";
@@ -58,8 +65,13 @@ export class Cluster implements Surroundings {
     this.#changed.add(changed);
   };
 
-  constructor(options: ClusterOptions) {
-    this.options = options;
+  constructor(options: Loose<ClusterOptions>) {
+    const { disk, raft, ...rest } = options;
+    this.options = {
+      ...withoutUndefined(rest),
+      disk: withoutUndefined(disk),
+      ...(raft && { raft: withoutUndefined(raft) }),
+    };
     this.trace = new Trace(options.traceLinesMax ?? 400);
     const prng = seededPrng(options.seed);
     this.network = new Network({

@@ -1,4 +1,4 @@
-import { assert, nextBelow, nextUint64, type Prng } from "@conclave/base";
+import { assert, type Loose, nextBelow, nextUint64, type Prng } from "@conclave/base";
 import type { LogIndex, SnapshotMark } from "@conclave/raft";
 import {
   type CrashMode,
@@ -83,13 +83,13 @@ export class MemberDisk {
   readonly troubles = new DiskTroubles();
   readonly crashes = new Map<CrashMode, number>();
   readonly #prng: Prng;
-  readonly #speed: DiskSpeed;
+  readonly #speed: Loose<DiskSpeed>;
   readonly #steps: Steps;
   #medium: Medium = emptyMedium();
   #mountedState: MountedState | null = null;
   #hasDroppedState = false;
 
-  constructor(prng: Prng, speed: DiskSpeed, steps: Steps) {
+  constructor(prng: Prng, speed: Loose<DiskSpeed>, steps: Steps) {
     this.#prng = prng;
     this.#speed = speed;
     this.#steps = steps;

@@ -1,3 +1,4 @@
+import { type Loose, withoutUndefined } from "@conclave/base";
 import type { RaftConfig } from "@conclave/raft";
 import { SERVER_LIMITS } from "@conclave/rpc";
 import {
@@ -47,7 +48,7 @@ export interface MemberSettings {
   readonly tokenTtlSeconds?: number;
 }
 
-export function configOf(name: string, settings: MemberSettings): ServerConfig {
+export function configOf(name: string, settings: Loose<MemberSettings>): ServerConfig {
   const config = resolveServerConfig({
     name,
     dataDirectory: { inMemory: true },
@@ -62,7 +63,7 @@ export function configOf(name: string, settings: MemberSettings): ServerConfig {
   return { ...config, snapshotCount, watchProgressNotifyIntervalMs: watchProgressIntervalMs };
 }
 
-export function internalLimitsOf(settings: MemberSettings): InternalLimits {
+export function internalLimitsOf(settings: Loose<MemberSettings>): InternalLimits {
   const { raft = {}, keptEntriesMax, streamHighWaterBytes } = settings;
   const { streamWindowBytes, connectionWindowBytes } = SERVER_LIMITS;
   const logLimits = {
@@ -73,7 +74,7 @@ export function internalLimitsOf(settings: MemberSettings): InternalLimits {
     neededEntriesMax: 2 * keptEntriesMax,
   };
   return {
-    member: { raft, logLimits, valueCacheBytesMax: VALUE_CACHE_BYTES_MAX },
+    member: { raft: withoutUndefined(raft), logLimits, valueCacheBytesMax: VALUE_CACHE_BYTES_MAX },
     // With the windows of a client, flow control holds up even a small snapshot.
     peers: { streamWindowBytes, connectionWindowBytes },
     clients: streamHighWaterBytes === undefined ? {} : { streamHighWaterBytes },

@@ -1,6 +1,7 @@
 import {
   assert,
   InvariantViolation,
+  type Loose,
   nextBelow,
   nextChance,
   nextUint64,
@@ -48,7 +49,7 @@ export type Forgotten = "starts" | "entries";
 
 /** The part of the cluster that a member uses. */
 export interface Surroundings {
-  readonly options: MemberSettings;
+  readonly options: Loose<MemberSettings>;
   readonly clock: VirtualClock;
   readonly network: Network;
   readonly failpoints: Failpoints;

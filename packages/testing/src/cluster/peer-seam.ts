@@ -1,4 +1,4 @@
-import { type Clock, nextBelow, nextChance, type Prng, Status } from "@conclave/base";
+import { type Clock, type Loose, nextBelow, nextChance, type Prng, Status } from "@conclave/base";
 import { messageTypeOf } from "@conclave/raft";
 import type {
   Caller,
@@ -206,7 +206,7 @@ export class MessageTampering {
   };
   readonly #prng: Prng;
   /** By "from>to". */
-  readonly #wanted = new Map<string, Tampering>();
+  readonly #wanted = new Map<string, Loose<Tampering>>();
   readonly #remembered = new Map<string, Uint8Array[]>();
 
   constructor(prng: Prng) {
@@ -214,7 +214,7 @@ export class MessageTampering {
   }
 
   /** Null ends the tampering. */
-  set(from: string, to: string, tampering: Tampering | null): void {
+  set(from: string, to: string, tampering: Loose<Tampering> | null): void {
     if (tampering === null) this.#wanted.delete(`${from}>${to}`);
     else this.#wanted.set(`${from}>${to}`, tampering);
   }
@@ -272,7 +272,7 @@ export class MessageTampering {
     return old;
   }
 
-  #draws(kind: TamperKind, wanted: Tampering): boolean {
+  #draws(kind: TamperKind, wanted: Loose<Tampering>): boolean {
     const probability = wanted[kind];
     if (probability === undefined || !nextChance(this.#prng, probability)) return false;
     this.done[kind] += 1;

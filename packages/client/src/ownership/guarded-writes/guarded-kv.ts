@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { type CallOptions, limitsOf } from "../../arguments/limits.ts";
 import type { CallTracker } from "../../async/call-tracker.ts";
 import type { ClientContext } from "../../context.ts";
@@ -59,7 +60,7 @@ export class GuardedKv {
   async put<Key extends Bytes | TypedKey<unknown> = Bytes>(
     key: Key,
     value: WrittenTo<Key>,
-    options: PutOptions & CallOptions = {},
+    options: Loose<PutOptions & CallOptions> = {},
   ): Promise<PutResult> {
     const [written] = await this.commit([op.put(key, value, options)], options);
     return written;
@@ -68,7 +69,7 @@ export class GuardedKv {
   /** Deletes one key if the hold is still valid. @throws LockLostError if not; ConclaveError */
   delete(
     key: Bytes | TypedKey<unknown>,
-    options: DeleteOptions & CallOptions = {},
+    options: Loose<DeleteOptions & CallOptions> = {},
   ): Promise<DeleteResult> {
     return this.deleteAll(targetOf(key), options);
   }
@@ -76,7 +77,7 @@ export class GuardedKv {
   /** Deletes every key of a range if the hold is still valid. @throws LockLostError if not; ConclaveError */
   async deleteAll(
     target: Target,
-    options: DeleteOptions & CallOptions = {},
+    options: Loose<DeleteOptions & CallOptions> = {},
   ): Promise<DeleteResult> {
     const [deleted] = await this.commit([op.deleteAll(target, options)], options);
     return deleted;
@@ -88,7 +89,7 @@ export class GuardedKv {
    */
   async commit<const Ops extends readonly Op<unknown>[]>(
     ops: Ops,
-    options: CallOptions = {},
+    options: Loose<CallOptions> = {},
   ): Promise<Results<Ops>> {
     this.#hold.assert();
     warnOfKeysBelow(this.#hold.names, ops);

@@ -1,4 +1,4 @@
-import { assert } from "@conclave/base";
+import { assert, type Loose } from "@conclave/base";
 import type { Claim } from "@conclave/wire";
 import { type CallOptions, limitsOf } from "../../arguments/limits.ts";
 import { endedBy, onAbort } from "../../async/abort.ts";
@@ -199,7 +199,7 @@ export class Hold extends Ownership implements AsyncDisposable {
   }
 
   /** @internal */
-  protected async isStored(options: CallOptions): Promise<boolean> {
+  protected async isStored(options: Loose<CallOptions>): Promise<boolean> {
     const reads = this.keys.map((key) => op.get(key));
     const { results } = await this.context.lifecycle.trackCall(
       this.context.readAll(limitsOf(options), ...reads),

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import type { CallOptions } from "../../arguments/limits.ts";
 import { holderSignals, onAbort } from "../../async/abort.ts";
 import type { ConclaveError, Outcome } from "../../errors/errors.ts";
@@ -110,7 +111,7 @@ export abstract class Ownership {
    * Checks the ownership with a linearizable read.
    * @throws LockLostError if it is lost; ConclaveError if the server cannot be reached
    */
-  async verify(options: CallOptions = {}): Promise<void> {
+  async verify(options: Loose<CallOptions> = {}): Promise<void> {
     this.assert();
     if (!(await this.isStored(options))) throw this.onGuardFailed();
     this.assert();
@@ -135,7 +136,7 @@ export abstract class Ownership {
   }
 
   /** Whether the server still has its keys. @internal */
-  protected abstract isStored(options: CallOptions): Promise<boolean>;
+  protected abstract isStored(options: Loose<CallOptions>): Promise<boolean>;
 
   /** The server no longer has its keys, so it is lost unless it was released. Returns the error to throw. */
   protected abstract onGuardFailed(): Error;

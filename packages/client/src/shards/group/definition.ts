@@ -1,5 +1,6 @@
 /** The requests that create and change a group. */
 
+import type { Loose } from "@conclave/base";
 import { type CallOptions, limitsOf } from "../../arguments/limits.ts";
 import type { ClientContext } from "../../context.ts";
 import { ConclaveError } from "../../errors/errors.ts";
@@ -25,8 +26,8 @@ export interface StoredConfig {
 export async function openGroup(
   store: Store,
   keys: ShardKeys,
-  { count, ids }: ShardsOptions,
-  options: CallOptions,
+  { count, ids }: Loose<ShardsOptions>,
+  options: Loose<CallOptions>,
 ): Promise<StoredConfig> {
   for (;;) {
     const pair = await store.kv.get(keys.config, options);
@@ -46,7 +47,7 @@ export async function openGroup(
 /** The error for options that contradict the stored count; null if they agree. */
 export function disagreement(
   keys: ShardKeys,
-  { count, ids }: ShardsOptions,
+  { count, ids }: Loose<ShardsOptions>,
   stored: ShardCount,
 ): ConclaveError | null {
   const declared = ids === undefined ? count : null;
@@ -63,7 +64,7 @@ export async function resizeGroup(
   store: Store,
   keys: ShardKeys,
   count: number,
-  options: CallOptions,
+  options: Loose<CallOptions>,
 ): Promise<void> {
   for (;;) {
     const stored = await openGroup(store, keys, { count }, options);
@@ -86,7 +87,7 @@ export async function setDrained(
   keys: ShardKeys,
   worker: string,
   isDrained: boolean,
-  options: CallOptions = {},
+  options: Loose<CallOptions> = {},
 ): Promise<void> {
   const name = checkedName(worker, "worker");
   const key = keys.drain(name);

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../context.ts";
 import type { Json } from "../../discovery/endpoint.ts";
 import type { KeyValue } from "../../kv/key-value.ts";
@@ -151,7 +152,7 @@ export function mirrorGroup(
   context: ClientContext,
   target: Target,
   state: GroupState,
-  options: MirrorOptions & { readonly onError: (error: unknown) => void },
+  options: Loose<MirrorOptions & { readonly onError: (error: unknown) => void }>,
   onChange: (batch: MirrorBatch<KeyValue>) => void = () => {},
 ): Mirror<KeyValue> {
   const asIs = (pair: KeyValue) => pair;

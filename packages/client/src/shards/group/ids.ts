@@ -3,6 +3,7 @@
  * stores its change under a key of its own, and the first to write the list applies the changes of all.
  */
 
+import type { Loose } from "@conclave/base";
 import type { CallOptions } from "../../arguments/limits.ts";
 import { inDoubt } from "../../async/abort.ts";
 import type { ClientContext } from "../../context.ts";
@@ -28,7 +29,7 @@ export async function replaceIds(
   keys: ShardKeys,
   initial: Ids,
   replace: (ids: Ids) => Ids,
-  options: CallOptions,
+  options: Loose<CallOptions>,
 ): Promise<void> {
   await openList(context, keys, initial, options);
   for (;;) if (await maybeWrite(context, keys, replace, null, options)) return;
@@ -57,7 +58,12 @@ export async function changeIds(
   }
 }
 
-async function openList(context: ClientContext, keys: ShardKeys, ids: Ids, options: CallOptions) {
+async function openList(
+  context: ClientContext,
+  keys: ShardKeys,
+  ids: Ids,
+  options: Loose<CallOptions>,
+) {
   const { count } = await openGroup(context, keys, { ids }, options);
   if (count !== null) throw disagreement(keys, { ids }, count);
 }
@@ -72,7 +78,7 @@ async function maybeWrite(
   keys: ShardKeys,
   change: (ids: Ids) => Ids,
   ownKey: string | null,
-  options: CallOptions,
+  options: Loose<CallOptions>,
 ): Promise<boolean> {
   const isWaiting = ownKey === null ? [] : [compare({ key: ownKey }).version.gt(0)];
   const oldest = { sort: { by: "create" }, limit: CHANGES_MAX } as const;

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import {
   checkOptions,
   jsonText,
@@ -103,7 +104,7 @@ const RUN_RULES: Rules<ShardRunOptions> = {
 };
 
 /** @throws TypeError, RangeError */
-export function resolveShards(options: ShardsOptions): ShardsOptions {
+export function resolveShards(options: Loose<ShardsOptions>): ShardsOptions {
   checkOptions(options, { count: 0, ids: 0 } satisfies Rules<ShardsOptions>);
   const { count, ids } = options;
   const expected = "an array of strings (call setIds() to change them at run time)";
@@ -131,7 +132,7 @@ export function checkedName(given: unknown, what: string): string {
 }
 
 /** @throws TypeError, RangeError */
-export function resolveRun(options: ShardRunOptions, ttlMs: number): ResolvedRunOptions {
+export function resolveRun(options: Loose<ShardRunOptions>, ttlMs: number): ResolvedRunOptions {
   checkOptions(options, RUN_RULES);
   const { weight = 1, capacity = null, retries = null } = options;
   const name = options.name === undefined ? null : checkedName(options.name, "name");

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { type CallOptions, limitsOf } from "../../arguments/limits.ts";
 import type { ClientContext } from "../../context.ts";
 import {
@@ -114,7 +115,7 @@ export class Shard extends Ownership {
   }
 
   /** @internal */
-  protected async isStored(options: CallOptions): Promise<boolean> {
+  protected async isStored(options: Loose<CallOptions>): Promise<boolean> {
     const read = op.get(this.#parts.keys.owner(this.id));
     const txn = this.#context.txn().if(this.guard).then(read);
     const reading = txn.commitAs("read", limitsOf(options));

@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { JointSignal } from "../../async/abort.ts";
 import type { ClientContext } from "../../context.ts";
 import { Election } from "../../elections/election.ts";
@@ -20,7 +21,7 @@ import { DefinitionMirror, serve } from "./serve.ts";
 export async function runWorker(
   context: ClientContext,
   keys: ShardKeys,
-  declared: ShardsOptions,
+  declared: Loose<ShardsOptions>,
   body: ShardBody,
   options: ResolvedRunOptions,
 ): Promise<void> {

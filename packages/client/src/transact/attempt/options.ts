@@ -1,3 +1,4 @@
+import type { Loose } from "@conclave/base";
 import { must, mustCount, nameOf, type Rules } from "../../arguments/arguments.ts";
 import { CALL_RULES, type Duration, durationMs } from "../../arguments/limits.ts";
 
@@ -152,7 +153,7 @@ export interface ResolvedTransactOptions extends IsolationRules {
 const OPS_MAX_DEFAULT = 128;
 
 /** @throws RangeError that names the invalid option */
-export function resolveTransactOptions(options: TransactOptions): ResolvedTransactOptions {
+export function resolveTransactOptions(options: Loose<TransactOptions>): ResolvedTransactOptions {
   const { retry = {}, opsMax = OPS_MAX_DEFAULT } = options;
   if (retry.retries !== undefined && retry.attempts !== undefined) {
     throw new TypeError("pass either retry.retries or the deprecated retry.attempts, not both");

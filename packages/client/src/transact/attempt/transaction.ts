@@ -1,4 +1,4 @@
-import { type ByteString, byteStringOf, bytesOf } from "@conclave/base";
+import { type ByteString, byteStringOf, bytesOf, type Loose } from "@conclave/base";
 import type { PutRequestInit } from "@conclave/wire";
 import { must, requireAwait } from "../../arguments/arguments.ts";
 import { ConclaveError, hasCode } from "../../errors/errors.ts";
@@ -14,13 +14,13 @@ import { ReadSet, type Seen, type SnapshotReader } from "./reads.ts";
 /** A pending write. `bytes` is null for a delete. */
 interface Write {
   readonly bytes: Uint8Array | null;
-  readonly options: PutOptions;
+  readonly options: Loose<PutOptions>;
 }
 
 /** The pending writes of an attempt. The last write to each key wins. */
 class WriteSet extends Map<ByteString, Write> {
   /** After an earlier put, `keepLease` refers to the lease of that put, not to the stored one. */
-  put(key: ByteString, bytes: Uint8Array, options: PutOptions): void {
+  put(key: ByteString, bytes: Uint8Array, options: Loose<PutOptions>): void {
     const earlier = this.get(key);
     if (earlier?.bytes && options.keepLease && !options.leaseId) {
       const { leaseId = 0n, keepLease = false } = earlier.options;
@@ -223,7 +223,7 @@ export class Transaction {
   put<T, Key extends AnyKey = TypedKey<T>>(
     key: Key,
     value: WrittenTo<Key>,
-    options: PutOptions = {},
+    options: Loose<PutOptions> = {},
   ): void {
     this.#assertOpen();
     const encoded = isTypedKey(key) ? key.encode(value) : (value as Bytes);
