@@ -114,6 +114,28 @@ test("a snapshot does not require a leader, but warns without one", async () => 
   ]);
 }, 30_000);
 
+test.each([
+  { isCurrent: true, warningCount: 0 },
+  { isCurrent: false, warningCount: 1 },
+])(
+  "if a proxy sends the status request to a member without a leader, a snapshot with isCurrent $isCurrent has $warningCount warnings",
+  async ({ isCurrent, warningCount }) => {
+    using warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    await using server = new LoopbackServer();
+    const status = Maintenance.Status.response.encode({ leader: 0n });
+    server.rpc.unary(Maintenance.Status.path, (call) => call.reply(status));
+    server.rpc.stream(Maintenance.Snapshot.path, (stream) => {
+      stream.send(Maintenance.Snapshot.response.encode({ blob: Buffer.from("store"), isCurrent }));
+      stream.end(Status.OK);
+      return streamHandler({});
+    });
+    await using client = await connect(await server.start());
+    expect(await textOf(await client.admin.snapshot())).toBe("store");
+    expect(warnings).toHaveBeenCalledTimes(warningCount);
+  },
+  30_000,
+);
+
 const LEARNER = { leader: 1n, isLearner: true };
 
 test.each([

@@ -108,8 +108,11 @@ async function* readStream(
     return { value };
   };
   const reader = new AsyncReader(take, () => {});
+  let needsCheck = route.needsLeader;
   const handler: MessageHandler<SnapshotResponse> = {
-    onMessage: ({ blob }) => {
+    onMessage: ({ blob, isCurrent }) => {
+      // Behind a proxy, the check could reach another member.
+      if (isCurrent) needsCheck = false;
       chunks.push(blob);
       if (chunks.length >= CHUNKS_HELD_MAX) stream.pause();
       reader.wake();
@@ -128,7 +131,6 @@ async function* readStream(
   const stopListening = onAbort(signal, () => reader.end(null));
   stream.send(since === undefined ? {} : { since });
   stream.halfClose();
-  let needsCheck = route.needsLeader;
   try {
     for await (const chunk of reader) {
       if (needsCheck) await checkLeader(transport, stream.endpoint, signal);
@@ -153,8 +155,8 @@ async function* readStream(
 }
 
 /**
- * For etcd and releases up to 0.9.0, which ignore the header. A member that does not report its
- * status may still make the backup.
+ * For etcd and earlier releases, which do not say whether they are current. A member that does not
+ * report its status may still make the backup.
  * @throws ConclaveError NO_LEADER
  */
 async function checkLeader(

@@ -5,7 +5,14 @@
 import { createHash } from "node:crypto";
 import { Status } from "@conclave/base";
 import { type CallStatus, createChannel } from "@conclave/rpc";
-import { KV, Maintenance, SnapshotResponse } from "@conclave/wire";
+import {
+  Auth,
+  KV,
+  Limits,
+  Maintenance,
+  SnapshotResponse,
+  WANTS_CURRENT_HEADER,
+} from "@conclave/wire";
 import { expect, onTestFinished, test } from "vitest";
 import { recordsOf } from "../backup/backup-reader.ts";
 import { BoltReader } from "../backup/bolt-reader.ts";
@@ -15,7 +22,11 @@ import { bytes, runningMember } from "../testing/running-member.ts";
 
 type Member = Awaited<ReturnType<typeof runningMember>>;
 
-function askForSnapshot({ server }: Member, onBlob: (blob: SnapshotResponse) => void) {
+function askForSnapshot(
+  { server }: Member,
+  onBlob: (blob: SnapshotResponse) => void,
+  metadata = {},
+) {
   const limits = { streamWindowBytes: 64 * 1024 };
   const channel = createChannel({ endpoints: server.clientUrls, limits });
   onTestFinished(() => channel.close());
@@ -25,7 +36,7 @@ function askForSnapshot({ server }: Member, onBlob: (blob: SnapshotResponse) => 
   });
   const stream = channel.stream(
     Maintenance.Snapshot.path,
-    {},
+    { metadata },
     {
       onMessage: (message) => onBlob(SnapshotResponse.decode(message)),
       onDrain() {},
@@ -103,3 +114,48 @@ test("a fifth concurrent snapshot is rejected until another has ended", async ()
     .poll(async () => (await askForSnapshot(member, () => {}).ended).code)
     .toBe(Status.OK);
 });
+
+test.each([
+  { metadata: { [WANTS_CURRENT_HEADER]: "true" }, isCurrent: true },
+  { metadata: {}, isCurrent: false },
+])("a snapshot says that it is current only after that was confirmed: $isCurrent", async (each) => {
+  const said = new Set<boolean>();
+  const member = await runningMember();
+  await askForSnapshot(member, ({ isCurrent }) => said.add(isCurrent), each.metadata).ended;
+  expect([...said]).toEqual([each.isCurrent]);
+});
+
+const addUser = ({ call }: Member, name: string) =>
+  call(Auth.UserAdd, { name, options: { noPassword: true } });
+
+test.each([
+  {
+    kind: "role",
+    bytesMax: 32_768,
+    add: ({ call }: Member, name: string) => call(Auth.RoleAdd, { name }),
+  },
+  { kind: "user", bytesMax: 32_768, add: addUser },
+  {
+    kind: "limited user",
+    bytesMax: 32_753,
+    async add(member: Member, user: string) {
+      await addUser(member, user);
+      await member.call(Limits.SetLimits, { user, limits: { leases: 1 } });
+    },
+  },
+])(
+  "a snapshot holds a $kind with a name of $bytesMax bytes, and names a longer one at once",
+  async ({ kind, bytesMax, add }) => {
+    const member = await runningMember({ dataDirectory: await temporaryDirectory() });
+    for (const letter of "abc") await add(member, letter.repeat(bytesMax));
+    expect(await askForSnapshot(member, () => {}).ended).toMatchObject({ code: Status.OK });
+    await add(member, "d".repeat(bytesMax + 1));
+    let blobCount = 0;
+    expect(await askForSnapshot(member, () => blobCount++).ended).toMatchObject({
+      code: Status.FAILED_PRECONDITION,
+      message: expect.stringMatching(`the ${kind} "d{64}…" has a name of ${bytesMax + 1} bytes`),
+    });
+    expect(blobCount).toBe(0);
+  },
+  60_000,
+);

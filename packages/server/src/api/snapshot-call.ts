@@ -3,6 +3,7 @@ import type { ServerStream, ServerStreamHandler } from "@conclave/rpc";
 import { Maintenance, SnapshotRequest, SnapshotResponse } from "@conclave/wire";
 import { noLeader } from "@conclave/wire/etcd-errors";
 import { backupEndOf } from "../backup/backup-end.ts";
+import { isUnsavable } from "../backup/etcd-users.ts";
 import { beginBackup, type MemberBackup } from "../backup/member-backup.ts";
 import type { BackupEnd } from "../backup/snapshot-survey.ts";
 import type { Member } from "../member/member.ts";
@@ -44,10 +45,10 @@ export function registerSnapshotCall(methods: MethodRegistry, member: Member): v
 }
 
 /** Encodes a SnapshotResponse up to its last field, the blob, which is sent separately because copying it is expensive. */
-function headOf({ length }: Uint8Array, remainingBytes: number): Uint8Array {
+function headOf({ length }: Uint8Array, remainingBytes: number, isCurrent: boolean): Uint8Array {
   const varint = [(length & 0x7f) | 0x80, ((length >>> 7) & 0x7f) | 0x80, length >>> 14];
   return Buffer.concat([
-    SnapshotResponse.encode({ remainingBytes }),
+    SnapshotResponse.encode({ remainingBytes, isCurrent }),
     Uint8Array.of(BLOB_TAG, ...varint),
   ]);
 }
@@ -95,19 +96,22 @@ class SnapshotCall implements ServerStreamHandler {
     try {
       const since = await this.#since.promise;
       if (this.#isOver) return;
-      const isRefused = wantsCurrent(this.#stream.metadata) && !(await this.#catchUp());
+      const mustBeCurrent = wantsCurrent(this.#stream.metadata);
+      const isRefused = mustBeCurrent && !(await this.#catchUp());
       if (this.#isOver) return;
       if (isRefused) return this.#stream.end(Status.UNAVAILABLE, noLeader.message);
       const backup = await beginBackup(this.#member, since);
       try {
-        await this.#send(backup);
+        await this.#send(backup, mustBeCurrent);
       } finally {
         await backup.close();
       }
       this.#stream.end(Status.OK);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      this.#stream.end(Status.UNAVAILABLE, `the snapshot is incomplete: ${reason}`);
+      // Clients retry after UNAVAILABLE.
+      const code = isUnsavable(error) ? Status.FAILED_PRECONDITION : Status.UNAVAILABLE;
+      this.#stream.end(code, `the snapshot is incomplete: ${reason}`);
     }
   }
 
@@ -125,13 +129,13 @@ class SnapshotCall implements ServerStreamHandler {
     return promise.finally(() => timer.cancel());
   }
 
-  async #send({ sizeBytes, pieces, keepLast }: MemberBackup): Promise<void> {
+  async #send({ sizeBytes, pieces, keepLast }: MemberBackup, isCurrent: boolean): Promise<void> {
     let remainingBytes = sizeBytes ?? 0;
     for await (const piece of pieces) {
       for (let at = 0; at < piece.length; at += BLOB_BYTES) {
         const blob = piece.subarray(at, at + BLOB_BYTES);
         remainingBytes = Math.max(0, remainingBytes - blob.length);
-        const hasRoom = this.#stream.send(headOf(blob, remainingBytes), blob);
+        const hasRoom = this.#stream.send(headOf(blob, remainingBytes, isCurrent), blob);
         if (!hasRoom) await this.#waitForDrain();
         if (this.#isOver) return;
       }

@@ -25,7 +25,7 @@ const INLINE_BYTES_MAX = PAGE_BYTES / 4;
  */
 const NODE_BYTES = 64 * 1024;
 /** bbolt's limit. Bytes. */
-const KEY_BYTES_MAX = 32 * 1024;
+export const KEY_BYTES_MAX = 32 * 1024;
 /** Longest key of most buckets. Far below a node, so that each level of a tree is much smaller than the one under it. Bytes. */
 const KEY_BYTES_USUAL = 512;
 
@@ -50,14 +50,18 @@ export function pagesFor(
   nodeBytes = NODE_BYTES,
 ): number {
   assert(nodeBytes >= NODE_BYTES_MIN, "a node must have room for several children");
+  assert(PAGE_HEADER_BYTES + ELEMENT_BYTES + keyBytesMax < nodeBytes, "a key must not fill a node");
   let content = bytes + records * ELEMENT_BYTES;
   let pages = 0;
+  let nodesMax = Number.POSITIVE_INFINITY;
   for (;;) {
     // Every node but the last has at least `nodeBytes`, including its header, and each may leave most of a page empty.
-    const nodes = Math.floor(content / (nodeBytes - PAGE_HEADER_BYTES)) + 1;
+    const nodes = Math.min(nodesMax, Math.floor(content / (nodeBytes - PAGE_HEADER_BYTES)) + 1);
     pages += nodes + Math.ceil((content + nodes * PAGE_HEADER_BYTES) / PAGE_BYTES);
     if (nodes === 1) return pages;
     content = nodes * (ELEMENT_BYTES + Math.max(KEY_BYTES_USUAL, keyBytesMax));
+    // A branch takes at least two children, even if two of the longest keys exceed a node.
+    nodesMax = Math.ceil(nodes / 2);
   }
 }
 

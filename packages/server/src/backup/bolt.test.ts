@@ -7,7 +7,7 @@ import { testSeed, testSeeds } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";
 import { recordsOf } from "./backup-reader.ts";
 import { BoltReader } from "./bolt-reader.ts";
-import { BoltWriter, PAGE_BYTES, pagesFor } from "./bolt-writer.ts";
+import { BoltWriter, KEY_BYTES_MAX, PAGE_BYTES, pagesFor } from "./bolt-writer.ts";
 import { SnapshotDamage } from "./snapshot-damage.ts";
 
 type Records = readonly (readonly [key: string, value: Buffer])[];
@@ -17,6 +17,7 @@ function write(buckets: Readonly<Record<string, Records>>, nodeBytes = 64 * 1024
   const sizes = Object.values(buckets).map((records) => ({
     records: records.length,
     bytes: records.reduce((sum, [key, value]) => sum + key.length + value.length, 0),
+    keyBytesMax: records.reduce((most, [key]) => Math.max(most, key.length), 0),
   }));
   const pages = sizes.reduce((sum, size) => sum + pagesFor(size, nodeBytes), 0);
   const writer = new BoltWriter({ pages, write: (bytes) => chunks.push(bytes), nodeBytes });
@@ -71,6 +72,12 @@ describe("a written file reads back", () => {
     { what: "a small bucket, inside the root", records: numbered(3, () => 10) },
     { what: "one value of many pages", records: numbered(1, () => 10 * PAGE_BYTES + 1) },
     { what: "values around the size of a page", records: numbered(200, (at) => 3_996 + at) },
+    ...[1, 2, 3, 4, 5, 8, 9, 33].map((count) => ({
+      what: `${count} keys of the maximum length`,
+      records: numbered(count, () => KEY_BYTES_MAX).map(
+        ([key, value]) => [key.padEnd(KEY_BYTES_MAX), value] as const,
+      ),
+    })),
     { what: "a tree of two levels", records: numbered(20_000, () => 20) },
   ])("$what", ({ records }) => {
     const buckets = { alone: records, more: numbered(2, () => 1) };

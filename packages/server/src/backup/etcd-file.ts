@@ -12,7 +12,7 @@ import { checkOtherRecords, RevisionsCheck } from "../member/state/records-check
 import type { RecordVisitor } from "../storage/level-files/read-tables.ts";
 import type { StateSnapshot } from "../storage/state/state-store.ts";
 import { type BackupOrigin, encodeOrigin } from "./backup-origin.ts";
-import { BoltWriter, type BucketSize, PAGE_BYTES, pagesFor } from "./bolt-writer.ts";
+import { BoltWriter, type BucketSize, KEY_BYTES_MAX, PAGE_BYTES, pagesFor } from "./bolt-writer.ts";
 import {
   Bucket,
   type EtcdRecord,
@@ -28,7 +28,12 @@ import {
   RevisionRecord,
 } from "./etcd-records.ts";
 import { etcdUsers, type StateRecord } from "./etcd-users.ts";
-import { type BackupBase, baseRecords, IncrementWriter } from "./increment-file.ts";
+import {
+  type BackupBase,
+  baseRecords,
+  INCREMENT_KEY_BYTES_MAX,
+  IncrementWriter,
+} from "./increment-file.ts";
 
 /** A backup ends with the SHA-256 of its preceding bytes. */
 export const CHECKSUM_BYTES = 32;
@@ -157,7 +162,7 @@ async function smallBuckets(
   return new Map<string, readonly EtcdRecord[]>([
     [Bucket.cluster, []],
     [Bucket.membersRemoved, []],
-    ...etcdUsers(users),
+    ...etcdUsers(users, base === null ? KEY_BYTES_MAX : INCREMENT_KEY_BYTES_MAX),
     [Bucket.alarm, sorted(alarms)],
     [Bucket.members, sorted([...members].map(([id, member]) => etcdMember(id, member)))],
     [Bucket.meta, sorted([...meta].map(([name, value]) => [Buffer.from(name), value]))],

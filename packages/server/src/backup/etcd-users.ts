@@ -19,10 +19,33 @@ const LIMITS_PREFIX = "conclaveLimits/";
 /** Each of our user records starts with the revision of its password. Bytes. */
 const SINCE_BYTES = 8;
 
-/** Converts our user and role records to etcd's buckets. */
-export function etcdUsers(records: readonly StateRecord[]): ReadonlyMap<string, EtcdRecord[]> {
+const UNSAVABLE = "UnsavableRecord";
+/** The part of a name that an error shows. Bytes. */
+const SHOWN_BYTES = 64;
+
+/** Whether a backup has failed for a record that its format cannot hold. The error may come from another thread. */
+export function isUnsavable(error: unknown): boolean {
+  return error instanceof Error && error.name === UNSAVABLE;
+}
+
+/**
+ * Converts our user and role records to etcd's buckets.
+ * @param keyBytesMax the limit of the file format
+ * @throws Error if a name does not fit; see {@link isUnsavable}
+ */
+export function etcdUsers(
+  records: readonly StateRecord[],
+  keyBytesMax: number,
+): ReadonlyMap<string, EtcdRecord[]> {
   const of = (table: string): readonly StateRecord[] => records.filter(([key]) => key[0] === table);
-  const nameIn = (key: string): Buffer => bytesOf(key.slice(1) as ByteString);
+  const keyOf = (kind: string, key: string, prefix = ""): Buffer => {
+    const name = bytesOf(key.slice(1) as ByteString);
+    const bytesMax = keyBytesMax - prefix.length;
+    if (name.length <= bytesMax) return Buffer.concat([Buffer.from(prefix), name]);
+    const shown = JSON.stringify(`${name.subarray(0, SHOWN_BYTES)}…`);
+    const message = `the ${kind} ${shown} has a name of ${name.length} bytes, and a backup can hold at most ${bytesMax}; delete it, or replace it with one that has a shorter name`;
+    throw Object.assign(new Error(message), { name: UNSAVABLE });
+  };
   return new Map<string, EtcdRecord[]>([
     [
       Bucket.auth,
@@ -32,17 +55,14 @@ export function etcdUsers(records: readonly StateRecord[]): ReadonlyMap<string, 
           [Buffer.from(AUTH_REVISION), encodeUint64(countAt(settings, 1))],
         ]),
         ...of(TABLE.limits).map(
-          ([key, limits]): EtcdRecord => [
-            Buffer.concat([Buffer.from(LIMITS_PREFIX), nameIn(key)]),
-            limits,
-          ],
+          ([key, limits]): EtcdRecord => [keyOf("limited user", key, LIMITS_PREFIX), limits],
         ),
       ],
     ],
-    [Bucket.authRoles, of(TABLE.role).map(([key, role]) => [nameIn(key), role])],
+    [Bucket.authRoles, of(TABLE.role).map(([key, role]) => [keyOf("role", key), role])],
     [
       Bucket.authUsers,
-      of(TABLE.user).map(([key, user]) => [nameIn(key), user.subarray(SINCE_BYTES)]),
+      of(TABLE.user).map(([key, user]) => [keyOf("user", key), user.subarray(SINCE_BYTES)]),
     ],
   ]);
 }

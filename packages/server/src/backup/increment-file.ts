@@ -32,6 +32,8 @@ export interface RevisionMark {
   readonly hash: number;
 }
 
+/** The length of a key is stored in 16 bits. */
+export const INCREMENT_KEY_BYTES_MAX = 0xffff;
 const HEAD_BYTES = 6;
 const DIGEST_BYTES = 32;
 /** Size of one read or write, unless a single record is larger. Bytes. */

@@ -2505,6 +2505,8 @@ export interface SnapshotResponse {
   blob: Uint8Array;
   /** Version of the server that wrote the snapshot. */
   version: string;
+  /** The member has confirmed that it has all acknowledged writes. A Conclave extension, set only on request. */
+  isCurrent: boolean;
 }
 
 /** The input for encoding {@link SnapshotResponse}. */
@@ -2513,10 +2515,11 @@ export interface SnapshotResponseInit {
   readonly remainingBytes?: number | undefined;
   readonly blob?: Uint8Array | undefined;
   readonly version?: string | undefined;
+  readonly isCurrent?: boolean | undefined;
 }
 
 export function newSnapshotResponse(): SnapshotResponse {
-  return { header: null, remainingBytes: 0, blob: EMPTY_BYTES, version: "" };
+  return { header: null, remainingBytes: 0, blob: EMPTY_BYTES, version: "", isCurrent: false };
 }
 
 export function createSnapshotResponse(init: SnapshotResponseInit): SnapshotResponse {
@@ -2525,6 +2528,7 @@ export function createSnapshotResponse(init: SnapshotResponseInit): SnapshotResp
     remainingBytes: init.remainingBytes ?? 0,
     blob: init.blob ?? EMPTY_BYTES,
     version: init.version ?? "",
+    isCurrent: init.isCurrent ?? false,
   };
 }
 
@@ -2546,6 +2550,10 @@ export function sizeSnapshotResponse(writer: Writer, message: SnapshotResponseIn
   const version = message.version;
   if (version !== undefined && version !== "") {
     size += 1 + sizeOfString(version);
+  }
+  const isCurrent = message.isCurrent;
+  if (isCurrent === true) {
+    size += 2 + 1;
   }
   return size;
 }
@@ -2572,9 +2580,14 @@ export function writeSnapshotResponse(writer: Writer, message: SnapshotResponseI
     writer.byte(34);
     writer.string(version);
   }
+  const isCurrent = message.isCurrent;
+  if (isCurrent === true) {
+    writer.varint32(8008);
+    writer.bool(isCurrent);
+  }
 }
 
-const FIELDS_OF_SNAPSHOT_RESPONSE: ReadonlySet<number> = new Set([1, 2, 3, 4]);
+const FIELDS_OF_SNAPSHOT_RESPONSE: ReadonlySet<number> = new Set([1, 2, 3, 4, 1001]);
 
 export function readSnapshotResponse(reader: Reader, message: SnapshotResponse = newSnapshotResponse()): SnapshotResponse {
   while (reader.position < reader.end) {
@@ -2596,6 +2609,10 @@ export function readSnapshotResponse(reader: Reader, message: SnapshotResponse =
       }
       case 34: {
         message.version = reader.string();
+        break;
+      }
+      case 8008: {
+        message.isCurrent = reader.bool();
         break;
       }
       default:

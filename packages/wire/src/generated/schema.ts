@@ -253,6 +253,7 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
       {"name":"remaining_bytes","number":2,"kind":"uint64","comment":"Bytes remaining after this message."},
       {"name":"blob","number":3,"kind":"bytes"},
       {"name":"version","number":4,"kind":"string","comment":"Version of the server that wrote the snapshot."},
+      {"name":"is_current","number":1001,"kind":"bool","comment":"The member has confirmed that it has all acknowledged writes. A Conclave extension, set only on request."},
     ],
   },
   WatchRequest: {
