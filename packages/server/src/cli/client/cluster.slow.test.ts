@@ -4,10 +4,12 @@
 
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { hashSync } from "bcryptjs";
 import { expect, test, vi } from "vitest";
 import { freePorts } from "../../../../../test/support/free-ports.ts";
 import { version } from "../../../package.json";
 import { temporaryDirectory } from "../../storage/testing/directory-run.ts";
+import { clusterOf } from "../../testing/restorable-cluster.ts";
 import { runConclave } from "../../testing/run-conclave.ts";
 import { runningMember } from "../../testing/running-member.ts";
 import { createAuthority, issueCertificate } from "../../tls/issue-certificate.ts";
@@ -52,6 +54,26 @@ test("status shows the release and what to fix, and still exits with 0", async (
       warnings,
     },
   ]);
+});
+
+test("status says that the cluster has no leader only if no member reports one", async () => {
+  const { server } = await runningMember();
+  // It waits for a majority to create its users, and refuses every call until then.
+  const initialUsers = join(await temporaryDirectory(), "users");
+  await writeFile(initialUsers, `root,password-hash=${hashSync("secret", 4)}\n`);
+  const waiting = await clusterOf(3, { initialUsers }, []);
+  await waiting.launch(0);
+  const status = (...urls: readonly string[]) => runConclave("status", "--endpoints", urls.join());
+  const [alone, beside] = await Promise.all([
+    status(waiting.clientUrl(0)),
+    status(server.clientUrls[0]!, waiting.clientUrl(0)),
+  ]);
+  expect(alone).toMatchObject({
+    code: 1,
+    output: expect.stringContaining("cluster has no leader"),
+  });
+  expect(beside.code).toBe(1);
+  expect(beside.output).toMatch(/ leader .* ok\n.* no leader at this member, .*cause\n$/);
 });
 
 test("member add warns if the new member cannot reach a loopback peer URL", async () => {

@@ -11,7 +11,7 @@ import { isLocalUrl } from "../../config/values.ts";
 import type { ProcessHost } from "../../process/process-host.ts";
 import { sizeText } from "../texts.ts";
 import { tableLines, UsageError } from "../usage.ts";
-import { connectInTime } from "./connect.ts";
+import { connectInTime, NO_LEADER } from "./connect.ts";
 import { conclaveVersionIn, type Findings, warningsFor } from "./status-advice.ts";
 import { findingsOf, NO_FINDINGS } from "./status-findings.ts";
 import type { ArgumentsOf } from "./usage.ts";
@@ -84,6 +84,16 @@ interface EndpointStatus extends Partial<MemberStatus> {
   readonly findings?: Findings;
 }
 
+const NOT_FOLLOWING =
+  "no leader at this member, which is starting or cannot reach the others; its log has the cause";
+
+/** An endpoint that refuses for lack of a leader says nothing about a cluster that has one. */
+function withOwnErrors(statuses: readonly EndpointStatus[]): readonly EndpointStatus[] {
+  if (!statuses.some(({ leaderId = 0n }) => leaderId !== 0n)) return statuses;
+  const reworded = (error: string): string => (error.startsWith(NO_LEADER) ? NOT_FOLLOWING : error);
+  return statuses.map((status) => ({ ...status, errors: status.errors.map(reworded) }));
+}
+
 /**
  * `conclave status`. Each endpoint is asked separately, so that it works without a quorum.
  * @returns the lines and warnings to print, and whether every member answered, has a leader and has no alarm
@@ -116,9 +126,9 @@ export async function clusterStatus(
     );
     return await Promise.all(statuses);
   };
-  const statuses = await (args.isWholeCluster
-    ? askMembers()
-    : Promise.all(args.endpoints.map(ask)));
+  const statuses = withOwnErrors(
+    await (args.isWholeCluster ? askMembers() : Promise.all(args.endpoints.map(ask))),
+  );
   const all = statuses.map(({ findings = NO_FINDINGS }) => findings);
   const rows = statuses.map(({ findings = NO_FINDINGS, ...status }) => ({
     ...status,

@@ -71,11 +71,13 @@ const reasonOf = ({ message }: ConclaveError): string =>
     .replaceAll(/connect ECONNREFUSED [^\s;]+/g, "connection refused")
     .replaceAll(/getaddrinfo ENOTFOUND [^\s;]+/g, "no such host");
 
+export const NO_LEADER = "the cluster has no leader";
+
 /** The failures of a server that is running, for which starting it is no remedy. */
 const REFUSALS = [
   {
     pattern: /no leader/,
-    problem: "the cluster has no leader",
+    problem: NO_LEADER,
     remedy: "a majority of its members must be running and reach each other",
   },
   {
