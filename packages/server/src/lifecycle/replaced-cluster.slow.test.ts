@@ -14,7 +14,7 @@ import { eventually } from "../../../../test/support/eventually.ts";
 import { freePorts } from "../../../../test/support/free-ports.ts";
 import { type Logger, silentLogger } from "../observe/logger.ts";
 import { LevelStore } from "../storage/state/level-store.ts";
-import { clusterOf, KEY } from "../testing/restorable-cluster.ts";
+import { clusterOf, KEY, readyOrFailed } from "../testing/restorable-cluster.ts";
 
 /** Longer than a start without an introduction is ignored. */
 const WATCH_MS = 6_000;
@@ -96,7 +96,7 @@ test.each([false, true])(
       };
       const server = await cluster.launch(at, { ...ports, initialCluster });
       onTestFinished(() => server.close());
-      await server.ready;
+      await readyOrFailed(server);
     };
     await Promise.all([1, 2].map(move));
     await cluster.start([0]);
@@ -109,7 +109,9 @@ test.each([false, true])(
     const warn = (...line: unknown[]): void => void lines.push(JSON.stringify(line));
     const logger: Logger = { ...silentLogger, warn, with: () => logger };
     const replace = async (at: number) =>
-      (await cluster.launch(at, { dataDirectory: `${cluster.pathOf(at)}-new` }, logger)).ready;
+      readyOrFailed(
+        await cluster.launch(at, { dataDirectory: `${cluster.pathOf(at)}-new` }, logger),
+      );
     await Promise.all([1, 2].map(replace));
     await replace(0);
     const term = await termAt(0);

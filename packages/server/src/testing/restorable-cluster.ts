@@ -33,6 +33,12 @@ export interface RestorableCluster {
   fence(): Promise<number>;
 }
 
+/** Rejects with the error of a member that fails first, and so never becomes ready. */
+export async function readyOrFailed({ ready, failed }: RunningServer): Promise<void> {
+  const error = await Promise.race([ready, failed]);
+  if (error !== undefined) throw error;
+}
+
 /** Starts a cluster for the current test. With `certFile`, all its URLs use TLS. */
 export async function clusterOf(
   size: number,
@@ -61,7 +67,7 @@ export async function clusterOf(
     return server;
   };
   const start = async (members: readonly number[] = all, options: ServerOptions = {}) => {
-    await Promise.all(members.map(async (at) => (await launch(at, options)).ready));
+    await Promise.all(members.map(async (at) => readyOrFailed(await launch(at, options))));
   };
   const erase = (at: number) => rm(pathOf(at), { recursive: true });
   const conclave = async (...args: readonly string[]): Promise<void> => {
