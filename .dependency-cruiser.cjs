@@ -167,13 +167,13 @@ module.exports = {
       comment:
         "code that only reports gets the member and its timers from reporting/member-view.ts",
       severity: "error",
-      from: { path: "^packages/server/src/(console|discovery|surveys)/", pathNot: TESTS },
+      from: { path: "^packages/server/src/(console|discovery|gateway|surveys)/", pathNot: TESTS },
       to: {
         path: ["^packages/(server|raft)/", "^(node:)?timers"],
         pathNot: [
           "^packages/server/src/(console|discovery|surveys|reporting|gateway|config|observe)/",
-          // These three do not lead to a member.
-          "^packages/server/src/(api/forced-removal|auth/bounded-map|http/http-service)\\.ts$",
+          // These do not lead to a member.
+          "^packages/server/src/(api/forced-removal|auth/bounded-map|http/(guarded-request|http-service))\\.ts$",
         ],
       },
     },

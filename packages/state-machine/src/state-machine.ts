@@ -102,6 +102,7 @@ export class StateMachine {
   #appliedTerm = 0;
   #batchVersion = 1;
   #revisionBeforeReset = 0;
+  #skippedRevisions = 0;
   #loadedApplied: Uint8Array = NO_BYTES;
   #loadedRevision = 0;
   #loadedCompactRevision = NEVER_COMPACTED;
@@ -356,12 +357,18 @@ export class StateMachine {
    */
   skipRevisions(count: number): void {
     const revision = this.revision + count;
+    this.#skippedRevisions += count;
     this.#store.put(META.compact, encodeCounts(revision));
     this.users.skipTo(revision);
     this.watchHub.beforeReset();
     this.#state.mvcc.loadRevisions(revision, revision);
     this.watchHub.afterLoad();
     this.#writeApplied();
+  }
+
+  /** The sum of all counts passed to {@link skipRevisions}. It is not part of the state. */
+  get skippedRevisions(): number {
+    return this.#skippedRevisions;
   }
 
   #takeCheckpoint(): void {

@@ -50,7 +50,9 @@ server.stream(Lease.LeaseKeepAlive.path, (stream) => ({
   onDrain() {},
 }));
 
-const { view } = viewedMachine({});
+const { view, boundary } = viewedMachine({});
+const caught: unknown[] = [];
+boundary.record = (_, thrown) => void caught.push(thrown);
 const service = new HttpService({
   gateway: new Gateway({
     server,
@@ -73,6 +75,7 @@ const service = new HttpService({
   clusterVersion: () => "3.6.0",
   metrics: new MetricsRegistry(),
   logger: silentLogger,
+  boundary,
   hostNames: [],
 });
 
@@ -98,6 +101,7 @@ export const httpTargets: readonly FuzzTarget[] = [
         await nextTurn();
         if (turns === ANSWERED_AFTER_TURNS) connection.push(null);
       }
+      if (caught.length > 0) throw caught.splice(0)[0];
       const [answer] = connection.answered;
       if (answer === undefined) return "no response";
       const [, status] = /^HTTP\/1\.1 (\d{3}) /.exec(answer.toString()) ?? [];

@@ -1,15 +1,16 @@
 import { type ByteString, NO_BYTES, Status, utf8ByteString } from "@conclave/base";
-import type { Sample, Update, Viewer, ViewName } from "@conclave/console";
+import type { Action, Sample, Update, Viewer, ViewName } from "@conclave/console";
 import type { DirectCall, DirectCaller, DirectRequest, Metadata, WebRequest } from "@conclave/rpc";
 import { Auth } from "@conclave/wire";
 import type { ServerConfig } from "../config/options.ts";
 import { isEncrypted, isLoopback, isUnixSocket } from "../config/values.ts";
-import { ask, type OpenCall } from "../gateway/direct-client.ts";
+import { ask } from "../gateway/direct-client.ts";
 import { CallFailed, type Headers, httpStatusOf } from "../gateway/errors.ts";
 import { answerEvents, type EventHooks } from "../gateway/event-stream.ts";
 import { SiteCheck } from "../gateway/site-check.ts";
 import { HostCheck } from "../http/http-service.ts";
 import { SourceFailed } from "../reporting/boundary.ts";
+import type { OpenCall } from "../reporting/guard-calls.ts";
 import type { MemberView } from "../reporting/member-view.ts";
 import type { Report } from "../reporting/report.ts";
 import { performAction } from "./actions.ts";
@@ -199,9 +200,8 @@ export class Console {
         onOpen(failStream) {
           fail = failStream;
         },
-        run: (work) => void report.run(work),
       };
-      void report.run(() => answerEvents({ request, open, query, cors: [] }, report, hooks));
+      void report.run(() => answerEvents({ request, report, open, query, cors: [] }, hooks));
     } catch (error) {
       if (!(error instanceof SignInNeeded)) throw error;
       answerError(request, 401, "Sign in first.");
@@ -285,14 +285,13 @@ export class Console {
       if (error instanceof SignInNeeded) answerError(request, 401, "Sign in first.");
       else if (error instanceof CallFailed)
         answerError(request, httpStatusOf(error.code), asSentence(error.message));
-      else if (error instanceof SyntaxError) answerError(request, 400, "The body must be JSON.");
       else throw error;
     }
   }
 
   /** Checks the password with an ordinary authenticated request, so the usual delays and limits on failed attempts apply. */
   async #signIn(request: WebRequest, body: Buffer | null, report: Report): Promise<Headers> {
-    const { name, password } = Object(JSON.parse(String(body))) as Record<string, unknown>;
+    const { name, password } = Object(jsonOf(body)) as Record<string, unknown>;
     const basic = Buffer.from(`${name}:${password}`).toString("base64");
     const metadata = metadataOf("authorization", `Basic ${basic}`);
     const peer = { ...request.peer, certificateName: null };
@@ -316,7 +315,7 @@ export class Console {
     if (viewer.readOnly !== null) {
       throw new CallFailed(Status.PERMISSION_DENIED, viewer.readOnly);
     }
-    await performAction(JSON.parse(String(body)), (method, message) =>
+    await performAction(jsonOf(body) as Action, (method, message) =>
       ask(request, this.#openFor(request, viewer, report), method, message),
     );
     return [];
@@ -332,6 +331,15 @@ export class Console {
 function answerError(request: WebRequest, status: number, error: string): void {
   const headers = [...JSON_HEADERS, ...SECURITY_HEADERS];
   request.answer({ status, headers, body: JSON.stringify({ error: error.trim() }) });
+}
+
+/** @throws CallFailed */
+function jsonOf(body: Buffer | null): unknown {
+  try {
+    return JSON.parse(String(body));
+  } catch {
+    throw new CallFailed(Status.INVALID_ARGUMENT, "the body must be JSON");
+  }
 }
 
 function metadataOf(name: string, value: string): Metadata {

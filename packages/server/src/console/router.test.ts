@@ -1,8 +1,9 @@
 // @module-tag console
 // @module-tag needs/node
 
-import type { WebAnswer, WebRequest } from "@conclave/rpc";
+import type { WebAnswer } from "@conclave/rpc";
 import { expect, test } from "vitest";
+import type { GuardedRequest } from "../http/guarded-request.ts";
 import { viewedMachine } from "../testing/viewed-machine.ts";
 import { ConsoleRouter } from "./router.ts";
 
@@ -17,7 +18,7 @@ test("the member keeps running if an upgrade has replaced the console's files", 
   const router = new ConsoleRouter(options, () => Promise.reject(new Error("no such file")));
   const answer = await new Promise<WebAnswer>((resolve) => {
     const asked = { method: "GET", path: "/ui/", host: "localhost", headers: new Map() };
-    expect(router.answer({ ...asked, answer: resolve } as unknown as WebRequest)).toBe(true);
+    expect(router.answer({ ...asked, answer: resolve } as unknown as GuardedRequest)).toBe(true);
   });
   expect(answer).toMatchObject({
     status: 503,

@@ -1,5 +1,6 @@
 import type { WebRequest } from "@conclave/rpc";
 import { type BodyLimits, readWholeBody } from "../gateway/read-body.ts";
+import type { GuardedRequest } from "../http/guarded-request.ts";
 import { HostCheck, type HttpGateway, misdirectedText } from "../http/http-service.ts";
 import type { Logger } from "../observe/logger.ts";
 import type { Console, ConsoleOptions } from "./console.ts";
@@ -57,7 +58,7 @@ export class ConsoleRouter implements HttpGateway {
   }
 
   /** @returns false, without touching the request, if the path does not belong to the console */
-  answer(request: WebRequest): boolean {
+  answer(request: GuardedRequest): boolean {
     const { method, path } = request;
     if (path === "/" && request.headers.get("accept")?.includes("text/html")) {
       redirect(request);

@@ -47,7 +47,7 @@ export function answerPrometheus(member: MemberView, received: TextRequest): voi
   const report = member.beginReport("discovery", () =>
     fail(new CallFailed(Status.INTERNAL, "internal error; see the member's log")),
   );
-  const text = { ...received, open: member.guardCalls(report, received.open) };
+  const text = { ...received, report, open: member.guardCalls(report, received.open) };
   void report.run(async () => {
     try {
       const { namespace, services } = parametersOf(query);

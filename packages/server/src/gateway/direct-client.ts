@@ -1,5 +1,5 @@
 import { Status } from "@conclave/base";
-import type { DirectCall, DirectCaller, WebRequest } from "@conclave/rpc";
+import type { WebRequest } from "@conclave/rpc";
 import {
   type KeyValue,
   KV,
@@ -10,10 +10,8 @@ import {
   WatchRequest,
   WatchResponse,
 } from "@conclave/wire";
+import type { OpenCall } from "../reporting/guard-calls.ts";
 import { CallFailed, clientDisconnected } from "./errors.ts";
-
-/** Calls a gRPC method, identified by its path, on behalf of an HTTP request. */
-export type OpenCall = (path: string, caller: DirectCaller) => DirectCall;
 
 /** Makes a unary call, which is cancelled together with the request. Rejects with CallFailed. */
 export function ask<Request, Response, RequestInit>(

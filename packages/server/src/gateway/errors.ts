@@ -31,6 +31,12 @@ export class CallFailed extends Error {
   }
 }
 
+/** For the `catch` of a call whose refusal needs no explanation. @throws any other error */
+export function nullIfCallFailed(error: unknown): null {
+  if (error instanceof CallFailed) return null;
+  throw error;
+}
+
 export function invalidArgument(problem: string): CallFailed {
   return new CallFailed(Status.INVALID_ARGUMENT, problem);
 }

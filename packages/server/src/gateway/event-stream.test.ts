@@ -2,15 +2,18 @@
 // @module-tag http
 // @module-tag needs/node
 
-import { type StatusCode, VirtualClock } from "@conclave/base";
+import type { StatusCode } from "@conclave/base";
 import type { DirectCaller, WebRequest } from "@conclave/rpc";
 import { WatchRequest, WatchResponse } from "@conclave/wire";
 import { noLeader, notSupportedForLearner, permissionDenied } from "@conclave/wire/etcd-errors";
-import { expect, test } from "vitest";
+import { assert, expect, test, vi } from "vitest";
+import { takeReportingFailures } from "../testing/reporting-failures.ts";
+import { viewedMachine } from "../testing/viewed-machine.ts";
 import { answerEvents } from "./event-stream.ts";
 
 test("a quiet stream has a heartbeat, and its id advances with the progress of the watch", () => {
-  const clock = new VirtualClock();
+  const { clock, view } = viewedMachine({});
+  const report = view.beginReport("http");
   const written: string[] = [];
   const request = {
     method: "GET",
@@ -31,7 +34,7 @@ test("a quiet stream has a heartbeat, and its id advances with the progress of t
     drained() {},
   });
   const query = new URLSearchParams("key=a");
-  answerEvents({ request: request as unknown as WebRequest, open, query, cors: [] }, clock);
+  answerEvents({ request: request as unknown as WebRequest, report, open, query, cors: [] });
   expect(written.splice(0)).toEqual(['id: 7\nevent: progress\ndata: {"revision":7}\n\n']);
   revision = 9;
   clock.advance(15_000);
@@ -39,6 +42,26 @@ test("a quiet stream has a heartbeat, and its id advances with the progress of t
   request.onCancel?.();
   clock.advance(60_000);
   expect(written).toEqual([]);
+});
+
+test("an exception in the heartbeat ends the stream's request, and its watch", async () => {
+  const { clock, view } = viewedMachine({});
+  const [onFailure, cancel] = [vi.fn(), vi.fn()];
+  const report = view.beginReport("http", onFailure);
+  const write = vi.fn(() => true);
+  const request = { method: "GET", headers: new Map(), begin() {}, write } as unknown as WebRequest;
+  const open = view.guardCalls(report, (_, caller) => ({
+    request: () => void caller.onMessage(WatchResponse.encode({ header: {}, created: true })),
+    requestsEnd() {},
+    cancel,
+    drained() {},
+  }));
+  answerEvents({ request, report, open, query: new URLSearchParams("key=a"), cors: [] });
+  write.mockClear().mockImplementation(() => assert.fail("injected"));
+  clock.advance(60_000);
+  await Promise.resolve();
+  for (const each of [write, onFailure, cancel]) expect(each).toHaveBeenCalledOnce();
+  expect(takeReportingFailures()).toHaveLength(1);
 });
 
 test.each([
@@ -60,10 +83,8 @@ test.each([
     caller.onEnd(error.code as StatusCode, error.message);
     return { request() {}, requestsEnd() {}, cancel() {}, drained() {} };
   };
-  answerEvents(
-    { request, open, query: new URLSearchParams("key=a"), cors: [] },
-    new VirtualClock(),
-  );
+  const report = viewedMachine({}).view.beginReport("http");
+  answerEvents({ request, report, open, query: new URLSearchParams("key=a"), cors: [] });
   expect(response).toMatchObject({
     status,
     body: expect.stringContaining(error.message),

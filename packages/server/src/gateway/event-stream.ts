@@ -1,8 +1,8 @@
-import { type Clock, Status, type Timer } from "@conclave/base";
+import { Status, type Timer } from "@conclave/base";
 import { type Event, EventType, LIMIT_EXCEEDED, type WatchResponse } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { type OpenWatch, openWatch, refusalOf, type Watcher } from "./direct-client.ts";
-import { CallFailed, EVENT_HEADERS, invalidArgument } from "./errors.ts";
+import { CallFailed, EVENT_HEADERS, invalidArgument, nullIfCallFailed } from "./errors.ts";
 import { aheadText, newestRevision } from "./newest-revision.ts";
 import {
   checkNames,
@@ -25,20 +25,18 @@ export interface EventHooks {
   isSignedIn(): boolean;
   /** Called first, with a function that ends the response after an internal error. */
   onOpen(fail: () => void): void;
-  /** Runs the work that continues outside the callbacks of the calls and the clock. */
-  run(work: () => void | Promise<void>): void;
 }
 
-const NO_HOOKS: EventHooks = { isSignedIn: () => true, onOpen() {}, run: (work) => void work() };
+const NO_HOOKS: EventHooks = { isSignedIn: () => true, onOpen() {} };
 
 /** `/v3/text/watch?prefix=…`, or `?key=…`. */
-export function answerEvents(text: TextRequest, clock: Clock, hooks = NO_HOOKS): void {
+export function answerEvents(text: TextRequest, hooks = NO_HOOKS): void {
   if (text.request.method !== "GET") {
     respond(text, 405, "Method Not Allowed\n", [["allow", "GET"]]);
     return;
   }
   try {
-    new EventStream(text, clock, hooks);
+    new EventStream(text, hooks);
   } catch (error) {
     if (!(error instanceof CallFailed)) throw error;
     respondWithError(text, error);
@@ -55,7 +53,6 @@ class EventStream implements Watcher {
   readonly #text: TextRequest;
   readonly #range: { readonly key: Uint8Array; readonly rangeEnd?: Uint8Array };
   readonly #watch: OpenWatch;
-  readonly #clock: Clock;
   readonly #hooks: EventHooks;
   /** The revision that the client has seen. */
   readonly #after: number;
@@ -65,10 +62,9 @@ class EventStream implements Watcher {
   /** Whether the watch starts in the past. The revision of its creation response is then ahead of the events sent. */
   #isBehind = false;
 
-  constructor(text: TextRequest, clock: Clock, hooks: EventHooks) {
+  constructor(text: TextRequest, hooks: EventHooks) {
     this.#text = text;
     this.#hooks = hooks;
-    this.#clock = clock;
     hooks.onOpen(() => this.#fail());
     const { request, query, open } = text;
     this.#range = rangeOf(query);
@@ -87,7 +83,7 @@ class EventStream implements Watcher {
   /** Keeps proxies from closing a quiet stream, and lets the id advance, so that a compaction does not overtake it. */
   #scheduleHeartbeat(): void {
     if (this.#isOver) return;
-    this.#heartbeat = this.#clock.setTimer(HEARTBEAT_MS, () => {
+    this.#heartbeat = this.#text.report.setTimer(HEARTBEAT_MS, () => {
       if (this.#isBegun && this.writable) {
         this.writable = this.#write(":\n\n");
         this.#watch.requestProgress();
@@ -126,19 +122,19 @@ class EventStream implements Watcher {
       this.onEnd(
         isRefused ? refusalOf(response) : new CallFailed(Status.UNAUTHENTICATED, SIGNED_OUT),
       );
-      queueMicrotask(() => this.#watch.cancel()); // not from within the watch's own callback
+      this.#text.report.defer(() => this.#watch.cancel()); // not from within the watch's own callback
       return true;
     }
     this.writable = this.#write(this.#textOf(response));
     if (response.created && response.header!.revision < this.#after) {
-      this.#hooks.run(() => this.#checkAfter());
+      void this.#text.report.run(() => this.#checkAfter());
     }
     return this.writable;
   }
 
   /** Detects a store that is behind the client. The stream then ends after an event whose ID the browser reconnects with. */
   async #checkAfter(): Promise<void> {
-    const newest = await newestRevision(this.#text.open, this.#range.key).catch(() => null);
+    const newest = await newestRevision(this.#text.open, this.#range.key).catch(nullIfCallFailed);
     if (this.#isOver || (newest !== null && newest >= this.#after)) return;
     if (newest !== null) {
       const payload = JSON.stringify({ revision: newest, reason: aheadText(newest) });
@@ -158,7 +154,7 @@ class EventStream implements Watcher {
   #textOf({ header, created, canceled, compactRevision, events }: WatchResponse): string {
     if (canceled) {
       // Continue with the remaining history. The client has to reread the keys for the compacted part.
-      queueMicrotask(() => this.#hooks.run(() => this.#create(compactRevision)));
+      this.#text.report.defer(() => this.#create(compactRevision));
       const payload = JSON.stringify({ revision: compactRevision, reason: COMPACTED });
       return `event: compacted\ndata: ${payload}\n\n`;
     }

@@ -1,12 +1,13 @@
 import { Status } from "@conclave/base";
-import type { DirectCall, DirectCaller, InputBudget, WebRequest } from "@conclave/rpc";
+import type { DirectCall, DirectCaller, InputBudget } from "@conclave/rpc";
 import { bytesOfJson, JsonError, parseJson, ValueSplitter } from "@conclave/wire/json";
+import type { GuardedRequest } from "../http/guarded-request.ts";
 import { CallFailed, type Headers, invalidArgument } from "./errors.ts";
 import type { Route } from "./routes.ts";
 
 /** The context for translating one HTTP request to a gRPC call and back. */
 export interface ExchangeOptions {
-  readonly request: WebRequest;
+  readonly request: GuardedRequest;
   readonly route: Route;
   /** The response headers. */
   readonly headers: Headers;

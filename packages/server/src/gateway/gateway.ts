@@ -1,16 +1,19 @@
 import type { Clock } from "@conclave/base";
 import { Status } from "@conclave/base";
 import { callDirectly, parseTimeoutMs, type RpcServer, type WebRequest } from "@conclave/rpc";
+import { type GuardedRequest, INTERNAL_ERROR } from "../http/guarded-request.ts";
 import { HostCheck } from "../http/http-service.ts";
+import type { OpenCall } from "../reporting/guard-calls.ts";
 import { CallMetadata } from "./call-metadata.ts";
-import type { OpenCall } from "./direct-client.ts";
 import {
   CallFailed,
+  errorText,
   type Headers,
   httpStatusOf,
   invalidArgument,
   JSON_HEADERS,
   refuse,
+  streamErrorText,
   TEXT_HEADERS,
 } from "./errors.ts";
 import { answerEvents } from "./event-stream.ts";
@@ -64,7 +67,7 @@ export class Gateway {
   }
 
   /** @returns false, without touching the request, if the gateway does not serve its path */
-  answer(request: WebRequest): boolean {
+  answer(request: GuardedRequest): boolean {
     const isOurs = request.path.startsWith("/v3") || request.path.startsWith(DISCOVERY);
     if (!isOurs && request.path !== OPEN_API) return false;
     const refusal = this.#sites.refusalOf(request);
@@ -78,7 +81,7 @@ export class Gateway {
     return true;
   }
 
-  #serve(request: WebRequest, cors: Headers): void {
+  #serve(request: GuardedRequest, cors: Headers): void {
     const { path: url } = request;
     const end = url.indexOf("?");
     const path = end === -1 ? url : url.slice(0, end);
@@ -98,15 +101,21 @@ export class Gateway {
     } else refuseText(request, 404, "Not Found\n", cors);
   }
 
-  #serveText(request: WebRequest, path: string, parameters: string, cors: Headers): void {
-    const { clock, server, inheritedRevision } = this.#o;
+  #serveText(request: GuardedRequest, path: string, parameters: string, cors: Headers): void {
+    const { server, inheritedRevision } = this.#o;
+    const { report } = request;
+    request.failureAnswer = () => ({
+      status: 500,
+      headers: [...TEXT_HEADERS, ...cors],
+      body: `${INTERNAL_ERROR}\n`,
+    });
     try {
       const query = queryOf(parameters);
-      const text: TextRequest = { request, open: this.#openerOf(request), query, cors };
-      if (path === TEXT_WATCH) answerEvents(text, clock);
+      const text = { request, report, open: this.#openerOf(request), query, cors };
+      if (path === TEXT_WATCH) answerEvents(text);
       else if (path === DISCOVERY) {
         const refuse = () => refuseText(request, 503, NOT_LOADED, cors);
-        void this.#o.loadDiscovery().then((answer) => answer(text), refuse);
+        void report.run(() => this.#o.loadDiscovery().then((answer) => answer(text), refuse));
       } else {
         const limits = { bytesMax: server.limits.messageBytesMax, budget: server.inputBudget };
         answerKey(text, bytesOfPath(path.slice(TEXT_KEYS.length)), { limits, inheritedRevision });
@@ -117,8 +126,14 @@ export class Gateway {
     }
   }
 
-  #call(request: WebRequest, route: Route, cors: Headers): void {
+  #call(request: GuardedRequest, route: Route, cors: Headers): void {
     const headers = cors.length === 0 ? JSON_HEADERS : [...JSON_HEADERS, ...cors];
+    const textOf = route.answers === "many" ? streamErrorText : errorText;
+    request.failureAnswer = () => ({
+      status: 500,
+      headers,
+      body: textOf(Status.INTERNAL, INTERNAL_ERROR),
+    });
     const timeout = request.headers.get("grpc-timeout");
     const timeoutMs = timeout === undefined ? Number.POSITIVE_INFINITY : parseTimeoutMs(timeout);
     if (timeoutMs === null) {
@@ -139,17 +154,13 @@ export class Gateway {
     else new UnaryExchange(options);
   }
 
-  #openerOf(request: WebRequest, timeoutMs = Number.POSITIVE_INFINITY): OpenCall {
+  #openerOf(request: GuardedRequest, timeoutMs = Number.POSITIVE_INFINITY): OpenCall {
     const { server, clock } = this.#o;
-    return (path, caller) => {
-      const { headers, peer } = request;
-      const deadlineMs = clock.nowMs() + timeoutMs;
-      return callDirectly(
-        server,
-        { path, metadata: new CallMetadata(headers), peer, deadlineMs },
-        caller,
-      );
-    };
+    const { headers, peer } = request;
+    const metadata = new CallMetadata(headers);
+    return request.guardCalls((path, caller) =>
+      callDirectly(server, { path, metadata, peer, deadlineMs: clock.nowMs() + timeoutMs }, caller),
+    );
   }
 }
 

@@ -1,5 +1,6 @@
 import { KV } from "@conclave/wire";
-import { ask, type OpenCall } from "./direct-client.ts";
+import type { OpenCall } from "../reporting/guard-calls.ts";
+import { ask } from "./direct-client.ts";
 
 /**
  * Reads the cluster's revision. A client may know a revision that its member has not reached yet, but one beyond the cluster's means that the

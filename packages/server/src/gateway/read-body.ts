@@ -1,6 +1,7 @@
 import { Status } from "@conclave/base";
-import type { ArrivingRequest, BodyReader, InputBudget, WebRequest } from "@conclave/rpc";
+import type { ArrivingRequest, BodyReader, InputBudget } from "@conclave/rpc";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
+import type { GuardedRequest } from "../http/guarded-request.ts";
 import { JSON_HEADERS, refuse } from "./errors.ts";
 
 export interface BodyLimits {
@@ -10,7 +11,7 @@ export interface BodyLimits {
 
 /** Reads a whole body, or discards it if it is too large. Calls one of the callbacks, or responds with 429 if memory is short. */
 export function readWholeBody(
-  request: WebRequest,
+  request: GuardedRequest,
   limits: BodyLimits,
   onWhole: (body: Buffer) => void,
   onTooLarge: () => void,
@@ -25,7 +26,7 @@ export function readWholeBody(
 }
 
 class WholeBody implements BodyReader, ArrivingRequest {
-  readonly #request: WebRequest;
+  readonly #request: GuardedRequest;
   readonly #limits: BodyLimits;
   readonly #onWhole: (body: Buffer) => void;
   readonly #onTooLarge: () => void;
@@ -34,7 +35,7 @@ class WholeBody implements BodyReader, ArrivingRequest {
   #bytes = 0;
 
   constructor(
-    request: WebRequest,
+    request: GuardedRequest,
     limits: BodyLimits,
     onWhole: (body: Buffer) => void,
     onTooLarge: () => void,
@@ -52,7 +53,8 @@ class WholeBody implements BodyReader, ArrivingRequest {
     this.#bytes += chunk.length;
     if (this.#bytes <= bytesMax) {
       const announced = Number(this.#request.headers.get("content-length")) || this.#bytes;
-      budget.reserve(this, Math.min(announced, bytesMax));
+      // It may shed a gRPC call.
+      this.#request.sendToCore(() => budget.reserve(this, Math.min(announced, bytesMax)));
       return;
     }
     budget.release(this);
@@ -63,7 +65,9 @@ class WholeBody implements BodyReader, ArrivingRequest {
   shed(): void {
     this.#chunks = null;
     const { message } = EtcdErrors.tooManyRequests;
-    refuse(this.#request, Status.RESOURCE_EXHAUSTED, message, JSON_HEADERS);
+    const request = this.#request;
+    // The caller may be serving another request.
+    request.report.guard(refuse)(request, Status.RESOURCE_EXHAUSTED, message, JSON_HEADERS);
   }
 
   onBodyEnd(): void {

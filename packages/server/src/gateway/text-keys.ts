@@ -1,7 +1,14 @@
 import { Status } from "@conclave/base";
 import { type CompareInit, CompareResult, CompareTarget, type KeyValue, KV } from "@conclave/wire";
+import type { GuardedRequest } from "../http/guarded-request.ts";
 import { ask, openWatch, refusalOf, streamPairs } from "./direct-client.ts";
-import { CallFailed, clientDisconnected, invalidArgument, TEXT_HEADERS } from "./errors.ts";
+import {
+  CallFailed,
+  clientDisconnected,
+  invalidArgument,
+  nullIfCallFailed,
+  TEXT_HEADERS,
+} from "./errors.ts";
 import { aheadText, newestRevision } from "./newest-revision.ts";
 import { type BodyLimits, readWholeBody } from "./read-body.ts";
 import {
@@ -23,7 +30,11 @@ interface KeyOptions {
 }
 
 /** `/v3/text/keys/<key>`: the body is the raw value, and the ETag is its revision. */
-export function answerKey(text: TextRequest, key: Buffer, options: KeyOptions): void {
+export function answerKey(
+  text: TextRequest & { readonly request: GuardedRequest },
+  key: Buffer,
+  options: KeyOptions,
+): void {
   const { request, query } = text;
   const { limits } = options;
   switch (request.method) {
@@ -102,9 +113,7 @@ async function watchOnce(text: TextRequest, key: Buffer, after: number): Promise
           const pairs = response.events.map(({ kv }) => kv!);
           const change = pairs.findLast((kv) => kv.modRevision === pairs[0]!.modRevision);
           if (response.created && response.header!.revision < after) {
-            newestRevision(text.open, key).then((newest) => {
-              if (newest < after) reject(new CallFailed(Status.OUT_OF_RANGE, aheadText(newest)));
-            }, reject);
+            checkReached(text, key, after).catch(reject);
           }
           if (change) resolve(change);
           else if (response.compactRevision > 0) reject(COMPACTED);
@@ -120,6 +129,12 @@ async function watchOnce(text: TextRequest, key: Buffer, after: number): Promise
   } finally {
     end();
   }
+}
+
+/** @throws CallFailed if the cluster has not reached the revision */
+async function checkReached(text: TextRequest, key: Buffer, revision: number): Promise<void> {
+  const newest = await newestRevision(text.open, key);
+  if (newest < revision) throw new CallFailed(Status.OUT_OF_RANGE, aheadText(newest));
 }
 
 const COMPACTED = new CallFailed(
@@ -138,13 +153,12 @@ async function list(text: TextRequest, prefix: Buffer): Promise<void> {
   const { header } = await ask(request, open, KV.Range, { key, rangeEnd, countOnly: true });
   const { revision } = header!;
   request.begin({ status: 200, headers: [...TEXT_HEADERS, ...cors, etag(revision)] });
-  await streamPairs(request, open, { key, rangeEnd, revision }, (kvs) => {
+  const outcome = await streamPairs(request, open, { key, rangeEnd, revision }, (kvs) => {
     const lines = kvs.map((kv) => `${inLine(kv.key)}\t${inLine(kv.value)}\n`);
     return request.write(Buffer.from(lines.join("")));
-  }).then(
-    () => request.end(),
-    () => request.abort(),
-  );
+  }).catch(nullIfCallFailed);
+  if (outcome === null) request.abort();
+  else request.end();
 }
 
 const ESCAPES: Readonly<Record<string, string>> = {

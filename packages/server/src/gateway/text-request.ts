@@ -2,7 +2,8 @@ import { isUtf8 } from "node:buffer";
 import { byteStringOf, bytesOf, prefixEnd, Status } from "@conclave/base";
 import type { WebRequest } from "@conclave/rpc";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
-import type { OpenCall } from "./direct-client.ts";
+import type { OpenCall } from "../reporting/guard-calls.ts";
+import type { Report } from "../reporting/report.ts";
 import {
   CallFailed,
   type Headers,
@@ -15,6 +16,8 @@ import {
 /** A request to one of the plain-text endpoints. */
 export interface TextRequest {
   readonly request: WebRequest;
+  /** Runs the promises and timers of the request. */
+  readonly report: Report;
   readonly open: OpenCall;
   readonly query: URLSearchParams;
   /** The CORS headers for the response. */
@@ -32,9 +35,13 @@ export function respond(
 
 /** Runs `work`, and responds with the error if it rejects with CallFailed. */
 export function respondAsync(text: TextRequest, work: () => Promise<void>): void {
-  work().catch((error: unknown) => {
-    if (!(error instanceof CallFailed)) throw error; // a bug: an unhandled rejection ends the process
-    respondWithError(text, error);
+  void text.report.run(async () => {
+    try {
+      await work();
+    } catch (error) {
+      if (!(error instanceof CallFailed)) throw error;
+      respondWithError(text, error);
+    }
   });
 }
 

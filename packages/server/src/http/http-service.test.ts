@@ -6,10 +6,12 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { systemClock } from "@conclave/base";
 import { afterEach, describe, expect, test } from "vitest";
 import { parseEtcdVersion } from "../config/values.ts";
 import { silentLogger } from "../observe/logger.ts";
 import { MetricsRegistry } from "../observe/metrics.ts";
+import { Boundary } from "../reporting/boundary.ts";
 import type { AlarmName, HealthSource } from "./health.ts";
 import {
   defaultHttpLimits,
@@ -51,6 +53,7 @@ async function serve(options: Partial<HttpServiceOptions> = {}): Promise<Fixture
     clusterVersion: () => "3.6.0",
     metrics: new MetricsRegistry(),
     logger: silentLogger,
+    boundary: new Boundary(systemClock(), silentLogger),
     hostNames: ["etcd-1.example"],
     ...options,
   });

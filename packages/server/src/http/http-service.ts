@@ -4,6 +4,8 @@ import { type PeerAddress, peerOf, type WebRequest } from "@conclave/rpc";
 import type { EtcdVersion } from "../config/values.ts";
 import type { Logger } from "../observe/logger.ts";
 import type { MetricsRegistry } from "../observe/metrics.ts";
+import type { Boundary } from "../reporting/boundary.ts";
+import { GuardedRequest } from "./guarded-request.ts";
 import {
   answerHealth,
   answerProbe,
@@ -52,6 +54,7 @@ export interface HttpServiceOptions {
   /** Shared by the services of one server. By default the counts are not exported. */
   readonly counts?: HttpCounts;
   readonly logger: Logger;
+  readonly boundary: Boundary;
   /** Host names accepted in plain HTTP requests, such as the advertised ones, besides localhost and IP addresses. */
   readonly hostNames: readonly string[];
   /** Whether health, version and metrics also require one of these names. Default false. */
@@ -66,7 +69,7 @@ export interface HttpServiceOptions {
 /** A handler for additional paths. */
 export interface HttpGateway {
   /** @returns false, without touching the request, if the handler does not serve its path */
-  answer(request: WebRequest): boolean;
+  answer(request: GuardedRequest): boolean;
 }
 
 interface Endpoint {
@@ -92,6 +95,7 @@ export class HttpService {
   readonly #otherwise: HttpAnswer;
   readonly #counts: HttpCounts;
   readonly #logger: Logger;
+  readonly #boundary: Boundary;
   readonly #sockets = new Map<Socket, PeerAddress>();
   /** The responses to pipelined requests that wait for their turn. Node does not close them with their connection. */
   readonly #pipelined = new WeakMap<Socket, Set<ServerResponse>>();
@@ -107,6 +111,7 @@ export class HttpService {
     this.#gateway = options.gateway ?? null;
     this.#otherwise = options.otherwise ?? textAnswer(404, "404 page not found\n");
     this.#logger = options.logger;
+    this.#boundary = options.boundary;
     this.#unread = new UnreadOutput(this.#limits.outputBytesMax);
     this.#arriving = new ArrivingBodies(this.#limits.requestTimeoutMs);
     const serverOptions = {
@@ -132,14 +137,20 @@ export class HttpService {
     // `100 Continue` is sent by the handler that reads the body.
     this.#server.on("checkContinue", serve);
     this.#server.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
-      const peer = this.#sockets.get(socket) ?? UNKNOWN_PEER;
-      if (WebSocketRequest.isRequested(request)) {
-        this.onWebRequest(new WebSocketRequest(request, socket, head, peer, this.#unread));
-      } else this.#serveWithoutUpgrade(request, socket, head);
+      if (WebSocketRequest.isRequested(request)) this.#serveWebSocket(request, socket, head);
+      else this.#serveWithoutUpgrade(request, socket, head);
     });
     this.#server.timeout = this.#limits.idleTimeoutMs;
     // Node starts to enforce the headers timeout on this event, but this server never listens.
     this.#server.emit("listening");
+  }
+
+  #serveWebSocket(request: IncomingMessage, socket: Socket, head: Buffer): void {
+    const peer = this.#sockets.get(socket) ?? UNKNOWN_PEER;
+    const guard = (work: () => void): void => guarded.report.guard(work)();
+    const upgraded = new WebSocketRequest(request, socket, head, peer, this.#unread, guard);
+    const guarded: GuardedRequest = new GuardedRequest(upgraded, this.#boundary);
+    this.#serve(guarded);
   }
 
   /**
@@ -195,8 +206,14 @@ export class HttpService {
 
   /** Handles a request over any HTTP version. */
   readonly onWebRequest = (request: WebRequest): void => {
-    if (this.#gateway?.answer(request) !== true) void this.#answer(request);
+    this.#serve(new GuardedRequest(request, this.#boundary));
   };
+
+  #serve(request: GuardedRequest): void {
+    const { report } = request;
+    const isServed = report.guard(() => this.#gateway?.answer(request))();
+    if (isServed !== true) void report.run(() => this.#answer(request));
+  }
 
   async #answer(request: WebRequest): Promise<void> {
     const startedMs = performance.now();
@@ -204,8 +221,8 @@ export class HttpService {
     // The timer keeps the signal alive, whereas `AbortSignal.timeout` may be garbage-collected early.
     const timer = setTimeout(() => waiting.abort(), this.#limits.answerTimeoutMs);
     request.onCancel = () => waiting.abort();
-    const { status, contentType, headers, body } = await this.#findAnswer(request, waiting.signal);
-    clearTimeout(timer);
+    const answering = this.#findAnswer(request, waiting.signal).finally(() => clearTimeout(timer));
+    const { status, contentType, headers, body } = await answering;
     waiting.abort();
     this.#counts.onAnswer(request.method, status, performance.now() - startedMs);
     if (status === 503 && body !== this.#otherwise.body) {

@@ -35,20 +35,26 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
   readonly #request: IncomingMessage;
   readonly #socket: Socket;
   readonly #unread: UnreadOutput;
+  readonly #guard: (work: () => void) => void;
   readonly #frames = new FrameReader(this);
   #reader: BodyReader | null = null;
   #isStream = false;
   #isAccepted = false;
   #isInMessage = false;
 
-  /** @param head the bytes already received after the request's headers */
+  /**
+   * @param head the bytes already received after the request's headers
+   * @param guard runs the parsing of frames behind the boundary
+   */
   constructor(
     request: IncomingMessage,
     socket: Socket,
     head: Buffer,
     peer: PeerAddress,
     unread: UnreadOutput,
+    guard: (work: () => void) => void,
   ) {
+    this.#guard = guard;
     this.#unread = unread;
     this.#request = request;
     this.#socket = socket;
@@ -105,7 +111,7 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
     this.#reader = reader;
     this.#isStream = isStream;
     this.#accept();
-    this.#socket.on("data", (chunk: Buffer) => this.#read(chunk));
+    this.#socket.on("data", (chunk: Buffer) => this.#guard(() => this.#read(chunk)));
   }
 
   #accept(): void {

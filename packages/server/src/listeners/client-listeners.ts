@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { callDirectly, type RpcServer, type WebRequest } from "@conclave/rpc";
+import { callDirectly, type RpcServer } from "@conclave/rpc";
 import { version } from "../../package.json";
 import type { ServerConfig } from "../config/options.ts";
 import { clusterVersionOf } from "../config/values.ts";
@@ -8,6 +8,7 @@ import { Gateway } from "../gateway/gateway.ts";
 import { registerAdmissionMetrics } from "../http/admission-metrics.ts";
 import { registerCallMetrics } from "../http/call-metrics.ts";
 import { registerCapacityMetrics } from "../http/capacity-metrics.ts";
+import type { GuardedRequest } from "../http/guarded-request.ts";
 import { healthSourceOf, textAnswer } from "../http/health.ts";
 import { HttpCounts } from "../http/http-counts.ts";
 import { defaultHttpLimits, HttpService } from "../http/http-service.ts";
@@ -92,6 +93,7 @@ export class ClientListeners {
       metrics,
       counts,
       logger: rateLimited(logger, clock),
+      boundary: options.boundary,
       hostNames,
       limits: {
         ...defaultHttpLimits,
@@ -130,7 +132,7 @@ export class ClientListeners {
     });
     const web = {
       // The console reads the state directly, so the startup gate does not protect it.
-      answer: (request: WebRequest) =>
+      answer: (request: GuardedRequest) =>
         (!catchUp.lacksUsers && page.answer(request)) || gateway.answer(request),
     };
     this.#console = page;

@@ -2,8 +2,8 @@ import type { Clock } from "@conclave/base";
 import type { Logger } from "../observe/logger.ts";
 import type { MetricsRegistry } from "../observe/metrics.ts";
 
-/** The kinds of code that only report. They are the values of the metric's label. */
-const REPORTERS = ["console", "discovery", "history", "metrics"] as const;
+/** The kinds of code behind the boundary. They are the values of the metric's label. */
+const REPORTERS = ["console", "discovery", "history", "http", "metrics"] as const;
 export type Reporter = (typeof REPORTERS)[number];
 
 export const FAILURE_MESSAGE =
@@ -13,9 +13,9 @@ export const FAILURE_MESSAGE =
 export const LOG_INTERVAL_MS = 60_000;
 
 /**
- * Separates the core, where any exception is fatal, from the code that only reports, where an
- * exception ends one feed or request. The origin of an exception decides, not its class: an
- * assertion can also fail in a feed's own data structures.
+ * Separates the core, where any exception is fatal, from the code that only reports or translates
+ * HTTP, where an exception ends one feed or request. The origin of an exception decides, not its
+ * class: an assertion can also fail in a feed's own data structures.
  */
 export class Boundary {
   readonly clock: Clock;
@@ -23,6 +23,8 @@ export class Boundary {
   readonly #logger: Logger;
   readonly #loggedMs = new Map<Reporter, number>();
   #isClosed = false;
+  /** The first exception of {@link sendToCore}. */
+  #coreFailure: { readonly error: unknown } | null = null;
 
   constructor(clock: Clock, logger: Logger) {
     this.clock = clock;
@@ -71,12 +73,36 @@ export class Boundary {
     try {
       return call();
     } catch (error) {
-      process.nextTick(() => {
-        throw error;
-      });
-      throw new SourceFailed("the member has failed");
+      throw fatal(error);
     }
   }
+
+  /**
+   * Like {@link callCore}, for a call that may change the core, and so leave it inconsistent. No
+   * guard stops its exception, so that the code which called the guard does not continue either.
+   * @throws SourceFailed
+   */
+  sendToCore<Result>(call: () => Result): Result {
+    try {
+      return call();
+    } catch (error) {
+      this.#coreFailure ??= { error };
+      throw fatal(error);
+    }
+  }
+
+  /** @throws the exception of {@link sendToCore}, if there was one */
+  checkCore(): void {
+    if (this.#coreFailure !== null) throw this.#coreFailure.error;
+  }
+}
+
+/** Ends the process. @returns the exception for the calling code */
+function fatal(error: unknown): SourceFailed {
+  process.nextTick(() => {
+    throw error;
+  });
+  return new SourceFailed("the member has failed");
 }
 
 /** Ends a report whose source is unavailable. It is not counted, because its cause already was. */

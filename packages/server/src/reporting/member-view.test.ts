@@ -80,6 +80,20 @@ test("a damaged record is fatal, even if the code that read it catches the excep
   for (const callback of deferred) expect(callback).toThrow("the disk is corrupted");
 });
 
+test("an exception of a service unwinds the code that called the guard, and is not counted", () => {
+  const { view } = viewedMachine({});
+  const onFailure = vi.fn();
+  const report = view.beginReport("http", onFailure);
+  const open = view.guardCalls(report, bug);
+  const caller = { onMessage: bug, onPiece: bug, onEnd: bug, pause() {}, resume() {} };
+  const deferred = deferredBy(() => {
+    expect(report.guard(() => open("/a/b", { ...caller, writable: true }))).toThrow("a bug");
+  });
+  expect(deferred).toHaveLength(1);
+  expect(deferred[0]).toThrow("a bug");
+  expect(onFailure).not.toHaveBeenCalled();
+});
+
 test("a caller's mistakes, and reads after the member has stopped, are not fatal", () => {
   const { member, view, boundary } = damagedMachine();
   const deferred = deferredBy(() => {

@@ -1,6 +1,5 @@
 import { assert, type ByteString, type Histogram } from "@conclave/base";
 import type { MemberId, Raft } from "@conclave/raft";
-import type { DirectCall, DirectCaller } from "@conclave/rpc";
 import type {
   KeyObserver,
   RangeResult,
@@ -12,6 +11,7 @@ import { type LeaseProcess, RangeRequest, type RangeRequestInit } from "@conclav
 import type { Account } from "../member/limits/account.ts";
 import type { Member } from "../member/member.ts";
 import type { Boundary, Reporter } from "./boundary.ts";
+import { guardCalls, type OpenCall } from "./guard-calls.ts";
 import { Report } from "./report.ts";
 
 /** The lookups that use only memory, and assert nothing. */
@@ -29,6 +29,7 @@ export type StateView = Pick<
   | "members"
   | "revision"
   | "sizeBytes"
+  | "skippedRevisions"
 >;
 
 export type UsersView = Pick<
@@ -37,8 +38,6 @@ export type UsersView = Pick<
 >;
 
 export type AccountView = Readonly<Pick<Account, "limits" | "usage">>;
-
-type OpenCall = (path: string, caller: DirectCaller) => DirectCall;
 
 /**
  * All that code which only reports may know of a member. Nothing here changes the replicated state,
@@ -73,6 +72,11 @@ export class MemberView {
 
   get state(): StateView {
     return this.#member.state.machine;
+  }
+
+  /** Changes whenever the state is replaced. */
+  get loadCount(): number {
+    return this.#member.state.loadCount;
   }
 
   get users(): UsersView {
@@ -195,42 +199,8 @@ export class MemberView {
     );
   }
 
-  /** Puts the boundary into calls of the API. They are cancelled when the report ends. */
+  /** See {@link guardCalls}. */
   guardCalls(report: Report, open: OpenCall): OpenCall {
-    const boundary = this.#boundary;
-    const tellCore = (action: () => void): void => {
-      try {
-        boundary.callCore(action);
-      } catch {
-        report.end(); // The member has stopped or failed, and the caller may be a socket's handler.
-      }
-    };
-    return (path, caller) => {
-      const call = boundary.callCore(() => open(path, guardedCaller(report, caller)));
-      // A report can fail within a callback of the call, which must return first.
-      report.atEnd(() => queueMicrotask(() => tellCore(() => call.cancel())));
-      return {
-        request: (message) => tellCore(() => call.request(message)),
-        requestsEnd: () => tellCore(() => call.requestsEnd()),
-        cancel: () => tellCore(() => call.cancel()),
-        drained: () => tellCore(() => call.drained()),
-      };
-    };
+    return guardCalls(this.#boundary, report, open);
   }
-}
-
-function guardedCaller(report: Report, caller: DirectCaller): DirectCaller {
-  const onMessage = report.guard(caller.onMessage.bind(caller));
-  const onPiece = report.guard(caller.onPiece.bind(caller));
-  const isWritable = report.guard(() => caller.writable);
-  return {
-    onMessage: (message, rest) => onMessage(message, rest) ?? false,
-    onPiece: (piece) => onPiece(piece) ?? false,
-    onEnd: report.guard(caller.onEnd.bind(caller)),
-    pause: report.guard(() => caller.pause()),
-    resume: report.guard(() => caller.resume()),
-    get writable() {
-      return isWritable() ?? false;
-    },
-  };
 }

@@ -2,8 +2,8 @@ import type { Clock, Timer } from "@conclave/base";
 import { type Boundary, type Reporter, SourceFailed } from "./boundary.ts";
 
 /**
- * One feed or request of code that only reports. All calls into that code go through its report,
- * so the first exception ends the report, with its timers and subscriptions, and nothing else.
+ * One feed or request behind the boundary. All calls into its code go through its report, so the
+ * first exception ends the report, with its timers and subscriptions, and nothing else.
  */
 export class Report implements Clock {
   readonly #boundary: Boundary;
@@ -38,6 +38,7 @@ export class Report implements Clock {
       try {
         return callback(...inputs);
       } catch (error) {
+        this.#boundary.checkCore();
         this.#fail(error);
         return undefined;
       }
@@ -68,6 +69,11 @@ export class Report implements Clock {
     });
     this.atEnd(cancel);
     return { cancel };
+  }
+
+  /** Calls back as soon as the current callback has returned. */
+  defer(callback: () => void): void {
+    queueMicrotask(this.guard(callback));
   }
 
   /** Resolves after pending I/O has been handled. For `work` of {@link run} that takes long. */
@@ -102,6 +108,7 @@ export class Report implements Clock {
     try {
       callback();
     } catch (error) {
+      this.#boundary.checkCore();
       this.#record(error);
     }
   }
