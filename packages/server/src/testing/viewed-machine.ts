@@ -15,7 +15,7 @@ export function viewedMachine(machine: Partial<Record<keyof StateMachine, unknow
   const member = {
     id: 1n,
     clusterId: 1n,
-    state: { machine, whenLoaded: (callback: () => void) => callback() },
+    state: { machine, loadCount: 0, whenLoaded: (callback: () => void) => callback() },
     consensus: {
       raft,
       isLeading: false,
@@ -34,5 +34,5 @@ export function viewedMachine(machine: Partial<Record<keyof StateMachine, unknow
     clock.advance(ms);
     for (const tick of ticks) tick(clock.nowMs());
   };
-  return { view, boundary, clock, raft, reads, tickAfter };
+  return { view, boundary, clock, raft, reads, tickAfter, state: member.state };
 }

@@ -11,7 +11,7 @@ const SAMPLES_MAX = 360;
 interface Counts {
   readonly atMs: number;
   readonly requests: number;
-  readonly revision: number;
+  readonly writes: number;
   readonly logWrites: Float64Array;
 }
 
@@ -21,15 +21,30 @@ export class Samples {
   readonly #countRequests: () => number;
   readonly #member: MemberView;
   #before: Counts;
+  #writes = 0;
+  /** The state at the previous tick. Null while it is being loaded. */
+  #seen: { readonly loadCount: number; readonly revision: number } | null = null;
 
   /** @param countRequests returns the number of clients' requests since the member started */
   constructor(member: MemberView, report: Report, countRequests: () => number) {
     this.#countRequests = countRequests;
     this.#member = member;
+    this.#countWrites();
     this.#before = this.#count();
     member.onTick(report, (nowMs) => {
+      this.#countWrites();
       if (nowMs - this.#before.atMs >= INTERVAL_MS) this.#add();
     });
+  }
+
+  /** Each write takes a revision. A restore skips revisions, and a snapshot brings earlier ones. */
+  #countWrites(): void {
+    const { state, loadCount } = this.#member;
+    const revision = state.revision - state.skippedRevisions;
+    if (state.isLoaded && this.#seen?.loadCount === loadCount) {
+      this.#writes += revision - this.#seen.revision;
+    }
+    this.#seen = state.isLoaded ? { loadCount, revision } : null;
   }
 
   #count(): Counts {
@@ -37,7 +52,7 @@ export class Samples {
     return {
       atMs: member.nowMs(),
       requests: this.#countRequests(),
-      revision: member.state.revision,
+      writes: this.#writes,
       logWrites: member.logWriteDurations.counts.slice(),
     };
   }
@@ -46,12 +61,11 @@ export class Samples {
     const before = this.#before;
     const now = this.#count();
     const seconds = (now.atMs - before.atMs) / 1_000;
-    // The revision can decrease when the state is replaced.
-    const rate = (count: number): number => Math.round((Math.max(0, count) / seconds) * 10) / 10;
+    const rate = (count: number): number => Math.round((count / seconds) * 10) / 10;
     this.#samples.push({
       atMs: Date.now(),
       requests: rate(now.requests - before.requests),
-      writes: rate(now.revision - before.revision),
+      writes: rate(now.writes - before.writes),
       logWriteMs: p99Since(this.#member.logWriteDurations, before.logWrites),
     });
     if (this.#samples.length > SAMPLES_MAX) this.#samples.shift();
