@@ -40,7 +40,10 @@ export interface GatewayOptions {
   readonly origins: readonly string[];
   /** The last revision that a restore or a recovery took over; 0 if there was none. */
   readonly inheritedRevision: () => number;
-  /** Loads the handler of `/discovery/prometheus`, which needs the formats of the SDK. */
+  /**
+   * Loads the handler of `/discovery/prometheus`, which needs the formats of the SDK. It has a
+   * report of its own, and must guard its calls with that.
+   */
   readonly loadDiscovery: () => Promise<(text: TextRequest) => void>;
 }
 
@@ -111,11 +114,13 @@ export class Gateway {
     });
     try {
       const query = queryOf(parameters);
-      const text = { request, report, open: this.#openerOf(request), query, cors };
+      const open = this.#openerOf(request);
+      const text = { request, report, open: request.guardCalls(open), query, cors };
       if (path === TEXT_WATCH) answerEvents(text);
       else if (path === DISCOVERY) {
         const refuse = () => refuseText(request, 503, NOT_LOADED, cors);
-        void report.run(() => this.#o.loadDiscovery().then((answer) => answer(text), refuse));
+        const serve = (answer: (text: TextRequest) => void) => answer({ ...text, open });
+        void report.run(() => this.#o.loadDiscovery().then(report.guard(serve), refuse));
       } else {
         const limits = { bytesMax: server.limits.messageBytesMax, budget: server.inputBudget };
         answerKey(text, bytesOfPath(path.slice(TEXT_KEYS.length)), { limits, inheritedRevision });
@@ -140,7 +145,7 @@ export class Gateway {
       refuse(request, Status.INVALID_ARGUMENT, `invalid grpc-timeout: ${timeout}`, headers);
       return;
     }
-    const open = this.#openerOf(request, timeoutMs);
+    const open = request.guardCalls(this.#openerOf(request, timeoutMs));
     const options: ExchangeOptions = {
       request,
       route,
@@ -154,13 +159,12 @@ export class Gateway {
     else new UnaryExchange(options);
   }
 
-  #openerOf(request: GuardedRequest, timeoutMs = Number.POSITIVE_INFINITY): OpenCall {
+  #openerOf(request: WebRequest, timeoutMs = Number.POSITIVE_INFINITY): OpenCall {
     const { server, clock } = this.#o;
     const { headers, peer } = request;
     const metadata = new CallMetadata(headers);
-    return request.guardCalls((path, caller) =>
-      callDirectly(server, { path, metadata, peer, deadlineMs: clock.nowMs() + timeoutMs }, caller),
-    );
+    return (path, caller) =>
+      callDirectly(server, { path, metadata, peer, deadlineMs: clock.nowMs() + timeoutMs }, caller);
   }
 }
 

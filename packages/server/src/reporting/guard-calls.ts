@@ -8,6 +8,7 @@ export type OpenCall = (path: string, caller: DirectCaller) => DirectCall;
 /**
  * Puts the boundary into calls of the API: an exception of the caller ends the report, and one of
  * the service ends the process. The calls are cancelled when the report ends.
+ * @param open must not be guarded already, because any exception of it is fatal
  */
 export function guardCalls(boundary: Boundary, report: Report, open: OpenCall): OpenCall {
   const send = (action: () => void): void => {
