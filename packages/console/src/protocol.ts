@@ -115,7 +115,10 @@ export interface Moment {
 }
 
 /**
- * - `resigned`: the leader gave up or transferred the leadership
+ * - `resigned`: the leader gave up or transferred the leadership, and did not say why
+ * - `failed`: it resigned because its callback threw
+ * - `stopped`: it resigned because of a shutdown, its signal or a higher priority
+ * - `returned`: it resigned because its callback returned
  * - `expired`: its lease was not renewed in time
  * - `lost`: the leader gave up its session before the lease expired, because it could not renew it in time
  * - `interrupted`: `expired` or `lost`, during or soon after an {@link Outage}
@@ -127,6 +130,9 @@ export interface Moment {
  */
 export type TermEnding =
   | "resigned"
+  | "failed"
+  | "stopped"
+  | "returned"
   | "expired"
   | "lost"
   | "interrupted"
@@ -165,6 +171,8 @@ export interface TermRow {
 
 /** Counts of the failures that the user may read, in all namespaces. */
 export interface Failures {
+  /** Elections whose terms keep failing, and the first of their names. */
+  readonly elections: { readonly total: number; readonly names: readonly string[] };
   /** Schedules whose last run failed. */
   readonly schedules: number;
   /** Run-once jobs that failed. */

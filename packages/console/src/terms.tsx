@@ -7,6 +7,9 @@ import { useSignal } from "./signal.ts";
 
 const ENDINGS = {
   resigned: { tone: "plain", label: "resigned", detail: "result unknown" },
+  failed: { tone: "bad", label: "failed", detail: "callback threw" },
+  stopped: { tone: "plain", label: "resigned", detail: "asked to stop" },
+  returned: { tone: "plain", label: "resigned", detail: "callback returned" },
   expired: { tone: "bad", label: "expired", detail: "lease not renewed" },
   lost: { tone: "bad", label: "session lost", detail: "paused or cut off" },
   interrupted: { tone: "plain", label: "interrupted", detail: "around an outage" },

@@ -43,6 +43,7 @@ export {
 export { quarantined } from "./quarantine-error.ts";
 export * from "./registration.ts";
 export * from "./server-trailer.ts";
+export { TERM_RESULT_REVISIONS, type TermResult } from "./term-result.ts";
 export { WatchCancelReasons } from "./watch-cancel-reasons.ts";
 export { watchIdOf } from "./watch-id.ts";
 export { OUTCOME_VERSION, WRITE_PURPOSE_VERSIONS, type WritePurpose } from "./write-purpose.ts";

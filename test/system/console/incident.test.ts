@@ -50,6 +50,31 @@ describe.skipIf(!chromium.present)(`in an incident${missingOf([chromium])}`, () 
   );
 
   test(
+    "the overview leads to an election that keeps failing, whose page names the process",
+    async () => {
+      const { url, client } = await startMember();
+      const election = client.election("billing");
+      const deploy = new AbortController();
+      await election.lead(() => deploy.abort(), { signal: deploy.signal });
+      const broken = () => Promise.reject(new Error("the column does not exist"));
+      void election.lead(broken, { onError: () => "stand-again" });
+      const page = await openPage(browser(), `${url}/ui/`);
+      const failures = page.getByRole("region", { name: "Failures" });
+      await failures.waitFor();
+      await takeScreenshots(page, "overview-failing-leader");
+      await failures.getByRole("link", { name: "election billing keeps failing" }).click();
+      const terms = page.getByRole("region", { name: "Recent terms" });
+      const failed = new RegExp(`${process.pid}.*failed callback threw`);
+      await terms.getByRole("row", { name: failed }).first().waitFor();
+      await terms.getByRole("row", { name: "resigned asked to stop" }).waitFor();
+      expect(await page.getByText("result unknown").count()).toBe(0);
+      await takeScreenshots(page, "terms-failing");
+      expect(await accessibilityProblems(page)).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
     "the timeline shows an outage, blames no worker for it, and gives a standby no term",
     async () => {
       const cluster = await clusterOf(3);

@@ -1,11 +1,13 @@
 import type { Loose } from "@conclave/base";
+import type { TermResult } from "@conclave/wire";
 import { checkOptions, type Rules } from "../arguments/arguments.ts";
 import { type Duration, durationMs } from "../arguments/limits.ts";
 import { JointSignal } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
 import { hasCode } from "../errors/errors.ts";
+import { isCausedBy } from "../lifecycle/callback-errors.ts";
 import { warnIfLazy } from "../lifecycle/lazy-results.ts";
-import { runCallback } from "../lifecycle/run-callback.ts";
+import { type CallbackEnd, runCallback } from "../lifecycle/run-callback.ts";
 import { settleMsOf } from "../lifecycle/settling.ts";
 import { ErrorReporter, type Supervision, supervise } from "../lifecycle/supervisor.ts";
 import { isKind, isOutage } from "../runtime/retry.ts";
@@ -105,6 +107,8 @@ export async function lead(
   const mayBeNested = context.lifecycle.hasHolds;
   const earlyReturns = new EarlyReturns(name);
   let hasStarted = false;
+  /** Consecutive terms whose body threw, and whose resignation reached the cluster. Count. */
+  let failedTerms = 0;
   /** The body's error, and what follows it; null unless the last step failed in the body. */
   let afterBody: AfterError | null = null;
   const supervision: Supervision = {
@@ -129,6 +133,7 @@ export async function lead(
     const preemption = new Preemption(context, term, settleMs);
     await preemption.start(warnings);
     const giveUp = () => preemption.handOver().then(() => term.resign());
+    let thrown: unknown;
     try {
       if (term.ending.aborted) return "again";
       const { clock } = context.runtime;
@@ -145,18 +150,29 @@ export async function lead(
         if (preemption.isPreempted) await giveUp();
         end = await end.ended;
       }
+      term.result = resultOf(end, term, stop.signal);
       if (end.kind !== "threw") return "again";
+      thrown = end.error;
       afterBody = "throw"; // In case onError itself throws.
       afterBody = afterError(end.error, options);
       throw end.error;
     } finally {
-      await giveUp();
+      const isReleased = (await giveUp()) === "released";
+      failedTerms = isReleased && term.result === "failed" ? failedTerms + 1 : 0;
+      // The supervisor takes errors such as TIMEOUT for an outage, and does not report them.
+      if (failedTerms > 1 && afterBody === "stand-again") supervision.reporter.report(thrown);
     }
   }).catch(async (error: unknown) => {
     // The rejection may end the process while other holders are finishing. But an earlier holder may be awaiting this call.
     if (!mayBeNested) await context.lifecycle.graceOver;
     throw error;
   });
+}
+
+function resultOf(end: CallbackEnd<void>, term: Term, stop: AbortSignal): TermResult {
+  // A shutdown refuses waits shortly before it stops the term, and that is no failure.
+  if (end.kind === "threw") return isCausedBy(stop, end.error) ? "stopped" : "failed";
+  return term.ending.aborted ? "stopped" : "returned";
 }
 
 function afterError(error: unknown, { onError }: Loose<LeadOptions>): AfterError {

@@ -1,4 +1,5 @@
 import type { Loose } from "@conclave/base";
+import { TERM_RESULT_REVISIONS, type TermResult } from "@conclave/wire";
 import { must } from "../arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../arguments/limits.ts";
 import { inDoubt } from "../async/abort.ts";
@@ -62,9 +63,10 @@ async function transferLead(
     // If there are more, they step back first, while the leader stays.
     const inBetween = all.slice(0, STEP_BACK_MAX);
     const isLast = inBetween.length === all.length;
+    const mark = isLast ? resultMarkOf(term) : undefined;
     const result = await context
       .txn()
-      .if(term.guard, ...[...inBetween, named].map(isStillQueued))
+      .if(term.guard, ...[...inBetween, named].map(isStillQueued), ...(mark ? [mark] : []))
       .then(
         ...(isLast ? [op.delete(term.key)] : []),
         ...inBetween.map(({ key }) => op.delete(key)),
@@ -91,6 +93,13 @@ export async function mayTransfer(
   } catch {
     return false;
   }
+}
+
+/** Tells the console why a term is given up, if that is known. */
+function resultMarkOf(term: Term): Comparison | undefined {
+  const result = term.result ?? (term.ending.aborted ? "stopped" : null);
+  if (result === null) return undefined;
+  return compare({ key: term.key }).modRevision.ne(TERM_RESULT_REVISIONS[result]);
 }
 
 /** On the candidate's lease, so that it exists as long as its reader does. */
@@ -133,12 +142,14 @@ function refusal(name: string, why: string): ConclaveError {
  * ```
  */
 export class Term extends Hold {
+  /** How the callback of `lead` has ended; null until then, and without one. @internal */
+  result: TermResult | null = null;
   readonly #leaseId: bigint;
   #value: Uint8Array;
 
   /** @internal */
   constructor(grant: Grant, value: ElectionValue, onOver: () => Promise<void>) {
-    super(grant, { onOver });
+    super(grant, { onOver, release: () => grant.entry.release(resultMarkOf(this)) });
     this.#leaseId = grant.entry.leaseId;
     this.#value = electionBytes(value);
   }

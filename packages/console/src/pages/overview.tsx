@@ -118,8 +118,10 @@ function Totals({ view }: { readonly view: Overview }) {
 
 function Failures({ view: { failures, members } }: { readonly view: Overview }) {
   const disconnected = members.filter(({ isConnected }) => !isConnected).length;
+  const { total: failing, names } = failures.elections;
   const kinds = [
     [disconnected, "member", "disconnected", addressOf("members")],
+    [failing - names.length, "more election", "failing", addressOf("elections")],
     [failures.schedules, "scheduled job", "failed", addressOf("jobs")],
     [failures.onces, "run-once job", "failed", addressOf("jobs", { kind: "once" })],
     [failures.queues, "queue", "with dead letters", addressOf("queues")],
@@ -127,11 +129,16 @@ function Failures({ view: { failures, members } }: { readonly view: Overview }) 
     [failures.instances, "service instance", "unhealthy", addressOf("services")],
   ] as const;
   const found = kinds.filter(([total]) => total > 0);
-  if (found.length === 0) return null;
+  if (found.length + names.length === 0) return null;
   return (
     <section class="notice bad failures" aria-label="Failures">
       <strong>Failures</strong>
       <ul>
+        {names.map((name) => (
+          <li key={`election ${name}`}>
+            <Link to={addressOf("elections", { name })}>election {name} keeps failing</Link>
+          </li>
+        ))}
         {found.map(([total, noun, problem, address]) => (
           <li key={noun}>
             <Link to={address}>

@@ -1,6 +1,14 @@
 /** How an operator removes a holder or a waiter from its queue, and how a member recognizes that in its log. */
 import { type ByteString, byteStringOf } from "@conclave/base";
-import { CompareResult, CompareTarget, type TxnRequest, type TxnRequestInit } from "@conclave/wire";
+import {
+  type Compare,
+  CompareResult,
+  CompareTarget,
+  TERM_RESULT_REVISIONS,
+  type TermResult,
+  type TxnRequest,
+  type TxnRequestInit,
+} from "@conclave/wire";
 
 /**
  * Deletes a key unless it has been deleted and created again. The condition on its version is
@@ -32,17 +40,26 @@ export function deleterOf(
   key: ByteString,
   txn: TxnRequest,
 ): "operator" | "owner" | "former owner" | "unknown" {
-  const targets = targetsOf(key, txn);
+  const targets = comparisonsOf(key, txn).map(({ target }) => target);
   if (targets.includes(CompareTarget.CREATE)) {
     return targets.includes(CompareTarget.VERSION) ? "operator" : "owner";
   }
   return targets.includes(CompareTarget.LEASE) ? "former owner" : "unknown";
 }
 
+/** Why the owner of a key has resigned in a transaction. Null if it does not say. */
+export function termResultOf(key: ByteString, txn: TxnRequest): TermResult | null {
+  const revisions = comparisonsOf(key, txn).map(({ modRevision }) => modRevision);
+  const results = Object.keys(TERM_RESULT_REVISIONS) as TermResult[];
+  return results.find((result) => revisions.includes(TERM_RESULT_REVISIONS[result])) ?? null;
+}
+
 /** What a transaction compares of a key. The SDK nests the releases of concurrent tasks. */
-function targetsOf(key: ByteString, { compare, success }: TxnRequest): readonly CompareTarget[] {
+function comparisonsOf(key: ByteString, { compare, success }: TxnRequest): readonly Compare[] {
   return [
-    ...compare.filter((each) => byteStringOf(each.key) === key).map(({ target }) => target),
-    ...success.flatMap(({ requestTxn }) => (requestTxn === null ? [] : targetsOf(key, requestTxn))),
+    ...compare.filter((each) => byteStringOf(each.key) === key),
+    ...success.flatMap(({ requestTxn }) =>
+      requestTxn === null ? [] : comparisonsOf(key, requestTxn),
+    ),
   ];
 }

@@ -2,7 +2,8 @@
 // @module-tag needs/processes
 
 import { hostname } from "node:os";
-import { connect } from "@conclave/client";
+import { deferred } from "@conclave/base";
+import { type Client, connect, type Term } from "@conclave/client";
 import { ShardKeys } from "@conclave/client/internal";
 import type { QueueDetail } from "@conclave/console";
 import { Election, encodeRevokeAfterExit, Lease } from "@conclave/wire";
@@ -61,6 +62,88 @@ test("an election's terms say how each ended, although no page was open", async 
   expect(current).toMatchObject({ owner: PROCESS, start: { ms: expired!.end!.ms, isExact: true } });
   expect(expired!.end!.ms - expired!.start.ms).toBeGreaterThan(1_000);
   expect(view.terms!.rows.at(-1)!.owner).toMatchObject(PROCESS);
+});
+
+test("a term says whether its callback threw, returned, or was asked to stop", async () => {
+  const { server, client, read } = await startConsole();
+  const broken = () => Promise.reject(new Error("broken"));
+  const electionOf = (value: string, of = client) => of.election("billing", { value });
+  await expect(electionOf("a").lead(broken)).rejects.toThrow("broken");
+  const stop = new AbortController();
+  let terms = 0;
+  await electionOf("b").lead(() => void (++terms === 2 && stop.abort()), { signal: stop.signal });
+
+  // In a shutdown, a callback may return, throw the reason, be refused a wait, or really fail.
+  const bodies: Record<string, (term: Term, own: Client) => Promise<unknown>> = {
+    c: (term) => term.until(),
+    d: (term) => term.until().then(() => term.signal.throwIfAborted()),
+    e: (_, own) => own.locks.acquire("taken"),
+    f: (term) => term.until().then(broken),
+  };
+  await client.locks.acquire("taken");
+  for (const [value, body] of Object.entries(bodies)) {
+    const [own, started] = [await connect(server.clientUrls), deferred<void>()];
+    const leading = electionOf(value, own).lead(async (term) => {
+      started.resolve();
+      await body(term, own);
+    });
+    const ended = leading.catch(() => {});
+    await started.promise;
+    await Promise.all([own.close({ grace: "30s" }), ended]);
+  }
+  const own = await connect(server.clientUrls);
+  const term = await electionOf("g", own).campaign();
+  await Promise.all([own.close({ grace: "30s" }), term.until().then(() => term.resign())]);
+
+  expect(outcomesOf(await read("queue", { name: "billing" }))).toEqual([
+    ...["a failed", "b returned", "b stopped", "c stopped", "d stopped", "e stopped"],
+    ...["f failed", "g stopped"],
+  ]);
+});
+
+test("a term that fails while it yields to a higher priority is shown as failed", async () => {
+  const { client, read } = await startConsole();
+  const started = deferred<void>();
+  const body = async (term: Term) => {
+    started.resolve();
+    await term.until();
+    throw new Error("broken");
+  };
+  const leading = client.election("billing", { value: "low" }).lead(body, { settle: 0 });
+  const rejected = expect(leading).rejects.toThrow("broken");
+  await started.promise;
+  await client.election("billing", { value: "high", priority: 1 }).campaign();
+  await rejected;
+  const view = await read("queue", { name: "billing" });
+  expect(outcomesOf(view)).toEqual(["low failed", "high leading"]);
+});
+
+test("the overview lists the readable elections that keep failing, until they stop", async () => {
+  const { client, read, signInToRead } = await startConsole();
+  for (const name of ["shop/once", "shop/twice", "shop/twice", "bank/twice", "bank/twice"]) {
+    const leading = client.election(name).lead(() => Promise.reject(new Error("broken")));
+    await expect(leading).rejects.toThrow("broken");
+  }
+  const failing = async () => (await read("overview")).failures.elections;
+  expect(await failing()).toEqual({ total: 2, names: ["bank/twice", "shop/twice"] });
+  await signInToRead("shop/");
+  expect(await failing()).toEqual({ total: 1, names: ["shop/twice"] });
+  using _ = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 60_000);
+  await expect.poll(failing, { timeout: 10_000 }).toEqual({ total: 0, names: [] });
+});
+
+test("every member names the process of a term that failed at once", async () => {
+  const cluster = await clusterOf(3);
+  await using client = await connect(cluster.clientUrl(0), { session: { ttl: "1m" } });
+  const leading = client.election("billing").lead(() => Promise.reject(new Error("broken")));
+  await expect(leading).rejects.toThrow("broken");
+  for (const at of [0, 1, 2]) {
+    const { read } = await openConsole(cluster.clientUrl(at));
+    const rows = async () => (await read("queue", { name: "billing" })).terms!.rows;
+    await expect
+      .poll(rows, { timeout: 10_000 })
+      .toMatchObject([{ owner: PROCESS, end: { ending: "failed" } }]);
+  }
 });
 
 test("a transfer gives no term to the candidates that it passes, and a lock has no terms", async () => {

@@ -134,14 +134,16 @@ export class EntryRequests {
 
   /**
    * Deletes the entry's keys. The conditions are those of `entryGuards`.
+   * @param mark a further condition, which is always true
    * @returns a response that has succeeded if the entry was still there
    * @throws ConclaveError
    */
-  delete(entry: StoredEntry, signal: AbortSignal): Promise<TxnResponse> {
+  delete(entry: StoredEntry, signal: AbortSignal, mark?: Comparison): Promise<TxnResponse> {
     const { namespace, transport } = this.#context;
     const keys = entry.keys.map((key) => namespace.keyOf(key));
     const compare = keys.map((key) => createdAt(key, entry.createRevision));
     if (keys.length === 1) compare.push(leasedBy(keys[0]!, entry.leaseId));
+    if (mark !== undefined) compare.push(...mark.requests(namespace));
     for (const { key } of entry.companions) keys.push(namespace.keyOf(key));
     const success = keys.map((key): RequestOpInit => ({ requestDeleteRange: { key } }));
     // If one of several keys is gone, the others must still be deleted.

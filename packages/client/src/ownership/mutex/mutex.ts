@@ -268,23 +268,23 @@ export class Entry implements StoredEntry, Creation {
    * Deletes the keys at one revision, or in the background if the server does not respond. Never
    * rejects.
    */
-  release(): Promise<ReleaseResult> {
+  release(mark?: Comparison): Promise<ReleaseResult> {
     assert(this.createRevision > 0, "only an entry that exists is released");
-    return this.#requests.delete(this, this.session.internalSignal).then(
+    return this.#requests.delete(this, this.session.internalSignal, mark).then(
       ({ succeeded }) => {
         if (succeeded && !this.wasUncertain) this.#freeNonce();
         return this.#endRelease(succeeded ? "released" : "already-lost");
       },
-      (error: unknown) => this.#repeatRelease(error),
+      (error: unknown) => this.#repeatRelease(error, mark),
     );
   }
 
   /** Repeats a deletion whose outcome is unknown, once. */
-  #repeatRelease(error: unknown): ReleaseResult | Promise<ReleaseResult> {
+  #repeatRelease(error: unknown, mark?: Comparison): ReleaseResult | Promise<ReleaseResult> {
     const signal = this.session.internalSignal;
     if (!isUncertain(error) || signal.aborted) return this.#endRelease("unknown");
     // If the second request finds no key, the first most likely deleted it.
-    return this.#requests.delete(this, signal).then(
+    return this.#requests.delete(this, signal, mark).then(
       () => this.#endRelease("released"),
       () => this.#endRelease("unknown"),
     );

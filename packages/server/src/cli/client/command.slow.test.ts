@@ -368,9 +368,13 @@ describe("client commands", () => {
     expect(status.workers[1].shortfall).toMatchObject({ reason: "settling", share: 2 });
   });
 
+  const backoffHint = (inUrl: string): string =>
+    "if it is an election, its candidates may be backing off after failed terms:\n" +
+    `  the console lists the terms and their processes at /ui/elections?name=${inUrl}\n`;
+
   test("why prints the holder or leader, and the waiters", async () => {
     const { output: free } = await conclave(["why", "order/42"]);
-    expect(free).toBe('nobody holds "order/42"\n');
+    expect(free).toBe(`nobody holds "order/42"\n${backoffHint("order%2F42")}`);
     let told = "";
     const holding = conclave(["lock", "order/42"], async (stop) => {
       const candidate = conclave(["elect", "order/42", "import on b"]);
@@ -415,7 +419,7 @@ describe("client commands", () => {
       stop();
     });
     expect(elsewhere).toBe(
-      'nobody holds "order/44"\n"shop/order/44" is held: conclave why --namespace shop/ order/44\n',
+      `nobody holds "order/44"\n"shop/order/44" is held: conclave why --namespace shop/ order/44\n${backoffHint("order%2F44")}`,
     );
     expect(below).toContain('"order/44" is held by ');
   });
@@ -426,7 +430,7 @@ describe("client commands", () => {
     for (let at = 0; at < 5; at += 1) await client.kv.put(`other/${at}`, "x".repeat(1_000_000));
     const endpoints = limited.clientUrls.join();
     expect(await conclave(["why", "--endpoints", endpoints, "--namespace", "shop/", "a"])).toEqual(
-      printed('nobody holds "a"\n'),
+      printed(`nobody holds "a"\n${backoffHint("shop%2Fa")}`),
     );
   });
 

@@ -15,6 +15,11 @@ vi.setConfig({ testTimeout: 60_000 });
 
 const PROCESS = `${hostname()} (pid ${process.pid})`;
 
+const reportOnFree = (name: string, inUrl: string): string => `nobody holds "${name}"
+if it is an election, its candidates may be backing off after failed terms:
+  the console lists the terms and their processes at /ui/elections?name=${inUrl}
+`;
+
 async function start() {
   const server = await startServer({ ...IN_MEMORY, bcryptCost: 4 });
   onTestFinished(() => server.close());
@@ -54,7 +59,7 @@ test("why lists every name of a large latch, and the latches of a run", async ()
   expect(listed.sort()).toEqual(names.sort());
   expect(await why("run")).toBe(`${head}\nno ordinary lock or election has this name\n`);
   expect(await why("run/")).toContain(`nobody holds "run/"\nwithout the final slash:\n${head}\n`);
-  expect(await why("other/")).toBe('nobody holds "other/"\n');
+  expect(await why("other/")).toBe(reportOnFree("other/", "app%2Fother%2F"));
   await client.latch("run/load").countDown({ by: "last" });
   expect(await why("run/load")).toContain("so it is open");
 });
@@ -69,7 +74,7 @@ test("why calls a key a held barrier only while the history shows that", async (
   expect(await why("tied")).toContain(`the barrier "tied" is held by ${PROCESS}\n  lease `);
   expect(await why("gate")).toContain('the barrier "gate" is held\n');
   expect(await why("trace")).toContain("if it is a barrier");
-  expect(await why("stock")).toBe('nobody holds "stock"\n');
+  expect(await why("stock")).toBe(reportOnFree("stock", "app%2Fstock"));
   expect(await conclave("unlock", "gate")).toMatchObject({
     code: 1,
     errors: expect.stringContaining("is in use"),

@@ -1,5 +1,6 @@
 import type { Client, KeyValue, LockQuery, QueuedLock } from "@conclave/client";
 import { lockQueryOf, storedPartyOf } from "@conclave/client/internal";
+import { namespaceOf } from "./advice.ts";
 import type { Connected } from "./context.ts";
 import { foundElsewhere } from "./elsewhere.ts";
 import { leaseLine, ownerText } from "./holders.ts";
@@ -16,12 +17,26 @@ const KEYS_MAX = 10_000;
 export async function explainName(context: Connected<"why">): Promise<readonly string[]> {
   const [name = ""] = context.args.words;
   const lines = await linesAbout(context, name);
+  if (lines[0] !== nobodyHolds(name)) return lines;
+  return [...lines, ...(await withoutFinalSlash(context, name)), ...backoffLines(context, name)];
+}
+
+async function withoutFinalSlash(context: Connected<"why">, name: string): Promise<string[]> {
   // Namespaces and the prefixes of other commands end with a slash, and a name may do so too.
   const shorter = name.slice(0, -1);
-  if (!name.endsWith("/") || shorter === "" || lines[0] !== nobodyHolds(name)) return lines;
+  if (!name.endsWith("/") || shorter === "") return [];
   const others = (await optionalRead(linesAbout(context, shorter))) ?? [];
   const found = others.filter((line) => line !== nobodyHolds(shorter));
-  return found.length === 0 ? lines : [...lines, "without the final slash:", ...found];
+  return found.length === 0 ? [] : ["without the final slash:", ...found];
+}
+
+/** A candidate has no key while it backs off, so the store does not show it. */
+function backoffLines({ args }: Connected<"why">, name: string): readonly string[] {
+  const query = new URLSearchParams({ name: namespaceOf(args) + name });
+  return [
+    "if it is an election, its candidates may be backing off after failed terms:",
+    `  the console lists the terms and their processes at /ui/elections?${query}`,
+  ];
 }
 
 const nobodyHolds = (name: string): string => `nobody holds "${name}"`;

@@ -2,7 +2,7 @@ import type { ByteString } from "@conclave/base";
 import { INTERNAL_PREFIX, type TermEnding } from "@conclave/console";
 import { type Change, KeyValueView, type WriteCause } from "@conclave/state-machine";
 import { queueOf } from "@conclave/wire";
-import { deleterOf } from "../../api/forced-removal.ts";
+import { deleterOf, termResultOf } from "../../api/forced-removal.ts";
 import type { MemberView } from "../../reporting/member-view.ts";
 import type { Report } from "../../reporting/report.ts";
 import { ApplyTimes } from "./apply-times.ts";
@@ -50,7 +50,7 @@ export class TermRecorder {
   readonly #member: MemberView;
   readonly #times: ApplyTimes;
   readonly #view = new KeyValueView();
-  /** The candidates whose process is unknown, and the remaining attempts to learn it. At most {@link CANDIDATES_MAX}. */
+  /** The candidates whose process is unknown, and the remaining attempts to learn it. At most twice {@link CANDIDATES_MAX}. */
   readonly #unnamed = new Map<Candidate, number>();
   #nextScanMs = Number.NEGATIVE_INFINITY;
   #nextLookupMs = Number.NEGATIVE_INFINITY;
@@ -124,9 +124,12 @@ export class TermRecorder {
       known.value = written.value;
       return;
     }
-    this.#lookUp(known, 1); // The lease may end with this write.
+    const ending = written === null ? this.#endingOf(known, cause) : null;
+    // The lease may end with this write. But a term can fail before another member has answered.
+    const mayWait = ending === "failed" && this.#unnamed.size < CANDIDATES_MAX;
+    this.#lookUp(known, mayWait ? LOOKUPS.attemptsMax : 1);
     const now = this.#times.now();
-    if (written === null) history.remove(known, this.#endingOf(known, cause), now, revision);
+    if (written === null) history.remove(known, ending!, now, revision);
     else if (written.value === STOLEN || written.lease === 0n) {
       history.remove(known, "removed", now, revision);
     } else {
@@ -196,5 +199,6 @@ function isRecorded({ key, lease, value }: Candidate): boolean {
 
 function endingOf(key: ByteString, cause: WriteCause): TermEnding {
   if (cause === "request") return "deleted";
-  return typeof cause === "string" ? cause : ENDINGS[deleterOf(key, cause)];
+  if (typeof cause === "string") return cause;
+  return termResultOf(key, cause) ?? ENDINGS[deleterOf(key, cause)];
 }

@@ -11,7 +11,7 @@ import { isReadable, readableQueues } from "./readable-queues.ts";
 import { SCHEDULES } from "./schedules.ts";
 import { summarizeServices, unhealthyInstances } from "./services.ts";
 import { SHARD_GROUPS, summarizeShardGroups } from "./shards.ts";
-import { summarizeElections } from "./terms.ts";
+import { failingElections, summarizeElections } from "./terms.ts";
 
 /** Rows in the table of the longest waits. Count. */
 const LONGEST_MAX = 6;
@@ -37,6 +37,7 @@ export function readOverview(context: ViewContext): Overview {
     quotaBytes: Number.isFinite(quotaBytes) ? quotaBytes : null,
     newest: samples.newest,
     failures: {
+      elections: failingElections(context),
       schedules: failuresIn(context, SCHEDULES),
       onces: failuresIn(context, ONCES),
       queues: failuresIn(context, JOB_QUEUES),

@@ -1,5 +1,5 @@
 import { utf8ByteString } from "@conclave/base";
-import type { ElectionSummary, Summary, TermList, TermRow } from "@conclave/console";
+import type { ElectionSummary, Failures, Summary, TermList, TermRow } from "@conclave/console";
 import type { Election, EndedTerm, Term } from "../feed/term-history.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { ownerOfCandidate, ownerOfTerm } from "./owner.ts";
@@ -10,6 +10,8 @@ import { SUMMARY_ROWS_MAX } from "./rows.ts";
 const LEADERLESS_MAX = 50;
 /** How long after the leader a standby that is stopped with it deletes its key. Milliseconds. */
 const WITHDRAWAL_MS = 1_000;
+/** Several times the longest backoff of a candidate. Milliseconds. */
+const RECOVERY_MS = 20_000;
 
 /** An election that the user may not read looks like one that has had no leader. */
 export function termsOf(context: ViewContext, name: string): TermList | null {
@@ -80,6 +82,24 @@ export function summarizeElections(context: ViewContext): Summary<ElectionSummar
   }
   return { total: without.length + led.length, lacking: without.length, rows };
 }
+
+/** Those whose last two terms have failed, until the next failure is clearly overdue. */
+export function failingElections(context: ViewContext): Failures["elections"] {
+  const failed = context.feed.cached(`failed ${context.rights}`, () =>
+    [...(context.terms?.elections.values() ?? [])]
+      .filter((election) => hasFailedTwice(election) && isReadable(context, election))
+      .sort((a, b) => (a.prefix < b.prefix ? -1 : 1)),
+  );
+  const nowMs = Date.now();
+  const failing = failed.filter(hasFailedTwice).filter(({ ended }) => {
+    const { start, end } = ended.at(-1)!;
+    return nowMs - end.ms < RECOVERY_MS + 2 * (end.ms - start.ms);
+  });
+  return { total: failing.length, names: failing.slice(0, SUMMARY_ROWS_MAX).map(nameOf) };
+}
+
+const hasFailedTwice = ({ ended }: Election): boolean =>
+  ended.at(-1)?.ending === "failed" && ended.at(-2)?.ending === "failed";
 
 /** Every change of an election is also one of the queue feed. */
 function leaderless(context: ViewContext): readonly Election[] {
