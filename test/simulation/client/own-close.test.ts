@@ -1,6 +1,7 @@
 // @module-tag jobs
 // @module-tag needs/cpu
 
+import { deferred } from "@conclave/base";
 import type { Client, Worker } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -127,6 +128,71 @@ describe.each([
       expect(events).toEqual(["ended", "closed"]);
       expect(warned().map(([, options]) => options)).toEqual(Array(row.count).fill({ code }));
     });
+  });
+});
+
+test.each(["worker", "schedule"])("no job starts after a job's close of its %s", async (kind) => {
+  for (let offsetMs = 0; offsetMs <= 200; offsetMs += 20) {
+    await simulate({ ...ONE_MEMBER, networkDelay: 1 }, async (sim) => {
+      const client = sim.client();
+      sim.delay(client, 15);
+      const events: string[] = [];
+      const stopping = deferred<void>();
+      let starts = 0;
+      const job = async (): Promise<void> => {
+        if (++starts > 1) return void events.push("started");
+        await stopping.promise;
+        await own.close();
+        events.push("closed");
+      };
+      const queue = client.queue("mails");
+      const schedule =
+        kind === "schedule" ? client.schedule("report", "0 3 1 7 *", job, { overlap: true }) : null;
+      const own: Worker = schedule ?? queue.work(job, { concurrency: 2 });
+      const add = () => void (schedule?.runNow() ?? queue.add(1)).catch(() => {});
+      add();
+      await sim.sleep("2s");
+      add();
+      await sim.sleep(offsetMs);
+      stopping.resolve();
+      await sim.sleep("5s");
+      expect(events.at(-1), `closed after ${offsetMs} ms`).toBe("closed");
+    });
+  }
+});
+
+test("a job that waits to run alone goes to another worker if a handler closes its own", async () => {
+  await simulate(ONE_MEMBER, async (sim) => {
+    const client = sim.client();
+    const queue = client.queue<string>("mails");
+    await queue.add("closer");
+    const [events, stopping, free] = [[] as string[], deferred<void>(), deferred<void>()];
+    await queue.add("filler");
+    const handler = async ({ value }: { readonly value: string }): Promise<void> => {
+      if (value === "filler") return await free.promise;
+      if (value === "suspect") return void events.push("started");
+      await stopping.promise;
+      await worker.close();
+      events.push("closed");
+    };
+    const worker: Worker = queue.work(handler, { concurrency: 2 });
+    await sim.sleep("1s");
+    await queue.add("suspect");
+    for (let crashes = 0; crashes < 2; crashes += 1) {
+      const [doomed, started] = [sim.client(), deferred<void>()];
+      doomed.queue("mails").work(() => new Promise(() => started.resolve()));
+      await started.promise;
+      await doomed.close();
+    }
+    free.resolve();
+    await sim.sleep("30s");
+    expect(await queue.counts()).toMatchObject({ running: 2, waiting: 0, delayed: 0 });
+    stopping.resolve();
+    await sim.sleep("5s");
+    expect(events).toEqual(["closed"]);
+    queue.work(handler);
+    await sim.sleep("5s");
+    expect(events).toEqual(["closed", "started"]);
   });
 });
 

@@ -65,6 +65,10 @@ export class RunningJobs {
   readonly #subject: string;
   readonly #code: WarningCode;
   readonly #jobs = new Set<RunningJob>();
+  /** Requests in flight that may yield further jobs. Count. */
+  #claims = 0;
+  /** Whether a `close` has resolved for a job that is still running. No job may start then. */
+  isClosed = false;
 
   /** @param subject names the schedule or the worker in a warning */
   constructor(runtime: Runtime, subject: string, code: WarningCode) {
@@ -80,6 +84,16 @@ export class RunningJobs {
 
   open(): RunningJob {
     return new RunningJob(this.#jobs);
+  }
+
+  /** Makes a `close` wait for `claim`, so that it also waits for the jobs that start at once. */
+  async whileClaiming<Result>(claim: () => Promise<Result>): Promise<Result> {
+    this.#claims += 1;
+    try {
+      return await claim();
+    } finally {
+      this.#claims -= 1;
+    }
   }
 
   /**
@@ -98,7 +112,9 @@ export class RunningJobs {
       // A job may race its work against a `close` from elsewhere, which must wait for that work.
       if (awaiting !== undefined && awaiting === starter) {
         awaiting.hasAwaitedClose = true;
-        if ([...this.#jobs].every(({ hasAwaitedClose }) => hasAwaitedClose)) return;
+        const isIdle = this.#claims === 0 && [...this.#jobs].every((job) => job.hasAwaitedClose);
+        this.isClosed ||= isIdle;
+        if (isIdle) return;
       } else if ((awaiting ?? starter)?.callback && this.#clock.nowMs() >= warnAtMs) this.#warn();
       delayMs = Math.min(INSPECT_MS.max, 2 * delayMs);
       clock = this.#idleClock;

@@ -43,6 +43,14 @@ type Attempted = Pick<Completion, "result" | "mayBeDone" | "mayHaveProgress">;
 
 const NOTHING_WRITTEN = { mayBeDone: false, mayHaveProgress: false };
 
+/** Returns a job that has not started to the front of the queue. */
+function handedBack({ isIsolated }: ClaimedJob): Attempted {
+  const error = "its worker was closed before it started";
+  const flags = isIsolated ? ({ first: true, alone: true } as const) : ({ first: true } as const);
+  const result = { kind: "retry", error, delayMs: 0, flags, isSpared: true } as const;
+  return { result, ...NOTHING_WRITTEN };
+}
+
 /** Runs a handler for the jobs of a queue. It registers again whenever its session is lost. */
 export class WorkerLoop<T> {
   readonly #queue: QueueParts<T>;
@@ -126,7 +134,8 @@ export class WorkerLoop<T> {
       const slots = await this.#freeSlots();
       await this.#gate.untilOpen(signal);
       if (signal.aborted) return "done";
-      const claim = () => registered.claimer.claim(slots, signal);
+      const claim = () =>
+        this.#attempts.whileClaiming(() => registered.claimer.claim(slots, signal));
       for (const claimed of await wakeUp.untilClaimed(claim, signal)) {
         await (claimed.isIsolated ? this.#gate.untilIdle(lost) : this.#gate.untilOpen(lost));
         if (!lost.aborted) this.#start(claimed, registered);
@@ -156,7 +165,11 @@ export class WorkerLoop<T> {
     const { registration, completions } = registered;
     using attempt = this.#attempts.open();
     this.#running += 1;
-    const completion = { ...claimed, ...(await this.#attempt(claimed, registered, attempt)) };
+    // A close cannot wait for a job at the isolation gate, which may be waiting for its caller.
+    const attempted = this.#attempts.isClosed
+      ? handedBack(claimed)
+      : await this.#attempt(claimed, registered, attempt);
+    const completion = { ...claimed, ...attempted };
     this.#running -= 1;
     this.#onSlotFree();
     // Once the registration is lost, the sweeper ends the attempt.
