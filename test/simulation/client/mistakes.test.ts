@@ -2,7 +2,7 @@
 // @module-tag needs/cpu
 
 /** Common mistakes cause a warning that names the cause, and do not end the process. */
-import type { Client } from "@conclave/client";
+import { type Client, ConclaveError } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { of, Subject } from "rxjs";
 import { afterEach, expect, test, vi } from "vitest";
@@ -82,4 +82,28 @@ test("the warning about a failed callback names its shard", async () => {
   expect(await warningsOf(program)).toEqual([
     'the shard "acme" of "tenants" failed and will be retried: broken',
   ]);
+});
+
+test("the warning about a shard that fails after it was stopped announces no retry", async () => {
+  const program = (client: Client) =>
+    client.shards("tenants", { ids: ["acme"] }).run(async (shard) => {
+      await shard.until();
+      throw new Error("broken");
+    });
+  expect(await warningsOf(program)).toEqual([
+    'the shard "acme" of "tenants" failed after it was told to stop: broken',
+  ]);
+});
+
+test.each([
+  { failures: 1, warnings: [] },
+  { failures: 9, warnings: ['leading "billing" failed and will be retried: too slow'] },
+])("a leader whose callback times out $failures times warns if it repeats", async (row) => {
+  let terms = 0;
+  const program = (client: Client) =>
+    client.election("billing").lead(async (term) => {
+      if (++terms <= row.failures) throw new ConclaveError("TIMEOUT", "unknown", "too slow");
+      await term.until();
+    });
+  expect(await warningsOf(program)).toEqual(row.warnings);
 });

@@ -25,10 +25,14 @@ export class ErrorReporter {
     this.#onError = onError;
   }
 
-  /** @param subject names the part of the work that has failed. Default: all of it */
-  report(error: unknown, subject: string = this.#subject): void {
+  /**
+   * @param subject names the part of the work that has failed. Default: all of it
+   * @param isStopped whether that part had been told to stop, and so is not retried
+   */
+  report(error: unknown, subject: string = this.#subject, isStopped = false): void {
     const onError = this.#onError;
-    if (onError === undefined) this.#warn(`${subject} failed and will be retried`, error);
+    const event = isStopped ? "failed after it was told to stop" : "failed and will be retried";
+    if (onError === undefined) this.#warn(`${subject} ${event}`, error);
     else
       (async () => onError(error))().catch((thrown) =>
         this.#warn(`${subject} failed in onError`, thrown),

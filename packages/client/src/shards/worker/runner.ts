@@ -18,7 +18,8 @@ const EARLY_RESTART_MS = 1_000;
 
 interface RunnerOptions extends Pick<ResolvedRunOptions, "graceMs" | "retries"> {
   readonly body: ShardBody;
-  report(error: unknown, id: string): void;
+  /** @param isStopped whether the shard's signal had aborted, so that it does not restart here */
+  report(error: unknown, id: string, isStopped: boolean): void;
 }
 
 /**
@@ -189,7 +190,7 @@ export class ShardRunner implements AsyncDisposable {
     this.#restartAfter(id, delayMs);
     if (!counts) return;
     if (this.#failures.isExhausted(id, this.size)) this.#markFailing(id, error, ranMs);
-    this.#options.report(error, id);
+    this.#options.report(error, id, false);
   }
 
   /** The shard counts as failing until its body ends, because it cannot be started here. */
@@ -201,7 +202,7 @@ export class ShardRunner implements AsyncDisposable {
     shard.end("deleted", error);
     this.#failures.keep(id);
     this.#markFailing(id, error, 0);
-    this.#options.report(error, id);
+    this.#options.report(error, id, true);
 
     this.#reportAfterStop(id, await ended);
     this.#bodies.move(id, READY);
@@ -213,7 +214,7 @@ export class ShardRunner implements AsyncDisposable {
   #reportAfterStop(id: string, end: CallbackEnd<unknown>): void {
     if (end.kind === "returned") return;
     const isFencedOff = causesOf(end.error).some(isStaleFence);
-    if (end.kind === "threw" || isFencedOff) this.#options.report(end.error, id);
+    if (end.kind === "threw" || isFencedOff) this.#options.report(end.error, id, true);
   }
 
   #markFailing(id: string, error: unknown, ranMs: number): void {

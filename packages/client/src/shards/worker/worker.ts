@@ -29,10 +29,10 @@ export async function runWorker(
   const name = options.name ?? drawNonce(context.runtime.prng);
   const subject = `work on the shards ${JSON.stringify(keys.name)}`;
   const warnings = new ErrorReporter(subject, WARNING_CODE);
-  const report = (error: unknown, id: string | null = null) => {
+  const report = (error: unknown, id: string | null = null, isStopped = false) => {
     const part =
       id === null ? subject : `the shard ${JSON.stringify(id)} of ${JSON.stringify(keys.name)}`;
-    if (onError === undefined) warnings.report(error, part);
+    if (onError === undefined) warnings.report(error, part, isStopped);
     else new ErrorReporter(part, WARNING_CODE, () => onError(error, id)).report(error);
   };
   using stop = new JointSignal(
