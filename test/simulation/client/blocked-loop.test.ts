@@ -102,6 +102,51 @@ test("a session replaces a lease that a block has used up before it opened, and 
   });
 });
 
+test.each([
+  { fromMs: 100, forMs: 7_000, isCutOff: false, reason: "stalled" },
+  { fromMs: 100, forMs: 8_000, isCutOff: false, reason: "stalled" },
+  { fromMs: 100, forMs: 60_000, isCutOff: false, reason: "stalled" },
+  // It ends in time to send a renewal, but not to read the response.
+  { fromMs: 3_000, forMs: 3_950, isCutOff: false, reason: "stalled" },
+  // It begins while a renewal is in flight.
+  { fromMs: 3_330, forMs: 8_000, isCutOff: false, reason: "stalled" },
+  { fromMs: 100, forMs: 0, isCutOff: true, reason: "expired" },
+  { fromMs: 3_000, forMs: 2_500, isCutOff: true, reason: "expired" },
+  { fromMs: 4_000, forMs: 4_000, isCutOff: true, reason: "expired" },
+  { fromMs: 6_000, forMs: 60_000, isCutOff: true, reason: "expired" },
+])("a block from $fromMs ms for $forMs ms, cut off: $isCutOff, gives $reason", async (row) => {
+  await simulate(ONE_MEMBER, async (sim) => {
+    const client = distantClient(sim);
+    await client.kv.get("a");
+    const session = client.session.fork({ ttl: "10s" });
+    await session.open();
+    if (row.isCutOff) sim.delay(client, "5m");
+    await sim.sleep(Math.max(0, row.fromMs - (7_000 - session.remaining()) + 20));
+    if (row.forMs > 0) await sim.pause(client, row.forMs);
+    await sim.sleep("10s");
+    expect(session.signal.reason).toMatchObject({ reason: row.reason });
+    sim.delay(client, 0);
+  });
+});
+
+test.each([300, 1_400, 2_000])(
+  "a process that is busy in slices of %i ms keeps its session, until an outage expires it",
+  async (sliceMs) => {
+    await simulate({ ...ONE_MEMBER, networkDelay: 1 }, async (sim) => {
+      const [healthy, cutOff] = [sim.client(), sim.client()];
+      const sessions = [healthy, cutOff].map(({ session }) => session.fork({ ttl: "10s" }));
+      await Promise.all(sessions.map((session) => session.open()));
+      sim.delay(cutOff, "5m");
+      for (let busyMs = 0; busyMs < 12_000; busyMs += sliceMs) {
+        await Promise.all([sim.pause(healthy, sliceMs), sim.pause(cutOff, sliceMs)]);
+        await sim.sleep(30);
+      }
+      expect(sessions.map(({ signal }) => signal.reason?.reason)).toEqual([undefined, "expired"]);
+      sim.delay(cutOff, 0);
+    });
+  },
+);
+
 test("a block does not fail a health check, but a check that hangs still fails", async () => {
   await simulate(ONE_MEMBER, async (sim) => {
     const client = distantClient(sim);

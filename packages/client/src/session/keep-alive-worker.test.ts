@@ -14,7 +14,12 @@ function kept() {
   const told: string[] = [];
   const requests: WorkerRequest[] = [];
   const startedHere: LeaseToKeep[] = [];
-  const here: KeepAlive = { takeUpdate: () => null, renewNow: () => {}, stop: () => {} };
+  const here: KeepAlive = {
+    takeUpdate: () => null,
+    stalledAfterMs: () => 0,
+    renewNow: () => {},
+    stop: () => {},
+  };
   const state = { silentForMs: 0, isHealthy: true };
   const keepAlive = new WorkerKeepAlive(
     LEASE,
@@ -54,6 +59,14 @@ function kept() {
 test("the worker receives the lease with times of the shared clock", () => {
   const { first } = kept();
   expect(first).toMatchObject({ lease: { ...LEASE, sentAtMs: 600 }, stallLimitMs: 5_000 });
+});
+
+test("the time after which a loss is a stall comes from the worker, on the session's clock", () => {
+  const { keepAlive, worker } = kept();
+  worker.stalledAfterMs = 4_000;
+  expect(keepAlive.stalledAfterMs()).toBe(4_400);
+  worker.stalledAfterMs = Number.POSITIVE_INFINITY;
+  expect(keepAlive.stalledAfterMs()).toBeGreaterThan(1e15);
 });
 
 test("a renewal is read once from shared memory, and converted to the session's clock", () => {

@@ -4,6 +4,7 @@ import { ConclaveError } from "../errors/errors.ts";
 import { warn } from "../errors/warn.ts";
 import type { ClusterMark } from "../transport/restore-detector.ts";
 import type { TokenRefresher } from "../transport/tokens.ts";
+import { defaultCasUnless, usesDefaultCas } from "./default-cas.ts";
 import type {
   KeepAlive,
   KeepAliveListener,
@@ -60,6 +61,7 @@ export class WorkerKeepAlive implements KeepAlive {
     const { stallLimitMs, aheadMs, post } = this.#link;
     this.#shared.withhold(!this.#link.renewWhile());
     const lease = { ...this.#lease, sentAtMs: this.#lease.sentAtMs - aheadMs };
+    this.#shared.stalledAfterMs = lease.sentAtMs + lease.ttlMs; // Until the worker has the lease.
     post({ kind: "keep", lease, cells: this.#shared.buffer, stallLimitMs });
   }
 
@@ -73,6 +75,10 @@ export class WorkerKeepAlive implements KeepAlive {
     const sentAtMs = renewal.sentAtMs + this.#link.aheadMs;
     this.#proven = { sentAtMs, ttlMs: renewal.ttlMs };
     return { ...renewal, sentAtMs };
+  }
+
+  stalledAfterMs(): number {
+    return this.#substitute?.stalledAfterMs() ?? this.#shared.stalledAfterMs + this.#link.aheadMs;
   }
 
   renewNow(): void {
@@ -140,6 +146,9 @@ export class KeepAliveWorker {
   #hasStarted = false;
   #isDown = false;
   readonly #tokens: TokenRefresher | undefined;
+  readonly #usesDefaultCas: boolean;
+  /** The default CAs that the worker was last told to trust. */
+  #sentCas: readonly string[] | null = null;
 
   /**
    * Starts the thread. Leases can be kept at once: it reads the requests when it has started, even
@@ -149,6 +158,7 @@ export class KeepAliveWorker {
    * @throws if there are no threads
    */
   constructor(clock: Clock, { endpoints, tls, tokens }: WorkerConnection, isBackup = false) {
+    this.#usesDefaultCas = usesDefaultCas({ endpoints, tls });
     const token = tokens?.token ?? "";
     const workerData: WorkerStart = { endpoints, tls, token, heartbeat: this.#heartbeat.buffer };
     // The process's flags may preload modules that this thread does not need, or cannot load.
@@ -190,6 +200,7 @@ export class KeepAliveWorker {
     cluster: ClusterMark,
   ): KeepAlive {
     this.#post({ kind: "cluster", cluster });
+    this.#sendCas();
     const aheadMs = this.#clock.nowMs() - sharedNowMs();
     const kept = new WorkerKeepAlive(lease, listener, {
       stallLimitMs,
@@ -221,12 +232,21 @@ export class KeepAliveWorker {
     if (!this.#isDown) this.#worker.postMessage(request);
   }
 
+  /** A program can replace its default CAs at any time, and no event reports that. */
+  #sendCas(): void {
+    const certificates = this.#usesDefaultCas ? defaultCasUnless(this.#sentCas) : null;
+    if (certificates === null) return;
+    this.#sentCas = certificates;
+    this.#post({ kind: "trust", certificates });
+  }
+
   /** Checks for a stall first, so that a late heartbeat cannot hide one. */
   #beat(): void {
     this.#nextBeat?.cancel();
     for (const kept of this.#kept.values()) kept.onBeat();
     this.#lastBeatMs = this.#clock.nowMs();
     this.#heartbeat.beat(sharedNowMs());
+    this.#sendCas();
     this.#nextBeat = this.#clock.setTimer(BEAT_EVERY_MS, () => this.#beat());
   }
 

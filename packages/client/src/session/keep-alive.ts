@@ -44,6 +44,11 @@ export interface KeepAlive {
    * Returns `"stalled"` if this thread exceeded the stall limit, in which case the lease is no longer renewed.
    */
   takeUpdate(): Renewal | "stalled" | null;
+  /**
+   * A lease that is found to have run out after this time did so because the renewing thread was
+   * blocked. Before it, the renewals had their chance and were not answered. Monotonic ms.
+   */
+  stalledAfterMs(): number;
   /** Renews immediately, unless a renewal is in flight. */
   renewNow(): void;
   /** Only for a worker: starts or stops renewing another lease after each renewal of this one. */

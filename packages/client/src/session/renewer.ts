@@ -32,6 +32,8 @@ const REOPEN = { minMs: 20, marginPart: 1 / 12 } as const;
  * Doing so earlier saves no session, and a fleet would slow down the member that it waits for.
  */
 const URGENT_TTL_PART = 0.2;
+/** An attempt that is late by this fraction of the time for a renewal shows a blocked thread. */
+const STALL_PART = 1 / 4;
 
 /**
  * Keeps one lease alive. A renewal is repeated until it is answered: on the same stream at first, and on a new one once it is late, which
@@ -55,6 +57,12 @@ export class Renewer implements KeepAlive {
   #roundBeganMs: number | null = null;
   #urgentFromMs = 0;
   #update: Renewal | null = null;
+  /** Until when the last acknowledged renewal is valid. Monotonic ms. */
+  #deadlineMs = 0;
+  #toleratedMs = 0;
+  #stalledAfterMs = 0;
+  /** Notices that the first attempt of a round is unanswered. */
+  #probe: Timer | null = null;
 
   /** `mayRenew` is called before each renewal. While it returns false, the renewal counts as late and is retried. */
   constructor(
@@ -72,6 +80,8 @@ export class Renewer implements KeepAlive {
     const reopenMaxMs = Math.max(REOPEN.minMs, lease.marginMs * REOPEN.marginPart);
     this.#backoff = new Backoff(prng, REOPEN.minMs, reopenMaxMs);
     this.#scheduleAfter(lease);
+    // A slow grant is no stall.
+    this.#stalledAfterMs = Math.max(this.#stalledAfterMs, clock.nowMs() + this.#toleratedMs);
     // An open stream outlives its token, so a password change before the first renewal does not cost the session its locks.
     if (transport.isSignedIn) this.#openStream();
   }
@@ -82,6 +92,10 @@ export class Renewer implements KeepAlive {
     return update;
   }
 
+  stalledAfterMs(): number {
+    return this.#stalledAfterMs;
+  }
+
   renewNow(): void {
     if (this.#timer !== null && this.#roundBeganMs === null) this.#attempt();
   }
@@ -89,6 +103,7 @@ export class Renewer implements KeepAlive {
   stop(): void {
     this.#timer?.cancel();
     this.#timer = null;
+    this.#probe?.cancel();
     for (const stream of this.#streams.splice(0)) stream.close();
   }
 
@@ -120,8 +135,13 @@ export class Renewer implements KeepAlive {
   #scheduleAfter({ sentAtMs, ttlMs }: Pick<Renewal, "sentAtMs" | "ttlMs">): void {
     this.#roundBeganMs = this.#failedEndpoint = null;
     this.#backoff.reset();
+    this.#probe?.cancel();
     this.#urgentFromMs = sentAtMs + ttlMs * (1 - URGENT_TTL_PART) - this.#lease.marginMs;
-    this.#attemptAfter(sentAtMs + ttlMs * RENEW_AFTER_TTL_PART - this.#clock.nowMs(), this.#clock);
+    const dueMs = sentAtMs + ttlMs * RENEW_AFTER_TTL_PART;
+    this.#deadlineMs = sentAtMs + ttlMs - this.#lease.marginMs;
+    this.#toleratedMs = (this.#deadlineMs - dueMs) * STALL_PART;
+    this.#stalledAfterMs = dueMs + this.#toleratedMs;
+    this.#attemptAfter(dueMs - this.#clock.nowMs(), this.#clock);
   }
 
   #attemptAfter(delayMs: number, clock: Clock): void {
@@ -132,6 +152,7 @@ export class Renewer implements KeepAlive {
   #attempt(): void {
     const nowMs = this.#clock.nowMs();
     const lateAfterMs = this.#lease.marginMs * LATE_AFTER_MARGIN_PART;
+    const isRepeated = this.#roundBeganMs !== null;
     this.#roundBeganMs ??= nowMs;
     const untilLateMs = this.#roundBeganMs + lateAfterMs - nowMs;
     const isLate = untilLateMs < 1; // A timer can be that early.
@@ -140,11 +161,39 @@ export class Renewer implements KeepAlive {
     const repeatMs = isFleet ? lateAfterMs : this.#lease.marginMs * REPEAT_MARGIN_PART;
     const delayMs = isLate ? repeatMs : Math.min(repeatMs, untilLateMs);
     this.#attemptAfter(delayMs, lenientClock(this.#clock));
+    if (isRepeated) this.#onUnanswered(nowMs, isLate);
+    else this.#onFirstAttempt(nowMs, delayMs);
     if (this.#mayRenew() && this.#timer !== null) {
       const last = this.#streams.at(-1);
       (last === undefined || (isLate && !last.isIdle) ? this.#openStream() : last).renew(nowMs);
     }
     if (isLate) this.#listener.onLate();
+  }
+
+  /**
+   * A busy thread defers the next attempt, perhaps past the deadline. The probe needs only one more
+   * turn of the event loop, in which a response would be read.
+   */
+  #onFirstAttempt(nowMs: number, delayMs: number): void {
+    if (nowMs <= this.#stalledAfterMs) {
+      this.#stalledAfterMs = Math.min(nowMs + delayMs, this.#deadlineMs) + this.#toleratedMs;
+    }
+    this.#probe = this.#clock.setTimer(delayMs, () => {
+      this.#probe = this.#clock.setTimer(1, () => this.#onUnanswered(this.#clock.nowMs(), false));
+    });
+  }
+
+  /**
+   * This thread has looked for a response in time, and found none. If the renewal is not late yet,
+   * the cluster may only be slow, so a block that lasts until the lease expires is still the cause.
+   */
+  #onUnanswered(nowMs: number, isLate: boolean): void {
+    if (nowMs >= this.#deadlineMs) return;
+    const expiryMs = this.#deadlineMs + this.#lease.marginMs;
+    this.#stalledAfterMs = Math.max(
+      this.#stalledAfterMs,
+      isLate ? Number.POSITIVE_INFINITY : expiryMs,
+    );
   }
 
   #openStream(): KeepAliveStream {

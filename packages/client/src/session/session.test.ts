@@ -210,6 +210,28 @@ test("after a pause the session is lost according to the clock, before any timer
   expect(lossOf(session)).toBe("stalled");
 });
 
+test("a block that ends between the deadline and the expiry is reported as stalled", async () => {
+  const { clock, session } = await openSession();
+  clock.stopFor(5_999);
+  expect(session.state).toBe("held");
+  clock.stopFor(1);
+  expect([session.state, lossOf(session)]).toEqual(["lost", "stalled"]);
+});
+
+test("a lease that the server no longer has after a block is reported as stalled", async () => {
+  const { clock, caller, session, leaseId } = await openSession();
+  clock.advance(3_000);
+  clock.stopFor(20_000);
+  caller.lastStream.push(Lease.LeaseKeepAlive, { ID: leaseId, TTL: 0 });
+  expect(lossOf(session)).toBe("stalled");
+});
+
+test("a margin that leaves no time to repeat a renewal does not turn an outage into a stall", async () => {
+  const { clock, session } = await openSession({ margin: "5900ms" });
+  clock.advance(3_100);
+  expect(lossOf(session)).toBe("expired");
+});
+
 // Failure mode 1: a busy loop never lets the timer run.
 test("a signal is aborted when read after a pause, even if it was obtained before the pause", async () => {
   const parts = await openSession();

@@ -47,8 +47,7 @@ type Phase =
       doubted: boolean;
       /** The error of the last renewal, or null if it was acknowledged. */
       failure: ConclaveError | null;
-      /** When the deadline timer is due; it may lag behind a deadline that renewals moved. */
-      timerDueMs: number;
+      /** Due at the deadline, or at an earlier one that renewals have moved. */
       timer: Timer;
       readonly stopGuarding: () => void;
     }
@@ -315,12 +314,14 @@ export class Session implements AsyncDisposable {
       throw this.#phase.error;
     }
     const validMs = granted[0] - this.#options.marginMs;
-    if (!isRepeated && transport.activeClock.blockedMs - blockedMs > validMs / 2) {
+    const wasBlocked = transport.activeClock.blockedMs - blockedMs > validMs / 2;
+    if (wasBlocked && !isRepeated) {
       // A block has used up much of the lease, and nothing depends on it yet.
       void revokeLease(transport, leaseId);
       return await this.#grant(true);
     }
     this.#goLive(leaseId, sentAtMs, ...granted);
+    if (wasBlocked && clock.nowMs() >= sentAtMs + validMs) this.#lose("stalled");
     if (this.#options.fastFailover) {
       this.#binding = this.#parts.bindings.bind({ lease: leaseId }, this.internalSignal);
       await this.#binding.settled();
@@ -332,8 +333,7 @@ export class Session implements AsyncDisposable {
   #goLive(leaseId: bigint, sentAtMs: number, ttlMs: number, start: StartKeepAlive): void {
     const { marginMs } = this.#options;
     const validity = new Validity(sentAtMs, ttlMs, marginMs);
-    const timerDueMs = validity.deadlineMs;
-    const timer = this.#timerFor(timerDueMs);
+    const timer = this.#timerFor(validity.deadlineMs);
     const keepAlive = start(
       { leaseId, sentAtMs, ttlMs, marginMs },
       {
@@ -354,7 +354,6 @@ export class Session implements AsyncDisposable {
       keepAlive,
       doubted: false,
       failure: null,
-      timerDueMs,
       timer,
       stopGuarding,
     };
@@ -377,8 +376,9 @@ export class Session implements AsyncDisposable {
   onLeaseNotFound(): void {
     const phase = this.#phase;
     if (phase.kind !== "live") return;
-    const mayHaveExpired = this.#parts.runtime.clock.nowMs() >= phase.validity.earliestExpiryMs;
-    this.#lose(mayHaveExpired ? "expired" : "revoked");
+    const nowMs = this.#parts.runtime.clock.nowMs();
+    const mayHaveExpired = nowMs >= phase.validity.earliestExpiryMs;
+    this.#lose(mayHaveExpired ? reasonOfExpiry(phase.keepAlive, nowMs) : "revoked");
   }
 
   /** Lets the lease expire, because a released key on it cannot be deleted. Other holders get the margin to stop. @internal */
@@ -409,8 +409,7 @@ export class Session implements AsyncDisposable {
     this.#loseIfOverdue();
     const phase = this.#phase;
     if (phase.kind !== "live") return;
-    phase.timerDueMs = phase.validity.deadlineMs;
-    phase.timer = this.#timerFor(phase.timerDueMs);
+    phase.timer = this.#timerFor(phase.validity.deadlineMs);
   }
 
   /**
@@ -433,8 +432,7 @@ export class Session implements AsyncDisposable {
     }
     const nowMs = this.#parts.runtime.clock.nowMs();
     if (phase.validity.isProvenAt(nowMs)) return;
-    const timerLatenessMs = nowMs - phase.timerDueMs;
-    this.#lose(timerLatenessMs > this.#options.marginMs ? "stalled" : "expired");
+    this.#lose(reasonOfExpiry(phase.keepAlive, nowMs));
   }
 
   /** Returns the time of the next check: the deadline, or earlier to notice that a worker considers this thread stalled. */
@@ -465,6 +463,10 @@ export class Session implements AsyncDisposable {
     this.#lost.abort(() => error);
     this.#renewalTimes.wake();
   }
+}
+
+function reasonOfExpiry(keepAlive: KeepAlive, nowMs: number): LossReason {
+  return nowMs > keepAlive.stalledAfterMs() ? "stalled" : "expired";
 }
 
 printed(Session.prototype, (session) => ({

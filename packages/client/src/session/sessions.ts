@@ -4,6 +4,7 @@ import { ConclaveError, type LossReason } from "../errors/errors.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { closedError, type Transport } from "../transport/transport.ts";
 import { backedUp, NO_KEEP_ALIVE } from "./backed-up.ts";
+import { BackupCheck } from "./backup-check.ts";
 import { Bindings } from "./bindings.ts";
 import type { StartKeepAlive } from "./keep-alive.ts";
 import { KeepAliveWorker } from "./keep-alive-worker.ts";
@@ -22,6 +23,7 @@ class KeepAlives {
   #worker: Promise<KeepAliveWorker> | null = null;
   /** A second worker, for sessions that the main thread renews too. */
   #backup: KeepAliveWorker | null = null;
+  readonly #backupCheck = new BackupCheck();
   /** Its start is not repeated if it fails. */
   #hasBackupFailed = false;
   #isClosed = false;
@@ -44,7 +46,7 @@ class KeepAlives {
         worker.keep(lease, listener, options, substitute, this.#transport.restores.mark);
     const backup = options.hasBackup ? this.#backupWorker() : null;
     const startBackup = backup && startIn(backup, () => NO_KEEP_ALIVE);
-    if (startBackup !== null) return backedUp(startHere, startBackup);
+    if (startBackup !== null) return backedUp(startHere, startBackup, this.#backupCheck);
     if (options.keepalive === "main") return startHere;
     return startIn(await this.#startedWorker(), startHere);
   }

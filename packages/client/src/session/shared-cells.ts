@@ -30,12 +30,13 @@ export class Heartbeat {
 
 const EXPIRES_AT_US = 0;
 const TTL_MS = 1;
-/** Indexes of the 32-bit cells, which follow the two 64-bit cells. */
-const RENEWALS = 4;
-const IS_STALLED = 5;
-const IS_WITHHELD = 6;
-const TOOK_MS = 7;
-const BYTES = 32;
+const STALLED_AFTER_MS = 2;
+/** Indexes of the 32-bit cells, which follow the three 64-bit cells. */
+const RENEWALS = 6;
+const IS_STALLED = 7;
+const IS_WITHHELD = 8;
+const TOOK_MS = 9;
+const BYTES = 40;
 
 /**
  * The state of one lease in shared memory. The main thread sees renewals without waiting for its event loop, so code that
@@ -48,7 +49,7 @@ export class SharedLease {
 
   constructor(buffer = new SharedArrayBuffer(BYTES)) {
     this.buffer = buffer;
-    this.#times = new BigInt64Array(buffer, 0, 2);
+    this.#times = new BigInt64Array(buffer, 0, 3);
     this.#cells = new Int32Array(buffer);
   }
 
@@ -73,6 +74,16 @@ export class SharedLease {
     const ttlMs = Number(Atomics.load(this.#times, TTL_MS));
     const expiresAtMs = Number(Atomics.load(this.#times, EXPIRES_AT_US)) / US_PER_MS;
     return { sentAtMs: expiresAtMs - ttlMs, ttlMs, tookMs: Atomics.load(this.#cells, TOOK_MS) };
+  }
+
+  /** The worker's `KeepAlive.stalledAfterMs`, in shared time. */
+  get stalledAfterMs(): number {
+    return Number(Atomics.load(this.#times, STALLED_AFTER_MS));
+  }
+
+  set stalledAfterMs(timeMs: number) {
+    const cell = BigInt(Math.ceil(Math.min(timeMs, Number.MAX_SAFE_INTEGER)));
+    Atomics.store(this.#times, STALLED_AFTER_MS, cell);
   }
 
   /** Whether the worker has seen the main thread exceed the stall limit. Never reset. */
@@ -126,6 +137,7 @@ export type WorkerRequest =
       readonly companionId: bigint;
       readonly isRenewed: boolean;
     }
+  | { readonly kind: "trust"; readonly certificates: readonly string[] }
   | { readonly kind: "token"; readonly token: string }
   | { readonly kind: "drop"; readonly leaseId: bigint }
   | { readonly kind: "close" };

@@ -6,6 +6,7 @@ import { systemRuntime } from "../runtime/runtime.ts";
 import { AuthCaller } from "../transport/auth-caller.ts";
 import { openChannel } from "../transport/h2.ts";
 import { Transport } from "../transport/transport.ts";
+import { adoptDefaultCas } from "./default-cas.ts";
 import type { LeaseToKeep } from "./keep-alive.ts";
 import { Renewer } from "./renewer.ts";
 import type { WorkerReport, WorkerRequest, WorkerStart } from "./shared-cells.ts";
@@ -37,7 +38,8 @@ function report(message: WorkerReport): void {
 
 function keep(lease: LeaseToKeep, shared: SharedLease, stallLimitMs: number): void {
   const { leaseId } = lease;
-  const mayRenew = () => {
+  const mayRenew = (): boolean => {
+    shared.stalledAfterMs = renewer.stalledAfterMs();
     if (clock.nowMs() - heartbeat.lastMs > stallLimitMs) shared.stall();
     return !shared.isStalled && !shared.isWithheld;
   };
@@ -45,13 +47,15 @@ function keep(lease: LeaseToKeep, shared: SharedLease, stallLimitMs: number): vo
     onUpdate: () => {
       const renewal = renewer.takeUpdate();
       if (renewal !== null) shared.onRenewed(renewal);
+      shared.stalledAfterMs = renewer.stalledAfterMs();
     },
     onLate: () => report({ kind: "late", leaseId, afterRenewals: shared.renewals }),
     onFailed: ({ code, message }: ConclaveError) =>
       report({ kind: "failed", leaseId, code, message }),
     onGone: () => report({ kind: "gone", leaseId }),
   };
-  const renewer = new Renewer(transport, runtime, lease, listener, mayRenew);
+  const renewer: Renewer = new Renewer(transport, runtime, lease, listener, mayRenew);
+  shared.stalledAfterMs = renewer.stalledAfterMs();
   renewers.set(leaseId, renewer);
 }
 
@@ -84,6 +88,8 @@ port.on("message", (message: WorkerRequest) => {
       return renewers.get(message.leaseId)?.renewNow();
     case "companion":
       return setCompanion(message.leaseId, message.companionId, message.isRenewed);
+    case "trust":
+      return adoptDefaultCas(message.certificates);
     case "token":
       tokens.token = message.token;
       return caller.reopenStreams();

@@ -1,0 +1,30 @@
+/**
+ * The CAs that apply without the option `ca`. Node.js keeps them for each thread, and a worker
+ * inherits neither `tls.setDefaultCACertificates()` nor, in Node 26, `--use-system-ca`.
+ */
+import tls from "node:tls";
+import { isDeepStrictEqual } from "node:util";
+import { parseTarget } from "@conclave/rpc";
+import type { WorkerConnection } from "./shared-cells.ts";
+
+/** Before Node 22.19 and 24.5, all threads have the same CAs, and the setter is missing. */
+const store = tls as {
+  getCACertificates?(): readonly string[];
+  setDefaultCACertificates?(certificates: readonly string[]): void;
+};
+
+export function usesDefaultCas({ endpoints, tls: options }: WorkerConnection): boolean {
+  if (options !== undefined) return options.ca === undefined && options.caFile === undefined;
+  return endpoints.some((endpoint) => parseTarget(endpoint).tls);
+}
+
+/** This thread's CAs; null if they equal `known`, or cannot differ. Node.js caches the list. */
+export function defaultCasUnless(known: readonly string[] | null): readonly string[] | null {
+  const current = store.setDefaultCACertificates && store.getCACertificates?.();
+  return current === undefined || isDeepStrictEqual(current, known) ? null : current;
+}
+
+/** Leaves an equal list alone: with `--use-openssl-ca`, it omits the CAs of OpenSSL's own store. */
+export function adoptDefaultCas(certificates: readonly string[]): void {
+  if (defaultCasUnless(certificates) !== null) store.setDefaultCACertificates?.(certificates);
+}

@@ -1,0 +1,76 @@
+// @module-tag tls
+// @module-tag leases
+// @module-tag needs/processes
+
+import { fileURLToPath } from "node:url";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { type RunningServer, startServer } from "../../../packages/server/src/lifecycle/server.ts";
+import { IN_MEMORY } from "../../../packages/server/src/testing/running-member.ts";
+import { CertificateAuthority } from "../../support/certificates.ts";
+import { RunningCommand } from "../../support/run-command.ts";
+import { sourceProgram } from "../../support/source-program.ts";
+import { missingOf, node26, openssl } from "../../support/tools.ts";
+
+vi.setConfig({ testTimeout: 60_000 });
+
+const missing = missingOf([node26, openssl]);
+
+describe.skipIf(missing !== "")(`the keep-alive worker${missing}`, () => {
+  let program: Awaited<ReturnType<typeof sourceProgram>>;
+  let authority: CertificateAuthority;
+  let server: RunningServer;
+
+  beforeAll(async () => {
+    const source = new URL("worker-trust-program.ts", import.meta.url);
+    program = await sourceProgram(fileURLToPath(source));
+    authority = await CertificateAuthority.create();
+    const pair = await authority.issue("localhost", "127.0.0.1");
+    server = await startServer({
+      ...IN_MEMORY,
+      listenClientUrls: ["https://127.0.0.1:0"],
+      ...pair,
+    });
+  }, 60_000);
+  afterAll(async () => {
+    await server.close();
+    await Promise.all([program, authority].map((each) => each[Symbol.asyncDispose]()));
+  });
+
+  async function run(use: string, trust: string) {
+    const ca = authority.ca.certFile;
+    const flags = trust.startsWith("--") ? [trust] : [];
+    const env = {
+      ...(flags.length > 0 && { SSL_CERT_FILE: ca }),
+      ...(trust === "withdrawn" && { NODE_EXTRA_CA_CERTS: ca }),
+    };
+    const args = [...flags, program.file, server.clientUrls[0]!, use, trust, ca];
+    await using command = new RunningCommand(node26.path, args, { env });
+    const { stdout, stderr } = await command.result(50_000);
+    return { stdout, stderr, warnings: stderr.match(/CONCLAVE_KEEPALIVE_WORKER.*/g) ?? [] };
+  }
+
+  test.for([
+    { use: "worker", trust: "set" },
+    { use: "worker", trust: "--use-system-ca" },
+    { use: "worker", trust: "--use-openssl-ca" },
+    { use: "blocked", trust: "set" },
+    { use: "blocked", trust: "--use-system-ca" },
+  ])("trusts the CAs of its process: $use, $trust", async ({ use, trust }) => {
+    const { stdout, stderr, warnings } = await run(use, trust);
+    expect([stdout, warnings], stderr).toEqual(["kept\n", []]);
+  });
+
+  test("does not trust a CA that its process has withdrawn", async () => {
+    const { stdout, stderr } = await run("worker", "withdrawn");
+    expect([stdout, stderr]).toEqual(["", expect.stringMatching(/was lost: expired.*certificate/)]);
+  });
+
+  test.for(["patched", "withdrawn"])(
+    "of Redlock warns once if it cannot connect: %s",
+    async (trust) => {
+      const { stdout, stderr, warnings } = await run("idle", trust);
+      const warning = expect.stringMatching(/cannot reach the cluster.*certificate/);
+      expect([stdout, warnings], stderr).toEqual(["kept\n", [warning]]);
+    },
+  );
+});
