@@ -2,6 +2,8 @@
 // @module-tag needs/node
 // @module-tag needs/servers
 
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
 import { registerGrpcResolver } from "@conclave/client/grpc-js";
 import {
   type ChannelOptions,
@@ -128,6 +130,44 @@ describeEachServer(
         await eventually(async () => expect(await who()).toBe("b"));
       },
     );
+
+    test.each(["round_robin", "pick_first", null] as const)(
+      "with %s, the first calls of new channels follow the weights",
+      async (balance) => {
+        const client = await clients.connect();
+        registerGrpcResolver(client, { balance });
+        for (const [name, weight] of Object.entries({ a: 1, b: 1, heavy: 6 })) {
+          await client.services.register(
+            "catalog",
+            { addr: await serve(name), weight },
+            { drain: 0 },
+          );
+        }
+        const counts: Record<string, number> = { a: 0, b: 0, heavy: 0 };
+        for (let n = 0; n < 120; n += 1) {
+          // As in a new process, no connection is open yet.
+          counts[await dial("etcd:///catalog", { "grpc.use_local_subchannel_pool": 1 })()]! += 1;
+          stops.pop()!();
+        }
+        // Chance alone fails these once in millions of runs.
+        expect(counts.heavy).toBeGreaterThan(60);
+        expect(Math.min(counts.a!, counts.b!)).toBeGreaterThan(0);
+      },
+      60_000,
+    );
+
+    test("an instance that never completes its connection does not hold up the first call", async () => {
+      const client = await clients.connect();
+      registerGrpcResolver(client);
+      const silent = createServer((socket) => stops.push(() => socket.destroy()));
+      await once(silent.listen(0, "127.0.0.1"), "listening");
+      stops.push(() => silent.close());
+      const { port } = silent.address() as AddressInfo;
+      for (const addr of [`127.0.0.1:${port}`, await serve("a")]) {
+        await client.services.register("catalog", { addr }, { drain: 0 });
+      }
+      expect(await dial("etcd:///catalog")()).toBe("a");
+    });
 
     test("a channel keeps its own retry policy and timeout", async () => {
       const client = await clients.connect();

@@ -21,9 +21,9 @@ const endpoint = (key: string, more: Partial<Endpoint> = {}): Endpoint => ({
   ...more,
 });
 
-function newBalancer(endpoints: readonly Endpoint[], options: UseOptions = {}) {
+function newBalancer(endpoints: readonly Endpoint[], options: UseOptions = {}, seed = 7) {
   const clock = new VirtualClock();
-  const balancer = new Balancer({ clock, prng: seededPrng(7) }, resolveBalancerOptions(options));
+  const balancer = new Balancer({ clock, prng: seededPrng(seed) }, resolveBalancerOptions(options));
   balancer.apply(written(...endpoints));
   return { clock, balancer };
 }
@@ -59,6 +59,44 @@ test("round-robin follows the weights, and spreads out the picks of a heavy endp
     longest = Math.max(longest, inARow);
   }
   expect(longest).toBeLessThan(4);
+});
+
+test.each(balances)(
+  "with %s, each of the first calls of many callers follows the weights",
+  (balance) => {
+    const CALLERS = 4_000;
+    for (const weights of [
+      [1, 1, 1, 1],
+      [6, 2, 1, 1],
+      [0.9, 0.1],
+      [3_000, 1_000],
+    ]) {
+      const endpoints = weights.map((weight, at) => endpoint(`${at}`, { weight }));
+      const total = weights.reduce((sum, weight) => sum + weight);
+      const callers = Array.from(
+        { length: CALLERS },
+        (_, seed) => newBalancer(endpoints, { balance }, seed).balancer,
+      );
+      for (let call = 0; call < 3; call += 1) {
+        const picked = callers.map((balancer) => balancer.pick()!.key);
+        for (const { key, weight } of endpoints) {
+          const share = picked.filter((each) => each === key).length / CALLERS;
+          expect(Math.abs(share - weight / total), `${weights}: ${key}`).toBeLessThan(0.03);
+        }
+      }
+    }
+  },
+);
+
+test("round-robin starts at the same endpoint for the same seed, and then keeps exact shares", () => {
+  const endpoints = [endpoint("a", { weight: 4 }), endpoint("b"), endpoint("c")];
+  for (let seed = 0; seed < 50; seed += 1) {
+    const [one, other] = [0, 1].map(
+      () => newBalancer(endpoints, { balance: "round-robin" }, seed).balancer,
+    );
+    expect(one!.pick()).toBe(other!.pick());
+    expect(shares(one!, 6)).toEqual({ a: 4, b: 1, c: 1 });
+  }
 });
 
 test("random picks by weight", () => {

@@ -19,6 +19,8 @@ const EJECT_MAX_MS = 30_000;
 const LOAD_RATIO_MAX = 2;
 /** For p2c: how many responses make up an endpoint's success rate. */
 const RECENT_RESPONSES = 10;
+/** For round-robin: among how many turns a caller starts. Smaller shares than one in this many are rounded. */
+const STARTING_TURNS = 1_000;
 
 /** This process's statistics of one endpoint. */
 interface EndpointState {
@@ -62,8 +64,8 @@ interface Group {
   readonly members: EndpointState[];
   /** The current weight in smooth weighted round-robin. */
   credit: number;
-  /** The index of the next member in round-robin. */
-  next: number;
+  /** The index of the next member in round-robin. Null before the group's first turn. */
+  next: number | null;
 }
 
 /** A group, and the number of its members that have not been tried. */
@@ -82,6 +84,7 @@ export class Balancer {
   readonly #ejected = new Heap<{ readonly track: EndpointState; readonly untilMs: number }>(
     (a, b) => a.untilMs < b.untilMs,
   );
+  #hasSkippedTurns = false;
 
   constructor(runtime: Runtime, settings: BalancerOptions) {
     this.#runtime = runtime;
@@ -190,7 +193,7 @@ export class Balancer {
       weight,
       members: [],
       credit: 0,
-      next: 0,
+      next: null,
     };
     if (track.group === group) return;
     this.#leaveGroup(track);
@@ -245,19 +248,16 @@ export class Balancer {
     return isEnough ? near : best;
   }
 
-  /** Smooth weighted round-robin: an endpoint of weight 5 among endpoints of weight 1 is not picked five times in a row. */
+  /** Starts at a random turn, so that callers that make only a few calls do not all use the same endpoints. */
   #nextInTurn(choices: readonly Choice[], avoid: ReadonlySet<string>): EndpointState {
-    let totalWeight = 0;
-    let next = choices[0]!.group;
-    for (const { group, count } of choices) {
-      const weight = group.weight * count;
-      group.credit += weight;
-      totalWeight += weight;
-      if (group.credit > next.credit) next = group;
+    const { prng } = this.#runtime;
+    if (choices.length > 1 && !this.#hasSkippedTurns) {
+      this.#hasSkippedTurns = true;
+      for (let left = nextBelow(prng, STARTING_TURNS); left > 0; left -= 1) takeTurn(choices);
     }
-    next.credit -= totalWeight;
-    const track = memberFrom(next, next.next, avoid);
-    next.next = track.at + 1;
+    const group = takeTurn(choices);
+    const track = memberFrom(group, group.next ?? nextBelow(prng, group.members.length), avoid);
+    group.next = track.at + 1;
     return track;
   }
 
@@ -282,6 +282,20 @@ export class Balancer {
     const other = this.#atRandom(others, new Set(avoid).add(one.endpoint.key));
     return isBusier(one, other) ? other : one;
   }
+}
+
+/** Smooth weighted round-robin: an endpoint of weight 5 among endpoints of weight 1 is not picked five times in a row. */
+function takeTurn(choices: readonly Choice[]): Group {
+  let totalWeight = 0;
+  let next = choices[0]!.group;
+  for (const { group, count } of choices) {
+    const weight = group.weight * count;
+    group.credit += weight;
+    totalWeight += weight;
+    if (group.credit > next.credit) next = group;
+  }
+  next.credit -= totalWeight;
+  return next;
 }
 
 /** The highest score among the endpoints of the best rank, excluding `avoid`. */
@@ -350,6 +364,6 @@ function adjustedLoadOf({ inFlight, responses }: EndpointState): number {
 }
 
 /** Among endpoints that all have weight 0, each counts as 1. */
-function weightOf({ weight }: Endpoint): number {
+export function weightOf({ weight }: Endpoint): number {
   return weight > 0 ? weight : 1;
 }

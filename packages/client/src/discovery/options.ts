@@ -150,7 +150,7 @@ export function resolveRegisterOptions(options: Loose<RegisterOptions>): Resolve
 
 /**
  * The load-balancing policy.
- * - `round-robin`: weighted round-robin.
+ * - `round-robin`: weighted round-robin, from a random start.
  * - `random`: weighted random choice.
  * - `p2c` (power of two choices): weighted random choice, but a second choice is used if the first has too many calls in flight.
  */

@@ -1,4 +1,5 @@
 /** A load balancing policy for grpc-js that chooses instances by the same rules as `Service.pick`. */
+import type { Prng, Timer } from "@conclave/base";
 import { type ChannelOptions, connectivityState, experimental, status } from "@grpc/grpc-js";
 import { Balancer } from "../discovery/balancer.ts";
 import type { Endpoint } from "../discovery/endpoint.ts";
@@ -10,7 +11,16 @@ export const POLICY_NAME = "conclave";
 /** What the resolver passes to the policy: grpc-js hands these objects on unchanged. */
 export interface ResolvedInstance extends experimental.Endpoint {
   readonly instance: Endpoint;
+  /** The client's. The resolver of an earlier release in the same process does not pass it. */
+  readonly prng?: Prng;
 }
+
+/**
+ * Once the first connection is ready, calls wait as long again for the others, within these limits.
+ * Otherwise they would all go to the instance that connects fastest, whatever its weight and zone.
+ */
+const START_WAIT_MIN_MS = 10;
+const START_WAIT_MAX_MS = 100;
 
 /** Statuses that count as a failure of the instance. The others are results of the application. */
 const FAILURES: readonly status[] = [status.UNAVAILABLE, status.DEADLINE_EXCEEDED];
@@ -52,6 +62,12 @@ export class Policy implements experimental.LoadBalancer {
   /** The last reason why no call could be made. */
   #problem = "";
   #isUpdating = false;
+  readonly #runtime = systemRuntime();
+  readonly #createdAtMs = this.#runtime.clock.nowMs();
+  /** Whether calls have been let through. Until then, the timer limits their wait. */
+  #hasStarted = false;
+  #startTimer: Timer | null = null;
+  #settings: BalancerOptions | null = null;
 
   constructor(channel: experimental.ChannelControlHelper) {
     this.#channel = channel;
@@ -63,7 +79,7 @@ export class Policy implements experimental.LoadBalancer {
     options: ChannelOptions,
     note: string,
   ): boolean {
-    this.#balancer ??= new Balancer(systemRuntime(), (config as PolicyConfig).settings);
+    this.#settings ??= (config as PolicyConfig).settings;
     this.#isUpdating = true;
     // After an error of the registry, the known instances stay in use.
     if (found.ok) this.#setInstances(found.value as ResolvedInstance[], options);
@@ -74,6 +90,10 @@ export class Policy implements experimental.LoadBalancer {
   }
 
   #setInstances(found: readonly ResolvedInstance[], options: ChannelOptions): void {
+    if (found.length > 0) {
+      const { prng = this.#runtime.prng } = found[0]!;
+      this.#balancer ??= new Balancer({ ...this.#runtime, prng }, this.#settings!);
+    }
     const wanted = new Map(found.map(({ instance }) => [instance.key, instance]));
     for (const [key, { instance, leaf }] of this.#children) {
       if (wanted.get(key)?.addr === instance.addr) continue;
@@ -118,7 +138,7 @@ export class Policy implements experimental.LoadBalancer {
   }
 
   #report(): void {
-    if (this.#ready.size > 0) {
+    if (this.#ready.size > 0 && this.#maybeStart()) {
       this.#channel.updateState(READY, { pick: (call) => this.#pick(call) }, null);
       return;
     }
@@ -129,6 +149,32 @@ export class Policy implements experimental.LoadBalancer {
     }
     const picker = new experimental.UnavailablePicker({ details: this.#problem });
     this.#channel.updateState(TRANSIENT_FAILURE, picker, this.#problem);
+  }
+
+  /** Requires: a connection is ready. @returns whether calls may be made */
+  #maybeStart(): boolean {
+    this.#hasStarted ||= !this.#awaitsConnection();
+    if (this.#hasStarted) this.#startTimer?.cancel();
+    else {
+      const { clock } = this.#runtime;
+      const tookMs = clock.nowMs() - this.#createdAtMs;
+      const waitMs = Math.min(Math.max(tookMs, START_WAIT_MIN_MS), START_WAIT_MAX_MS);
+      this.#startTimer ??= clock.setTimer(waitMs, () => {
+        this.#hasStarted = true;
+        this.#report();
+      });
+    }
+    return this.#hasStarted;
+  }
+
+  /** Whether an instance that would get calls is still connecting. */
+  #awaitsConnection(): boolean {
+    const { zone, zoneMin } = this.#settings!;
+    const all = [...this.#children.values()];
+    const near = all.filter(({ instance }) => zone !== null && instance.zone === zone);
+    const nearReady = near.filter(({ instance }) => this.#ready.has(instance.key)).length;
+    const wanted = nearReady > 0 && nearReady >= zoneMin ? near : all;
+    return wanted.some(({ leaf }) => [IDLE, CONNECTING].includes(leaf.getConnectivityState()));
   }
 
   #pick(call: experimental.PickArgs): experimental.PickResult {
@@ -151,6 +197,7 @@ export class Policy implements experimental.LoadBalancer {
 
   destroy(): void {
     this.#isUpdating = true;
+    this.#startTimer?.cancel();
     this.#setInstances([], {});
   }
 

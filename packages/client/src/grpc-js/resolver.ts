@@ -1,12 +1,14 @@
-import type { Loose } from "@conclave/base";
+import type { Loose, Prng } from "@conclave/base";
 import { type ChannelOptions, experimental, type ServiceConfig, status } from "@grpc/grpc-js";
 import type { Client } from "../client.ts";
+import { weightOf } from "../discovery/balancer.ts";
 import { checkedWhere, type Endpoint, noEndpointError, type Where } from "../discovery/endpoint.ts";
 import {
   type BalancerOptions,
   resolveBalancerOptions,
   type UseOptions,
 } from "../discovery/options.ts";
+import { drawOf, hashOfAddress, scoreOf } from "../discovery/rendezvous.ts";
 import { messageOf } from "../errors/errors.ts";
 import { copiesOfGrpc } from "./grpc-copies.ts";
 import { POLICY_NAME, Policy, PolicyConfig, type ResolvedInstance } from "./policy.ts";
@@ -32,7 +34,7 @@ export interface GrpcResolverOptions {
   /**
    * How a channel spreads its calls. `"round_robin"` follows the rules of `Service.pick`: it respects weights and
    * `prefer`, and avoids an instance after a call ends with UNAVAILABLE or DEADLINE_EXCEEDED. `"pick_first"` stays with one
-   * instance. Null leaves the choice to the channel's `grpc.service_config`. Default: the policy in that configuration, or
+   * random instance. Null leaves the choice to the channel's `grpc.service_config`. Default: the policy in that configuration, or
    * else `"round_robin"`. The channel's retry policies and timeouts always apply.
    */
   readonly balance?: "round_robin" | "pick_first" | null;
@@ -60,6 +62,15 @@ function callable(found: ResolvedInstance[]): ResolvedInstance[] {
   return found;
 }
 
+/** A random order by weight, which stays the same for the same `seed`. The policies of grpc-js prefer the first address. */
+function shuffled(found: readonly ResolvedInstance[], seed: number): ResolvedInstance[] {
+  const scored = found.map((each) => {
+    const draw = drawOf(seed, hashOfAddress(each.instance.addr));
+    return { each, score: scoreOf(draw, weightOf(each.instance)) };
+  });
+  return scored.sort((a, b) => b.score - a.score).map(({ each }) => each);
+}
+
 /** A resolver's configuration replaces the channel's, so it has to repeat it. grpc-js has validated the JSON. */
 function channelConfigOf({ "grpc.service_config": json }: ChannelOptions): ServiceConfig {
   const config: Partial<ServiceConfig> = JSON.parse(json || "{}");
@@ -71,12 +82,12 @@ function channelConfigOf({ "grpc.service_config": json }: ChannelOptions): Servi
 }
 
 /** Null for an address that gRPC cannot dial. */
-function resolved(instance: Endpoint): ResolvedInstance | null {
+function resolved(instance: Endpoint, prng: Prng): ResolvedInstance | null {
   const { addr } = instance;
   const path = addr.includes("://") ? addr.slice(addr.indexOf("://") + 3) : addr;
   const { host, port } = experimental.splitHostPort(path) ?? {};
   if (host === undefined || port === undefined) return null;
-  return { addresses: [{ host, port }], instance };
+  return { addresses: [{ host, port }], instance, prng };
 }
 
 interface ResolverSettings {
@@ -95,6 +106,8 @@ class ServiceResolver implements experimental.Resolver {
   readonly #config: ServiceConfig;
   /** Used while there are no instances: the policies of grpc-js would keep calling the last one. */
   readonly #emptyConfig: ServiceConfig;
+  readonly #prng: Prng;
+  readonly #orderSeed: number;
   #following: AbortController | null = null;
 
   constructor(
@@ -110,6 +123,8 @@ class ServiceResolver implements experimental.Resolver {
     this.#service = service;
     this.#where = where;
     this.#listener = listener;
+    this.#prng = client.context.runtime.prng;
+    this.#orderSeed = this.#prng.nextUint32();
     const own = channelConfigOf(options);
     this.#emptyConfig = { ...own, loadBalancingConfig: [{ [POLICY_NAME]: rules }] };
     const hasOwnPolicy = own.loadBalancingConfig.length > 0;
@@ -155,7 +170,8 @@ class ServiceResolver implements experimental.Resolver {
 
   #update(endpoints: readonly Endpoint[]): void {
     const { statusOrFromValue } = experimental;
-    const found = callable(endpoints.flatMap((endpoint) => resolved(endpoint) ?? []));
+    const all = endpoints.flatMap((endpoint) => resolved(endpoint, this.#prng) ?? []);
+    const found = shuffled(callable(all), this.#orderSeed);
     const config = found.length > 0 ? this.#config : this.#emptyConfig;
     const note = found.length > 0 ? "" : noEndpointError(this.#service, this.#where).message;
     this.#listener(statusOrFromValue(found), {}, statusOrFromValue(config), note);
