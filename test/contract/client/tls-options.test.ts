@@ -41,6 +41,11 @@ test.each<[how: string, tls: TlsOptions]>([
   expect(() => checkedTls(tls)).not.toThrow();
 });
 
+test("a setting that is undefined does not replace the default of the SDK or of Node", () => {
+  const unset = { minVersion: undefined, checkServerIdentity: undefined, secureContext: undefined };
+  expect(Object.keys(checkedTls({ ca, ...unset }))).toEqual(["ca"]);
+});
+
 const { cert: other } = await createAuthority({ commonName: "other", days: 1 });
 
 test.each<[how: string, bundle: Buffer]>([
