@@ -1,9 +1,12 @@
 import type { Loose } from "@conclave/base";
+import { contextOf } from "./adapters/adapter-context.ts";
+import { OwnRequests, type RequestSettings } from "./adapters/web-lock-requests.ts";
 import { onAbort } from "./async/abort.ts";
 import type { Client } from "./client.ts";
-import { hasCode, LockLostError } from "./errors/errors.ts";
+import { LockLostError } from "./errors/errors.ts";
 import type { Lock } from "./locks/locks.ts";
-import type { QueuedLock } from "./locks/query.ts";
+import type { LockOwner, QueuedLock } from "./locks/query.ts";
+import { originOf } from "./runtime/runtime.ts";
 
 /** The mode of a lock, as in the Web Locks API. */
 export type WebLockMode = "exclusive" | "shared";
@@ -88,11 +91,6 @@ export interface WebLockManager {
   query(): Promise<WebLockManagerSnapshot>;
 }
 
-/** The validated options of a request. */
-type WebLockRequest = Required<Omit<WebLockOptions, "signal">> & {
-  signal: AbortSignal | undefined;
-};
-
 /**
  * Validates a request in the order that the specification defines (Web Locks API, "request() method").
  * @throws TypeError for an invalid callback, mode or signal; DOMException NotSupportedError for incompatible options; the signal's reason if
@@ -102,7 +100,7 @@ function checkedRequest(
   name: string,
   options: Loose<WebLockOptions> | undefined,
   callback: unknown,
-): WebLockRequest {
+): RequestSettings {
   if (typeof callback !== "function") throw new TypeError("callback must be a function");
   if (options != null && Object(options) !== options)
     throw new TypeError("options must be an object");
@@ -138,8 +136,8 @@ export interface WebLocksOptions {
  * (w3c.github.io/web-locks) runs on it unchanged.
  *
  * If a lock is lost because its lease expired or it was stolen, its request rejects with an `AbortError` whose `cause` gives the reason. Use
- * `client.locks` if you need a fence or a signal. If one client has several requests waiting for the same name, `query` shows only the first,
- * because the others wait locally.
+ * `client.locks` if you need a fence or a signal. `query` shows every request of this client, but not
+ * those that wait inside another client.
  *
  * @example
  * ```ts
@@ -155,24 +153,35 @@ export interface WebLocksOptions {
  */
 export function webLocks(client: Client, options: Loose<WebLocksOptions> = {}): WebLockManager {
   const prefix = options.prefix ?? "web-locks/";
+  const requests = requestsByClient.get(client) ?? new OwnRequests(client);
+  requestsByClient.set(client, requests);
   return {
     async request<Result>(given: string, ...rest: readonly unknown[]): Promise<Result> {
       const [settings, body] = rest.length === 1 ? [{}, rest[0]] : rest;
       const name = `${given}`; // Unlike String(), this refuses a symbol, as Web IDL does.
       const request = checkedRequest(name, settings as WebLockOptions | undefined, body);
       const callback = body as (lock: WebLock | null) => Result | Promise<Result>;
-      const lock = await take(client, `${prefix}${encodedName(name)}`, request);
-      if (lock === null) return await callback(null);
-      const running = client.locks.runUnder(lock, () => callback({ name, mode: request.mode }));
-      return Promise.race([running, untilLost(lock)]).catch(rethrowAsAbort);
+      return await requests.run(`${prefix}${encodedName(name)}`, request, (lock) => {
+        if (lock === null) return callback(null);
+        const running = client.locks.runUnder(lock, () => callback({ name, mode: request.mode }));
+        return Promise.race([running, untilLost(lock)]).catch(rethrowAsAbort);
+      });
     },
     async query() {
-      const { held, pending } = await client.locks.query(prefix);
-      const infoOf = (queued: QueuedLock) => lockInfo(prefix, queued);
-      return { held: held.map(infoOf), pending: pending.map(infoOf) };
+      const { held, pending, unlisted } = await requests.query(prefix);
+      const infoOf = ({ name, mode, owner, leaseId }: QueuedLock) =>
+        lockInfo(prefix, name, mode, owner?.host ? clientIdOf(owner) : leaseId.toString(16));
+      const local = unlisted.map(({ name, settings }) =>
+        lockInfo(prefix, name, settings.mode, clientIdOf(originOf(contextOf(client).runtime))),
+      );
+      return { held: held.map(infoOf), pending: [...pending.map(infoOf), ...local] };
     },
   };
 }
+
+const requestsByClient = new WeakMap<Client, OwnRequests>();
+
+const clientIdOf = ({ host, pid }: Omit<LockOwner, "label">): string => `${host}/${pid}`;
 
 /** Rejects when the lock is lost; stays pending after a release. */
 function untilLost(lock: Lock): Promise<never> {
@@ -183,30 +192,12 @@ function untilLost(lock: Lock): Promise<never> {
   });
 }
 
-async function take(
-  client: Client,
-  name: string,
-  { mode, ifAvailable, steal, signal }: WebLockRequest,
-): Promise<Lock | null> {
-  for (;;) {
-    try {
-      if (ifAvailable) return await client.locks.try(name, { mode });
-      return await client.locks.acquire(name, { mode, steal, ...(signal && { signal }) });
-    } catch (error) {
-      if (signal?.aborted) throw signal.reason;
-      // Stealing a lock also removes its waiters, but a Web Locks request keeps waiting until it is granted.
-      if (!hasCode(error, "LOCK_LOST")) throw error;
-    }
-  }
-}
-
 /** Any string is a valid name. Slashes are escaped, because in keys they separate queues. */
 function encodedName(name: string): string {
   return `=${encodeURIComponent(Buffer.from(name).toString())}`;
 }
 
-function lockInfo(prefix: string, { name, mode, owner, leaseId }: QueuedLock): WebLockInfo {
-  const clientId = owner?.host ? `${owner.host}/${owner.pid}` : leaseId.toString(16);
+function lockInfo(prefix: string, name: string, mode: string, clientId: string): WebLockInfo {
   const decoded = decodeURIComponent(name.slice(prefix.length + 1));
   return { name: decoded, mode: mode === "shared" ? "shared" : "exclusive", clientId };
 }

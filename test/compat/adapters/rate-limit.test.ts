@@ -211,6 +211,13 @@ describeEachServer(
       expect(await store.increment("42")).toMatchObject({ totalHits: 2 });
     });
 
+    test("under a limit of 0, which express-slow-down passes, nothing is counted", async () => {
+      const store = expressRateLimitStore(await clients.connect());
+      store.init({ limit: 0, windowMs: 60_000 });
+      await store.increment("ada");
+      expect((await store.increment("ada")).totalHits).toBe(1);
+    });
+
     test("a limit that depends on the request is rejected with a remedy, because the store does not receive it", async () => {
       const store = expressRateLimitStore(await clients.connect());
       store.init({ limit: () => 5, windowMs: 1_000 });

@@ -204,6 +204,41 @@ describeEachServer(
       expect((await other.acquire(["a"], 60_000)).value > lock.value).toBe(true);
     });
 
+    test("a duration beyond the longest lease is accepted, and the lock excludes others", async () => {
+      const client = await clients.connect();
+      const redlock = new Redlock(client, { retryCount: 0 });
+      const duration = 2 ** 50;
+      const lock = await (await redlock.acquire(["a"], duration)).extend(2 * duration);
+      expect(lock.expiration).toBeGreaterThan(2 * duration);
+      await expect(redlock.acquire(["a"], 1_000)).rejects.toThrow(ExecutionError);
+      await lock.release();
+      expect(await redlock.using(["a"], duration, async ({ aborted }) => aborted)).toBe(false);
+    });
+
+    test("a setting of one call that is undefined is that of the instance", async () => {
+      const redlock = new Redlock(await clients.connect(), { retryCount: 1, retryDelay: 1 });
+      await redlock.acquire(["a"], 60_000);
+      const failing = redlock.acquire(["a"], 60_000, {
+        retryCount: undefined,
+        retryDelay: undefined,
+      });
+      await expect(failing).rejects.toMatchObject({ attempts: { length: 2 } });
+    });
+
+    test("redlock 4 has its class of locks, its servers, and a reply to quit for each", async () => {
+      const [client, other] = [await clients.connect(), await clients.connect()];
+      const redlock = new RedlockV4([client]);
+      expect(redlock.servers).toHaveLength(1);
+      expect(redlock.servers[0]).toBe(client);
+      const lock = await redlock.lock("a", 60_000);
+      expect(lock).toBeInstanceOf(RedlockV4.Lock);
+      const { extend } = lock;
+      expect(await extend(60_000)).toBe(lock);
+      await new RedlockV4.Lock(new RedlockV4([other]), "a", lock.value, lock.expiration).unlock();
+      await expect(lock.unlock()).rejects.toThrow(RedlockV4.LockError);
+      expect(await redlock.quit()).toEqual(["OK"]);
+    });
+
     test("a lock that was lost can neither be extended nor released", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
       const lock = await new Redlock([client]).acquire(["a"], 5_000);

@@ -1,4 +1,5 @@
 /** Uses of `navigator.locks`, based on the Web Locks specification. Each scenario returns what it observed. */
+import { deferred } from "@conclave/base";
 import type { WebLockManager } from "@conclave/client/web-locks";
 
 /** The value of a promise, or the name of its error. */
@@ -104,6 +105,45 @@ export const WEB_LOCKS_SCENARIOS: Readonly<
   "a stolen lock": async (locks) => {
     const held = await hold(locks, "a");
     return [await untyped(locks, "a", { steal: true }, () => "stolen"), await held.release()];
+  },
+
+  "a query lists the requests of the same tick, and those behind a holder": async (locks) => {
+    const snapshots: unknown[] = [];
+    for (const modes of ["x", "x x", "x s s", "s s x s", "x ".repeat(12).trim()]) {
+      const release = deferred<void>();
+      const requests = modes
+        .split(" ")
+        .map((mode) =>
+          locks.request(
+            "listed",
+            { mode: mode === "x" ? "exclusive" : "shared" },
+            () => release.promise,
+          ),
+        );
+      for (const { held, pending } of [await locks.query(), await locks.query()]) {
+        const lists = [held, pending].map((list) => list.filter(({ name }) => name === "listed"));
+        snapshots.push(
+          lists.map((list) => list.map(({ mode }) => mode)),
+          new Set(lists.flat().map(({ clientId }) => clientId)).size,
+        );
+      }
+      release.resolve();
+      await Promise.all(requests);
+    }
+    return snapshots;
+  },
+
+  "steals and requests of the same tick keep their order": async (locks) => {
+    const never = () => new Promise(() => {});
+    const order: string[] = [];
+    const outcomes = await Promise.all([
+      untyped(locks, "raced", never),
+      untyped(locks, "raced", { steal: true }, never),
+      untyped(locks, "raced", { steal: true }, () => order.push("last steal")),
+      untyped(locks, "raced", () => order.push("first request")),
+      untyped(locks, "raced", () => order.push("second request")),
+    ]);
+    return [outcomes, order];
   },
 
   "a query": async (locks) => {

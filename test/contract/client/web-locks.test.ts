@@ -126,6 +126,69 @@ describeEachServer(
       });
     });
 
+    test("query lists each request that its client has made, once, from the moment of the call", async () => {
+      const [client, other] = [await clients.connect(), await manager()];
+      const [one, two] = [webLocks(client), webLocks(client)];
+      const release = deferred<void>();
+      const requests = [one.request("a", () => release.promise)];
+      expect(await two.query()).toEqual({ held: [named("a")], pending: [] });
+      requests.push(other.request("a", () => {}));
+      await eventually(async () => expect((await one.query()).pending.length).toBe(1));
+      // More than the client sends to the server at a time.
+      for (let n = 0; n < 12; n += 1) requests.push(one.request("a", () => {}));
+      requests.push(one.request("a", { mode: "shared" }, () => {}));
+      for (let n = 0; n < 5; n += 1) {
+        const { held, pending } = await two.query();
+        expect(held).toEqual([named("a")]);
+        expect(pending.map(({ mode }) => mode)).toEqual([...Array(13).fill("exclusive"), "shared"]);
+        expect(pending.at(-1)!.clientId).toBe(held[0]!.clientId);
+      }
+      release.resolve();
+      await Promise.all(requests);
+      expect(await one.query()).toEqual({ held: [], pending: [] });
+    });
+
+    test("query omits a request that was aborted, or not available", async () => {
+      const locks = await manager();
+      const countPending = async () => (await locks.query()).pending.length;
+      await locks.request("a", { mode: "shared" }, async () => {
+        const giveUp = new AbortController();
+        const waiting = locks.request("a", { signal: giveUp.signal }, () => {});
+        const unavailable = locks.request("a", { ifAvailable: true }, countPending);
+        expect([await countPending(), await unavailable]).toEqual([1, 1]);
+        giveUp.abort();
+        await expect(waiting).rejects.toThrow();
+        expect(await countPending()).toBe(0);
+      });
+    });
+
+    test("a request behind a steal of the same tick is not available, and can be aborted", async () => {
+      const locks = await manager();
+      const giveUp = new AbortController();
+      const steal = locks.request("a", { steal: true }, () => "stolen");
+      const unavailable = locks.request("a", { ifAvailable: true }, (lock) => lock);
+      const aborted = locks.request("a", { signal: giveUp.signal }, () => {}).catch(String);
+      const last = locks.request("a", () => "last");
+      giveUp.abort("reason");
+      expect(await Promise.all([steal, unavailable, aborted, last])).toEqual([
+        "stolen",
+        null,
+        "reason",
+        "last",
+      ]);
+    });
+
+    test("of the steals of one tick, the last one keeps the lock", async () => {
+      const locks = await manager();
+      for (let round = 0; round < 10; round += 1) {
+        const preempted = [{}, { steal: true }, { steal: true }].map((options) =>
+          locks.request("a", options, never).catch((error: Error) => error.name),
+        );
+        const last = locks.request("a", { steal: true }, () => Promise.all(preempted));
+        expect(await last).toEqual(["AbortError", "AbortError", "AbortError"]);
+      }
+    });
+
     test.each(["", "a/b", "a", "über", "\u{1f512}", "a\0b", " "])(
       "any string without a leading '-' is a name, and names never collide: %j",
       async (name) => {

@@ -32,15 +32,40 @@ export class LockError extends Error {
 }
 
 /** As in redlock 4. */
-interface LockV4 {
+class LockV4 {
   readonly redlock: RedlockV4;
   readonly resource: string[];
   readonly value: string;
   readonly attempts: number;
   readonly attemptsRemaining: number;
   expiration: number;
-  unlock(callback?: Callback<void>): Promise<void>;
-  extend(ttl: number, callback?: Callback<LockV4>): Promise<LockV4>;
+
+  constructor(
+    redlock: RedlockV4,
+    resource: string | string[],
+    value: string,
+    expiration: number,
+    attempts = 0,
+    attemptsRemaining = 0,
+  ) {
+    this.redlock = redlock;
+    this.resource = [resource].flat();
+    this.value = value;
+    this.expiration = expiration;
+    this.attempts = attempts;
+    this.attemptsRemaining = attemptsRemaining;
+    // Programs may pass these on without their lock.
+    this.unlock = this.unlock.bind(this);
+    this.extend = this.extend.bind(this);
+  }
+
+  unlock(callback?: Callback<void>): Promise<void> {
+    return this.redlock.unlock(this, callback);
+  }
+
+  extend(ttl: number, callback?: Callback<LockV4>): Promise<LockV4> {
+    return this.redlock.extend(this, ttl, callback);
+  }
 }
 
 /**
@@ -54,6 +79,7 @@ interface LockV4 {
  * const redlock = new Redlock([client], { retryCount: 10, retryDelay: 200, retryJitter: 200 });
  * redlock.on("clientError", (error) => console.error(error));
  * const lock = await redlock.lock("locks:account:322456", 10_000);
+ * console.log(lock instanceof Redlock.Lock, redlock.servers.length); // true 1
  * await lock.extend(1_000);
  * await lock.unlock();
  *
@@ -65,11 +91,16 @@ interface LockV4 {
 export class RedlockV4 extends EventEmitter {
   /** The class of the errors that its methods throw. */
   static readonly LockError: typeof LockError = LockError;
+  /** The class of its locks. Its constructor recreates a lock, for example to release it in another process. */
+  static readonly Lock: typeof LockV4 = LockV4;
+  /** The one client of this instance. */
+  readonly servers: Client[];
   readonly #redlock: Redlock;
 
   constructor(clients: Client | Iterable<Client>, settings: Loose<Partial<Settings>> = {}) {
     super();
     this.#redlock = new Redlock(clients, settings);
+    this.servers = [...this.#redlock.clients];
     this.#redlock.on("error", (error) => {
       if (!(error instanceof ResourceLockedError)) this.emit("clientError", error);
     });
@@ -77,7 +108,9 @@ export class RedlockV4 extends EventEmitter {
 
   /** Closes the client. Never rejects. */
   quit(callback?: Callback<void>): Promise<void> {
-    return withCallback(this.#redlock.quit(), callback);
+    // As in redlock 4, one reply per client. The type stays `void`, on which programs rely.
+    const replies: Promise<unknown> = this.#redlock.quit().then(() => ["OK"]);
+    return withCallback(replies as Promise<void>, callback);
   }
 
   /** Locks a resource, or several of them. @throws LockError */
@@ -135,18 +168,8 @@ export class RedlockV4 extends EventEmitter {
       const message = `Exceeded ${retryCount} attempts to lock the resource "${resource}".`;
       throw new LockError(message, attempts, { cause });
     }
-    const { value, expiration, attempts } = lock;
-    const held: LockV4 = {
-      redlock: this,
-      resource,
-      value,
-      expiration,
-      attempts: attempts.length,
-      attemptsRemaining: retryCount - attempts.length,
-      unlock: (callback) => this.unlock(held, callback),
-      extend: (newTtl, callback) => this.extend(held, newTtl, callback),
-    };
-    return held;
+    const attempts = lock.attempts.length;
+    return new LockV4(this, resource, lock.value, lock.expiration, attempts, retryCount - attempts);
   }
 
   #asLock({ resource, value, expiration }: LockV4): Lock {

@@ -1,5 +1,7 @@
 export {
   ExecutionError,
+  type ExecutionResult,
+  type ExecutionStats,
   Lock,
   Redlock,
   Redlock as default,

@@ -34,6 +34,12 @@ import { redlockNameOf, redlockQueueOf } from "./redlock-names.ts";
 /** A lock has to fit into one transaction, and its waiter into one lock. Count. */
 const RESOURCES_MAX = 32;
 
+/** The longest lease that a server grants, about 285 years. Redis accepts longer durations. */
+const LEASE_MS_MAX = 9e12;
+
+const leaseMsOf = (durationMs: number): number =>
+  Number.isFinite(durationMs) ? Math.min(durationMs, LEASE_MS_MAX) : durationMs;
+
 /** The names under which resources are locked. @throws RangeError */
 export function namesOf(resources: readonly string[]): string[] {
   const names = [...new Set(resources)].map(redlockNameOf);
@@ -89,7 +95,7 @@ export class RedlockStore {
     onStart();
     const endMs = this.#context.runtime.clock.nowMs() + durationMs;
     const writeFor = (leaseId: bigint) => creation(this.#context, names, leaseId, isFirst);
-    const written = await putOnNewLease(this.#context, writeFor, durationMs, PRIORITY);
+    const written = await putOnNewLease(this.#context, writeFor, leaseMsOf(durationMs), PRIORITY);
     if (written !== null && !isRepeated && this.#mayHaveExpired(written)) {
       await this.#context.leases.revoke(written.leaseId).catch(() => {});
       return await this.createFor(names, durationMs, isFirst, onStart, true);
@@ -158,7 +164,7 @@ export class RedlockStore {
         const pairs = await this.#find(names, fence);
         return pairs.length === names.length ? pairs : [];
       };
-      const written = await extendKeys(this.#context, findAll, durationMs, {});
+      const written = await extendKeys(this.#context, findAll, leaseMsOf(durationMs), {});
       if (written !== null) this.#track(names, fence, written.leaseId, endMs);
       return written !== null && !this.#mayHaveExpired(written);
     } finally {

@@ -29,13 +29,34 @@ export class ResourceLockedError extends Error {
   override readonly name = "ResourceLockedError";
 }
 
-/** The result of one attempt. As in redlock 5, where each Redis has a vote; here the cluster has one. */
-interface ExecutionStats {
+/**
+ * The result of one attempt. As in redlock 5, where each Redis has a vote; here the cluster has one.
+ *
+ * @example
+ * ```ts
+ * import { type ExecutionResult, Redlock } from "conclave/client/redlock";
+ *
+ * const redlock = new Redlock([client]);
+ * const result: ExecutionResult = await (await redlock.acquire(["a"], 5_000)).release();
+ * for (const stats of await Promise.all(result.attempts)) {
+ *   console.log(redlock.clients.size, stats.membershipSize, stats.quorumSize); // 1 1 1
+ *   console.log(stats.votesFor.size, stats.votesAgainst.size); // 1 0
+ * }
+ * ```
+ */
+export interface ExecutionStats {
+  /** Always 1. */
   readonly membershipSize: number;
+  /** Always 1. */
   readonly quorumSize: number;
+  /** The client, if the attempt succeeded. */
   readonly votesFor: Set<Client>;
+  /** The client and its error, if the attempt failed. */
   readonly votesAgainst: Map<Client, Error>;
 }
+
+/** The result of a release. As in redlock 5. */
+export type ExecutionResult = { attempts: Attempts };
 
 type Attempts = readonly Promise<ExecutionStats>[];
 
@@ -136,7 +157,7 @@ export class Lock {
   }
 
   /** Releases the lock. @throws ExecutionError if it has already ended */
-  release(): Promise<{ attempts: Attempts }> {
+  release(): Promise<ExecutionResult> {
     return this.redlock.release(this);
   }
 
@@ -184,6 +205,8 @@ type Routine<Result> = (signal: RedlockAbortSignal) => Promise<Result>;
 export class Redlock extends EventEmitter {
   /** The settings of this instance, including defaults. */
   readonly settings: Settings;
+  /** The one client of this instance. */
+  readonly clients: Set<Client>;
   readonly #client: Client;
   readonly #lifecycle: HolderLifecycle;
   readonly #store: RedlockStore;
@@ -200,6 +223,7 @@ export class Redlock extends EventEmitter {
       throw new TypeError("Redlock takes one client: its cluster already provides the quorum");
     }
     this.on("error", () => {}); // Without a listener, an "error" event would end the process.
+    this.clients = new Set([client]);
     this.#client = client;
     this.#lifecycle = lifecycleOf(contextOf(client));
     this.#store = contextOf(client).singleton(RedlockStore);
@@ -240,7 +264,7 @@ export class Redlock extends EventEmitter {
    * Releases a lock, which any instance in any process may have acquired.
    * @throws ExecutionError if it has ended, or the server is unreachable
    */
-  async release(lock: Lock, _settings?: Loose<Partial<Settings>>): Promise<{ attempts: Attempts }> {
+  async release(lock: Lock, _settings?: Loose<Partial<Settings>>): Promise<ExecutionResult> {
     lock.expiration = 0;
     const releasing = this.#store.release(namesOf(lock.resources), Number(lock.value));
     return { attempts: await this.#applied(releasing, lock.resources) };
