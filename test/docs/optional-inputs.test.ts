@@ -3,6 +3,7 @@
 // @module-tag needs/processes
 // @module-tag ci
 
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { compiled, typeErrors } from "./examples.ts";
@@ -10,6 +11,9 @@ import { optionalProperties } from "./optional-inputs.ts";
 import { entriesOf, programWith, publicEntries, root } from "./public-api.ts";
 
 const TIMEOUT_MS = 120_000;
+
+const cluster = join(root, "packages/testing/src/cluster/index.ts");
+const entries = [...publicEntries(), ...entriesOf("server"), cluster];
 
 /** The optional inputs of a module that exclude `undefined`, and the outputs that include it. */
 function findingsIn(source: string): { inputs: string[]; outputs: string[] } {
@@ -25,8 +29,6 @@ function findingsIn(source: string): { inputs: string[]; outputs: string[] } {
 test(
   "every optional input of every entry point accepts undefined, and no output gains it",
   () => {
-    const cluster = join(root, "packages/testing/src/cluster/index.ts");
-    const entries = [...publicEntries(), ...entriesOf("server"), cluster];
     const source = entries.map((entry, at) => `export * as _${at} from ${JSON.stringify(entry)};`);
     const { inputs, outputs } = findingsIn(source.join("\n"));
     const named = (paths: string[]) => paths.map((path) => path.replace(/^_\d+\./, ""));
@@ -42,6 +44,12 @@ test(
   },
   TIMEOUT_MS,
 );
+
+test("every entry point exports Loose, which the declarations of a program may have to name", () => {
+  const exportsLoose = (entry: string) =>
+    /^export type \{ Loose \}/m.test(readFileSync(entry, "utf8"));
+  expect(entries.filter((entry) => !exportsLoose(entry))).toEqual([]);
+});
 
 test(
   "the check finds an option without undefined, also nested or returned by a callback",

@@ -23,6 +23,8 @@ import { ServerStep } from "./shutdown/server-step.ts";
 import { SignalListener } from "./shutdown/signal-listener.ts";
 import { abortReasons, surviveShutdown, throwAgain } from "./shutdown/uncaught-errors.ts";
 
+export type { Loose } from "@conclave/base";
+
 /** Options of {@link closeOnSignals}. */
 export interface ShutdownOptions {
   /** The signals that end the process. Default `["SIGTERM", "SIGINT"]`. */

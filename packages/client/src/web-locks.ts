@@ -8,6 +8,8 @@ import type { Lock } from "./locks/locks.ts";
 import type { LockOwner, QueuedLock } from "./locks/query.ts";
 import { originOf } from "./runtime/runtime.ts";
 
+export type { Loose } from "@conclave/base";
+
 /** The mode of a lock, as in the Web Locks API. */
 export type WebLockMode = "exclusive" | "shared";
 

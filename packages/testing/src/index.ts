@@ -1,3 +1,4 @@
+export type { Loose } from "@conclave/base";
 export { monotonicFences, mutualExclusion, watchComplete } from "./checks.ts";
 export {
   type AcceptedRecord,

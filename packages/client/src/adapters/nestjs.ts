@@ -2,6 +2,8 @@ import type { Loose } from "@conclave/base";
 import type { Client } from "../client.ts";
 import { ClientLifecycle, type ConclaveModuleOptions, connected } from "./nestjs-lifecycle.ts";
 
+export type { Loose } from "@conclave/base";
+
 export {
   ClusterCron,
   type ClusterCronOptions,

@@ -7,6 +7,8 @@ import { isUncertain } from "../runtime/retry.ts";
 import { originOf } from "../runtime/runtime.ts";
 import { contextOf } from "./adapter-context.ts";
 
+export type { Loose } from "@conclave/base";
+
 /** Options of {@link nodeCronCoordinator}. */
 export interface NodeCronOptions {
   /** The prefix of all keys, within the client's namespace. Default `"node-cron/"`. */

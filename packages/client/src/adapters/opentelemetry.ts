@@ -15,6 +15,8 @@ import {
 import type { Job } from "../queue/job.ts";
 import { observe } from "./observe.ts";
 
+export type { Loose } from "@conclave/base";
+
 /** Options of {@link traceConclave} and {@link traceJobs}. */
 export interface TraceOptions {
   /** The tracer to use. Default: the global provider's tracer named `@conclave/client`. */

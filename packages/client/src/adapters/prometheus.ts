@@ -2,6 +2,8 @@ import type { Loose } from "@conclave/base";
 import type { Client } from "../client.ts";
 import { observe } from "./observe.ts";
 
+export type { Loose } from "@conclave/base";
+
 /** The part of `prom-client` that is used. */
 interface PromClient<Registry> {
   readonly Gauge: new (

@@ -6,6 +6,8 @@ import { type Limiter, type LimiterOptions, remembered } from "../rate-limits/li
 import { isOutage } from "../runtime/retry.ts";
 import { contextOf } from "./adapter-context.ts";
 
+export type { Loose } from "@conclave/base";
+
 /** Options of the stores, in addition to those of the framework's limiter. */
 export interface RateLimitStoreOptions extends Pick<LimiterOptions, "unavailable" | "timeout"> {
   /** Limits with the same name share their counters. Default: the framework's name. */

@@ -1,3 +1,4 @@
+export type { Loose } from "@conclave/base";
 export {
   ExecutionError,
   type ExecutionResult,

@@ -34,11 +34,12 @@ export class ResourceLockedError extends Error {
  *
  * @example
  * ```ts
- * import { type ExecutionResult, Redlock } from "conclave/client/redlock";
+ * import { type ExecutionResult, type ExecutionStats, Redlock } from "conclave/client/redlock";
  *
  * const redlock = new Redlock([client]);
  * const result: ExecutionResult = await (await redlock.acquire(["a"], 5_000)).release();
- * for (const stats of await Promise.all(result.attempts)) {
+ * const attempts: ExecutionStats[] = await Promise.all(result.attempts);
+ * for (const stats of attempts) {
  *   console.log(redlock.clients.size, stats.membershipSize, stats.quorumSize); // 1 1 1
  *   console.log(stats.votesFor.size, stats.votesAgainst.size); // 1 0
  * }

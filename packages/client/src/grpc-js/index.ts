@@ -7,6 +7,8 @@ import type { Loose } from "@conclave/base";
 import type { OpenTransport } from "../transport/h2.ts";
 import { GrpcCaller, type GrpcTransportOptions } from "./grpc-caller.ts";
 
+export type { Loose } from "@conclave/base";
+
 export type { OpenTransport } from "../transport/h2.ts";
 export type { ClosableCaller } from "../transport/transport.ts";
 export type { GrpcTransportOptions } from "./grpc-caller.ts";

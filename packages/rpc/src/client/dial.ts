@@ -94,20 +94,25 @@ export interface DialResult {
 /** Connects to a target. @returns a function that cancels the dial, which then reports no result */
 export type Dial = (target: Target, result: DialResult) => () => void;
 
-/** The Node.js TLS options that a channel accepts; see `tls.connect`. */
-export type TlsClientOptions = Pick<
-  ConnectionOptions,
-  | "ca"
-  | "cert"
-  | "checkServerIdentity"
-  | "ciphers"
-  | "key"
-  | "minVersion"
-  | "passphrase"
-  | "pfx"
-  | "rejectUnauthorized"
-  | "secureContext"
-  | "servername"
+/**
+ * The Node.js TLS options that a channel accepts; see `tls.connect`. `Partial` keeps them
+ * optional in a project that has not loaded the types of Node.js, as after `tsc --init`.
+ */
+export type TlsClientOptions = Partial<
+  Pick<
+    ConnectionOptions,
+    | "ca"
+    | "cert"
+    | "checkServerIdentity"
+    | "ciphers"
+    | "key"
+    | "minVersion"
+    | "passphrase"
+    | "pfx"
+    | "rejectUnauthorized"
+    | "secureContext"
+    | "servername"
+  >
 >;
 
 /**
