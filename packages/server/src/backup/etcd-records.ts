@@ -126,15 +126,18 @@ export class EtcdRevision {
     this.#pair = bytes;
     this.#start = value;
     this.#end = end;
-    this.isMark = end === value;
+    // Proclaim can store the empty key, whose deletion has an empty value too.
+    this.isMark = end === value && !this.isTombstone;
     const view = this.#view;
     try {
       view.read(bytes, value, end);
     } catch (cause) {
       throw new SnapshotDamage(`the record of revision ${main} cannot be read`, { cause });
     }
-    const isRight = this.isTombstone || (view.modRevision === main && view.createRevision > 0);
-    if (!this.isMark && (view.keyLength === 0 || this.sub >= 2 ** 32 || !isRight))
+    const isRight = this.isTombstone
+      ? view.keyLength > 0 || end === value
+      : view.modRevision === main && view.createRevision > 0;
+    if (!this.isMark && (this.sub >= 2 ** 32 || !isRight))
       throw new SnapshotDamage(`the record of revision ${main} is inconsistent with its key`);
     return this;
   }
