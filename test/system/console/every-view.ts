@@ -30,7 +30,10 @@ export async function readView(url: string, parameters: Parameters, cookie = "")
   if (!response.ok) return response.text();
   let text = "";
   for await (const chunk of response.body!.pipeThrough(new TextDecoderStream())) {
-    const events = (text + chunk).split("\n\n");
+    text += chunk;
+    // Searching all of a large view again for each chunk would take seconds.
+    if (!chunk.includes("\n")) continue;
+    const events = text.split("\n\n");
     text = events.pop()!;
     for (const event of events) {
       const [, name, data] = /event: ([\w-]+)\ndata:(.*)/s.exec(event)!;

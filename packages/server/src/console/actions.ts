@@ -12,7 +12,7 @@ import {
 } from "@conclave/wire";
 import { forcedRemovalOf } from "../api/forced-removal.ts";
 import { type Ask, CHANGED, GONE, invalid } from "./action-call.ts";
-import { isJobAction, type JobAction, performJobAction } from "./job-actions.ts";
+import { isJobAction, JOB_ACTION_KINDS, type JobAction, performJobAction } from "./job-actions.ts";
 
 type Actions = {
   readonly [Kind in Exclude<Action["kind"], JobAction["kind"]>]: (
@@ -62,6 +62,8 @@ const ACTIONS: Actions = {
       alarm: AlarmType[alarm],
     }),
 };
+
+export const ACTION_KINDS: readonly string[] = [...Object.keys(ACTIONS), ...JOB_ACTION_KINDS];
 
 /**
  * Performs an action. It is untrusted input, so every field is validated.

@@ -75,6 +75,8 @@ const JOB_ACTIONS: JobActions = {
   },
 };
 
+export const JOB_ACTION_KINDS: readonly string[] = Object.keys(JOB_ACTIONS);
+
 /** The timeout for recording a requested run. Milliseconds. */
 const RECORD_MS = 10_000;
 

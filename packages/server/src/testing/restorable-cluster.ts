@@ -71,7 +71,8 @@ export async function clusterOf(
   };
   const erase = (at: number) => rm(pathOf(at), { recursive: true });
   const conclave = async (...args: readonly string[]): Promise<void> => {
-    expect(await runConclave(...args)).toMatchObject({ code: 0 });
+    const { code, errors } = await runConclave(...args);
+    expect(code, errors).toBe(0);
   };
   const save = (...flags: readonly string[]) =>
     conclave(...flags, "--endpoints", clientUrl(0), "snapshot", "save", backup);
