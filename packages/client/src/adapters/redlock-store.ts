@@ -9,12 +9,13 @@ import { mustCount } from "../arguments/arguments.ts";
 import { FOREVER } from "../arguments/limits.ts";
 import { JointSignal, onAbort } from "../async/abort.ts";
 import type { Client } from "../client.ts";
-import { compare } from "../kv/compare.ts";
+import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { lifecycleOf } from "../lifecycle/other-releases.ts";
 import type { Section } from "../lifecycle/section.ts";
 import { sectionsOfTask } from "../lifecycle/work-context.ts";
+import { ownDeadlines } from "../locks/acquisition-limit.ts";
 import {
   deleteKeys,
   extendKeys,
@@ -114,22 +115,38 @@ export class RedlockStore {
     return this.#tracked.get(fence)?.section;
   }
 
-  /** Waits behind earlier waiters, then calls `attempt` whenever all resources are free, until it returns a result. */
+  /**
+   * Waits behind earlier waiters, then calls `attempt` whenever all resources are free, until it
+   * returns a result. A waiter that is first when its retries end makes a last attempt.
+   * @param signal aborts when the retries end, or for a shutdown
+   */
   async waitInOrder<Result>(
     client: Client,
     names: string[],
-    signal: AbortSignal,
+    { signal, isExhausted }: { readonly signal: AbortSignal; isExhausted(): boolean },
     attempt: () => Promise<Result | null>,
   ): Promise<Result> {
-    await using turn = await client.locks.acquire(names.map(redlockQueueOf), {
+    ownDeadlines.set(signal, { hasPassed: isExhausted, conditions: names.map(isFree) });
+    const first = await client.locks.acquire(names.map(redlockQueueOf), {
       signal,
       timeout: FOREVER,
     });
-    using ending = new JointSignal(signal, turn.signal);
-    for (;;) {
-      for (const name of names) await this.#untilFree(client, name, ending.signal);
-      const result = await attempt();
-      if (result !== null) return result;
+    // Only a waiter that has found the resources free is granted after its retries have ended.
+    let isKnownFree = isExhausted();
+    let result: Result | null = null;
+    try {
+      using ending = new JointSignal(signal, first.signal);
+      while (result === null) {
+        for (const name of isKnownFree ? [] : names)
+          await this.#untilFree(client, name, ending.signal);
+        isKnownFree = false;
+        result = await attempt();
+      }
+      return result;
+    } finally {
+      const released = first.release();
+      // A section that is already late does not wait for this.
+      if (result === null || !signal.aborted) await released;
     }
   }
 
@@ -239,6 +256,8 @@ export class RedlockStore {
   }
 }
 
+const isFree = (name: string): Comparison => compare({ prefix: `${name}/` }).absent();
+
 function creation(
   { runtime }: AdapterContext,
   names: string[],
@@ -248,7 +267,7 @@ function creation(
   const empty = isFirst ? names : [...names, ...names.map(redlockQueueOf)];
   const text = JSON.stringify({ ...originOf(runtime), since: new Date(wallNowMs(runtime)) });
   return {
-    conditions: empty.map((name) => compare({ prefix: `${name}/` }).absent()),
+    conditions: empty.map(isFree),
     pairs: names.map((name) => ({ keyText: `${name}/${leaseId.toString(16)}`, text })),
   };
 }

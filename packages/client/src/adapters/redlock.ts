@@ -393,7 +393,8 @@ export class Redlock extends EventEmitter {
       };
       onLocked();
       signal.throwIfAborted();
-      const waiting = this.#store.waitInOrder(this.#client, names, signal, () => create(true));
+      const limit = { signal, isExhausted: () => exhausted.signal.aborted };
+      const waiting = this.#store.waitInOrder(this.#client, names, limit, () => create(true));
       return waiting.finally(() => timer?.cancel());
     };
     while (!signal.aborted) {

@@ -83,7 +83,11 @@ async function campaignOnce(
       const entry = await enter(entryOptions);
       acquisition.onWaitingForOthers();
       try {
-        const grant = await entry.untilGranted(signal, shortcutOf(entry));
+        const waiting = {
+          shortcut: shortcutOf(entry),
+          lastAttempt: acquisition.lastAttemptOf(entry),
+        };
+        const grant = await entry.untilGranted(signal, waiting);
         return new Term(grant, value, closeOwn);
       } catch (error) {
         if (!(error instanceof LockLostError) || signal.aborted) throw error;
@@ -91,7 +95,7 @@ async function campaignOnce(
       }
     }
   } catch (error) {
-    await closeOwn();
+    await acquisition.untilRevoked(closeOwn());
     throw error;
   }
 }

@@ -3,7 +3,7 @@
  * explanation of a timeout.
  */
 import type { CallBounds } from "../arguments/limits.ts";
-import { inDoubt, JointSignal, OperationLimit } from "../async/abort.ts";
+import { inDoubt, JointSignal } from "../async/abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError, hasCode, type LossReason, SessionLostError } from "../errors/errors.ts";
 import { type Wait, waitAtMost } from "../lifecycle/lifecycle.ts";
@@ -12,9 +12,10 @@ import { startTaskWait } from "../lifecycle/work-context.ts";
 import { beginWait } from "../observe/diagnostics.ts";
 import { PendingReleases } from "../ownership/mutex/cleanup.ts";
 import type { EntryOptions } from "../ownership/mutex/entry.ts";
-import { Entry } from "../ownership/mutex/mutex.ts";
+import { Entry, type LastAttempt } from "../ownership/mutex/mutex.ts";
 import { isOutage, retry, retryAfter } from "../runtime/retry.ts";
 import type { Session } from "../session/session.ts";
+import { AcquisitionLimit } from "./acquisition-limit.ts";
 import { DIAGNOSIS_TIMEOUT_MS, isTimeout, withHolder } from "./explain-timeout.ts";
 import type { RequestSeat } from "./request-seat.ts";
 
@@ -65,12 +66,11 @@ export class Acquisition implements Disposable {
   #obstacle: "none" | "awaited" | "found" = "none";
   readonly #options: AcquisitionOptions;
   readonly #wait: Wait;
-  readonly #own: OperationLimit | null = null;
+  readonly #own: AcquisitionLimit | null = null;
   readonly #seat: RequestSeat | undefined;
-  /** When it began, and when its timeout ends. Both are Infinity without a timeout. */
-  readonly #sinceMs: number = Infinity;
-  readonly #deadlineMs: number = Infinity;
   #attempt: JointSignal | null = null;
+  /** The revocation that {@link untilRevoked} did not wait for. */
+  #revoking: Promise<void> | null = null;
 
   /**
    * @param verb names the operation in the message of a timeout
@@ -91,12 +91,7 @@ export class Acquisition implements Disposable {
     this.isImmediate = limits.isImmediate === true;
     if (limits.signal !== undefined || this.hasTimeout) {
       const what = `${verb} ${options.names.map((name) => JSON.stringify(name)).join(", ")}`;
-      this.#own = new OperationLimit(context.runtime.clock, what, limits, seat?.waitedMs);
-      this.#own.alsoEndWith(this.#shutdownSignal);
-    }
-    if (limits.timeoutMs !== undefined) {
-      this.#sinceMs = context.runtime.clock.nowMs();
-      this.#deadlineMs = this.#sinceMs + limits.timeoutMs - (seat?.waitedMs ?? 0);
+      this.#own = new AcquisitionLimit(context, what, limits, this.#shutdownSignal, seat?.waitedMs);
     }
     this.signal = this.#own?.signal ?? this.#shutdownSignal;
   }
@@ -145,8 +140,40 @@ export class Acquisition implements Disposable {
    * time, so each timeout of a burst would otherwise let another overdue request write a key.
    */
   checkDeadline(): void {
-    if (this.#obstacle !== "awaited" || !this.hasTimeout) return;
-    if (this.context.runtime.clock.nowMs() >= this.#deadlineMs) this.#own?.expire?.();
+    if (this.#obstacle !== "awaited" || this.#own === null) return;
+    if (this.context.runtime.clock.nowMs() >= this.#own.deadlineMs) this.#own.expire?.();
+  }
+
+  /**
+   * What the entry does at the timeout, for {@link Entry.untilGranted}.
+   * @param onLeaving called when its request has been sent
+   */
+  lastAttemptOf(entry: Entry, onLeaving?: () => void): LastAttempt | undefined {
+    const limit = this.#own;
+    if (limit === null) return undefined;
+    return (last) => {
+      const attempt = limit.maybeAttempt(entry, last);
+      if (attempt !== null) onLeaving?.();
+      return attempt;
+    };
+  }
+
+  /** The limit for the requests that complete a grant: see {@link AcquisitionLimit.extended}. */
+  protected limitAfterGrant(session: Session): JointSignal {
+    const limit = this.#own?.extended() ?? new JointSignal(this.#shutdownSignal);
+    limit.alsoEndWith(session.internalSignal);
+    return limit;
+  }
+
+  /**
+   * Waits for the revocation of an attempt's own leases, unless the acquisition is overdue. Its
+   * error then waits only if the entry may still exist.
+   */
+  untilRevoked(revoking: Promise<void>): Promise<void> | undefined {
+    if (!this.#own?.isOverdue) return revoking;
+    this.context.sessions.finishBeforeClose(revoking);
+    this.#revoking = revoking;
+    return undefined;
   }
 
   /** Ties the current attempt to its session. */
@@ -180,15 +207,25 @@ export class Acquisition implements Disposable {
       if (!isTimeOver || !(isTimeout(error) || hasCode(error, "CANCELLED"))) {
         throw this.withOutcome(error);
       }
-      // The caller is promised that nothing is left in the queue. In an outage, the deletion
-      // continues in the background.
-      const cleared = context.singleton(PendingReleases).untilCleared(this.entry?.keys ?? []);
+      const cleared = this.#untilCleared();
       const explaining = this.explained(error);
-      await waitAtMost(context.runtime.clock, DIAGNOSIS_TIMEOUT_MS, cleared);
+      await cleared;
       throw this.withOutcome(await explaining);
     } finally {
       this[Symbol.dispose]();
     }
+  }
+
+  /**
+   * The caller is promised that nothing is left in the queue. In an outage, the deletion continues
+   * in the background.
+   */
+  #untilCleared(): Promise<unknown> {
+    const { context, entry } = this;
+    const deleted = context.singleton(PendingReleases).untilCleared(entry?.keys ?? []);
+    const cleared = entry?.hasLeft ? deleted : Promise.all([deleted, this.#revoking]);
+    const limitMs = this.#own?.errorDelayMs ?? DIAGNOSIS_TIMEOUT_MS;
+    return waitAtMost(context.runtime.clock, limitMs, cleared);
   }
 
   /** Returns the error, with the outcome of the whole acquisition instead of its last step. */
@@ -206,7 +243,8 @@ export class Acquisition implements Disposable {
       keys: entry?.keys ?? [],
       mayBeDeadlock: within?.length === 0,
       obstacle: this.#obstacle,
-      sinceMs: this.#sinceMs,
+      sinceMs: this.#own?.sinceMs ?? Infinity,
+      reads: this.#own?.leaving ?? undefined,
     };
     return await withHolder(context, error, names, wait);
   }

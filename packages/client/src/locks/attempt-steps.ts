@@ -185,9 +185,11 @@ export class AttemptSteps {
     this.#acquisition.onWaitingForOthers();
     if (steals) await this.#removeEarlierEntries(entry);
     // The view from a thief's creation still shows its victims.
-    const view = steals ? null : entry.view;
+    const first = steals ? null : entry.view;
     const shortcut = shortcutOf(entry, this.#tickets.forHandover);
-    const waiting = entry.untilGranted(this.signal, shortcut, view);
+    // The next task of this client has little time left too, so it does not wait for the response.
+    const lastAttempt = this.#acquisition.lastAttemptOf(entry, () => this.#tickets.leave());
+    const waiting = entry.untilGranted(this.signal, { shortcut, first, lastAttempt });
     const held = within.length > 0 ? within : this.#tickets.awaitedHolds;
     const grant = await this.#context.singleton(Deadlocks).detect(entry, waiting, held);
     if (this.#notifiesWaiters) notifyGranted(entry);
@@ -250,7 +252,8 @@ export class AttemptSteps {
   /** Ends an attempt that has no lock. Never rejects. */
   abandon(): Promise<null> | null {
     this.#entry?.discard();
-    return this.#close(true)?.then(() => null) ?? null;
+    const closing = this.#close(true);
+    return (closing && this.#acquisition.untilRevoked(closing))?.then(() => null) ?? null;
   }
 
   #close(isClean: boolean): Promise<void> | undefined {

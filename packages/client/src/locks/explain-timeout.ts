@@ -3,6 +3,7 @@ import { isSdkCandidate } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
 import { type BlockingHolder, ConclaveError } from "../errors/errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
+import type { RangeResult } from "../kv/op.ts";
 import { entriesIn, isEntry, queuePrefix } from "../ownership/mutex/order.ts";
 import { LocalQueues } from "../ownership/waiting/local-queue.ts";
 import { originOf, type Runtime, wallNowMs } from "../runtime/runtime.ts";
@@ -13,8 +14,8 @@ import { SharedReads } from "./shared-reads.ts";
 
 /** How long the explanation may delay a timeout, ms. */
 export const DIAGNOSIS_TIMEOUT_MS = 500;
-/** The most entries that are read, oldest first. */
-const ENTRIES_MAX = 50;
+/** The read that finds the holder of a queue: its oldest entries. */
+export const FRONT_OF_QUEUE = { sort: { by: "create" }, limit: 50 } as const;
 /** Characters of a leader's value that are shown. */
 const VALUE_MAX = 80;
 
@@ -41,6 +42,16 @@ interface Wait {
   readonly obstacle: "none" | "awaited" | "found";
   /** When it began, on the client's clock; Infinity if that is unknown. */
   readonly sinceMs: number;
+  /** Default: the queues are read now. */
+  readonly reads?: QueueReads | undefined;
+}
+
+/** Reads of {@link FRONT_OF_QUEUE} that have already begun. */
+export interface QueueReads {
+  /** In the order of the names. */
+  readonly queues: readonly Promise<RangeResult>[];
+  /** When the explanation is due, on the client's clock. */
+  readonly deadlineMs: number;
 }
 
 /** The caller has only learned that the name was not free in time. */
@@ -75,7 +86,10 @@ export async function withHolder(
 ): Promise<ConclaveError> {
   let holder = wait.obstacle === "found" ? unknownHolderOf(names[0]!) : null;
   const error = await withDiagnosis(timeout, async () => {
-    const blockers = await Promise.all(names.map((name) => findBlocker(context, name, wait)));
+    const { queues, deadlineMs } = wait.reads ?? readQueues(context, names, wait.sinceMs);
+    const find = async (name: string, at: number) =>
+      await findBlocker(context, name, await queues[at]!, wait, deadlineMs);
+    const blockers = await Promise.all(names.map(find));
     const blocker = blockers.find((each) => each !== null);
     // The cluster responds, so the name was busy even if its holder has left by now.
     if (blocker === undefined && wait.obstacle === "none") return null;
@@ -109,23 +123,47 @@ function unknownHolderOf(name: string): BlockingHolder {
   return { name, host: null, pid: null, label: null, since: null, fence: null, key: null };
 }
 
+/**
+ * Requests that time out together share each read.
+ * @param sinceMs when the request began
+ * @param read is called at once for each queue that is not being read, and again to repeat a read
+ */
+export function readQueues(
+  context: ClientContext,
+  names: readonly string[],
+  sinceMs: number,
+  read: (name: string, timeoutMs: number) => Promise<RangeResult> = (name, timeoutMs) =>
+    readQueue(context, name, timeoutMs),
+): QueueReads {
+  const deadlineMs = context.runtime.clock.nowMs() + DIAGNOSIS_TIMEOUT_MS;
+  const shared = context.singleton(SharedReads);
+  const queues = names.map((name) =>
+    shared.read(`queue ${name}`, { sinceMs, deadlineMs }, (timeoutMs) => read(name, timeoutMs)),
+  );
+  return { queues, deadlineMs };
+}
+
+export function readQueue(
+  { kv }: ClientContext,
+  name: string,
+  timeoutMs: number,
+): Promise<RangeResult> {
+  return kv.getAll(queuePrefix(name), { ...FRONT_OF_QUEUE, timeout: timeoutMs });
+}
+
 async function findBlocker(
   context: ClientContext,
   name: string,
+  { items, more }: RangeResult,
   wait: Wait,
+  deadlineMs: number,
 ): Promise<Blocker | null> {
   const { runtime } = context;
-  const deadlineMs = runtime.clock.nowMs() + DIAGNOSIS_TIMEOUT_MS;
-  const isAhead = ({ keyText, createRevision }: KeyValue): boolean =>
-    createRevision < wait.queuedAt &&
-    !wait.keys.includes(keyText) &&
-    !context.singleton(AbandonedKeys).has(keyText);
-  const read = (timeout: number) =>
-    context.kv.getAll(queuePrefix(name), { sort: { by: "create" }, limit: ENTRIES_MAX, timeout });
-  const { items, more } = await context
-    .singleton(SharedReads)
-    .read(`queue ${name}`, { sinceMs: wait.sinceMs, deadlineMs }, read);
-  const before = items.filter((each) => isEntry(each) && isAhead(each));
+  const isAhead = (pair: KeyValue): boolean =>
+    pair.createRevision < wait.queuedAt &&
+    !wait.keys.includes(pair.keyText) &&
+    !context.singleton(AbandonedKeys).has(pair.keyText);
+  const before = items.filter((each) => isAhead(each) && isEntry(each));
   if (before.length === 0) return null;
   const entries = queuedEntries(before);
   const holders = entries.filter(({ isWaiting }) => !isWaiting);

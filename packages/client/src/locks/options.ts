@@ -73,6 +73,9 @@ export interface LockOptions {
    * does the same without a limit. Default: no limit, but a request that loses its place in the queue rejects with SessionLostError.
    * With 0, a free lock is acquired as by `try`. The call rejects with TIMEOUT if the lock is not
    * free, or if the cluster does not answer within a second.
+   *
+   * A waiter that is first when this time ends still gets the lock, one round trip late. That keeps
+   * an overloaded lock serving, which `signal` alone does not.
    */
   readonly timeout?: Duration;
   /**

@@ -12,7 +12,12 @@ import type { ClientContext } from "../context.ts";
 import { LockLostError } from "../errors/errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { entryKey, nobodyIn } from "../ownership/mutex/entry.ts";
-import { type Grant, type Grantable, grantIfUnblocked } from "../ownership/mutex/mutex.ts";
+import {
+  type Entry,
+  type Grant,
+  type Grantable,
+  grantIfUnblocked,
+} from "../ownership/mutex/mutex.ts";
 import { viewAfterCreationInEmptyQueues } from "../ownership/mutex/views-without-read.ts";
 import { shortcutOf } from "../ownership/waiting/shortcuts.ts";
 import { isOutage, retry } from "../runtime/retry.ts";
@@ -139,7 +144,7 @@ export class TimedAcquisition extends Acquisition {
   async #createIf(isFree: readonly Comparison[]): Promise<TimedGrant | null> {
     const nonce = drawNonce(this.context.runtime.prng);
     const keys = this.#names.map((name) => entryKey(name, 0n, nonce) + TIMED_SUFFIX);
-    const written = await this.#put(keys, isFree);
+    const written = await this.#put(keys, isFree, this.signal);
     if (written === null) return null;
     const { revision } = written;
     const entry = { names: this.#names, claim: EXCLUSIVE, keys, createRevision: revision };
@@ -159,23 +164,37 @@ export class TimedAcquisition extends Acquisition {
       const kind = { code: "LOCK_LOST", claim: EXCLUSIVE, suffix: TIMED_SUFFIX } as const;
       const entry = await this.enter({ ...kind, names: this.#names, value: this.#value, session });
       this.onWaitingForOthers();
-      const waiting = entry.untilGranted(this.signal, shortcutOf(entry));
+      const options = { shortcut: shortcutOf(entry), lastAttempt: this.lastAttemptOf(entry) };
+      const waiting = entry.untilGranted(this.signal, options);
       const grant = await context.singleton(Deadlocks).detect(entry, waiting, []);
-      const isOnSession = entry.keys.flatMap((key) => [
-        compare({ key }).createRevision.eq(entry.createRevision),
-        compare({ key }).leaseId.eq(entry.leaseId),
-      ]);
-      // Retried for as long as the session can survive an outage.
-      const written = await this.#put(entry.keys, isOnSession, session.ttlMs);
-      if (written !== null) return { grant, written };
-      throw new LockLostError("LOCK_LOST", "not-applied", this.#names.join(", "), "deleted");
+      return { grant, written: await this.#reattach(entry) };
     } finally {
-      await awaitCleanup(context, closeOwn());
+      const revoking = this.untilRevoked(closeOwn());
+      if (revoking !== undefined) await awaitCleanup(context, revoking);
     }
   }
 
-  async #put(keys: readonly string[], conditions: readonly Comparison[], timeoutMs?: number) {
-    using ending = new JointSignal(this.signal);
+  /** Moves a granted entry from its session to the lease of the lock. */
+  async #reattach(entry: Entry): Promise<Written> {
+    const { keys, session } = entry;
+    const isOnSession = keys.flatMap((key) => [
+      compare({ key }).createRevision.eq(entry.createRevision),
+      compare({ key }).leaseId.eq(entry.leaseId),
+    ]);
+    using limit = this.limitAfterGrant(session);
+    // Retried for as long as the session can survive an outage.
+    const written = await this.#put(keys, isOnSession, limit.signal, session.ttlMs);
+    if (written !== null) return written;
+    throw new LockLostError("LOCK_LOST", "not-applied", this.#names.join(", "), "deleted");
+  }
+
+  async #put(
+    keys: readonly string[],
+    conditions: readonly Comparison[],
+    signal: AbortSignal,
+    timeoutMs?: number,
+  ): Promise<Written | null> {
+    using ending = new JointSignal(signal);
     const limits = { signal: ending.signal, timeoutMs };
     const writeFor = (leaseId: bigint) => {
       // Nobody would have the token. A closing client waits only for revocations that are registered at once.

@@ -108,7 +108,10 @@ export class Sessions {
   readonly #keepAlives: KeepAlives;
   readonly #options: ResolvedSessionOptions;
   readonly #all = new Set<Session>();
-  /** Pending revocations: one for each session that a restore may have revived, and for each cancelled timed lock. */
+  /**
+   * Pending revocations: one for each session that a restore may have revived, for each cancelled
+   * timed lock, and for the own leases of each request that has timed out.
+   */
   readonly #revocations = new Set<Promise<void>>();
   readonly #closed = new AbortController();
   #shared: Session;
@@ -178,12 +181,14 @@ export class Sessions {
   /** Revokes a lease after `delayMs`, or when the client closes. {@link closeAll} waits for it. */
   revokeLater(leaseId: bigint, delayMs: number): void {
     const { transport, runtime } = this.#parts;
-    const revoke = async (): Promise<void> => {
-      await revokeLease(transport, leaseId);
-      this.#revocations.delete(revocation);
-    };
-    const revocation = pause(runtime.clock, delayMs, this.#closed.signal).then(revoke, revoke);
+    const revoke = () => revokeLease(transport, leaseId);
+    this.finishBeforeClose(pause(runtime.clock, delayMs, this.#closed.signal).then(revoke, revoke));
+  }
+
+  /** Makes {@link closeAll} wait for a revocation. Requires: it never rejects. */
+  finishBeforeClose(revocation: Promise<void>): void {
     this.#revocations.add(revocation);
+    void revocation.then(() => this.#revocations.delete(revocation));
   }
 
   #make(options: ResolvedSessionOptions): Session {

@@ -171,8 +171,8 @@ function readsOf({ key, rangeEnd }: KeyRange, claim: Claim): readonly RequestOpI
   return keysOnly ? [newest] : [read(FRONT_MAX, SortOrder.ASCEND), newest];
 }
 
-function queueOf({ items, more }: RangeResult): QueueView {
-  return { ahead: entriesIn(items), isWhole: !more };
+export function queueOf({ items, more, count }: RangeResult): QueueView {
+  return { ahead: entriesIn(items), isWhole: !more, keyCount: count };
 }
 
 /** The queue as a creation read it; null if it has to be read again with its values. */
@@ -192,7 +192,7 @@ function bothEnds(oldest: RangeResult, newest: RangeResult): QueueView | null {
   if (entriesIn(oldest.items).every(({ claim }) => claim.kind === "exclusive")) return null;
   const isNew = new Set(newest.items.map(({ keyText }) => keyText));
   const others = oldest.items.filter(({ keyText }) => !isNew.has(keyText));
-  return { ahead: entriesIn([...others, ...newest.items]), isWhole: false };
+  return { ahead: entriesIn([...others, ...newest.items]), isWhole: false, keyCount: newest.count };
 }
 
 function createdAt(key: Uint8Array, createRevision: number): CompareInit {

@@ -18,10 +18,14 @@
  * 5. Every request is safe to repeat. The keys contain a nonce, a creation requires that they are
  *    absent, and a deletion that they have their create revision. A late creation can only add an
  *    entry that nobody holds, which `cleanup.ts` deletes.
+ * 6. A waiter whose time is up sends one transaction that either keeps its entry or deletes it
+ *    ({@link Entry.leave}). If it keeps the entry, it has found the entry's own keys and reads every
+ *    earlier entry, so its response is a view as in 2. Nothing else grants the entry after that
+ *    request, because the request may have deleted it. Without a response, the entry is discarded.
  *
- * Views come from two files. `entry-requests.ts` makes them from reads, and
- * `views-without-read.ts` makes all others, each with its proof. A "failure mode" is the test with
- * that number in test/contract/client/failure-modes.
+ * `entry-requests.ts` and `leave.ts` make views from reads, and `views-without-read.ts` makes all
+ * others, each with its proof. A "failure mode" is the test with that number in
+ * test/contract/client/failure-modes.
  */
 import { assert, bytesOf } from "@conclave/base";
 import type { Claim } from "@conclave/wire";
@@ -44,6 +48,7 @@ import {
 } from "./entry.ts";
 import { returnNonce, takeNonce } from "./entry-nonces.ts";
 import { type Created, EntryRequests } from "./entry-requests.ts";
+import { type LeaveOptions, type LeaveResult, leaveUnlessFirst } from "./leave.ts";
 import { assertAgreement, decidingCount, obstacles, type View } from "./order.ts";
 
 /**
@@ -61,6 +66,20 @@ export type Grantable = Pick<Entry, "names" | "claim" | "keys" | "createRevision
  * read again.
  */
 export type Shortcut = (view: View, signal: AbortSignal) => Promise<View | null> | null;
+
+/**
+ * Ends a wait whose time is up through {@link Entry.leave}. Returns null if the wait has ended for
+ * another reason. Never rejects.
+ */
+export type LastAttempt = (view: View | null) => Promise<Grant | null> | null;
+
+/** How an entry waits. */
+export interface WaitOptions {
+  readonly shortcut?: Shortcut | undefined;
+  /** The view to start from; null to start with a read. Default: that of the creation. */
+  readonly first?: View | null;
+  readonly lastAttempt?: LastAttempt | undefined;
+}
 
 /** The limit of a read that returns every entry. */
 const WHOLE_QUEUE = 0;
@@ -99,6 +118,8 @@ export class Entry implements StoredEntry, Creation {
   /** See {@link Creation}. Only `creation.ts` changes these two. */
   wasUncertain = false;
   inFlight: Promise<unknown> | null = null;
+  /** Whether {@link leave} has found its keys gone for good. */
+  hasLeft = false;
   readonly #requests: EntryRequests;
   /** Part of each key; null if it must not be reused. */
   #nonce: string | null = null;
@@ -185,20 +206,19 @@ export class Entry implements StoredEntry, Creation {
 
   /**
    * Waits until the entry is granted.
-   * @param first the view to start from; null to start with a read
    * @throws LockLostError if one of its keys is gone; the errors of {@link grant}; the signal's
    *   reason
    */
   async untilGranted(
     signal: AbortSignal,
-    shortcut?: Shortcut,
-    first: View | null = this.view,
+    { shortcut, first = this.view, lastAttempt }: WaitOptions = {},
   ): Promise<Grant> {
     /** For each queue, the newest entry that may still be an obstacle. */
     const newest = this.names.map(() => this.createRevision - 1);
     const read = (limit: number) => this.#read(newest, limit, signal);
+    let view = first;
     try {
-      let view = first ?? (await read(firstReadLimit(this.claim)));
+      view ??= await read(firstReadLimit(this.claim));
       for (;;) {
         const grant = this.grant(view);
         if (grant !== null) return grant;
@@ -208,10 +228,21 @@ export class Entry implements StoredEntry, Creation {
         view = (await waiting) ?? (await read(limit));
       }
     } catch (error) {
-      this.discard();
-      if (error instanceof LockLostError) await this.#checkLease(signal);
-      throw errorToThrow(signal, error);
+      return await this.#endWait(error, signal, lastAttempt?.(view) ?? null);
     }
+  }
+
+  /** @throws why the wait has ended, unless its last attempt is granted */
+  async #endWait(
+    error: unknown,
+    signal: AbortSignal,
+    lastAttempt: Promise<Grant | null> | null,
+  ): Promise<Grant> {
+    const grant = lastAttempt && (await lastAttempt);
+    if (grant !== null) return grant;
+    this.discard();
+    if (error instanceof LockLostError) await this.#checkLease(signal);
+    throw errorToThrow(signal, error);
   }
 
   /**
@@ -252,6 +283,26 @@ export class Entry implements StoredEntry, Creation {
     return untilEvent(signal, (resolve, onFailed) =>
       keys.map((key) => onFirst(this.context, "delete", key, revision + 1, resolve, onFailed)),
     );
+  }
+
+  /**
+   * Deletes the keys unless the entry can be granted. The caller must then {@link grant} the
+   * resulting view, or {@link discard} the entry. Requires: the entry is not waiting any more.
+   * @throws ConclaveError
+   */
+  async leave(last: View | null, options: LeaveOptions): Promise<LeaveResult> {
+    assert(this.createRevision > 0, "only an entry that exists leaves");
+    const signal = this.session.internalSignal;
+    const result = await leaveUnlessFirst(this.context, this, last, options, signal);
+    // The cleanup has begun to delete the keys meanwhile, so they can be neither held nor reused.
+    if (this.#isDiscarded) return { ...result, view: null };
+    // Any other keys, and those that a late request may create, are left to the cleanup.
+    const isGone =
+      result.entry === "deleted" || (result.entry === "missing" && this.#allKeys.length === 1);
+    this.hasLeft = isGone && !this.wasUncertain;
+    this.#isDiscarded = this.hasLeft;
+    if (this.hasLeft && result.entry === "deleted") this.#freeNonce();
+    return result;
   }
 
   /**

@@ -25,6 +25,8 @@ export interface QueueView {
   readonly ahead: readonly SeenEntry[];
   /** False if other entries may be obstacles too. */
   readonly isWhole: boolean;
+  /** All keys below the name. Undefined unless the view comes from a read. */
+  readonly keyCount?: number;
 }
 
 /** The fields that store a claim in an entry's value. */
@@ -54,6 +56,18 @@ export function obstacles(claim: Claim, ahead: readonly SeenEntry[]): readonly S
     return left < 0;
   });
   return from === -1 ? [] : ahead.slice(from);
+}
+
+/**
+ * The shortest front of the queue without which `claim` would be granted, oldest first. For an
+ * exclusive claim that is every entry ahead.
+ */
+export function blockingFront(claim: Claim, ahead: readonly SeenEntry[]): readonly SeenEntry[] {
+  for (let length = 0; ; ) {
+    const [obstacle] = obstacles(claim, ahead.slice(length));
+    if (obstacle === undefined) return ahead.slice(0, length);
+    length = ahead.indexOf(obstacle) + 1;
+  }
 }
 
 /**

@@ -43,6 +43,11 @@ export class LocalQueues {
     return queue !== undefined && queue.freeSlots < LOCAL_SLOTS;
   }
 
+  /** Whether a task of this client waits for a slot. */
+  hasWaiters(name: string): boolean {
+    return this.#queues.get(name)?.hasWaiters ?? false;
+  }
+
   /**
    * The ticket whose entry is `seen` in the queue of `name`. Entries of other names do not count:
    * the holder of `order/42` blocks `order`, but cannot hand it over.
@@ -80,6 +85,10 @@ export class LocalQueue {
 
   get freeSlots(): number {
     return this.#freeSlots;
+  }
+
+  get hasWaiters(): boolean {
+    return this.#waiting.length > 0;
   }
 
   /**
