@@ -210,7 +210,7 @@ export const SUITES = [
     selects: (file) => has(file, "needs/time", "repeat/full"),
     workers: 2,
     isIsolated: true,
-    minutesMax: 30,
+    minutesMax: 45,
   },
 ];
 

@@ -2,6 +2,7 @@ import type { Mutant } from "./mutant.ts";
 
 const QUEUE = "packages/server/src/api/queue.ts";
 const CLEANUP = "packages/server/src/api/queue-cleanup.ts";
+const LEAVE = "packages/client/src/ownership/mutex/leave.ts";
 const PARTY = "packages/client/src/barriers/party.ts";
 
 /** A cleanup removes what another call relies on, or a failed call leaves something that counts. */
@@ -34,6 +35,20 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
     simulator: "cluster",
     edits: [{ file: QUEUE, find: "if (!hasLaterCall) return", replace: "return" }],
     heldBy: "packages/server/src/api/queue-services.test.ts",
+  },
+  {
+    id: "last-attempt-without-comparison",
+    bug: "the argument in mutex.ts",
+    title: "A waiter is granted at its timeout, whatever is ahead of it",
+    simulator: "cluster",
+    edits: [
+      { file: LEAVE, find: ", ...frontsAreGone(entry, last))", replace: ")" },
+      {
+        file: LEAVE,
+        find: "maxCreateRevision: entry.createRevision - 1",
+        replace: "maxCreateRevision: 1",
+      },
+    ],
   },
   {
     id: "barrier-counts-keys",

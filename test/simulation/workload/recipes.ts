@@ -7,11 +7,17 @@ const WAIT = "3s";
 /** Longest that one is held. Milliseconds. */
 const HOLD_MS_MAX = 300;
 
-/** Two tasks of a client of the SDK: one takes locks, one stands for an election. Every hold is written down. */
+/** A sale: requests arrive faster than the lock serves them, and most of them time out. */
+const SALE = { requests: 12, intervalMsMax: 8, timeoutMs: 60, holdMsMax: 30, pauseMsMax: 4_000 };
+
+/**
+ * Three tasks of a client of the SDK: one takes locks, one overloads a lock, and one stands for an
+ * election. Every hold is written down.
+ */
 export async function workOnRecipes(client: WorkClient): Promise<void> {
   await runApplication(client, "worker", async (app) => {
-    await Promise.all([takeLocks(client, app), standForElection(app)]);
-    await acquireAgain(app, ["job", "leader"]);
+    await Promise.all([takeLocks(client, app), overloadLock(client, app), standForElection(app)]);
+    await acquireAgain(app, ["job", "sale", "leader"]);
   });
 }
 
@@ -36,6 +42,21 @@ async function takeLocks(client: WorkClient, app: Application): Promise<void> {
     };
     const name = nextChance(client.prng, 0.7) ? "job" : `job/${client.below(2)}`;
     await outcomeOf(app, `lock ${name}`, app.sdk.locks.request(name, { timeout: WAIT }, work));
+  }
+}
+
+async function overloadLock(client: WorkClient, app: Application): Promise<void> {
+  const work = () => app.think(SALE.holdMsMax);
+  while (!app.isStopping) {
+    const requests: Promise<void>[] = [];
+    while (requests.length < SALE.requests) {
+      const names = nextChance(client.prng, 0.7) ? ["sale"] : ["sale", "stock"];
+      const request = app.sdk.locks.request(names, { timeout: SALE.timeoutMs }, work);
+      requests.push(outcomeOf(app, `lock ${names}`, request));
+      await app.think(SALE.intervalMsMax);
+    }
+    await Promise.all(requests);
+    await app.think(SALE.pauseMsMax);
   }
 }
 
