@@ -5,6 +5,7 @@ import { instructionsSection } from "./instructions/section.ts";
 import { locksSection } from "./locks/section.ts";
 import { proxySection } from "./network/proxy-section.ts";
 import { networkSection } from "./network/section.ts";
+import { overloadSection } from "./overload/section.ts";
 import { tenfoldSection } from "./pairs/tenfold.ts";
 import { zookeeperSection } from "./pairs/zookeeper.ts";
 import { postgresqlSection } from "./postgresql/section.ts";
@@ -23,6 +24,7 @@ import { takeoverSection } from "./takeover/section.ts";
 /** All sections of `npm run bench`. */
 export const sections: readonly Section[] = [
   clusterSection,
+  overloadSection,
   locksSection,
   instructionsSection,
   postgresqlSection,
@@ -47,6 +49,7 @@ export const sections: readonly Section[] = [
 /** The sections of docs/benchmarks.md. The others are written to test/bench/results.md. */
 export const mainSections: readonly Section[] = [
   clusterSection,
+  overloadSection,
   takeoverSection,
   transactionsSection,
   barriersSection,

@@ -6,6 +6,7 @@ import { on } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { clusterRows } from "../cluster/rows.ts";
 import { lockRows } from "../locks/rows.ts";
+import { overloadRows } from "../overload/rows.ts";
 import { plan } from "./plan.ts";
 
 export interface Shift {
@@ -23,7 +24,9 @@ export interface Work {
 }
 
 const [rowName, library = "", address = ""] = process.argv.slice(2);
-const row = [...plan.rows, ...lockRows, ...clusterRows].find(({ name }) => name === rowName);
+const row = [...plan.rows, ...lockRows, ...clusterRows, ...overloadRows].find(
+  ({ name }) => name === rowName,
+);
 if (row === undefined) throw new Error(`unknown row ${rowName}`);
 const open = row.libraries[library];
 if (open === undefined) throw new Error(`${row.name} has no load for ${library}`);
