@@ -29,6 +29,23 @@ export function releaseOf({ name, version }, env) {
   return { name, version, commit: read("GITHUB_SHA"), url, image };
 }
 
+/** A prerelease is installed only by those who ask for it. @param {Release} release */
+export const isPrerelease = ({ version }) => version.includes("-");
+
+/**
+ * npm shows the README of the published package, which cannot be corrected afterwards.
+ * @param {string} readme @param {Release} release
+ * @throws unless its command installs this release from the registry
+ */
+export function checkReadme(readme, release) {
+  const expected = isPrerelease(release) ? `${release.name}@next` : release.name;
+  const received = /^npm install (\S+)/m.exec(readme)?.[1];
+  if (received === expected) return;
+  throw new CommandFailed(
+    `expected "npm install ${expected}" in README.md; received ${received ?? "no such command"}. See docs/inside/releasing.md`,
+  );
+}
+
 /** The changelog's section for a release, with links that work outside the repository. @param {string} changelog @param {Release} release */
 export function notesOf(changelog, { version, url }) {
   const section = changelog.split(/^## /m).find((text) => text.startsWith(`${version}\n`));

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { notesOf, releaseOf, withImage } from "./release-texts.mjs";
+import { checkReadme, notesOf, releaseOf, withImage } from "./release-texts.mjs";
 
 const MANIFEST = { name: "conclave", version: "1.2.3" };
 const ENV = {
@@ -25,6 +25,20 @@ test("a release is refused if its tag, its variables or its changelog do not fit
     "GITHUB_REPOSITORY is not set",
   );
   expect(() => notesOf("## Unreleased\n\n## 1.2.30\n", release)).toThrow('no heading "## 1.2.3"');
+});
+
+test.each([
+  ["1.2.3", "conclave", "~/conclave/conclave-1.2.3.tgz"],
+  ["1.2.3", "conclave", "conclave@next"],
+  ["1.2.3-rc.1", "conclave@next", "conclave"],
+])("the README of %s must install %s, and not %s", (version, right, wrong) => {
+  const check = (spec: string) => () =>
+    checkReadme(`\`\`\`sh\nnpm install ${spec}    # or pnpm add\n\`\`\`\n`, {
+      ...release,
+      version,
+    });
+  expect(check(right)).not.toThrow();
+  expect(check(wrong)).toThrow(`expected "npm install ${right}" in README.md; received ${wrong}`);
 });
 
 test("the notes are the version's section, with absolute links", () => {

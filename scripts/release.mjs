@@ -6,7 +6,7 @@
 import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { CommandFailed, main, readJson, root, run } from "./commands.mjs";
-import { notesOf, releaseOf, withImage } from "./release-texts.mjs";
+import { checkReadme, isPrerelease, notesOf, releaseOf, withImage } from "./release-texts.mjs";
 
 /** @typedef {import("./release-texts.mjs").Release} Release */
 
@@ -16,8 +16,8 @@ const MANIFEST = join(root, "package.json");
 /** Takes the place of the Dockerfile's stage `build`, which would pack the sources again. */
 const BUILD_STAGE = join(FOLDER, "build-stage");
 const PLATFORMS = ["linux/amd64", "linux/arm64"];
-/** A container registry answers "denied" for a repository that does not exist yet. */
-const ABSENT = /not found|(name|manifest) unknown|denied/i;
+/** For a repository that does not exist yet, ghcr.io answers "denied" or "403 Forbidden". */
+const ABSENT = /not found|(name|manifest) unknown|denied|403 Forbidden/i;
 
 /** @param {Release} release */
 const packageOf = ({ name, version }) =>
@@ -25,8 +25,8 @@ const packageOf = ({ name, version }) =>
 /** Helm's own name for it is also that of the npm tarball. @param {Release} release */
 const chartOf = ({ version }) => join(FOLDER, `conclave-chart-${version}.tgz`);
 
-/** A prerelease is installed only by those who ask for it. @param {Release} release */
-const isPrerelease = ({ version }) => version.includes("-");
+/** @param {Release} release */
+const chartsOf = ({ image }) => `oci://${image}/charts`;
 
 /** @param {string} command @param {readonly string[]} args */
 async function succeed(command, ...args) {
@@ -68,6 +68,32 @@ async function isInRegistry(name, command, ...args) {
     throw new CommandFailed(`cannot tell whether ${name} is published`, output);
   }
   return code === 0;
+}
+
+/** @param {Release} release */
+function hasImage({ image, version }) {
+  const tag = `${image}:${version}`;
+  return isInRegistry(tag, "docker", "buildx", "imagetools", "inspect", tag);
+}
+
+/** @param {Release} release */
+function hasChart(release) {
+  const chart = `${chartsOf(release)}/conclave`;
+  return isInRegistry(chart, "helm", "show", "chart", chart, `--version=${release.version}`);
+}
+
+/**
+ * @param {Release} release
+ * @returns the public files of its GitHub release, or null if there is none
+ * @throws if GitHub does not answer
+ */
+async function assetsOf({ version }) {
+  const publicAssets = ["--json=isDraft,assets", "--jq=select(.isDraft | not) | .assets[].name"];
+  const args = ["release", "view", `v${version}`, ...publicAssets];
+  const { code, output } = await run("gh", args, { isQuiet: true });
+  if (code === 0) return output;
+  if (output.includes("release not found")) return null;
+  throw new CommandFailed(`cannot tell whether v${version} is released on GitHub`, output);
 }
 
 /** Builds the image from the package's tarball. @param {Release} release @param {readonly string[]} args */
@@ -112,6 +138,7 @@ async function packChart(release) {
 const STEPS = {
   /** Builds the notes, the chart and the package. Publishes nothing. */
   async pack(release) {
+    checkReadme(readFileSync(join(root, "README.md"), "utf8"), release);
     const notes = notesOf(readFileSync(join(root, "CHANGELOG.md"), "utf8"), release);
     rmSync(FOLDER, { recursive: true, force: true });
     mkdirSync(FOLDER, { recursive: true });
@@ -127,6 +154,17 @@ const STEPS = {
       await buildImage(release, `--platform=${platform}`, `--tag=${tag}`, "--load");
       await succeed("docker", "run", "--rm", `--platform=${platform}`, tag, "version");
     }
+  },
+
+  /** Tries what the steps after `npm` depend on, while a fix costs no version. */
+  async access(release) {
+    await isPublished(release);
+    await hasChart(release);
+    await assetsOf(release);
+    if (await hasImage(release)) return;
+    // A refusal looks like an absent image, so only a push proves the access. This one has no tag.
+    const output = `--output=type=image,name=${release.image},push-by-digest=true,push=true`;
+    await buildImage(release, `--platform=${PLATFORMS.join()}`, output);
   },
 
   /** If npm does not show a new version yet, publishing it again fails, and so nothing follows. */
@@ -149,8 +187,8 @@ const STEPS = {
   },
 
   async image(release) {
+    if (await hasImage(release)) return;
     const tag = `${release.image}:${release.version}`;
-    if (await isInRegistry(tag, "docker", "buildx", "imagetools", "inspect", tag)) return;
     const latest = isPrerelease(release) ? [] : [`--tag=${release.image}:latest`];
     // The version comes last, because its presence means that this step is complete.
     const tags = [...latest, `--tag=${tag}`];
@@ -158,11 +196,8 @@ const STEPS = {
   },
 
   async chart(release) {
-    const charts = `oci://${release.image}/charts`;
-    const chart = `${charts}/conclave`;
-    const version = `--version=${release.version}`;
-    if (await isInRegistry(chart, "helm", "show", "chart", chart, version)) return;
-    await succeed("helm", "push", chartOf(release), charts);
+    if (await hasChart(release)) return;
+    await succeed("helm", "push", chartOf(release), chartsOf(release));
   },
 
   async github(release) {
@@ -170,11 +205,10 @@ const STEPS = {
     const chart = chartOf(release);
     const texts = [`--title=${release.version}`, `--notes-file=${NOTES}`];
     if (isPrerelease(release)) texts.push("--prerelease");
-    const publicAssets = ["--json=isDraft,assets", "--jq=select(.isDraft | not) | .assets[].name"];
-    const found = await run("gh", ["release", "view", tag, ...publicAssets], { isQuiet: true });
-    if (found.code !== 0) {
+    const assets = await assetsOf(release);
+    if (assets === null) {
       await succeed("gh", "release", "create", tag, chart, "--verify-tag", ...texts);
-    } else if (!found.output.includes(basename(chart))) {
+    } else if (!assets.includes(basename(chart))) {
       // An interrupted run has left a draft, or the tag was created with GitHub's release form.
       await succeed("gh", "release", "upload", tag, chart, "--clobber");
       await succeed("gh", "release", "edit", tag, "--draft=false", ...texts);

@@ -7,6 +7,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { parse } from "yaml";
 import { root } from "./commands.mjs";
 
 const VERSION = "1.2.3";
@@ -17,12 +18,22 @@ interface Views {
   readonly npm: string;
   readonly registry: string;
   readonly gh: string;
+  /** Helm's answer. Default: as `registry`. */
+  readonly charts?: string;
+  /** The exit code of a push of the image. Default 0. */
+  readonly pushCode?: number;
   /** The exit code of `npm publish`. Default 0. */
   readonly publishCode?: number;
 }
 
-/** Runs the publishing steps in a copy of the scripts, with only stand-ins on the path. */
-function runSteps({ publishCode = 0, ...views }: Views, version: string) {
+const workflow = parse(readFileSync(join(root, ".github/workflows/release.yml"), "utf8"));
+const COMMANDS: string = workflow.jobs.release.steps
+  .map(({ run = "" }: { run?: string }) => run)
+  .join("\n");
+const STEPS = [...COMMANDS.matchAll(/release\.mjs (.*)/g)].flatMap((match) => match[1]!.split(" "));
+
+/** Runs the workflow's steps after the build in a copy of the scripts, with only stand-ins on the path. */
+function runSteps({ publishCode = 0, pushCode = 0, ...views }: Views, version: string) {
   const folder = mkdtempSync(join(tmpdir(), "conclave-release-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   cpSync(join(root, "scripts"), join(folder, "scripts"), { recursive: true });
@@ -30,8 +41,9 @@ function runSteps({ publishCode = 0, ...views }: Views, version: string) {
   mkdirSync(join(folder, ".cache/release"), { recursive: true });
   writeFileSync(join(folder, `.cache/release/conclave-${version}.tgz`), "");
   const programs = {
-    docker: `if [ "$2" = imagetools ]; then ${views.registry}; else echo image >> "$CALLS"; fi`,
-    helm: `if [ "$1" = show ]; then ${views.registry}; else echo chart >> "$CALLS"; fi`,
+    docker: `if [ "$2" = imagetools ]; then ${views.registry}; else
+      case "$*" in *--tag=*) echo image;; *) echo untagged;; esac >> "$CALLS"; exit ${pushCode}; fi`,
+    helm: `if [ "$1" = show ]; then ${views.charts ?? views.registry}; else echo chart >> "$CALLS"; fi`,
     npm: `if [ "$1" = view ]; then ${views.npm}; else echo "$1" >> "$CALLS"; exit ${publishCode}; fi`,
     gh: `if [ "$2" = view ]; then ${views.gh}; else echo "$2" >> "$CALLS"; fi`,
   };
@@ -51,7 +63,7 @@ function runSteps({ publishCode = 0, ...views }: Views, version: string) {
     IMAGE_REGISTRY: "images.example",
   };
   writeFileSync(env.CALLS, "");
-  const args = [join(folder, "scripts/release.mjs"), "npm", "image", "chart", "github"];
+  const args = [join(folder, "scripts/release.mjs"), ...STEPS.slice(STEPS.indexOf("check") + 1)];
   const { status, stderr } = spawnSync(process.execPath, args, { env, encoding: "utf8" });
   const calls = readFileSync(env.CALLS, "utf8").match(/\w+/g) ?? [];
   const tags = readFileSync(env.ARGUMENTS, "utf8").match(/--(tag=\S+|prerelease)/g);
@@ -65,10 +77,14 @@ const PUBLISHED = `echo ${COMMIT}`;
 
 const UNPUBLISHED = "echo E404; exit 1";
 const ABSENT = "echo not found; exit 1";
+const FORBIDDEN = "echo unexpected status from HEAD request: 403 Forbidden; exit 1";
+const UNRELEASED = "echo release not found; exit 1";
+const EVERYTHING = ["untagged", "publish", "image", "chart", "create"];
 
 withShell.each([
-  ["nothing", UNPUBLISHED, ABSENT, "exit 1", ["publish", "image", "chart", "create"]],
-  ["the package", PUBLISHED, ABSENT, "exit 1", ["pack", "image", "chart", "create"]],
+  ["nothing", UNPUBLISHED, ABSENT, UNRELEASED, EVERYTHING],
+  ["not even a repository of images", UNPUBLISHED, FORBIDDEN, UNRELEASED, EVERYTHING],
+  ["the package", PUBLISHED, ABSENT, UNRELEASED, ["untagged", "pack", "image", "chart", "create"]],
   ["a draft", PUBLISHED, "exit 0", "exit 0", ["pack", "upload", "edit"]],
   ["everything", PUBLISHED, "exit 0", `echo conclave-chart-${VERSION}.tgz`, ["pack"]],
 ])("a release publishes only the missing parts when %s exists", (_, npm, registry, gh, calls) => {
@@ -80,7 +96,7 @@ withShell.each([
   ["the registry fails", "echo E503; exit 1", "cannot tell whether"],
 ])("a release publishes nothing when %s", (_, npm, message) => {
   const stderr = expect.stringContaining(message);
-  expect(publish({ npm, registry: ABSENT, gh: "exit 1" })).toEqual({
+  expect(publish({ npm, registry: ABSENT, gh: UNRELEASED })).toEqual({
     status: 1,
     stderr,
     calls: [],
@@ -93,18 +109,33 @@ withShell.each([
   ["1.0.0", [`${IMAGE}:latest`, `${IMAGE}:1.0.0`]],
   ["1.0.0-rc.1", ["--tag=next", `${IMAGE}:1.0.0-rc.1`, "--prerelease"]],
 ])("only a final version becomes the latest: %s", (version, tags) => {
-  expect(runSteps({ npm: UNPUBLISHED, registry: ABSENT, gh: "exit 1" }, version).tags).toEqual(
+  expect(runSteps({ npm: UNPUBLISHED, registry: ABSENT, gh: UNRELEASED }, version).tags).toEqual(
     tags,
   );
 });
 
 withShell("a release stops if npm has the package, but does not show it yet", () => {
-  const views = { npm: UNPUBLISHED, publishCode: 1, registry: ABSENT, gh: "exit 1" };
-  expect(publish(views)).toMatchObject({ status: 1, calls: ["publish"] });
+  const views = { npm: UNPUBLISHED, publishCode: 1, registry: ABSENT, gh: UNRELEASED };
+  expect(publish(views)).toMatchObject({ status: 1, calls: ["untagged", "publish"] });
 });
 
 withShell("a release does not replace the image when the container registry fails", () => {
   const stderr = expect.stringContaining("cannot tell whether");
-  const views = { npm: PUBLISHED, registry: "echo 503; exit 1", gh: "exit 1" };
-  expect(publish(views)).toEqual({ status: 1, stderr, calls: ["pack"] });
+  const views = { npm: PUBLISHED, registry: "echo 503; exit 1", gh: UNRELEASED };
+  expect(publish(views)).toEqual({ status: 1, stderr, calls: [] });
+});
+
+withShell.each([
+  ["the registry of images fails", { registry: "echo 503; exit 1", charts: ABSENT }, []],
+  ["the registry of charts fails", { charts: "echo 503; exit 1" }, []],
+  ["GitHub refuses the token", { gh: "echo HTTP 401; exit 1" }, []],
+  ["the image may not be pushed", { registry: FORBIDDEN, pushCode: 1 }, ["untagged"]],
+])("a release does not publish to npm when %s", (_, failure, calls) => {
+  const views = { npm: UNPUBLISHED, registry: ABSENT, gh: UNRELEASED, ...failure };
+  expect(publish(views)).toMatchObject({ status: 1, calls });
+});
+
+test("the workflow builds, checks and signs in before it publishes to npm", () => {
+  expect(STEPS).toEqual(["pack", "check", "access", "npm", "image", "chart", "github"]);
+  expect(COMMANDS.lastIndexOf(" login ")).toBeLessThan(COMMANDS.indexOf("release.mjs access"));
 });

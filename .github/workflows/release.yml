@@ -31,18 +31,20 @@ jobs:
 
       - name: Build the notes, the chart and the package, and check the image
         run: node scripts/release.mjs pack check
+      - name: Check the access to the registries and to GitHub
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          docker login "$IMAGE_REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
+          helm registry login "$IMAGE_REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
+          node scripts/release.mjs access
       # First, because a published package cannot be replaced, and so ties the version to its commit.
       - name: Publish the package
         env:
           NPM_CONFIG_PROVENANCE: "true"
         run: node scripts/release.mjs npm
       - name: Publish the image and the chart
-        env:
-          GH_TOKEN: ${{ github.token }}
-        run: |
-          docker login "$IMAGE_REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-          helm registry login "$IMAGE_REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-          node scripts/release.mjs image chart
+        run: node scripts/release.mjs image chart
       - name: Publish the notes and the chart
         env:
           GH_TOKEN: ${{ github.token }}

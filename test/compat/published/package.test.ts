@@ -98,6 +98,21 @@ describe("a project that installed the tarball", { timeout }, () => {
     for (const name of names) expect(text).toContain(`# ${name}\n`);
   });
 
+  test("bundles only libraries that SECURITY.md names, and their dependencies", async () => {
+    const read = (...path: string[]) => readFile(join(...path), "utf8");
+    const { dependencies, devDependencies } = JSON.parse(await read(root, "package.json"));
+    const folders = ["client/dist", "server/dist", "server/dist/level"];
+    const licenses = await Promise.all(
+      folders.map((path) => read(project, "node_modules/conclave/packages", path, "LICENSES")),
+    );
+    const bundled = Object.keys({ ...dependencies, ...devDependencies }).filter((name) =>
+      licenses.some((text) => text.includes(`# ${name.split("/").at(-1)}\n`)),
+    );
+    expect(bundled).toContain("level");
+    const policy = await read(root, "SECURITY.md");
+    expect(bundled.filter((name) => !policy.includes(`\`${name}\``))).toEqual([]);
+  });
+
   test("has every page, image and file that its pages link to", async () => {
     const installed = join(project, "node_modules/conclave");
     const targets: string[] = [];
