@@ -31,6 +31,8 @@ const PROGRAMS = {
       "fleet-sender": "test/bench/fleet/sender.ts",
       "fleet-witness": "test/bench/fleet/witness.ts",
       "takeover-holder": "test/bench/takeover/holder.ts",
+      "application-route": "test/bench/application/route.ts",
+      "application-holder": "test/bench/application/holder.ts",
     },
     built: ["client", "server", "testing"],
   },

@@ -1,3 +1,4 @@
+import { applicationSection } from "./application/section.ts";
 import { clusterSection } from "./cluster/section.ts";
 import { burstSection } from "./fleet/burst-section.ts";
 import { fleetSection } from "./fleet/section.ts";
@@ -25,6 +26,7 @@ import { takeoverSection } from "./takeover/section.ts";
 export const sections: readonly Section[] = [
   clusterSection,
   overloadSection,
+  applicationSection,
   locksSection,
   instructionsSection,
   postgresqlSection,
@@ -50,6 +52,7 @@ export const sections: readonly Section[] = [
 export const mainSections: readonly Section[] = [
   clusterSection,
   overloadSection,
+  applicationSection,
   takeoverSection,
   transactionsSection,
   barriersSection,

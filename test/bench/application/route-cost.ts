@@ -1,0 +1,94 @@
+import assert from "node:assert/strict";
+import { Agent, get, type IncomingMessage } from "node:http";
+import { text } from "node:stream/consumers";
+import { fileURLToPath } from "node:url";
+import { RunningCommand } from "../../support/run-command.ts";
+import { conclaveServer, redisServer } from "../../support/tools.ts";
+import { member, redis } from "../sdk/servers.ts";
+import type { Effort } from "../section.ts";
+import { median } from "../statistics.ts";
+import type { Mode } from "./route.ts";
+import type { Table } from "./table.ts";
+
+/** Relative to the bundled file. */
+const program = fileURLToPath(new URL("./application-route.mjs", import.meta.url));
+const AWAITS = [0, 100, 1_000];
+const CONNECTIONS = 16;
+/** Runs have a fixed number of requests, so that other load on the machine changes no count. */
+const REQUESTS = 1_000;
+const WARM_UP_ROUNDS = 3;
+
+const TITLES: Record<Mode, string> = {
+  plain: "without the SDK",
+  leading: "while leading",
+  lock: "a lock for each request",
+  redlock: "redlock for each request",
+};
+
+async function startRoute(mode: Mode, address = "") {
+  const server = new RunningCommand(process.execPath, [program, mode, address]);
+  process.once("exit", () => server.kill("SIGKILL"));
+  const url = (await server.waitForOutput(/\n/, 120_000)).trim();
+  const agent = new Agent({ keepAlive: true });
+  const ask = async (path: string) => {
+    const response = await new Promise<IncomingMessage>((resolve, reject) =>
+      get(url + path, { agent }, resolve).on("error", reject),
+    );
+    const body = await text(response);
+    assert.equal(response.statusCode, 200, body);
+    return Number(body);
+  };
+  return {
+    mode,
+    /** The server's CPU time for each request, in µs. */
+    async measure(awaits: number, requests: number): Promise<number> {
+      const before = await ask("/cpu");
+      let left = requests;
+      const send = async () => {
+        while (left-- > 0) assert.equal(await ask(`/work/${awaits}`), awaits);
+      };
+      await Promise.all(Array.from({ length: CONNECTIONS }, send));
+      return ((await ask("/cpu")) - before) / requests;
+    },
+    async stop(): Promise<void> {
+      agent.destroy();
+      await server[Symbol.asyncDispose]();
+    },
+  };
+}
+
+export async function routeCost({ rounds, isQuick }: Effort): Promise<Table> {
+  await using conclave = await member("conclave", conclaveServer)();
+  await using cache = await redis("everysec")();
+  assert(conclave !== null, "the server is not built");
+  const routes = await Promise.all([
+    startRoute("plain"),
+    startRoute("leading", conclave.address),
+    startRoute("lock", conclave.address),
+    ...(redisServer.present ? [startRoute("redlock", cache?.address)] : []),
+  ]);
+  try {
+    const samples = AWAITS.map(() => routes.map((): number[] => []));
+    for (let round = isQuick ? 0 : -WARM_UP_ROUNDS; round < rounds; round += 1) {
+      for (const [row, awaits] of AWAITS.entries()) {
+        for (const [column, route] of routes.entries()) {
+          const micros = await route.measure(awaits, isQuick ? CONNECTIONS : REQUESTS);
+          if (round >= 0) samples[row]![column]!.push(micros);
+        }
+      }
+    }
+    const costs = samples.map((row) => row.map(median));
+    return {
+      method:
+        `A Fastify route awaits a resolved promise in a loop, for ${CONNECTIONS} connections. Each lock has a new name, and its callback reads the signal.\n` +
+        `Only the application's process is counted, in ${rounds} rounds of ${REQUESTS.toLocaleString("en")} requests.`,
+      heading: ["CPU per request, µs (ratio)", ...routes.map(({ mode }) => TITLES[mode])],
+      rows: costs.map((row, at) => [
+        `${AWAITS[at]!.toLocaleString("en")} awaits`,
+        ...row.map((micros) => `${Math.round(micros)} (${(micros / row[0]!).toFixed(1)})`),
+      ]),
+    };
+  } finally {
+    await Promise.all(routes.map((route) => route.stop()));
+  }
+}
