@@ -127,6 +127,8 @@ describe.skipIf(missing !== "")(`in a browser${missing}`, () => {
     ["mutex", "guides/guard-a-section"],
     ["STM", "guides/transactions"],
     ["semver", "stability"],
+    ["cpu limit", "reference/your-process"],
+    ["overload", "reference/locks"],
   ])("a search for %s finds %s first", async (word, path) => {
     const page = await openSite();
     await page.getByRole("button", { name: "Search" }).click();

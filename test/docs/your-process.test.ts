@@ -1,0 +1,50 @@
+// @module-tag docs
+// @module-tag needs/processes
+// @module-tag ci
+
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { ProcessCluster } from "../support/process-cluster.ts";
+import { runCommand } from "../support/run-command.ts";
+import { conclaveServer, missingOf } from "../support/tools.ts";
+
+const TIMEOUT_MS = 120_000;
+const missing = missingOf([conclaveServer]);
+
+test.skipIf(missing !== "")(
+  `the SDK changes its process only at the times that your-process.md gives${missing}`,
+  async () => {
+    await using cluster = await ProcessCluster.start({ members: 1 });
+    const args = [join(import.meta.dirname, "your-process.mjs"), ...cluster.endpoints];
+    const { code, stdout, stderr } = await runCommand(process.execPath, args, {
+      timeoutMs: TIMEOUT_MS,
+    });
+    expect(stdout.split(/ ?\n/), stderr).toEqual([
+      "keys and a registration:",
+      "acquire:",
+      "acquire, lost read: hook",
+      "released:",
+      "request: context",
+      "request, signal read: hook,context",
+      "transact: context",
+      "once: hook,context",
+      "scheduled run: hook,context",
+      "idle schedule:",
+      "queue job: hook,context",
+      "idle queue worker: hook",
+      "after the callbacks:",
+      "lead:",
+      "lead, until: hook",
+      "shard: hook",
+      "shard, until: hook",
+      "worker without shards: hook",
+      "after the holds:",
+      "keepalive: thread",
+      "closeOnSignals: listeners",
+      "shutdown: listeners,exit",
+      "",
+    ]);
+    expect(code).toBe(0);
+  },
+  2 * TIMEOUT_MS,
+);
