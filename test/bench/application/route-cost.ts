@@ -14,9 +14,10 @@ import type { Table } from "./table.ts";
 const program = fileURLToPath(new URL("./application-route.mjs", import.meta.url));
 const AWAITS = [0, 100, 1_000];
 const CONNECTIONS = 16;
-/** Runs have a fixed number of requests, so that other load on the machine changes no count. */
-const REQUESTS = 1_000;
-const WARM_UP_ROUNDS = 3;
+/** Short runs alternate often, so that a change in the machine's speed affects all modes alike. */
+const REQUESTS = 200;
+const RUNS_PER_ROUND = 5;
+const WARM_UP_RUNS = 15;
 
 const TITLES: Record<Mode, string> = {
   plain: "without the SDK",
@@ -69,11 +70,12 @@ export async function routeCost({ rounds, isQuick }: Effort): Promise<Table> {
   ]);
   try {
     const samples = AWAITS.map(() => routes.map((): number[] => []));
-    for (let round = isQuick ? 0 : -WARM_UP_ROUNDS; round < rounds; round += 1) {
+    const runs = isQuick ? 1 : rounds * RUNS_PER_ROUND;
+    for (let run = isQuick ? 0 : -WARM_UP_RUNS; run < runs; run += 1) {
       for (const [row, awaits] of AWAITS.entries()) {
         for (const [column, route] of routes.entries()) {
           const micros = await route.measure(awaits, isQuick ? CONNECTIONS : REQUESTS);
-          if (round >= 0) samples[row]![column]!.push(micros);
+          if (run >= 0) samples[row]![column]!.push(micros);
         }
       }
     }
@@ -81,7 +83,7 @@ export async function routeCost({ rounds, isQuick }: Effort): Promise<Table> {
     return {
       method:
         `A Fastify route awaits a resolved promise in a loop, for ${CONNECTIONS} connections. Each lock has a new name, and its callback reads the signal.\n` +
-        `Only the application's process is counted, in ${rounds} rounds of ${REQUESTS.toLocaleString("en")} requests.`,
+        `Only the application's process is counted, in ${runs} runs of ${REQUESTS} requests.`,
       heading: ["CPU per request, µs (ratio)", ...routes.map(({ mode }) => TITLES[mode])],
       rows: costs.map((row, at) => [
         `${AWAITS[at]!.toLocaleString("en")} awaits`,
