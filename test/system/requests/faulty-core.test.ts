@@ -25,6 +25,7 @@ const CASES: readonly (readonly [fault: string, Protocol, Exchange])[] = [
   ["Range request", overHttp1, { ...EVENTS, path: `${EVENTS.path}&after=1000000000` }],
   // Through the guards of another reporter.
   ["RangeStream request", overHttp1, { method: "GET", path: "/discovery/prometheus?service=a" }],
+  ["health read", overHttp1, { method: "GET", path: "/health" }],
 ];
 
 // The cluster also fails the test if the boundary has caught anything.
@@ -41,7 +42,8 @@ test("an exception of the core ends the member when it passes through the gatewa
     const { status, isAborted } = await protocol(cluster.urlOf(member), { ...exchange, headers });
     expect(await member.ended(), fault).toBe(1);
     expect(member.log().slice(logged)).toContain(`injected into ${fault}`);
-    if (exchange.until === undefined) expect(isAborted || status === 500, fault).toBe(true);
+    const failure = exchange.path === "/health" ? 503 : 500;
+    if (exchange.until === undefined) expect(isAborted || status === failure, fault).toBe(true);
     await cluster.startAll();
   }
   await writer.check();

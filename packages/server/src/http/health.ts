@@ -2,6 +2,7 @@ import { WHOLE_CLUSTER } from "@conclave/state-machine";
 import { AlarmType } from "@conclave/wire";
 import type { Member } from "../member/member.ts";
 import type { CatchUp } from "../member/readiness/catch-up.ts";
+import type { Boundary } from "../reporting/boundary.ts";
 import { textOf } from "../storage/disk/errors.ts";
 import type { HttpCounts } from "./http-counts.ts";
 
@@ -181,6 +182,7 @@ export function healthSourceOf(
   member: Member,
   catchUp: CatchUp,
   isStopping: () => boolean,
+  boundary: Boundary,
 ): HealthSource {
   const { state, consensus, membership } = member;
   const isFor = (id: bigint): boolean => id === member.id || id === WHOLE_CLUSTER;
@@ -200,10 +202,13 @@ export function healthSourceOf(
       await membership.published;
       await catchUp.done;
       await new Promise<void>((resolve, reject) => {
-        consensus.readLinearizable({
-          onReadable: resolve,
-          onRefused: (error) => reject(new Error(error.message)),
-        });
+        // The promise would turn an exception of the core into a failed check.
+        boundary.sendToCore(() =>
+          consensus.readLinearizable({
+            onReadable: resolve,
+            onRefused: (error) => reject(new Error(error.message)),
+          }),
+        );
       });
     },
     serializableRead: async () => {

@@ -87,7 +87,7 @@ export class ClientListeners {
       indexBytes: () => member.state.machine.indexBytes,
     });
     const httpOptions = {
-      health: healthSourceOf(member, catchUp, () => clientApi.isDismissing),
+      health: healthSourceOf(member, catchUp, () => clientApi.isDismissing, options.boundary),
       version: emulatedVersion,
       clusterVersion,
       metrics,
