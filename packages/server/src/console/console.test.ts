@@ -245,6 +245,11 @@ describe("the console of a cluster with users", () => {
     expect([wrong.status, wrong.headers.get("set-cookie")]).toEqual([401, null]);
   });
 
+  test.each(["name", "password"])("refuses a sign-in whose %s is not text", async (field) => {
+    const answer = await post(url, "session", { name: "shop", [field]: { toString: 1 } });
+    expect(answer.status).toBe(400);
+  });
+
   test("shows each user only what its roles may read", async () => {
     const keys = await readView(url, "keys", {}, as("shop"));
     expect(keys?.view).toMatchObject({ readable: ["shop/…"], total: 0, rows: [] });
