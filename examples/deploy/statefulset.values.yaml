@@ -4,7 +4,7 @@ image: { repository: conclave, tag: local }
 setupJob: false
 readinessDelaySeconds: 0
 resources:
-  requests: { cpu: 100m, memory: 256Mi }
+  requests: { cpu: 100m, memory: 512Mi }
   limits: null
 spread: { nodes: preferred }
 tls: { source: none }

@@ -21,6 +21,6 @@ async function work(term) {
 
 await client
   .election("workers", { value: { name, pid: process.pid } })
-  .lead(work, { signal: shutdown.signal, grace: "1s" });
+  .lead(work, { signal: shutdown.signal, grace: "1s", onError: "stand-again" });
 
 await client.close();

@@ -7,6 +7,7 @@ import pg from "pg";
 
 const [name, ...endpoints] = process.argv.slice(2);
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+pool.on("error", () => {}); // without a listener, a restart of PostgreSQL would end the process
 const client = createClient(endpoints, { namespace: "sharded-feeds/", session: { ttl: "5s" } });
 process.once("SIGTERM", () => client.close({ grace: "10s" }));
 
@@ -51,10 +52,10 @@ await client.shards("feeds").run(follow, {
   name,
   settle: "250ms", // keeps this example short; the default is one TTL
   onError(error) {
-    if (error instanceof StaleFenceError) process.send("refused");
+    if (error instanceof StaleFenceError) process.send?.("refused");
     else console.error(error);
   },
 });
 await client.close();
 await pool.end();
-process.disconnect();
+process.disconnect?.();

@@ -41,4 +41,5 @@ const client = createClient(server.clientUrls, { session: { ttl: "8s" } });
 const { closed } = closeOnSignals(client);
 // The member stops last, and transfers the Raft leadership.
 process.once("SIGTERM", () => closed.then(() => server.close()));
-await client.election("workers", { value: { name: NAME } }).lead(work);
+const election = client.election("workers", { value: { name: NAME } });
+await election.lead(work, { onError: "stand-again" }); // an error ends only the term

@@ -3,35 +3,11 @@
 // @module-tag ci
 
 /** The work loops of the guides run in `simulate` as they do in production. */
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import type { Client } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { blocksIn, guideExamples, javaScriptOf } from "./examples.ts";
-
-type Program = (client: Client, process: object) => Promise<void>;
-
-/** The first example of a guide that contains `text`, as a function, without the line that ends it early. */
-async function programOf(
-  guide: string,
-  text: string,
-  edit = (source: string) => source,
-): Promise<Program> {
-  const example = guideExamples().find(
-    ({ subject, source }) => subject === `docs/guides/${guide}` && source.includes(text),
-  )!;
-  const source = edit(example.source).replace(/^.*\/\/ ends this example$/m, "");
-  const lines = javaScriptOf({ ...example, source }, "").split("\n");
-  const imports = lines.filter((line) => line.startsWith("import "));
-  const body = lines.filter((line) => !/^(import|export) /.test(line));
-  const directory = await mkdtemp(join(import.meta.dirname, "run-"));
-  onTestFinished(() => rm(directory, { recursive: true, force: true }));
-  const file = join(directory, "program.mjs");
-  const head = "export default async (client, process) => {";
-  await writeFile(file, [...imports, head, ...body, "};"].join("\n"));
-  return (await import(file)).default;
-}
+import { blocksIn, guideExamples } from "./examples.ts";
+import { type Program, programOf } from "./guide-program.ts";
 
 /** Runs `program` in a new simulated process, until the simulation ends. */
 function start(sim: Simulation, program: Program): Client {

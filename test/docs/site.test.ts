@@ -125,6 +125,7 @@ describe.skipIf(missing !== "")(`in a browser${missing}`, () => {
 
   test.each([
     ["mutex", "guides/guard-a-section"],
+    ["32 names", "guides/lock-options"],
     ["STM", "guides/transactions"],
     ["semver", "stability"],
     ["cpu limit", "reference/your-process"],

@@ -5,8 +5,8 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { deferred } from "@conclave/base";
-import type { Client } from "@conclave/client";
-import { ClusterCron, CONCLAVE, ConclaveModule } from "@conclave/client/nestjs";
+import type { Client, Term } from "@conclave/client";
+import { ClusterCron, CONCLAVE, ConclaveModule, OnLeader } from "@conclave/client/nestjs";
 import { type INestApplication, Module } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
 import ts from "typescript";
@@ -91,6 +91,39 @@ describeEachServer(
       await expect.poll(() => printed("leads"), { timeout: 10_000 }).toBe(2);
       await two.app.close();
       expect((await client.locks.query()).held).toEqual([]);
+    }, 60_000);
+
+    test("leads after onModuleInit, and after a failed start until its client is closed", async () => {
+      const leads = deferred<boolean>();
+      class Billing {
+        isLoaded = false;
+        async onModuleInit() {
+          await client.sleep("100ms");
+          this.isLoaded = true;
+        }
+        async onApplicationBootstrap() {
+          await leads.promise;
+          throw new Error("the start has failed");
+        }
+        async work(term: Term) {
+          leads.resolve(this.isLoaded);
+          await term.until();
+        }
+      }
+      const { prototype } = Billing;
+      OnLeader("start")(prototype, "work", Object.getOwnPropertyDescriptor(prototype, "work")!);
+      class App {}
+      const options = { endpoints: server.deployment.endpoints, namespace: clients.namespace };
+      Module({ imports: [ConclaveModule.forRoot(options)], providers: [Billing] })(App);
+      const client = await clients.connect();
+      const app = await NestFactory.create<INestApplication>(App, { logger: false });
+      onTestFinished(() => app.get(CONCLAVE).close());
+
+      await expect(app.listen(0, "127.0.0.1")).rejects.toThrow("the start has failed");
+      expect(await leads.promise).toBe(true);
+      expect(await client.election("start").leader()).not.toBeNull();
+      await app.get(CONCLAVE).close();
+      expect(await client.election("start").candidates()).toEqual([]);
     }, 60_000);
 
     test("drains its registrations before it closes its port", async () => {

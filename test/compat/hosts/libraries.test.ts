@@ -86,14 +86,15 @@ test(`the first example of lead survives an outage of the application's database
   using app = new Application(cluster.endpoints[0]!);
   const guide = readFileSync(join(root, "docs/guides/run-on-the-leader.md"), "utf8");
   const [, example = ""] = /```ts\n(.*?)```/s.exec(guide) ?? [];
-  const work = `while (!term.signal.aborted) console.log((await pool.query("SELECT pg_sleep(0.05)")).command);`;
+  const work = `console.log("leading");
+    while (!term.signal.aborted) console.log((await pool.query("SELECT pg_sleep(0.05)")).command);`;
   app.write(
     "leader.mjs",
     `import { createClient } from "conclave/client";
       import pg from "pg";
       const client = createClient("http://127.0.0.1:2379");
       const pool = new pg.Pool({ connectionString: "${database.url.replace(host, proxy.endpoint)}" }).on("error", () => {});
-      ${example.replace("shutdown.abort();", work)}`,
+      ${example.replace('console.log("sending reminders");', work)}`,
   );
   const leader = app.start([process.execPath, "leader.mjs"]);
   await leader.waitForOutput(/SELECT/, PATIENCE_MS);

@@ -143,6 +143,17 @@ describeEachServer(
       expect(attempts).toEqual([2, 1, 1, 1]);
     });
 
+    test("the deletion of a key that is written without being read does not rerun the body", async () => {
+      const [a, b] = await two();
+      await b.kv.put("written", "theirs");
+      const { attempts } = await a.transact(async (tx) => {
+        await tx.get("read");
+        if (tx.attempt === 1) await b.kv.delete("written");
+        tx.put("written", "mine");
+      });
+      expect([attempts, (await b.kv.get("written"))?.text]).toEqual([1, "mine"]);
+    });
+
     test("reads are repeatable except under read-committed, and share one revision only under the serializable levels", async () => {
       const [a, b] = await two();
       const seen: unknown[] = [];

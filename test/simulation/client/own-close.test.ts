@@ -131,6 +131,34 @@ describe.each([
   });
 });
 
+test.each<[string, number, (own: Worker, client: Client) => unknown]>([
+  ["after awaiting its close", 2, (own, client) => own.close().then(() => client.close())],
+  [
+    "after racing its close against a timer",
+    2,
+    async (own, client) => {
+      await Promise.race([own.close(), client.sleep("2s")]);
+      await client.close();
+    },
+  ],
+  ["as the reference says", 1, (own, client) => void own.close().then(() => client.close())],
+])("a job that closes the client %s runs %i times", (_, expected, end) =>
+  simulate(ONE_MEMBER, async (sim) => {
+    warnings();
+    const client = sim.client();
+    let runs = 0;
+    await startWorker(client, 1, (own) => {
+      runs += 1;
+      return end(own, client);
+    });
+    await sim.sleep("10s");
+    const successor = sim.client().queue("mails");
+    successor.work(() => (runs += 1));
+    await sim.sleep("30s");
+    expect(runs).toBe(expected);
+  }),
+);
+
 test.each(["worker", "schedule"])("no job starts after a job's close of its %s", async (kind) => {
   for (let offsetMs = 0; offsetMs <= 200; offsetMs += 20) {
     await simulate({ ...ONE_MEMBER, networkDelay: 1 }, async (sim) => {

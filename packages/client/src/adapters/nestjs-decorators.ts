@@ -33,7 +33,7 @@ import { onLockDeclared } from "./nestjs-routes.ts";
  * @example
  * ```typescript
  * class Orders {
- *   @Lock((id) => `order/${encodeURIComponent(id)}`, { timeout: "5s" })
+ *   @Lock((id) => `order/${id.replace(/[%/]/g, encodeURIComponent)}`, { timeout: "5s" })
  *   async ship(id: string) {}
  * }
  * ```

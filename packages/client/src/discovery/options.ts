@@ -42,7 +42,8 @@ import { type PublishOptions, publishedDrainMs } from "./publish.ts";
 export interface RegisterOptions {
   /**
    * A health check that runs before the first registration and then every `healthInterval`. Only a healthy instance is listed as `up`.
-   * The check fails if it returns `false`, throws, or exceeds `healthTimeout`. Operators see the message of its error as the reason.
+   * The check fails if it returns `false` or nothing, throws, or exceeds `healthTimeout`.
+   * Operators see the message of its error as the reason.
    */
   readonly health?: HealthCheck;
   /** The interval between health checks. Default `"5s"`. */
