@@ -117,6 +117,14 @@ describe.skipIf(missing !== "")(`the migration for fences${missing}`, () => {
       return { a, table, insert: () => a.query(`INSERT INTO ${table} VALUES (2)`) };
     }
 
+    test("accepts the fence of any name", async () => {
+      const { a, table, insert } = await setUp();
+      await a.query("BEGIN; SELECT conclave_fencing.present('an unrelated lock', 1)");
+      await insert();
+      await a.query("COMMIT");
+      expect(await a.rows(`SELECT id FROM ${table} ORDER BY id`)).toEqual([1, 2]);
+    });
+
     test.each([
       "INSERT INTO $ VALUES (2)",
       "INSERT INTO $ VALUES (1) ON CONFLICT (id) DO UPDATE SET id = 2",
