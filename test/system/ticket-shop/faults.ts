@@ -1,7 +1,8 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { post } from "./customers.ts";
 import { type Production, startProduction } from "./production.ts";
-import { PATIENTLY } from "./program.ts";
+import { PATIENCE_MS, PATIENTLY } from "./program.ts";
 
 /** Starts an instance. Its customers buy one seat each, with account 1. */
 async function openShop({ start }: Production) {
@@ -91,6 +92,18 @@ export function describeFaults(): void {
       await finish();
       await openShop(production);
       await expectSales(production, ["A1 6000", "A2 9000"]);
+    });
+
+    test("resumes its leaders and shards after a database outage of five seconds, and stops at SIGTERM", async () => {
+      const production = await startWithCredit();
+      const { shop, postgres, values } = production;
+      await postgres.restart(() => sleep(5_000));
+      await (await shop.reserve("A1")).buy();
+      await expectSales(production, ["A1 6000"]);
+      const undone = "SELECT id FROM outbox UNION SELECT id FROM sales WHERE ticket IS NULL";
+      await expect.poll(() => values(undone), PATIENTLY).toEqual([]);
+      shop.program.kill("SIGTERM");
+      expect(await shop.program.result(PATIENCE_MS)).toMatchObject({ signal: "SIGTERM" });
     });
 
     test("does not take a redirect for a payment, or charge for what credit covers", async () => {
