@@ -3,7 +3,6 @@
  * leader, shard, job or health check throws, as if its database were down. Prints "recovered" when
  * all the work that the program has started runs again.
  */
-// @ts-nocheck: it wraps generic methods of the built package, which a type check does not have.
 import { Client, Election, Queue, Services, Shards } from "@conclave/client";
 
 const OUTAGE_MS = 5_000;
