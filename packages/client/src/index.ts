@@ -86,13 +86,8 @@ export type {
 export type { StandardResult, StandardSchema, ValueCodec } from "./kv/value-codec.ts";
 export { type Lock, type LockName, Locks } from "./locks/locks.ts";
 export type { LockOptions, RequestOptions } from "./locks/options.ts";
-export type {
-  LockOwner,
-  LockQuery,
-  LockQueryOptions,
-  PendingLock,
-  QueuedLock,
-} from "./locks/query.ts";
+export type { LockQuery, LockQueryOptions, PendingLock, QueuedLock } from "./locks/query.ts";
+export type { LockOwner } from "./locks/queued-entries.ts";
 export type { TimedLockOptions } from "./locks/timed-acquisition.ts";
 export { TimedLock } from "./locks/timed-lock.ts";
 export { Live, type LiveOptions, type LiveValue } from "./mirror/live.ts";

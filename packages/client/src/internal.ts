@@ -25,14 +25,14 @@ export { requestRun } from "./jobs/stored-run.ts";
 export { KeyValue } from "./kv/key-value.ts";
 export { Namespace } from "./kv/keys.ts";
 export { withHolder } from "./locks/explain-timeout.ts";
+export { lockQueryOf } from "./locks/query.ts";
 export {
   entryFacts,
   isDelay,
-  lockQueryOf,
   ownerOf,
   type QueuedEntry,
   queuedIn,
-} from "./locks/query.ts";
+} from "./locks/queued-entries.ts";
 export { clientSettings } from "./options.ts";
 export {
   claimedKeys,

@@ -5,7 +5,8 @@ import { onAbort } from "./async/abort.ts";
 import type { Client } from "./client.ts";
 import { LockLostError } from "./errors/errors.ts";
 import type { Lock } from "./locks/locks.ts";
-import type { LockOwner, QueuedLock } from "./locks/query.ts";
+import type { QueuedLock } from "./locks/query.ts";
+import type { LockOwner } from "./locks/queued-entries.ts";
 import { originOf } from "./runtime/runtime.ts";
 
 export type { Loose } from "@conclave/base";

@@ -6,7 +6,7 @@ import { ConclaveError } from "../../../packages/client/src/errors/errors.ts";
 import { KeyValue } from "../../../packages/client/src/kv/key-value.ts";
 import { Namespace } from "../../../packages/client/src/kv/keys.ts";
 import { decoderOf } from "../../../packages/client/src/kv/value-codec.ts";
-import { entryFacts, queuedEntries } from "../../../packages/client/src/locks/query.ts";
+import { entryFacts, queuedEntries } from "../../../packages/client/src/locks/queued-entries.ts";
 import { errorOfStatus } from "../../../packages/client/src/transport/status-errors.ts";
 import { refreshAfterMs } from "../../../packages/client/src/transport/token-life.ts";
 import { Flag, FrameType } from "../../../packages/rpc/src/http2/frame.ts";

@@ -8,7 +8,7 @@ import { op } from "../kv/op.ts";
 import type { Hold } from "../ownership/holds/hold.ts";
 import type { EntryId } from "../ownership/mutex/entry.ts";
 import type { Entry } from "../ownership/mutex/mutex.ts";
-import { entryFacts } from "./query.ts";
+import { entryFacts } from "./queued-entries.ts";
 
 /** The most waits of one kind that are announced in one entry. */
 const ANNOUNCED_MAX = 64;

@@ -18,7 +18,7 @@ import type { Entry, Grant } from "../ownership/mutex/mutex.ts";
 import { queuePrefix } from "../ownership/mutex/order.ts";
 import { Backoff } from "../runtime/retry.ts";
 import { Announcements, type CertainWait, type PossibleWait } from "./deadlock-announcements.ts";
-import { entryFacts, ownerOf, type QueuedEntry } from "./query.ts";
+import { entryFacts, ownerOf, type QueuedEntry } from "./queued-entries.ts";
 import { remedyBesidesReentry } from "./self-wait.ts";
 import { awaitedHolds } from "./task-holds.ts";
 import { WaitGraph } from "./wait-graph.ts";

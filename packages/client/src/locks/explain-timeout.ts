@@ -9,7 +9,14 @@ import { LocalQueues } from "../ownership/waiting/local-queue.ts";
 import { originOf, type Runtime, wallNowMs } from "../runtime/runtime.ts";
 import { processOfLease } from "../session/lease-process.ts";
 import { AbandonedKeys } from "./abandoned-keys.ts";
-import { dateOf, entryFacts, isDelay, ownerOf, type QueuedEntry, queuedEntries } from "./query.ts";
+import {
+  dateOf,
+  entryFacts,
+  isDelay,
+  ownerOf,
+  type QueuedEntry,
+  queuedEntries,
+} from "./queued-entries.ts";
 import { SharedReads } from "./shared-reads.ts";
 
 /** How long the explanation may delay a timeout, ms. */

@@ -2,7 +2,7 @@ import type { ClientContext } from "../context.ts";
 import { op, type RangeResult } from "../kv/op.ts";
 import type { Entry } from "../ownership/mutex/mutex.ts";
 import { isEntry, queuePrefix } from "../ownership/mutex/order.ts";
-import { entryFacts, type QueuedEntry, queuedIn } from "./query.ts";
+import { entryFacts, type QueuedEntry, queuedIn } from "./queued-entries.ts";
 
 /**
  * The depth of a search, and the waits that it follows. Count. Each task of another client costs a
