@@ -9,17 +9,17 @@ export const TOPICS = [
     title: "Leaders and shards",
     about:
       "`client.election()` runs work in one process, and `client.shards()` spreads it over many.",
-    sources: inSdk("elections", "shards"),
+    sources: inSdk("recipes/elections", "fleets/shards"),
   },
   {
     title: "Critical sections",
     about: "`client.locks` acquires locks. Locks, terms and shards all extend `Ownership`.",
-    sources: inSdk("locks", "ownership"),
+    sources: inSdk("recipes/locks", "ownership"),
   },
   {
     title: "Service discovery",
     about: "`client.services` registers instances, and balances calls across them.",
-    sources: inSdk("discovery"),
+    sources: inSdk("fleets/discovery"),
   },
   {
     title: "Fencing",
@@ -36,33 +36,33 @@ export const TOPICS = [
     title: "Errors",
     about:
       "A `ConclaveError` has a stable `code`, and an `outcome` that says whether the call may have taken effect.",
-    sources: inSdk("errors"),
+    sources: inSdk("support/errors"),
   },
   {
     title: "Keys, watches and transactions",
     about:
       "`client.kv` reads and writes keys. Watches, mirrors and live values follow their changes.",
-    sources: inSdk("kv", "watch", "mirror", "transact"),
+    sources: inSdk("etcd/kv", "etcd/watch", "etcd/mirror", "recipes/transact"),
   },
   {
     title: "Jobs and queues",
     about: "`client.once()`, `client.schedule()` and `client.queue()` run jobs.",
-    sources: inSdk("jobs", "queue"),
+    sources: inSdk("fleets/jobs", "fleets/queue"),
   },
   {
     title: "Rate limits and barriers",
     about: "`client.limiter()`, `client.barrier()` and `client.latch()` make processes wait.",
-    sources: inSdk("rate-limits", "barriers"),
+    sources: inSdk("fleets/rate-limits", "recipes/barriers"),
   },
   {
     title: "Adapters",
     about: "Entry points for frameworks, telemetry, and the interfaces of other libraries.",
-    sources: inSdk("adapters", "grpc-js", "web-locks"),
+    sources: inSdk("integrations/adapters", "integrations/grpc-js", "integrations/web-locks"),
   },
   {
     title: "Administration",
     about: "`client.admin` manages members, and `client.users` manages users and roles.",
-    sources: inSdk("admin"),
+    sources: inSdk("etcd/admin"),
   },
   {
     title: "Testing",

@@ -3,9 +3,9 @@ import { type Client, type ConnectOptions, connect } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";
 import { afterEach } from "vitest";
 import { connectOver } from "../../packages/client/src/connect.ts";
-import { systemRuntime } from "../../packages/client/src/runtime/runtime.ts";
+import type { ClosableCaller } from "../../packages/client/src/etcd/transport/transport.ts";
+import { systemRuntime } from "../../packages/client/src/support/runtime/runtime.ts";
 import { FaultyCaller } from "../../packages/client/src/testing/faulty-caller.ts";
-import type { ClosableCaller } from "../../packages/client/src/transport/transport.ts";
 import type { ServerUnderTest } from "./each-server.ts";
 
 /**

@@ -4,7 +4,7 @@
 import { KV } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { connect } from "./connect.ts";
-import { grpcTransport } from "./grpc-js/index.ts";
+import { grpcTransport } from "./integrations/grpc-js/index.ts";
 import { LoopbackServer } from "./testing/loopback-server.ts";
 
 test("a deletion whose response is too large for the client has an unknown outcome", async () => {

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { KV } from "@conclave/wire";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { connect } from "./connect.ts";
-import { grpcTransport } from "./grpc-js/index.ts";
+import { grpcTransport } from "./integrations/grpc-js/index.ts";
 
 const MESSAGE_PREFIX = Buffer.alloc(5);
 const STREAM_ID_MAX = 2 ** 31 - 1;

@@ -4,7 +4,7 @@
 
 import { expect, test } from "vitest";
 import { connect } from "./connect.ts";
-import type { Session } from "./session/session.ts";
+import type { Session } from "./etcd/session/session.ts";
 import { TokenServer } from "./testing/token-server.ts";
 
 const auth = { username: "alice", password: "open-sesame" };

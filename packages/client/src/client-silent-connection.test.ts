@@ -6,7 +6,7 @@ import { type AddressInfo, createServer, connect as dial, type Socket } from "no
 import { KV } from "@conclave/wire";
 import { expect, test, vi } from "vitest";
 import { connect } from "./connect.ts";
-import { grpcTransport } from "./grpc-js/index.ts";
+import { grpcTransport } from "./integrations/grpc-js/index.ts";
 import { LoopbackServer } from "./testing/loopback-server.ts";
 
 /** A relay whose connections can be dropped without notifying either end, as firewalls do. */

@@ -2,25 +2,28 @@
 
 import type { Loose } from "@conclave/base";
 import { KV } from "@conclave/wire";
-import { checkOptions, must } from "./arguments/arguments.ts";
-import { onAbort, orAborted } from "./async/abort.ts";
 import { Client } from "./client.ts";
-import { type ConclaveError, hasCode } from "./errors/errors.ts";
-import { warn } from "./errors/warn.ts";
-import type { Wording } from "./errors/wording.ts";
-import { CONNECT_RULES, type ConnectOptions, clientSettings } from "./options.ts";
+import { CONNECT_RULES, type ConnectOptions, clientSettings } from "./etcd/options.ts";
+import type { WorkerConnection } from "./etcd/session/shared-cells.ts";
+import { withAuth } from "./etcd/transport/auth-caller.ts";
+import { withCauses } from "./etcd/transport/custom-caller.ts";
+import { openChannel } from "./etcd/transport/h2.ts";
+import {
+  type LastingFailure,
+  MisconfigurationDetector,
+} from "./etcd/transport/misconfiguration.ts";
+import { errorOfStatus, methodOf } from "./etcd/transport/status-errors.ts";
+import { hasUnreadFile, loadedTls, type TlsOptions } from "./etcd/transport/tls-files.ts";
+import type { Tokens } from "./etcd/transport/tokens.ts";
+import type { CallLimits, ClosableCaller } from "./etcd/transport/transport.ts";
 import { withChaos } from "./ownership/holds/chaos.ts";
-import { isKind } from "./runtime/retry.ts";
-import { type Runtime, systemRuntime } from "./runtime/runtime.ts";
-import type { WorkerConnection } from "./session/shared-cells.ts";
-import { withAuth } from "./transport/auth-caller.ts";
-import { withCauses } from "./transport/custom-caller.ts";
-import { openChannel } from "./transport/h2.ts";
-import { type LastingFailure, MisconfigurationDetector } from "./transport/misconfiguration.ts";
-import { errorOfStatus, methodOf } from "./transport/status-errors.ts";
-import { hasUnreadFile, loadedTls, type TlsOptions } from "./transport/tls-files.ts";
-import type { Tokens } from "./transport/tokens.ts";
-import type { CallLimits, ClosableCaller } from "./transport/transport.ts";
+import { checkOptions, must } from "./support/arguments/arguments.ts";
+import { onAbort, orAborted } from "./support/async/abort.ts";
+import { type ConclaveError, hasCode } from "./support/errors/errors.ts";
+import { warn } from "./support/errors/warn.ts";
+import type { Wording } from "./support/errors/wording.ts";
+import { isKind } from "./support/runtime/retry.ts";
+import { type Runtime, systemRuntime } from "./support/runtime/runtime.ts";
 
 /** A key that is not expected to exist. It is read only to get a response. */
 const NO_KEY = Uint8Array.of(0);

@@ -22,7 +22,7 @@ test.each([
     pattern: /Set<ErrorCode>|includes\(error\.code\)/,
     only: [],
   },
-  { what: "a use of p-retry", pattern: /from "p-retry"/, only: ["runtime/retry.ts"] },
+  { what: "a use of p-retry", pattern: /from "p-retry"/, only: ["support/runtime/retry.ts"] },
   {
     what: "a grant of a lock",
     pattern: /unit: "Grant"|as Grant\b/,
@@ -36,7 +36,7 @@ test.each([
   {
     what: "a process warning",
     pattern: /emitWarning|emit\(\s*"warning"/,
-    only: ["errors/warn.ts"],
+    only: ["support/errors/warn.ts"],
   },
   {
     what: "a change of a shutdown's stage, or the creation of a section",
@@ -46,7 +46,7 @@ test.each([
   {
     what: "async context",
     pattern: /new AsyncLocalStorage/,
-    only: ["adapters/nestjs-routes.ts", "lifecycle/work-context.ts"],
+    only: ["integrations/adapters/nestjs-routes.ts", "lifecycle/work-context.ts"],
   },
   {
     what: "a signal that checks the clock",
@@ -57,16 +57,20 @@ test.each([
     what: "a listener of the process",
     pattern: /process\.(on|once|prependListener)\(/,
     only: [
-      "shutdown.ts",
-      "shutdown/framework.ts",
-      "shutdown/process-signals.ts",
-      "shutdown/signal-listener.ts",
-      "shutdown/uncaught-errors.ts",
+      "integrations/shutdown/framework.ts",
+      "integrations/shutdown/index.ts",
+      "integrations/shutdown/process-signals.ts",
+      "integrations/shutdown/signal-listener.ts",
+      "integrations/shutdown/uncaught-errors.ts",
     ],
   },
   { what: "per-client state in a module", pattern: /WeakMap<ClientContext\b/, only: [] },
   // NestJS is an optional peer dependency.
-  { what: "a dynamic import", pattern: /await import\(/, only: ["adapters/nestjs.ts"] },
+  {
+    what: "a dynamic import",
+    pattern: /await import\(/,
+    only: ["integrations/adapters/nestjs.ts"],
+  },
 ])("$what is found only in $only", ({ pattern, only }) => {
   expect(sources.length).toBeGreaterThan(50);
   const found = sources.filter(({ code }) => pattern.test(code)).map(({ path }) => path);
@@ -74,7 +78,7 @@ test.each([
 });
 
 test("the adapters reach a client's internals only through AdapterContext", () => {
-  const adapters = sources.filter(({ path }) => path.startsWith("adapters/"));
+  const adapters = sources.filter(({ path }) => path.startsWith("integrations/adapters/"));
   const found = adapters.filter(({ code }) => /\.context\b|\bClientContext\b/.test(code));
-  expect(found.map(({ path }) => path)).toEqual(["adapters/adapter-context.ts"]);
+  expect(found.map(({ path }) => path)).toEqual(["integrations/adapters/adapter-context.ts"]);
 });

@@ -1,8 +1,8 @@
 import { nextUint64, type Prng, seededPrng, systemClock } from "@conclave/base";
 import { clientSettings } from "@conclave/client/simulation";
-import { beforeContinuations } from "../../../packages/client/src/runtime/stall-guard.ts";
-import { withAuth } from "../../../packages/client/src/transport/auth-caller.ts";
-import { openChannel } from "../../../packages/client/src/transport/h2.ts";
+import { withAuth } from "../../../packages/client/src/etcd/transport/auth-caller.ts";
+import { openChannel } from "../../../packages/client/src/etcd/transport/h2.ts";
+import { beforeContinuations } from "../../../packages/client/src/host/stall-guard.ts";
 import { RecordedClient, recordHold } from "../../../packages/testing/src/recorded-client.ts";
 import { SERVICE } from "../cluster.ts";
 import type { RunContext } from "./worker.ts";

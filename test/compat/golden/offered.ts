@@ -1,6 +1,6 @@
 import { DataDirectoryError, type RunningServer, startServer } from "@conclave/server";
 import * as wire from "@conclave/wire";
-import { ERROR_CODES } from "../../../packages/client/src/errors/errors.ts";
+import { ERROR_CODES } from "../../../packages/client/src/support/errors/errors.ts";
 import { parseCommandLine } from "../../../packages/server/src/config/command-line.ts";
 import { flags } from "../../../packages/server/src/config/flags.ts";
 import { foreignFlags } from "../../../packages/server/src/config/foreign-flags.ts";

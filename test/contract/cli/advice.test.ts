@@ -5,7 +5,7 @@
 import { hostname } from "node:os";
 import { type Client, ConclaveError, createClient, LockLostError } from "@conclave/client";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { Transport } from "../../../packages/client/src/transport/transport.ts";
+import { Transport } from "../../../packages/client/src/etcd/transport/transport.ts";
 import { runConclave } from "../../../packages/server/src/testing/run-conclave.ts";
 import { CertificateAuthority } from "../../support/certificates.ts";
 import { runCommand } from "../../support/run-command.ts";

@@ -7,7 +7,7 @@
 import { type Client, connect, op } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";
 import { describe, expect, test } from "vitest";
-import { Redlock } from "../../../packages/client/src/adapters/redlock.ts";
+import { Redlock } from "../../../packages/client/src/integrations/adapters/redlock.ts";
 import {
   FaultyCaller,
   type UnaryFault,

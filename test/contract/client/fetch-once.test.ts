@@ -11,7 +11,7 @@ import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { buildSync } from "esbuild";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { sendOnce } from "../../../packages/client/src/discovery/send-once.ts";
+import { sendOnce } from "../../../packages/client/src/fleets/discovery/send-once.ts";
 import { freePorts } from "../../support/free-ports.ts";
 import { bun, deno, missingOf, type Tool } from "../../support/tools.ts";
 

@@ -1,5 +1,5 @@
 /** Sends requests with side effects to the URLs in its arguments, on any runtime, and prints what became of each. */
-import { sendOnce } from "../../../packages/client/src/discovery/send-once.ts";
+import { sendOnce } from "../../../packages/client/src/fleets/discovery/send-once.ts";
 
 const headers = { authorization: "secret" };
 for (const url of process.argv.slice(2)) {

@@ -6,7 +6,7 @@
 import { deferred } from "@conclave/base";
 import { KV } from "@conclave/wire";
 import { expect, test } from "vitest";
-import type { ClosableCaller } from "../../../packages/client/src/transport/transport.ts";
+import type { ClosableCaller } from "../../../packages/client/src/etcd/transport/transport.ts";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";

@@ -7,7 +7,7 @@
 import { deferred } from "@conclave/base";
 import type { Client, LockName, LockOptions } from "@conclave/client";
 import { expect, test } from "vitest";
-import { ETCD_QUEUE_KEYS_MAX } from "../../../packages/client/src/locks/last-attempt.ts";
+import { ETCD_QUEUE_KEYS_MAX } from "../../../packages/client/src/ownership/acquisition/last-attempt.ts";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";

@@ -9,7 +9,7 @@ import type { AddressInfo } from "node:net";
 import { type ConnectionOptions, connect, createServer } from "node:tls";
 import type { TlsOptions } from "@conclave/client";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { checkedTls } from "../../../packages/client/src/transport/check-tls.ts";
+import { checkedTls } from "../../../packages/client/src/etcd/transport/check-tls.ts";
 import {
   createAuthority,
   issueCertificate,

@@ -14,7 +14,7 @@ import { type ConnectOptions, connect, type TlsOptions } from "@conclave/client"
 import { grpcTransport } from "@conclave/client/grpc-js";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { connectWithWording } from "../../../packages/client/src/connect.ts";
-import { SDK_WORDING } from "../../../packages/client/src/errors/wording.ts";
+import { SDK_WORDING } from "../../../packages/client/src/support/errors/wording.ts";
 import { issueCertificate } from "../../../packages/server/src/tls/issue-certificate.ts";
 import { CertificateAuthority, pemOf } from "../../support/certificates.ts";
 import { renewals, SHORTEST_SESSION } from "../../support/client-support.ts";

@@ -1,14 +1,20 @@
 import { assert, Status, VirtualClock } from "@conclave/base";
 import type { CallStatus } from "@conclave/rpc";
 import { claimOf, listingOf } from "@conclave/wire";
-import { decodeEndpoint, holderOf } from "../../../packages/client/src/discovery/endpoint.ts";
-import { ConclaveError } from "../../../packages/client/src/errors/errors.ts";
-import { KeyValue } from "../../../packages/client/src/kv/key-value.ts";
-import { Namespace } from "../../../packages/client/src/kv/keys.ts";
-import { decoderOf } from "../../../packages/client/src/kv/value-codec.ts";
-import { entryFacts, queuedEntries } from "../../../packages/client/src/locks/queued-entries.ts";
-import { errorOfStatus } from "../../../packages/client/src/transport/status-errors.ts";
-import { refreshAfterMs } from "../../../packages/client/src/transport/token-life.ts";
+import { KeyValue } from "../../../packages/client/src/etcd/kv/key-value.ts";
+import { Namespace } from "../../../packages/client/src/etcd/kv/keys.ts";
+import { decoderOf } from "../../../packages/client/src/etcd/kv/value-codec.ts";
+import { errorOfStatus } from "../../../packages/client/src/etcd/transport/status-errors.ts";
+import { refreshAfterMs } from "../../../packages/client/src/etcd/transport/token-life.ts";
+import {
+  decodeEndpoint,
+  holderOf,
+} from "../../../packages/client/src/fleets/discovery/endpoint.ts";
+import {
+  entryFacts,
+  queuedEntries,
+} from "../../../packages/client/src/ownership/acquisition/queued-entries.ts";
+import { ConclaveError } from "../../../packages/client/src/support/errors/errors.ts";
 import { Flag, FrameType } from "../../../packages/rpc/src/http2/frame.ts";
 import {
   frame,

@@ -1,6 +1,6 @@
 import { assert } from "@conclave/base";
-import { durationMs } from "../../../packages/client/src/arguments/limits.ts";
 import { fenceRevision } from "../../../packages/client/src/fencing/fence-token.ts";
+import { durationMs } from "../../../packages/client/src/support/arguments/limits.ts";
 import { parseInitialUsers } from "../../../packages/server/src/auth/initial-users-file.ts";
 import { parseCommandLine } from "../../../packages/server/src/config/command-line.ts";
 import { parseInitialCluster } from "../../../packages/server/src/config/initial-cluster.ts";

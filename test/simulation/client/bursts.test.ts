@@ -5,7 +5,7 @@
 import { type Client, type Lock, op, type Shard } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
-import { BURST_SEATS, SEATS } from "../../../packages/client/src/transport/admission.ts";
+import { BURST_SEATS, SEATS } from "../../../packages/client/src/etcd/transport/admission.ts";
 
 const inSimulation = (body: (sim: Simulation) => Promise<void>): Promise<void> =>
   simulate({ members: 1, seed: 1, limit: "1h" }, body);

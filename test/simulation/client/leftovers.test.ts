@@ -4,8 +4,8 @@
 
 import { simulate } from "@conclave/testing";
 import { expect, test } from "vitest";
-import { QueueKeys } from "../../../packages/client/src/queue/format.ts";
-import { SharedWriters } from "../../../packages/client/src/queue/parts.ts";
+import { QueueKeys } from "../../../packages/client/src/fleets/queue/format.ts";
+import { SharedWriters } from "../../../packages/client/src/fleets/queue/parts.ts";
 
 test("a client drops the writers of a queue that it no longer uses, and can still use it", async () => {
   await using sim = await simulate({ members: 1 });

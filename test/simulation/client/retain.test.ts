@@ -7,8 +7,8 @@ import { testSeeds } from "@conclave/base/testing";
 import { type Client, ConclaveError, type Lock, op, type RequestOptions } from "@conclave/client";
 import { monotonicFences, mutualExclusion, type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
-import { RETAINED_MAX } from "../../../packages/client/src/locks/retain.ts";
 import { SAVED_EVENTS_MAX } from "../../../packages/client/src/ownership/waiting/queue-watch.ts";
+import { RETAINED_MAX } from "../../../packages/client/src/recipes/locks/retain.ts";
 import { isFullSuite } from "../../support/full.ts";
 
 const RETAIN = { retain: "10s" } as const;

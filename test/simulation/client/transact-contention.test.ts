@@ -5,8 +5,8 @@ import { deferred } from "@conclave/base";
 import { type Client, ConclaveError, type Transaction } from "@conclave/client";
 import type { Simulation } from "@conclave/testing";
 import { beforeEach, describe, expect, test, vi } from "vitest";
-import { ConflictRecord } from "../../../packages/client/src/transact/conflict-record.ts";
-import { RESERVATIONS_MAX } from "../../../packages/client/src/transact/contention/limits.ts";
+import { ConflictRecord } from "../../../packages/client/src/recipes/transact/conflict-record.ts";
+import { RESERVATIONS_MAX } from "../../../packages/client/src/recipes/transact/contention/limits.ts";
 import { releasedClient } from "./deploy-outcomes.ts";
 import {
   ATTEMPT_IN_TURN,

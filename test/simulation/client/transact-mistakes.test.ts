@@ -3,7 +3,7 @@
 
 import type { Client, Transaction } from "@conclave/client";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { ONCE } from "../../../packages/client/src/errors/warn.ts";
+import { ONCE } from "../../../packages/client/src/support/errors/warn.ts";
 import { increment, inSimulation } from "./transact-support.ts";
 
 const NESTED = "CONCLAVE_TRANSACT_NESTED";

@@ -25,7 +25,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     simulator: "cluster",
     edits: [
       {
-        file: "packages/client/src/transact/attempt/commit.ts",
+        file: "packages/client/src/recipes/transact/attempt/commit.ts",
         find: 'if (settled.kind === "committed") return settled;',
         replace: "",
       },
@@ -39,7 +39,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     simulator: "cluster",
     edits: [
       {
-        file: "packages/client/src/queue/ledger.ts",
+        file: "packages/client/src/fleets/queue/ledger.ts",
         find: "return found === nonce;",
         replace: "return found === nonce && this.#owner !== undefined;",
       },

@@ -217,7 +217,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     simulator: "cluster",
     edits: [
       {
-        file: "packages/client/src/session/validity.ts",
+        file: "packages/client/src/etcd/session/validity.ts",
         find: "this.#provenAtMs + this.#ttlMs - this.#marginMs",
         replace: "this.#provenAtMs + this.#ttlMs",
       },

@@ -1,6 +1,6 @@
 import type { Mutant } from "./mutant.ts";
 
-const PLACEMENT = "packages/client/src/shards/placement";
+const PLACEMENT = "packages/client/src/fleets/shards/placement";
 const SHARDS = "test/simulation/client/shards.test.ts";
 
 /** The planner moves shards when it should not, or leaves them where they should not stay. */
@@ -82,7 +82,7 @@ export const PLACEMENT_MUTANTS: readonly Mutant[] = [
     simulator: "cluster",
     edits: [
       {
-        file: "packages/client/src/shards/worker/serve.ts",
+        file: "packages/client/src/fleets/shards/worker/serve.ts",
         find: "!isFirst || inheritsAtOnce(record)",
         replace: "true",
       },

@@ -3,7 +3,7 @@ import type { Mutant } from "./mutant.ts";
 const QUEUE = "packages/server/src/api/queue.ts";
 const CLEANUP = "packages/server/src/api/queue-cleanup.ts";
 const LEAVE = "packages/client/src/ownership/mutex/leave.ts";
-const PARTY = "packages/client/src/barriers/party.ts";
+const PARTY = "packages/client/src/recipes/barriers/party.ts";
 
 /** A cleanup removes what another call relies on, or a failed call leaves something that counts. */
 export const RECIPE_MUTANTS: readonly Mutant[] = [

@@ -1,6 +1,6 @@
 import type { Mutant } from "./mutant.ts";
 
-const FOLDER = "packages/client/src/transact";
+const FOLDER = "packages/client/src/recipes/transact";
 const heldBy = "test/simulation/client/transact-random.test.ts";
 
 /** One for each property of transactional memory: sums, unique numbers, progress and wake-ups. */

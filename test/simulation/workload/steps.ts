@@ -2,7 +2,7 @@
 
 import type { CallOptions, Outcome } from "@conclave/client";
 import type { SimulatedMember } from "@conclave/testing/cluster";
-import { ConclaveError } from "../../../packages/client/src/errors/errors.ts";
+import { ConclaveError } from "../../../packages/client/src/support/errors/errors.ts";
 import { maybeExcuse } from "../checks/coverage.ts";
 import { check } from "../checks/violation.ts";
 import { Application, runApplication } from "./application.ts";

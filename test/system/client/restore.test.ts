@@ -9,7 +9,7 @@ import { testSeeds } from "@conclave/base/testing";
 import type { Client } from "@conclave/client";
 import { monotonicFences, mutualExclusion, type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
-import { isKind } from "../../../packages/client/src/runtime/retry.ts";
+import { isKind } from "../../../packages/client/src/support/runtime/retry.ts";
 import { aborted, clientsOf } from "../../support/client-support.ts";
 import { describeEachServer, type ServerUnderTest } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";

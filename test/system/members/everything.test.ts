@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, type ConnectOptions, connect, op } from "@conclave/client";
 import { expect, onTestFinished, test } from "vitest";
-import { isKind } from "../../../packages/client/src/runtime/retry.ts";
+import { isKind } from "../../../packages/client/src/support/runtime/retry.ts";
 import { temporaryDirectory } from "../../../packages/server/src/storage/testing/directory-run.ts";
 import { clusterOf } from "../../../packages/server/src/testing/restorable-cluster.ts";
 import { CertificateAuthority, pemOf } from "../../support/certificates.ts";

@@ -3,8 +3,8 @@
 
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
-import { ConclaveError } from "../errors/errors.ts";
 import { StaleFenceError } from "../fencing/fence-token.ts";
+import { ConclaveError } from "../support/errors/errors.ts";
 import { isCausedBy } from "./callback-errors.ts";
 
 const reason = new Error("the term is over");

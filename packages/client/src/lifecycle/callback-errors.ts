@@ -1,5 +1,5 @@
 /** Tells an error that only reports an aborted signal from a failure of the user's work. */
-import { isKind } from "../runtime/retry.ts";
+import { isKind } from "../support/runtime/retry.ts";
 
 /** How much of a chain of causes is examined. It can be circular. Count. */
 const CAUSES_MAX = 16;

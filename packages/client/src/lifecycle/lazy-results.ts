@@ -1,6 +1,6 @@
 /** Results of a callback that start their work only when they are consumed, after the hold has ended. */
 import { types } from "node:util";
-import { warn } from "../errors/warn.ts";
+import { warn } from "../support/errors/warn.ts";
 
 export interface Observer {
   next(value: unknown): void;

@@ -26,8 +26,8 @@
  * A `close()` without a grace period goes straight to `last-sections`, and asks nobody to stop.
  */
 import { type Clock, deferred } from "@conclave/base";
-import { Callbacks } from "../async/callbacks.ts";
-import { isUnderLateLock, Overtime } from "./overtime.ts";
+import { Callbacks } from "../support/async/callbacks.ts";
+import { isUnderLateLock, Overtime } from "./second-extension.ts";
 import { type Holder, OpenSections, Section, type Work } from "./section.ts";
 import { type Stage, Stages } from "./stages.ts";
 

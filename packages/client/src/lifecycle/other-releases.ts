@@ -2,7 +2,7 @@
  * A process can have two versions of the SDK, and pass the client of one to the Redlock adapter of
  * the other. That adapter is the only one that holds locks itself, so it has to join the shutdown.
  */
-import { onAbort } from "../async/abort.ts";
+import { onAbort } from "../support/async/abort.ts";
 import { Lifecycle, type Wait } from "./lifecycle.ts";
 import type { Holder, Section, Work } from "./section.ts";
 import type { Stage } from "./stages.ts";

@@ -1,5 +1,5 @@
-import { onAbort } from "../async/abort.ts";
-import { enableGuard } from "../runtime/stall-guard.ts";
+import { enableGuard } from "../host/stall-guard.ts";
+import { onAbort } from "../support/async/abort.ts";
 import { hasListener } from "./unfinished-job.ts";
 
 const { prototype } = AbortSignal;

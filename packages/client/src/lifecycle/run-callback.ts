@@ -1,7 +1,7 @@
 /** Runs the user's work for a leader, a shard, a job or a queue. docs/reference/callbacks.md compares their settings. */
 import { type Clock, deferred, type Timer } from "@conclave/base";
-import { onAbort } from "../async/abort.ts";
-import { ConclaveError } from "../errors/errors.ts";
+import { onAbort } from "../support/async/abort.ts";
+import { ConclaveError } from "../support/errors/errors.ts";
 import { isCausedBy, noteCallbackError } from "./callback-errors.ts";
 import { OwnershipSignal } from "./ownership-signal.ts";
 

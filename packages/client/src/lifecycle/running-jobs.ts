@@ -3,9 +3,9 @@
  * started a `close`, but only the async stack trace proves that the job awaits it.
  */
 import type { Clock } from "@conclave/base";
-import { functionsOnStack, lasts } from "../async/async-stack.ts";
-import { type WarningCode, warn } from "../errors/warn.ts";
-import type { Runtime } from "../runtime/runtime.ts";
+import { functionsOnStack, lasts } from "../host/async-stack.ts";
+import { type WarningCode, warn } from "../support/errors/warn.ts";
+import type { Runtime } from "../support/runtime/runtime.ts";
 import type { Section } from "./section.ts";
 import { enclosingSections, isStartedBy } from "./work-context.ts";
 

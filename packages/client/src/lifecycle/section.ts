@@ -1,6 +1,6 @@
 /** The record of running work. `lifecycle.ts` has the rules that set and read it. */
 import { type Deferred, deferred } from "@conclave/base";
-import { Callbacks } from "../async/callbacks.ts";
+import { Callbacks } from "../support/async/callbacks.ts";
 import type { Stages } from "./stages.ts";
 
 /** Work that ends by itself, such as a hold that can be lost. */

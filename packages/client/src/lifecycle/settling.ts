@@ -1,5 +1,5 @@
 /** The settling time: how long a process must have stayed alive before a healthy owner gives up work to it. */
-import { type Duration, durationMs } from "../arguments/limits.ts";
+import { type Duration, durationMs } from "../support/arguments/limits.ts";
 
 const SETTLE_DEFAULT_MAX_MS = 10_000;
 

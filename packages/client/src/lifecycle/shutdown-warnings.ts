@@ -1,5 +1,5 @@
 /** The warnings of a shutdown, which name the work that it could not wait for. */
-import { warn, warnAtExit } from "../errors/warn.ts";
+import { warn, warnAtExit } from "../support/errors/warn.ts";
 
 /** The most pieces of work that one warning names. Count. */
 const NAMED_MAX = 10;

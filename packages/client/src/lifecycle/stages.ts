@@ -1,7 +1,7 @@
 /** How far a shutdown has come. `lifecycle.ts` says what happens in each stage. */
 import { keepListening } from "@conclave/rpc";
-import { JointSignal, onAbort } from "../async/abort.ts";
-import { ConclaveError } from "../errors/errors.ts";
+import { JointSignal, onAbort } from "../support/async/abort.ts";
+import { ConclaveError } from "../support/errors/errors.ts";
 
 const STAGES = ["open", "draining", "grace", "extension", "last-sections", "finished"] as const;
 

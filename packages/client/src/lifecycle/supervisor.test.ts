@@ -4,8 +4,8 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { seededPrng, VirtualClock } from "@conclave/base";
 import { afterEach, expect, test, vi } from "vitest";
-import { ConclaveError, ERROR_CODES, type ErrorCode } from "../errors/errors.ts";
-import { retry } from "../runtime/retry.ts";
+import { ConclaveError, ERROR_CODES, type ErrorCode } from "../support/errors/errors.ts";
+import { retry } from "../support/runtime/retry.ts";
 import { ErrorReporter, type NextStep, supervise } from "./supervisor.ts";
 
 afterEach(() => void vi.restoreAllMocks());

@@ -1,16 +1,16 @@
 /** Runs the SDK's background work: leaders, schedules, workers, registrations and mirrors. */
 import { inspect } from "node:util";
-import { JointSignal, pause } from "../async/abort.ts";
-import { ConclaveError } from "../errors/errors.ts";
-import { type WarningCode, warn } from "../errors/warn.ts";
+import { JointSignal, pause } from "../support/async/abort.ts";
+import { ConclaveError } from "../support/errors/errors.ts";
+import { type WarningCode, warn } from "../support/errors/warn.ts";
 import {
   BACKGROUND_DELAY,
   Backoff,
   type DelayRange,
   isCertificateFailure,
   isKind,
-} from "../runtime/retry.ts";
-import type { Runtime } from "../runtime/runtime.ts";
+} from "../support/runtime/retry.ts";
+import type { Runtime } from "../support/runtime/runtime.ts";
 
 /** Reports the errors of one piece of background work to the user's callback, or else as process warnings. Never throws. */
 export class ErrorReporter {

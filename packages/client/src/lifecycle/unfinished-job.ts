@@ -1,6 +1,6 @@
 /** Detects a job that returns because its signal has aborted, and so counts as done too early. */
 import { getEventListeners } from "node:events";
-import { warn } from "../errors/warn.ts";
+import { warn } from "../support/errors/warn.ts";
 
 /** Whether an abort of the signal would notify running code. */
 export function hasListener(signal: AbortSignal): boolean {

@@ -7,7 +7,7 @@
  * stop. They would also keep async context on for the life of the process.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { holderSignals, type JointSignal } from "../async/abort.ts";
+import { holderSignals, type JointSignal } from "../support/async/abort.ts";
 import type { Lifecycle, Wait } from "./lifecycle.ts";
 import type { Section, Work } from "./section.ts";
 

@@ -1,5 +1,5 @@
-import { ONCE, warn } from "../errors/warn.ts";
 import { FENCE_SCOPE, type FenceScope } from "../fencing/fence-scope.ts";
+import { ONCE, warn } from "../support/errors/warn.ts";
 
 /** Enough digits for every safe integer, so that fences of equal width sort as text. */
 const TEXT_DIGITS = 16;

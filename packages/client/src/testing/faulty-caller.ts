@@ -1,6 +1,6 @@
 import { Status, type StatusCode } from "@conclave/base";
 import type { CallOptions, ClientStream, ClientStreamHandler, UnaryCallback } from "@conclave/rpc";
-import type { ClosableCaller } from "../transport/transport.ts";
+import type { ClosableCaller } from "../etcd/transport/transport.ts";
 import { statusOf } from "./scripted-caller.ts";
 
 /** A fault of a unary call. A call that hangs ends only on its timeout or abort signal. */

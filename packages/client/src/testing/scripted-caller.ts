@@ -8,7 +8,7 @@ import type {
   Metadata,
   UnaryCallback,
 } from "@conclave/rpc";
-import type { ClosableCaller } from "../transport/transport.ts";
+import type { ClosableCaller } from "../etcd/transport/transport.ts";
 
 /** The parts of a method's descriptor that a server needs. */
 type Decodes<Request> = { readonly request: { decode(bytes: Uint8Array): Request } };

@@ -6,10 +6,10 @@ import {
   Watch as WatchService,
 } from "@conclave/wire";
 import { expect } from "vitest";
-import { bytesFrom, Namespace } from "../kv/keys.ts";
-import { Transport } from "../transport/transport.ts";
-import { Watch, type WatchOptions } from "../watch/watch.ts";
-import { WatchHub } from "../watch/watch-hub.ts";
+import { bytesFrom, Namespace } from "../etcd/kv/keys.ts";
+import { Transport } from "../etcd/transport/transport.ts";
+import { Watch, type WatchOptions } from "../etcd/watch/watch.ts";
+import { WatchHub } from "../etcd/watch/watch-hub.ts";
 import { ScriptedCaller, settle } from "./scripted-caller.ts";
 
 /** The watch side of a client, with the test acting as a Conclave server. */

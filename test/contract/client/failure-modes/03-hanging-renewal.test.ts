@@ -5,7 +5,7 @@
 import { LockLostError } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { ClosableCaller } from "../../../../packages/client/src/transport/transport.ts";
+import type { ClosableCaller } from "../../../../packages/client/src/etcd/transport/transport.ts";
 import { clientsOf } from "../../../support/client-support.ts";
 import { CuttingProxy } from "../../../support/cutting-proxy.ts";
 import { describeEachServer } from "../../../support/each-server.ts";

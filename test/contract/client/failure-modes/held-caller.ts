@@ -1,4 +1,4 @@
-import type { ClosableCaller } from "../../../../packages/client/src/transport/transport.ts";
+import type { ClosableCaller } from "../../../../packages/client/src/etcd/transport/transport.ts";
 
 type Unary = Parameters<ClosableCaller["unary"]>;
 type Stream = Parameters<ClosableCaller["stream"]>;

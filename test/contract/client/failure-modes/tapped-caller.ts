@@ -1,6 +1,6 @@
 import { Status } from "@conclave/base";
+import type { ClosableCaller } from "../../../../packages/client/src/etcd/transport/transport.ts";
 import { statusOf } from "../../../../packages/client/src/testing/scripted-caller.ts";
-import type { ClosableCaller } from "../../../../packages/client/src/transport/transport.ts";
 
 type Unary = Parameters<ClosableCaller["unary"]>;
 type Stream = Parameters<ClosableCaller["stream"]>;

@@ -13,12 +13,12 @@ import {
   Watch,
   type WatchResponse,
 } from "@conclave/wire";
-import { OperationLimit, orAborted } from "../../async/abort.ts";
-import type { ClientContext } from "../../context.ts";
-import { ConclaveError } from "../../errors/errors.ts";
-import type { Op } from "../../kv/op.ts";
-import { isKind } from "../../runtime/retry.ts";
-import type { CallLimits } from "../../transport/transport.ts";
+import type { ClientContext } from "../../etcd/context.ts";
+import type { Op } from "../../etcd/kv/op.ts";
+import type { CallLimits } from "../../etcd/transport/transport.ts";
+import { OperationLimit, orAborted } from "../../support/async/abort.ts";
+import { ConclaveError } from "../../support/errors/errors.ts";
+import { isKind } from "../../support/runtime/retry.ts";
 
 /** The default limit of operations in a transaction. */
 const RANGES_PER_READ = 128;

@@ -1,8 +1,6 @@
 import type { Loose } from "@conclave/base";
-import { type CallOptions, limitsOf } from "../../arguments/limits.ts";
-import type { CallTracker } from "../../async/call-tracker.ts";
-import type { ClientContext } from "../../context.ts";
-import type { Bytes, Target } from "../../kv/keys.ts";
+import type { ClientContext } from "../../etcd/context.ts";
+import type { Bytes, Target } from "../../etcd/kv/keys.ts";
 import {
   type DeleteOptions,
   type DeleteResult,
@@ -12,9 +10,11 @@ import {
   type PutResult,
   targetOf,
   WRITE_RULES,
-} from "../../kv/op.ts";
-import type { Results } from "../../kv/txn.ts";
-import type { TypedKey, WrittenTo } from "../../kv/typed-key.ts";
+} from "../../etcd/kv/op.ts";
+import type { Results } from "../../etcd/kv/txn.ts";
+import type { TypedKey, WrittenTo } from "../../etcd/kv/typed-key.ts";
+import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import type { CallTracker } from "../../support/async/call-tracker.ts";
 import { warnOfKeysBelow } from "./key-below-name.ts";
 import { type Guarded, OrderedWrites } from "./ordered-writes.ts";
 

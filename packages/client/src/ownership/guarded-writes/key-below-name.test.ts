@@ -4,7 +4,7 @@
 
 import { once } from "node:events";
 import { expect, test, vi } from "vitest";
-import { op } from "../../kv/op.ts";
+import { op } from "../../etcd/kv/op.ts";
 
 test("a write below the lock's name causes one warning, with the reason and a better key", async () => {
   vi.resetModules(); // The warning is emitted once per process.

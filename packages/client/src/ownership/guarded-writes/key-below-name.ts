@@ -1,6 +1,6 @@
-import { ONCE, warn } from "../../errors/warn.ts";
-import { textOf } from "../../kv/keys.ts";
-import type { Op } from "../../kv/op.ts";
+import { textOf } from "../../etcd/kv/keys.ts";
+import type { Op } from "../../etcd/kv/op.ts";
+import { ONCE, warn } from "../../support/errors/warn.ts";
 import { queuePrefix } from "../mutex/order.ts";
 
 /**

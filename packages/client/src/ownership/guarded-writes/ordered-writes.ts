@@ -4,14 +4,14 @@
  * abandoned request fails however late it arrives.
  */
 import { assert, byteStringOf } from "@conclave/base";
-import { endedBy, inDoubt, OperationLimit, onAbort, orAborted } from "../../async/abort.ts";
-import type { ClientContext } from "../../context.ts";
-import { LockLostError } from "../../errors/errors.ts";
-import { type Comparison, compare } from "../../kv/compare.ts";
-import { type DeleteResult, type Op, op } from "../../kv/op.ts";
-import { isOutage, isUncertain, retryAfter } from "../../runtime/retry.ts";
-import { isFull } from "../../session/full-store.ts";
-import type { CallLimits } from "../../transport/transport.ts";
+import type { ClientContext } from "../../etcd/context.ts";
+import { type Comparison, compare } from "../../etcd/kv/compare.ts";
+import { type DeleteResult, type Op, op } from "../../etcd/kv/op.ts";
+import { isFull } from "../../etcd/session/full-store.ts";
+import type { CallLimits } from "../../etcd/transport/transport.ts";
+import { endedBy, inDoubt, OperationLimit, onAbort, orAborted } from "../../support/async/abort.ts";
+import { LockLostError } from "../../support/errors/errors.ts";
+import { isOutage, isUncertain, retryAfter } from "../../support/runtime/retry.ts";
 import { type Completed, canFindApplied, findApplied } from "./find-applied.ts";
 
 type Ops = readonly Op<unknown>[];

@@ -1,4 +1,4 @@
-import { ONCE, warn } from "../../errors/warn.ts";
+import { ONCE, warn } from "../../support/errors/warn.ts";
 
 /** Whether development checks are on. */
 export const isDevelopment = (): boolean => process.env.NODE_ENV !== "production";

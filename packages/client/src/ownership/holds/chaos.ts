@@ -1,7 +1,7 @@
 import type { Timer } from "@conclave/base";
-import { must } from "../../arguments/arguments.ts";
-import { ONCE, warn } from "../../errors/warn.ts";
-import type { BegunHold, Runtime } from "../../runtime/runtime.ts";
+import { must } from "../../support/arguments/arguments.ts";
+import { ONCE, warn } from "../../support/errors/warn.ts";
+import type { BegunHold, Runtime } from "../../support/runtime/runtime.ts";
 import { isDevelopment } from "./blind-hold.ts";
 import { Hold } from "./hold.ts";
 

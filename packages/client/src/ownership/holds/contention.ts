@@ -1,6 +1,6 @@
 import { claimOf } from "@conclave/wire";
-import type { KeyValue } from "../../kv/key-value.ts";
-import { untilEvent } from "../../watch/until-event.ts";
+import type { KeyValue } from "../../etcd/kv/key-value.ts";
+import { untilEvent } from "../../etcd/watch/until-event.ts";
 import type { Entry } from "../mutex/mutex.ts";
 import { blocks, entriesIn, queuePrefix, waitersIn } from "../mutex/order.ts";
 import { LocalQueues } from "../waiting/local-queue.ts";

@@ -1,4 +1,4 @@
-import { onAbort } from "../../async/abort.ts";
+import { onAbort } from "../../support/async/abort.ts";
 
 /** A resource that can be added to a scope. */
 export type Disposes = AsyncDisposable | Disposable | null | undefined;

@@ -14,7 +14,7 @@ import {
 import { expect, test } from "vitest";
 import type { Client } from "../../client.ts";
 import { connectOver } from "../../connect.ts";
-import { SessionLostError } from "../../errors/errors.ts";
+import { SessionLostError } from "../../support/errors/errors.ts";
 import {
   ScriptedCaller,
   StoppableClock,

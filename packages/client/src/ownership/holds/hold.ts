@@ -1,9 +1,12 @@
 import { assert, type Loose } from "@conclave/base";
 import type { Claim } from "@conclave/wire";
-import { type CallOptions, limitsOf } from "../../arguments/limits.ts";
-import { endedBy, onAbort } from "../../async/abort.ts";
-import type { ClientContext } from "../../context.ts";
-import { recognizeCopies } from "../../errors/copies.ts";
+import type { ClientContext } from "../../etcd/context.ts";
+import { type Comparison, compare } from "../../etcd/kv/compare.ts";
+import { op } from "../../etcd/kv/op.ts";
+import type { Holder, Section } from "../../lifecycle/section.ts";
+import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { endedBy, onAbort } from "../../support/async/abort.ts";
+import { recognizeCopies } from "../../support/errors/copies.ts";
 import {
   ConclaveError,
   explanationOf,
@@ -11,12 +14,9 @@ import {
   type LossReason,
   type Outcome,
   SessionLostError,
-} from "../../errors/errors.ts";
-import { type Comparison, compare } from "../../kv/compare.ts";
-import { op } from "../../kv/op.ts";
-import type { Holder, Section } from "../../lifecycle/section.ts";
-import { beginHold } from "../../observe/diagnostics.ts";
-import { printed } from "../../observe/printed.ts";
+} from "../../support/errors/errors.ts";
+import { beginHold } from "../../support/observe/diagnostics.ts";
+import { printed } from "../../support/observe/printed.ts";
 import { type Fence, holderFence } from "../fence.ts";
 import { GuardedKv } from "../guarded-writes/guarded-kv.ts";
 import { entryGuards, type ReleaseResult } from "../mutex/entry.ts";

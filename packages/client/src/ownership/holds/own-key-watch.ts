@@ -1,12 +1,12 @@
-import { pause } from "../../async/abort.ts";
-import type { ClientContext } from "../../context.ts";
-import type { LossReason } from "../../errors/errors.ts";
-import { KeyValue } from "../../kv/key-value.ts";
+import type { ClientContext } from "../../etcd/context.ts";
+import { KeyValue } from "../../etcd/kv/key-value.ts";
+import { AdmissionQueue } from "../../etcd/transport/admission-queue.ts";
+import type { WatchSink } from "../../etcd/watch/subscription.ts";
+import { untilEvent } from "../../etcd/watch/until-event.ts";
 import { ErrorReporter, supervise } from "../../lifecycle/supervisor.ts";
-import { FOREGROUND_DELAY } from "../../runtime/retry.ts";
-import { AdmissionQueue } from "../../transport/admission-queue.ts";
-import type { WatchSink } from "../../watch/subscription.ts";
-import { untilEvent } from "../../watch/until-event.ts";
+import { pause } from "../../support/async/abort.ts";
+import type { LossReason } from "../../support/errors/errors.ts";
+import { FOREGROUND_DELAY } from "../../support/runtime/retry.ts";
 import { STOLEN } from "../mutex/entry.ts";
 import type { Grant } from "../mutex/mutex.ts";
 

@@ -1,10 +1,10 @@
 import type { Loose } from "@conclave/base";
-import type { CallOptions } from "../../arguments/limits.ts";
-import { holderSignals, onAbort } from "../../async/abort.ts";
-import type { ConclaveError, Outcome } from "../../errors/errors.ts";
-import type { Comparison } from "../../kv/compare.ts";
+import type { Comparison } from "../../etcd/kv/compare.ts";
+import type { Session } from "../../etcd/session/session.ts";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
-import type { Session } from "../../session/session.ts";
+import type { CallOptions } from "../../support/arguments/limits.ts";
+import { holderSignals, onAbort } from "../../support/async/abort.ts";
+import type { ConclaveError, Outcome } from "../../support/errors/errors.ts";
 import type { Fence } from "../fence.ts";
 import type { GuardedKv } from "../guarded-writes/guarded-kv.ts";
 

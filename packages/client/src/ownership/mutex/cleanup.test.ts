@@ -5,11 +5,11 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { deferred, VirtualClock } from "@conclave/base";
 import { expect, test, vi } from "vitest";
-import { ClientContext } from "../../context.ts";
-import { ConclaveError } from "../../errors/errors.ts";
-import { NO_NAMESPACE, textOf } from "../../kv/keys.ts";
-import { systemRuntime } from "../../runtime/runtime.ts";
-import type { WatchSink, WatchSpec } from "../../watch/subscription.ts";
+import { ClientContext } from "../../etcd/context.ts";
+import { NO_NAMESPACE, textOf } from "../../etcd/kv/keys.ts";
+import type { WatchSink, WatchSpec } from "../../etcd/watch/subscription.ts";
+import { ConclaveError } from "../../support/errors/errors.ts";
+import { systemRuntime } from "../../support/runtime/runtime.ts";
 import { PendingReleases, WATCHED_FOR_MS, WATCHED_KEYS_MAX } from "./cleanup.ts";
 
 /** Pending releases over a set of keys, on a clock that the test moves. */

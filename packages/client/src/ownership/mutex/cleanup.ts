@@ -3,19 +3,19 @@
  * would keep such a key, and block every waiter behind it, for ever (failure mode 8).
  */
 import { KV } from "@conclave/wire";
-import { pause } from "../../async/abort.ts";
-import type { ClientContext } from "../../context.ts";
-import { compare } from "../../kv/compare.ts";
-import { type DeleteResult, op } from "../../kv/op.ts";
+import type { ClientContext } from "../../etcd/context.ts";
+import { compare } from "../../etcd/kv/compare.ts";
+import { type DeleteResult, op } from "../../etcd/kv/op.ts";
+import type { Session } from "../../etcd/session/session.ts";
+import { untilFirst } from "../../etcd/watch/until-event.ts";
+import { pause } from "../../support/async/abort.ts";
 import {
   BACKGROUND_DELAY,
   FOREGROUND_DELAY,
   isKind,
   isUncertain,
   retry,
-} from "../../runtime/retry.ts";
-import type { Session } from "../../session/session.ts";
-import { untilFirst } from "../../watch/until-event.ts";
+} from "../../support/runtime/retry.ts";
 
 /**
  * How long a key is watched that a delayed request may still create, ms. The server's own timeout

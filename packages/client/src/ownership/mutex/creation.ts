@@ -1,9 +1,10 @@
 /** Creates the keys of an entry, although responses may be lost and callers may give up. */
-import { orAborted } from "../../async/abort.ts";
-import type { ClientContext } from "../../context.ts";
-import { hasCode } from "../../errors/errors.ts";
-import { isOutage, isUncertain, retry, retryAfter } from "../../runtime/retry.ts";
-import { assertHadSpace } from "../../session/full-store.ts";
+
+import type { ClientContext } from "../../etcd/context.ts";
+import { assertHadSpace } from "../../etcd/session/full-store.ts";
+import { orAborted } from "../../support/async/abort.ts";
+import { hasCode } from "../../support/errors/errors.ts";
+import { isOutage, isUncertain, retry, retryAfter } from "../../support/runtime/retry.ts";
 import { discardEntry, type KeyOwner } from "./cleanup.ts";
 import type { Created } from "./entry-requests.ts";
 

@@ -3,7 +3,7 @@
 
 import { seededPrng } from "@conclave/base";
 import { expect, test } from "vitest";
-import type { Session } from "../../session/session.ts";
+import type { Session } from "../../etcd/session/session.ts";
 import { FREE_NONCES_MAX, returnNonce, takeNonce } from "./entry-nonces.ts";
 
 const session = () => ({}) as Session;

@@ -4,8 +4,8 @@
  * last.
  */
 import type { Prng } from "@conclave/base";
-import { drawNonce } from "../../runtime/runtime.ts";
-import type { Session } from "../../session/session.ts";
+import type { Session } from "../../etcd/session/session.ts";
+import { drawNonce } from "../../support/runtime/runtime.ts";
 
 /** Free nonces kept for one session. Count. Further ones are dropped. */
 export const FREE_NONCES_MAX = 1_024;

@@ -12,11 +12,11 @@ import {
   SortTarget,
   type TxnResponse,
 } from "@conclave/wire";
-import type { ClientContext } from "../../context.ts";
-import type { Comparison } from "../../kv/compare.ts";
-import type { KeyValue } from "../../kv/key-value.ts";
-import { bytesToSend, type KeyRange } from "../../kv/keys.ts";
-import { op, type RangeResult, rangeResult } from "../../kv/op.ts";
+import type { ClientContext } from "../../etcd/context.ts";
+import type { Comparison } from "../../etcd/kv/compare.ts";
+import type { KeyValue } from "../../etcd/kv/key-value.ts";
+import { bytesToSend, type KeyRange } from "../../etcd/kv/keys.ts";
+import { op, type RangeResult, rangeResult } from "../../etcd/kv/op.ts";
 import type { StoredEntry } from "./entry.ts";
 import {
   decidingCount,

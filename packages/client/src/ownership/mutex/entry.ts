@@ -8,10 +8,10 @@
  */
 import { memoizeLast } from "@conclave/base";
 import type { Claim } from "@conclave/wire";
-import { allOf, type Comparison, compare } from "../../kv/compare.ts";
-import type { Bytes } from "../../kv/keys.ts";
-import type { Op } from "../../kv/op.ts";
-import type { Session } from "../../session/session.ts";
+import { allOf, type Comparison, compare } from "../../etcd/kv/compare.ts";
+import type { Bytes } from "../../etcd/kv/keys.ts";
+import type { Op } from "../../etcd/kv/op.ts";
+import type { Session } from "../../etcd/session/session.ts";
 import { queuePrefix } from "./order.ts";
 
 /** A key on a lease of its own that is created and deleted with an entry. */

@@ -8,9 +8,9 @@
  */
 import { bytesOf } from "@conclave/base";
 import type { Claim } from "@conclave/wire";
-import type { ClientContext } from "../../context.ts";
-import { type Comparison, compare } from "../../kv/compare.ts";
-import { type Op, op, type RangeResult } from "../../kv/op.ts";
+import type { ClientContext } from "../../etcd/context.ts";
+import { type Comparison, compare } from "../../etcd/kv/compare.ts";
+import { type Op, op, type RangeResult } from "../../etcd/kv/op.ts";
 import { entryGuards, type StoredEntry } from "./entry.ts";
 import { queueOf } from "./entry-requests.ts";
 import { blockingFront, FRONT_MAX, type QueueView, queuePrefix, type View } from "./order.ts";

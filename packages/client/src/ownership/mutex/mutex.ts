@@ -29,13 +29,13 @@
  */
 import { assert, bytesOf } from "@conclave/base";
 import type { Claim } from "@conclave/wire";
-import type { ClientContext } from "../../context.ts";
-import { LockLostError } from "../../errors/errors.ts";
-import type { Comparison } from "../../kv/compare.ts";
-import type { Bytes } from "../../kv/keys.ts";
-import { isUncertain, retry } from "../../runtime/retry.ts";
-import type { Session } from "../../session/session.ts";
-import { onFirst, untilEvent } from "../../watch/until-event.ts";
+import type { ClientContext } from "../../etcd/context.ts";
+import type { Comparison } from "../../etcd/kv/compare.ts";
+import type { Bytes } from "../../etcd/kv/keys.ts";
+import type { Session } from "../../etcd/session/session.ts";
+import { onFirst, untilEvent } from "../../etcd/watch/until-event.ts";
+import { LockLostError } from "../../support/errors/errors.ts";
+import { isUncertain, retry } from "../../support/runtime/retry.ts";
 import { discardEntry } from "./cleanup.ts";
 import { abandon, type Creation, errorToThrow, recoverCreation, sendCreation } from "./creation.ts";
 import {

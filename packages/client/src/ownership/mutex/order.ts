@@ -1,7 +1,7 @@
 import { type ByteString, byteStringOf } from "@conclave/base";
 import { type Claim, claimOf, permitsOf, whichWait } from "@conclave/wire";
-import { ConclaveError } from "../../errors/errors.ts";
-import type { KeyValue } from "../../kv/key-value.ts";
+import type { KeyValue } from "../../etcd/kv/key-value.ts";
+import { ConclaveError } from "../../support/errors/errors.ts";
 
 export const queuePrefix = (name: string): string => `${name}/`;
 

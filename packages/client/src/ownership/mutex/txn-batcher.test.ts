@@ -3,8 +3,8 @@
 
 import { type TxnRequestInit, TxnResponse } from "@conclave/wire";
 import { expect, test } from "vitest";
-import { ConclaveError } from "../../errors/errors.ts";
-import type { Transport } from "../../transport/transport.ts";
+import type { Transport } from "../../etcd/transport/transport.ts";
+import { ConclaveError } from "../../support/errors/errors.ts";
 import { BATCH_MAX, TxnBatcher } from "./txn-batcher.ts";
 
 const { signal } = new AbortController();

@@ -1,7 +1,7 @@
 import { KV, type TxnRequestInit, type TxnResponse } from "@conclave/wire";
-import { ConclaveError } from "../../errors/errors.ts";
-import { isKind, isUncertain } from "../../runtime/retry.ts";
-import type { Transport } from "../../transport/transport.ts";
+import type { Transport } from "../../etcd/transport/transport.ts";
+import { ConclaveError } from "../../support/errors/errors.ts";
+import { isKind, isUncertain } from "../../support/runtime/retry.ts";
 
 /**
  * Transactions in one request. Well below etcd's limit of 128 operations, and small enough that a busy client prepares one

@@ -7,7 +7,7 @@
  * because it continues the first grant: see `locks/retain.ts`.
  */
 import { assert, type ByteString, byteStringOf } from "@conclave/base";
-import type { KeyValue } from "../../kv/key-value.ts";
+import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import type { View } from "./order.ts";
 
 /**

@@ -1,8 +1,8 @@
 import { assert, byteStringOf, TransientMap } from "@conclave/base";
-import { ConclaveError } from "../../errors/errors.ts";
-import { bytesToSend } from "../../kv/keys.ts";
-import type { Runtime } from "../../runtime/runtime.ts";
-import { untilEvent } from "../../watch/until-event.ts";
+import { bytesToSend } from "../../etcd/kv/keys.ts";
+import { untilEvent } from "../../etcd/watch/until-event.ts";
+import { ConclaveError } from "../../support/errors/errors.ts";
+import type { Runtime } from "../../support/runtime/runtime.ts";
 import type { StoredEntry } from "../mutex/entry.ts";
 import type { SeenEntry } from "../mutex/order.ts";
 

@@ -1,9 +1,9 @@
 import { bytesOf } from "@conclave/base";
-import { compare } from "../../kv/compare.ts";
-import { textOf } from "../../kv/keys.ts";
-import { op } from "../../kv/op.ts";
-import { retry } from "../../runtime/retry.ts";
-import { onFirst, untilEvent } from "../../watch/until-event.ts";
+import { compare } from "../../etcd/kv/compare.ts";
+import { textOf } from "../../etcd/kv/keys.ts";
+import { op } from "../../etcd/kv/op.ts";
+import { onFirst, untilEvent } from "../../etcd/watch/until-event.ts";
+import { retry } from "../../support/runtime/retry.ts";
 import { NOTIFYING_SUFFIX } from "../mutex/entry.ts";
 import type { Entry } from "../mutex/mutex.ts";
 import { NEXT_MAX, type SeenEntry, type View, waitersIn } from "../mutex/order.ts";

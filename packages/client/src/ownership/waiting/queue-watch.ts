@@ -4,11 +4,11 @@
  */
 import { assert, type Timer } from "@conclave/base";
 import { FilterType } from "@conclave/wire";
-import type { ClientContext } from "../../context.ts";
-import type { ConclaveError } from "../../errors/errors.ts";
-import { KeyValue } from "../../kv/key-value.ts";
-import type { Target } from "../../kv/keys.ts";
-import type { Subscription, WatchSink } from "../../watch/subscription.ts";
+import type { ClientContext } from "../../etcd/context.ts";
+import { KeyValue } from "../../etcd/kv/key-value.ts";
+import type { Target } from "../../etcd/kv/keys.ts";
+import type { Subscription, WatchSink } from "../../etcd/watch/subscription.ts";
+import type { ConclaveError } from "../../support/errors/errors.ts";
 import { isEntry, queuePrefix } from "../mutex/order.ts";
 
 /** How long a watch without listeners is kept for the next one, ms. */

@@ -5,9 +5,9 @@
  */
 import { byteStringOf } from "@conclave/base";
 import type { Claim } from "@conclave/wire";
-import type { KeyValue } from "../../kv/key-value.ts";
-import { bytesToSend } from "../../kv/keys.ts";
-import { untilEvent } from "../../watch/until-event.ts";
+import type { KeyValue } from "../../etcd/kv/key-value.ts";
+import { bytesToSend } from "../../etcd/kv/keys.ts";
+import { untilEvent } from "../../etcd/watch/until-event.ts";
 import type { Entry, Shortcut } from "../mutex/mutex.ts";
 import { FRONT_MAX, obstacles, type View, WATCHED_MAX } from "../mutex/order.ts";
 import { viewAfterDeletions, viewAfterHandover } from "../mutex/views-without-read.ts";

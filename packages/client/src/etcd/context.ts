@@ -1,0 +1,147 @@
+import { SharedLifecycle } from "../lifecycle/other-releases.ts";
+import { must } from "../support/arguments/arguments.ts";
+import { OperationLimit } from "../support/async/abort.ts";
+import { isCertificateFailure, isOutage, retryAfter } from "../support/runtime/retry.ts";
+import type { Runtime } from "../support/runtime/runtime.ts";
+import { Namespace } from "./kv/keys.ts";
+import { Kv } from "./kv/kv.ts";
+import type { Op } from "./kv/op.ts";
+import { type Results, Txn } from "./kv/txn.ts";
+import type { ClientSettings } from "./options.ts";
+import { Leases } from "./session/leases.ts";
+import type { Session } from "./session/session.ts";
+import { Sessions } from "./session/sessions.ts";
+import { Connection } from "./transport/connection.ts";
+import {
+  type CallLimits,
+  type ClosableCaller,
+  closedError,
+  Transport,
+} from "./transport/transport.ts";
+import { WatchHub } from "./watch/watch-hub.ts";
+
+/** Everything that the recipes of one client share. All per-client state is reachable from here. */
+export class ClientContext {
+  readonly runtime: Runtime;
+  readonly transport: Transport;
+  readonly connection: Connection;
+  readonly namespace: Namespace;
+  /** Like {@link leases} and {@link txn}, it is for the SDK's own calls, which no shutdown waits for. */
+  readonly kv: Kv;
+  readonly leases: Leases;
+  readonly hub: WatchHub;
+  readonly sessions: Sessions;
+  readonly lifecycle: SharedLifecycle = new SharedLifecycle();
+  /** Whether the client was created without waiting for the cluster. */
+  isLazy = false;
+  /**
+   * Called when the server refuses a watch because of a limit. It closes the watches that only make
+   * this client faster, and returns whether it is worth repeating the request.
+   */
+  freeWatches: () => boolean = () => false;
+  readonly #caller: ClosableCaller;
+  readonly #leaderHub: WatchHub;
+  readonly #closed = new AbortController();
+  readonly #state = new Map<unknown, unknown>();
+
+  constructor(caller: ClosableCaller, settings: ClientSettings, runtime: Runtime) {
+    this.#caller = caller;
+    this.runtime = runtime;
+    this.transport = new Transport(caller, runtime, settings.transport);
+    this.connection = new Connection(this.transport, runtime, settings.session.ttlMs);
+    this.namespace = new Namespace(settings.namespace);
+    this.hub = new WatchHub(this.transport, runtime, () => this.freeWatches());
+    this.#leaderHub = new WatchHub(this.transport, runtime, () => this.freeWatches());
+    this.sessions = new Sessions(this.transport, runtime, settings.session, settings.worker);
+    this.kv = new Kv(this.transport, this.namespace);
+    this.leases = new Leases(this.transport, this.namespace, runtime);
+  }
+
+  /** Aborts with CLOSED when the client is closed, after any grace period. */
+  get closed(): AbortSignal {
+    return this.#closed.signal;
+  }
+
+  /** For the few watches whose events hand a lock over. They go to the leader, because followers learn of a commit later. */
+  get handoverHub(): WatchHub {
+    const leader = this.transport.leaderForWatches;
+    return leader === undefined ? this.hub : this.#leaderHub.prefer(leader);
+  }
+
+  /** This client's only instance of `type`, created on first use. Recipes keep their per-client state in such classes. */
+  singleton<State>(type: new (context: ClientContext) => State): State {
+    const known = this.#state.get(type);
+    if (known !== undefined) return known as State;
+    const state = new type(this);
+    this.#state.set(type, state);
+    return state;
+  }
+
+  txn(): Txn {
+    return new Txn(this.transport, this.namespace);
+  }
+
+  /** A linearizable read of several keys and ranges at one revision. @throws ConclaveError */
+  async readAll<const Ops extends readonly Op<unknown>[]>(
+    limits: CallLimits,
+    ...ops: Ops
+  ): Promise<{ readonly revision: number; readonly results: Results<Ops> }> {
+    const txn = this.txn().then(...ops);
+    const { revision, results } = await txn.commitAs("read", limits);
+    return { revision, results: results as Results<Ops> };
+  }
+
+  /** Starts the limits of an operation of several steps. `what` names it in the message of a timeout. */
+  limit(what: string, limits: CallLimits): OperationLimit {
+    return new OperationLimit(this.runtime.clock, what, limits, 0, () => this.connection.outage);
+  }
+
+  /** Like {@link limit}, for an operation that a graceful `close` waits for. */
+  beginCall(what: string, limits: CallLimits): OperationLimit {
+    const limit = this.limit(what, limits);
+    const section = this.lifecycle.openCall();
+    limit.stopWith(() => section?.end());
+    return limit;
+  }
+
+  /**
+   * Starts work that keeps running. On a lazy client, a start that fails before the cluster has
+   * ever served a call is repeated.
+   */
+  async onceReachable<Work>(limits: CallLimits, start: () => Promise<Work>): Promise<Work> {
+    const deadlineMs = this.runtime.clock.nowMs() + (limits.timeoutMs ?? Number.POSITIVE_INFINITY);
+    let isEarly = false;
+    const attempt = (): Promise<Work> => {
+      isEarly = this.isLazy && !this.connection.hasBeenServed;
+      return start();
+    };
+    const retryIf = (error: unknown) => isEarly && isOutage(error) && !isCertificateFailure(error);
+    return attempt().catch(async (error: unknown) => {
+      if (!retryIf(error)) throw error;
+      using limit = this.limit("waiting for the cluster", { signal: limits.signal });
+      limit.alsoEndWith(this.closed);
+      limit.signal.throwIfAborted();
+      const plan = { signal: limit.signal, retryIf, deadlineMs };
+      return await retryAfter(error, this.runtime, plan, attempt);
+    });
+  }
+
+  /** Ends the sessions, the watches and the connections. Never rejects. */
+  async close(): Promise<void> {
+    // A program need not await its writes, and cannot tell which of them have been sent.
+    const burst = this.transport.admission.finishBurst(this.transport.timeoutMs);
+    if (burst !== null) await burst;
+    this.#closed.abort(closedError());
+    await this.sessions.closeAll("shutdown");
+    for (const hub of [this.hub, this.#leaderHub]) hub.close(closedError());
+    this.transport.close();
+    this.connection.onChange("closed");
+    this.#caller.close();
+  }
+}
+
+/** @throws TypeError for `"own"`, which an untyped caller may pass: nothing would close such a session */
+export function sessionFor(sessions: Sessions, choice: "shared" | Session | undefined): Session {
+  must((choice as unknown) !== "own", "session", '"shared" or a Session', choice);
+  return sessions.choose(choice).session;
+}

@@ -1,0 +1,207 @@
+import { type Clock, lenientClock, type Timer } from "@conclave/base";
+import type { ConclaveError } from "../../support/errors/errors.ts";
+import { Backoff } from "../../support/runtime/retry.ts";
+import type { Runtime } from "../../support/runtime/runtime.ts";
+import type { Transport } from "../transport/transport.ts";
+import {
+  type KeepAlive,
+  type KeepAliveListener,
+  KeepAliveStream,
+  type LeaseToKeep,
+  type Renewal,
+} from "./keep-alive.ts";
+
+/** A lease is renewed when this fraction of its TTL has passed since the last acknowledged renewal. */
+export const RENEW_AFTER_TTL_PART: number = 1 / 3;
+/** A renewal without a response after this fraction of the margin is late. */
+const LATE_AFTER_MARGIN_PART = 1 / 2;
+/**
+ * A renewal is repeated at intervals of this fraction of the margin. `etcd grpc-proxy` renews on its own schedule, and then answers all
+ * pending requests; the most recent one extends the deadline furthest.
+ */
+const REPEAT_MARGIN_PART = 1 / 8;
+/** The maximum number of streams with an outstanding renewal. At the limit, the oldest is closed. */
+const STREAMS_MAX = 8;
+/**
+ * Delays after a stream has broken: from `minMs` up to this fraction of the margin. After an outage one attempt reconnects and the next
+ * renews, so the longest delay decides how close to the deadline an outage may end.
+ */
+const REOPEN = { minMs: 20, marginPart: 1 / 12 } as const;
+/**
+ * Within this fraction of the TTL before the deadline, each attempt dials again, without waiting for the connection backoff.
+ * Doing so earlier saves no session, and a fleet would slow down the member that it waits for.
+ */
+const URGENT_TTL_PART = 0.2;
+/** An attempt that is late by this fraction of the time for a renewal shows a blocked thread. */
+const STALL_PART = 1 / 4;
+
+/**
+ * Keeps one lease alive. A renewal is repeated until it is answered: on the same stream at first, and on a new one once it is late, which
+ * the channel opens on another member if there is one (failure mode 3: a renewal that hangs). The first response wins.
+ */
+export class Renewer implements KeepAlive {
+  /** Leases that are renewed after each renewal. They share its stream, which outlives a token. */
+  readonly companions: Set<bigint> = new Set();
+  readonly #transport: Transport;
+  readonly #clock: Clock;
+  readonly #lease: LeaseToKeep;
+  readonly #mayRenew: () => boolean;
+  readonly #listener: KeepAliveListener;
+  readonly #backoff: Backoff;
+  #streams: KeepAliveStream[] = [];
+  /** The endpoint of the stream that broke last in this round. */
+  #failedEndpoint: string | null = null;
+  /** Makes the next attempt; null once stopped. */
+  #timer: Timer | null = null;
+  /** When the unanswered renewal was first due; null if there is none. Monotonic ms. */
+  #roundBeganMs: number | null = null;
+  #urgentFromMs = 0;
+  #update: Renewal | null = null;
+  /** Until when the last acknowledged renewal is valid. Monotonic ms. */
+  #deadlineMs = 0;
+  #toleratedMs = 0;
+  #stalledAfterMs = 0;
+  /** Notices that the first attempt of a round is unanswered. */
+  #probe: Timer | null = null;
+
+  /** `mayRenew` is called before each renewal. While it returns false, the renewal counts as late and is retried. */
+  constructor(
+    transport: Transport,
+    { clock, prng }: Runtime,
+    lease: LeaseToKeep,
+    listener: KeepAliveListener,
+    mayRenew: () => boolean,
+  ) {
+    this.#transport = transport;
+    this.#clock = clock;
+    this.#lease = lease;
+    this.#mayRenew = mayRenew;
+    this.#listener = listener;
+    const reopenMaxMs = Math.max(REOPEN.minMs, lease.marginMs * REOPEN.marginPart);
+    this.#backoff = new Backoff(prng, REOPEN.minMs, reopenMaxMs);
+    this.#scheduleAfter(lease);
+    // A slow grant is no stall.
+    this.#stalledAfterMs = Math.max(this.#stalledAfterMs, clock.nowMs() + this.#toleratedMs);
+    // An open stream outlives its token, so a password change before the first renewal does not cost the session its locks.
+    if (transport.isSignedIn) this.#openStream();
+  }
+
+  takeUpdate(): Renewal | null {
+    const update = this.#update;
+    this.#update = null;
+    return update;
+  }
+
+  stalledAfterMs(): number {
+    return this.#stalledAfterMs;
+  }
+
+  renewNow(): void {
+    if (this.#timer !== null && this.#roundBeganMs === null) this.#attempt();
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#timer = null;
+    this.#probe?.cancel();
+    for (const stream of this.#streams.splice(0)) stream.close();
+  }
+
+  /** @internal */
+  onResponse(answering: KeepAliveStream, sentAtMs: number, ttlSeconds: number): void {
+    if (ttlSeconds <= 0) {
+      this.stop();
+      this.#listener.onGone();
+      return;
+    }
+    for (const stream of this.#streams) if (stream !== answering) stream.close();
+    this.#streams = [answering];
+    for (const leaseId of this.companions) answering.renewCompanion(leaseId);
+    const tookMs = this.#clock.nowMs() - (this.#roundBeganMs ?? sentAtMs);
+    this.#update = { sentAtMs, ttlMs: ttlSeconds * 1_000, tookMs };
+    this.#scheduleAfter(this.#update);
+    this.#listener.onUpdate();
+  }
+
+  /** @internal */
+  onBroken(broken: KeepAliveStream, error: ConclaveError): void {
+    if (!broken.isIdle) this.#listener.onFailed(error);
+    this.#streams = this.#streams.filter((stream) => stream !== broken);
+    this.#failedEndpoint = broken.endpoint;
+    if (this.#roundBeganMs !== null && this.#streams.length === 0)
+      this.#attemptAfter(this.#backoff.nextDelayMs(), this.#clock);
+  }
+
+  #scheduleAfter({ sentAtMs, ttlMs }: Pick<Renewal, "sentAtMs" | "ttlMs">): void {
+    this.#roundBeganMs = this.#failedEndpoint = null;
+    this.#backoff.reset();
+    this.#probe?.cancel();
+    this.#urgentFromMs = sentAtMs + ttlMs * (1 - URGENT_TTL_PART) - this.#lease.marginMs;
+    const dueMs = sentAtMs + ttlMs * RENEW_AFTER_TTL_PART;
+    this.#deadlineMs = sentAtMs + ttlMs - this.#lease.marginMs;
+    this.#toleratedMs = (this.#deadlineMs - dueMs) * STALL_PART;
+    this.#stalledAfterMs = dueMs + this.#toleratedMs;
+    this.#attemptAfter(dueMs - this.#clock.nowMs(), this.#clock);
+  }
+
+  #attemptAfter(delayMs: number, clock: Clock): void {
+    this.#timer?.cancel();
+    this.#timer = clock.setTimer(delayMs, () => this.#attempt());
+  }
+
+  #attempt(): void {
+    const nowMs = this.#clock.nowMs();
+    const lateAfterMs = this.#lease.marginMs * LATE_AFTER_MARGIN_PART;
+    const isRepeated = this.#roundBeganMs !== null;
+    this.#roundBeganMs ??= nowMs;
+    const untilLateMs = this.#roundBeganMs + lateAfterMs - nowMs;
+    const isLate = untilLateMs < 1; // A timer can be that early.
+    // Only a member itself reports a large fleet, so there is no proxy, and repeating the request would add to its load.
+    const isFleet = this.#transport.fleetSpreadMs > 0;
+    const repeatMs = isFleet ? lateAfterMs : this.#lease.marginMs * REPEAT_MARGIN_PART;
+    const delayMs = isLate ? repeatMs : Math.min(repeatMs, untilLateMs);
+    this.#attemptAfter(delayMs, lenientClock(this.#clock));
+    if (isRepeated) this.#onUnanswered(nowMs, isLate);
+    else this.#onFirstAttempt(nowMs, delayMs);
+    if (this.#mayRenew() && this.#timer !== null) {
+      const last = this.#streams.at(-1);
+      (last === undefined || (isLate && !last.isIdle) ? this.#openStream() : last).renew(nowMs);
+    }
+    if (isLate) this.#listener.onLate();
+  }
+
+  /**
+   * A busy thread defers the next attempt, perhaps past the deadline. The probe needs only one more
+   * turn of the event loop, in which a response would be read.
+   */
+  #onFirstAttempt(nowMs: number, delayMs: number): void {
+    if (nowMs <= this.#stalledAfterMs) {
+      this.#stalledAfterMs = Math.min(nowMs + delayMs, this.#deadlineMs) + this.#toleratedMs;
+    }
+    this.#probe = this.#clock.setTimer(delayMs, () => {
+      this.#probe = this.#clock.setTimer(1, () => this.#onUnanswered(this.#clock.nowMs(), false));
+    });
+  }
+
+  /**
+   * This thread has looked for a response in time, and found none. If the renewal is not late yet,
+   * the cluster may only be slow, so a block that lasts until the lease expires is still the cause.
+   */
+  #onUnanswered(nowMs: number, isLate: boolean): void {
+    if (nowMs >= this.#deadlineMs) return;
+    const expiryMs = this.#deadlineMs + this.#lease.marginMs;
+    this.#stalledAfterMs = Math.max(
+      this.#stalledAfterMs,
+      isLate ? Number.POSITIVE_INFINITY : expiryMs,
+    );
+  }
+
+  #openStream(): KeepAliveStream {
+    const stream = new KeepAliveStream(this.#transport, this.#lease.leaseId, this, {
+      avoidEndpoint: this.#streams.at(-1)?.endpoint ?? this.#failedEndpoint,
+      isUrgent: this.#clock.nowMs() >= this.#urgentFromMs,
+    });
+    if (this.#streams.push(stream) > STREAMS_MAX) this.#streams.shift()?.close();
+    return stream;
+  }
+}

@@ -1,0 +1,205 @@
+/** One attempt of a job under its lock: the part that `once` and schedules share. */
+
+import type { Loose } from "@conclave/base";
+import type { ClientContext } from "../../etcd/context.ts";
+import type { Op } from "../../etcd/kv/op.ts";
+import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
+import { warnIfLazy } from "../../lifecycle/lazy-results.ts";
+import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
+import { runCallback, startTimeout } from "../../lifecycle/run-callback.ts";
+import { warnOfUnfinishedJob } from "../../lifecycle/unfinished-job.ts";
+import { endWithShutdown, failIfRefused } from "../../lifecycle/work-context.ts";
+import { Locks } from "../../recipes/locks/locks.ts";
+import type { Lock } from "../../recipes/locks/options.ts";
+import { runHeld } from "../../recipes/locks/task-holds.ts";
+import { mustCount } from "../../support/arguments/arguments.ts";
+import { type Duration, durationMs, FOREVER } from "../../support/arguments/limits.ts";
+import { JointSignal, pause } from "../../support/async/abort.ts";
+import { hasCode } from "../../support/errors/errors.ts";
+import { warn } from "../../support/errors/warn.ts";
+import { type ObservedJob, runObserved } from "../../support/observe/diagnostics.ts";
+import { Backoff, retry } from "../../support/runtime/retry.ts";
+import { originOf } from "../../support/runtime/runtime.ts";
+import { DUE, type RunRecord } from "./format.ts";
+import { jobRun, type ScheduledRun } from "./job-run.ts";
+import type { ResultCodec } from "./result-codec.ts";
+import type { StoredRun, WriteOptions } from "./stored-run.ts";
+
+/** How long a job may take to stop after its timeout, ms. Then it is abandoned, and other runs proceed. */
+const OVERRUN_MS = 10_000;
+/** The longest delay between retries, unless `backoff` is longer, ms. */
+const RETRY_DELAY_MAX_MS = 60_000;
+/** Crashes after which a run is not started again, because it is probably their cause. Count. */
+export const CRASHES_MAX = 5;
+/** The maximum length of a stored error message. Characters. */
+const ERROR_TEXT_MAX = 2_000;
+
+export interface JobRetries {
+  readonly retries: number;
+  readonly backoffMs: number;
+}
+
+/** @throws TypeError, RangeError */
+export function jobRetries(options: Loose<{ retries?: number; backoff?: Duration }>): JobRetries {
+  const { retries = 0, backoff = "1s" } = options;
+  mustCount(Number.isSafeInteger(retries) && retries >= 0, "retries", "at least 0", retries);
+  return { retries, backoffMs: durationMs(backoff, "backoff") };
+}
+
+/** Waits before the retry of a failed run. The delay follows from the record, because any process may make the retry. */
+export async function waitBeforeRetry(
+  { runtime: { clock, prng }, lifecycle }: ClientContext,
+  { record }: StoredRun,
+  { backoffMs }: JobRetries,
+  signal: AbortSignal,
+): Promise<void> {
+  const doubledMs = backoffMs * 2 ** ((record?.failures ?? 1) - 1);
+  const delayMs = Math.min(doubledMs, Math.max(RETRY_DELAY_MAX_MS, backoffMs));
+  using stop = new JointSignal(signal);
+  endWithShutdown(lifecycle, stop);
+  await pause(clock, new Backoff(prng, delayMs, delayMs).nextDelayMs(), stop.signal);
+}
+
+/**
+ * Waits for the lock of a run, through any outage, so that this process takes over if the current one crashes.
+ * @returns null if `finished` aborts first
+ * @throws the reason of `signal`; DeadlockError; ConclaveError if the request is refused
+ */
+export async function acquireRunLock(
+  context: ClientContext,
+  { lock, label }: { readonly lock: string; readonly label: string },
+  finished: AbortSignal,
+  signal: AbortSignal,
+): Promise<Lock | null> {
+  using stop = new JointSignal(signal, finished);
+  try {
+    return await new Locks(context).acquire(lock, { signal: stop.signal, timeout: FOREVER, label });
+  } catch (error) {
+    if (signal.aborted && hasCode(error, "TIMEOUT")) throw error; // It also names the holder.
+    signal.throwIfAborted();
+    if (finished.aborted) return null;
+    throw error;
+  }
+}
+
+export interface Attempt<Result> extends Pick<JobRetries, "retries"> {
+  readonly kind: ObservedJob["kind"];
+  readonly name: string;
+  readonly moment: Date;
+  readonly job: (run: ScheduledRun) => Result | Promise<Result>;
+  readonly codec: ResultCodec<Result>;
+  readonly timeoutMs: number | undefined;
+  /** The user's signal, which tells the job to stop. */
+  readonly cancel: AbortSignal | undefined;
+  /** Whether a job that was told to stop may start again. If not, it has failed. */
+  readonly isRestartable: boolean;
+  /** For the write that makes the record final. Its `signal` applies to all writes. */
+  readonly finalWrite: WriteOptions;
+}
+
+/**
+ * - `done`: the job returned, and its result is recorded
+ * - `failed`: it threw or timed out, and is not retried
+ * - `retry`: it threw or timed out, and has retries left
+ * - `interrupted`: it lost its lock or was told to stop; any process may start it again
+ * - `superseded`: another process has changed the record
+ */
+type AttemptOutcome =
+  | { readonly kind: "done" | "superseded" }
+  | { readonly kind: "failed" | "retry" | "interrupted"; readonly error: unknown };
+
+const SUPERSEDED: AttemptOutcome = { kind: "superseded" };
+
+/**
+ * Records the start of an attempt, runs the job and records the outcome. The outcome needs no lock, only an unchanged record:
+ * a job that ends during an outage is recorded afterwards, unless another process has taken over.
+ * Requires: `lock` is held, and `run` has been read.
+ * @throws ConclaveError if the record cannot be written
+ */
+export async function runAttempt<Result>(
+  context: ClientContext,
+  lock: Lock,
+  run: StoredRun,
+  attempt: Attempt<Result>,
+): Promise<AttemptOutcome> {
+  const { kind, name, moment, finalWrite } = attempt;
+  const { signal } = finalWrite;
+  const now = () => new Date(context.singleton(AgreedClock).nowMs()).toISOString();
+  const previous = run.record ?? DUE;
+  const started: RunRecord = {
+    state: "running",
+    attempt: previous.attempt + 1,
+    failures: previous.state === "failed" ? 0 : previous.failures,
+    crashes: previous.crashes + (previous.state === "running" ? 1 : 0),
+    ...(previous.isManual && { isManual: true }),
+    ...originOf(context.runtime),
+    fence: lock.fence.revision,
+    startedAt: now(),
+  };
+  // A record without `keep` is permanent, so it must not take the reserve that the guards would give it.
+  const purpose = kind === "once" && finalWrite.keepMs === undefined ? "optional" : undefined;
+  if (!(await run.replace(started, { guards: lock.guards, signal, purpose }))) return SUPERSEDED;
+  const finish = async (changes: Partial<RunRecord>, write: WriteOptions, end: AttemptOutcome) => {
+    const record = { ...started, endedAt: now(), ...changes };
+    return (await run.replace(record, { ...write, purpose: "finishing" })) ? end : SUPERSEDED;
+  };
+
+  const { clock } = context.runtime;
+  const { timeoutMs = Number.POSITIVE_INFINITY } = attempt;
+  const late = () =>
+    `${JSON.stringify(name)} ran for longer than its timeout of ${Math.round(timeoutMs)} ms`;
+  const timeout = attempt.timeoutMs === undefined ? null : startTimeout(clock, timeoutMs, late);
+  const cancel = attempt.cancel ?? context.closed;
+  using stop = OwnershipSignal.following(lock.signal, cancel, timeout?.signal ?? cancel);
+  const committed: Op<unknown>[] = [];
+  const facts = { name, attempt: started.attempt };
+  const current = jobRun({ ...facts, moment, lock, signal: stop.signal }, committed);
+  const call = () => failIfRefused(() => attempt.job(current));
+  const job = () => runObserved({ ...facts, kind }, call);
+  const held = () => {
+    lock.assert(); // The response to the write may have been late.
+    return runHeld(lock, job);
+  };
+  const end = await runCallback(clock, held, timeout?.signal ?? null, OVERRUN_MS);
+  timeout?.cancel();
+  if (end.kind === "overran") {
+    const warning = `${late()} and did not stop within ${OVERRUN_MS / 1_000} s; it may still be running`;
+    warn("CONCLAVE_JOB", warning);
+  }
+  if (end.kind !== "returned") {
+    const isLate = timeout?.signal.aborted ?? false;
+    const error: unknown = isLate || end.kind === "overran" ? timeout?.signal.reason : end.error;
+    // The record stays "running", so that the next process counts a crash.
+    if (!isLate && lock.loss() !== null) return { kind: "interrupted", error };
+    // A shutdown does not abort the signal of a job that has started during its grace period.
+    const isGraceOver = lock.section.stages.hasReached("extension");
+    const wasStopped = !isLate && (stop.signal.aborted || isGraceOver);
+    if (wasStopped && attempt.isRestartable) {
+      // A caller that has cancelled may never use the name again.
+      const keepMs = attempt.cancel?.aborted ? finalWrite.keepMs : undefined;
+      await run
+        .replace({ ...started, state: "due", endedAt: now() }, { signal, keepMs })
+        .catch(() => {});
+      return { kind: "interrupted", error };
+    }
+    const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+    const failure = { failures: started.failures + 1, error: text.slice(0, ERROR_TEXT_MAX) };
+    return await (wasStopped || failure.failures > attempt.retries
+      ? finish({ ...failure, state: "failed" }, finalWrite, { kind: "failed", error })
+      : finish({ ...failure, state: "due" }, { signal }, { kind: "retry", error }));
+  }
+  warnIfLazy(end.value, "job", name);
+  const { wasAbortSeen } = stop;
+  // The job's last writes must not be undone by an earlier one. The result is recorded even if this is refused.
+  const cancelAbandoned = () => lock.kv.writes.cancelAbandoned({ signal });
+  if (committed.length > 0)
+    await retry(context.runtime, { signal }, cancelAbandoned).catch(() => {});
+  const write = { ...finalWrite, ops: [...(finalWrite.ops ?? []), ...committed] };
+  const result = attempt.codec.encode(end.value);
+  const outcome = await finish({ state: "done", ...result }, write, { kind: "done" });
+  if (wasAbortSeen && outcome.kind === "done") {
+    const ofMoment = kind === "once" ? "" : ` of ${moment.toISOString()}`;
+    warnOfUnfinishedJob(`the job ${JSON.stringify(name)}${ofMoment}`);
+  }
+  return outcome;
+}

@@ -1,0 +1,164 @@
+import type { Loose } from "@conclave/base";
+import type { ClientContext } from "../../etcd/context.ts";
+import { compare } from "../../etcd/kv/compare.ts";
+import { op } from "../../etcd/kv/op.ts";
+import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
+import { isOwnershipSignal } from "../../lifecycle/ownership-signal.ts";
+import { ErrorReporter } from "../../lifecycle/supervisor.ts";
+import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { inDoubt } from "../../support/async/abort.ts";
+import { recognizeCopies } from "../../support/errors/copies.ts";
+import { ConclaveError } from "../../support/errors/errors.ts";
+import { warn } from "../../support/errors/warn.ts";
+import { isFinal, type RunReport, reportOf, scheduleKeys } from "./format.ts";
+import { Runner } from "./runner.ts";
+import { resolveSchedule, type ScheduleOptions } from "./schedule-options.ts";
+import { StoredRun } from "./stored-run.ts";
+
+/** Options of {@link Schedule.runs}. */
+export interface RunsOptions extends CallOptions {
+  /** The maximum number of runs to return. Default 10. */
+  readonly limit?: number;
+}
+
+/**
+ * A job that runs on a cron pattern, once for all processes that schedule it. Created by {@link Client.schedule}. If an
+ * argument of that call was invalid, every method rejects with a TypeError or RangeError.
+ *
+ * @example
+ * ```ts
+ * await using report = client.schedule("report", "0 3 * * *", async () => "sent");
+ * const { state, result } = await report.runNow();
+ * console.log(state, result, await report.next()); // done "sent" …
+ * ```
+ */
+export class Schedule implements AsyncDisposable {
+  readonly #context: ClientContext;
+  /** Rejected if an argument is invalid. Unless that is reported or a method is called, the rejection is deliberately unhandled. */
+  readonly #runner: Promise<Runner<unknown>>;
+
+  /** @internal @param entry the function that the user called; the stack trace of an invalid argument starts at its caller */
+  constructor(
+    context: ClientContext,
+    given: Parameters<typeof resolveSchedule<unknown>>,
+    entry: () => void,
+  ) {
+    this.#context = context;
+    try {
+      this.#runner = Promise.resolve(new Runner(context, resolveSchedule(...given)));
+    } catch (error) {
+      Error.captureStackTrace(error as Error, entry);
+      this.#runner = Promise.reject(error);
+      const [name, , , options] = given;
+      const reporter = reporterOfInvalid(context, name, options ?? {});
+      if (reporter !== null) this.#runner.catch(() => reporter.report(error));
+    }
+  }
+
+  /**
+   * The next scheduled time by this machine's clock; null if there is none.
+   * @throws TypeError or RangeError for an invalid argument of {@link Client.schedule}
+   */
+  async next(): Promise<Date | null> {
+    const { times } = (await this.#runner).schedule;
+    return times.after(new Date(this.#context.singleton(AgreedClock).nowMs()));
+  }
+
+  /**
+   * The most recent runs of all processes, newest first. See {@link RunReport}.
+   * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
+   */
+  async runs(options: Loose<RunsOptions> = {}): Promise<readonly RunReport[]> {
+    using _call = this.#context.lifecycle.openCall();
+    const { keys } = (await this.#runner).schedule;
+    const { items } = await this.#context.kv.getAll(
+      { prefix: keys.runs },
+      { ...options, limit: options.limit ?? 10, sort: { by: "key", order: "descend" } },
+    );
+    return items.map(reportOf);
+  }
+
+  /**
+   * Runs the job now in one of its processes, and resolves to the record of that run. Without `overlap`, the run waits for
+   * one that is in progress.
+   * @param options limit the wait, not the run
+   * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED; ABORTED if the record is deleted before it is read
+   */
+  async runNow(options: Loose<CallOptions> = {}): Promise<RunReport> {
+    const runner = await this.#runner;
+    using limit = this.#context.limit("the run", limitsOf(options));
+    const key = runner.schedule.keys.runs + (await runner.request(limit.signal));
+    const run = new StoredRun(this.#context, key);
+    try {
+      while ((await run.read(limit.signal)) !== null) {
+        if (isFinal(run.record!)) return reportOf(run.pair!);
+        await run.untilFinal(limit.signal);
+      }
+    } catch (error) {
+      throw inDoubt(error, "the run was requested, and is not cancelled");
+    }
+    throw new ConclaveError("ABORTED", "unknown", `the record of the run was deleted: ${key}`);
+  }
+
+  /**
+   * Starts no further run in this process, and resolves when its runs have ended. Other processes continue.
+   * If a job awaits this call, it waits only for the other runs.
+   * @throws TypeError or RangeError for an invalid argument of {@link Client.schedule}
+   */
+  async close(): Promise<void> {
+    await (await this.#runner).close();
+  }
+
+  /** @deprecated Use {@link close}. @throws as `close` does */
+  stop(): Promise<void> {
+    return this.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}
+
+recognizeCopies({ Schedule }); // For `runUntilShutdown`.
+
+/**
+ * Where an invalid argument is reported; null if it may end the process. That of a leader or a
+ * shard must not, because the work would move on and end every other process too.
+ */
+function reporterOfInvalid(
+  context: ClientContext,
+  name: string,
+  { onError, signal }: Loose<ScheduleOptions>,
+): Pick<ErrorReporter, "report"> | null {
+  const subject = `the schedule ${JSON.stringify(String(name))}`;
+  if (typeof onError === "function") {
+    const moment = new Date(context.singleton(AgreedClock).nowMs());
+    return new ErrorReporter(subject, "CONCLAVE_JOB", (error) => onError(error, { name, moment }));
+  }
+  if (signal === undefined || !isOwnershipSignal(signal)) return null;
+  const report = (error: unknown) => warn("CONCLAVE_JOB", `${subject} will not run: ${error}`);
+  return { report };
+}
+
+/** See {@link Client.removeSchedule}. */
+export async function removeSchedule(
+  context: ClientContext,
+  name: string,
+  options: Loose<CallOptions>,
+): Promise<boolean> {
+  using _call = context.lifecycle.openCall();
+  const { definition, floor, runs, open, lock } = scheduleKeys(name);
+  const done = await context
+    .txn()
+    .if(compare({ prefix: `${lock}/` }).absent(), compare({ prefix: `${lock}@` }).absent())
+    .then(
+      op.delete(definition),
+      op.delete(floor),
+      op.deleteAll({ prefix: runs }),
+      op.deleteAll({ prefix: open }),
+    )
+    .commit(options);
+  if (done.succeeded) return done.results.some(({ deleted }) => deleted > 0);
+  const message = `the schedule ${JSON.stringify(name)} is running; close it in every process, then remove it`;
+  throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
+}

@@ -1,0 +1,97 @@
+import { types } from "node:util";
+import type { Loose } from "@conclave/base";
+import { bytesFrom } from "../../etcd/kv/keys.ts";
+import { type KeyCodec, keyTemplate, type TypedKey } from "../../etcd/kv/typed-key.ts";
+import {
+  checkOptions,
+  jsonText,
+  must,
+  mustCount,
+  type Rules,
+  shown,
+} from "../../support/arguments/arguments.ts";
+import {
+  CALL_RULES,
+  type CallOptions,
+  type Duration,
+  durationMs,
+} from "../../support/arguments/limits.ts";
+import { ConclaveError } from "../../support/errors/errors.ts";
+import { observeAdd } from "../../support/observe/diagnostics.ts";
+import { wallNowMs } from "../../support/runtime/runtime.ts";
+import {
+  initialHeader,
+  isPriority,
+  PRIORITY_DEFAULT,
+  PRIORITY_MAX,
+  type StoredJob,
+} from "./format.ts";
+import type { QueueParts } from "./parts.ts";
+
+/** Leaves room in a request for the job's header and keys. */
+const VALUE_BYTES_MAX = 1024 * 1024;
+
+/** Options of one job. */
+export interface AddOptions {
+  /**
+   * Prevents duplicates: adding this id again has no effect while the job exists, and for {@link QueueOptions.keep} after it has
+   * finished. Default: none.
+   */
+  readonly id?: string;
+  /** Delay before the job becomes available. Default: none. */
+  readonly delay?: Duration;
+  /** From 1, the most urgent, to 9. Jobs of one priority start in the order in which they were added. Default 5. */
+  readonly priority?: number;
+}
+
+export const ADD_RULES: Rules<AddOptions & CallOptions> = {
+  ...CALL_RULES,
+  id: 0,
+  delay: 0,
+  priority: 0,
+};
+
+/** @throws TypeError unless `text` can be a segment of a key */
+export function checkSegment(text: unknown, name: string): void {
+  const isValid = typeof text === "string" && text !== "" && !/\p{Surrogate}/u.test(text);
+  must(isValid, name, "a non-empty, well-formed Unicode string", text);
+}
+
+/** @throws TypeError for a value that JSON would turn into `null`, or into an object without its contents */
+function losslessInJson(part: unknown): unknown {
+  const isLost =
+    typeof part === "object"
+      ? types.isMap(part) || types.isSet(part) || part instanceof Error || ArrayBuffer.isView(part)
+      : typeof part === "number" && !Number.isFinite(part);
+  if (isLost) throw new TypeError(`it cannot represent ${shown(part)}`);
+  return part;
+}
+
+const JSON_CODEC: KeyCodec<unknown> = {
+  encode: (value) => jsonText(value, "value", losslessInJson),
+  decode: (bytes) => JSON.parse(Buffer.from(bytes).toString()),
+};
+
+/** @throws TypeError for an invalid codec */
+export function jobCodec<T>(codec: KeyCodec<T> | undefined): TypedKey<T> {
+  return keyTemplate("job", codec ?? (JSON_CODEC as KeyCodec<T>))();
+}
+
+/** Validates and encodes a job. @throws TypeError, RangeError; ConclaveError INVALID_VALUE, TOO_LARGE */
+export function newJob<T>(queue: QueueParts<T>, value: T, options: Loose<AddOptions>): StoredJob {
+  checkOptions(options, ADD_RULES);
+  const { id, delay = 0, priority = PRIORITY_DEFAULT } = options;
+  if (id !== undefined) checkSegment(id, "id");
+  const priorities = `an integer from 1 to ${PRIORITY_MAX}`;
+  mustCount(isPriority(priority), "priority", priorities, priority);
+  const payload = bytesFrom(queue.codec.encode(value));
+  if (payload.length > VALUE_BYTES_MAX) {
+    const message = `a job of ${payload.length} bytes exceeds the limit of ${VALUE_BYTES_MAX} bytes; store the value elsewhere, and add its key`;
+    throw new ConclaveError("TOO_LARGE", "not-applied", message);
+  }
+  const at = wallNowMs(queue.context.runtime);
+  const delayMs = durationMs(delay, "delay");
+  const header = initialHeader({ id, priority, at, traceparent: observeAdd(queue.keys.name) });
+  const due = delayMs > 0 && { due: at + delayMs };
+  return { uid: queue.adds.nextUid(), header: { ...header, ...due }, payload };
+}

@@ -1,0 +1,95 @@
+import type { Loose } from "@conclave/base";
+import type { KeyCodec } from "../../etcd/kv/typed-key.ts";
+import { checkOptions, must, mustCount, type Rules } from "../../support/arguments/arguments.ts";
+import { type Duration, durationMs, timeoutMsOf } from "../../support/arguments/limits.ts";
+
+/** Options of {@link Client.queue}. Producers and workers should pass the same ones. */
+export interface QueueOptions<T> {
+  /** A Standard Schema (zod, valibot, arktype and others) or two functions, as for {@link Client.key}. Default: unchecked JSON. */
+  readonly codec?: KeyCodec<T>;
+  /** The minimum time for which the id of a finished job stays reserved. 0 frees it at once. Default `"1h"`. */
+  readonly keep?: Duration;
+  /** @deprecated Use {@link keep}. */
+  readonly remember?: Duration;
+}
+
+/** Options of {@link Queue.work}. */
+export interface WorkOptions {
+  /** The maximum number of jobs that this worker runs concurrently. Default 1. */
+  readonly concurrency?: number;
+  /**
+   * Attempts after the first, before a job becomes a dead letter. An attempt whose worker died counts only if the job ran in
+   * isolation. With 0, a job is not started again after its worker died. Default 4.
+   */
+  readonly retries?: number;
+  /** @deprecated Use {@link retries}, which does not count the first attempt. */
+  readonly attempts?: number;
+  /** The delay before the first retry, which doubles with each retry up to an hour; or a function that returns each delay. Default `"1s"`. */
+  readonly backoff?: Duration | ((attempt: number, error: unknown) => Duration);
+  /**
+   * How long a handler may run. After that, `job.signal` and `job.lost` abort, the attempt fails with TIMEOUT, and the worker takes
+   * the next job even if the handler ignores the signal. Default: no limit.
+   */
+  readonly timeout?: Duration;
+  /**
+   * Receives the worker's own errors, such as a denied permission or a full store; the worker keeps retrying. Outages are not
+   * reported, and a handler's errors are stored with its job. Default: a process warning for each kind of error.
+   */
+  readonly onError?: (error: unknown) => unknown;
+}
+
+export interface ResolvedWorkOptions {
+  readonly concurrency: number;
+  readonly retries: number;
+  /** The delay after the attempt with this number. Throws if the user's function does. */
+  readonly backoffMs: (attempt: number, error: unknown) => number;
+  readonly timeoutMs: number | null;
+  readonly onError: WorkOptions["onError"];
+}
+
+const QUEUE_RULES: Rules<QueueOptions<unknown>> = { codec: 0, keep: 0, remember: 0 };
+const WORK_RULES: Rules<WorkOptions> = {
+  concurrency: "number",
+  retries: "number",
+  attempts: "number",
+  backoff: 0,
+  timeout: 0,
+  onError: "function",
+};
+const BACKOFF_MAX_MS = 3_600_000;
+
+/** @throws TypeError, RangeError */
+export function keepMsOf<T>(options: Loose<QueueOptions<T>>): number {
+  checkOptions(options, QUEUE_RULES);
+  const { keep, remember } = options;
+  if (remember === undefined) return durationMs(keep ?? "1h", "keep");
+  must(keep === undefined, "remember", "omitted when keep is given", remember);
+  return durationMs(remember ?? "1h", "remember");
+}
+
+/** @throws TypeError, RangeError */
+export function resolveWorkOptions(options: Loose<WorkOptions>): ResolvedWorkOptions {
+  checkOptions(options, WORK_RULES);
+  const { concurrency = 1, attempts = 5, retries = attempts - 1, backoff = "1s" } = options;
+  const hasBoth = options.attempts !== undefined && options.retries !== undefined;
+  must(!hasBoth, "attempts", "omitted when retries is given", attempts);
+  mustCount(concurrency >= 1, "concurrency", "at least 1", concurrency);
+  mustCount(attempts >= 1, "attempts", "at least 1", attempts);
+  mustCount(retries >= 0, "retries", "at least 0", retries);
+  const timeoutMs = options.timeout === undefined ? null : timeoutMsOf(options.timeout);
+  mustCount(timeoutMs !== 0, "timeout", "greater than 0", options.timeout);
+  const onError = options.onError ?? undefined;
+  return { concurrency, retries, backoffMs: backoffOf(backoff), timeoutMs, onError };
+}
+
+function backoffOf(backoff: NonNullable<WorkOptions["backoff"]>): ResolvedWorkOptions["backoffMs"] {
+  if (typeof backoff === "function") {
+    return (attempt, error) => durationMs(backoff(attempt, error), "backoff");
+  }
+  const isDuration = typeof backoff === "string" || typeof backoff === "number";
+  must(isDuration, "backoff", "a duration or a function", backoff);
+  const firstMs = durationMs(backoff, "backoff");
+  // The exponent is capped because 0 * Infinity is NaN.
+  return (attempt) =>
+    Math.max(firstMs, Math.min(BACKOFF_MAX_MS, firstMs * 2 ** Math.min(attempt - 1, 64)));
+}

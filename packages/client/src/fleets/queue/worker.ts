@@ -1,0 +1,267 @@
+import { format } from "node:util";
+import { deferred } from "@conclave/base";
+import { warnIfLazy } from "../../lifecycle/lazy-results.ts";
+import { runCallback, startTimeout } from "../../lifecycle/run-callback.ts";
+import { type RunningJob, RunningJobs } from "../../lifecycle/running-jobs.ts";
+import type { Section } from "../../lifecycle/section.ts";
+import { ErrorReporter, type NextStep, supervise } from "../../lifecycle/supervisor.ts";
+import { warnOfUnfinishedJob } from "../../lifecycle/unfinished-job.ts";
+import { failIfRefused, runAsSection } from "../../lifecycle/work-context.ts";
+import { JointSignal } from "../../support/async/abort.ts";
+import { ConclaveError } from "../../support/errors/errors.ts";
+import { runObserved } from "../../support/observe/diagnostics.ts";
+import { BACKGROUND_DELAY } from "../../support/runtime/retry.ts";
+import { type ClaimedJob, JobClaimer } from "./claimer.ts";
+import { type AttemptResult, type Completion, Completions } from "./completions.ts";
+import type { Header } from "./format.ts";
+import { IsolationGate } from "./isolation-gate.ts";
+import { Job, type JobOwner } from "./job.ts";
+import type { ResolvedWorkOptions } from "./options.ts";
+import type { QueueParts } from "./parts.ts";
+import { WorkerRegistration } from "./registration.ts";
+import { Sweeper } from "./sweeper.ts";
+import { WakeUpLock } from "./wake-up.ts";
+
+/** Runs jobs until it is closed. */
+export interface Worker extends AsyncDisposable {
+  /**
+   * Stops claiming jobs, and resolves when the running jobs have ended. If a handler awaits this
+   * call, it waits only for the other jobs. Never rejects.
+   */
+  close(): Promise<void>;
+}
+
+type Handler<T> = (job: Job<T>) => unknown;
+
+/** The state of a worker that lasts as long as one registration. */
+interface Registered extends JobOwner {
+  readonly claimer: JobClaimer;
+  readonly completions: Completions;
+}
+
+type Attempted = Pick<Completion, "result" | "mayBeDone" | "mayHaveProgress">;
+
+const NOTHING_WRITTEN = { mayBeDone: false, mayHaveProgress: false };
+
+/** Returns a job that has not started to the front of the queue. */
+function handedBack({ isIsolated }: ClaimedJob): Attempted {
+  const error = "its worker was closed before it started";
+  const flags = isIsolated ? ({ first: true, alone: true } as const) : ({ first: true } as const);
+  const result = { kind: "retry", error, delayMs: 0, flags, isSpared: true } as const;
+  return { result, ...NOTHING_WRITTEN };
+}
+
+/** Runs a handler for the jobs of a queue. It registers again whenever its session is lost. */
+export class WorkerLoop<T> {
+  readonly #queue: QueueParts<T>;
+  readonly #handler: Handler<T>;
+  readonly #options: ResolvedWorkOptions;
+  readonly #reporter: ErrorReporter;
+  readonly #gate: IsolationGate;
+  readonly #closing = new AbortController();
+  /** Asks running handlers to stop, when the client's grace period begins. */
+  readonly #shutdown = new AbortController();
+  readonly #section: Section;
+  readonly #ended: Promise<void>;
+  /** Jobs whose result is not recorded yet. */
+  readonly #jobs = new Set<Promise<void>>();
+  readonly #attempts: RunningJobs;
+  /** Jobs whose handler has not ended. */
+  #running = 0;
+  #onSlotFree = (): void => {};
+
+  constructor(queue: QueueParts<T>, handler: Handler<T>, options: ResolvedWorkOptions) {
+    this.#queue = queue;
+    this.#handler = handler;
+    this.#options = options;
+    const subject = `a worker of the queue "${queue.keys.name}"`;
+    this.#reporter = new ErrorReporter(subject, "CONCLAVE_WORKER", options.onError);
+    this.#attempts = new RunningJobs(queue.context.runtime, subject, "CONCLAVE_WORKER");
+    this.#gate = queue.context.singleton(IsolationGate);
+    this.#section = queue.context.lifecycle.openHolder({
+      isEndless: true,
+      describe: () => `a worker of the queue "${this.#queue.keys.name}"`,
+      askToStop: (reason) => this.#shutdown.abort(reason),
+    });
+    this.#ended = this.#run();
+  }
+
+  close(): Promise<void> {
+    this.#closing.abort(new ConclaveError("CLOSED", "not-applied", "the worker was closed"));
+    return this.#attempts.untilClosed(this.#ended);
+  }
+
+  async #run(): Promise<void> {
+    const { lifecycle, closed } = this.#queue.context;
+    using stop = new JointSignal(this.#closing.signal, lifecycle.stages.signalOf("grace"), closed);
+    const sweeper = new Sweeper(this.#queue, (header) => this.#resultOfCrash(header));
+    await Promise.all([
+      this.#supervise(stop.signal, () => this.#registerAndWork(stop.signal)),
+      this.#supervise(stop.signal, () => sweeper.run(stop.signal)),
+    ]);
+    await Promise.all(this.#jobs);
+    this.#section.end();
+  }
+
+  #supervise(signal: AbortSignal, step: () => Promise<NextStep>): Promise<void> {
+    return supervise(this.#queue.context, { signal, reporter: this.#reporter }, step);
+  }
+
+  async #registerAndWork(stop: AbortSignal): Promise<NextStep> {
+    const queue = this.#queue;
+    const session = queue.context.sessions.usable();
+    const leaseId = await session.open({ signal: stop });
+    await using registration = new WorkerRegistration(queue, session, leaseId, this.#reporter);
+    await registration.register();
+    const registered: Registered = {
+      queue,
+      registration,
+      shutdown: this.#shutdown.signal,
+      claimer: new JobClaimer(queue.context, queue.keys, registration),
+      completions: new Completions(queue, registration.lost, registration),
+    };
+    using active = new JointSignal(stop, registration.lost);
+    await this.#supervise(active.signal, () => this.#work(registered, active.signal));
+    if (!registration.lost.aborted) await Promise.all(this.#jobs);
+    return "again";
+  }
+
+  /** Claims and starts jobs until `signal` aborts. After an error the wake-up lock passes to a worker that can use it. */
+  async #work(registered: Registered, signal: AbortSignal): Promise<NextStep> {
+    const { lost } = registered.registration;
+    await using wakeUp = new WakeUpLock(this.#queue.context, this.#queue.keys);
+    for (;;) {
+      const slots = await this.#freeSlots();
+      await this.#gate.untilOpen(signal);
+      if (signal.aborted) return "done";
+      const claim = () =>
+        this.#attempts.whileClaiming(() => registered.claimer.claim(slots, signal));
+      for (const claimed of await wakeUp.untilClaimed(claim, signal)) {
+        await (claimed.isIsolated ? this.#gate.untilIdle(lost) : this.#gate.untilOpen(lost));
+        if (!lost.aborted) this.#start(claimed, registered);
+        if (!claimed.isIsolated) continue;
+        await this.#gate.untilIdle(lost);
+        this.#gate.open();
+      }
+    }
+  }
+
+  async #freeSlots(): Promise<number> {
+    while (this.#running >= this.#options.concurrency) {
+      const free = deferred<void>();
+      this.#onSlotFree = free.resolve;
+      await free.promise;
+    }
+    return this.#options.concurrency - this.#running;
+  }
+
+  #start(claimed: ClaimedJob, registered: Registered): void {
+    const job = this.#process(claimed, registered).finally(() => this.#jobs.delete(job));
+    this.#jobs.add(job);
+    this.#gate.add(job);
+  }
+
+  async #process(claimed: ClaimedJob, registered: Registered): Promise<void> {
+    const { registration, completions } = registered;
+    using attempt = this.#attempts.open();
+    this.#running += 1;
+    // A close cannot wait for a job at the isolation gate, which may be waiting for its caller.
+    const attempted = this.#attempts.isClosed
+      ? handedBack(claimed)
+      : await this.#attempt(claimed, registered, attempt);
+    const completion = { ...claimed, ...attempted };
+    this.#running -= 1;
+    this.#onSlotFree();
+    // Once the registration is lost, the sweeper ends the attempt.
+    if (registration.lost.aborted) return;
+    await registration.persist(() => completions.complete(completion)).catch(() => {});
+  }
+
+  /** Never rejects. */
+  async #attempt(claimed: ClaimedJob, owner: JobOwner, attempt: RunningJob): Promise<Attempted> {
+    const { uid, header, payload } = claimed.job;
+    if (header.removed === true) return { result: { kind: "done" }, ...NOTHING_WRITTEN };
+    const { clock } = this.#queue.context.runtime;
+    const { timeoutMs } = this.#options;
+    const late = () => `job ${header.id ?? uid}: its handler took longer than ${timeoutMs} ms`;
+    const timeout = timeoutMs === null ? null : startTimeout(clock, timeoutMs, late);
+    const signal = timeout?.signal ?? null;
+    let job: Job<T> | null = null;
+    let result: AttemptResult = { kind: "done" };
+    try {
+      const value = this.#queue.codec.decode({ keyText: claimed.key, value: payload });
+      const current = new Job(owner, claimed, value, signal);
+      job = current;
+      const handle = async (): Promise<unknown> => {
+        const call = () => failIfRefused(() => attempt.run(() => this.#handler(current)));
+        const { lifecycle } = this.#queue.context;
+        const work = () => runAsSection(lifecycle.openCallback(null, this.#section), call);
+        const end = await runCallback(clock, work, signal, 0);
+        timeout?.cancel();
+        signal?.throwIfAborted(); // Whatever the handler did afterwards.
+        if (end.kind === "threw") throw end.error;
+        return end.kind === "returned" ? end.value : undefined;
+      };
+      const { name } = owner.queue.keys;
+      const { traceparent } = header;
+      const facts = { kind: "queue", name, attempt: job.attempt, traceparent } as const;
+      warnIfLazy(await runObserved(facts, handle), "queue", name);
+      // The job of a lost registration runs again.
+      if (job.mayHaveStoppedEarly && !owner.registration.lost.aborted) {
+        warnOfUnfinishedJob(`the job ${JSON.stringify(job.id)} of the queue "${name}"`);
+      }
+    } catch (error) {
+      // A value that cannot be decoded now will not be decoded in a retry either.
+      result = this.#resultOfError(error, header, job?.isAbortError(error) ?? true, owner);
+    }
+    timeout?.cancel();
+    return { result, ...(job?.close() ?? NOTHING_WRITTEN) };
+  }
+
+  #resultOfError(
+    thrown: unknown,
+    header: Header,
+    isFinal: boolean,
+    owner: JobOwner,
+  ): AttemptResult {
+    const error = this.#textOf(thrown);
+    if (!isFinal && (owner.shutdown.aborted || owner.registration.lost.aborted)) {
+      return { kind: "retry", error, delayMs: 0, flags: { first: true }, isSpared: true };
+    }
+    if (isFinal || this.#isLastAttempt(header)) return { kind: "dead", error };
+    return { kind: "retry", error, delayMs: this.#backoffMs(header, thrown) };
+  }
+
+  #textOf(thrown: unknown): string {
+    if (!(thrown instanceof Error)) return format("%s", thrown);
+    if (this.#queue.context.runtime.isSimulated) return String(thrown);
+    return thrown.stack ?? thrown.message;
+  }
+
+  #resultOfCrash(header: Header): AttemptResult {
+    const error = "its worker died, was blocked for too long, or could not be reached";
+    // Any job of that worker may be the cause, unless this one ran alone. But `retries: 0` forbids a second start.
+    const isSpared = header.alone !== true && this.#options.retries > 0;
+    if (!isSpared && this.#isLastAttempt(header)) return { kind: "dead", error };
+    const retry = { kind: "retry", error, isSpared } as const;
+    if ((header.attempt ?? 0) === 0) return { ...retry, delayMs: 0, flags: { first: true } };
+    // The jitter separates the suspects, which other clients in the same process might otherwise start together.
+    const jitter = 1 + this.#queue.context.runtime.prng.nextUint32() / 2 ** 32;
+    const delayMs = this.#backoffMs(header, new Error(error)) * jitter;
+    return { ...retry, delayMs, flags: { first: true, alone: true } };
+  }
+
+  #isLastAttempt({ attempt = 0, spared = 0 }: Header): boolean {
+    return attempt - spared >= this.#options.retries;
+  }
+
+  /** A `backoff` function that throws must not keep the result from being recorded. */
+  #backoffMs({ attempt = 0 }: Header, error: unknown): number {
+    try {
+      return this.#options.backoffMs(attempt + 1, error);
+    } catch (failure) {
+      this.#reporter.report(failure);
+      return BACKGROUND_DELAY.maxMs;
+    }
+  }
+}

@@ -1,0 +1,23 @@
+// @module-tag shards
+// @module-tag needs/node
+
+import { expect, test } from "vitest";
+import type { KeyValue } from "../../etcd/kv/key-value.ts";
+import { AGE, ShardKeys } from "./group/format.ts";
+import { GroupState } from "./group/group.ts";
+import { statusOf } from "./status.ts";
+
+const WORKER = { count: 4, weight: 1, capacity: null, rejoinDelayMs: 0, failing: [] };
+
+test.each([
+  { settleMs: 1_000, until: new Date(AGE.started * 1_000) },
+  { settleMs: 1e20, until: null },
+])("the end of a wait is a valid date or null, with settleMs $settleMs", ({ settleMs, until }) => {
+  const keys = new ShardKeys("feeds");
+  const group = new GroupState(keys);
+  const put = (key: string, value: object) =>
+    group.apply(key, { text: JSON.stringify(value), leaseId: 1n } as KeyValue);
+  put(keys.config, { count: 4 });
+  put(keys.worker("a"), { ...WORKER, stage: "new", since: new Date(0), settleMs });
+  expect(statusOf(group).workers[0]?.shortfall).toEqual({ reason: "settling", share: 4, until });
+});

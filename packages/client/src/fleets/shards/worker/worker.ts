@@ -1,0 +1,120 @@
+import type { Loose } from "@conclave/base";
+import type { ClientContext } from "../../../etcd/context.ts";
+import { isCausedBy } from "../../../lifecycle/callback-errors.ts";
+import { warnIfLazy } from "../../../lifecycle/lazy-results.ts";
+import { ErrorReporter, supervise } from "../../../lifecycle/supervisor.ts";
+import { Election } from "../../../recipes/elections/election.ts";
+import type { Term } from "../../../recipes/elections/term.ts";
+import { JointSignal } from "../../../support/async/abort.ts";
+import { isKind } from "../../../support/runtime/retry.ts";
+import { drawNonce, originOf } from "../../../support/runtime/runtime.ts";
+import { disagreement, openGroup, refusal, type StoredConfig } from "../group/definition.ts";
+import { encodeWorker, type ShardKeys, WARNING_CODE, type WorkerRecord } from "../group/format.ts";
+import { warnIfDifferent } from "../group/ids.ts";
+import type { ResolvedRunOptions, ShardsOptions } from "../group/options.ts";
+import { Readiness } from "./readiness.ts";
+import type { Worker } from "./registered-worker.ts";
+import { type ShardBody, ShardRunner } from "./runner.ts";
+import { DefinitionMirror, serve } from "./serve.ts";
+
+/** One call of `Shards.run`. It registers again after a lost session or a change of the count. */
+export async function runWorker(
+  context: ClientContext,
+  keys: ShardKeys,
+  declared: Loose<ShardsOptions>,
+  body: ShardBody,
+  options: ResolvedRunOptions,
+): Promise<void> {
+  const { onError, signal: given } = options;
+  const name = options.name ?? drawNonce(context.runtime.prng);
+  const subject = `work on the shards ${JSON.stringify(keys.name)}`;
+  const warnings = new ErrorReporter(subject, WARNING_CODE);
+  const report = (error: unknown, id: string | null = null, isStopped = false) => {
+    const part =
+      id === null ? subject : `the shard ${JSON.stringify(id)} of ${JSON.stringify(keys.name)}`;
+    if (onError === undefined) warnings.report(error, part, isStopped);
+    else new ErrorReporter(part, WARNING_CODE, () => onError(error, id)).report(error);
+  };
+  using stop = new JointSignal(
+    context.lifecycle.stages.signalOf("grace"),
+    ...(given ? [given] : []),
+  );
+  const { signal } = stop;
+  const work: ShardBody = async (shard) => {
+    try {
+      warnIfLazy(await body(shard), "shards", keys.name);
+    } catch (error) {
+      // A shutdown refuses waits shortly before it stops the shards, and that is no failure.
+      if (isCausedBy(context.lifecycle.stages.signalOf("grace"), error)) await shard.until();
+      throw error;
+    }
+  };
+  await using runner = new ShardRunner(context.runtime, { ...options, body: work, report });
+  using readiness = new Readiness(context, runner, options.settleMs);
+  const worker: Worker = { keys, name, runner, readiness, reporter: { report } };
+  let hasStarted = false;
+  /** Set when the stored group contradicts the declared one, which ends the worker. */
+  let conflict: unknown = null;
+  const isFatal = (error: unknown) =>
+    error === conflict || (!hasStarted && isKind(error, "denied", "invalid"));
+  await supervise(context, { signal, reporter: worker.reporter, isFatal }, async () => {
+    const config = await openGroup(context, keys, declared, { signal }).catch((error: unknown) => {
+      const isMissing = (declared.count ?? declared.ids) === undefined && isKind(error, "refused");
+      if (isMissing && !hasStarted) conflict = error;
+      throw error;
+    });
+    conflict = disagreement(keys, declared, config.count);
+    if (conflict !== null) throw conflict;
+    if (!hasStarted && declared.ids?.length) {
+      const advice = "the ids option only creates a group, so call setIds() to change it";
+      warnIfDifferent(keys, declared.ids, await context.kv.get(keys.ids, { signal }), advice);
+    }
+    await join(context, worker, config, { ...options, signal }, () => (hasStarted = true));
+    return "again";
+  });
+}
+
+/** Works for one registration. */
+async function join(
+  context: ClientContext,
+  worker: Worker,
+  config: StoredConfig,
+  options: ResolvedRunOptions & { readonly signal: AbortSignal },
+  onStarted: () => void,
+): Promise<void> {
+  const definition = new DefinitionMirror(context, worker, config);
+  await using mirror = definition.mirror;
+  using stop = new JointSignal(options.signal, definition.resized.signal);
+  await mirror.ready();
+  worker.readiness.onRegistering();
+  const { weight, capacity, rejoinDelayMs, name, meta, graceMs } = options;
+  const fixed = { count: config.count, weight, capacity, rejoinDelayMs, isNamed: name !== null };
+  const own = { isLeaving: false, ...originOf(context.runtime), meta, failing: [] };
+  const record: WorkerRecord = { ...fixed, ...own, ...worker.readiness.report };
+  try {
+    await using term = await register(context, worker, record, graceMs, stop.signal);
+    term.endWith(stop.signal);
+    await serve(context, { ...worker, term, record }, definition, onStarted);
+  } catch (error) {
+    if (!definition.resized.signal.aborted) throw error;
+  }
+}
+
+/** A worker registers by winning an election for its own name, so a restarted process waits for its predecessor. */
+async function register(
+  context: ClientContext,
+  { keys, name, reporter }: Worker,
+  record: WorkerRecord,
+  graceMs: number,
+  signal: AbortSignal,
+): Promise<Term> {
+  const election = new Election(context, keys.worker(name), {});
+  // A predecessor that has crashed is gone after one TTL, and one that is stopping after its grace period.
+  const warnAfterMs = 2 * context.sessions.shared.ttlMs + graceMs;
+  const timer = context.runtime.clock.setTimer(warnAfterMs, async () => {
+    const candidates = await election.candidates({ signal }).catch(() => []);
+    const problem = `already has a running worker ${JSON.stringify(name)}; this one waits until it stops, so give each process its own name`;
+    if (candidates.length > 1) reporter.report(refusal(keys, problem));
+  });
+  return election.campaign({ value: encodeWorker(record), signal }).finally(() => timer.cancel());
+}

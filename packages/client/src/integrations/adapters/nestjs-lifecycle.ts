@@ -1,0 +1,194 @@
+import type { Loose } from "@conclave/base";
+import type { Client } from "../../client.ts";
+import { connect } from "../../connect.ts";
+import type { ConnectOptions } from "../../etcd/options.ts";
+import { waitAtMost } from "../../lifecycle/lifecycle.ts";
+import type { Work } from "../../lifecycle/section.ts";
+import { warnOfOverrun } from "../../lifecycle/shutdown-warnings.ts";
+import type { Stages } from "../../lifecycle/stages.ts";
+import { enclosingSections } from "../../lifecycle/work-context.ts";
+import { enclosingHolds } from "../../recipes/locks/task-holds.ts";
+import { type Duration, durationMs } from "../../support/arguments/limits.ts";
+import { onAbort } from "../../support/async/abort.ts";
+import { warn } from "../../support/errors/warn.ts";
+import { contextOf } from "./adapter-context.ts";
+import {
+  type Application,
+  type InjectedOptions,
+  isInjected,
+  type Started,
+  startsOf,
+} from "./nestjs-methods.ts";
+import { wrapRoutes } from "./nestjs-routes.ts";
+
+/** Options of {@link ConclaveModule}: the endpoints and the options of `connect`, or a client. */
+export interface ConclaveModuleOptions extends ConnectOptions {
+  /** The client URLs of the members. */
+  readonly endpoints?: string | readonly string[];
+  /** An existing client to use. It is not closed with the application. */
+  readonly client?: Client;
+  /** The time that lock holders, leaders and jobs are given to finish when the application closes. A section that is still running then can take as long again. Default `"10s"`. */
+  readonly grace?: Duration;
+}
+
+interface Providers {
+  get(token: unknown, options: { readonly strict: boolean }): unknown;
+}
+
+interface Discovery {
+  getProviders(): readonly InstanceWrapper[];
+  getControllers(): readonly InstanceWrapper[];
+}
+
+interface InstanceWrapper {
+  readonly instance?: unknown;
+  /** Its class. */
+  readonly metatype?: unknown;
+  /** False for a provider that is request-scoped, or depends on one. Its `instance` was never constructed. */
+  isDependencyTreeStatic(): boolean;
+}
+
+/** The running applications, in the order in which they started. */
+const running = new Set<ClientLifecycle>();
+const applicationsOfInstances = new WeakMap<object, ClientLifecycle>();
+
+/** The application that created a provider or controller. For any other object, the one that started last. */
+export function applicationOf(instance: object): Application | undefined {
+  return applicationsOfInstances.get(instance) ?? [...running].at(-1);
+}
+
+export async function connected(options: Loose<ConclaveModuleOptions>): Promise<Client> {
+  const { client, endpoints, grace: _, ...more } = options;
+  if (client !== undefined) return client;
+  if (endpoints !== undefined) return connect(endpoints, more);
+  throw new TypeError("ConclaveModule requires either endpoints or client");
+}
+
+/** Starts the decorated methods once the application has started, and stops them when it closes. */
+export class ClientLifecycle implements Application {
+  readonly client: Client;
+  readonly #options: Loose<ConclaveModuleOptions>;
+  readonly #discovery: Discovery;
+  readonly #providers: Providers;
+  /** The result of each `useFactory` of a decorator. */
+  readonly #resolved = new Map<object, unknown>();
+  readonly #started: Started[] = [];
+  /** The part of the client that runs the decorated methods. None for a given client, whose owner ends its work. */
+  readonly #part: Stages | undefined;
+  readonly #graceMs: number;
+  #graceLeftMs: number;
+
+  constructor(
+    client: Client,
+    options: Loose<ConclaveModuleOptions>,
+    discovery: Discovery,
+    providers: Providers,
+  ) {
+    this.#providers = providers;
+    this.client = client;
+    this.#options = options;
+    this.#discovery = discovery;
+    this.#graceMs = durationMs(options.grace ?? "10s", "grace");
+    this.#graceLeftMs = this.#graceMs;
+    if (options.client === undefined) this.#part = contextOf(client)?.lifecycle?.openPart?.();
+    running.add(this);
+    for (const { metatype } of discovery.getControllers()) wrapRoutes(metatype);
+  }
+
+  adopt(hold?: Work): void {
+    if (this.#part === undefined) return;
+    const { lifecycle } = contextOf(this.client);
+    // A job is a callback under the lock of its run.
+    const held = hold ?? enclosingHolds().at(-1);
+    if (held !== undefined) lifecycle.sectionOf(held).stages = this.#part;
+    const callback = hold === undefined ? enclosingSections().at(-1) : undefined;
+    if (callback !== undefined) callback.stages = this.#part;
+  }
+
+  async resolve<Options extends object>(
+    options: Options | Loose<InjectedOptions<Options>>,
+  ): Promise<Options> {
+    if (!isInjected(options)) return options;
+    if (!this.#resolved.has(options)) {
+      const given = options.inject?.map((token) => this.#providers.get(token, { strict: false }));
+      this.#resolved.set(options, options.useFactory(...((given ?? []) as never[])));
+    }
+    return this.#resolved.get(options) as Options;
+  }
+
+  /** Called by Nest before the first request and the first job. */
+  onModuleInit(): void {
+    for (const instance of this.#instances().keys()) applicationsOfInstances.set(instance, this);
+  }
+
+  /** Called by Nest. An invalid decorator fails the start of the application. */
+  async onApplicationBootstrap(): Promise<void> {
+    try {
+      for (const [instance, isStatic] of this.#instances()) await this.#start(instance, isStatic);
+    } catch (error) {
+      await this.onModuleDestroy();
+      await this.onApplicationShutdown();
+      throw error;
+    }
+  }
+
+  /**
+   * Nest's first shutdown hook. Registrations have to drain before the port closes, and leaders and
+   * jobs have to end while the providers that they use still work. Requests still arrive, so only
+   * the decorated methods pass through the stages of a shutdown here.
+   */
+  async onModuleDestroy(): Promise<void> {
+    const { clock } = contextOf(this.client).runtime;
+    const deadlineMs = clock.nowMs() + this.#graceLeftMs;
+    const { lifecycle } = contextOf(this.client);
+    const closesClient = this.#options.client === undefined;
+    if (closesClient) lifecycle.startGracePeriod(this.#graceMs);
+    const drained = closesClient && lifecycle.drain();
+    const stops = this.#started.splice(0).map((started) => started.stop());
+    const ended = Promise.allSettled(stops);
+    if (this.#part === undefined) await waitAtMost(clock, this.#graceLeftMs, ended);
+    else await lifecycle.shutDownPart(clock, this.#part, this.#graceLeftMs, ended);
+    this.#graceLeftMs = Math.max(0, deadlineMs - clock.nowMs());
+    await drained;
+  }
+
+  /** Called by Nest after the last request. */
+  async onApplicationShutdown(): Promise<void> {
+    running.delete(this);
+    if (this.#options.client !== undefined) return;
+    const { lifecycle } = contextOf(this.client);
+    if (this.#graceMs > 0) {
+      onAbort(lifecycle.finished, () => warnOfOverrun(lifecycle.holders, this.#graceMs));
+    }
+    await this.client.close({ grace: this.#graceLeftMs });
+  }
+
+  async #start(instance: object, isStatic: boolean): Promise<void> {
+    for (const [key, starts] of startsOf(instance)) {
+      const name = `${instance.constructor.name}.${key}`;
+      const call = (argument: unknown): unknown =>
+        Reflect.get(instance, key).call(instance, argument);
+      if (!isStatic) {
+        const message = `${name} was not started: @OnLeader(), @OnShard() and @ClusterCron() need a provider that is not request-scoped`;
+        warn("CONCLAVE_NEST", message);
+        continue;
+      }
+      for (const [at, start] of starts.entries()) {
+        const started = await start(this, call, at === 0 ? name : `${name}#${at + 1}`);
+        this.#started.push(started);
+        await started.ready;
+      }
+    }
+  }
+
+  /** Every provider and controller, and whether it lives as long as the application. */
+  #instances(): Map<object, boolean> {
+    const instances = new Map<object, boolean>();
+    for (const each of [...this.#discovery.getProviders(), ...this.#discovery.getControllers()]) {
+      const { instance } = each;
+      if (typeof instance !== "object" || instance === null) continue;
+      instances.set(instance, each.isDependencyTreeStatic());
+    }
+    return instances;
+  }
+}

@@ -1,0 +1,41 @@
+import { deferred } from "@conclave/base";
+import type { Client } from "../../client.ts";
+import { warnOfOverrun } from "../../lifecycle/shutdown-warnings.ts";
+import { onAbort } from "../../support/async/abort.ts";
+
+/** Several shutdowns can include one client, whose late holders are named once. */
+const reported = new WeakSet<Client>();
+
+/**
+ * Closes clients gracefully. None refuses work until all have drained and `afterDrains` is done,
+ * because a request may use any of them. Requires: `afterDrains` never rejects.
+ */
+export async function closeTogether(
+  clients: readonly Client[],
+  graceMs: number,
+  afterDrains: () => Promise<void>,
+): Promise<void> {
+  const drains = clients.map(() => deferred<void>());
+  const ready = Promise.all(drains.map(({ promise }) => promise)).then(afterDrains);
+  const closes = clients.map(async (client, index) => {
+    const afterDrain = () => {
+      drains[index]!.resolve();
+      return ready;
+    };
+    const warn = () => {
+      const longestMs = client.context.lifecycle.graceMs ?? graceMs; // Earlier releases lack it.
+      if (longestMs > 0 && !reported.has(client)) warnOfOverrun(holdersOf(client), longestMs);
+      reported.add(client);
+    };
+    const stopListening = onAbort(client.context?.lifecycle.finished, warn);
+    await client.close({ grace: graceMs, afterDrain });
+    stopListening();
+    await afterDrain(); // A client that was closed earlier does not call it.
+  });
+  await Promise.all([ready, ...closes]);
+}
+
+/** Empty for a client of an earlier release, and for a test double that has only `close`. */
+export function holdersOf(client: Client): readonly string[] {
+  return client.context?.lifecycle.holders ?? [];
+}

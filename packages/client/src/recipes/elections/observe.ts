@@ -1,0 +1,106 @@
+import { byteStringOf, type Loose } from "@conclave/base";
+import type { ClientContext } from "../../etcd/context.ts";
+import type { KeyValue } from "../../etcd/kv/key-value.ts";
+import type { RangeOptions } from "../../etcd/kv/op.ts";
+import { untilFirst } from "../../etcd/watch/until-event.ts";
+import { ErrorReporter } from "../../lifecycle/supervisor.ts";
+import { isEntry, queuePrefix } from "../../ownership/mutex/order.ts";
+import type { CallOptions } from "../../support/arguments/limits.ts";
+import {
+  BACKGROUND_DELAY,
+  isCertificateFailure,
+  isKind,
+  retry,
+} from "../../support/runtime/retry.ts";
+import { Leader } from "./leader.ts";
+
+/** The first candidate in the queue. */
+export async function readFirst(
+  context: ClientContext,
+  name: string,
+  options: Loose<CallOptions>,
+): Promise<Leader | null> {
+  const { leader } = await readLeader(context, name, options);
+  return leader && new Leader(leader);
+}
+
+/** The keys below the name, oldest first. Those that {@link isEntry} accepts are the candidates. */
+function readQueue(
+  { kv }: ClientContext,
+  name: string,
+  options: Loose<CallOptions & RangeOptions>,
+) {
+  return kv.getAll({ prefix: queuePrefix(name) }, { ...options, sort: { by: "create" } });
+}
+
+/** All candidates, in order. */
+export async function readCandidates(
+  context: ClientContext,
+  name: string,
+  options: Loose<CallOptions>,
+): Promise<readonly KeyValue[]> {
+  return (await readQueue(context, name, options)).items.filter(isEntry);
+}
+
+/** The first candidate in the queue, and the revision at which that was read. */
+export async function readLeader(
+  context: ClientContext,
+  name: string,
+  options: Loose<CallOptions>,
+): Promise<{ readonly leader: KeyValue | null; readonly revision: number }> {
+  let { items, revision } = await readQueue(context, name, { ...options, limit: 1 });
+  if (!items.every(isEntry)) ({ items, revision } = await readQueue(context, name, options));
+  return { leader: items.find(isEntry) ?? null, revision };
+}
+
+/** Implements {@link Election.observe}. It continues through broken streams, compactions and outages. */
+export async function* observeLeader(
+  context: ClientContext,
+  name: string,
+  signal: AbortSignal,
+): AsyncGenerator<Leader | null, void, undefined> {
+  const reporter = new ErrorReporter(`observing ${JSON.stringify(name)}`, "CONCLAVE_OBSERVE");
+  let shown: KeyValue | null | undefined;
+  let watchFrom: number | null = null;
+  const retryIf = (error: unknown): boolean => {
+    if (isKind(error, "invalid") || (shown === undefined && isKind(error, "denied"))) return false;
+    if (!isKind(error, "outage", "lost") || isCertificateFailure(error)) reporter.report(error);
+    return true;
+  };
+  const plan = { signal, retryIf, delay: BACKGROUND_DELAY };
+  const readChange = async (): Promise<KeyValue | null> => {
+    for (;;) {
+      // A failed watch is replaced from a fresh read, because its revision may be gone.
+      const from = watchFrom;
+      watchFrom = null;
+      if (from !== null) {
+        if (shown) await untilFirst(context, "any", { key: shown.key }, from, signal);
+        else await untilFirst(context, "put", { prefix: queuePrefix(name) }, from, signal);
+      }
+      const { leader, revision } = await readLeader(context, name, { signal });
+      watchFrom = revision + 1;
+      const isNew = shown === undefined || hasChanged(shown, leader);
+      shown = leader;
+      if (isNew) return leader;
+    }
+  };
+  for (;;) {
+    let leader: KeyValue | null;
+    try {
+      leader = await retry(context.runtime, plan, readChange);
+    } catch (error) {
+      if (context.closed.aborted) return;
+      throw signal.aborted ? signal.reason : error;
+    }
+    yield leader && new Leader(leader);
+  }
+}
+
+/** Whether the leader or its value changed. A term that is resumed on another lease is no change. */
+function hasChanged(shown: KeyValue | null, leader: KeyValue | null): boolean {
+  if (shown === null || leader === null) return shown !== leader;
+  if (shown.modRevision === leader.modRevision) return false;
+  const isResumed =
+    shown.createRevision === leader.createRevision && shown.leaseId !== leader.leaseId;
+  return !isResumed || byteStringOf(shown.value) !== byteStringOf(leader.value);
+}

@@ -1,0 +1,385 @@
+import type { Loose } from "@conclave/base";
+import type { ClientContext } from "../../etcd/context.ts";
+import { checkBytes } from "../../etcd/kv/keys.ts";
+import { noteCallbackError } from "../../lifecycle/callback-errors.ts";
+import { warnIfLazy } from "../../lifecycle/lazy-results.ts";
+import { acquireForTask } from "../../lifecycle/work-context.ts";
+import {
+  Acquisition,
+  type AcquisitionLimits,
+  acquisitionLimitsOf,
+} from "../../ownership/acquisition/acquisition.ts";
+import {
+  freeSeat,
+  type RequestSeat,
+  waitForSeat,
+} from "../../ownership/acquisition/admitted-request.ts";
+import { timedLockIdOf } from "../../ownership/acquisition/token.ts";
+import { Hold } from "../../ownership/holds/hold.ts";
+import type { ReleaseResult } from "../../ownership/mutex/entry.ts";
+import { queuePrefix } from "../../ownership/mutex/order.ts";
+import { must, mustCount } from "../../support/arguments/arguments.ts";
+import { type CallOptions, type Duration, limitsOf } from "../../support/arguments/limits.ts";
+import { orAborted } from "../../support/async/abort.ts";
+import type { Outcome } from "../../support/errors/errors.ts";
+import { attemptLock } from "./attempt.ts";
+import { warnOfCallback, withoutCallback } from "./ignored-callback.ts";
+import {
+  type Body,
+  LOCK_RULES,
+  type Lock,
+  type LockName,
+  type LockOptions,
+  namesOf,
+  type RequestOptions,
+  type ResolvedLockOptions,
+  resolveLockOptions,
+} from "./options.ts";
+import { type LockQuery, type LockQueryOptions, lockQueryOf } from "./query.ts";
+import { lockAround, runInside, runOutermost } from "./reentry.ts";
+import { remainingTimes } from "./remaining-times.ts";
+import { runHeld } from "./task-holds.ts";
+import {
+  resolveTimedRequest,
+  TimedAcquisition,
+  type TimedLockOptions,
+} from "./timed-acquisition.ts";
+import { TimedLock } from "./timed-lock.ts";
+
+export type { Lock, LockName } from "./options.ts";
+
+const QUERY_LIMIT_DEFAULT = 10_000;
+
+const sectionOf = (lock: Lock | null) => lock?.section;
+
+/**
+ * Named locks, granted in the order of the requests, across processes and clients. Go's `concurrency.Mutex`, `etcdctl lock`
+ * and the `v3lock` service use the same queues. The shared key layout has two consequences:
+ * - A lock named `order` also waits for the holder of `order/42`, so do not nest lock names.
+ * - This SDK ignores data without a lease below a lock's name, such as `order/42/state`, and the registrations of a service
+ *   with the same name. Go and `etcdctl` wait for both, so keep data elsewhere, such as `state/order/42`.
+ *
+ * A distributed lock cannot stop a holder that was paused. Pass `lock.fence` to the protected resource, and have it refuse
+ * smaller fences.
+ *
+ * @example
+ * ```ts
+ * const done = await client.locks.request("order/42", { timeout: "5s" }, async (lock) => {
+ *   await lock.kv.put("state/order/42", "paid");
+ *   return true;
+ * });
+ * console.log(done);
+ *
+ * await using nightly = await client.locks.try("nightly"); // null if somebody else has it
+ * if (nightly !== null) console.log(`fence ${nightly.fence}`);
+ * ```
+ */
+export class Locks {
+  readonly #context: ClientContext;
+  /** Locks whose release in the background has no response yet. */
+  readonly #releasing = new Set<Lock>();
+
+  /** @internal */
+  constructor(context: ClientContext) {
+    this.#context = context;
+  }
+
+  /**
+   * Runs `body` while holding the lock.
+   * @returns what `body` returned, if the lock was held to the end
+   * @throws what `body` threw; LockLostError if the lock was lost, even though `body` returned; ConclaveError if the lock
+   *   could not be acquired. A failure to release is never thrown: the release is retried in the background
+   *
+   * @example
+   * ```ts
+   * import { fenceHeaders } from "conclave/client/fencing";
+   *
+   * await client.locks.request("order/42", async (lock) => {
+   *   const request = { headers: fenceHeaders(lock.fence), signal: lock.signal };
+   *   console.log(request); // for the service that ships it
+   *   await lock.kv.put("state/order/42", "shipped"); // commits only while held
+   * });
+   * ```
+   */
+  request<Result>(name: LockName, body: Body<Result>): Promise<Result>;
+  request<Result>(
+    name: LockName,
+    options: Loose<RequestOptions>,
+    body: Body<Result>,
+  ): Promise<Result>;
+  request<Result>(
+    name: LockName,
+    ...rest: [body: Body<Result>] | [options: Loose<RequestOptions>, body: Body<Result>]
+  ): Promise<Result> {
+    const [given, body] = rest.length < 2 ? [{}, ...rest] : rest;
+    const options = (given ?? {}) as RequestOptions;
+    if (typeof body !== "function" || options.reentrant)
+      return this.#reenter(name, options, body as Body<Result>);
+    return this.runUnder(this.#acquireForBody(name, options), body as Body<Result>);
+  }
+
+  /**
+   * Waits for the lock.
+   * @throws ConclaveError TIMEOUT or CANCELLED, after the request has left the queue (in an outage,
+   *   it leaves later); SessionLostError if there is no `timeout` and the request loses its place
+   *   together with its session; LockLostError if a `steal` or an operator removes it;
+   *   DeadlockError
+   *
+   * @example
+   * ```ts
+   * await using lock = await client.locks.acquire("order/42", { timeout: "5s" });
+   * ```
+   */
+  acquire(name: LockName, options?: Loose<LockOptions>): Promise<Lock>;
+  acquire(name: LockName, options: Loose<LockOptions> = {}, extra?: unknown): Promise<Lock> {
+    warnOfCallback("acquire", extra);
+    const { lifecycle } = this.#context;
+    return acquireForTask(lifecycle, name, () => this.#acquire(name, options), sectionOf);
+  }
+
+  /** A program may have wrapped `acquire`, to trace its locks or to make them fail in a test. */
+  #acquireForBody(name: LockName, options: Loose<LockOptions>): Promise<Lock> {
+    return this.acquire === ownAcquire ? this.#acquire(name, options) : this.acquire(name, options);
+  }
+
+  #acquire(name: LockName, options: Loose<LockOptions>): Promise<Lock> {
+    // Neither this nor `request` is an async function, which would cost each lock two more promises.
+    try {
+      const resolved = resolveLockOptions(this.#context.runtime, name, options);
+      const limits = acquisitionLimitsOf(limitsOf(options, LOCK_RULES));
+      const seat = freeSeat(this.#context);
+      if (seat === null) return this.#acquireAfterWait(resolved, limits);
+      return this.#acquireWith(seat, resolved, limits);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  /**
+   * Acquires the lock if it is free; otherwise returns null and writes nothing.
+   * @throws ConclaveError if the server cannot be reached
+   */
+  try(name: LockName, options?: Loose<LockOptions>): Promise<Lock | null>;
+  try(name: LockName, options: Loose<LockOptions> = {}, extra?: unknown): Promise<Lock | null> {
+    warnOfCallback("try", extra);
+    return acquireForTask(this.#context.lifecycle, name, () => this.#try(name, options), sectionOf);
+  }
+
+  async #try(name: LockName, options: Loose<LockOptions>): Promise<Lock | null> {
+    const resolved = resolveLockOptions(this.#context.runtime, name, options);
+    const limits = acquisitionLimitsOf(limitsOf(options, LOCK_RULES));
+    const seat = freeSeat(this.#context) ?? (await waitForSeat(this.#context, limits, "try"));
+    using acquisition = new Acquisition(this.#context, "locking", resolved, limits, seat);
+    try {
+      return await this.#tryWith(acquisition, resolved);
+    } catch (error) {
+      const explained = acquisition.signal.aborted ? await acquisition.explained(error) : error;
+      throw acquisition.withOutcome(explained);
+    }
+  }
+
+  /**
+   * Waits for the lock, and holds it for `ttl` whatever happens to this client: see
+   * {@link TimedLock}. `ttl` is rounded up to whole seconds and to the server's minimum, and can
+   * start again after a leader change or a restart of the cluster. It starts before the response
+   * arrives: {@link TimedLock.remaining} tells how much is left. If nothing is, the call acquires
+   * the lock again. Several names are locked together, all or none.
+   * @throws the same errors as {@link acquire}; LockLostError if no time is left three times in a
+   *   row
+   */
+  acquireFor(name: LockName, ttl: Duration, options?: Loose<TimedLockOptions>): Promise<TimedLock>;
+  async acquireFor(
+    name: LockName,
+    ttl: Duration,
+    options: Loose<TimedLockOptions> = {},
+    extra?: unknown,
+  ): Promise<TimedLock> {
+    const context = this.#context;
+    const given = withoutCallback("acquireFor", options, extra);
+    const request = resolveTimedRequest(context.runtime, name, ttl, given);
+    const seat = freeSeat(context) ?? (await waitForSeat(context, request.limits, "acquire"));
+    const acquisition = new TimedAcquisition(context, request, seat);
+    if (!acquisition.isImmediate) return await acquisition.acquire();
+    const attempt = () => this.#afterReleases(request.names, acquisition, () => acquisition.try());
+    return await acquisition.wait("lock", () => acquisition.orTimeout(attempt()));
+  }
+
+  /**
+   * Like {@link acquireFor}, but returns null if the lock is not free.
+   * @throws ConclaveError if the server cannot be reached; LockLostError as {@link acquireFor} does
+   *
+   * @example
+   * ```ts
+   * const lock = await client.locks.tryFor("seat/12A", "10m");
+   * console.log(lock === null ? "reserved by somebody else" : `yours for ${lock.remaining()} ms`);
+   * ```
+   */
+  tryFor(
+    name: LockName,
+    ttl: Duration,
+    options?: Loose<TimedLockOptions>,
+  ): Promise<TimedLock | null>;
+  async tryFor(
+    name: LockName,
+    ttl: Duration,
+    options: Loose<TimedLockOptions> = {},
+    extra?: unknown,
+  ): Promise<TimedLock | null> {
+    const context = this.#context;
+    const given = withoutCallback("tryFor", options, extra);
+    const request = resolveTimedRequest(context.runtime, name, ttl, given);
+    const seat = freeSeat(context) ?? (await waitForSeat(context, request.limits, "try"));
+    using acquisition = new TimedAcquisition(context, request, seat);
+    return await this.#afterReleases(request.names, acquisition, () => acquisition.try());
+  }
+
+  /**
+   * Continues with the lock that a {@link TimedLock.token} refers to. The server confirms its fence
+   * and its remaining time, so the token may come from a browser.
+   * @returns null if the lock has ended or is in its last second, or the token was changed
+   * @throws TypeError with the code INVALID_TOKEN if `token` is not the token of a timed lock on
+   *   exactly these names; ConclaveError if the server cannot be reached
+   */
+  async resume(
+    name: LockName,
+    token: string,
+    options: Loose<CallOptions> = {},
+  ): Promise<TimedLock | null> {
+    const names = namesOf(name);
+    const id = timedLockIdOf(names, token);
+    return await this.#context.lifecycle.trackCall(
+      TimedLock.resumed(this.#context, names, id, options),
+    );
+  }
+
+  /**
+   * Like {@link resume}, but makes no request. The lock may have ended, and its fence is whatever
+   * the token says: reading it before a successful `verify` or `extend` causes the warning
+   * `CONCLAVE_UNCONFIRMED_FENCE`.
+   * @throws TypeError as {@link resume} does
+   *
+   * @example
+   * ```ts
+   * const { token } = await client.locks.acquireFor("seat/12A", "5m");
+   * console.log(await client.locks.fromToken("seat/12A", token).release()); // released
+   * ```
+   */
+  fromToken(name: LockName, token: string): TimedLock {
+    const names = namesOf(name);
+    return TimedLock.unconfirmed(this.#context, names, timedLockIdOf(names, token));
+  }
+
+  /**
+   * Lists the holders and waiters of every name that begins with `prefix`, with one linearizable read. The locks and
+   * elections of other etcd clients are included. Each timed lock takes one more request.
+   * @throws RangeError for a limit below 1; ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
+   *
+   * @example
+   * ```ts
+   * await using lock = await client.locks.acquire("order/42", { label: "pay" });
+   * const { held, pending } = await client.locks.query("order/");
+   * for (const { name, owner, fence } of held) console.log(name, owner?.label, `${fence}`);
+   * for (const { name, isTimed, remaining } of held) if (isTimed) console.log(name, remaining);
+   * for (const { name, position } of pending) console.log(name, position);
+   * ```
+   */
+  async query(prefix = "", options: Loose<LockQueryOptions> = {}): Promise<LockQuery> {
+    checkBytes(prefix, "prefix");
+    const { limit = QUERY_LIMIT_DEFAULT } = options;
+    mustCount(Number.isSafeInteger(limit) && limit >= 1, "limit", "a positive integer", limit);
+    using _call = this.#context.beginCall("listing locks", {});
+    const startedMs = this.#context.runtime.clock.nowMs();
+    const { revision, items, more } = await this.#context.kv.getAll(
+      { prefix },
+      { ...options, limit },
+    );
+    const remaining = await remainingTimes(this.#context, items, options, startedMs);
+    return { revision, ...lockQueryOf(items, remaining), isTruncated: more };
+  }
+
+  /** The second half of {@link request}: runs `body` under an acquired lock, and releases it. @internal */
+  async runUnder<Result>(acquiring: Lock | Promise<Lock>, body: Body<Result>): Promise<Result> {
+    const lock = acquiring instanceof Hold ? acquiring : await acquiring;
+    // The body could miss such a loss, because a signal that has already aborted calls no listener.
+    throwIfLost(lock, "not-applied");
+    let result: Result;
+    try {
+      result = await runHeld(lock, body);
+    } catch (error) {
+      noteCallbackError(error);
+      await this.#release(lock);
+      throw error;
+    }
+    warnIfLazy(result, "lock", lock.name);
+    throwIfLost(lock, "unknown");
+    if ((await this.#release(lock)) === "already-lost") throw lock.lossFoundAtRelease();
+    return result;
+  }
+
+  #release(lock: Lock): Promise<ReleaseResult> | null {
+    if (!lock.settings.releasesInBackground) return lock.release();
+    this.#releasing.add(lock);
+    void lock.release().then(() => this.#releasing.delete(lock));
+    return null;
+  }
+
+  #tryWith(acquisition: Acquisition, resolved: ResolvedLockOptions): Promise<Lock | null> {
+    const attempt = () => attemptLock(acquisition, resolved, "try");
+    return this.#afterReleases(resolved.names, acquisition, attempt);
+  }
+
+  /** A `try` could overtake a release in the background, and then find the lock taken. */
+  #afterReleases<Held>(
+    names: readonly string[],
+    { signal }: Acquisition,
+    attempt: () => Promise<Held>,
+  ): Promise<Held> {
+    const isBelow = (key: string) => names.some((name) => key.startsWith(queuePrefix(name)));
+    const locks = [...this.#releasing].filter(({ keys }) => keys.some(isBelow));
+    if (locks.length === 0) return attempt();
+    return orAborted(Promise.all(locks.map((lock) => lock.release())), signal).then(attempt);
+  }
+
+  async #reenter<Result>(
+    name: LockName,
+    options: Loose<RequestOptions>,
+    body: Body<Result>,
+  ): Promise<Result> {
+    must(typeof body === "function", "body", "a function (the last argument)", body);
+    const resolved = resolveLockOptions(this.#context.runtime, name, options);
+    if (resolved.claim.kind === "permits")
+      throw new TypeError("reentrant cannot be combined with permits");
+    const outer = lockAround(this.#context, resolved);
+    if (outer !== null) {
+      return await runInside(outer, resolved, body, limitsOf(options, LOCK_RULES));
+    }
+    const run = (lock: Lock) => runOutermost(lock, resolved, body);
+    return await this.runUnder(this.#acquireForBody(name, options), run);
+  }
+
+  async #acquireAfterWait(resolved: ResolvedLockOptions, limits: AcquisitionLimits): Promise<Lock> {
+    const seat = await waitForSeat(this.#context, limits, "acquire");
+    return await this.#acquireWith(seat, resolved, limits);
+  }
+
+  #acquireWith(
+    seat: RequestSeat,
+    resolved: ResolvedLockOptions,
+    limits: AcquisitionLimits,
+  ): Promise<Lock> {
+    const acquisition = new Acquisition(this.#context, "locking", resolved, limits, seat);
+    const attempt = acquisition.isImmediate
+      ? () => acquisition.orTimeout(this.#tryWith(acquisition, resolved))
+      : () => attemptLock(acquisition, resolved, "acquire");
+    return acquisition.wait("lock", attempt) as Promise<Lock>;
+  }
+}
+
+const ownAcquire = Locks.prototype.acquire;
+
+function throwIfLost(lock: Lock, outcome: Outcome): void {
+  const loss = lock.loss(outcome);
+  if (loss === null) return;
+  void lock.release(); // Others need not wait for the lease to expire.
+  throw loss;
+}

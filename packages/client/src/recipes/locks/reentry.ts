@@ -1,0 +1,246 @@
+/**
+ * Reentrant requests: those inside the callback of another one run under its lock.
+ *
+ * With `serial`, a request waits for the conflicting requests that do not enclose it, as it would
+ * for those of another task. Requests conflict if they share a name and one of them is exclusive.
+ */
+import { type Deferred, deferred } from "@conclave/base";
+import type { ClientContext } from "../../etcd/context.ts";
+import type { CallLimits } from "../../etcd/transport/transport.ts";
+import { waitAtMost } from "../../lifecycle/lifecycle.ts";
+import { isTimeout, withOwnHolder } from "../../ownership/acquisition/explain-timeout.ts";
+import type { Hold } from "../../ownership/holds/hold.ts";
+import { inDoubt, orAborted } from "../../support/async/abort.ts";
+import { ConclaveError, hasCode } from "../../support/errors/errors.ts";
+import { warn } from "../../support/errors/warn.ts";
+import { Deadlocks } from "./deadlock.ts";
+import type { Body, ResolvedLockOptions } from "./options.ts";
+import { frames, runIn } from "./task-holds.ts";
+
+const WARNED_NAMES_MAX = 20;
+/**
+ * How long a cycle of waits may last. It ends by itself if a callback in it does not await its
+ * nested request, and only time can show that. ms
+ */
+const CYCLE_MS_MAX = 3_000;
+
+type SectionOptions = Pick<ResolvedLockOptions, "names" | "claim" | "isSerial">;
+
+/** One reentrant request. It is open until its callback and every section inside it have ended. */
+interface Section extends SectionOptions {
+  readonly lock: Hold;
+  /** The section in whose callback it was requested; null for the one that acquired the lock. */
+  readonly parent: Section | null;
+  /** The open sections directly inside it, in request order. */
+  readonly children: Section[];
+  /** The nested sections under the lock whose callbacks are running. All sections share one set. */
+  readonly running: Set<Section>;
+  /** Resolves when its callback has ended. Requests inside it may still be open. */
+  readonly returned: Deferred<void>;
+  readonly closed: Deferred<void>;
+  /** The section that keeps it from starting; null unless it is waiting. */
+  blocker: Section | null;
+  isOpen: boolean;
+}
+
+/** The open sections of the current async context, innermost last. */
+const sections = (): readonly Section[] =>
+  frames().filter((frame): frame is Section => "children" in frame);
+
+const isExclusive = ({ claim }: SectionOptions): boolean => claim.kind === "exclusive";
+
+const hasNamesOf = (outer: SectionOptions, inner: SectionOptions): boolean =>
+  inner.names.every((name) => outer.names.includes(name));
+
+/** Whether `outer` has all the names of `inner`, in a mode that is at least as strong. */
+const covers = (outer: SectionOptions, inner: SectionOptions): boolean =>
+  hasNamesOf(outer, inner) && (isExclusive(outer) || !isExclusive(inner));
+
+/**
+ * The lock under which the current task can run this request, or null.
+ * @throws ConclaveError FAILED_PRECONDITION if it has the names only in shared mode and the claim
+ *   is exclusive, which would deadlock
+ */
+export function lockAround(context: ClientContext, options: SectionOptions): Hold | null {
+  // The name may mean another lock to another client.
+  const own = sections().filter(({ lock }) => lock.context === context);
+  const outer = own.findLast((section) => covers(section, options));
+  if (outer !== undefined) return outer.lock;
+  if (!own.some((section) => hasNamesOf(section, options))) return null;
+  const message = `${JSON.stringify(options.names.join(", "))} is held in shared mode by this task, and cannot be upgraded to exclusive. Release it first, or make the outer request exclusive`;
+  throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
+}
+
+/**
+ * Runs `body` so that nested requests can reenter the lock. Waits for them too, even if `body` does
+ * not.
+ */
+export async function runOutermost<Result>(
+  lock: Hold,
+  options: SectionOptions,
+  body: Body<Result>,
+): Promise<Result> {
+  const section = open(lock, options, null);
+  try {
+    return await runIn(section, () => body(lock));
+  } finally {
+    await close(section);
+  }
+}
+
+/**
+ * Runs `body` under a lock that this task holds already. Without `serial` it starts at once,
+ * because tasks that depend on each other would otherwise hang.
+ * @param limits those of the wait with `serial`
+ * @throws LockLostError if the lock was lost, with the outcome "unknown" if `body` has run;
+ *   ConclaveError FAILED_PRECONDITION if the wait is part of a lasting cycle
+ */
+export async function runInside<Result>(
+  lock: Hold,
+  options: SectionOptions,
+  body: Body<Result>,
+  limits: CallLimits,
+): Promise<Result> {
+  const parent = sections().findLast((section) => section.lock === lock)!;
+  const section = open(lock, options, parent);
+  try {
+    if (section.isSerial && blockerOf(section) !== null) await startWhenUnblocked(section, limits);
+    else start(section);
+    lock.assert();
+    const result = await runIn(section, () => body(lock));
+    if (lock.isOver) throw inDoubt(lock.lost.reason, "the callback has run");
+    return result;
+  } finally {
+    section.running.delete(section);
+    void close(section);
+    section.returned.resolve();
+  }
+}
+
+function start(section: Section): void {
+  const { lock, running } = section;
+  if (rivalOf(section) !== null) warnOfOverlap(lock);
+  running.add(section);
+}
+
+async function startWhenUnblocked(section: Section, limits: CallLimits): Promise<void> {
+  const { lock, names } = section;
+  const { context } = lock;
+  using limit = context.limit(`locking ${JSON.stringify(names.join(", "))}`, limits);
+  // This is part of the work under a lock that is held, so it continues during a grace period.
+  limit.alsoEndWith(context.closed);
+  using _wait = context.singleton(Deadlocks).suspect(names, [lock]);
+  for (let blocker = blockerOf(section); blocker !== null; blocker = blockerOf(section)) {
+    section.blocker = blocker;
+    try {
+      // The parent waits for all its children anyway, so a wait for a sibling adds no cycle.
+      if (blocker.parent === section.parent) await orAborted(blocker.closed.promise, limit.signal);
+      else await waitForRival(section, blocker, limit.signal);
+    } catch (error) {
+      if (!isTimeout(error)) throw error;
+      const { name, key, fence } = lock;
+      throw withOwnHolder(error, { context, name, key, createRevision: fence.revision });
+    } finally {
+      section.blocker = null;
+    }
+    lock.assert();
+  }
+  // Before the caller resumes, because other sections may have waited for the same blocker.
+  start(section);
+}
+
+/**
+ * Waits only for the rival's callback, because its unawaited requests may wait for this one.
+ * @throws ConclaveError FAILED_PRECONDITION if a cycle outlasts its limit or the request's timeout
+ */
+async function waitForRival(section: Section, rival: Section, signal: AbortSignal): Promise<void> {
+  const isInCycle = (): boolean => section.running.has(rival) && waitsFor(rival, section);
+  const returned = orAborted(rival.returned.promise, signal).catch((error: unknown) => {
+    throw hasCode(error, "TIMEOUT") && isInCycle() ? cycleError(section) : error;
+  });
+  if (isInCycle()) {
+    const { clock } = section.lock.context.runtime;
+    await waitAtMost(clock, CYCLE_MS_MAX, Promise.allSettled([returned]));
+    if (isInCycle() && !signal.aborted) throw cycleError(section);
+  }
+  await returned;
+}
+
+/** The nearest earlier sibling that conflicts with it, which keeps their order, or else a rival. */
+function blockerOf(section: Section): Section | null {
+  const siblings = section.parent!.children;
+  for (let index = siblings.indexOf(section) - 1; index >= 0; index -= 1) {
+    if (conflict(section, siblings[index]!)) return siblings[index]!;
+  }
+  return rivalOf(section);
+}
+
+/** Whether `from` waits for `to`, provided that every callback awaits its nested requests. */
+function waitsFor(from: Section, to: Section): boolean {
+  const reached = new Set([from]);
+  for (const { children, blocker } of reached) {
+    for (const child of children) reached.add(child);
+    if (blocker !== null) reached.add(blocker);
+  }
+  return reached.has(to);
+}
+
+function cycleError({ names }: Section): ConclaveError {
+  const message = `the nested request for ${JSON.stringify(names.join(", "))} would wait for a concurrent request that is waiting for it. Request all names at once and in the strongest mode, instead of one inside the other`;
+  return new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
+}
+
+/** A running section that conflicts with this one and does not enclose it. */
+function rivalOf(section: Section): Section | null {
+  for (const other of section.running) {
+    if (conflict(section, other) && !encloses(other, section)) return other;
+  }
+  return null;
+}
+
+function conflict(one: Section, other: Section): boolean {
+  if (!isExclusive(one) && !isExclusive(other)) return false;
+  return one.names.some((name) => other.names.includes(name));
+}
+
+function encloses(outer: Section, inner: Section): boolean {
+  for (let section = inner.parent; section !== null; section = section.parent) {
+    if (section === outer) return true;
+  }
+  return false;
+}
+
+/** Warns once for each of a client's first names. */
+function warnOfOverlap({ context, name }: Hold): void {
+  const message =
+    `reentrant requests for ${JSON.stringify(name)} run concurrently under one lock, so they do not exclude each other. ` +
+    "Await each before you start the next, or pass { serial: true } to the outermost request so that they do";
+  warn("CONCLAVE_REENTRANT", message, { owner: context, key: name, keysMax: WARNED_NAMES_MAX });
+}
+
+function open(lock: Hold, options: SectionOptions, parent: Section | null): Section {
+  const section: Section = {
+    names: options.names,
+    claim: options.claim,
+    isSerial: options.isSerial || parent?.isSerial === true,
+    lock,
+    parent,
+    children: [],
+    running: parent?.running ?? new Set(),
+    returned: deferred(),
+    closed: deferred(),
+    blocker: null,
+    isOpen: true,
+  };
+  parent?.children.push(section);
+  return section;
+}
+
+/** Synchronous if nothing is open inside it, so that the caller's next request does not find it. */
+async function close(section: Section): Promise<void> {
+  while (section.children.length > 0) await section.children.at(-1)!.closed.promise;
+  section.isOpen = false;
+  const siblings = section.parent?.children;
+  siblings?.splice(siblings.indexOf(section), 1);
+  section.closed.resolve();
+}

@@ -1,0 +1,133 @@
+/**
+ * Which locks the current task holds. Async context tells which bodies enclose a request, and the async stack trace which of them
+ * certainly await it.
+ */
+
+import type { ClientContext } from "../../etcd/context.ts";
+import { functionsOnStack, lasts } from "../../host/async-stack.ts";
+import type { Work } from "../../lifecycle/section.ts";
+import {
+  enclosingSections,
+  onCallbackEnded,
+  onCallbackStarted,
+  runInSection,
+} from "../../lifecycle/work-context.ts";
+import type { Hold } from "../../ownership/holds/hold.ts";
+import type { Body } from "./options.ts";
+
+/** The stack is inspected only for waits that last longer than this, ms. */
+const INSPECT_AFTER_MS = 300;
+/** Wrappers are reused, because creating a function with a new name is slow. At most this many are kept. */
+const IDLE_WRAPPERS_MAX = 1_024;
+
+/** A uniquely named function that runs bodies, one at a time. */
+interface Wrapper {
+  readonly name: string;
+  readonly run: <Result>(body: Body<Result>, lock: Hold) => Promise<Result>;
+  /** The lock of its body; null while it is idle. */
+  lock: Hold | null;
+}
+
+/** A body that encloses a task. One that is reentrant can close before its lock ends. */
+export type Frame = { readonly lock: Hold; readonly isOpen?: boolean };
+
+class WorkUnderLock implements Work {
+  #frame: Frame | null;
+
+  constructor(frame: Frame) {
+    this.#frame = frame;
+  }
+
+  /**
+   * Null once the work has ended. A lock refers to the async context that requested it, so a task
+   * that starts its next run under its lock would otherwise keep all its earlier locks in memory.
+   */
+  get frame(): Frame | null {
+    if (this.#frame !== null && !encloses(this.#frame)) this.#frame = null;
+    return this.#frame;
+  }
+
+  get isOver(): boolean {
+    return this.frame === null;
+  }
+}
+
+const wrappers = new Map<string, Wrapper>();
+const idleWrappers: Wrapper[] = [];
+let count = 0;
+
+/** Runs a body under a lock, so that nested requests find that lock. */
+export function runHeld<Result>(lock: Hold, body: Body<Result>): Promise<Result> {
+  const wrapper = idleWrappers.pop() ?? newWrapper(`conclave holds ${++count}`);
+  wrapper.lock = lock;
+  onCallbackStarted();
+  const section = lock.context.lifecycle.openCallback(new WorkUnderLock({ lock }), lock.section);
+  return runInSection(section, () => wrapper.run(body, lock));
+}
+
+function newWrapper(name: string): Wrapper {
+  const named: Record<string, Wrapper["run"]> = {
+    [name]: async (body, lock) => {
+      try {
+        return await body(lock);
+      } finally {
+        wrapper.lock = null;
+        if (idleWrappers.length < IDLE_WRAPPERS_MAX) idleWrappers.push(wrapper);
+        else wrappers.delete(name);
+        onCallbackEnded();
+      }
+    },
+  };
+  const wrapper: Wrapper = { name, run: named[name]!, lock: null };
+  wrappers.set(name, wrapper);
+  return wrapper;
+}
+
+const isIdle = (): boolean => idleWrappers.length === wrappers.size;
+
+/** The bodies that have started the caller, awaited or not. The innermost is last. */
+export function frames(): readonly Frame[] {
+  const found: Frame[] = [];
+  // Every lock request comes here, and `flatMap` is slow even for an empty array.
+  for (const { work } of enclosingSections()) {
+    const frame = work instanceof WorkUnderLock ? work.frame : null;
+    if (frame !== null) found.push(frame);
+  }
+  return found;
+}
+
+export function enclosingHolds(): readonly Hold[] {
+  const holds: Hold[] = [];
+  for (const { lock } of frames()) if (!lock.isOver) holds.push(lock);
+  return holds;
+}
+
+/**
+ * A reentrant body still counts after a loss. Otherwise its nested requests would acquire the lock
+ * again, and continue its work under a new fence although another holder may have come between.
+ */
+function encloses({ lock, isOpen }: Frame): boolean {
+  return lock.isOver ? isOpen === true && lock.loss() !== null : isOpen !== false;
+}
+
+/** Requires: {@link runHeld} is running a body under the frame's lock. */
+export function runIn<Result>(frame: Frame, run: () => Result): Result {
+  const { context, section } = frame.lock;
+  return runInSection(context.lifecycle.openReentry(new WorkUnderLock(frame), section), run);
+}
+
+/**
+ * If `waiting` takes long, returns the locks whose bodies await the caller; otherwise none.
+ * A request that a body started but does not await is not on its stack, and cannot block it. Bun's
+ * stack traces do not tell, so there every enclosing body counts.
+ */
+export async function awaitedHolds(
+  context: ClientContext,
+  waiting: Promise<unknown>,
+): Promise<readonly Hold[]> {
+  if (!(await lasts(context.runtime.clock, waiting, INSPECT_AFTER_MS)) || isIdle()) return [];
+  const locks = process.versions.bun
+    ? enclosingHolds().filter((lock) => [...wrappers.values()].some((it) => it.lock === lock))
+    : functionsOnStack().flatMap((name) => wrappers.get(name)?.lock ?? []);
+  return locks.filter((lock) => lock.context === context);
+}

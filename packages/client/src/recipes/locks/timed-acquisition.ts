@@ -1,0 +1,222 @@
+/**
+ * Acquires timed locks. A free lock is created on its own lease. A waiter queues on a session, and
+ * its entry is reattached to that lease when it is granted.
+ */
+
+import type { Loose } from "@conclave/base";
+import { EXCLUSIVE, TIMED_SUFFIX } from "@conclave/wire";
+import type { ClientContext } from "../../etcd/context.ts";
+import { type Comparison, compare } from "../../etcd/kv/compare.ts";
+import { AbandonedKeys } from "../../ownership/acquisition/abandoned-keys.ts";
+import {
+  Acquisition,
+  type AcquisitionLimits,
+  acquisitionLimitsOf,
+} from "../../ownership/acquisition/acquisition.ts";
+import type { RequestSeat } from "../../ownership/acquisition/admitted-request.ts";
+import { checkQueues } from "../../ownership/acquisition/try-lock.ts";
+import { entryKey, nobodyIn } from "../../ownership/mutex/entry.ts";
+import {
+  type Entry,
+  type Grant,
+  type Grantable,
+  grantIfUnblocked,
+} from "../../ownership/mutex/mutex.ts";
+import { viewAfterCreationInEmptyQueues } from "../../ownership/mutex/views-without-read.ts";
+import { shortcutOf } from "../../ownership/waiting/shortcuts.ts";
+import type { Rules } from "../../support/arguments/arguments.ts";
+import { CALL_RULES, type Duration, limitsOf } from "../../support/arguments/limits.ts";
+import { JointSignal, onAbort, orAborted } from "../../support/async/abort.ts";
+import { LockLostError } from "../../support/errors/errors.ts";
+import { isOutage, retry } from "../../support/runtime/retry.ts";
+import { drawNonce, type Runtime } from "../../support/runtime/runtime.ts";
+import { Deadlocks } from "./deadlock.ts";
+import { entryValue, type LockName, type LockOptions, namesOf } from "./options.ts";
+import { RetainedLocks } from "./retain.ts";
+import { enclosingHolds } from "./task-holds.ts";
+import {
+  awaitCleanup,
+  putOnNewLease,
+  retryOnNewLease,
+  revokeEventually,
+  type Written,
+} from "./timed-keys.ts";
+import { LATE_RESPONSES_MAX, lateError, lockTtlMs, TimedLock } from "./timed-lock.ts";
+
+/** The options of {@link Locks.acquireFor} and {@link Locks.tryFor}. */
+export type TimedLockOptions = Pick<LockOptions, "timeout" | "signal" | "label">;
+
+const RULES: Rules<TimedLockOptions> = { ...CALL_RULES, label: 0 };
+
+/** A granted entry on the lease of a timed lock. Its time may have run out meanwhile. */
+interface TimedGrant {
+  readonly grant: Grant<Grantable>;
+  readonly written: Written;
+}
+
+/** The checked arguments of `acquireFor` or `tryFor`. */
+interface TimedRequest {
+  readonly names: readonly string[];
+  readonly ttlMs: number;
+  readonly value: string;
+  readonly limits: AcquisitionLimits;
+}
+
+/** @throws TypeError, RangeError */
+export function resolveTimedRequest(
+  runtime: Runtime,
+  given: LockName,
+  ttl: Duration,
+  options: Loose<TimedLockOptions>,
+): TimedRequest {
+  const [names, ttlMs] = [namesOf(given), lockTtlMs(ttl)];
+  const limits = acquisitionLimitsOf(limitsOf(options, RULES));
+  return { names, ttlMs, limits, value: entryValue(runtime, options, EXCLUSIVE, names) };
+}
+
+/** One call of `acquireFor` or `tryFor`. */
+export class TimedAcquisition extends Acquisition {
+  readonly #names: readonly string[];
+  readonly #ttlMs: number;
+  readonly #value: string;
+
+  constructor(context: ClientContext, request: TimedRequest, seat: RequestSeat) {
+    const { names, ttlMs, value, limits } = request;
+    super(context, "locking", { names }, limits, seat);
+    this.#names = names;
+    this.#ttlMs = ttlMs;
+    this.#value = value;
+  }
+
+  /** Also disposes of this object. */
+  acquire(): Promise<TimedLock> {
+    const attempt = () => this.#repeatIfLate(() => this.#createOrWait());
+    return this.wait("lock", attempt) as Promise<TimedLock>;
+  }
+
+  /** @returns null if the lock is taken */
+  async try(): Promise<TimedLock | null> {
+    using ending = new JointSignal(this.signal);
+    const { signal } = ending;
+    await orAborted(Promise.all(this.context.singleton(RetainedLocks).giveUp(this.#names)), signal);
+    const retryIf = (error: unknown) => this.hasTimeout && isOutage(error);
+    return await this.#repeatIfLate(() =>
+      retry(this.context.runtime, { signal, retryIf }, () => this.#createIfFree(signal)),
+    );
+  }
+
+  /**
+   * Makes the lock, unless its time has run out before the response arrived. Another client may
+   * then hold the name already, so the acquisition starts again.
+   */
+  async #repeatIfLate(obtain: () => Promise<TimedGrant | null>): Promise<TimedLock | null> {
+    const { context } = this;
+    for (let count = 0; count < LATE_RESPONSES_MAX; count += 1) {
+      const obtained = await obtain();
+      if (obtained === null) return null;
+      const { grant, written } = obtained;
+      const { keys, createRevision } = grant.entry;
+      if (context.runtime.clock.nowMs() < written.validUntilMs) {
+        return TimedLock.acquired(context, this.#names, { keys, createRevision }, written);
+      }
+      this.#abandon(keys);
+      void revokeEventually(context, written.leaseId);
+      this.unbind();
+      this.entry = null;
+    }
+    throw lateError(this.#names.join(", "), "not-applied");
+  }
+
+  async #createOrWait(): Promise<TimedGrant> {
+    const create = () => this.#createIf(this.#names.map(nobodyIn));
+    const created = await retry(this.context.runtime, { signal: this.signal }, create);
+    return created ?? (await this.#waitInQueue());
+  }
+
+  /** @returns null if the lock is taken */
+  async #createIfFree(signal: AbortSignal): Promise<TimedGrant | null> {
+    const entry = { context: this.context, names: this.#names, claim: EXCLUSIVE, keys: [] };
+    for (;;) {
+      const stillFree = await checkQueues(entry, signal);
+      if (stillFree === null) return null;
+      const created = await this.#createIf(stillFree);
+      if (created !== null) return created;
+    }
+  }
+
+  /** This needs no session. Requires: the conditions are true only if the queues have no entry. */
+  async #createIf(isFree: readonly Comparison[]): Promise<TimedGrant | null> {
+    const nonce = drawNonce(this.context.runtime.prng);
+    const keys = this.#names.map((name) => entryKey(name, 0n, nonce) + TIMED_SUFFIX);
+    const written = await this.#put(keys, isFree, this.signal);
+    if (written === null) return null;
+    const { revision } = written;
+    const entry = { names: this.#names, claim: EXCLUSIVE, keys, createRevision: revision };
+    return {
+      grant: grantIfUnblocked(entry, viewAfterCreationInEmptyQueues(this.#names, revision))!,
+      written,
+    };
+  }
+
+  /** The session is its own: closing it removes the entry after any failure, and keeps a delayed request from creating it again. */
+  async #waitInQueue(): Promise<TimedGrant> {
+    const context = this.context;
+    const { session, closeOwn } = context.sessions.choose("own");
+    try {
+      using _wait = context.singleton(Deadlocks).suspect(this.#names, enclosingHolds());
+      this.bindTo(session);
+      const kind = { code: "LOCK_LOST", claim: EXCLUSIVE, suffix: TIMED_SUFFIX } as const;
+      const entry = await this.enter({ ...kind, names: this.#names, value: this.#value, session });
+      this.onWaitingForOthers();
+      const options = { shortcut: shortcutOf(entry), lastAttempt: this.lastAttemptOf(entry) };
+      const waiting = entry.untilGranted(this.signal, options);
+      const grant = await context.singleton(Deadlocks).detect(entry, waiting, []);
+      return { grant, written: await this.#reattach(entry) };
+    } finally {
+      const revoking = this.untilRevoked(closeOwn());
+      if (revoking !== undefined) await awaitCleanup(context, revoking);
+    }
+  }
+
+  /** Moves a granted entry from its session to the lease of the lock. */
+  async #reattach(entry: Entry): Promise<Written> {
+    const { keys, session } = entry;
+    const isOnSession = keys.flatMap((key) => [
+      compare({ key }).createRevision.eq(entry.createRevision),
+      compare({ key }).leaseId.eq(entry.leaseId),
+    ]);
+    using limit = this.limitAfterGrant(session);
+    // Retried for as long as the session can survive an outage.
+    const written = await this.#put(keys, isOnSession, limit.signal, session.ttlMs);
+    if (written !== null) return written;
+    throw new LockLostError("LOCK_LOST", "not-applied", this.#names.join(", "), "deleted");
+  }
+
+  async #put(
+    keys: readonly string[],
+    conditions: readonly Comparison[],
+    signal: AbortSignal,
+    timeoutMs?: number,
+  ): Promise<Written | null> {
+    using ending = new JointSignal(signal);
+    const limits = { signal: ending.signal, timeoutMs };
+    const writeFor = (leaseId: bigint) => {
+      // Nobody would have the token. A closing client waits only for revocations that are registered at once.
+      onAbort(ending.signal, () => this.context.sessions.revokeLater(leaseId, 0));
+      return { conditions, pairs: keys.map((keyText) => ({ keyText, text: this.#value })) };
+    };
+    const put = () => putOnNewLease(this.context, writeFor, this.#ttlMs, limits);
+    try {
+      const written = await retryOnNewLease(this.context, limits, put);
+      ending.signal.throwIfAborted();
+      return written;
+    } catch (error) {
+      this.#abandon(keys);
+      throw error;
+    }
+  }
+
+  #abandon(keys: readonly string[]): void {
+    for (const key of keys) this.context.singleton(AbandonedKeys).add(key);
+  }
+}
