@@ -1,11 +1,11 @@
 // @module-tag limits
 // @module-tag needs/cpu
 
-/** More requests at once than a client has seats: what waits, and what passes the queues. */
+/** More requests at once than a client has credits: what waits, and what passes the queues. */
 import { type Client, type Lock, op, type Shard } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
-import { BURST_SEATS, SEATS } from "../../../packages/client/src/etcd/transport/admission.ts";
+import { BURST_CREDITS, CREDITS } from "../../../packages/client/src/etcd/transport/admission.ts";
 
 const inSimulation = (body: (sim: Simulation) => Promise<void>): Promise<void> =>
   simulate({ members: 1, seed: 1, limit: "1h" }, body);
@@ -13,24 +13,24 @@ const inSimulation = (body: (sim: Simulation) => Promise<void>): Promise<void> =
 const times = <Result>(count: number, start: (at: number) => Result): Result[] =>
   Array.from({ length: count }, (_, at) => start(at));
 
-/** More than {@link withFewLockSeats} leaves. */
-const MORE_THAN_SEATS = 20;
+/** More than {@link withFewLockCredits} leaves. */
+const MORE_THAN_CREDITS = 20;
 
-/** Takes most seats for good, so that a few requests are a burst. */
-function withFewLockSeats(client: Client): Client {
+/** Takes most credits for good, so that a few requests are a burst. */
+function withFewLockCredits(client: Client): Client {
   const { lockRequests } = client.context.transport.admission;
-  expect(lockRequests.maybeEnter(SEATS.lockRequests - 4)).toBe(true);
+  expect(lockRequests.maybeEnter(CREDITS.lockRequests - 4)).toBe(true);
   return client;
 }
 
-test("sessions, releases and extensions work while ordinary calls find no seat", () =>
+test("sessions, releases and extensions work while ordinary calls find no credit", () =>
   inSimulation(async (sim) => {
     const [client, other] = [sim.client(), sim.client()];
     const lock = await client.locks.acquire("a", { session: "own" });
     const timed = await client.locks.acquireFor("b", "1m");
     const term = await client.election("c").campaign();
     const calls = client.context.transport.admission.queueFor(1, false);
-    expect(calls.maybeEnter(SEATS.calls)).toBe(true);
+    expect(calls.maybeEnter(CREDITS.calls)).toBe(true);
     const waiting = client.kv.get("key", { timeout: "30s" }).catch(({ code }) => code);
     await timed.extend("2m");
     await sim.sleep("20s");
@@ -41,16 +41,16 @@ test("sessions, releases and extensions work while ordinary calls find no seat",
     expect(client.session.signal.aborted).toBe(false);
   }));
 
-/** Takes most seats for good, so that a few calls are a burst. */
-function leaveFewSeats(client: Client): void {
+/** Takes most credits for good, so that a few calls are a burst. */
+function leaveFewCredits(client: Client): void {
   const calls = client.context.transport.admission.queueFor(1, false);
-  expect(calls.maybeEnter(SEATS.calls - 4)).toBe(true);
+  expect(calls.maybeEnter(CREDITS.calls - 4)).toBe(true);
 }
 
 test("a burst succeeds although it takes longer than the timeout option of its client", () =>
   inSimulation(async (sim) => {
     const client = sim.client({ timeout: "1s" });
-    leaveFewSeats(client);
+    leaveFewCredits(client);
     sim.member(0).disk.troubles.slowMs = 100;
     const sinceMs = sim.nowMs;
     await Promise.all(times(200, (at) => client.kv.put(`k/${at}`, "")));
@@ -66,10 +66,10 @@ test.each(["its own address", "a load balancer"])(
       const balancer = { choose: () => (leader + dials++) % 3 };
       const client = front === "a load balancer" ? sim.clientBehind(balancer) : sim.client();
       for (let turn = 0; turn < 5; turn += 1) await client.locks.request("warm", () => {});
-      leaveFewSeats(client);
+      leaveFewCredits(client);
       sim.member(leader).pause(60_000);
       const put = (at: number) => client.kv.put(`k/${at}`, "", { timeout: "1m" });
-      void Promise.allSettled(times(MORE_THAN_SEATS, put));
+      void Promise.allSettled(times(MORE_THAN_CREDITS, put));
       await client.locks.request("free", { timeout: "4s" }, () => client.kv.put("key", "x"));
       expect((await client.kv.get("key"))?.text).toBe("x");
     }),
@@ -79,8 +79,8 @@ test("large writes that wait on a hung leader hold back no call once it has a su
   simulate({ seed: 1 }, async (sim) => {
     const client = sim.client();
     for (let turn = 0; turn < 5; turn += 1) await client.locks.request("warm", () => {});
-    const largeCalls = client.context.transport.admission.queueFor(SEATS.calls, false);
-    expect(largeCalls.maybeEnter(SEATS.calls - 8)).toBe(true);
+    const largeCalls = client.context.transport.admission.queueFor(CREDITS.calls, false);
+    expect(largeCalls.maybeEnter(CREDITS.calls - 8)).toBe(true);
     const value = "x".repeat(30_000);
     sim.member(sim.leader!).pause(60_000);
     void client.kv.put("stranded", value, { timeout: "1m" }).catch(() => {});
@@ -141,19 +141,19 @@ const GUARDED_WRITES: Readonly<
 };
 
 describe.each(Object.entries(HOLDS))("the release of %s", (_, underHold) => {
-  test.each(Object.entries(GUARDED_WRITES))("follows %s that wait for a seat", (_, write) =>
+  test.each(Object.entries(GUARDED_WRITES))("follows %s that wait for a credit", (_, write) =>
     inSimulation(async (sim) => {
       const client = sim.client();
       let writes: Promise<boolean>[] = [];
       const startWrites = (hold: Guarding): void => {
-        leaveFewSeats(client);
-        writes = times(MORE_THAN_SEATS, (at) => write(client, hold, `k/${at}`));
+        leaveFewCredits(client);
+        writes = times(MORE_THAN_CREDITS, (at) => write(client, hold, `k/${at}`));
       };
       await underHold(client, startWrites, sim);
-      expect(await Promise.all(writes)).toEqual(times(MORE_THAN_SEATS, () => true));
+      expect(await Promise.all(writes)).toEqual(times(MORE_THAN_CREDITS, () => true));
       const other = sim.client();
       await other.locks.acquire("a", { timeout: "1s" }); // Rejects if the name is still held.
-      expect((await other.kv.getAll("k/")).items).toHaveLength(MORE_THAN_SEATS);
+      expect((await other.kv.getAll("k/")).items).toHaveLength(MORE_THAN_CREDITS);
     }),
   );
 });
@@ -163,12 +163,12 @@ test("a release passes the transactions that another lock guards", () =>
     const client = sim.client();
     const [busy, idle] = [await client.locks.acquire("a"), await client.locks.acquire("b")];
     const calls = client.context.transport.admission.queueFor(1, false);
-    expect(calls.maybeEnter(SEATS.calls)).toBe(true);
+    expect(calls.maybeEnter(CREDITS.calls)).toBe(true);
     const guarded = client.txn().if(busy.guard).then(op.put("k", "")).commit();
     // Releases of the same turn would share a request.
     const busyReleased = busy.release();
     expect(await idle.release()).toBe("released");
-    calls.leave(SEATS.calls);
+    calls.leave(CREDITS.calls);
     expect((await guarded).succeeded).toBe(true);
     expect(await busyReleased).toBe("released");
   }));
@@ -185,14 +185,14 @@ test("the release of a shard passes the transactions that another shard guards",
     };
     const running = client.shards("a", { count: 2 }).run(own, { signal: stop.signal });
     await sim.sleep("1m");
-    expect(calls.maybeEnter(SEATS.calls)).toBe(true);
+    expect(calls.maybeEnter(CREDITS.calls)).toBe(true);
     const guarded = owned.get("0")!.kv.put("k", "");
     finish.abort();
     await sim.sleep("500ms");
     const isOwned = async ({ guard }: Shard) =>
       (await sim.client().txn().if(guard).commit()).succeeded;
     expect([await isOwned(owned.get("0")!), await isOwned(owned.get("1")!)]).toEqual([true, false]);
-    calls.leave(SEATS.calls);
+    calls.leave(CREDITS.calls);
     stop.abort();
     await Promise.all([guarded, running]);
     expect(await isOwned(owned.get("0")!)).toBe(false);
@@ -206,12 +206,12 @@ test("a release passes the write that announces a wait for deadlock detection", 
     const nested = client.locks.acquire("b", { within: lock }).catch(() => {});
     await sim.sleep("100ms");
     const calls = client.context.transport.admission.queueFor(1, false);
-    expect(calls.maybeEnter(SEATS.calls)).toBe(true);
+    expect(calls.maybeEnter(CREDITS.calls)).toBe(true);
     while (!calls.hasWaiters) await sim.sleep("100ms");
-    // The announcement reads the entry, and then finds no seat for its write.
+    // The announcement reads the entry, and then finds no credit for its write.
     const limits = { signal: undefined, timeoutMs: Number.POSITIVE_INFINITY, isExtended: false };
-    const retaken = calls.wait(SEATS.calls, limits);
-    calls.leave(SEATS.calls);
+    const retaken = calls.wait(CREDITS.calls, limits);
+    calls.leave(CREDITS.calls);
     await retaken;
     await sim.sleep("100ms");
     expect(calls.hasWaiters).toBe(true);
@@ -219,19 +219,19 @@ test("a release passes the write that announces a wait for deadlock detection", 
     const next = await other.locks.acquire("a", { timeout: "1s" });
     expect(next.fence.revision).toBeGreaterThan(lock.fence.revision);
     expect(calls.hasWaiters).toBe(true);
-    calls.leave(SEATS.calls);
+    calls.leave(CREDITS.calls);
     await client.close();
     await nested;
   }));
 
-test("close sends the calls that wait for a seat", () =>
+test("close sends the calls that wait for a credit", () =>
   inSimulation(async (sim) => {
     const client = sim.client();
     await client.kv.get("key");
     const calls = client.context.transport.admission.queueFor(1, false);
-    expect(calls.maybeEnter(SEATS.calls - 4)).toBe(true);
-    const puts = Promise.allSettled(times(MORE_THAN_SEATS, (at) => client.kv.put(`k/${at}`, "")));
-    calls.leave(SEATS.calls - 4);
+    expect(calls.maybeEnter(CREDITS.calls - 4)).toBe(true);
+    const puts = Promise.allSettled(times(MORE_THAN_CREDITS, (at) => client.kv.put(`k/${at}`, "")));
+    calls.leave(CREDITS.calls - 4);
     await client.close();
     expect(new Set((await puts).map(({ status }) => status))).toEqual(new Set(["fulfilled"]));
   }));
@@ -243,7 +243,7 @@ test("a release does not wait for guarded transactions that a hung leader has re
     const lock = await client.locks.acquire("a");
     sim.member(sim.leader!).pause(60_000);
     const write = () => client.txn().if(lock.guard).then(op.put("k", "")).commit({ timeout: "1m" });
-    void Promise.allSettled(times(BURST_SEATS + 1, write));
+    void Promise.allSettled(times(BURST_CREDITS + 1, write));
     const sinceMs = sim.nowMs;
     expect(await lock.release()).toBe("released");
     expect(sim.nowMs - sinceMs).toBeLessThan(4_000);
@@ -256,7 +256,7 @@ describe("when a burst is stranded on a paused leader, close", () => {
     await client.locks.acquire("a");
     sim.member(sim.leader!).pause(pauseMs);
     const put = (at: number) => client.kv.put(`k/${at}`, "", { timeout: "1m" });
-    return { client, puts: Promise.allSettled(times(BURST_SEATS + 1, put)) };
+    return { client, puts: Promise.allSettled(times(BURST_CREDITS + 1, put)) };
   }
 
   test("waits for its responses", () =>
@@ -276,16 +276,16 @@ describe("when a burst is stranded on a paused leader, close", () => {
     }));
 });
 
-test("close gives up on calls that find no seat", () =>
+test("close gives up on calls that find no credit", () =>
   inSimulation(async (sim) => {
     const [client, other] = [sim.client(), sim.client()];
     await client.locks.acquire("a");
     const calls = client.context.transport.admission.queueFor(1, false);
-    expect(calls.maybeEnter(SEATS.calls)).toBe(true);
+    expect(calls.maybeEnter(CREDITS.calls)).toBe(true);
     const waiting = client.kv.get("key", { timeout: "2h" }).catch(({ code }) => code);
     await client.close();
     expect((await other.locks.query()).held).toEqual([]);
-    calls.leave(SEATS.calls);
+    calls.leave(CREDITS.calls);
     expect(await waiting).toBe("CLOSED");
   }));
 
@@ -300,9 +300,9 @@ test.each<{ what: string; request: Request }>([
   },
 ])("lock requests that wait $what hold back no other request", ({ request }) =>
   inSimulation(async (sim) => {
-    const [holder, client] = [sim.client(), withFewLockSeats(sim.client())];
-    await Promise.all(times(MORE_THAN_SEATS, (at) => holder.locks.acquire(`order-${at}`)));
-    const waiting = Promise.allSettled(times(MORE_THAN_SEATS, (at) => request(client, at)));
+    const [holder, client] = [sim.client(), withFewLockCredits(sim.client())];
+    await Promise.all(times(MORE_THAN_CREDITS, (at) => holder.locks.acquire(`order-${at}`)));
+    const waiting = Promise.allSettled(times(MORE_THAN_CREDITS, (at) => request(client, at)));
     expect(await client.locks.request("free", { timeout: "10s" }, () => "ran")).toBe("ran");
     await client.close();
     const ends = (await waiting).map((end) => end.status === "rejected" && end.reason.code);
@@ -312,9 +312,9 @@ test.each<{ what: string; request: Request }>([
 
 test("behind a burst of lock requests in an outage, each request keeps its own limits", () =>
   inSimulation(async (sim) => {
-    const client = withFewLockSeats(sim.client());
+    const client = withFewLockCredits(sim.client());
     sim.partition(client, "all");
-    const burst = times(MORE_THAN_SEATS, (at) => client.locks.request(`order-${at}`, () => at));
+    const burst = times(MORE_THAN_CREDITS, (at) => client.locks.request(`order-${at}`, () => at));
     const controller = new AbortController();
     const ends: string[] = [];
     const note = (what: string, request: Promise<unknown>) =>
@@ -332,19 +332,19 @@ test("behind a burst of lock requests in an outage, each request keeps its own l
       "try TIMEOUT not-applied",
     ]);
     sim.heal();
-    expect(await Promise.all(burst)).toEqual(times(MORE_THAN_SEATS, (at) => at));
+    expect(await Promise.all(burst)).toEqual(times(MORE_THAN_CREDITS, (at) => at));
   }));
 
-test("the wait for a seat counts toward the timeout of a lock request", () =>
+test("the wait for a credit counts toward the timeout of a lock request", () =>
   inSimulation(async (sim) => {
     const [holder, client] = [sim.client(), sim.client()];
     await holder.locks.acquire("x");
     const { lockRequests } = client.context.transport.admission;
-    expect(lockRequests.maybeEnter(SEATS.lockRequests)).toBe(true);
+    expect(lockRequests.maybeEnter(CREDITS.lockRequests)).toBe(true);
     let message = "";
     void client.locks.acquire("x", { timeout: "3s" }).catch((error) => (message = error.message));
     await sim.sleep("2s");
-    lockRequests.leave(SEATS.lockRequests);
+    lockRequests.leave(CREDITS.lockRequests);
     await sim.sleep("1.5s");
     expect(message).toMatch(/took longer than 3000 ms/);
   }));

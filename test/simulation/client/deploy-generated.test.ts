@@ -66,7 +66,7 @@ function isContradiction(program: Program, last: Trace, current: Trace): boolean
 }
 
 /**
- * Whether overtime has finished a step that 0.7.0 refused and 0.8.0 cut, and has then stopped the
+ * Whether a second extension has finished a step that 0.7.0 refused and 0.8.0 cut, and has then stopped the
  * program at a request of a later payment. That request could also start the next step of a loop.
  */
 function isStoppedAfterLateStep([older, last, current]: Traces): boolean {
@@ -75,10 +75,10 @@ function isStoppedAfterLateStep([older, last, current]: Traces): boolean {
   );
   const isLater = (payment: string) =>
     !last.begun.has(payment) && !steps.some((step) => payment.startsWith(step));
-  const isRefusedInOvertime = (payment: string) =>
+  const isRefusedInSecondExtension = (payment: string) =>
     [...current.refusedMs].some(([path, atMs]) => path.startsWith(payment) && atMs > 2 * GRACE_MS);
   if (current.wasHolding || current.cut.length > steps.length) return false;
-  return current.cut.every((payment) => isLater(payment) && isRefusedInOvertime(payment));
+  return current.cut.every((payment) => isLater(payment) && isRefusedInSecondExtension(payment));
 }
 
 /** A program that 0.8.0 leaves whole has no exception: it stays whole, and takes no longer. */

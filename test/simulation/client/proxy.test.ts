@@ -168,7 +168,7 @@ test("a later write does not wait for the large writes that followed a burst thr
 describe("when writes to a hung member fill the connection to a proxy", () => {
   const STREAMS_MAX = 32;
 
-  /** Starts more writes than the client has seats. The proxy uses the hung member for `usedMs`. */
+  /** Starts more writes than the client has credits. The proxy uses the hung member for `usedMs`. */
   async function startWrites(sim: Simulation, usedMs: number) {
     const bad = (sim.leader! + 1) % 3;
     const counts = { started: 10 * STREAMS_MAX, stuck: 0, applied: 0 };
@@ -303,7 +303,7 @@ test("close gives up on a burst at a hung member, although a proxy answers other
 
 describe("when a pause of all members fills the connection to a proxy", () => {
   const STREAMS_MAX = 32;
-  /** Too few to wait for a seat. */
+  /** Too few to wait for a credit. */
   const keys = Array.from({ length: 3 * STREAMS_MAX }, (_, at) => `item/${at}`);
 
   async function holderInPause(sim: Simulation) {

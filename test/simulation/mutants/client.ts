@@ -69,7 +69,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/client/src/lifecycle/lifecycle.ts",
-        find: "this.#isOvertimeDue && isNeeded()",
+        find: "this.#isSecondExtensionDue && isNeeded()",
         replace: "false",
       },
     ],

@@ -20,14 +20,14 @@
  *   period: it is inside an inner section, or about to stop at its next request. Any other section
  *   has had the whole period already.
  * - A hold that a section acquires from `grace` on is not asked to stop: it is needed to finish.
- * - {@link Overtime} can prolong the client's `last-sections` by at most twice `grace`.
+ * - A {@link SecondExtension} can prolong the client's `last-sections` by at most twice `grace`.
  *
  * A *part* of a client, such as the jobs of a framework, can pass through the stages before the rest.
  * A `close()` without a grace period goes straight to `last-sections`, and asks nobody to stop.
  */
 import { type Clock, deferred } from "@conclave/base";
 import { Callbacks } from "../support/async/callbacks.ts";
-import { isUnderLateLock, Overtime } from "./second-extension.ts";
+import { isUnderLateLock, SecondExtension } from "./second-extension.ts";
 import { type Holder, OpenSections, Section, type Work } from "./section.ts";
 import { type Stage, Stages } from "./stages.ts";
 
@@ -66,8 +66,8 @@ export class Lifecycle {
   /** What `draining` still has to wait for. */
   readonly #afterDrains: (() => Promise<void>)[] = [];
   #graceMs = 0;
-  #isOvertimeDue = false;
-  #overtime: Overtime | null = null;
+  #isSecondExtensionDue = false;
+  #secondExtension: SecondExtension | null = null;
   #graceOver: Promise<void> | undefined;
 
   constructor() {
@@ -110,8 +110,8 @@ export class Lifecycle {
     section.requesters = requesters;
     this.#holders.add(section);
     if (!stages.hasReached("grace")) return section;
-    this.#isOvertimeDue ||= this.stages.hasReached("extension") && isUnderLateLock(section);
-    this.#overtime?.onHolder(section);
+    this.#isSecondExtensionDue ||= this.stages.hasReached("extension") && isUnderLateLock(section);
+    this.#secondExtension?.onHolder(section);
     if (requesters.length > 0) section.holder = { ...holder, askToStop: undefined };
     else holder.askToStop?.(stages.reason);
     return section;
@@ -168,7 +168,9 @@ export class Lifecycle {
   ): Wait {
     if (sections.length === 0) return this.#waitOfNewWork;
     const all = locks.length === 0 ? sections : [...sections, ...locks];
-    const stages = this.#overtime?.admits(all) ? this.#overtime.stages : this.#stagesOf(sections);
+    const stages = this.#secondExtension?.admits(all)
+      ? this.#secondExtension.stages
+      : this.#stagesOf(sections);
     const isLate = hasLateLock || sections.some((section) => section.isLate);
     const endsAt = isLate ? "last-sections" : "extension";
     const refuseIfDue = (): void => {
@@ -237,7 +239,7 @@ export class Lifecycle {
   /** For a `close()` without a grace period. The holders lose their holds with the session. */
   endWaits(): void {
     this.#advance(this.stages, "last-sections");
-    this.#endWaitsOfOvertime();
+    this.#endWaitsOfSecondExtension();
   }
 
   /** Creates a part. A section joins it by taking these stages, and so does whatever it then opens. */
@@ -311,11 +313,11 @@ export class Lifecycle {
     this.#advance(stages, "last-sections");
     await waitWhileNeeded(endMs);
 
-    if (stages === this.stages && this.#isOvertimeDue && isNeeded()) {
-      this.#overtime = new Overtime(stages, this.#holders.all);
+    if (stages === this.stages && this.#isSecondExtensionDue && isNeeded()) {
+      this.#secondExtension = new SecondExtension(stages, this.#holders.all);
       endMs += 2 * extensionMs;
       await waitWhileNeeded(endMs - extensionMs / 2);
-      this.#endWaitsOfOvertime();
+      this.#endWaitsOfSecondExtension();
       await waitWhileNeeded(endMs);
     }
     await waitUpTo(RECORDING_MS_MAX, endMs);
@@ -326,8 +328,9 @@ export class Lifecycle {
     for (const each of all) each.advance(stage, () => this.#waits.callAll());
   }
 
-  #endWaitsOfOvertime(): void {
-    if (this.#overtime !== null) this.#advance(this.#overtime.stages, "last-sections");
+  #endWaitsOfSecondExtension(): void {
+    if (this.#secondExtension !== null)
+      this.#advance(this.#secondExtension.stages, "last-sections");
   }
 
   /** Whether the shutdown of `stages` includes a section. A client's omits an overrun part. */

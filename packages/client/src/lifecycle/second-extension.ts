@@ -1,14 +1,18 @@
 /**
- * More time after the extension, if a late lock from `acquire` has let a step begin during it.
- * Nothing changes before the extension ends, so only a shutdown that would cut a section is longer.
+ * A graceful shutdown gives running work one grace period, and then an extension of the same length
+ * to work that started late. This is a second extension, of up to twice that length, for one case.
  *
- * Each section that holds no inner lock then can acquire one more. That lets a step record its
- * result, and stops a loop.
+ * A task can get a lock from `locks.acquire` during the grace period, and under it request an inner
+ * lock, which is granted during the extension. The step under that inner lock may then still be
+ * running when the extension ends, and would be cut off. Only such a shutdown lasts longer.
+ *
+ * In the second extension, each running section (a callback, a job or a hold) that holds no inner
+ * lock may acquire one more. That lets a step record its result, and stops a loop of further steps.
  */
 import type { Section } from "./section.ts";
 import { Stages } from "./stages.ts";
 
-export class Overtime {
+export class SecondExtension {
   /** The stages that admitted waits follow. */
   readonly stages: Stages;
   /** The sections that have had an inner lock since the start. */

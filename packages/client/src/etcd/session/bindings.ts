@@ -102,7 +102,7 @@ export class Bindings {
   readonly #reporter = new ErrorReporter("fast failover", "CONCLAVE_FAILOVER");
   #connection: BindingConnection | null = null;
   /** Selects the endpoint of the next connection. Starts at random, so that clients spread over the members. */
-  #turn: number | null = null;
+  #endpointIndex: number | null = null;
   /** Never tried again: through a proxy that preserves addresses, each connection is a chance that the ports match too. */
   readonly #proxies = new Set<string>();
   #count = 0;
@@ -178,10 +178,12 @@ export class Bindings {
   #chooseEndpoint(endpoints: readonly string[], { failed }: Attempts): string | null {
     if (endpoints.every((each) => this.#proxies.has(each))) return null;
     const probed = this.#transport.routes.subscription?.endpoint ?? "";
-    if (endpoints.includes(probed) && !failed.has(probed)) this.#turn = endpoints.indexOf(probed);
-    this.#turn ??= this.#runtime.prng.nextUint32();
-    while (this.#proxies.has(endpoints[this.#turn % endpoints.length]!)) this.#turn += 1;
-    return endpoints[this.#turn % endpoints.length]!;
+    if (endpoints.includes(probed) && !failed.has(probed))
+      this.#endpointIndex = endpoints.indexOf(probed);
+    this.#endpointIndex ??= this.#runtime.prng.nextUint32();
+    while (this.#proxies.has(endpoints[this.#endpointIndex % endpoints.length]!))
+      this.#endpointIndex += 1;
+    return endpoints[this.#endpointIndex % endpoints.length]!;
   }
 
   /** @returns null if the signal has ended the request */
@@ -214,7 +216,8 @@ export class Bindings {
     if (this.#connection !== connection) return; // Another binding has left it.
     this.#disconnect();
     // Not simply the next member, or a rolling restart would gather all bindings on one.
-    this.#turn! += 1 + (wasBound ? nextBelow(this.#runtime.prng, endpointCount - 1 || 1) : 0);
+    this.#endpointIndex! +=
+      1 + (wasBound ? nextBelow(this.#runtime.prng, endpointCount - 1 || 1) : 0);
   }
 
   /** Decides when to try again. @throws ConclaveError in an outage, which causes a backoff */

@@ -172,7 +172,7 @@ export class Renewer implements KeepAlive {
 
   /**
    * A busy thread defers the next attempt, perhaps past the deadline. The probe needs only one more
-   * turn of the event loop, in which a response would be read.
+   * iteration of the event loop, in which a response would be read.
    */
   #onFirstAttempt(nowMs: number, delayMs: number): void {
     if (nowMs <= this.#stalledAfterMs) {

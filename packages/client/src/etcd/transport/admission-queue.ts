@@ -15,10 +15,10 @@ import { endedBy } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import type { Runtime } from "../../support/runtime/runtime.ts";
 
-/** Requests that one queue starts in one turn of the event loop. It rejects as many. Count. */
-export const REQUESTS_PER_TURN_MAX = 1_024;
-/** Seats that the waiting requests of one queue may need together. Further ones are refused. */
-export const WAITING_SEATS_MAX = 1_000_000;
+/** Requests that one queue starts in one iteration of the event loop. It rejects as many. Count. */
+export const REQUESTS_PER_ITERATION_MAX = 1_024;
+/** Credits that the waiting requests of one queue may need together. Further ones are refused. */
+export const WAITING_CREDITS_MAX = 1_000_000;
 
 export interface WaitLimits {
   readonly signal: AbortSignal | undefined;
@@ -31,22 +31,22 @@ export interface WaitLimits {
   readonly isExtended: boolean;
   /** Measures a timeout that is not extended. Default: the runtime's clock. */
   readonly activeClock?: Clock | undefined;
-  /** Whether it also waits for the stranded requests, which have no seats. Default false. */
+  /** Whether it also waits for the stranded requests, which have no credits. Default false. */
   readonly awaitsStranded?: boolean;
 }
 
-/** A turn of the event loop. */
-interface Turn {
+/** An iteration of the event loop. */
+interface Iteration {
   /** On the active clock. */
   endedAtMs: number | null;
 }
 
-/** A request without a seat. It has no timer and no listener of its own. */
+/** A request without a credit. It has no timer and no listener of its own. */
 class Waiter implements Expiring, Abortable {
-  readonly seats: number;
+  readonly credits: number;
   readonly limits: WaitLimits;
-  /** The turn in which it began to wait. */
-  readonly turn: Turn;
+  /** The iteration in which it began to wait. */
+  readonly iteration: Iteration;
   readonly resolve: (deadlineMs: number) => void;
   readonly reject: (error: ConclaveError) => void;
   readonly #onLimit: (waiter: Waiter) => void;
@@ -59,16 +59,16 @@ class Waiter implements Expiring, Abortable {
   expirySlot = -1;
 
   constructor(
-    seats: number,
+    credits: number,
     limits: WaitLimits,
     nowMs: number,
-    turn: Turn,
+    iteration: Iteration,
     { resolve, reject }: Pick<Waiter, "resolve" | "reject">,
     onLimit: (waiter: Waiter) => void,
   ) {
-    this.seats = seats;
+    this.credits = credits;
     this.limits = limits;
-    this.turn = turn;
+    this.iteration = iteration;
     this.sinceMs = nowMs;
     this.resolve = resolve;
     this.reject = reject;
@@ -84,30 +84,30 @@ class Waiter implements Expiring, Abortable {
   }
 }
 
-/** A number of seats, and the requests that wait for them, in order. */
+/** A number of credits, and the requests that wait for them, in order. */
 export class AdmissionQueue {
-  /** Lowering it affects only the requests that have no seat yet. */
-  seatsMax: number;
+  /** Lowering it affects only the requests that have no credit yet. */
+  creditsMax: number;
   readonly #clock: Clock;
   readonly #activeClock: Clock;
-  readonly #atTurnEnd: AtTurnEnd;
+  readonly #atIterationEnd: AtTurnEnd;
   readonly #answeredAtMs: () => number;
   readonly #waiting = new Set<Waiter>();
-  /** Waiters whose signal or timeout has ended them. Their errors are created a part per turn. */
+  /** Waiters whose signal or timeout has ended them. Their errors are created a part per iteration. */
   readonly #ended = new Set<Waiter>();
   readonly #aborts = new AbortRegistry();
   /** Created when the first request waits, because most clients never need it. */
   #deadlines: DeadlineWheel | null = null;
-  /** At most `seatsMax`, unless a single request needs more, or that limit was lowered. */
-  #takenSeats = 0;
-  /** The seats that stranded requests have returned, until those requests end. */
-  #strandedSeats = 0;
-  /** Invariant: the sum over `#waiting`, and at most {@link WAITING_SEATS_MAX}. */
-  #waitingSeats = 0;
-  /** Requests that were started since the end of a turn was last noticed. Count. */
+  /** At most `creditsMax`, unless a single request needs more, or that limit was lowered. */
+  #takenCredits = 0;
+  /** The credits that stranded requests have returned, until those requests end. */
+  #strandedCredits = 0;
+  /** Invariant: the sum over `#waiting`, and at most {@link WAITING_CREDITS_MAX}. */
+  #waitingCredits = 0;
+  /** Requests that were started since the end of an iteration was last noticed. Count. */
   #recentStarts = 0;
-  #turn: Turn = { endedAtMs: null };
-  #isTurnEndRequested = false;
+  #iteration: Iteration = { endedAtMs: null };
+  #isIterationEndRequested = false;
 
   /**
    * @param answeredAtMs returns the time at which the cluster last answered this client
@@ -115,14 +115,14 @@ export class AdmissionQueue {
    */
   constructor(
     runtime: Runtime,
-    seatsMax: number,
+    creditsMax: number,
     answeredAtMs: () => number,
     activeClock: Clock = runtime.clock,
   ) {
     this.#activeClock = activeClock;
     this.#clock = runtime.clock;
-    this.#atTurnEnd = runtime.atTurnEnd ?? ((callback) => void setImmediate(callback));
-    this.seatsMax = seatsMax;
+    this.#atIterationEnd = runtime.atTurnEnd ?? ((callback) => void setImmediate(callback));
+    this.creditsMax = creditsMax;
     this.#answeredAtMs = answeredAtMs;
   }
 
@@ -130,9 +130,9 @@ export class AdmissionQueue {
     return this.#waiting.size > 0;
   }
 
-  /** The size of the requests that have started and not ended, stranded or not. Seats. */
-  get unfinishedSeats(): number {
-    return this.#takenSeats + this.#strandedSeats;
+  /** The size of the requests that have started and not ended, stranded or not. Credits. */
+  get unfinishedCredits(): number {
+    return this.#takenCredits + this.#strandedCredits;
   }
 
   /**
@@ -146,94 +146,95 @@ export class AdmissionQueue {
     await this.#untilAllFree({ ...limits, isExtended: false, awaitsStranded: true });
   }
 
-  /** @returns whether all seats became free within `limits` */
+  /** @returns whether all credits became free within `limits` */
   async #untilAllFree(limits: WaitLimits): Promise<boolean> {
-    const seats = this.seatsMax;
+    const credits = this.creditsMax;
     try {
-      await this.wait(seats, limits);
+      await this.wait(credits, limits);
     } catch {
       return false;
     }
-    this.leave(seats);
+    this.leave(credits);
     return true;
   }
 
-  /** Takes seats, unless the request has to {@link wait}. Return them with {@link leave}. */
-  maybeEnter(seats: number): boolean {
-    if (this.#waiting.size > 0 || !this.#hasRoomFor(seats)) return false;
-    this.#take(seats);
+  /** Takes credits, unless the request has to {@link wait}. Return them with {@link leave}. */
+  maybeEnter(credits: number): boolean {
+    if (this.#waiting.size > 0 || !this.#hasRoomFor(credits)) return false;
+    this.#take(credits);
     return true;
   }
 
   /**
-   * Takes seats after the earlier requests. Return them with {@link leave}.
+   * Takes credits after the earlier requests. Return them with {@link leave}.
    * @returns the deadline of the request, on the clock of its timeout
    * @throws ConclaveError TIMEOUT, TOO_MANY_REQUESTS, or the error of the signal
    */
-  wait(seats: number, limits: WaitLimits): Promise<number> {
+  wait(credits: number, limits: WaitLimits): Promise<number> {
     const { signal, timeoutMs } = limits;
     if (signal?.aborted) return Promise.reject(endedBy(signal, "not-applied"));
-    if (this.#waitingSeats + seats > WAITING_SEATS_MAX) return Promise.reject(this.#refusal());
+    if (this.#waitingCredits + credits > WAITING_CREDITS_MAX)
+      return Promise.reject(this.#refusal());
     return new Promise((resolve, reject) => {
       const nowMs = this.#clockOf(limits).nowMs();
       const waiter = new Waiter(
-        seats,
+        credits,
         limits,
         nowMs,
-        this.#turn,
+        this.#iteration,
         { resolve, reject },
         this.#onLimit,
       );
       this.#waiting.add(waiter);
-      this.#waitingSeats += seats;
+      this.#waitingCredits += credits;
       if (signal !== undefined) this.#aborts.add(signal, waiter);
       if (Number.isFinite(timeoutMs)) this.#checkAfter(timeoutMs, waiter);
-      this.#requestTurnEnd();
+      this.#requestIterationEnd();
     });
   }
 
-  leave(seats: number): void {
-    this.#takenSeats -= seats;
-    assert(this.#takenSeats >= 0, "returned seats that were not taken");
-    if (this.#waiting.size > 0) this.#requestTurnEnd();
+  leave(credits: number): void {
+    this.#takenCredits -= credits;
+    assert(this.#takenCredits >= 0, "returned credits that were not taken");
+    if (this.#waiting.size > 0) this.#requestIterationEnd();
   }
 
-  /** Returns the seats of a request that stays on a hung member, until {@link leaveStranded}. */
-  strand(seats: number): void {
-    this.#strandedSeats += seats;
-    this.leave(seats);
+  /** Returns the credits of a request that stays on a hung member, until {@link leaveStranded}. */
+  strand(credits: number): void {
+    this.#strandedCredits += credits;
+    this.leave(credits);
   }
 
-  leaveStranded(seats: number): void {
-    this.#strandedSeats -= seats;
-    assert(this.#strandedSeats >= 0, "ended a request that was not stranded");
-    if (this.#waiting.size > 0) this.#requestTurnEnd();
+  leaveStranded(credits: number): void {
+    this.#strandedCredits -= credits;
+    assert(this.#strandedCredits >= 0, "ended a request that was not stranded");
+    if (this.#waiting.size > 0) this.#requestIterationEnd();
   }
 
-  #hasRoomFor(seats: number): boolean {
-    if (this.#recentStarts >= REQUESTS_PER_TURN_MAX) return false;
-    // A request that needs more than all seats is sent alone.
-    return this.#takenSeats === 0 || this.#takenSeats + seats <= this.seatsMax;
+  #hasRoomFor(credits: number): boolean {
+    if (this.#recentStarts >= REQUESTS_PER_ITERATION_MAX) return false;
+    // A request that needs more than all credits is sent alone.
+    return this.#takenCredits === 0 || this.#takenCredits + credits <= this.creditsMax;
   }
 
-  #take(seats: number): void {
-    this.#takenSeats += seats;
+  #take(credits: number): void {
+    this.#takenCredits += credits;
     this.#recentStarts += 1;
     // The count is reset only from half the limit, so that ordinary calls schedule nothing.
-    if (this.#recentStarts >= REQUESTS_PER_TURN_MAX / 2) this.#requestTurnEnd();
+    if (this.#recentStarts >= REQUESTS_PER_ITERATION_MAX / 2) this.#requestIterationEnd();
   }
 
-  #requestTurnEnd(): void {
-    if (this.#isTurnEndRequested) return;
-    this.#isTurnEndRequested = true;
-    this.#atTurnEnd(this.#onTurnEnd);
+  #requestIterationEnd(): void {
+    if (this.#isIterationEndRequested) return;
+    this.#isIterationEndRequested = true;
+    this.#atIterationEnd(this.#onIterationEnd);
   }
 
-  readonly #onTurnEnd = (): void => {
-    this.#isTurnEndRequested = false;
+  readonly #onIterationEnd = (): void => {
+    this.#isIterationEndRequested = false;
     this.#recentStarts = 0;
-    this.#turn.endedAtMs = this.#activeClock.nowMs();
-    this.#turn = { endedAtMs: null };
+    this.#iteration.endedAtMs = this.#activeClock.nowMs();
+    this.#iteration = { endedAtMs: null };
     this.#admitWaiting();
     this.#rejectEnded();
     // Its timer would keep the process alive.
@@ -247,21 +248,21 @@ export class AdmissionQueue {
       this.#ended.delete(waiter);
       waiter.reject(errorOf(waiter.limits));
       count += 1;
-      if (count === REQUESTS_PER_TURN_MAX) break;
+      if (count === REQUESTS_PER_ITERATION_MAX) break;
     }
-    if (this.#ended.size > 0) this.#requestTurnEnd();
+    if (this.#ended.size > 0) this.#requestIterationEnd();
   }
 
   #admitWaiting(): void {
     for (const waiter of this.#waiting) {
-      if (!this.#hasRoomFor(waiter.seats)) return;
-      if (waiter.limits.awaitsStranded && this.#strandedSeats > 0) return;
+      if (!this.#hasRoomFor(waiter.credits)) return;
+      if (waiter.limits.awaitsStranded && this.#strandedCredits > 0) return;
       const deadlineMs = this.#deadlineOf(waiter);
       // A request that is sent too late would have an unknown outcome.
       if (deadlineMs <= this.#clockOf(waiter.limits).nowMs()) this.#end(waiter);
       else {
         this.#remove(waiter);
-        this.#take(waiter.seats);
+        this.#take(waiter.credits);
         waiter.resolve(deadlineMs);
       }
     }
@@ -271,10 +272,10 @@ export class AdmissionQueue {
     return isExtended ? this.#activeClock : activeClock;
   }
 
-  #deadlineOf({ sinceMs, limits, turn }: Waiter): number {
+  #deadlineOf({ sinceMs, limits, iteration }: Waiter): number {
     if (!limits.isExtended) return sinceMs + limits.timeoutMs;
     // The cluster cannot answer while the caller is still starting its burst.
-    const startedMs = turn.endedAtMs ?? this.#activeClock.nowMs();
+    const startedMs = iteration.endedAtMs ?? this.#activeClock.nowMs();
     return Math.max(startedMs, this.#answeredAtMs()) + limits.timeoutMs;
   }
 
@@ -294,13 +295,13 @@ export class AdmissionQueue {
   #end(waiter: Waiter): void {
     this.#remove(waiter);
     this.#ended.add(waiter);
-    this.#requestTurnEnd();
+    this.#requestIterationEnd();
   }
 
   #remove(waiter: Waiter): void {
     const { signal } = waiter.limits;
     this.#waiting.delete(waiter);
-    this.#waitingSeats -= waiter.seats;
+    this.#waitingCredits -= waiter.credits;
     this.#deadlines?.remove(waiter);
     if (signal !== undefined) this.#aborts.remove(signal, waiter);
   }

@@ -8,24 +8,28 @@ import { KV } from "@conclave/wire";
 import { describe, expect, test } from "vitest";
 import type { ConclaveError } from "../../support/errors/errors.ts";
 import { ScriptedCaller } from "../../testing/scripted-caller.ts";
-import { SEAT_BYTES, SEATS } from "./admission.ts";
-import { AdmissionQueue, REQUESTS_PER_TURN_MAX, WAITING_SEATS_MAX } from "./admission-queue.ts";
+import { CREDIT_BYTES, CREDITS } from "./admission.ts";
+import {
+  AdmissionQueue,
+  REQUESTS_PER_ITERATION_MAX,
+  WAITING_CREDITS_MAX,
+} from "./admission-queue.ts";
 import { type CallLimits, PRIORITY, Transport } from "./transport.ts";
 
 const TIMEOUT_MS = 5_000;
 const MIB = 1024 * 1024;
 
-/** A transport whose calls the test answers, and whose turns of the event loop it ends. */
+/** A transport whose calls the test answers, and whose iterations of the event loop it ends. */
 class Rig {
   readonly clock = new VirtualClock();
   readonly caller = new ScriptedCaller();
   readonly transport: Transport;
   readonly errors: ConclaveError[] = [];
   succeeded = 0;
-  readonly #atTurnEnd: (() => void)[] = [];
+  readonly #atIterationEnd: (() => void)[] = [];
 
   constructor() {
-    const atTurnEnd = (callback: () => void) => void this.#atTurnEnd.push(callback);
+    const atTurnEnd = (callback: () => void) => void this.#atIterationEnd.push(callback);
     const runtime = { clock: this.clock, prng: seededPrng(1), atTurnEnd };
     const retry = { retriesMax: 0, delayMinMs: 0, delayMaxMs: 0 };
     this.transport = new Transport(this.caller, runtime, { timeoutMs: TIMEOUT_MS, retry });
@@ -44,9 +48,9 @@ class Rig {
     }
   }
 
-  /** Takes all seats of ordinary calls. */
+  /** Takes all credits of ordinary calls. */
   async fill(): Promise<void> {
-    this.put(SEATS.calls, { timeoutMs: 3_600_000 });
+    this.put(CREDITS.calls, { timeoutMs: 3_600_000 });
     await this.settle();
   }
 
@@ -56,32 +60,32 @@ class Rig {
 
   async endTurn(): Promise<void> {
     await new Promise(setImmediate);
-    for (const callback of this.#atTurnEnd.splice(0)) callback();
+    for (const callback of this.#atIterationEnd.splice(0)) callback();
     await new Promise(setImmediate);
   }
 
   async settle(afterMs = 0): Promise<void> {
     this.clock.advance(afterMs);
     do await this.endTurn();
-    while (this.#atTurnEnd.length > 0);
+    while (this.#atIterationEnd.length > 0);
   }
 }
 
 describe("a burst of calls", () => {
-  test("starts a part per turn, and no more than there are seats", async () => {
+  test("starts a part per iteration, and no more than there are credits", async () => {
     const rig = new Rig();
-    rig.put(3 * SEATS.calls);
-    expect(rig.inProgress).toBe(REQUESTS_PER_TURN_MAX);
+    rig.put(3 * CREDITS.calls);
+    expect(rig.inProgress).toBe(REQUESTS_PER_ITERATION_MAX);
     await rig.settle();
-    expect(rig.inProgress).toBe(SEATS.calls);
+    expect(rig.inProgress).toBe(CREDITS.calls);
     rig.answer();
     await rig.endTurn();
-    expect(rig.inProgress).toBe(REQUESTS_PER_TURN_MAX);
+    expect(rig.inProgress).toBe(REQUESTS_PER_ITERATION_MAX);
   });
 
   test("is sent in order, and succeeds although it takes longer than the default timeout", async () => {
     const rig = new Rig();
-    const count = 4 * SEATS.calls;
+    const count = 4 * CREDITS.calls;
     const sent: number[] = [];
     rig.put(count);
     for (await rig.settle(); rig.inProgress > 0; await rig.settle()) {
@@ -117,7 +121,7 @@ describe("a burst of calls", () => {
     await rig.settle();
     await rig.settle(TIMEOUT_MS - 10);
     expect(rig.errors).toEqual([]);
-    // A failed call frees its seat, but shows no progress.
+    // A failed call frees its credit, but shows no progress.
     rig.caller.takeUnary().fail(Status.UNAVAILABLE);
     await rig.settle();
     expect(rig.caller.unaryCalls.at(-1)!.options.timeoutMs).toBe(10);
@@ -141,12 +145,12 @@ describe("a burst of calls", () => {
     const rig = new Rig();
     await rig.fill();
     const controller = new AbortController();
-    rig.put(2 * REQUESTS_PER_TURN_MAX, { signal: controller.signal });
+    rig.put(2 * REQUESTS_PER_ITERATION_MAX, { signal: controller.signal });
     rig.put(1);
     controller.abort();
     rig.answer();
     await rig.endTurn();
-    expect([rig.inProgress, rig.errors.length]).toEqual([1, REQUESTS_PER_TURN_MAX]);
+    expect([rig.inProgress, rig.errors.length]).toEqual([1, REQUESTS_PER_ITERATION_MAX]);
   });
 
   test("is bounded as a whole by a timeout of the call", async () => {
@@ -162,17 +166,17 @@ describe("a burst of calls", () => {
     expect(rig.errors[0]!.message).toMatch(/not sent within 1000 ms/);
   });
 
-  test("is rejected a part per turn when its signal aborts, and is never sent", async () => {
+  test("is rejected a part per iteration when its signal aborts, and is never sent", async () => {
     const rig = new Rig();
     await rig.fill();
     const controller = new AbortController();
-    rig.put(3 * REQUESTS_PER_TURN_MAX, { signal: controller.signal });
+    rig.put(3 * REQUESTS_PER_ITERATION_MAX, { signal: controller.signal });
     controller.abort();
     await rig.endTurn();
-    expect(rig.errors.length).toBe(REQUESTS_PER_TURN_MAX);
+    expect(rig.errors.length).toBe(REQUESTS_PER_ITERATION_MAX);
     rig.answer();
     await rig.settle();
-    expect([rig.errors.length, rig.inProgress]).toEqual([3 * REQUESTS_PER_TURN_MAX, 0]);
+    expect([rig.errors.length, rig.inProgress]).toEqual([3 * REQUESTS_PER_ITERATION_MAX, 0]);
     expect(rig.errors.at(-1)).toMatchObject({ code: "CANCELLED", outcome: "not-applied" });
   });
 
@@ -186,16 +190,16 @@ describe("a burst of calls", () => {
     expect(rig.errors.map(({ code }) => code)).toEqual(Array(10).fill("CLOSED"));
   });
 
-  test("gets the seat of a stranded call, and only once", async () => {
+  test("gets the credit of a stranded call, and only once", async () => {
     const rig = new Rig();
     await rig.fill();
     rig.put(10);
     rig.caller.unaryCalls[0]!.options.onStranded?.();
     await rig.settle();
-    expect(rig.inProgress).toBe(SEATS.calls + 1);
+    expect(rig.inProgress).toBe(CREDITS.calls + 1);
     rig.answer(1);
     await rig.settle();
-    expect([rig.succeeded, rig.inProgress]).toEqual([1, SEATS.calls]);
+    expect([rig.succeeded, rig.inProgress]).toEqual([1, CREDITS.calls]);
   });
 
   test("holds back no call with priority", async () => {
@@ -203,7 +207,7 @@ describe("a burst of calls", () => {
     await rig.fill();
     rig.put(10);
     rig.put(1, PRIORITY);
-    expect(rig.inProgress).toBe(SEATS.calls + 1);
+    expect(rig.inProgress).toBe(CREDITS.calls + 1);
   });
 });
 
@@ -218,7 +222,7 @@ describe("large calls", () => {
   });
 
   test.each([
-    { what: "a burst of small calls", count: SEATS.calls, bytes: [0, 5_000, 0, MIB, 0] },
+    { what: "a burst of small calls", count: CREDITS.calls, bytes: [0, 5_000, 0, MIB, 0] },
     { what: "a burst of calls of one frame", count: 0, bytes: [...Array(600).fill(16_000), 0] },
   ])("keep their place in $what", async ({ count, bytes }) => {
     const rig = new Rig();
@@ -234,7 +238,7 @@ describe("large calls", () => {
 
   test("are sent alone if they exceed the limit", async () => {
     const rig = new Rig();
-    rig.put(2, {}, new Uint8Array((SEATS.calls + 1) * SEAT_BYTES));
+    rig.put(2, {}, new Uint8Array((CREDITS.calls + 1) * CREDIT_BYTES));
     await rig.settle();
     expect(rig.inProgress).toBe(1);
     rig.answer();
@@ -249,7 +253,7 @@ test("a full queue refuses a request with a code that asks to try later", async 
   const queue = new AdmissionQueue(runtime, 1, () => 0);
   const limits = { signal: undefined, timeoutMs: Number.POSITIVE_INFINITY, isExtended: false };
   expect(queue.maybeEnter(1)).toBe(true);
-  const waiting = queue.wait(WAITING_SEATS_MAX, limits);
+  const waiting = queue.wait(WAITING_CREDITS_MAX, limits);
   const refusal = { code: "TOO_MANY_REQUESTS", outcome: "not-applied" };
   await expect(queue.wait(1, limits)).rejects.toMatchObject(refusal);
   queue.leave(1);

@@ -1,30 +1,30 @@
 /**
  * How much work one client has in progress. Lock requests, calls with priority and bursts of large
- * calls have their own queues. Streams, and so renewals and watches, need no seat.
+ * calls have their own queues. Streams, and so renewals and watches, need no credit.
  */
 import type { Clock } from "@conclave/base";
 import type { TxnRequestInit } from "@conclave/wire";
 import type { Runtime } from "../../support/runtime/runtime.ts";
-import { AdmissionQueue, REQUESTS_PER_TURN_MAX } from "./admission-queue.ts";
+import { AdmissionQueue, REQUESTS_PER_ITERATION_MAX } from "./admission-queue.ts";
 import { GuardedTxns } from "./guarded-txns.ts";
 
 /**
- * The seats of each queue. They keep a cluster busy across a distant network, and a member still
+ * The credits of each queue. They keep a cluster busy across a distant network, and a member still
  * works through them in a small fraction of a session's margin.
  */
-export const SEATS = { calls: 2_048, priorityCalls: 512, lockRequests: 1_024 } as const;
-/** A call needs one seat per this many bytes of its request, so large calls get 8 MiB together. */
-export const SEAT_BYTES = 4 * 1024;
+export const CREDITS = { calls: 2_048, priorityCalls: 512, lockRequests: 1_024 } as const;
+/** A call needs one credit per this many bytes of its request, so large calls get 8 MiB together. */
+export const CREDIT_BYTES = 4 * 1024;
 /**
- * A call with more seats is large: its request exceeds one HTTP/2 frame of 16 KiB. A busy
+ * A call with more credits is large: its request exceeds one HTTP/2 frame of 16 KiB. A busy
  * connection interleaves such requests with later ones, so nothing can rely on their order.
  */
-const SMALL_CALL_SEATS_MAX = 4;
+const SMALL_CALL_CREDITS_MAX = 4;
 /**
- * Unfinished calls that need more seats together are a burst. That many could have had to wait in
+ * Unfinished calls that need more credits together are a burst. That many could have had to wait in
  * a single queue, so it does not matter which queues they took, or whether they are stranded.
  */
-export const BURST_SEATS = REQUESTS_PER_TURN_MAX / 2;
+export const BURST_CREDITS = REQUESTS_PER_ITERATION_MAX / 2;
 /** Behind a proxy, so are calls that would fill its connections this many times. */
 const BURST_PROXY_FILLS = 2;
 /** How often a release or `close` checks whether the writes at a full proxy have been sent. ms */
@@ -33,7 +33,7 @@ const PROXY_CHECK_MS = 50;
 const PROXY_WAIT_MS_MAX = 5_000;
 
 export class Admission {
-  /** A lock request has its seat only until it starts to wait for another holder. */
+  /** A lock request has its credit only until it starts to wait for another holder. */
   readonly lockRequests: AdmissionQueue;
   readonly guardedTxns = new GuardedTxns();
   readonly #calls: AdmissionQueue;
@@ -44,14 +44,14 @@ export class Admission {
   readonly #ordinaryQueues: readonly AdmissionQueue[];
   readonly #runtime: Runtime;
   readonly #isProxyFull: () => boolean;
-  /** The size of a burst behind a proxy; null without one. Seats. */
-  #proxyBurstSeats: number | null = null;
+  /** The size of a burst behind a proxy; null without one. Credits. */
+  #proxyBurstCredits: number | null = null;
   readonly #activeClock: Clock;
   /** On the active clock. */
   #answeredAtMs = Number.NEGATIVE_INFINITY;
 
   /**
-   * @param isProxyFull returns whether writes that have a seat still wait for room at a proxy
+   * @param isProxyFull returns whether writes that have a credit still wait for room at a proxy
    * @param activeClock measures the default timeout
    */
   constructor(
@@ -59,34 +59,34 @@ export class Admission {
     isProxyFull: () => boolean = () => false,
     activeClock: Clock = runtime.clock,
   ) {
-    const queueOf = (seats: number) =>
-      new AdmissionQueue(runtime, seats, () => this.#answeredAtMs, activeClock);
-    this.lockRequests = queueOf(SEATS.lockRequests);
-    this.#calls = queueOf(SEATS.calls);
-    this.#largeCalls = queueOf(SEATS.calls);
-    this.#proxiedCalls = queueOf(SEATS.calls);
-    this.#priorityCalls = queueOf(SEATS.priorityCalls);
+    const queueOf = (credits: number) =>
+      new AdmissionQueue(runtime, credits, () => this.#answeredAtMs, activeClock);
+    this.lockRequests = queueOf(CREDITS.lockRequests);
+    this.#calls = queueOf(CREDITS.calls);
+    this.#largeCalls = queueOf(CREDITS.calls);
+    this.#proxiedCalls = queueOf(CREDITS.calls);
+    this.#priorityCalls = queueOf(CREDITS.priorityCalls);
     this.#ordinaryQueues = [this.#calls, this.#largeCalls, this.#proxiedCalls];
     this.#runtime = runtime;
     this.#activeClock = activeClock;
     this.#isProxyFull = isProxyFull;
   }
 
-  /** Whether calls wait for a seat, or the unfinished ones need more than `seatsMax` together. */
-  #hasBurst(seatsMax: number): boolean {
-    let seats = 0;
+  /** Whether calls wait for a credit, or the unfinished ones need more than `creditsMax` together. */
+  #hasBurst(creditsMax: number): boolean {
+    let credits = 0;
     for (const queue of this.#ordinaryQueues) {
       if (queue.hasWaiters) return true;
-      seats += queue.unfinishedSeats;
+      credits += queue.unfinishedCredits;
     }
-    return seats > seatsMax;
+    return credits > creditsMax;
   }
 
   /** Keeps the release of a hold from overtaking a transaction that the hold may guard. */
   keepAheadOfRelease(request: TxnRequestInit, call: Promise<unknown>): void {
     // Without a proxy, a release follows the calls that have been sent to its member.
-    const seatsMax = this.#proxyBurstSeats ?? Number.POSITIVE_INFINITY;
-    if (this.#hasBurst(seatsMax)) this.guardedTxns.add(request, call);
+    const creditsMax = this.#proxyBurstCredits ?? Number.POSITIVE_INFINITY;
+    if (this.#hasBurst(creditsMax)) this.guardedTxns.add(request, call);
     else if (this.#isProxyFull()) {
       let hasEnded = false;
       const ended = Promise.allSettled([call]).then(() => (hasEnded = true));
@@ -112,12 +112,12 @@ export class Admission {
    *   hung member.
    */
   queueFor(
-    seats: number,
+    credits: number,
     hasPriority: boolean,
     proxied: { readonly isRepeatable: boolean } | null = null,
   ): AdmissionQueue {
     if (hasPriority) return this.#priorityCalls;
-    if (seats <= SMALL_CALL_SEATS_MAX) {
+    if (credits <= SMALL_CALL_CREDITS_MAX) {
       return proxied?.isRepeatable ? this.#proxiedCalls : this.#calls;
     }
     if (proxied !== null) return this.#largeCalls;
@@ -131,8 +131,8 @@ export class Admission {
    * @param streamsMax the calls that the connections allow together
    */
   fitToProxy(streamsMax: number): void {
-    this.#proxyBurstSeats = Math.min(BURST_SEATS, streamsMax * BURST_PROXY_FILLS);
-    this.#calls.seatsMax = Math.min(SEATS.calls, streamsMax * SMALL_CALL_SEATS_MAX);
+    this.#proxyBurstCredits = Math.min(BURST_CREDITS, streamsMax * BURST_PROXY_FILLS);
+    this.#calls.creditsMax = Math.min(CREDITS.calls, streamsMax * SMALL_CALL_CREDITS_MAX);
   }
 
   /**
@@ -140,7 +140,7 @@ export class Admission {
    * @returns null if there is no burst, and no write waits to be sent
    */
   finishBurst(timeoutMs: number): Promise<unknown> | null {
-    if (this.#hasBurst(this.#proxyBurstSeats ?? BURST_SEATS)) {
+    if (this.#hasBurst(this.#proxyBurstCredits ?? BURST_CREDITS)) {
       return Promise.all(this.#ordinaryQueues.map((each) => each.drain(timeoutMs)));
     }
     if (!this.#isProxyFull()) return null;
@@ -155,6 +155,6 @@ export class Admission {
   }
 }
 
-export function seatsFor(requestBytes: number): number {
-  return Math.max(1, Math.ceil(requestBytes / SEAT_BYTES));
+export function creditsFor(requestBytes: number): number {
+  return Math.max(1, Math.ceil(requestBytes / CREDIT_BYTES));
 }

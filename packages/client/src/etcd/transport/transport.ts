@@ -28,7 +28,7 @@ import { SDK_WORDING, type Wording } from "../../support/errors/wording.ts";
 import { ActiveClock } from "../../support/runtime/active-clock.ts";
 import { isKind, isOutage, retryAfter } from "../../support/runtime/retry.ts";
 import type { Runtime } from "../../support/runtime/runtime.ts";
-import { Admission, seatsFor } from "./admission.ts";
+import { Admission, creditsFor } from "./admission.ts";
 import type { AdmissionQueue, WaitLimits } from "./admission-queue.ts";
 import { explained } from "./explain.ts";
 import { memberProbes } from "./member-probe.ts";
@@ -165,13 +165,13 @@ interface Call {
   readonly activeClock: ActiveClock | undefined;
   /** `activeClock`, or else that of the runtime. */
   readonly clock: Clock;
-  /** On `clock`. Valid only once it has its seats. */
+  /** On `clock`. Valid only once it has its credits. */
   deadlineMs: number;
   readonly limits: CallLimits;
   readonly queue: AdmissionQueue;
-  /** The seats that it needs in `queue`. */
-  readonly seats: number;
-  /** A stranded call stays on a hung member, and has returned its seats early. */
+  /** The credits that it needs in `queue`. */
+  readonly credits: number;
+  /** A stranded call stays on a hung member, and has returned its credits early. */
   phase: "running" | "stranded" | "ended";
   /** How the last attempt ended. The next one avoids its endpoint. */
   status: CallStatus | null;
@@ -190,12 +190,12 @@ const destinationOf = ({ serializable }: RangeRequestInit): "near" | "leader" =>
 function strand(call: Call): void {
   if (call.phase !== "running") return;
   call.phase = "stranded";
-  call.queue.strand(call.seats);
+  call.queue.strand(call.credits);
 }
 
 function leaveQueue(call: Call): void {
-  if (call.phase === "stranded") call.queue.leaveStranded(call.seats);
-  else call.queue.leave(call.seats);
+  if (call.phase === "stranded") call.queue.leaveStranded(call.credits);
+  else call.queue.leave(call.credits);
   call.phase = "ended";
 }
 
@@ -371,7 +371,7 @@ export class Transport {
   }
 
   /**
-   * Makes a unary call, and retries it if that is safe. In a burst, it first waits for a seat.
+   * Makes a unary call, and retries it if that is safe. In a burst, it first waits for a credit.
    * @throws ConclaveError
    */
   async call<Request, Response, RequestInit, ResponseInit>(
@@ -384,7 +384,7 @@ export class Transport {
     const admitted = this.#admit(call);
     // A call that need not wait is sent before this function returns.
     call.deadlineMs = typeof admitted === "number" ? admitted : await admitted;
-    // The requests that wait for its seats need the clock, even if this call does not.
+    // The requests that wait for its credits need the clock, even if this call does not.
     const activeClock = call.activeClock ?? this.activeClock;
     activeClock.retain();
     try {
@@ -407,11 +407,15 @@ export class Transport {
   ): Call {
     const { timeoutMs = this.#defaults.timeoutMs, hasPriority = false } = limits;
     const bytes = method.request.encode(request);
-    const seats = seatsFor(bytes.length);
+    const credits = creditsFor(bytes.length);
     const isRepeatable = effect !== "once" || limits.isReroutable === true;
     const isProxied = this.#isProxied;
     if (isProxied) this.admission.fitToProxy(this.#streamsMax);
-    const queue = this.admission.queueFor(seats, hasPriority, isProxied ? { isRepeatable } : null);
+    const queue = this.admission.queueFor(
+      credits,
+      hasPriority,
+      isProxied ? { isRepeatable } : null,
+    );
     const activeClock = this.#activeClockOf(limits);
     return {
       method,
@@ -424,7 +428,7 @@ export class Transport {
       deadlineMs: UNLIMITED,
       limits,
       queue,
-      seats,
+      credits,
       phase: "running",
       status: null,
       reroutes: 0,
@@ -437,17 +441,17 @@ export class Transport {
     const mayRelease = limits.hasPriority && method.path === KV.Txn.path;
     const guarded =
       mayRelease && this.admission.guardedTxns.untilEndedFor(request as TxnRequestInit);
-    if (!guarded) return this.#takeSeats(call);
-    return untilEndedOrAborted(guarded, limits.signal).then(() => this.#takeSeats(call));
+    if (!guarded) return this.#takeCredits(call);
+    return untilEndedOrAborted(guarded, limits.signal).then(() => this.#takeCredits(call));
   }
 
   /** @returns the deadline */
-  #takeSeats({ queue, seats, timeoutMs, clock, limits }: Call): number | Promise<number> {
-    if (queue.maybeEnter(seats)) return clock.nowMs() + timeoutMs;
-    return queue.wait(seats, this.waitLimitsOf(limits));
+  #takeCredits({ queue, credits, timeoutMs, clock, limits }: Call): number | Promise<number> {
+    if (queue.maybeEnter(credits)) return clock.nowMs() + timeoutMs;
+    return queue.wait(credits, this.waitLimitsOf(limits));
   }
 
-  /** How long a call may wait for a seat. Only a timeout of the call itself is absolute. */
+  /** How long a call may wait for a credit. Only a timeout of the call itself is absolute. */
   waitLimitsOf({ signal, timeoutMs, activeClock }: CallLimits): WaitLimits {
     const isExtended = timeoutMs === undefined;
     return { signal, timeoutMs: timeoutMs ?? this.#defaults.timeoutMs, isExtended, activeClock };

@@ -19,8 +19,8 @@ const EJECT_MAX_MS = 30_000;
 const LOAD_RATIO_MAX = 2;
 /** For p2c: how many responses make up an endpoint's success rate. */
 const RECENT_RESPONSES = 10;
-/** For round-robin: among how many turns a caller starts. Smaller shares than one in this many are rounded. */
-const STARTING_TURNS = 1_000;
+/** For round-robin: the most picks that a caller skips at its start. Smaller shares than one in this many are rounded. */
+const SKIPPED_PICKS_MAX = 1_000;
 
 /** This process's statistics of one endpoint. */
 interface EndpointState {
@@ -63,8 +63,8 @@ interface Group {
   readonly weight: number;
   readonly members: EndpointState[];
   /** The current weight in smooth weighted round-robin. */
-  credit: number;
-  /** The index of the next member in round-robin. Null before the group's first turn. */
+  currentWeight: number;
+  /** The index of the next member in round-robin. Null before the group's first pick. */
   next: number | null;
 }
 
@@ -84,7 +84,7 @@ export class Balancer {
   readonly #ejected = new Heap<{ readonly track: EndpointState; readonly untilMs: number }>(
     (a, b) => a.untilMs < b.untilMs,
   );
-  #hasSkippedTurns = false;
+  #hasSkippedPicks = false;
 
   constructor(runtime: Runtime, settings: BalancerOptions) {
     this.#runtime = runtime;
@@ -119,7 +119,7 @@ export class Balancer {
     if (best.length === 0) return null;
     const choices = this.#nearest(best);
     const { balance } = this.#settings;
-    if (balance === "round-robin") return this.#nextInTurn(choices, avoid).endpoint;
+    if (balance === "round-robin") return this.#nextInRotation(choices, avoid).endpoint;
     if (balance === "random") return this.#atRandom(choices, avoid).endpoint;
     return this.#betterOfTwo(choices, avoid).endpoint;
   }
@@ -192,7 +192,7 @@ export class Balancer {
       isNear,
       weight,
       members: [],
-      credit: 0,
+      currentWeight: 0,
       next: null,
     };
     if (track.group === group) return;
@@ -248,14 +248,14 @@ export class Balancer {
     return isEnough ? near : best;
   }
 
-  /** Starts at a random turn, so that callers that make only a few calls do not all use the same endpoints. */
-  #nextInTurn(choices: readonly Choice[], avoid: ReadonlySet<string>): EndpointState {
+  /** Starts at a random position, so that callers that make only a few calls do not all use the same endpoints. */
+  #nextInRotation(choices: readonly Choice[], avoid: ReadonlySet<string>): EndpointState {
     const { prng } = this.#runtime;
-    if (choices.length > 1 && !this.#hasSkippedTurns) {
-      this.#hasSkippedTurns = true;
-      for (let left = nextBelow(prng, STARTING_TURNS); left > 0; left -= 1) takeTurn(choices);
+    if (choices.length > 1 && !this.#hasSkippedPicks) {
+      this.#hasSkippedPicks = true;
+      for (let left = nextBelow(prng, SKIPPED_PICKS_MAX); left > 0; left -= 1) nextGroup(choices);
     }
-    const group = takeTurn(choices);
+    const group = nextGroup(choices);
     const track = memberFrom(group, group.next ?? nextBelow(prng, group.members.length), avoid);
     group.next = track.at + 1;
     return track;
@@ -285,16 +285,16 @@ export class Balancer {
 }
 
 /** Smooth weighted round-robin: an endpoint of weight 5 among endpoints of weight 1 is not picked five times in a row. */
-function takeTurn(choices: readonly Choice[]): Group {
+function nextGroup(choices: readonly Choice[]): Group {
   let totalWeight = 0;
   let next = choices[0]!.group;
   for (const { group, count } of choices) {
     const weight = group.weight * count;
-    group.credit += weight;
+    group.currentWeight += weight;
     totalWeight += weight;
-    if (group.credit > next.credit) next = group;
+    if (group.currentWeight > next.currentWeight) next = group;
   }
-  next.credit -= totalWeight;
+  next.currentWeight -= totalWeight;
   return next;
 }
 

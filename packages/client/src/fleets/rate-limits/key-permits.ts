@@ -121,7 +121,7 @@ export class KeyPermits {
     this.#waiting.add(caller);
     try {
       for (;;) {
-        await this.#inTurn(() => this.#ask());
+        await this.#serially(() => this.#ask());
         const taken = this.#takeHere(count);
         if (taken !== null) return taken;
       }
@@ -133,7 +133,7 @@ export class KeyPermits {
   /** Returns used permits, the newest first. @throws ConclaveError */
   async giveBack(count: number): Promise<void> {
     while (this.#asking !== null) await this.#asking.catch(() => {});
-    await this.#inTurn(async () => {
+    await this.#serially(async () => {
       this.#full = null;
       const own = this.#own;
       const ofOwn = Math.min(count, own?.used ?? 0);
@@ -153,7 +153,7 @@ export class KeyPermits {
   /** How many are free now. Takes none. @throws ConclaveError */
   async free(): Promise<RatePermission> {
     while (this.#asking !== null) await this.#asking.catch(() => {});
-    await this.#inTurn(async () => {
+    await this.#serially(async () => {
       await this.#read();
       await this.#learnAges();
     });
@@ -181,7 +181,7 @@ export class KeyPermits {
   }
 
   /** One request at a time: concurrent writes of one process would only conflict. */
-  #inTurn(act: () => Promise<void>): Promise<void> {
+  #serially(act: () => Promise<void>): Promise<void> {
     if (this.#asking !== null) return this.#asking;
     const { activeClock } = this.#shared.limits;
     activeClock.retain();

@@ -117,13 +117,17 @@ function shortfallsIn(
   return shortfalls;
 }
 
-interface Wait {
+interface WorkerDelay {
   readonly reason: ShardShortfall["reason"];
   /** By the wall clock. NaN if it depends on the bodies, or the worker's release does not say. */
   readonly untilMs: number;
 }
 
-function waitOf(worker: WorkerRegistration, turnover: Turnover, required: number): Wait | null {
+function waitOf(
+  worker: WorkerRegistration,
+  turnover: Turnover,
+  required: number,
+): WorkerDelay | null {
   const reason = reasonToWait(worker, required);
   if (reason === null) return null;
   if (reason === "stalled") return { reason, untilMs: timeOfAge(worker, AGE.steady) };

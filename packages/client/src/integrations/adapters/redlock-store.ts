@@ -174,7 +174,7 @@ export class RedlockStore {
   async extend(names: string[], fence: number, durationMs: number): Promise<boolean> {
     // One at a time: each revokes the previous lease, and with reordered responses that would be the lock's current one.
     const queue = this.#context.singleton(LocalQueues).of(`conclave.redlock/${fence}`);
-    const turn = await queue.enter(this.#context.closed);
+    const ticket = await queue.enter(this.#context.closed);
     try {
       const endMs = this.#context.runtime.clock.nowMs() + durationMs;
       const findAll = async () => {
@@ -185,7 +185,7 @@ export class RedlockStore {
       if (written !== null) this.#track(names, fence, written.leaseId, endMs);
       return written !== null && !this.#mayHaveExpired(written);
     } finally {
-      turn.end();
+      ticket.end();
     }
   }
 

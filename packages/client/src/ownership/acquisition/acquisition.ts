@@ -22,7 +22,7 @@ import { PendingReleases } from "../mutex/cleanup.ts";
 import type { EntryOptions } from "../mutex/entry.ts";
 import { Entry, type LastAttempt } from "../mutex/mutex.ts";
 import { AcquisitionLimit } from "./acquisition-limit.ts";
-import type { RequestSeat } from "./admitted-request.ts";
+import type { AdmittedRequest } from "./admitted-request.ts";
 import { DIAGNOSIS_TIMEOUT_MS, isTimeout, withHolder } from "./explain-timeout.ts";
 
 /** The reasons with which an outage ends a session. */
@@ -73,31 +73,37 @@ export class Acquisition implements Disposable {
   readonly #options: AcquisitionOptions;
   readonly #wait: Wait;
   readonly #own: AcquisitionLimit | null = null;
-  readonly #seat: RequestSeat | undefined;
+  readonly #admitted: AdmittedRequest | undefined;
   #attempt: JointSignal | null = null;
   /** The revocation that {@link untilRevoked} did not wait for. */
   #revoking: Promise<void> | null = null;
 
   /**
    * @param verb names the operation in the message of a timeout
-   * @param seat is returned by {@link onWaitingForOthers}, or else on disposal
+   * @param admitted returns its credit in {@link onWaitingForOthers}, or else on disposal
    */
   constructor(
     context: ClientContext,
     verb: string,
     options: AcquisitionOptions,
     limits: AcquisitionLimits,
-    seat?: RequestSeat,
+    admitted?: AdmittedRequest,
   ) {
     this.context = context;
-    this.#seat = seat;
+    this.#admitted = admitted;
     this.#options = options;
     this.#wait = startTaskWait(context.lifecycle, limits.signal, options.within);
     this.hasTimeout = limits.timeoutMs !== undefined;
     this.isImmediate = limits.isImmediate === true;
     if (limits.signal !== undefined || this.hasTimeout) {
       const what = `${verb} ${options.names.map((name) => JSON.stringify(name)).join(", ")}`;
-      this.#own = new AcquisitionLimit(context, what, limits, this.#shutdownSignal, seat?.waitedMs);
+      this.#own = new AcquisitionLimit(
+        context,
+        what,
+        limits,
+        this.#shutdownSignal,
+        admitted?.waitedMs,
+      );
     }
     this.signal = this.#own?.signal ?? this.#shutdownSignal;
   }
@@ -135,10 +141,10 @@ export class Acquisition implements Disposable {
     throw new ConclaveError("TIMEOUT", "not-applied", `${names} is not free, and the timeout is 0`);
   }
 
-  /** Must precede every wait for another holder or waiter: see {@link RequestSeat}. */
+  /** Must precede every wait for another holder or waiter: see {@link AdmittedRequest}. */
   onWaitingForOthers(): void {
     this.#obstacle = "awaited";
-    this.#seat?.leave();
+    this.#admitted?.leave();
   }
 
   /**
@@ -278,7 +284,7 @@ export class Acquisition implements Disposable {
 
   [Symbol.dispose](): void {
     this.#wait.end();
-    this.#seat?.leave();
+    this.#admitted?.leave();
     this.#attempt?.[Symbol.dispose]();
     this.#own?.[Symbol.dispose]();
   }

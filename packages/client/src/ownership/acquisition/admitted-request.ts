@@ -5,11 +5,11 @@ import type { AdmissionQueue } from "../../etcd/transport/admission-queue.ts";
 import type { CallBounds } from "../../support/arguments/limits.ts";
 
 /**
- * The seat of one lock request. The request must return it before it waits for another holder:
- * that holder may be a task of this client, and need a seat before it releases its lock.
+ * The credit of one lock request. The request must return it before it waits for another holder:
+ * that holder may be a task of this client, and need a credit before it releases its lock.
  */
-export class RequestSeat {
-  /** How long the request has waited for the seat, which counts toward its timeout. ms */
+export class AdmittedRequest {
+  /** How long the request has waited for the credit, which counts toward its timeout. ms */
   readonly waitedMs: number;
   #queue: AdmissionQueue | null;
 
@@ -18,25 +18,25 @@ export class RequestSeat {
     this.waitedMs = waitedMs;
   }
 
-  /** Returns the seat. Idempotent. */
+  /** Returns the credit. Idempotent. */
   leave(): void {
     this.#queue?.leave(1);
     this.#queue = null;
   }
 }
 
-/** @returns null if the request has to {@link waitForSeat} */
-export function freeSeat({ transport }: ClientContext): RequestSeat | null {
+/** @returns null if the request has to {@link waitForAdmission} */
+export function maybeAdmit({ transport }: ClientContext): AdmittedRequest | null {
   const queue = transport.admission.lockRequests;
-  return queue.maybeEnter(1) ? new RequestSeat(queue, 0) : null;
+  return queue.maybeEnter(1) ? new AdmittedRequest(queue, 0) : null;
 }
 
 /** @throws ConclaveError TIMEOUT, CANCELLED or TOO_MANY_REQUESTS */
-export async function waitForSeat(
+export async function waitForAdmission(
   { transport, runtime: { clock } }: ClientContext,
   { signal, timeoutMs }: CallBounds,
   method: "acquire" | "try",
-): Promise<RequestSeat> {
+): Promise<AdmittedRequest> {
   const queue = transport.admission.lockRequests;
   // Without a timeout, `acquire` waits out an outage, and `try` reports it as any call does.
   const isLimited = timeoutMs !== undefined || method === "try";
@@ -45,5 +45,5 @@ export async function waitForSeat(
     : { signal, timeoutMs: Number.POSITIVE_INFINITY, isExtended: false };
   const sinceMs = clock.nowMs();
   await queue.wait(1, limits);
-  return new RequestSeat(queue, clock.nowMs() - sinceMs);
+  return new AdmittedRequest(queue, clock.nowMs() - sinceMs);
 }

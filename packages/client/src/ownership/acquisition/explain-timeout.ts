@@ -38,7 +38,7 @@ const DEADLOCK_HINT =
   "; if the task holds another lock, pass that lock as { within: lock } so that deadlocks are detected";
 
 /** A request that has timed out. */
-interface Wait {
+interface TimedOutWait {
   /** The create revision of its entry; Infinity if it had none, or the response has not arrived. */
   readonly queuedAt: number;
   /** The keys of that entry. */
@@ -62,7 +62,7 @@ export interface QueueReads {
 }
 
 /** The caller has only learned that the name was not free in time. */
-const UNKNOWN_WAIT: Wait = {
+const UNKNOWN_WAIT: TimedOutWait = {
   queuedAt: Infinity,
   keys: [],
   mayBeDeadlock: false,
@@ -89,7 +89,7 @@ export async function withHolder(
   context: ClientContext,
   timeout: ConclaveError,
   names: readonly string[],
-  wait: Wait = UNKNOWN_WAIT,
+  wait: TimedOutWait = UNKNOWN_WAIT,
 ): Promise<ConclaveError> {
   let holder = wait.obstacle === "found" ? unknownHolderOf(names[0]!) : null;
   const error = await withDiagnosis(timeout, async () => {
@@ -162,7 +162,7 @@ async function findBlocker(
   context: ClientContext,
   name: string,
   { items, more }: RangeResult,
-  wait: Wait,
+  wait: TimedOutWait,
   deadlineMs: number,
 ): Promise<Blocker | null> {
   const { runtime } = context;

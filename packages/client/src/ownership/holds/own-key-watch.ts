@@ -85,21 +85,21 @@ class KeyWatchFailures {
   }
 
   /**
-   * Runs `watch` after the earlier retries. A failed one keeps its seat for a second. A successful
+   * Runs `watch` after the earlier retries. A failed one keeps its credit for a second. A successful
    * one returns it at once, so that all keys are watched soon after the member has room again.
    */
   async retry(signal: AbortSignal, watch: (onCreated: () => void) => Promise<void>): Promise<void> {
     const { runtime, closed } = this.#context;
     await this.#retries.wait(1, { signal, timeoutMs: Number.POSITIVE_INFINITY, isExtended: false });
-    let hasSeat = true;
+    let hasCredit = true;
     const leave = (): void => {
-      if (hasSeat) this.#retries.leave(1);
-      hasSeat = false;
+      if (hasCredit) this.#retries.leave(1);
+      hasCredit = false;
     };
     try {
       await watch(leave);
     } finally {
-      if (hasSeat) pause(runtime.clock, 1_000, closed).then(leave, leave);
+      if (hasCredit) pause(runtime.clock, 1_000, closed).then(leave, leave);
     }
   }
 }

@@ -27,7 +27,7 @@ export interface PossibleWait {
   readonly names: readonly string[];
 }
 
-type Wait = CertainWait | PossibleWait;
+type AnnouncedWait = CertainWait | PossibleWait;
 
 /** What one held entry should show. */
 interface Announcement extends EntryId {
@@ -58,7 +58,7 @@ export class Announcements {
   }
 
   /** Makes the held entries show these waits, and no others. @returns the writes */
-  update(waits: readonly Wait[]): readonly Promise<void>[] {
+  update(waits: readonly AnnouncedWait[]): readonly Promise<void>[] {
     const byKey = new Map<string, Announcement>();
     for (const wait of waits) {
       // The announcement outlives the wait, so no other task may reuse the key that it names.
@@ -102,7 +102,7 @@ export class Announcements {
 }
 
 /** The entries that will not be released until the wait has ended. */
-function entriesBlockedBy(wait: Wait): readonly EntryId[] {
+function entriesBlockedBy(wait: AnnouncedWait): readonly EntryId[] {
   // The value of a term belongs to the user, so nothing is announced in it.
   const locks = wait.held.filter(({ isOver, isTerm }) => !isOver && !isTerm);
   const held = locks.flatMap(({ keys, fence }) => idsOf(keys, fence.revision));
@@ -121,7 +121,7 @@ function announcementFor(byKey: Map<string, Announcement>, id: EntryId): Announc
   return announcement;
 }
 
-function addWait(announcement: Announcement, wait: Wait): void {
+function addWait(announcement: Announcement, wait: AnnouncedWait): void {
   const announced = announcement[wait.kind];
   if (announced.size >= ANNOUNCED_MAX) return;
   for (const each of wait.kind === "certain" ? wait.entry.keys : wait.names) announced.add(each);

@@ -61,7 +61,7 @@ interface Certain extends CertainWait, Times {
 
 interface Possible extends PossibleWait, Times {}
 
-type Wait = Certain | Possible;
+type TrackedWait = Certain | Possible;
 
 type State =
   | { readonly kind: "idle" }
@@ -75,7 +75,7 @@ const CHECKING: State = { kind: "checking" };
 export class Deadlocks {
   readonly #context: ClientContext;
   readonly #announcements: Announcements;
-  readonly #waits = new Set<Wait>();
+  readonly #waits = new Set<TrackedWait>();
   /** The locks that a warning has named. */
   readonly #reported = new WeakSet<Hold>();
   #state = IDLE;
@@ -112,7 +112,7 @@ export class Deadlocks {
     return await Promise.race([waiting, refused]);
   }
 
-  #add(wait: Wait): Disposable {
+  #add(wait: TrackedWait): Disposable {
     this.#waits.add(wait);
     this.#schedule();
     const remove = (): void => {
@@ -171,7 +171,7 @@ export class Deadlocks {
     this.#schedule(hasFailed ? FIRST_SEARCH_MS : TICK_MS);
   }
 
-  #postponeSearch(wait: Wait, steps: number): void {
+  #postponeSearch(wait: TrackedWait, steps: number): void {
     const intervalMs = wait.kind === "certain" ? wait.backoff.nextDelayMs() : POSSIBLE_INTERVAL_MS;
     const pauseMs = Math.max(intervalMs, steps * PAUSE_PER_STEP_MS);
     wait.searchAtMs = this.#context.runtime.clock.nowMs() + pauseMs;

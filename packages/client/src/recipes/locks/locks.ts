@@ -10,9 +10,9 @@ import {
   acquisitionLimitsOf,
 } from "../../ownership/acquisition/acquisition.ts";
 import {
-  freeSeat,
-  type RequestSeat,
-  waitForSeat,
+  type AdmittedRequest,
+  maybeAdmit,
+  waitForAdmission,
 } from "../../ownership/acquisition/admitted-request.ts";
 import { timedLockIdOf } from "../../ownership/acquisition/token.ts";
 import { Hold } from "../../ownership/holds/hold.ts";
@@ -147,9 +147,9 @@ export class Locks {
     try {
       const resolved = resolveLockOptions(this.#context.runtime, name, options);
       const limits = acquisitionLimitsOf(limitsOf(options, LOCK_RULES));
-      const seat = freeSeat(this.#context);
-      if (seat === null) return this.#acquireAfterWait(resolved, limits);
-      return this.#acquireWith(seat, resolved, limits);
+      const admitted = maybeAdmit(this.#context);
+      if (admitted === null) return this.#acquireAfterWait(resolved, limits);
+      return this.#acquireWith(admitted, resolved, limits);
     } catch (error) {
       return Promise.reject(error);
     }
@@ -168,8 +168,9 @@ export class Locks {
   async #try(name: LockName, options: Loose<LockOptions>): Promise<Lock | null> {
     const resolved = resolveLockOptions(this.#context.runtime, name, options);
     const limits = acquisitionLimitsOf(limitsOf(options, LOCK_RULES));
-    const seat = freeSeat(this.#context) ?? (await waitForSeat(this.#context, limits, "try"));
-    using acquisition = new Acquisition(this.#context, "locking", resolved, limits, seat);
+    const admitted =
+      maybeAdmit(this.#context) ?? (await waitForAdmission(this.#context, limits, "try"));
+    using acquisition = new Acquisition(this.#context, "locking", resolved, limits, admitted);
     try {
       return await this.#tryWith(acquisition, resolved);
     } catch (error) {
@@ -197,8 +198,9 @@ export class Locks {
     const context = this.#context;
     const given = withoutCallback("acquireFor", options, extra);
     const request = resolveTimedRequest(context.runtime, name, ttl, given);
-    const seat = freeSeat(context) ?? (await waitForSeat(context, request.limits, "acquire"));
-    const acquisition = new TimedAcquisition(context, request, seat);
+    const admitted =
+      maybeAdmit(context) ?? (await waitForAdmission(context, request.limits, "acquire"));
+    const acquisition = new TimedAcquisition(context, request, admitted);
     if (!acquisition.isImmediate) return await acquisition.acquire();
     const attempt = () => this.#afterReleases(request.names, acquisition, () => acquisition.try());
     return await acquisition.wait("lock", () => acquisition.orTimeout(attempt()));
@@ -228,8 +230,9 @@ export class Locks {
     const context = this.#context;
     const given = withoutCallback("tryFor", options, extra);
     const request = resolveTimedRequest(context.runtime, name, ttl, given);
-    const seat = freeSeat(context) ?? (await waitForSeat(context, request.limits, "try"));
-    using acquisition = new TimedAcquisition(context, request, seat);
+    const admitted =
+      maybeAdmit(context) ?? (await waitForAdmission(context, request.limits, "try"));
+    using acquisition = new TimedAcquisition(context, request, admitted);
     return await this.#afterReleases(request.names, acquisition, () => acquisition.try());
   }
 
@@ -358,16 +361,16 @@ export class Locks {
   }
 
   async #acquireAfterWait(resolved: ResolvedLockOptions, limits: AcquisitionLimits): Promise<Lock> {
-    const seat = await waitForSeat(this.#context, limits, "acquire");
-    return await this.#acquireWith(seat, resolved, limits);
+    const admitted = await waitForAdmission(this.#context, limits, "acquire");
+    return await this.#acquireWith(admitted, resolved, limits);
   }
 
   #acquireWith(
-    seat: RequestSeat,
+    admitted: AdmittedRequest,
     resolved: ResolvedLockOptions,
     limits: AcquisitionLimits,
   ): Promise<Lock> {
-    const acquisition = new Acquisition(this.#context, "locking", resolved, limits, seat);
+    const acquisition = new Acquisition(this.#context, "locking", resolved, limits, admitted);
     const attempt = acquisition.isImmediate
       ? () => acquisition.orTimeout(this.#tryWith(acquisition, resolved))
       : () => attemptLock(acquisition, resolved, "acquire");

@@ -24,36 +24,36 @@ const WARNED_NAMES_MAX = 20;
  */
 const CYCLE_MS_MAX = 3_000;
 
-type SectionOptions = Pick<ResolvedLockOptions, "names" | "claim" | "isSerial">;
+type ReentryOptions = Pick<ResolvedLockOptions, "names" | "claim" | "isSerial">;
 
-/** One reentrant request. It is open until its callback and every section inside it have ended. */
-interface Section extends SectionOptions {
+/** One reentrant request. It is open until its callback and every reentry inside it have ended. */
+interface Reentry extends ReentryOptions {
   readonly lock: Hold;
-  /** The section in whose callback it was requested; null for the one that acquired the lock. */
-  readonly parent: Section | null;
-  /** The open sections directly inside it, in request order. */
-  readonly children: Section[];
-  /** The nested sections under the lock whose callbacks are running. All sections share one set. */
-  readonly running: Set<Section>;
+  /** The reentry in whose callback it was requested; null for the one that acquired the lock. */
+  readonly parent: Reentry | null;
+  /** The open reentries directly inside it, in request order. */
+  readonly children: Reentry[];
+  /** The nested reentries under the lock whose callbacks are running. All reentries share one set. */
+  readonly running: Set<Reentry>;
   /** Resolves when its callback has ended. Requests inside it may still be open. */
   readonly returned: Deferred<void>;
   readonly closed: Deferred<void>;
-  /** The section that keeps it from starting; null unless it is waiting. */
-  blocker: Section | null;
+  /** The reentry that keeps it from starting; null unless it is waiting. */
+  blocker: Reentry | null;
   isOpen: boolean;
 }
 
-/** The open sections of the current async context, innermost last. */
-const sections = (): readonly Section[] =>
-  frames().filter((frame): frame is Section => "children" in frame);
+/** The open reentries of the current async context, innermost last. */
+const reentries = (): readonly Reentry[] =>
+  frames().filter((frame): frame is Reentry => "children" in frame);
 
-const isExclusive = ({ claim }: SectionOptions): boolean => claim.kind === "exclusive";
+const isExclusive = ({ claim }: ReentryOptions): boolean => claim.kind === "exclusive";
 
-const hasNamesOf = (outer: SectionOptions, inner: SectionOptions): boolean =>
+const hasNamesOf = (outer: ReentryOptions, inner: ReentryOptions): boolean =>
   inner.names.every((name) => outer.names.includes(name));
 
 /** Whether `outer` has all the names of `inner`, in a mode that is at least as strong. */
-const covers = (outer: SectionOptions, inner: SectionOptions): boolean =>
+const covers = (outer: ReentryOptions, inner: ReentryOptions): boolean =>
   hasNamesOf(outer, inner) && (isExclusive(outer) || !isExclusive(inner));
 
 /**
@@ -61,12 +61,12 @@ const covers = (outer: SectionOptions, inner: SectionOptions): boolean =>
  * @throws ConclaveError FAILED_PRECONDITION if it has the names only in shared mode and the claim
  *   is exclusive, which would deadlock
  */
-export function lockAround(context: ClientContext, options: SectionOptions): Hold | null {
+export function lockAround(context: ClientContext, options: ReentryOptions): Hold | null {
   // The name may mean another lock to another client.
-  const own = sections().filter(({ lock }) => lock.context === context);
-  const outer = own.findLast((section) => covers(section, options));
+  const own = reentries().filter(({ lock }) => lock.context === context);
+  const outer = own.findLast((reentry) => covers(reentry, options));
   if (outer !== undefined) return outer.lock;
-  if (!own.some((section) => hasNamesOf(section, options))) return null;
+  if (!own.some((reentry) => hasNamesOf(reentry, options))) return null;
   const message = `${JSON.stringify(options.names.join(", "))} is held in shared mode by this task, and cannot be upgraded to exclusive. Release it first, or make the outer request exclusive`;
   throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
 }
@@ -77,14 +77,14 @@ export function lockAround(context: ClientContext, options: SectionOptions): Hol
  */
 export async function runOutermost<Result>(
   lock: Hold,
-  options: SectionOptions,
+  options: ReentryOptions,
   body: Body<Result>,
 ): Promise<Result> {
-  const section = open(lock, options, null);
+  const reentry = open(lock, options, null);
   try {
-    return await runIn(section, () => body(lock));
+    return await runIn(reentry, () => body(lock));
   } finally {
-    await close(section);
+    await close(reentry);
   }
 }
 
@@ -97,86 +97,86 @@ export async function runOutermost<Result>(
  */
 export async function runInside<Result>(
   lock: Hold,
-  options: SectionOptions,
+  options: ReentryOptions,
   body: Body<Result>,
   limits: CallLimits,
 ): Promise<Result> {
-  const parent = sections().findLast((section) => section.lock === lock)!;
-  const section = open(lock, options, parent);
+  const parent = reentries().findLast((reentry) => reentry.lock === lock)!;
+  const reentry = open(lock, options, parent);
   try {
-    if (section.isSerial && blockerOf(section) !== null) await startWhenUnblocked(section, limits);
-    else start(section);
+    if (reentry.isSerial && blockerOf(reentry) !== null) await startWhenUnblocked(reentry, limits);
+    else start(reentry);
     lock.assert();
-    const result = await runIn(section, () => body(lock));
+    const result = await runIn(reentry, () => body(lock));
     if (lock.isOver) throw inDoubt(lock.lost.reason, "the callback has run");
     return result;
   } finally {
-    section.running.delete(section);
-    void close(section);
-    section.returned.resolve();
+    reentry.running.delete(reentry);
+    void close(reentry);
+    reentry.returned.resolve();
   }
 }
 
-function start(section: Section): void {
-  const { lock, running } = section;
-  if (rivalOf(section) !== null) warnOfOverlap(lock);
-  running.add(section);
+function start(reentry: Reentry): void {
+  const { lock, running } = reentry;
+  if (rivalOf(reentry) !== null) warnOfOverlap(lock);
+  running.add(reentry);
 }
 
-async function startWhenUnblocked(section: Section, limits: CallLimits): Promise<void> {
-  const { lock, names } = section;
+async function startWhenUnblocked(reentry: Reentry, limits: CallLimits): Promise<void> {
+  const { lock, names } = reentry;
   const { context } = lock;
   using limit = context.limit(`locking ${JSON.stringify(names.join(", "))}`, limits);
   // This is part of the work under a lock that is held, so it continues during a grace period.
   limit.alsoEndWith(context.closed);
   using _wait = context.singleton(Deadlocks).suspect(names, [lock]);
-  for (let blocker = blockerOf(section); blocker !== null; blocker = blockerOf(section)) {
-    section.blocker = blocker;
+  for (let blocker = blockerOf(reentry); blocker !== null; blocker = blockerOf(reentry)) {
+    reentry.blocker = blocker;
     try {
       // The parent waits for all its children anyway, so a wait for a sibling adds no cycle.
-      if (blocker.parent === section.parent) await orAborted(blocker.closed.promise, limit.signal);
-      else await waitForRival(section, blocker, limit.signal);
+      if (blocker.parent === reentry.parent) await orAborted(blocker.closed.promise, limit.signal);
+      else await waitForRival(reentry, blocker, limit.signal);
     } catch (error) {
       if (!isTimeout(error)) throw error;
       const { name, key, fence } = lock;
       throw withOwnHolder(error, { context, name, key, createRevision: fence.revision });
     } finally {
-      section.blocker = null;
+      reentry.blocker = null;
     }
     lock.assert();
   }
-  // Before the caller resumes, because other sections may have waited for the same blocker.
-  start(section);
+  // Before the caller resumes, because other reentries may have waited for the same blocker.
+  start(reentry);
 }
 
 /**
  * Waits only for the rival's callback, because its unawaited requests may wait for this one.
  * @throws ConclaveError FAILED_PRECONDITION if a cycle outlasts its limit or the request's timeout
  */
-async function waitForRival(section: Section, rival: Section, signal: AbortSignal): Promise<void> {
-  const isInCycle = (): boolean => section.running.has(rival) && waitsFor(rival, section);
+async function waitForRival(reentry: Reentry, rival: Reentry, signal: AbortSignal): Promise<void> {
+  const isInCycle = (): boolean => reentry.running.has(rival) && waitsFor(rival, reentry);
   const returned = orAborted(rival.returned.promise, signal).catch((error: unknown) => {
-    throw hasCode(error, "TIMEOUT") && isInCycle() ? cycleError(section) : error;
+    throw hasCode(error, "TIMEOUT") && isInCycle() ? cycleError(reentry) : error;
   });
   if (isInCycle()) {
-    const { clock } = section.lock.context.runtime;
+    const { clock } = reentry.lock.context.runtime;
     await waitAtMost(clock, CYCLE_MS_MAX, Promise.allSettled([returned]));
-    if (isInCycle() && !signal.aborted) throw cycleError(section);
+    if (isInCycle() && !signal.aborted) throw cycleError(reentry);
   }
   await returned;
 }
 
 /** The nearest earlier sibling that conflicts with it, which keeps their order, or else a rival. */
-function blockerOf(section: Section): Section | null {
-  const siblings = section.parent!.children;
-  for (let index = siblings.indexOf(section) - 1; index >= 0; index -= 1) {
-    if (conflict(section, siblings[index]!)) return siblings[index]!;
+function blockerOf(reentry: Reentry): Reentry | null {
+  const siblings = reentry.parent!.children;
+  for (let index = siblings.indexOf(reentry) - 1; index >= 0; index -= 1) {
+    if (conflict(reentry, siblings[index]!)) return siblings[index]!;
   }
-  return rivalOf(section);
+  return rivalOf(reentry);
 }
 
 /** Whether `from` waits for `to`, provided that every callback awaits its nested requests. */
-function waitsFor(from: Section, to: Section): boolean {
+function waitsFor(from: Reentry, to: Reentry): boolean {
   const reached = new Set([from]);
   for (const { children, blocker } of reached) {
     for (const child of children) reached.add(child);
@@ -185,27 +185,27 @@ function waitsFor(from: Section, to: Section): boolean {
   return reached.has(to);
 }
 
-function cycleError({ names }: Section): ConclaveError {
+function cycleError({ names }: Reentry): ConclaveError {
   const message = `the nested request for ${JSON.stringify(names.join(", "))} would wait for a concurrent request that is waiting for it. Request all names at once and in the strongest mode, instead of one inside the other`;
   return new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
 }
 
-/** A running section that conflicts with this one and does not enclose it. */
-function rivalOf(section: Section): Section | null {
-  for (const other of section.running) {
-    if (conflict(section, other) && !encloses(other, section)) return other;
+/** A running reentry that conflicts with this one and does not enclose it. */
+function rivalOf(reentry: Reentry): Reentry | null {
+  for (const other of reentry.running) {
+    if (conflict(reentry, other) && !encloses(other, reentry)) return other;
   }
   return null;
 }
 
-function conflict(one: Section, other: Section): boolean {
+function conflict(one: Reentry, other: Reentry): boolean {
   if (!isExclusive(one) && !isExclusive(other)) return false;
   return one.names.some((name) => other.names.includes(name));
 }
 
-function encloses(outer: Section, inner: Section): boolean {
-  for (let section = inner.parent; section !== null; section = section.parent) {
-    if (section === outer) return true;
+function encloses(outer: Reentry, inner: Reentry): boolean {
+  for (let reentry = inner.parent; reentry !== null; reentry = reentry.parent) {
+    if (reentry === outer) return true;
   }
   return false;
 }
@@ -218,8 +218,8 @@ function warnOfOverlap({ context, name }: Hold): void {
   warn("CONCLAVE_REENTRANT", message, { owner: context, key: name, keysMax: WARNED_NAMES_MAX });
 }
 
-function open(lock: Hold, options: SectionOptions, parent: Section | null): Section {
-  const section: Section = {
+function open(lock: Hold, options: ReentryOptions, parent: Reentry | null): Reentry {
+  const reentry: Reentry = {
     names: options.names,
     claim: options.claim,
     isSerial: options.isSerial || parent?.isSerial === true,
@@ -232,15 +232,15 @@ function open(lock: Hold, options: SectionOptions, parent: Section | null): Sect
     blocker: null,
     isOpen: true,
   };
-  parent?.children.push(section);
-  return section;
+  parent?.children.push(reentry);
+  return reentry;
 }
 
 /** Synchronous if nothing is open inside it, so that the caller's next request does not find it. */
-async function close(section: Section): Promise<void> {
-  while (section.children.length > 0) await section.children.at(-1)!.closed.promise;
-  section.isOpen = false;
-  const siblings = section.parent?.children;
-  siblings?.splice(siblings.indexOf(section), 1);
-  section.closed.resolve();
+async function close(reentry: Reentry): Promise<void> {
+  while (reentry.children.length > 0) await reentry.children.at(-1)!.closed.promise;
+  reentry.isOpen = false;
+  const siblings = reentry.parent?.children;
+  siblings?.splice(siblings.indexOf(reentry), 1);
+  reentry.closed.resolve();
 }

@@ -13,7 +13,7 @@ import {
   type AcquisitionLimits,
   acquisitionLimitsOf,
 } from "../../ownership/acquisition/acquisition.ts";
-import type { RequestSeat } from "../../ownership/acquisition/admitted-request.ts";
+import type { AdmittedRequest } from "../../ownership/acquisition/admitted-request.ts";
 import { checkQueues } from "../../ownership/acquisition/try-lock.ts";
 import { entryKey, nobodyIn } from "../../ownership/mutex/entry.ts";
 import {
@@ -80,9 +80,9 @@ export class TimedAcquisition extends Acquisition {
   readonly #ttlMs: number;
   readonly #value: string;
 
-  constructor(context: ClientContext, request: TimedRequest, seat: RequestSeat) {
+  constructor(context: ClientContext, request: TimedRequest, admitted: AdmittedRequest) {
     const { names, ttlMs, value, limits } = request;
-    super(context, "locking", { names }, limits, seat);
+    super(context, "locking", { names }, limits, admitted);
     this.#names = names;
     this.#ttlMs = ttlMs;
     this.#value = value;

@@ -71,7 +71,8 @@ export interface Runtime {
   readonly backgroundClock?: Clock;
   /**
    * Paces the requests of a burst. Default: `setImmediate`, which a simulation must replace,
-   * because it advances without turns of the real event loop. @internal
+   * because it advances without iterations of the real event loop. The testing kit also passes it
+   * to clients of other releases, so it keeps its name. @internal
    */
   readonly atTurnEnd?: AtTurnEnd;
   /** Receives the warning about an outage. Default: it becomes a process warning. @internal */

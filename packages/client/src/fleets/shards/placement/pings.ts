@@ -24,14 +24,14 @@ interface Expectation {
   readonly contactWhenLate: Contact;
 }
 
-interface Wait extends Expectation {
+interface AwaitedPing extends Expectation {
   readonly dueMs: number;
 }
 
 /** It does no I/O, and is all that a new planner has to learn again. */
 export class PingTracker {
   /** By worker name. */
-  #waits = new Map<string, Wait>();
+  #waits = new Map<string, AwaitedPing>();
 
   /** @returns the workers that may be unresponsive, and when that changes unless the group does */
   observe(group: GroupState, nowMs: number): { contacts: Map<string, Contact>; dueMs: number } {
@@ -45,8 +45,8 @@ export class PingTracker {
     return { contacts, dueMs };
   }
 
-  #waitsIn(group: GroupState, nowMs: number): Map<string, Wait> {
-    const waits = new Map<string, Wait>();
+  #waitsIn(group: GroupState, nowMs: number): Map<string, AwaitedPing> {
+    const waits = new Map<string, AwaitedPing>();
     for (const [name, assignment] of group.assignments) {
       const expected = expectationOf(group, group.worker(name), assignment);
       if (expected === null) continue;

@@ -22,7 +22,7 @@ export interface Place {
   /** Lower ones run first. Unique among the places that have not left. */
   ticket: number;
   /** Whether its ticket is that of an abandoned place. */
-  isHeir: boolean;
+  isPromoted: boolean;
   /** Whether an expired place has ended during its current attempt, and may have defeated it. */
   isDisturbed: boolean;
   overtakenCount: number;
@@ -91,7 +91,7 @@ export class LocalOrder {
       state: "waiting",
       sinceMs: this.#runtime.clock.nowMs(),
       ticket: ++this.#lastTicket,
-      isHeir: false,
+      isPromoted: false,
       isDisturbed: false,
       overtakenCount: 0,
       startedBefore: queues.map(({ startedCount }) => startedCount),
@@ -122,18 +122,18 @@ export class LocalOrder {
    */
   abandon(place: Place): void {
     // A position that passed from one cancelled run to the next would starve those behind it.
-    if (place.isHeir && place.state === "running") this.leave(place);
+    if (place.isPromoted && place.state === "running") this.leave(place);
     if (!this.#maybeRemove(place)) return;
-    const heir = place.queues
+    const promoted = place.queues
       .map(({ waiting }) => waiting.at(-1) ?? place)
       .reduce((newest, last) => (last.ticket > newest.ticket ? last : newest), place);
-    if (heir !== place) {
-      dequeue(heir);
-      heir.ticket = place.ticket;
-      heir.isHeir = true;
-      enqueue(heir);
+    if (promoted !== place) {
+      dequeue(promoted);
+      promoted.ticket = place.ticket;
+      promoted.isPromoted = true;
+      enqueue(promoted);
     }
-    this.#advance([...place.queues, ...heir.queues]);
+    this.#advance([...place.queues, ...promoted.queues]);
   }
 
   /**
