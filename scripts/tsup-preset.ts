@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Plugin, transform } from "esbuild";
 import type { Options } from "tsup";
+import { programStart } from "./program-start.ts";
 import { requiredBuiltins } from "./required-builtins.ts";
 import { scriptModules } from "./script-modules.ts";
 import { packages, sources } from "./sources.mjs";
@@ -16,37 +17,6 @@ const declarations = join(packages, "../.cache/declarations");
  */
 const DISPOSAL_SYMBOLS = `for (const name of ["dispose", "asyncDispose"])
   if (!Symbol[name]) Object.defineProperty(Symbol, name, { value: Symbol.for("Symbol." + name) });`;
-
-/**
- * Perl code for the shell line of a program, which a comment hides from JavaScript. By default (`NotifyAccess=main`), systemd accepts
- * a readiness notification only from the main process, and Node cannot create the datagram socket for it. Perl, which is usually
- * installed alongside systemd, opens the socket and then executes Node.
- */
-const CONNECTED_TO_SYSTEMD = [
-  "eval q{use Socket; $^F = 99; my $path = $ENV{NOTIFY_SOCKET}; $path =~ s/^@/\\0/;",
-  "socket(S, AF_UNIX, SOCK_DGRAM, 0) && connect(S, sockaddr_un($path)) && ($ENV{CONCLAVE_NOTIFY_FD} = fileno S)};",
-  'exec @ARGV or die "$ARGV[0]: $!\\n"',
-].join(" ");
-/** Node resets an ignored SIGHUP, so the shell checks for `nohup`: it cannot trap a signal that was ignored when it started. */
-const DETECT_NOHUP =
-  'h=1; trap h= HUP; kill -HUP $$; trap - HUP; test "$h" && export CONCLAVE_NOHUP=1;';
-/**
- * The first process of a container has to collect orphans, which Node cannot do. For `conclave register`, the shell stays in that role and
- * forwards signals. A trap interrupts `wait`, and a background command loses its standard input unless that is passed explicitly.
- */
-const STAY_AS_INIT = [
-  'case "$$ $* " in "1 register "* | "1 "*" register "*) exec 3<&0; node "$0" "$@" <&3 3<&- & p=$!;',
-  'for s in HUP INT QUIT TERM USR1 USR2; do trap "w=1; kill -$s $p" $s; done;',
-  'w=1; while test "$w"; do w=; wait $p; c=$?; done; exit $c;; esac;',
-].join(" ");
-const PROGRAM_START = `#!/usr/bin/env sh
-":" /*; ${DETECT_NOHUP} ${STAY_AS_INIT} test "$NOTIFY_SOCKET" && command -v perl >/dev/null && exec perl -e '${CONNECTED_TO_SYSTEMD}' node "$0" "$@"; exec node "$0" "$@" # */;`;
-
-/** Replaces the shebang line of a program. The number of lines must not change, or the source map would be wrong. */
-const programStart: NonNullable<Options["plugins"]>[number] = {
-  name: "program-start",
-  renderChunk: (code) => ({ code: code.replace(/^#!.*\n/, () => PROGRAM_START) }),
-};
 
 /**
  * tsup converts chunks to CommonJS with Sucrase, which writes invalid code for a class that has both fields and `super(), …` in its

@@ -4,7 +4,7 @@ import { createChannel } from "@conclave/rpc";
 import { afterEach } from "vitest";
 import { connectOver } from "../../packages/client/src/connect.ts";
 import type { ClosableCaller } from "../../packages/client/src/etcd/transport/transport.ts";
-import { systemRuntime } from "../../packages/client/src/support/runtime/runtime.ts";
+import { systemRuntime } from "../../packages/client/src/host/system-runtime.ts";
 import { FaultyCaller } from "../../packages/client/src/testing/faulty-caller.ts";
 import type { ServerUnderTest } from "./each-server.ts";
 

@@ -16,6 +16,7 @@ import { errorOfStatus, methodOf } from "./etcd/transport/status-errors.ts";
 import { hasUnreadFile, loadedTls, type TlsOptions } from "./etcd/transport/tls-files.ts";
 import type { Tokens } from "./etcd/transport/tokens.ts";
 import type { CallLimits, ClosableCaller } from "./etcd/transport/transport.ts";
+import { systemRuntime } from "./host/system-runtime.ts";
 import { withChaos } from "./ownership/holds/chaos.ts";
 import { checkOptions, must } from "./support/arguments/arguments.ts";
 import { onAbort, orAborted } from "./support/async/abort.ts";
@@ -23,7 +24,7 @@ import { type ConclaveError, hasCode } from "./support/errors/errors.ts";
 import { warn } from "./support/errors/warn.ts";
 import type { Wording } from "./support/errors/wording.ts";
 import { isKind } from "./support/runtime/retry.ts";
-import { type Runtime, systemRuntime } from "./support/runtime/runtime.ts";
+import type { Runtime } from "./support/runtime/runtime.ts";
 
 /** A key that is not expected to exist. It is read only to get a response. */
 const NO_KEY = Uint8Array.of(0);

@@ -37,6 +37,7 @@ export { setDrained } from "./fleets/shards/group/definition.ts";
 export { SHARDS_MAX, SHARDS_PREFIX, ShardKeys } from "./fleets/shards/group/format.ts";
 export { GroupState } from "./fleets/shards/group/group.ts";
 export { type ShardsStatus, statusOf } from "./fleets/shards/status.ts";
+export { systemRuntime } from "./host/system-runtime.ts";
 export {
   REDLOCK_PREFIX,
   redlockNameOf,
@@ -65,4 +66,3 @@ export { priorityOfKey } from "./recipes/elections/priority.ts";
 export { lockQueryOf } from "./recipes/locks/query.ts";
 export type { Wording } from "./support/errors/wording.ts";
 export { isCertificateFailure } from "./support/runtime/retry.ts";
-export { systemRuntime } from "./support/runtime/runtime.ts";

@@ -46,7 +46,7 @@ test.each([
   {
     what: "async context",
     pattern: /new AsyncLocalStorage/,
-    only: ["integrations/adapters/nestjs-routes.ts", "lifecycle/work-context.ts"],
+    only: ["host/async-context.ts", "integrations/adapters/nestjs-routes.ts"],
   },
   {
     what: "a signal that checks the clock",

@@ -4,7 +4,7 @@ import { Channel } from "@conclave/rpc";
 import type { MethodDescriptor } from "@conclave/wire";
 import { AuthCaller, withAuth } from "../../../packages/client/src/etcd/transport/auth-caller.ts";
 import type { ClosableCaller } from "../../../packages/client/src/etcd/transport/transport.ts";
-import { systemRuntime } from "../../../packages/client/src/support/runtime/runtime.ts";
+import { systemRuntime } from "../../../packages/client/src/host/system-runtime.ts";
 import { type CallResult, callUnary } from "../call-unary.ts";
 import { bytesOf, textOf } from "./bytes.ts";
 import type { RunContext } from "./worker.ts";

@@ -9,7 +9,7 @@ import { type Client, connect } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";
 import { expect, test } from "vitest";
 import { connectOver } from "../../../packages/client/src/connect.ts";
-import { systemRuntime } from "../../../packages/client/src/support/runtime/runtime.ts";
+import { systemRuntime } from "../../../packages/client/src/host/system-runtime.ts";
 import { aborted, clientsOf, renewals, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { freePorts } from "../../support/free-ports.ts";

@@ -6,7 +6,7 @@
 import { seededPrng } from "@conclave/base";
 import { type Client, op } from "@conclave/client";
 import { expect, test } from "vitest";
-import { systemRuntime } from "../../../packages/client/src/support/runtime/runtime.ts";
+import { systemRuntime } from "../../../packages/client/src/host/system-runtime.ts";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createChannel } from "@conclave/rpc";
 import { expect, onTestFinished, test } from "vitest";
 import { connectOver } from "../../../packages/client/src/connect.ts";
-import { systemRuntime } from "../../../packages/client/src/support/runtime/runtime.ts";
+import { systemRuntime } from "../../../packages/client/src/host/system-runtime.ts";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer, type ServerUnderTest } from "../../support/each-server.ts";
 

@@ -3,7 +3,8 @@
  * started a `close`, but only the async stack trace proves that the job awaits it.
  */
 import type { Clock } from "@conclave/base";
-import { functionsOnStack, lasts } from "../host/async-stack.ts";
+import { lasts } from "../host/async-stack.ts";
+import { ownersOnStack, wrapperFor } from "../host/named-wrappers.ts";
 import { type WarningCode, warn } from "../support/errors/warn.ts";
 import type { Runtime } from "../support/runtime/runtime.ts";
 import type { Section } from "./section.ts";
@@ -13,25 +14,14 @@ import { enclosingSections, isStartedBy } from "./work-context.ts";
 const INSPECT_MS = { min: 10, max: 1_000 } as const;
 /** A job that has started a `close` and still runs after this time may be waiting for it. ms */
 const WARN_AFTER_MS = 3_000;
-/** Markers are reused, because creating a function with a new name is slow. Count. */
-const IDLE_MARKERS_MAX = 1_024;
 
-/** A uniquely named function that runs one callback at a time. */
-type Marker = <Result>(callback: () => Result | Promise<Result>) => Promise<Result>;
-
-const idleMarkers: Marker[] = [];
-let markerCount = 0;
-
-function newMarker(): Marker {
-  const name = `conclave job ${++markerCount}`;
-  const named: Record<string, Marker> = { [name]: async (callback) => await callback() };
-  return named[name]!;
-}
+/** Passes no argument. */
+const call = <Result>(callback: () => Result): Result => callback();
 
 /** One attempt of a job. Dispose of it when its result has been recorded. */
 export class RunningJob implements Disposable {
   /** Null unless the user's callback is running. */
-  callback: { readonly marker: Marker; readonly section: Section | undefined } | null = null;
+  callback: { readonly section: Section | undefined } | null = null;
   /** Never reset, so that all jobs that await a `close` continue together. */
   hasAwaitedClose = false;
   readonly #all: Set<RunningJob>;
@@ -42,13 +32,11 @@ export class RunningJob implements Disposable {
 
   /** Calls `callback` synchronously. Requires: the caller runs in the job's section. */
   async run<Result>(callback: () => Result | Promise<Result>): Promise<Result> {
-    const marker = idleMarkers.pop() ?? newMarker();
-    this.callback = { marker, section: enclosingSections().at(-1) };
+    this.callback = { section: enclosingSections().at(-1) };
     try {
-      return await marker(callback);
+      return await wrapperFor(this)(call, callback);
     } finally {
       this.callback = null;
-      if (idleMarkers.length < IDLE_MARKERS_MAX) idleMarkers.push(marker);
     }
   }
 
@@ -102,13 +90,16 @@ export class RunningJobs {
    * @param ended resolves when the schedule or the worker has ended, with all its jobs
    */
   async untilClosed(ended: Promise<void>): Promise<void> {
-    const starter = this.#find(({ section }) => section !== undefined && isStartedBy(section));
+    // The newest, because a job that another has triggered can inherit its async context.
+    const starter = [...this.#jobs].findLast(
+      ({ callback }) => callback?.section !== undefined && isStartedBy(callback.section),
+    );
     const warnAtMs = this.#clock.nowMs() + WARN_AFTER_MS;
     let delayMs: number = INSPECT_MS.min;
     let clock = this.#clock;
     while (this.#jobs.size > 0 && (await lasts(clock, ended, delayMs))) {
-      const names = functionsOnStack();
-      const awaiting = this.#find(({ marker }) => names.includes(marker.name));
+      const owners = ownersOnStack();
+      const awaiting = [...this.#jobs].findLast((job) => owners.includes(job));
       // A job may race its work against a `close` from elsewhere, which must wait for that work.
       if (awaiting !== undefined && awaiting === starter) {
         awaiting.hasAwaitedClose = true;
@@ -120,11 +111,6 @@ export class RunningJobs {
       clock = this.#idleClock;
     }
     await ended;
-  }
-
-  /** The newest, because a job that another has triggered can inherit its async context. */
-  #find(test: (callback: NonNullable<RunningJob["callback"]>) => boolean): RunningJob | undefined {
-    return [...this.#jobs].findLast(({ callback }) => callback !== null && test(callback));
   }
 
   #warn(): void {

@@ -6,14 +6,15 @@
  * Leaders and shards are not included. Their work has no end of its own, and may rely on CLOSED to
  * stop. They would also keep async context on for the life of the process.
  */
-import { AsyncLocalStorage } from "node:async_hooks";
+import {
+  IS_NODE,
+  newTaskStorage,
+  onCallbackEnded,
+  onCallbackStarted,
+} from "../host/async-context.ts";
 import { holderSignals, type JointSignal } from "../support/async/abort.ts";
 import type { Lifecycle, Wait } from "./lifecycle.ts";
 import type { Section, Work } from "./section.ts";
-
-/** Only Node gains from disabling async context, and workerd throws. Node 20 has no user agent. */
-const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?: string } };
-export const IS_NODE: boolean = navigator?.userAgent?.startsWith("Node.js") ?? true;
 
 /** What these functions use of a client's lifecycle. */
 export type TaskLifecycle = Pick<Lifecycle, "stages" | "owns" | "sectionOf" | "startWait">;
@@ -30,21 +31,9 @@ interface TaskLock {
 const RECENT_LOCKS_MAX = 8;
 const NONE: readonly Section[] = [];
 
-const storages: AsyncLocalStorage<unknown>[] = [];
-
-/** Async context that is valid between {@link onCallbackStarted} and {@link onCallbackEnded}. */
-export function newTaskStorage<Store>(): AsyncLocalStorage<Store> {
-  const storage = new AsyncLocalStorage<Store>();
-  storages.push(storage);
-  return storage;
-}
-
 const enclosing = newTaskStorage<readonly Section[]>();
 /** The locks without a callback that the current task has requested. */
 const taskLocks = newTaskStorage<readonly TaskLock[]>();
-/** The callbacks and the locks of tasks that need async context. Count. */
-let runningCount = 0;
-let isLingering = false;
 
 /** The running callbacks that have started the caller, awaited or not. The innermost is last. */
 export const enclosingSections = (): readonly Section[] =>
@@ -167,22 +156,3 @@ export async function runAsSection<Result>(
 /** Requires: the section lies between an {@link onCallbackStarted} and its {@link onCallbackEnded}. */
 export const runInSection = <Result>(section: Section, run: () => Result): Result =>
   enclosing.run([...enclosingSections(), section], run);
-
-export function onCallbackStarted(): void {
-  runningCount += 1;
-}
-
-/**
- * Before Node 24, async context slows down every `await`. Turning it on is slow too, so it stays on
- * for the pending microtasks.
- */
-export function onCallbackEnded(): void {
-  runningCount -= 1;
-  if (!IS_NODE || runningCount > 0 || isLingering) return;
-  isLingering = true;
-  process.nextTick(() => {
-    isLingering = false;
-    if (runningCount > 0) return;
-    for (const storage of storages) storage.disable();
-  });
-}

@@ -4,7 +4,7 @@
 
 import type { Clock } from "@conclave/base";
 import { expect, test } from "vitest";
-import { systemRuntime } from "../../../../packages/client/src/support/runtime/runtime.ts";
+import { systemRuntime } from "../../../../packages/client/src/host/system-runtime.ts";
 import { clientsOf } from "../../../support/client-support.ts";
 import { describeEachServer } from "../../../support/each-server.ts";
 import { eventually } from "../../../support/eventually.ts";

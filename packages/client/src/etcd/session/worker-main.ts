@@ -1,8 +1,8 @@
 /** The keep-alive worker: renews leases on its own connection while the main thread sends heartbeats. */
 import { parentPort, workerData } from "node:worker_threads";
 import { assert } from "@conclave/base";
+import { systemRuntime } from "../../host/system-runtime.ts";
 import type { ConclaveError } from "../../support/errors/errors.ts";
-import { systemRuntime } from "../../support/runtime/runtime.ts";
 import { AuthCaller } from "../transport/auth-caller.ts";
 import { openChannel } from "../transport/h2.ts";
 import { Transport } from "../transport/transport.ts";

@@ -4,9 +4,9 @@
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { deferred } from "@conclave/base";
+import { IS_NODE } from "../../host/async-context.ts";
 import { isColdObservable, type Observable } from "../../lifecycle/lazy-results.ts";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
-import { IS_NODE } from "../../lifecycle/work-context.ts";
 import type { Lock } from "../../recipes/locks/options.ts";
 import { warn } from "../../support/errors/warn.ts";
 import { contextOf } from "./adapter-context.ts";

@@ -4,7 +4,7 @@ import { type ChannelOptions, connectivityState, experimental, status } from "@g
 import { Balancer } from "../../fleets/discovery/balancer.ts";
 import type { Endpoint } from "../../fleets/discovery/endpoint.ts";
 import type { BalancerOptions } from "../../fleets/discovery/options.ts";
-import { systemRuntime } from "../../support/runtime/runtime.ts";
+import { systemRuntime } from "../../host/system-runtime.ts";
 
 export const POLICY_NAME = "conclave";
 

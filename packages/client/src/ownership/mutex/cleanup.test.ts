@@ -8,8 +8,8 @@ import { expect, test, vi } from "vitest";
 import { ClientContext } from "../../etcd/context.ts";
 import { NO_NAMESPACE, textOf } from "../../etcd/kv/keys.ts";
 import type { WatchSink, WatchSpec } from "../../etcd/watch/subscription.ts";
+import { systemRuntime } from "../../host/system-runtime.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
-import { systemRuntime } from "../../support/runtime/runtime.ts";
 import { PendingReleases, WATCHED_FOR_MS, WATCHED_KEYS_MAX } from "./cleanup.ts";
 
 /** Pending releases over a set of keys, on a clock that the test moves. */

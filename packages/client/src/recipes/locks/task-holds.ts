@@ -4,29 +4,16 @@
  */
 
 import type { ClientContext } from "../../etcd/context.ts";
-import { functionsOnStack, lasts } from "../../host/async-stack.ts";
+import { onCallbackEnded, onCallbackStarted } from "../../host/async-context.ts";
+import { lasts } from "../../host/async-stack.ts";
+import { ownersOnStack, runningOwners, wrapperFor } from "../../host/named-wrappers.ts";
 import type { Work } from "../../lifecycle/section.ts";
-import {
-  enclosingSections,
-  onCallbackEnded,
-  onCallbackStarted,
-  runInSection,
-} from "../../lifecycle/work-context.ts";
-import type { Hold } from "../../ownership/holds/hold.ts";
+import { enclosingSections, runInSection } from "../../lifecycle/work-context.ts";
+import { Hold } from "../../ownership/holds/hold.ts";
 import type { Body } from "./options.ts";
 
 /** The stack is inspected only for waits that last longer than this, ms. */
 const INSPECT_AFTER_MS = 300;
-/** Wrappers are reused, because creating a function with a new name is slow. At most this many are kept. */
-const IDLE_WRAPPERS_MAX = 1_024;
-
-/** A uniquely named function that runs bodies, one at a time. */
-interface Wrapper {
-  readonly name: string;
-  readonly run: <Result>(body: Body<Result>, lock: Hold) => Promise<Result>;
-  /** The lock of its body; null while it is idle. */
-  lock: Hold | null;
-}
 
 /** A body that encloses a task. One that is reentrant can close before its lock ends. */
 export type Frame = { readonly lock: Hold; readonly isOpen?: boolean };
@@ -52,38 +39,22 @@ class WorkUnderLock implements Work {
   }
 }
 
-const wrappers = new Map<string, Wrapper>();
-const idleWrappers: Wrapper[] = [];
-let count = 0;
+/** The bodies that have not settled. Without any, the stack is not inspected. */
+let bodyCount = 0;
 
 /** Runs a body under a lock, so that nested requests find that lock. */
 export function runHeld<Result>(lock: Hold, body: Body<Result>): Promise<Result> {
-  const wrapper = idleWrappers.pop() ?? newWrapper(`conclave holds ${++count}`);
-  wrapper.lock = lock;
+  const run = wrapperFor(lock);
+  bodyCount += 1;
   onCallbackStarted();
   const section = lock.context.lifecycle.openCallback(new WorkUnderLock({ lock }), lock.section);
-  return runInSection(section, () => wrapper.run(body, lock));
+  return runInSection(section, () => run(body, lock, onBodyEnded));
 }
 
-function newWrapper(name: string): Wrapper {
-  const named: Record<string, Wrapper["run"]> = {
-    [name]: async (body, lock) => {
-      try {
-        return await body(lock);
-      } finally {
-        wrapper.lock = null;
-        if (idleWrappers.length < IDLE_WRAPPERS_MAX) idleWrappers.push(wrapper);
-        else wrappers.delete(name);
-        onCallbackEnded();
-      }
-    },
-  };
-  const wrapper: Wrapper = { name, run: named[name]!, lock: null };
-  wrappers.set(name, wrapper);
-  return wrapper;
+function onBodyEnded(): void {
+  bodyCount -= 1;
+  onCallbackEnded();
 }
-
-const isIdle = (): boolean => idleWrappers.length === wrappers.size;
 
 /** The bodies that have started the caller, awaited or not. The innermost is last. */
 export function frames(): readonly Frame[] {
@@ -125,9 +96,10 @@ export async function awaitedHolds(
   context: ClientContext,
   waiting: Promise<unknown>,
 ): Promise<readonly Hold[]> {
-  if (!(await lasts(context.runtime.clock, waiting, INSPECT_AFTER_MS)) || isIdle()) return [];
+  const isLong = await lasts(context.runtime.clock, waiting, INSPECT_AFTER_MS);
+  if (!isLong || bodyCount === 0) return [];
   const locks = process.versions.bun
-    ? enclosingHolds().filter((lock) => [...wrappers.values()].some((it) => it.lock === lock))
-    : functionsOnStack().flatMap((name) => wrappers.get(name)?.lock ?? []);
+    ? enclosingHolds().filter((lock) => runningOwners().includes(lock))
+    : ownersOnStack().filter((owner) => owner instanceof Hold);
   return locks.filter((lock) => lock.context === context);
 }

@@ -1,8 +1,7 @@
 import { hostname } from "node:os";
-import { type Clock, nextUint64, type Prng, seededPrng, systemClock } from "@conclave/base";
+import { type Clock, nextUint64, type Prng } from "@conclave/base";
 import type { AtTurnEnd, ChannelOptions, Dial } from "@conclave/rpc";
 import type { Claim } from "@conclave/wire";
-import { beforeContinuations } from "../../host/stall-guard.ts";
 import type { Wording } from "../errors/wording.ts";
 
 /** The part of a hold that a simulation records. */
@@ -101,16 +100,6 @@ const SIMULATED_ORIGIN: Origin = { host: "simulation", pid: 1 };
 
 export function originOf({ isSimulated }: Runtime): Origin {
   return isSimulated ? SIMULATED_ORIGIN : SYSTEM_ORIGIN;
-}
-
-export function systemRuntime(): Runtime {
-  const [low, high] = crypto.getRandomValues(new Uint32Array(2));
-  // What the caller awaits must keep the process alive, also while no connection is open.
-  const clock = systemClock({ keepsProcessAlive: true, countsSuspends: true });
-  const backgroundClock = systemClock({ countsSuspends: true });
-  const prng = seededPrng((high! & 0x1f_ffff) * 2 ** 32 + low!);
-  const name = `${process.pid}@${encodeURIComponent(hostname())}`;
-  return { clock, backgroundClock, prng, beforeContinuations, process: name };
 }
 
 /** Reads {@link Runtime.wallMs}. */

@@ -1,10 +1,6 @@
 /** Relates a transaction to those whose bodies have started it. */
 
-import {
-  newTaskStorage,
-  onCallbackEnded,
-  onCallbackStarted,
-} from "../../../lifecycle/work-context.ts";
+import { newTaskStorage, onCallbackEnded, onCallbackStarted } from "../../../host/async-context.ts";
 import { ONCE, warn } from "../../../support/errors/warn.ts";
 
 /** What a transaction has gained in its conflicts. See `contention/contention.ts`. */
