@@ -26,7 +26,7 @@ const SOURCES = [
 
 /**
  * `conclave-node`. On Windows, npm starts the program that an executable's first line names, and
- * `conclave` names `sh`: see tsup-preset.ts.
+ * `conclave` names `sh`: see program-start.ts.
  */
 const NODE_EXECUTABLE = '#!/usr/bin/env node\nimport "./cli.js";\n';
 

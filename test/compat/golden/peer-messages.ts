@@ -6,6 +6,7 @@ import {
   type MembershipOutcome,
   type MembershipRequest,
 } from "../../../packages/server/src/member/membership/membership-rules.ts";
+import { decodeNumbers, encodeNumbers } from "../../../packages/server/src/peer/peer-bodies.ts";
 import { openFrame, sealFrame } from "../../../packages/server/src/peer/peer-frame.ts";
 import {
   type ClusterDescription,
@@ -20,7 +21,6 @@ import {
   type IntroductionRequest,
   PeerPath,
 } from "../../../packages/server/src/peer/peer-protocol.ts";
-import { decodeNumbers, encodeNumbers } from "../../../packages/server/src/peer/peer-service.ts";
 import { decodeLeaseIds, encodeLeaseIds } from "../../../packages/server/src/peer/renewal-batch.ts";
 import {
   decodeRecords,

@@ -127,6 +127,6 @@ describeEachServer("the last attempt of a waiter", (server) => {
       () => "granted",
       ({ code }) => code,
     );
-    expect(result).toBe(client.context.transport.isConclave ? "granted" : "TIMEOUT");
+    expect(result).toBe(client.context.transport.server.isConclave ? "granted" : "TIMEOUT");
   });
 });

@@ -1,6 +1,7 @@
 import { assert, type ByteString } from "@conclave/base";
 import { decodeMessage, encodeMessage, type Message } from "@conclave/raft";
 import { MalformedBytes } from "../../../packages/raft/src/membership.ts";
+import { decodeNumbers, decodeStateReport } from "../../../packages/server/src/peer/peer-bodies.ts";
 import { openFrame, sealFrame } from "../../../packages/server/src/peer/peer-frame.ts";
 import {
   decodeForward,
@@ -9,10 +10,6 @@ import {
   encodeIntroductionAnswer,
   parseId,
 } from "../../../packages/server/src/peer/peer-protocol.ts";
-import {
-  decodeNumbers,
-  decodeStateReport,
-} from "../../../packages/server/src/peer/peer-service.ts";
 import { decodeLeaseIds, encodeLeaseIds } from "../../../packages/server/src/peer/renewal-batch.ts";
 import {
   decodeRecords as decodeState,

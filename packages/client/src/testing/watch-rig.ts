@@ -22,7 +22,7 @@ export class WatchRig {
     const retry = { retriesMax: 0, delayMinMs: 1, delayMaxMs: 1 };
     const runtime = { clock: this.clock, prng: seededPrng(1) };
     const transport = new Transport(this.caller, runtime, { timeoutMs: 5_000, retry });
-    Object.defineProperty(transport, "isConclave", { value: true });
+    Object.defineProperty(transport.server, "isConclave", { value: true });
     this.hub = new WatchHub(transport, runtime);
   }
 

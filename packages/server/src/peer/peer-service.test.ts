@@ -17,6 +17,13 @@ import { describe, expect, test } from "vitest";
 import { silentLogger } from "../observe/logger.ts";
 import { DEFERRED_REPLIES_MAX, REPLY_DELAY_MS } from "./deferred-replies.ts";
 import { OpenLinks } from "./open-links.ts";
+import {
+  decodeNumbers,
+  decodeStateReport,
+  encodeLeaseId,
+  encodeNumbers,
+  type StateReport,
+} from "./peer-bodies.ts";
 import { DamagedFrames, openFrame, sealFrame } from "./peer-frame.ts";
 import {
   type ClusterDescription,
@@ -26,15 +33,8 @@ import {
   PeerHeader,
   PeerPath,
 } from "./peer-protocol.ts";
-import {
-  decodeNumbers,
-  decodeStateReport,
-  encodeLeaseId,
-  encodeNumbers,
-  type LinkCaller,
-  registerPeerService,
-  type StateReport,
-} from "./peer-service.ts";
+import { registerPeerService } from "./peer-service.ts";
+import type { LinkCaller } from "./peer-service-member.ts";
 import { PeerTraffics } from "./peer-traffic.ts";
 
 const SELF = 0x1n;

@@ -4,6 +4,7 @@ import type { Caller, CallStatus } from "@conclave/rpc";
 import { COMMAND_BATCH_VERSION } from "@conclave/state-machine";
 import { isPeerUrl } from "../config/values.ts";
 import type { Logger } from "../observe/logger.ts";
+import { decodeNumbers } from "./peer-bodies.ts";
 import { type PeerAddresses, type PeerCaller, PeerConnection } from "./peer-connection.ts";
 import {
   type DamagedFrames,
@@ -22,7 +23,6 @@ import {
   PeerPath,
   PING_INTERVALS,
 } from "./peer-protocol.ts";
-import { decodeNumbers } from "./peer-service.ts";
 import type { PeerTraffics } from "./peer-traffic.ts";
 
 export type Dial = (to: MemberId, peerUrls: readonly string[], onRefused: () => void) => PeerCaller;

@@ -95,7 +95,7 @@ export function processHost(): ProcessHost {
     tellServiceManager: (onProblem) => {
       const { NOTIFY_SOCKET: socket, CONCLAVE_NOTIFY_FD: opened } = process.env;
       if (socket === undefined) return;
-      // Opened by the first lines of the program: see scripts/tsup-preset.ts.
+      // Opened by the first lines of the program: see scripts/program-start.ts.
       if (opened !== undefined && isWritten(Number(opened), "READY=1")) return;
       // Started as `node cli.js`. systemd-notify is a separate process, so this requires `NotifyAccess=all`.
       const args = ["--ready", `--pid=${process.pid}`];

@@ -148,7 +148,7 @@ function watchUntilError(
     const subscription = hub.open(spec, {
       onCreated: () => {
         const hasIdentity = spec.cluster?.clusterIdentity !== 0n;
-        if (wasInterrupted && !hasIdentity && !transport.isConclave) void checkHistory();
+        if (wasInterrupted && !hasIdentity && !transport.server.isConclave) void checkHistory();
         sink.onSynced(true);
       },
       onInterrupted: () => {

@@ -1,23 +1,31 @@
 import { CLOCK_TOLERANCE_MS, CLOCKS, KV, SortOrder, SortTarget } from "@conclave/wire";
 import { warn } from "../../support/errors/warn.ts";
-import { wallNowMs } from "../../support/runtime/runtime.ts";
-import type { ClientContext } from "../context.ts";
+import { type Runtime, wallNowMs } from "../../support/runtime/runtime.ts";
+import type { Namespace } from "../kv/keys.ts";
+import type { Transport } from "../transport/transport.ts";
 
 /** How long a comparison with the members is reused, ms. */
 const CHECK_INTERVAL_MS = 10_000;
+
+/** What the clock uses of a client. */
+interface ClockContext {
+  readonly namespace: Namespace;
+  readonly runtime: Runtime;
+  readonly transport: Transport;
+}
 
 /**
  * The wall clock for decisions that affect other processes: the local one, unless the members outvote it. One wrong clock, local or a
  * member's, therefore has no effect. A member also reports the clocks of other hosts, so one address is enough. etcd sends no time.
  */
 export class AgreedClock {
-  readonly #context: ClientContext;
+  readonly #context: ClockContext;
   #correctionMs = 0;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
   /** The wall clock minus the monotonic clock at the last comparison. It changes when the wall clock is set. */
   #originMs = 0;
 
-  constructor(context: ClientContext) {
+  constructor(context: ClockContext) {
     this.#context = context;
   }
 

@@ -6,9 +6,17 @@
 import { Lease } from "@conclave/wire";
 import { hasCode } from "../../support/errors/errors.ts";
 import { isKind } from "../../support/runtime/retry.ts";
-import { drawLeaseId } from "../../support/runtime/runtime.ts";
-import type { ClientContext } from "../context.ts";
+import { drawLeaseId, type Runtime } from "../../support/runtime/runtime.ts";
+import type { Transport } from "../transport/transport.ts";
 import { isFull } from "./full-store.ts";
+import type { Leases } from "./leases.ts";
+
+/** What these functions use of a client. */
+interface LeaseContext {
+  readonly leases: Leases;
+  readonly runtime: Runtime;
+  readonly transport: Transport;
+}
 
 export interface KeptLease {
   readonly leaseId: bigint;
@@ -19,7 +27,7 @@ export interface KeptLease {
 
 /** @returns null at the user's lease limit, or in a full store. The work is done by then, so the caller stores its record without a lease. */
 export async function grantKeptLease(
-  { transport, runtime }: ClientContext,
+  { transport, runtime }: LeaseContext,
   ttlMs: number,
 ): Promise<KeptLease | null> {
   const request = { TTL: Math.ceil(ttlMs / 1_000), ID: drawLeaseId(runtime.prng) };
@@ -34,7 +42,7 @@ export async function grantKeptLease(
 
 /** @returns the granted TTL and the current term; null if the lease does not exist */
 export async function readKeptLease(
-  { transport }: ClientContext,
+  { transport }: LeaseContext,
   leaseId: bigint,
   signal: AbortSignal,
 ): Promise<KeptLease | null> {
@@ -45,7 +53,7 @@ export async function readKeptLease(
 
 /** Succeeds if the lease has already ended. */
 export async function revokeKeptLease(
-  { leases }: ClientContext,
+  { leases }: LeaseContext,
   leaseId: bigint,
   signal: AbortSignal,
 ): Promise<void> {

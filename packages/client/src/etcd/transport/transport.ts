@@ -16,8 +16,6 @@ import {
   PROCESS_HEADER,
   type RangeRequestInit,
   type ResponseHeader,
-  SERVER_TRAILER,
-  TIME_TRAILER,
   type TxnRequestInit,
   Watch,
 } from "@conclave/wire";
@@ -40,6 +38,7 @@ import {
   type StreamObserver,
 } from "./message-stream.ts";
 import { RestoreDetector } from "./restore-detector.ts";
+import { ServerState } from "./server-state.ts";
 import {
   type Effect,
   errorOfStatus,
@@ -235,6 +234,7 @@ export class Transport {
     async () =>
       (await this.call(KV.Txn, { success: [{ requestTxn: {} }] }, "idempotent", PRIORITY)).header,
   );
+  readonly server: ServerState;
   readonly admission: Admission;
   /** Measures the default timeout. */
   readonly activeClock: ActiveClock;
@@ -247,15 +247,12 @@ export class Transport {
   readonly #reroutable: Failover;
   readonly #patient: Failover;
   #closed = false;
-  #isConclave = false;
-  /** A member's wall clock minus the local monotonic clock, ms. */
-  #memberClockOffsetMs = Number.POSITIVE_INFINITY;
-  #revision = 0;
 
   constructor(caller: Caller, runtime: Runtime, defaults: TransportDefaults) {
     this.#caller = caller;
     this.#runtime = runtime;
     this.#defaults = defaults;
+    this.server = new ServerState(runtime.clock, this.restores);
     this.activeClock = new ActiveClock(runtime.clock, defaults.timeoutMs);
     this.admission = new Admission(runtime, () => this.#isProxyFull, this.activeClock);
     const probes = memberProbes(caller, runtime.clock);
@@ -313,21 +310,6 @@ export class Transport {
   /** The leader's endpoint, if it is known and the members do not have so many clients that all must share the watches. */
   get leaderForWatches(): string | undefined {
     return this.fleetSpreadMs > 0 ? undefined : this.routes.leader;
-  }
-
-  /** Whether the server is known to be Conclave. Shortcuts that are not safe on etcd require it. */
-  get isConclave(): boolean {
-    return this.#isConclave;
-  }
-
-  /** A revision that the store has reached: the latest that this client has seen. */
-  get revision(): number {
-    return Math.max(this.#revision, this.restores.mark.revision);
-  }
-
-  /** The time by the wall clock of the member that last sent it, ms. Infinity if none has. */
-  get memberTimeMs(): number {
-    return this.#runtime.clock.nowMs() + this.#memberClockOffsetMs;
   }
 
   get isSignedIn(): boolean {
@@ -607,7 +589,7 @@ export class Transport {
     const { method, request, effect, limits } = call;
     this.admission.onAnswered();
     const message = method.response.decode(response);
-    this.#learn(method.path, status, message as Headed);
+    this.server.onResponse(method.path, status.trailers, (message as Headed).header);
     limits.onTrailers?.(status.trailers);
     const { destination, metadata, isSignIn = false } = options;
     const hasLeader = destination === "leader" || isSignIn || !!metadata?.hasleader;
@@ -632,15 +614,6 @@ export class Transport {
     if (isUnavailable && !cause) this.members?.report(endpoint, { kind: "unavailable" });
     const isUnsent = !mayHaveReachedServer && (isUnavailable || error.code === "TIMEOUT");
     if (isLeaderless || isUnsent) this.onReachability(error);
-  }
-
-  #learn(methodPath: string, { trailers }: CallStatus, { header }: Headed): void {
-    // Every session starts again, because the cluster behind an address can be replaced.
-    if (methodPath === Lease.LeaseGrant.path) [this.#isConclave, this.#revision] = [false, 0];
-    this.#isConclave ||= trailers.get(SERVER_TRAILER) !== undefined;
-    const timeMs = Number(trailers.get(TIME_TRAILER));
-    if (timeMs > 0) this.#memberClockOffsetMs = timeMs - this.#runtime.clock.nowMs();
-    this.#revision = Math.max(this.#revision, header?.revision ?? 0);
   }
 
   stream<Request, Response, RequestInit, ResponseInit>(

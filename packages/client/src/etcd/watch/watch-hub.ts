@@ -217,7 +217,7 @@ export class WatchHub implements WatchStreamOwner {
     if (maybeFailForOtherCluster(subscription, header)) return;
     const storeRevision = header?.revision ?? 0;
     this.#refusedTokens = 0;
-    if (!this.#transport.isConclave && subscription.maybeOverlap(storeRevision)) return;
+    if (!this.#transport.server.isConclave && subscription.maybeOverlap(storeRevision)) return;
     subscription.cursor.onCreated(storeRevision);
     if (storeRevision < subscription.cursor.next! - 1) this.#suspectRegression(subscription);
     subscription.sink.onCreated?.(storeRevision);

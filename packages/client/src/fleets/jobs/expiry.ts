@@ -36,7 +36,7 @@ export async function maybeExpire(
   // Another caller's record is left to its lease unless that may have been reset, and the member must agree that it is overdue.
   const isForeign = isSwept || record.pid !== pid || record.host !== host;
   const agreedMs = await context.singleton(AgreedClock).check(pair.keyText, signal);
-  const nowMs = isForeign ? Math.min(agreedMs, context.transport.memberTimeMs) : agreedMs;
+  const nowMs = isForeign ? Math.min(agreedMs, context.transport.server.memberTimeMs) : agreedMs;
   const ageMs = nowMs - Date.parse(record.endedAt ?? "");
   const isOlderThan = (ttlMs: number) => ageMs > ttlMs + Math.min(ttlMs, CLOCK_SKEW_MS);
   if (pair.leaseId === 0n) {

@@ -54,7 +54,7 @@ export class Planner<Result> {
         this.#lastScheduled(now, signal),
       ]);
       const since = this.#sinceIn(definition?.text ?? "") ?? now.toISOString();
-      const { memberTimeMs } = this.#context.transport;
+      const { memberTimeMs } = this.#context.transport.server;
       const firstFloor = Number(now) > memberTimeMs + AHEAD_MS ? new Date(memberTimeMs) : now;
       const { succeeded } = await this.#context
         .txn()
@@ -107,7 +107,7 @@ export class Planner<Result> {
     // Manual runs can be later than moments that are still to be recorded, and the floor must stay below those.
     const unrecorded = times.after(this.#cursor);
     // Records that a fast clock has dated in the future are kept, and do not displace the history.
-    const horizon = new Date(this.#context.transport.memberTimeMs + AHEAD_MS);
+    const horizon = new Date(this.#context.transport.server.memberTimeMs + AHEAD_MS);
     const end = Number.isNaN(horizon.getTime()) ? "\x7f" : horizon.toISOString();
     const { items, count } = await this.#context.kv.getAll(
       { from: keys.runs, to: keys.runs + end },

@@ -78,7 +78,8 @@ export async function expireIds(
   for (const pair of expiries) {
     const { key, keyText, leaseId } = pair;
     const nowMs = await context.singleton(AgreedClock).check(keyText, signal);
-    if (Number(parentOf(keyText)) > Math.min(nowMs, context.transport.memberTimeMs)) continue;
+    if (Number(parentOf(keyText)) > Math.min(nowMs, context.transport.server.memberTimeMs))
+      continue;
     const { term, ids } = jsonIn<Expiry>(pair) ?? {};
     if (leaseId !== 0n) {
       const lease = await readKeptLease(context, leaseId, signal);

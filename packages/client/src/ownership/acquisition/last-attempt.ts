@@ -89,14 +89,14 @@ export class LastAttempts {
   /** Whether the reads for the error can be part of the write, and so take as long. */
   #mayCarryReads({ code, names }: Entry): boolean {
     // etcd would read the whole queue for them too. The error of a campaign takes a second read.
-    if (!this.#context.transport.isConclave || code !== "LOCK_LOST") return false;
+    if (!this.#context.transport.server.isConclave || code !== "LOCK_LOST") return false;
     // Tasks that wait in this client share the reads, and need no write when they time out.
     return !names.some((name) => this.#context.singleton(LocalQueues).hasWaiters(name));
   }
 
   #mayAttempt({ names }: Entry, last: View | null): boolean {
     if (this.#pending.has(names[0]!)) return false;
-    if (this.#context.transport.isConclave) return true;
+    if (this.#context.transport.server.isConclave) return true;
     return last?.queues.every(({ keyCount = 0 }) => keyCount <= ETCD_QUEUE_KEYS_MAX) ?? false;
   }
 

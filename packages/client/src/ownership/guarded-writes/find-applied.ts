@@ -136,7 +136,7 @@ class WriteSearch {
   async #findTraceOf(write: RequestOpInit, top: number): Promise<number | null> {
     const context = this.#context;
     const { after } = this.#lost;
-    const isLong = context.transport.isConclave && top - after > RANGES_PER_READ;
+    const isLong = context.transport.server.isConclave && top - after > RANGES_PER_READ;
     const watched = isLong ? await watchTraces(context, write, after, top, this.#limits()) : null;
     for await (const revision of watched ?? readTraces(write, after, top, this.#read)) {
       if (this.#isTaken(revision)) continue;

@@ -124,7 +124,7 @@ export class OrderedWrites {
   }
 
   get #latestRevision(): number {
-    return Math.max(this.#revision, this.#context.transport.revision);
+    return Math.max(this.#revision, this.#context.transport.server.revision);
   }
 
   /** Records the revision of a write, so that no identical concurrent one takes it for its own. */

@@ -3,9 +3,8 @@
 
 import { type TxnRequestInit, TxnResponse } from "@conclave/wire";
 import { expect, test } from "vitest";
-import type { Transport } from "../../etcd/transport/transport.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
-import { BATCH_MAX, TxnBatcher } from "./txn-batcher.ts";
+import { BATCH_MAX, type BatchTransport, TxnBatcher } from "./txn-batcher.ts";
 
 const { signal } = new AbortController();
 const part: TxnRequestInit = { success: [] };
@@ -22,7 +21,10 @@ function rig(errorOf: (size: number) => ConclaveError | null = () => null, isCon
       TxnResponse.encode({ header: { revision: sizes.length }, responses }),
     );
   };
-  const batcher = new TxnBatcher({ call, isConclave } as Pick<Transport, "call" | "isConclave">);
+  const batcher = new TxnBatcher({ call, server: { isConclave } } as Pick<
+    Transport,
+    "call" | "server"
+  >);
   const send = (...prefixes: (string | null)[]) =>
     Promise.all(prefixes.map((prefix) => batcher.send(part, prefix, signal)));
   return { sizes, batcher, send };

@@ -11,6 +11,10 @@ export const BATCH_MAX = 16;
 
 const RESOLVED = Promise.resolve();
 
+export interface BatchTransport extends Pick<Transport, "call"> {
+  readonly server: { readonly isConclave: boolean };
+}
+
 interface Part {
   readonly request: TxnRequestInit;
   readonly prefix: string | null;
@@ -24,13 +28,13 @@ interface Part {
  * see the store as it was before the first. etcd 3.4 does not check permissions in nested transactions, so only Conclave gets batches.
  */
 export class TxnBatcher {
-  readonly #transport: Pick<Transport, "call" | "isConclave">;
+  readonly #transport: BatchTransport;
   readonly #hasPriority: boolean;
   #parts: Part[] = [];
   #signal: AbortSignal | undefined;
 
   /** @param hasPriority whether its requests pass those that wait in a burst */
-  constructor(transport: Pick<Transport, "call" | "isConclave">, { hasPriority = false } = {}) {
+  constructor(transport: BatchTransport, { hasPriority = false } = {}) {
     this.#transport = transport;
     this.#hasPriority = hasPriority;
   }
@@ -65,7 +69,8 @@ export class TxnBatcher {
   readonly #flush = (): void => {
     const [parts, signal] = [this.#parts, this.#signal];
     this.#parts = [];
-    if (parts.length > 1 && this.#transport.isConclave) void this.#sendTogether(parts, signal);
+    if (parts.length > 1 && this.#transport.server.isConclave)
+      void this.#sendTogether(parts, signal);
     else for (const it of parts) this.sendAlone(it.request, signal).then(it.resolve, it.reject);
   };
 

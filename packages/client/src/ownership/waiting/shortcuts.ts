@@ -81,7 +81,8 @@ class Shortcuts {
     // A watch on etcd that falls behind a compaction can miss the deletion of the own key, so
     // there the grant is confirmed by a read.
     const { transport } = this.#entry.context;
-    const ifProof = (last: View | null) => (this.#areOn && transport.isConclave ? last : null);
+    const ifProof = (last: View | null) =>
+      this.#areOn && transport.server.isConclave ? last : null;
     return untilUnblocked(this.#entry, view, signal).then(ifProof);
   }
 }

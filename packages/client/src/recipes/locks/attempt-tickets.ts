@@ -79,7 +79,7 @@ export class AttemptTickets {
    */
   async #createAfterPrevious(entry: Entry, ticket: Ticket): Promise<void> {
     const { context, signal } = this.#acquisition;
-    for (let mayFollow = context.transport.isConclave; ; mayFollow = false) {
+    for (let mayFollow = context.transport.server.isConclave; ; mayFollow = false) {
       while (mustWait(ticket, mayFollow)) await ticket.previous!.untilChanged(signal);
       this.#acquisition.checkDeadline();
       const key = ticket.previous?.entry?.keys[0];

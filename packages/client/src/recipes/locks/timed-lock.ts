@@ -326,7 +326,7 @@ export class TimedLock {
   #end(kind: "released" | "lost"): void {
     this.#validUntilMs = Number.NEGATIVE_INFINITY;
     // The response to an earlier extension may still arrive, and must not make it valid again.
-    this.#revision = Math.max(this.#revision, this.#context.transport.revision + 1);
+    this.#revision = Math.max(this.#revision, this.#context.transport.server.revision + 1);
     this.#report(kind, 0);
   }
 

@@ -2,8 +2,8 @@ import type { LogIndex, MemberId } from "@conclave/raft";
 import { type StateMachine, WHOLE_CLUSTER } from "@conclave/state-machine";
 import { AlarmType } from "@conclave/wire";
 import type { Logger } from "../../observe/logger.ts";
+import type { StateReport } from "../../peer/peer-bodies.ts";
 import { formatId } from "../../peer/peer-protocol.ts";
-import type { StateReport } from "../../peer/peer-service.ts";
 import type { ClusterAlarms } from "./alarms.ts";
 
 /** Interval between the leader's state comparisons, each of which costs a kilobyte per member. Milliseconds. */

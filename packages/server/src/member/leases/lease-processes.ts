@@ -1,8 +1,8 @@
 import type { Clock } from "@conclave/base";
 import type { MemberId } from "@conclave/raft";
 import { type LeaseProcess, processOfHeader } from "@conclave/wire";
+import { encodeLeaseId } from "../../peer/peer-bodies.ts";
 import { PeerPath } from "../../peer/peer-protocol.ts";
-import { encodeLeaseId } from "../../peer/peer-service.ts";
 import type { PeerTransport } from "../../peer/peer-transport.ts";
 
 /** Leases whose process is kept. Beyond it all are forgotten, and learned again from their renewals. Count. */

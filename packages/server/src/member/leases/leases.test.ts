@@ -5,8 +5,8 @@ import { Status, seededPrng, VirtualClock } from "@conclave/base";
 import { CommandBatch, CommandKind, MemoryStateStore, StateMachine } from "@conclave/state-machine";
 import { LeaseGrantRequest, LeaseRevokeRequest } from "@conclave/wire";
 import { expect, test } from "vitest";
+import { encodeNumbers } from "../../peer/peer-bodies.ts";
 import { PeerPath } from "../../peer/peer-protocol.ts";
-import { encodeNumbers } from "../../peer/peer-service.ts";
 import type { ReadWaiter } from "../requests/read-gate.ts";
 import { Leases } from "./leases.ts";
 

@@ -10,8 +10,8 @@ import {
 } from "@conclave/state-machine";
 import { type EtcdError, LeaseGrantRequest } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
+import { decodeNumbers, encodeLeaseId } from "../../peer/peer-bodies.ts";
 import { PeerPath } from "../../peer/peer-protocol.ts";
-import { decodeNumbers, encodeLeaseId } from "../../peer/peer-service.ts";
 import type { PeerTransport } from "../../peer/peer-transport.ts";
 import type { RenewalAnswer } from "../../peer/renewal-batch.ts";
 import type { Consensus, ConsensusListener } from "../consensus/consensus.ts";

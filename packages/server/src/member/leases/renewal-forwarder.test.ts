@@ -3,8 +3,8 @@
 
 import { Status, type StatusCode, VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
+import { encodeNumbers } from "../../peer/peer-bodies.ts";
 import { PeerPath } from "../../peer/peer-protocol.ts";
-import { encodeNumbers } from "../../peer/peer-service.ts";
 import {
   BATCH_RENEWALS_MAX,
   decodeLeaseIds,

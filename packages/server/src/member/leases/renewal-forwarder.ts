@@ -1,7 +1,7 @@
 import { Status } from "@conclave/base";
 import type { MemberId } from "@conclave/raft";
+import { decodeNumbers, encodeLeaseId } from "../../peer/peer-bodies.ts";
 import { PeerPath } from "../../peer/peer-protocol.ts";
-import { decodeNumbers, encodeLeaseId } from "../../peer/peer-service.ts";
 import type { PeerTransport } from "../../peer/peer-transport.ts";
 import {
   BATCH_RENEWALS_MAX,

@@ -12,7 +12,7 @@ import {
   LINK_KEEP_ALIVE_MS,
   PeerPath,
 } from "../../peer/peer-protocol.ts";
-import type { LinkCaller } from "../../peer/peer-service.ts";
+import type { LinkCaller } from "../../peer/peer-service-member.ts";
 import { PeerTraffics } from "../../peer/peer-traffic.ts";
 import { PeerTransport } from "../../peer/peer-transport.ts";
 import { SnapshotReceiver, SnapshotSender } from "../../peer/snapshot-transfer.ts";
