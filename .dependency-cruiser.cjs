@@ -75,30 +75,6 @@ const folders = {
     ["storage/testing"],
     ["testing"],
   ],
-  client: [
-    ["errors", "fencing", "observe"],
-    ["arguments"],
-    ["async"],
-    ["runtime"],
-    ["lifecycle"],
-    ["transport"],
-    ["kv"],
-    ["session", "watch"],
-    ["ownership", "mirror"],
-    ["ownership/mutex"],
-    ["ownership/waiting", "ownership/guarded-writes"],
-    ["ownership/holds"],
-    ["locks", "discovery"],
-    ["transact/attempt"],
-    ["transact/contention"],
-    ["transact"],
-    ["barriers", "elections", "admin", "queue", "rate-limits"],
-    ["shards/group"],
-    ["shards/placement"],
-    ["shards/worker"],
-    ["jobs", "shards"],
-    ["adapters", "grpc-js", "shutdown"],
-  ],
 };
 
 const TESTS = "\\.test\\.ts$";
@@ -123,6 +99,32 @@ const folderRules = Object.entries(folders).flatMap(([name, rows]) =>
       to: { path: patternOf(name, [...above, ...row.filter((other) => other !== entry)]) },
     }));
   }),
+);
+
+/**
+ * The layers of the SDK (packages/client/src/README.md), and the order within some of them, lowest
+ * first. No folder imports a later one.
+ */
+const sdkStacks = {
+  "": "fencing support host lifecycle etcd ownership recipes fleets client.ts connect.ts integrations",
+  "support/": "errors observe arguments async runtime",
+  "etcd/": "transport kv watch session options.ts context.ts mirror admin",
+  "ownership/": "mutex guarded-writes waiting holds acquisition",
+  "recipes/": "elections locks transact barriers",
+  "recipes/transact/": "attempt contention",
+  "fleets/shards/": "group placement worker",
+};
+
+const inSdk = (parent, names) => `^packages/client/src/${parent}(${names.join("|")})(/|$)`;
+
+const sdkRules = Object.entries(sdkStacks).flatMap(([parent, stack]) =>
+  stack.split(" ").map((name, at, names) => ({
+    name: `sdk-${parent}${name}`.replace(/\W/g, "-"),
+    comment: "it may import only what precedes it in sdkStacks of .dependency-cruiser.cjs",
+    severity: "error",
+    from: { path: inSdk(parent, [name]), pathNot: TESTS },
+    to: { path: inSdk(parent, [...names.slice(at + 1), "index.ts", "internal.ts", "testing"]) },
+  })),
 );
 
 /** A new folder or loose file of the server fails, whether it imports, is imported, or neither. */
@@ -177,7 +179,18 @@ module.exports = {
         ],
       },
     },
+    {
+      name: "sdk-tricks-only-in-host",
+      comment: "below integrations/, only host/ may hook into V8 or use async context",
+      severity: "error",
+      from: {
+        path: "^packages/client/src/",
+        pathNot: [TESTS, inSdk("", ["host", "integrations"])],
+      },
+      to: { path: "^(node:)?(v8|vm|async_hooks)$" },
+    },
     ...layerRules,
+    ...sdkRules,
     ...pure,
     ...folderRules,
     ...unlistedRules,
