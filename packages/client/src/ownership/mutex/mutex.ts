@@ -12,8 +12,8 @@
  * 3. Of two conflicting entries, the later one is thus granted only after the earlier one is gone,
  *    and its fence is greater. Within one client, an entry that was handed over counts as gone.
  * 4. A hold ends before its keys are deleted: the holder releases them itself, or its session ends
- *    by the local clock before the lease can expire (`session/validity.ts`). A holder that is
- *    paused, or whose key someone else deletes, notices that only afterwards. The server therefore
+ *    by the local clock before the lease can expire (`etcd/session/validity.ts`). A holder that
+ *    is paused, or whose key someone else deletes, notices that only afterwards. So the server
  *    checks the keys with each guarded write (`entryGuards`), and other resources need the fence.
  * 5. Every request is safe to repeat. The keys contain a nonce, a creation requires that they are
  *    absent, and a deletion that they have their create revision. A late creation can only add an

@@ -21,10 +21,7 @@ function rig(errorOf: (size: number) => ConclaveError | null = () => null, isCon
       TxnResponse.encode({ header: { revision: sizes.length }, responses }),
     );
   };
-  const batcher = new TxnBatcher({ call, server: { isConclave } } as Pick<
-    Transport,
-    "call" | "server"
-  >);
+  const batcher = new TxnBatcher({ call, server: { isConclave } } as BatchTransport);
   const send = (...prefixes: (string | null)[]) =>
     Promise.all(prefixes.map((prefix) => batcher.send(part, prefix, signal)));
   return { sizes, batcher, send };

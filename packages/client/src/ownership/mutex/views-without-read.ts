@@ -4,7 +4,7 @@
  * existed at the view's revision, and which earlier entries can still block it.
  *
  * Only a timed lock can have several names here. A further use of a retained lock needs no view,
- * because it continues the first grant: see `locks/retain.ts`.
+ * because it continues the first grant: see `recipes/locks/retain.ts`.
  */
 import { assert, type ByteString, byteStringOf } from "@conclave/base";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
