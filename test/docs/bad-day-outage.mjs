@@ -1,7 +1,7 @@
 /**
- * Loaded with `--import` before a program. For five seconds from the first call, every callback of a
- * leader, shard, job or health check throws, as if its database were down. Prints "recovered" when
- * all the work that the program has started runs again.
+ * Loaded with `--import` before a program. For five seconds from the first call, every callback of
+ * a leader, shard, job or health check throws, as if its database were down. Prints "outage" at
+ * that call, and "recovered" when all the work that the program has started runs again.
  */
 import { Client, Election, Queue, Services, Shards } from "@conclave/client";
 
@@ -11,10 +11,11 @@ const RUNNING_MS = 500;
 
 /** The work that has not yet run after the outage. */
 const waiting = new Set();
-let outageEndMs = Number.POSITIVE_INFINITY;
+let outageEndMs = null;
 
 function isDown() {
-  outageEndMs = Math.min(outageEndMs, performance.now() + OUTAGE_MS);
+  if (outageEndMs === null) console.log("outage");
+  outageEndMs ??= performance.now() + OUTAGE_MS;
   return performance.now() < outageEndMs;
 }
 

@@ -11,6 +11,7 @@ import { readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { deferred } from "@conclave/base";
 import { type Client, createClient } from "@conclave/client";
 import { startTestServer } from "@conclave/testing";
 import pg from "pg";
@@ -18,7 +19,7 @@ import ts from "typescript";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { root } from "../../scripts/commands.mjs";
 import { freePorts } from "../support/free-ports.ts";
-import { startPostgres } from "../support/postgres-process.ts";
+import { type PostgresProcess, startPostgres } from "../support/postgres-process.ts";
 import { RunningCommand } from "../support/run-command.ts";
 import { builtClient, conclaveServer, missingOf, postgresql } from "../support/tools.ts";
 import { allPrograms, matches, NOT_RUN, type Program } from "./bad-day-programs.ts";
@@ -28,6 +29,8 @@ import { onSources } from "./examples.ts";
 const PATIENCE_MS = 150_000;
 /** The default of Kubernetes. No program states a shorter limit. */
 const STOP_MS = 30_000;
+/** Programs that start at once. More would starve the members, so that first calls time out. */
+const STARTING_MAX = 4;
 const OUTAGE = new URL("bad-day-outage.mjs", import.meta.url).href;
 const FEEDS = "examples/sharded-feeds/worker.mjs";
 
@@ -104,11 +107,17 @@ test("PM2 and Kubernetes get the time that the guide to shutdowns recommends", (
 const missing = missingOf([builtClient, conclaveServer]);
 describe.skipIf(missing !== "").concurrent(`after an outage of five seconds${missing}`, () => {
   let directory = "";
+  let postgres: PostgresProcess;
   beforeAll(async () => {
     // Inside this directory, so that the programs resolve the same packages as this file.
     directory = await mkdtemp(join(import.meta.dirname, "run-"));
-  });
-  afterAll(() => rm(directory, { recursive: true, force: true }));
+    // Before the programs, because it blocks this process, in which their members run.
+    if (postgresql.present) postgres = await startPostgres();
+  }, PATIENCE_MS);
+  afterAll(async () => {
+    await rm(directory, { recursive: true, force: true });
+    await postgres?.[Symbol.asyncDispose]();
+  }, PATIENCE_MS);
 
   async function commandOf({ file, title, source }: Program, endpoint: string) {
     if (!file.endsWith(".md")) return [join(root, file), "ada", endpoint];
@@ -118,14 +127,22 @@ describe.skipIf(missing !== "").concurrent(`after an outage of five seconds${mis
   }
 
   const others = [...NOT_RUN, { file: FEEDS }];
+  const started: Promise<void>[] = [];
   for (const program of programs.filter((each) => !others.some((other) => matches(other, each)))) {
-    test(`${program.title} recovers, and stops at SIGTERM`, async () => {
+    test(`${program.title} recovers, and stops at SIGTERM`, async ({ onTestFinished }) => {
+      const { promise, resolve: onStarted } = deferred<void>();
+      onTestFinished(() => onStarted());
+      started.push(promise);
+      await started.at(-1 - STARTING_MAX);
+
       await using server = await startTestServer();
       await using client = createClient(server.endpoint, { timeout: PATIENCE_MS });
       const [peerPort] = await freePorts(1); // for a program that is its own cluster
       const env = { ...process.env, NAME: "ada", CLUSTER: `ada=http://127.0.0.1:${peerPort}` };
       const args = ["--import", OUTAGE, ...(await commandOf(program, server.endpoint))];
       await using child = new RunningCommand(process.execPath, args, { env });
+      await child.waitForOutput(/^outage$/m, PATIENCE_MS);
+      onStarted();
       await child.waitForOutput(/^recovered$/m, PATIENCE_MS);
       await expectToStop(child, client);
     });
@@ -134,7 +151,6 @@ describe.skipIf(missing !== "").concurrent(`after an outage of five seconds${mis
   test.skipIf(!postgresql.present)(
     `${FEEDS} continues with its real database, and stops at SIGTERM${missingOf([postgresql])}`,
     async () => {
-      await using postgres = await startPostgres();
       await using server = await startTestServer();
       const options = { namespace: "sharded-feeds/", timeout: PATIENCE_MS };
       await using client = createClient(server.endpoint, options);
