@@ -1,13 +1,15 @@
 /**
  * A graceful shutdown gives running work one grace period, and then an extension of the same length
- * to work that started late. This is a second extension, of up to twice that length, for one case.
+ * to work that has not had all of it (`lifecycle.ts` has the stages). This is a second extension,
+ * of up to twice that length, for one case.
  *
  * A task can get a lock from `locks.acquire` during the grace period, and under it request an inner
  * lock, which is granted during the extension. The step under that inner lock may then still be
  * running when the extension ends, and would be cut off. Only such a shutdown lasts longer.
  *
- * In the second extension, each running section (a callback, a job or a hold) that holds no inner
- * lock may acquire one more. That lets a step record its result, and stops a loop of further steps.
+ * In its first half, each running section (a callback, a job or a hold) may acquire one more lock,
+ * unless it held an inner lock at the start or has had a request refused. That lets a step record
+ * its result, and stops a loop of further steps.
  */
 import type { Section } from "./section.ts";
 import { Stages } from "./stages.ts";
