@@ -49,6 +49,8 @@ class Scene {
   readonly holder: Client;
   readonly waiter: Client;
   readonly cancel = new AbortController();
+  distanceMs = DISTANCE_MS;
+  timeoutMs = TIMEOUT_MS;
   #deadlineMs = 0;
 
   constructor(sim: Simulation, type?: typeof Client) {
@@ -58,10 +60,11 @@ class Scene {
   }
 
   async wait(acquire: Acquire): Promise<Ending> {
-    this.sim.delay(this.waiter, DISTANCE_MS);
-    this.#deadlineMs = this.sim.nowMs + TIMEOUT_MS;
+    this.sim.delay(this.waiter, this.distanceMs);
+    this.#deadlineMs = this.sim.nowMs + this.timeoutMs;
     const lateMs = () => this.sim.nowMs - this.#deadlineMs;
-    return await acquire(this.waiter, { timeout: TIMEOUT_MS, signal: this.cancel.signal }).then(
+    const limits = { timeout: this.timeoutMs, signal: this.cancel.signal };
+    return await acquire(this.waiter, limits).then(
       (held) => ({ held, error: null, lateMs: lateMs() }),
       (error: ConclaveError) => ({ held: null, error, lateMs: lateMs() }),
     );
@@ -141,6 +144,24 @@ describe.for(Object.entries(KINDS))("%s", ([kind, acquire]) => {
       }),
   );
 });
+
+test.for([90, 120])(
+  "a timed lock that is %i ms away, too far for a late grant, times out as in 1.0.0-rc.1, and no later",
+  async (distanceMs) => {
+    const timeOut = async (scene: Scene) => {
+      scene.distanceMs = distanceMs;
+      scene.timeoutMs = 5_000; // Long enough to enter the queue.
+      const { error, lateMs } = await scene.waitForLateRelease(KINDS["a timed lock"]!);
+      expect(await scene.keyCount()).toBe(0);
+      return { lateMs, error: { ...error, message: error?.message } };
+    };
+    const before = await inScene(timeOut, { type: RELEASED });
+    const now = await inScene(timeOut, { type: Client });
+    expect(now.error).toMatchObject({ code: "TIMEOUT", holder: { name: "stock" } });
+    expect(now.error).toEqual(before.error);
+    expect(now.lateMs).toBeLessThanOrEqual(before.lateMs + MEMBER_MS);
+  },
+);
 
 const FAULTS: Readonly<Record<string, (scene: Scene) => unknown>> = {
   "a lost response": async ({ sim, waiter }) => {

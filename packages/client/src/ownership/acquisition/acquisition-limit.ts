@@ -66,12 +66,17 @@ export class AcquisitionLimit extends OperationLimit {
 
   /**
    * Makes the entry's last attempt if its time is up.
+   * @param roundTrips those of a grant, including the attempt. It gets an equal part of their time,
+   *   because a grant that is begun and not completed would delay the error
    * @returns null if it makes none. Never rejects
    */
-  maybeAttempt(entry: Entry, last: View | null): Promise<Grant | null> | null {
+  maybeAttempt(entry: Entry, last: View | null, roundTrips: number): Promise<Grant | null> | null {
     const expiry = this.#expiryOf(entry);
     this.leaving = expiry && this.#context.singleton(LastAttempts).maybeBegin(entry, last, expiry);
-    return this.leaving?.view.then((view) => this.#grantIfWanted(entry, view)) ?? null;
+    const neededMs = DIAGNOSIS_TIMEOUT_MS - DIAGNOSIS_TIMEOUT_MS / roundTrips;
+    const decide = (view: View | null) =>
+      this.errorDelayMs < neededMs ? null : this.#grantIfWanted(entry, view);
+    return this.leaving?.view.then(decide) ?? null;
   }
 
   /** Null unless the wait has ended only because its time is up. */

@@ -69,6 +69,8 @@ export class Acquisition implements Disposable {
   entry: Entry | null = null;
   /** Whether it may have removed the entries of others, which a failure does not undo. */
   hasStolen = false;
+  /** The requests that a grant at the timeout takes, one after the other. */
+  protected readonly lastRoundTrips: number = 1;
   #obstacle: "none" | "awaited" | "found" = "none";
   readonly #options: AcquisitionOptions;
   readonly #wait: Wait;
@@ -164,7 +166,7 @@ export class Acquisition implements Disposable {
     const limit = this.#own;
     if (limit === null) return undefined;
     return (last) => {
-      const attempt = limit.maybeAttempt(entry, last);
+      const attempt = limit.maybeAttempt(entry, last, this.lastRoundTrips);
       if (attempt !== null) onLeaving?.();
       return attempt;
     };

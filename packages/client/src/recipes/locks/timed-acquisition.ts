@@ -76,6 +76,8 @@ export function resolveTimedRequest(
 
 /** One call of `acquireFor` or `tryFor`. */
 export class TimedAcquisition extends Acquisition {
+  /** The last attempt, the grant of the lock's lease, and the move of the keys to it. */
+  protected override readonly lastRoundTrips: number = 3;
   readonly #names: readonly string[];
   readonly #ttlMs: number;
   readonly #value: string;
