@@ -19,7 +19,11 @@ const PROGRAMS = {
   mutants: { files: { main: "test/simulation/mutants/main.ts" }, built: ["client", "server"] },
   chaos: { files: { main: "test/chaos/main.ts" }, built: ["server"] },
   endurance: {
-    files: { main: "test/endurance/main.ts", client: "test/endurance/client.ts" },
+    files: {
+      main: "test/endurance/main.ts",
+      client: "test/endurance/client.ts",
+      "member-probe": "test/endurance/member-probe.ts",
+    },
     built: ["client", "server"],
   },
   bench: {

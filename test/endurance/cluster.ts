@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { InitFiles } from "../chaos/init-files.ts";
 import { ProcessCluster } from "../support/process-cluster.ts";
 import { conclaveServer } from "../support/tools.ts";
+import type { Probes } from "./probes.ts";
 
 const NAMES = ["m1", "m2", "m3"];
 const urlOf = (port: number): string => `https://127.0.0.1:${port}`;
@@ -11,6 +12,7 @@ const urlOf = (port: number): string => `https://127.0.0.1:${port}`;
 export async function startCluster(
   directory: string,
   retentionSeconds: number,
+  probes: Probes,
 ): Promise<{ readonly cluster: ProcessCluster; readonly files: InitFiles }> {
   const server = conclaveServer.path;
   const files = await InitFiles.create({
@@ -28,6 +30,7 @@ export async function startCluster(
       mkdirSync(backups, { recursive: true });
       const env = {
         ...files.envOf(name),
+        ...probes.envOf(name),
         MALLOC_ARENA_MAX: "2", // as in the unit and the image
         ETCD_DATA_DIR: join(dataDir, name),
         ETCD_LISTEN_CLIENT_URLS: urlOf(clientPort),

@@ -5,8 +5,10 @@ import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { dataPlace } from "../support/data-place.ts";
 
-test.skipIf(process.platform !== "linux")(
-  "every resource levels off in an endurance run of three minutes (needs Linux)",
+const hasCompiler = spawnSync("gcc", ["--version"]).status === 0;
+
+test.skipIf(process.platform !== "linux" || !hasCompiler)(
+  "every resource levels off in an endurance run of three minutes (needs Linux and gcc)",
   async () => {
     const env = { ...process.env, TMPDIR: await dataPlace() };
     const args = ["scripts/run.mjs", "endurance", "--minutes", "3"];

@@ -15,6 +15,19 @@ test.each([
   expect(levelsOf({ measure: "state", source: "m1", points }).isLevel).toBe(isLevel);
 });
 
+test.each([
+  { leakMiB: 0, isLevel: true },
+  { leakMiB: 20, isLevel: false },
+])("a member's memory with a leak of $leakMiB MiB in an hour is level: $isLevel", (each) => {
+  const points = Array.from({ length: 105 }, (_, at): [number, number] => [
+    at,
+    90 + 2 * (at % 5) + (each.leakMiB * at) / 105,
+  ]);
+  for (const measure of ["memberHeap", "memberMalloc"] as const) {
+    expect(levelsOf({ measure, source: "m1", points }).isLevel).toBe(each.isLevel);
+  }
+});
+
 test("a measure without samples does not count as level", () => {
   expect(levelsOf({ measure: "keys", source: "cluster", points: [] }).isLevel).toBe(false);
 });

@@ -5,12 +5,31 @@ interface Measure {
   readonly unit: string;
   /** The growth that counts as noise: a fraction of the earlier level, plus an amount. */
   readonly noise: readonly [part: number, amount: number];
+  /** The level of some samples. Default: their median. */
+  readonly levelOf?: (values: readonly number[]) => number;
 }
+
+/** Logs and write buffers fill and empty, and a leak raises the floor between them. */
+const least = (values: readonly number[]): number => Math.min(...values);
 
 export const MEASURES = {
   state: { title: "State on disk", unit: "MiB", noise: [0.1, 64] },
   otherFiles: { title: "Raft log, ballast and backups", unit: "MiB", noise: [0.15, 128] },
-  memberMemory: { title: "Memory of the members", unit: "MiB", noise: [0.1, 24] },
+  // In an hour, a leak of 20 MiB separates two thirds by 6.7 MiB.
+  memberHeap: {
+    title: "Heap and buffers of the members",
+    unit: "MiB",
+    noise: [0, 4],
+    levelOf: least,
+  },
+  memberMalloc: {
+    title: "Native allocations of the members",
+    unit: "MiB",
+    noise: [0, 5],
+    levelOf: least,
+  },
+  // It follows V8's young generation and malloc's free lists, so main.ts limits only its peak.
+  memberResident: { title: "Resident memory of the members", unit: "MiB", noise: [0, Infinity] },
   // In a short run, V8 still adds more than 1 MiB of compiled code in each third.
   clientMemory: { title: "Heap of the clients", unit: "MiB", noise: [0, 2.5] },
   memberDescriptors: { title: "Descriptors of the members", unit: "open files", noise: [0, 8] },
@@ -29,7 +48,7 @@ export interface Series {
 }
 
 export interface Levels {
-  /** The medians of the second and the last third of the run. Caches and the history fill in the first. */
+  /** The levels of the second and the last third of the run. Caches and the history fill in the first. */
   readonly earlier: number;
   readonly later: number;
   readonly isLevel: boolean;
@@ -38,10 +57,11 @@ export interface Levels {
 export function levelsOf({ measure, points }: Series): Levels {
   const values = points.map(([, value]) => value);
   const third = Math.floor(values.length / 3);
-  const earlier = median(values.slice(third, 2 * third));
-  const later = median(values.slice(2 * third));
-  const [part, amount] = MEASURES[measure].noise;
-  return { earlier, later, isLevel: later <= earlier * (1 + part) + amount };
+  const { noise, levelOf = median }: Measure = MEASURES[measure];
+  const earlier = levelOf(values.slice(third, 2 * third));
+  const later = levelOf(values.slice(2 * third));
+  const [part, amount] = noise;
+  return { earlier, later, isLevel: third > 0 && later <= earlier * (1 + part) + amount };
 }
 
 /** NaN if there are no values. */

@@ -1,10 +1,13 @@
-/** `npm run endurance -- --minutes 60`: runs a steady workload, and fails unless every resource levels off. */
+/**
+ * `npm run endurance -- --minutes 60`: runs a steady workload, and fails unless every resource
+ * levels off. `--leak 20` makes each member leak that many MiB during the run, which must fail it.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { chartOf } from "./chart.ts";
-import { levelsOf, MEASURES } from "./levels.ts";
+import { levelsOf, MEASURES, type MeasureName } from "./levels.ts";
 import { endure, type Outcome } from "./run.ts";
 
 const RESULTS = ".cache/endurance";
@@ -15,14 +18,20 @@ const TURNOVERS_MIN = 10;
 const WRITTEN_MIB_MIN = 256;
 /** The state's files may take twice the store's peak size, plus this. */
 const SPARE_MIB = 256;
+/** What the manual gives a member. */
+const RESIDENT_MIB_MAX = 512;
 
 function problemsOf({ series, writtenMiB, retainedMiB, errors }: Outcome): string[] {
   const problems = [...new Set(errors)];
+  const peaksMax: Partial<Record<MeasureName, number>> = {
+    state: 2 * retainedMiB + SPARE_MIB,
+    memberResident: RESIDENT_MIB_MAX,
+  };
   for (const each of series) {
     const name = `${MEASURES[each.measure].title} (${each.source})`;
     if (!levelsOf(each).isLevel) problems.push(`${name} does not level off`);
     const peak = Math.max(...each.points.map(([, value]) => value));
-    if (each.measure === "state" && peak > 2 * retainedMiB + SPARE_MIB) {
+    if (peak > (peaksMax[each.measure] ?? Infinity)) {
       problems.push(`${name} has reached ${Math.round(peak)} MiB`);
     }
   }
@@ -45,7 +54,9 @@ function printSummary({ series, writtenMiB, retainedMiB, revisions, activities }
   }
 }
 
-const { values } = parseArgs({ options: { minutes: { type: "string", default: "60" } } });
+const { values } = parseArgs({
+  options: { minutes: { type: "string", default: "60" }, leak: { type: "string", default: "0" } },
+});
 const minutes = Number(values.minutes);
 if (!(minutes >= MINUTES_MIN)) {
   throw new RangeError(`--minutes must be at least ${MINUTES_MIN}; received ${values.minutes}`);
@@ -56,7 +67,7 @@ process.on("exit", () => rmSync(directory, { recursive: true, force: true, maxRe
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
 
 console.log(`running for ${minutes} minutes in ${directory}`);
-const outcome = await endure(directory, minutes);
+const outcome = await endure(directory, minutes, Number(values.leak));
 mkdirSync(RESULTS, { recursive: true });
 writeFileSync(join(RESULTS, "outcome.json"), JSON.stringify(outcome));
 writeFileSync(join(RESULTS, "endurance.svg"), chartOf(outcome.series, minutes));

@@ -6,6 +6,7 @@ import { directoryMiB } from "../support/directory-size.ts";
 import type { MemberProcess } from "../support/member-process.ts";
 import type { MeasureName, Series } from "./levels.ts";
 import type { ClientReport } from "./messages.ts";
+import type { Probes } from "./probes.ts";
 
 const REPORT_TIMEOUT_MS = 60_000;
 
@@ -26,14 +27,16 @@ export class Recorder {
       series.points.push([(performance.now() - this.#startedMs) / 60_000, value]);
   }
 
-  sampleMember(member: MemberProcess, backups: string): void {
+  async sampleMember(member: MemberProcess, backups: string, probes: Probes): Promise<void> {
     if (!member.running) throw new Error(`${member.name} has exited\n${member.logTail()}`);
     const { name, pid, dataDirectory } = member;
     const stateMiB = directoryMiB(join(dataDirectory, "member/state"));
     this.add("state", name, stateMiB);
     this.add("otherFiles", name, directoryMiB(dataDirectory) - stateMiB + directoryMiB(backups));
-    this.add("memberMemory", name, anonymousMiB(pid));
+    this.add("memberResident", name, anonymousMiB(pid));
     this.add("memberDescriptors", name, descriptorsOf(pid));
+    this.add("memberMalloc", name, probes.mallocMiB(name));
+    this.add("memberHeap", name, await probes.heapMiB(name));
   }
 
   async sampleClient(name: string, child: ChildProcess): Promise<ClientReport> {

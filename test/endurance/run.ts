@@ -5,6 +5,7 @@ import { type Client, createClient } from "@conclave/client";
 import { backupsOf, startCluster } from "./cluster.ts";
 import type { Series } from "./levels.ts";
 import type { ClientPlan } from "./messages.ts";
+import { Probes } from "./probes.ts";
 import { Recorder } from "./recorder.ts";
 
 const MIB = 1024 * 1024;
@@ -19,6 +20,8 @@ const WRITERS = 8;
 /** Not a multiple of the periods, so that the samples meet every phase of a compaction. */
 const SAMPLES = 105;
 const VISIT_MS = 15_000;
+/** More than a member's cache of values holds, in values that are small enough for it. */
+const CACHE_FILL = { valueBytes: 15 * 1024, puts: 2_560 } as const;
 
 export interface Outcome {
   readonly series: readonly Series[];
@@ -32,15 +35,24 @@ export interface Outcome {
   readonly errors: readonly string[];
 }
 
-/** Runs the workload on a new cluster in `directory`. */
-export async function endure(directory: string, minutes: number): Promise<Outcome> {
+/**
+ * Runs the workload on a new cluster in `directory`.
+ * @param leakMiB what each member is made to leak during the run
+ */
+export async function endure(
+  directory: string,
+  minutes: number,
+  leakMiB: number,
+): Promise<Outcome> {
   const retentionSeconds = Math.floor((60 * minutes) / PERIODS);
-  const started = await startCluster(directory, retentionSeconds);
+  const probes = new Probes(directory, leakMiB / SAMPLES);
+  const started = await startCluster(directory, retentionSeconds, probes);
   await using cluster = started.cluster;
   const endpoints = cluster.endpoints.map((endpoint) => `https://${endpoint}`);
   const options = started.files.app;
   await using client = createClient(endpoints, { ...options, timeout: "30s" });
   const first = await client.admin.status();
+  await fillValueCaches(client);
   const ended = new AbortController();
   const { signal } = ended;
   const errors: string[] = [];
@@ -61,7 +73,7 @@ export async function endure(directory: string, minutes: number): Promise<Outcom
     for (let nth = 1; nth <= SAMPLES; nth += 1) {
       await sleepUntil(startedMs + (nth * minutes * 60_000) / SAMPLES);
       for (const member of cluster.members)
-        recorder.sampleMember(member, backupsOf(directory, member.name));
+        await recorder.sampleMember(member, backupsOf(directory, member.name), probes);
       for (const resident of residents) {
         const report = await recorder.sampleClient(resident.name, resident.child);
         resident.activities = report.activities;
@@ -87,6 +99,14 @@ export async function endure(directory: string, minutes: number): Promise<Outcom
     keys: items.map(({ keyText }) => keyText),
     errors,
   };
+}
+
+/** The workload alone would take over an hour for that, and the growth would look like a leak. */
+async function fillValueCaches(client: Client): Promise<void> {
+  const value = randomBytes(CACHE_FILL.valueBytes);
+  for (let done = 0; done < CACHE_FILL.puts; done += WRITERS) {
+    await Promise.all(Array.from({ length: WRITERS }, () => client.kv.put("documents/0", value)));
+  }
 }
 
 const sleepUntil = (atMs: number): Promise<void> => sleep(Math.max(0, atMs - performance.now()));
