@@ -40,6 +40,16 @@ const SAMPLE = [
   "semaphore processes=4 distance=8 load=10 timeouts=equal",
 ];
 
+/**
+ * The one workload in which concurrent holders finish fewer sections than an exclusive lock, and
+ * the part that they reach. A client queues one shared request at a time, so many still have time
+ * at the front, and confirm their grant with a read. The reference states this figure.
+ */
+const SHORTFALL = {
+  title: "readers-and-writers processes=20 distance=8 load=10 timeouts=equal",
+  part: 0.94,
+} as const;
+
 const rates = new Map<string, number>();
 
 /** Sections per second. */
@@ -65,7 +75,10 @@ async function measure(workload: Workload, seeds: readonly number[]) {
   const current = await meanRateOf(CURRENT, workload);
   const released = await meanRateOf(RELEASED, workload);
   const error = (capacity * SECTIONS_ERROR) / SECTIONS;
-  const ofOverload = isConcurrent ? (await meanRateOf(CURRENT, exclusive)) - error : 0.8 * capacity;
+  const part = titleOf(workload) === SHORTFALL.title ? SHORTFALL.part : 1;
+  const ofOverload = isConcurrent
+    ? part * (await meanRateOf(CURRENT, exclusive)) - error
+    : 0.8 * capacity;
   const required = Math.max(released - error, load > 1 ? ofOverload : 0);
   return { capacity, released, current, required };
 }
