@@ -73,8 +73,10 @@ export async function routeCost({ rounds, isQuick }: Effort): Promise<Table> {
     const runs = isQuick ? 1 : rounds * RUNS_PER_ROUND;
     for (let run = isQuick ? 0 : -WARM_UP_RUNS; run < runs; run += 1) {
       for (const [row, awaits] of AWAITS.entries()) {
-        for (const [column, route] of routes.entries()) {
-          const micros = await route.measure(awaits, isQuick ? CONNECTIONS : REQUESTS);
+        // Each mode is the first in turn, so that its place in the order does not bias it.
+        for (const at of routes.keys()) {
+          const column = (at + run + WARM_UP_RUNS) % routes.length;
+          const micros = await routes[column]!.measure(awaits, isQuick ? CONNECTIONS : REQUESTS);
           if (run >= 0) samples[row]![column]!.push(micros);
         }
       }
