@@ -2,6 +2,7 @@
 // @module-tag needs/node
 
 import {
+  CompareTarget,
   DeleteRangeRequest,
   Election,
   KeyValue,
@@ -40,6 +41,18 @@ const deleting = (key: string, rangeEnd = "") =>
   [KV.DeleteRange.path, DeleteRangeRequest.encode(deletion(key, rangeEnd))] as const;
 const txn = (...success: RequestOpInit[]) => [KV.Txn.path, TxnRequest.encode({ success })] as const;
 const release = { requestDeleteRange: deletion("lock") };
+const read = { requestRange: deletion("a", "z") };
+const lastAttempt = (target: CompareTarget) =>
+  txn(
+    {
+      requestTxn: {
+        compare: [{ ...deletion("a", "z"), target }],
+        success: [read],
+        failure: [release],
+      },
+    },
+    read,
+  );
 
 test.each([
   ["a revocation", true, [Lease.LeaseRevoke.path, Uint8Array.of()] as const],
@@ -71,6 +84,12 @@ test.each([
       KV.Txn.path,
       TxnRequest.encode({ compare: [deletion("a", "z")], success: [release] }),
     ] as const,
+  ],
+  ["the last attempt of a waiter", true, lastAttempt(CompareTarget.CREATE)],
+  [
+    "a nested deletion that depends on the values of a range",
+    false,
+    lastAttempt(CompareTarget.VALUE),
   ],
   ["an empty transaction", false, txn()],
   ["a malformed request", false, [KV.Txn.path, Uint8Array.of(0xff)] as const],

@@ -2,6 +2,8 @@
 import { byteStringOf } from "@conclave/base";
 import { KeyValueView, type StateMachine } from "@conclave/state-machine";
 import {
+  CompareTarget,
+  type CompareView,
   DecodeError,
   DeleteRangeRequestView,
   Election,
@@ -95,14 +97,21 @@ function* usedByTxn({ compare, success, failure }: TxnRequestView): Generator<Su
 }
 
 /** The SDK combines the releases of one turn as nested transactions. */
-function onlyReleases({ compare, success, failure }: TxnRequestView, keys: LeasedKeys): boolean {
-  // Any earlier write may change the result of comparing a range.
-  if (compare.some(isRange)) return false;
+function onlyReleases(
+  { compare, success, failure }: TxnRequestView,
+  keys: LeasedKeys,
+  isNested = false,
+): boolean {
+  // Any earlier write may change the result of comparing a range. The last attempt of a waiter nests
+  // such comparisons of create revisions, and is correct with either result.
+  const dependsOnOrder = (it: CompareView): boolean =>
+    isRange(it) && !(isNested && it.target === CompareTarget.CREATE);
+  if (compare.some(dependsOnOrder)) return false;
   const writes = [...success, ...failure].filter(({ requestRange }) => requestRange === null);
   return (
     writes.length > 0 &&
     writes.every(({ requestDeleteRange, requestTxn }) => {
-      if (requestTxn !== null) return onlyReleases(requestTxn, keys);
+      if (requestTxn !== null) return onlyReleases(requestTxn, keys, true);
       return requestDeleteRange !== null && deletesLeasedKey(requestDeleteRange, keys);
     })
   );
