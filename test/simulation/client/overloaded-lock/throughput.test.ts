@@ -106,6 +106,13 @@ test("a lock keeps serving while half of its processes run 1.0.0-rc.1", async ()
   expect(rate).toBeGreaterThanOrEqual(0.8 * capacity);
 });
 
+test("a single process finishes more than half of its patient rate", async () => {
+  const fleet: Fleet = { kind: "exclusive", processes: 1, distanceMs: 1 };
+  const capacity = await rateOf(CURRENT, fleet, PATIENT);
+  const arrivals = { ...PATIENT, perSecond: 10 * capacity, timeouts: "equal", forMs: 500 } as const;
+  expect(await rateOf(CURRENT, fleet, arrivals)).toBeGreaterThan(capacity / 2);
+});
+
 for (const workload of isFullSuite ? WORKLOADS : []) {
   test(`a lock keeps serving: ${titleOf(workload)}`, { timeout: 600_000 }, async () => {
     await check(workload);
