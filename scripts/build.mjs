@@ -132,8 +132,9 @@ async function finish(name, dist) {
     if (name === "testing")
       writeFileSync(join(root, ROOT_KIT, file), withRelativeImports(file, text));
   }
-  // The console is bundled separately, so the metafiles do not list its dependency.
-  const others = name === "server" ? [join(root, "node_modules/preact")] : [];
+  // The console and the scripts of threads are bundled separately, so the metafiles omit these.
+  const separate = name === "server" ? ["bcryptjs", "preact"] : [];
+  const others = separate.map((library) => join(root, "node_modules", library));
   writeLicenses(dist, bundled, others);
   copyFileSync(join(root, "LICENSE"), join(dist, "LICENSE")); // for a package that is published alone
   if (name !== "server") return;

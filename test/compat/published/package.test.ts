@@ -90,7 +90,7 @@ describe("a project that installed the tarball", { timeout }, () => {
 
   test.each([
     ["client/dist", ["is-network-error", "p-retry"]],
-    ["server/dist", ["croner", "jose", "p-retry", "preact", "x509"]],
+    ["server/dist", ["bcryptjs", "croner", "jose", "p-retry", "preact", "x509"]],
     ["server/dist/level", ["classic-level", "leveldb-1.20", "snappy"]],
   ])("has the licenses of the third-party code in %s", async (path, names) => {
     const file = join(project, "node_modules/conclave/packages", path, "LICENSES");
