@@ -30,8 +30,6 @@ const ENDS_ITSELF = "it is a script that stops its own work to show the result";
 export const NOT_RUN: readonly (Selector & { readonly reason: string })[] = [
   { file: "examples/ticket-shop/", reason: "test/system/ticket-shop stops its real database" },
   { file: "examples/worker-cluster/worker.mjs", reason: "its guide has the same text" },
-  { file: "packages/client/README.md", text: "shutdown.abort()", reason: ENDS_ITSELF },
-  { file: guide("run-on-a-schedule"), text: "runNow()", reason: ENDS_ITSELF },
   { file: guide("manage-shards"), text: ".drain(", reason: ENDS_ITSELF },
   { file: guide("with-your-framework"), text: "TestModule", reason: ENDS_ITSELF },
   { file: guide("with-your-framework"), text: "traceConclave", reason: "it adds no job" },

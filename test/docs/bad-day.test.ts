@@ -58,7 +58,7 @@ function serviceOf(block: string, endpoint: string): string {
   let source = EDITS.reduce((text, [pattern, by]) => text.replace(pattern, by), block);
   if (!source.includes("ConclaveModule")) {
     if (!source.includes("closeOnSignals(")) {
-      const after = /^const client = .*;$|^(?![\s\S]*const client = )/m;
+      const after = /^const client = [^;]*;$|^(?![\s\S]*const client = )/m;
       source = source.replace(after, "$&\ncloseOnSignals(client);\n");
     }
     if (!source.includes("const client = ")) {
