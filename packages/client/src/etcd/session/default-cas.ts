@@ -13,8 +13,9 @@ const store = tls as {
   setDefaultCACertificates?(certificates: readonly string[]): void;
 };
 
+/** JavaScript programs may pass null for `tls` or its `ca`. */
 export function usesDefaultCas({ endpoints, tls: options }: WorkerConnection): boolean {
-  if (options !== undefined) return options.ca === undefined && options.caFile === undefined;
+  if (options !== undefined) return options?.ca == null && options?.caFile === undefined;
   return endpoints.some((endpoint) => parseTarget(endpoint).tls);
 }
 
