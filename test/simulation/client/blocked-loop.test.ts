@@ -113,7 +113,9 @@ test.each([
   { fromMs: 100, forMs: 0, isCutOff: true, reason: "expired" },
   { fromMs: 3_000, forMs: 2_500, isCutOff: true, reason: "expired" },
   { fromMs: 4_000, forMs: 4_000, isCutOff: true, reason: "expired" },
-  { fromMs: 6_000, forMs: 60_000, isCutOff: true, reason: "expired" },
+  { fromMs: 6_000, forMs: 3_000, isCutOff: true, reason: "expired" },
+  // It outlasts the lease, so no recovery of the cluster could have saved the session.
+  { fromMs: 5_000, forMs: 60_000, isCutOff: true, reason: "stalled" },
 ])("a block from $fromMs ms for $forMs ms, cut off: $isCutOff, gives $reason", async (row) => {
   await simulate(ONE_MEMBER, async (sim) => {
     const client = distantClient(sim);
@@ -143,6 +145,21 @@ test.each([300, 1_400, 2_000])(
       }
       expect(sessions.map(({ signal }) => signal.reason?.reason)).toEqual([undefined, "expired"]);
       sim.delay(cutOff, 0);
+    });
+  },
+);
+
+test.each([1_000, 1_450, 1_600, 1_800])(
+  "an outage expires the session of a process that is never idle, with slices of %i ms",
+  async (sliceMs) => {
+    await simulate({ ...ONE_MEMBER, networkDelay: 1 }, async (sim) => {
+      const client = sim.client();
+      const session = client.session.fork({ ttl: "10s" });
+      await session.open();
+      sim.delay(client, "5m");
+      while (session.state !== "lost") await sim.pause(client, sliceMs);
+      expect(session.signal.reason).toMatchObject({ reason: "expired" });
+      sim.delay(client, 0);
     });
   },
 );

@@ -161,7 +161,7 @@ export class Renewer implements KeepAlive {
     const repeatMs = isFleet ? lateAfterMs : this.#lease.marginMs * REPEAT_MARGIN_PART;
     const delayMs = isLate ? repeatMs : Math.min(repeatMs, untilLateMs);
     this.#attemptAfter(delayMs, lenientClock(this.#clock));
-    if (isRepeated) this.#onUnanswered(nowMs, isLate);
+    if (isRepeated) this.#onUnanswered(nowMs);
     else this.#onFirstAttempt(nowMs, delayMs);
     if (this.#mayRenew() && this.#timer !== null) {
       const last = this.#streams.at(-1);
@@ -171,29 +171,25 @@ export class Renewer implements KeepAlive {
   }
 
   /**
-   * A busy thread defers the next attempt, perhaps past the deadline. The probe needs only one more
-   * iteration of the event loop, in which a response would be read.
+   * A busy thread defers the next attempt, perhaps past the deadline. The probe is not deferred: a
+   * response that has arrived is read in the same iteration of the event loop.
    */
   #onFirstAttempt(nowMs: number, delayMs: number): void {
     if (nowMs <= this.#stalledAfterMs) {
       this.#stalledAfterMs = Math.min(nowMs + delayMs, this.#deadlineMs) + this.#toleratedMs;
     }
-    this.#probe = this.#clock.setTimer(delayMs, () => {
-      this.#probe = this.#clock.setTimer(1, () => this.#onUnanswered(this.#clock.nowMs(), false));
-    });
+    this.#probe = this.#clock.setTimer(delayMs, () => this.#onUnanswered(this.#clock.nowMs()));
   }
 
   /**
-   * This thread has looked for a response in time, and found none. If the renewal is not late yet,
-   * the cluster may only be slow, so a block that lasts until the lease expires is still the cause.
+   * This thread is running, and has no response. The cluster may still recover, so a block from
+   * before the deadline until the lease expires remains the cause. A later block is not.
    */
-  #onUnanswered(nowMs: number, isLate: boolean): void {
-    if (nowMs >= this.#deadlineMs) return;
-    const expiryMs = this.#deadlineMs + this.#lease.marginMs;
-    this.#stalledAfterMs = Math.max(
-      this.#stalledAfterMs,
-      isLate ? Number.POSITIVE_INFINITY : expiryMs,
-    );
+  #onUnanswered(nowMs: number): void {
+    if (nowMs < this.#deadlineMs) {
+      const expiryMs = this.#deadlineMs + this.#lease.marginMs;
+      this.#stalledAfterMs = Math.max(this.#stalledAfterMs, expiryMs);
+    } else if (nowMs <= this.#stalledAfterMs) this.#stalledAfterMs = Number.POSITIVE_INFINITY;
   }
 
   #openStream(): KeepAliveStream {
