@@ -1,5 +1,5 @@
 /** A load balancing policy for grpc-js that chooses instances by the same rules as `Service.pick`. */
-import type { Prng, Timer } from "@conclave/base";
+import type { Prng } from "@conclave/base";
 import { type ChannelOptions, connectivityState, experimental, status } from "@grpc/grpc-js";
 import { Balancer } from "../../fleets/discovery/balancer.ts";
 import type { Endpoint } from "../../fleets/discovery/endpoint.ts";
@@ -14,13 +14,6 @@ export interface ResolvedInstance extends experimental.Endpoint {
   /** The client's. The resolver of an earlier release in the same process does not pass it. */
   readonly prng?: Prng;
 }
-
-/**
- * Once the first connection is ready, calls wait as long again for the others, within these limits.
- * Otherwise they would all go to the instance that connects fastest, whatever its weight and zone.
- */
-const START_WAIT_MIN_MS = 10;
-const START_WAIT_MAX_MS = 100;
 
 /** Statuses that count as a failure of the instance. The others are results of the application. */
 const FAILURES: readonly status[] = [status.UNAVAILABLE, status.DEADLINE_EXCEEDED];
@@ -52,7 +45,10 @@ interface Child {
   readonly leaf: experimental.LeafLoadBalancer;
 }
 
-/** Keeps a connection to every instance, and balances among those that are ready. */
+/**
+ * Keeps a connection to every instance, and balances among those that are ready. It connects in the
+ * resolver's random order, which spreads first calls without making them wait for other connections.
+ */
 export class Policy implements experimental.LoadBalancer {
   readonly #channel: experimental.ChannelControlHelper;
   readonly #children = new Map<string, Child>();
@@ -63,10 +59,6 @@ export class Policy implements experimental.LoadBalancer {
   #problem = "";
   #isUpdating = false;
   readonly #runtime = systemRuntime();
-  readonly #createdAtMs = this.#runtime.clock.nowMs();
-  /** Whether calls have been let through. Until then, the timer limits their wait. */
-  #hasStarted = false;
-  #startTimer: Timer | null = null;
   #settings: BalancerOptions | null = null;
 
   constructor(channel: experimental.ChannelControlHelper) {
@@ -138,7 +130,7 @@ export class Policy implements experimental.LoadBalancer {
   }
 
   #report(): void {
-    if (this.#ready.size > 0 && this.#maybeStart()) {
+    if (this.#ready.size > 0) {
       this.#channel.updateState(READY, { pick: (call) => this.#pick(call) }, null);
       return;
     }
@@ -149,32 +141,6 @@ export class Policy implements experimental.LoadBalancer {
     }
     const picker = new experimental.UnavailablePicker({ details: this.#problem });
     this.#channel.updateState(TRANSIENT_FAILURE, picker, this.#problem);
-  }
-
-  /** Requires: a connection is ready. @returns whether calls may be made */
-  #maybeStart(): boolean {
-    this.#hasStarted ||= !this.#awaitsConnection();
-    if (this.#hasStarted) this.#startTimer?.cancel();
-    else {
-      const { clock } = this.#runtime;
-      const tookMs = clock.nowMs() - this.#createdAtMs;
-      const waitMs = Math.min(Math.max(tookMs, START_WAIT_MIN_MS), START_WAIT_MAX_MS);
-      this.#startTimer ??= clock.setTimer(waitMs, () => {
-        this.#hasStarted = true;
-        this.#report();
-      });
-    }
-    return this.#hasStarted;
-  }
-
-  /** Whether an instance that would get calls is still connecting. */
-  #awaitsConnection(): boolean {
-    const { zone, zoneMin } = this.#settings!;
-    const all = [...this.#children.values()];
-    const near = all.filter(({ instance }) => zone !== null && instance.zone === zone);
-    const nearReady = near.filter(({ instance }) => this.#ready.has(instance.key)).length;
-    const wanted = nearReady > 0 && nearReady >= zoneMin ? near : all;
-    return wanted.some(({ leaf }) => [IDLE, CONNECTING].includes(leaf.getConnectivityState()));
   }
 
   #pick(call: experimental.PickArgs): experimental.PickResult {
@@ -197,7 +163,6 @@ export class Policy implements experimental.LoadBalancer {
 
   destroy(): void {
     this.#isUpdating = true;
-    this.#startTimer?.cancel();
     this.#setInstances([], {});
   }
 
