@@ -37,7 +37,7 @@ const SAMPLE = [
   "timed processes=20 distance=8 load=10 timeouts=equal",
   "campaign processes=20 distance=8 load=10 timeouts=equal",
   "redlock-using processes=20 distance=8 load=10 timeouts=equal",
-  "semaphore processes=4 distance=8 load=10 timeouts=equal",
+  "readers-and-writers processes=100 distance=8 load=10 timeouts=equal",
 ];
 
 /**
@@ -93,10 +93,14 @@ async function check(workload: Workload): ReturnType<typeof measure> {
   return found;
 }
 
-test.for(SAMPLE)("a lock keeps serving where 1.0.0-rc.1 does not: %s", async (title) => {
-  const { capacity, released } = await check(WORKLOADS.find((each) => titleOf(each) === title)!);
-  expect(released).toBeLessThan(capacity / 2);
-});
+test.for(SAMPLE)(
+  "a lock keeps serving where 1.0.0-rc.1 does not: %s",
+  { timeout: 600_000 },
+  async (title) => {
+    const { capacity, released } = await check(WORKLOADS.find((each) => titleOf(each) === title)!);
+    expect(released).toBeLessThan(capacity / 2);
+  },
+);
 
 test("a lock keeps serving while half of its processes run 1.0.0-rc.1", async () => {
   const fleet: Fleet = { kind: "exclusive", processes: 20, distanceMs: 8 };
