@@ -99,7 +99,9 @@ await whileHolding("shard", (...args) => client.shards("s", { count: 1 }).run(..
 const stop = new AbortController();
 const empty = client.shards("empty", { ids: [] });
 const working = empty.run(() => {}, { signal: stop.signal });
-while ((await empty.status()).workers.length === 0) await nextTurn();
+// Others can see the worker before the response to its registration has arrived.
+for (const endMs = Date.now() + 30_000; hookCount === 0 && Date.now() < endMs; )
+  await empty.status();
 await report("worker without shards");
 stop.abort();
 await working;
