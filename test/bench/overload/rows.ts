@@ -78,11 +78,11 @@ const SHOPS: Readonly<Record<string, OpenShop>> = {
     const request = async (): Promise<boolean> => {
       const connection = await pool.connect();
       try {
-        await connection.query("select pg_advisory_lock(1)");
-        await section();
-        await connection.query("select pg_advisory_unlock(1)");
-        return true;
+        // A lock of the session would stay if it were granted just as the timeout ends.
+        await connection.query("begin; select pg_advisory_xact_lock(1)");
+        return await section();
       } finally {
+        await connection.query("rollback");
         connection.release();
       }
     };
