@@ -5,9 +5,14 @@ interface Measure {
   readonly unit: string;
   /** The growth that counts as noise: a fraction of the earlier level, plus an amount. */
   readonly noise: readonly [part: number, amount: number];
+  /** Replaces that amount in a run of less than {@link SHORT_RUN_MINUTES}. */
+  readonly shortRunNoise?: number;
   /** The level of some samples. Default: their median. */
   readonly levelOf?: (values: readonly number[]) => number;
 }
+
+/** A shorter run writes so fast that the buffers of a member are rarely all empty. */
+const SHORT_RUN_MINUTES = 30;
 
 /** Logs and write buffers fill and empty, and a leak raises the floor between them. */
 const least = (values: readonly number[]): number => Math.min(...values);
@@ -20,12 +25,14 @@ export const MEASURES = {
     title: "Heap and buffers of the members",
     unit: "MiB",
     noise: [0, 4],
+    shortRunNoise: 12,
     levelOf: least,
   },
   memberMalloc: {
     title: "Native allocations of the members",
     unit: "MiB",
     noise: [0, 5],
+    shortRunNoise: 24,
     levelOf: least,
   },
   // It follows V8's young generation and malloc's free lists, so main.ts limits only its peak.
@@ -57,10 +64,12 @@ export interface Levels {
 export function levelsOf({ measure, points }: Series): Levels {
   const values = points.map(([, value]) => value);
   const third = Math.floor(values.length / 3);
-  const { noise, levelOf = median }: Measure = MEASURES[measure];
+  const { noise, shortRunNoise, levelOf = median }: Measure = MEASURES[measure];
   const earlier = levelOf(values.slice(third, 2 * third));
   const later = levelOf(values.slice(2 * third));
-  const [part, amount] = noise;
+  const isShort = (points.at(-1)?.[0] ?? 0) < SHORT_RUN_MINUTES;
+  const [part, usual] = noise;
+  const amount = isShort ? (shortRunNoise ?? usual) : usual;
   return { earlier, later, isLevel: third > 0 && later <= earlier * (1 + part) + amount };
 }
 
