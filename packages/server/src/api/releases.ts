@@ -102,8 +102,8 @@ function onlyReleases(
   keys: LeasedKeys,
   isNested = false,
 ): boolean {
-  // Any earlier write may change the result of comparing a range. The last attempt of a waiter nests
-  // such comparisons of create revisions, and is correct with either result.
+  // Any earlier write may change the result of comparing a range. The last attempt of a waiter
+  // nests such comparisons of create revisions, and is correct with either result.
   const dependsOnOrder = (it: CompareView): boolean =>
     isRange(it) && !(isNested && it.target === CompareTarget.CREATE);
   if (compare.some(dependsOnOrder)) return false;

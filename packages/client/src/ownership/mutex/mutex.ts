@@ -19,9 +19,9 @@
  *    absent, and a deletion that they have their create revision. A late creation can only add an
  *    entry that nobody holds, which `cleanup.ts` deletes.
  * 6. A waiter whose time is up sends one transaction that either keeps its entry or deletes it
- *    ({@link Entry.leave}). If it keeps the entry, it has found the entry's own keys and reads every
- *    earlier entry, so its response is a view as in 2. Nothing else grants the entry after that
- *    request, because the request may have deleted it. Without a response, the entry is discarded.
+ *    ({@link Entry.leave}). If it keeps the entry, it has found the entry's own keys and reads
+ *    every earlier entry, so its response is a view as in 2. Nothing else grants the entry after
+ *    that request, which may have deleted it. Without a response, the entry is discarded.
  *
  * `entry-requests.ts` and `leave.ts` make views from reads, and `views-without-read.ts` makes all
  * others, each with its proof. A "failure mode" is the test with that number in
