@@ -163,6 +163,27 @@ test.for([90, 120])(
   },
 );
 
+test.for([110, 130, 150, 200, 300])(
+  "a timed lock that is %i ms away, and is granted just before its timeout, fails no later than in 1.0.0-rc.1",
+  async (distanceMs) => {
+    for (const earlyMs of [10, 50, 250, 750, 1_300]) {
+      const request = async (scene: Scene) => {
+        scene.distanceMs = distanceMs;
+        scene.timeoutMs = 8_000;
+        const lock = await scene.holder.locks.acquire("stock");
+        const waiting = scene.wait(KINDS["a timed lock"]!);
+        await scene.at(-distanceMs - earlyMs, () => lock.release());
+        return await waiting;
+      };
+      const before = await inScene(request, { type: RELEASED });
+      const now = await inScene(request, { type: Client });
+      const lateMsMax = now.held === null ? before.lateMs + MEMBER_MS : LATE_MS_MAX;
+      expect(now.lateMs, `${earlyMs} ms before`).toBeLessThanOrEqual(lateMsMax);
+      if (now.held === null) expect(now.error.message).toBe(before.error?.message);
+    }
+  },
+);
+
 const FAULTS: Readonly<Record<string, (scene: Scene) => unknown>> = {
   "a lost response": async ({ sim, waiter }) => {
     sim.dropAcks(waiter);

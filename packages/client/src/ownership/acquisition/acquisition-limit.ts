@@ -3,7 +3,7 @@
 import type { ClientContext } from "../../etcd/context.ts";
 import type { Comparison } from "../../etcd/kv/compare.ts";
 import type { CallBounds } from "../../support/arguments/limits.ts";
-import { type JointSignal, OperationLimit } from "../../support/async/abort.ts";
+import { JointSignal, OperationLimit } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import type { Entry, Grant } from "../mutex/mutex.ts";
 import type { View } from "../mutex/order.ts";
@@ -113,10 +113,13 @@ export class AcquisitionLimit extends OperationLimit {
   /**
    * The limit for the requests that complete a grant. Under overload every grant comes at the end
    * of a timeout, so they also get the time that its error could have taken.
+   * @param neededMs how long such requests have taken. If even that time is too short for them,
+   *   the timeout stays as it is, because they would only delay the error
    */
-  extended(): JointSignal {
+  extended(neededMs: number): JointSignal {
     const { clock } = this.#context.runtime;
     const leftMs = this.deadlineMs + DIAGNOSIS_TIMEOUT_MS - clock.nowMs();
+    if (leftMs < neededMs && !this.signal.aborted) return new JointSignal(this.signal);
     const { timeoutMs } = this.#bounds;
     const spentMs = timeoutMs === undefined ? 0 : timeoutMs - leftMs;
     const limit = new OperationLimit(clock, this.#what, this.#bounds, spentMs);

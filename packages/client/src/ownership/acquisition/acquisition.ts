@@ -173,8 +173,8 @@ export class Acquisition implements Disposable {
   }
 
   /** The limit for the requests that complete a grant: see {@link AcquisitionLimit.extended}. */
-  protected limitAfterGrant(session: Session): JointSignal {
-    const limit = this.#own?.extended() ?? new JointSignal(this.#shutdownSignal);
+  protected limitAfterGrant(session: Session, neededMs: number): JointSignal {
+    const limit = this.#own?.extended(neededMs) ?? new JointSignal(this.#shutdownSignal);
     limit.alsoEndWith(session.internalSignal);
     return limit;
   }

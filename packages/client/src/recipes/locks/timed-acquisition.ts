@@ -168,26 +168,31 @@ export class TimedAcquisition extends Acquisition {
       using _wait = context.singleton(Deadlocks).suspect(this.#names, enclosingHolds());
       this.bindTo(session);
       const kind = { code: "LOCK_LOST", claim: EXCLUSIVE, suffix: TIMED_SUFFIX } as const;
+      const startedMs = context.runtime.clock.nowMs();
       const entry = await this.enter({ ...kind, names: this.#names, value: this.#value, session });
+      const enteringMs = context.runtime.clock.nowMs() - startedMs;
       this.onWaitingForOthers();
       const options = { shortcut: shortcutOf(entry), lastAttempt: this.lastAttemptOf(entry) };
       const waiting = entry.untilGranted(this.signal, options);
       const grant = await context.singleton(Deadlocks).detect(entry, waiting, []);
-      return { grant, written: await this.#reattach(entry) };
+      return { grant, written: await this.#reattach(entry, enteringMs) };
     } finally {
       const revoking = this.untilRevoked(closeOwn());
       if (revoking !== undefined) await awaitCleanup(context, revoking);
     }
   }
 
-  /** Moves a granted entry from its session to the lease of the lock. */
-  async #reattach(entry: Entry): Promise<Written> {
+  /**
+   * Moves a granted entry from its session to the lease of the lock.
+   * @param enteringMs how long the entry's creation took, which also needed a lease and a write
+   */
+  async #reattach(entry: Entry, enteringMs: number): Promise<Written> {
     const { keys, session } = entry;
     const isOnSession = keys.flatMap((key) => [
       compare({ key }).createRevision.eq(entry.createRevision),
       compare({ key }).leaseId.eq(entry.leaseId),
     ]);
-    using limit = this.limitAfterGrant(session);
+    using limit = this.limitAfterGrant(session, enteringMs);
     // Retried for as long as the session can survive an outage.
     const written = await this.#put(keys, isOnSession, limit.signal, session.ttlMs);
     if (written !== null) return written;
