@@ -2,6 +2,8 @@
 // @module-tag needs/node
 
 import {
+  type CompareInit,
+  CompareResult,
   CompareTarget,
   DeleteRangeRequest,
   Election,
@@ -42,17 +44,14 @@ const deleting = (key: string, rangeEnd = "") =>
 const txn = (...success: RequestOpInit[]) => [KV.Txn.path, TxnRequest.encode({ success })] as const;
 const release = { requestDeleteRange: deletion("lock") };
 const read = { requestRange: deletion("a", "z") };
-const lastAttempt = (target: CompareTarget) =>
-  txn(
-    {
-      requestTxn: {
-        compare: [{ ...deletion("a", "z"), target }],
-        success: [read],
-        failure: [release],
-      },
-    },
-    read,
-  );
+const isFirst = {
+  ...deletion("a", "z"),
+  target: CompareTarget.CREATE,
+  result: CompareResult.GREATER,
+};
+const isEmpty = { ...isFirst, result: CompareResult.EQUAL };
+const releaseUnless = (compare: CompareInit[], success: RequestOpInit[] = [read]) =>
+  txn({ requestTxn: { compare, success, failure: [release] } }, read);
 
 test.each([
   ["a revocation", true, [Lease.LeaseRevoke.path, Uint8Array.of()] as const],
@@ -85,11 +84,19 @@ test.each([
       TxnRequest.encode({ compare: [deletion("a", "z")], success: [release] }),
     ] as const,
   ],
-  ["the last attempt of a waiter", true, lastAttempt(CompareTarget.CREATE)],
+  ["the last attempt of a waiter", true, releaseUnless([isFirst])],
+  ["a last attempt that needs an empty range too", true, releaseUnless([isEmpty, isFirst])],
+  ["a nested deletion unless a range is empty", false, releaseUnless([isEmpty])],
+  ["a nested deletion if a range has keys", false, releaseUnless([isFirst], [release])],
+  [
+    "a nested deletion unless another range has keys",
+    false,
+    releaseUnless([{ ...isFirst, ...deletion("a", "b") }]),
+  ],
   [
     "a nested deletion that depends on the values of a range",
     false,
-    lastAttempt(CompareTarget.VALUE),
+    releaseUnless([isFirst, { ...isFirst, target: CompareTarget.VALUE }]),
   ],
   ["an empty transaction", false, txn()],
   ["a malformed request", false, [KV.Txn.path, Uint8Array.of(0xff)] as const],

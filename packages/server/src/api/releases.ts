@@ -2,8 +2,8 @@
 import { byteStringOf } from "@conclave/base";
 import { KeyValueView, type StateMachine } from "@conclave/state-machine";
 import {
+  CompareResult,
   CompareTarget,
-  type CompareView,
   DecodeError,
   DeleteRangeRequestView,
   Election,
@@ -97,16 +97,10 @@ function* usedByTxn({ compare, success, failure }: TxnRequestView): Generator<Su
 }
 
 /** The SDK combines the releases of one turn as nested transactions. */
-function onlyReleases(
-  { compare, success, failure }: TxnRequestView,
-  keys: LeasedKeys,
-  isNested = false,
-): boolean {
-  // Any earlier write may change the result of comparing a range. The last attempt of a waiter
-  // nests such comparisons of create revisions, and is correct with either result.
-  const dependsOnOrder = (it: CompareView): boolean =>
-    isRange(it) && !(isNested && it.target === CompareTarget.CREATE);
-  if (compare.some(dependsOnOrder)) return false;
+function onlyReleases(request: TxnRequestView, keys: LeasedKeys, isNested = false): boolean {
+  const { compare, success, failure } = request;
+  // Any earlier write may change the result of comparing a range.
+  if (compare.some(isRange) && !(isNested && isLastAttempt(request))) return false;
   const writes = [...success, ...failure].filter(({ requestRange }) => requestRange === null);
   return (
     writes.length > 0 &&
@@ -114,6 +108,21 @@ function onlyReleases(
       if (requestTxn !== null) return onlyReleases(requestTxn, keys, true);
       return requestDeleteRange !== null && deletesLeasedKey(requestDeleteRange, keys);
     })
+  );
+}
+
+/**
+ * Whether it deletes a waiter's key unless the older keys of its queue are gone, and otherwise only
+ * reads. The waiter is correct with either result.
+ */
+function isLastAttempt({ compare, success, failure }: TxnRequestView): boolean {
+  const ranges = compare.filter(isRange);
+  if (ranges.some(({ target }) => target !== CompareTarget.CREATE)) return false;
+  const deletion = failure[0]?.requestDeleteRange;
+  if (!deletion || success.some(({ requestRange }) => requestRange === null)) return false;
+  const key = keyOf(deletion);
+  return ranges.some(
+    (it) => it.result === CompareResult.GREATER && keyOf(it) <= key && key < endOf(it),
   );
 }
 
@@ -133,7 +142,7 @@ function isRange(view: RangeView): boolean {
  */
 function keyOrRangeOf(view: RangeView): string {
   if (!isRange(view)) return keyOf(view);
-  const end = byteStringOf(view.source, view.rangeEndStart, view.rangeEndEnd);
+  const end = endOf(view);
   if (end === "\0") return ""; // The range has no upper limit.
   // The keys of the directory `a/` end before `a0`.
   return directoriesOf(keyOf(view)).findLast((it) => end <= `${it.slice(0, -1)}0`) ?? "";
@@ -157,4 +166,8 @@ function directoriesOf(key: string): string[] {
 
 function keyOf(view: KeyView): string {
   return byteStringOf(view.source, view.keyStart, view.keyEnd);
+}
+
+function endOf(view: RangeView): string {
+  return byteStringOf(view.source, view.rangeEndStart, view.rangeEndEnd);
 }
