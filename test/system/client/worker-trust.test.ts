@@ -9,7 +9,7 @@ import { IN_MEMORY } from "../../../packages/server/src/testing/running-member.t
 import { CertificateAuthority } from "../../support/certificates.ts";
 import { RunningCommand } from "../../support/run-command.ts";
 import { sourceProgram } from "../../support/source-program.ts";
-import { missingOf, node26, openssl } from "../../support/tools.ts";
+import { deno, missingOf, node26, openssl } from "../../support/tools.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -59,6 +59,28 @@ describe.skipIf(missing !== "")(`the keep-alive worker${missing}`, () => {
     const { stdout, stderr, warnings } = await run(use, trust);
     expect([stdout, warnings], stderr).toEqual(["kept\n", []]);
   });
+
+  test.skipIf(!deno.present).for(["worker", "idle"])(
+    `needs no permission to read the CAs on Deno: %s${missingOf([deno])}`,
+    async (use) => {
+      const ca = authority.ca.certFile;
+      const flags = ["--allow-net", "--allow-read", "--allow-env", "--allow-sys=hostname,osUptime"];
+      const args = [
+        "run",
+        "--no-config",
+        ...flags,
+        program.file,
+        server.clientUrls[0]!,
+        use,
+        "",
+        ca,
+      ];
+      const env = { DENO_CERT: ca, DENO_NO_UPDATE_CHECK: "1" };
+      await using command = new RunningCommand(deno.path, args, { env });
+      const { stdout, stderr } = await command.result(50_000);
+      expect(stdout, stderr).toBe("kept\n");
+    },
+  );
 
   test("does not trust a CA that its process has withdrawn", async () => {
     const { stdout, stderr } = await run("worker", "withdrawn");

@@ -21,8 +21,20 @@ export function usesDefaultCas({ endpoints, tls: options }: WorkerConnection): b
 
 /** This thread's CAs; null if they equal `known`, or cannot differ. Node.js caches the list. */
 export function defaultCasUnless(known: readonly string[] | null): readonly string[] | null {
-  const current = store.setDefaultCACertificates && store.getCACertificates?.();
+  if (store.setDefaultCACertificates === undefined || !mayReadCas()) return null;
+  const current = store.getCACertificates?.();
   return current === undefined || isDeepStrictEqual(current, known) ? null : current;
+}
+
+/** Without `--allow-sys=ca`, Deno would prompt for that permission, or throw. */
+function mayReadCas(): boolean {
+  if (process.versions.deno === undefined) return true;
+  try {
+    const { permissions } = Reflect.get(globalThis, "Deno");
+    return permissions.querySync({ name: "sys", kind: "ca" }).state === "granted";
+  } catch {
+    return false; // Earlier versions do not know this kind.
+  }
 }
 
 /** Leaves an equal list alone: with `--use-openssl-ca`, it omits the CAs of OpenSSL's own store. */
