@@ -92,6 +92,15 @@ describeEachServer(
       await eventually(async () => expect(await namesOf(who)).toBe("go"));
     });
 
+    test("a proxy or a stand-in for a client resolves too", async () => {
+      const client = await clients.connect();
+      await client.services.register("catalog", { addr: await serve("a") }, { drain: 0 });
+      for (const each of [new Proxy(client, {}), { services: client.services } as typeof client]) {
+        registerGrpcResolver(each, { scheme: "wrapped" });
+        expect(await dial("wrapped:///catalog")()).toBe("a");
+      }
+    });
+
     test("a scheme with where calls only the instances with that metadata", async () => {
       const client = await clients.connect();
       registerGrpcResolver(client, { scheme: "canary", where: { track: "canary" } });

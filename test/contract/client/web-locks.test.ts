@@ -33,6 +33,15 @@ describeEachServer(
       expect(await locks.query()).toEqual({ held: [], pending: [] });
     });
 
+    test("a proxy or a stand-in for a client can request and query", async () => {
+      const client = await clients.connect();
+      for (const wrapped of [new Proxy(client, {}), { locks: client.locks } as typeof client]) {
+        const locks = webLocks(wrapped);
+        const snapshot = await locks.request("a", () => locks.query());
+        expect(snapshot).toEqual({ held: [named("a")], pending: [] });
+      }
+    });
+
     test("requests of two agents are granted in order, shared ones together", async () => {
       const [one, two, three] = [await manager(), await manager(), await manager()];
       const order: string[] = [];

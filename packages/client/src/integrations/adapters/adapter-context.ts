@@ -30,3 +30,14 @@ export interface AdapterContext extends KeysContext, Pick<ClientContext, "readAl
 /** @param owner a client, or one of its locks */
 export const contextOf = (owner: { readonly context: AdapterContext }): AdapterContext =>
   owner.context;
+
+/** Null for a program's stand-in for a client. A proxy cannot read the client's private fields. */
+export function maybeContextOf(client: {
+  readonly context?: AdapterContext;
+}): AdapterContext | null {
+  try {
+    return client.context ?? null;
+  } catch {
+    return null;
+  }
+}

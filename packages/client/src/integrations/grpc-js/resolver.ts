@@ -16,6 +16,7 @@ import {
 import { drawOf, hashOfAddress, scoreOf } from "../../fleets/discovery/rendezvous.ts";
 import { systemRuntime } from "../../host/system-runtime.ts";
 import { messageOf } from "../../support/errors/errors.ts";
+import { maybeContextOf } from "../adapters/adapter-context.ts";
 import { copiesOfGrpc } from "./grpc-copies.ts";
 import { POLICY_NAME, Policy, PolicyConfig, type ResolvedInstance } from "./policy.ts";
 
@@ -129,8 +130,7 @@ class ServiceResolver implements experimental.Resolver {
     this.#service = service;
     this.#where = where;
     this.#listener = listener;
-    // A program's stand-in for a client has no context.
-    this.#prng = (client.context?.runtime ?? systemRuntime()).prng;
+    this.#prng = (maybeContextOf(client)?.runtime ?? systemRuntime()).prng;
     this.#orderSeed = this.#prng.nextUint32();
     const own = channelConfigOf(options);
     this.#emptyConfig = { ...own, loadBalancingConfig: [{ [POLICY_NAME]: rules }] };

@@ -10,7 +10,7 @@ import type { Lock } from "../../recipes/locks/locks.ts";
 import type { LockQuery, QueuedLock } from "../../recipes/locks/query.ts";
 import { orAborted, pause } from "../../support/async/abort.ts";
 import { hasCode } from "../../support/errors/errors.ts";
-import { contextOf } from "../adapters/adapter-context.ts";
+import { maybeContextOf } from "../adapters/adapter-context.ts";
 
 /** How often a query reads again for requests that are about to be granted, and the longest delay between its reads. */
 const REREADS_MAX = 20;
@@ -129,10 +129,11 @@ export class OwnRequests {
   /** Reads until each of `requests` is held, over, or has to wait. */
   async #snapshotWith(requests: readonly OwnRequest[], prefix: string): Promise<Snapshot> {
     const client = this.#client;
+    const context = maybeContextOf(client);
     for (let rereads = 0; ; rereads += 1) {
       const current = requests.filter(({ isOver }) => !isOver);
       const listed = await client.locks.query(prefix);
-      if (current.length === 0) return { ...listed, unlisted: [] };
+      if (current.length === 0 || context === null) return { ...listed, unlisted: [] };
       const { unlisted, undecided } = compared(current, listed, client.session.leaseId);
       if (undecided.length === 0 || listed.isTruncated || rereads === REREADS_MAX) {
         return { ...listed, unlisted };
@@ -140,7 +141,7 @@ export class OwnRequests {
       const waited = new AbortController();
       await Promise.race([
         Promise.all(undecided.map(({ decided }) => decided.promise)),
-        pause(contextOf(client).runtime.clock, REREAD_AFTER_MS, waited.signal),
+        pause(context.runtime.clock, REREAD_AFTER_MS, waited.signal),
       ]);
       waited.abort();
     }
