@@ -232,6 +232,7 @@ describeEachServer(
       expect(redlock.servers[0]).toBe(client);
       const lock = await redlock.lock("a", 60_000);
       expect(lock).toBeInstanceOf(RedlockV4.Lock);
+      expect(JSON.stringify([lock, new Redlock([client])])).not.toMatch(/"(servers|clients)"/);
       const { extend } = lock;
       expect(await extend(60_000)).toBe(lock);
       await new RedlockV4.Lock(new RedlockV4([other]), "a", lock.value, lock.expiration).unlock();

@@ -101,6 +101,7 @@ export class RedlockV4 extends EventEmitter {
     super();
     this.#redlock = new Redlock(clients, settings);
     this.servers = [...this.#redlock.clients];
+    Object.defineProperty(this, "servers", { enumerable: false }); // Programs serialize their locks.
     this.#redlock.on("error", (error) => {
       if (!(error instanceof ResourceLockedError)) this.emit("clientError", error);
     });

@@ -225,6 +225,7 @@ export class Redlock extends EventEmitter {
     }
     this.on("error", () => {}); // Without a listener, an "error" event would end the process.
     this.clients = new Set([client]);
+    Object.defineProperty(this, "clients", { enumerable: false }); // Programs serialize their locks.
     this.#client = client;
     this.#lifecycle = lifecycleOf(contextOf(client));
     this.#store = contextOf(client).singleton(RedlockStore);
