@@ -150,7 +150,7 @@ export async function lead(
         if (preemption.isPreempted) await giveUp();
         end = await end.ended;
       }
-      term.result = resultOf(end, term, stop.signal);
+      term.callbackResult = resultOf(end, term, stop.signal);
       if (end.kind !== "threw") return "again";
       thrown = end.error;
       afterBody = "throw"; // In case onError itself throws.
@@ -158,7 +158,7 @@ export async function lead(
       throw end.error;
     } finally {
       const isReleased = (await giveUp()) === "released";
-      failedTerms = isReleased && term.result === "failed" ? failedTerms + 1 : 0;
+      failedTerms = isReleased && term.callbackResult === "failed" ? failedTerms + 1 : 0;
       // The supervisor takes errors such as TIMEOUT for an outage, and does not report them.
       if (failedTerms > 1 && afterBody === "stand-again") supervision.reporter.report(thrown);
     }

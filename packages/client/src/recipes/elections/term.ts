@@ -97,7 +97,7 @@ export async function mayTransfer(
 
 /** Tells the console why a term is given up, if that is known. */
 function resultMarkOf(term: Term): Comparison | undefined {
-  const result = term.result ?? (term.ending.aborted ? "stopped" : null);
+  const result = term.callbackResult ?? (term.ending.aborted ? "stopped" : null);
   if (result === null) return undefined;
   return compare({ key: term.key }).modRevision.ne(TERM_RESULT_REVISIONS[result]);
 }
@@ -143,7 +143,7 @@ function refusal(name: string, why: string): ConclaveError {
  */
 export class Term extends Hold {
   /** How the callback of `lead` has ended; null until then, and without one. @internal */
-  result: TermResult | null = null;
+  callbackResult: TermResult | null = null;
   readonly #leaseId: bigint;
   #value: Uint8Array;
 
