@@ -250,6 +250,11 @@ describe("the console of a cluster with users", () => {
     expect(answer.status).toBe(400);
   });
 
+  test.each(["kind", "alarm"])("refuses an action whose %s is not text", async (field) => {
+    const action = { kind: "disarm", memberId: "1", [field]: { toString: 1 } };
+    expect((await act(url, action as Action, as("shop"))).status).toBe(400);
+  });
+
   test("shows each user only what its roles may read", async () => {
     const keys = await readView(url, "keys", {}, as("shop"));
     expect(keys?.view).toMatchObject({ readable: ["shop/…"], total: 0, rows: [] });

@@ -291,18 +291,18 @@ export class Console {
 
   /** Checks the password with an ordinary authenticated request, so the usual delays and limits on failed attempts apply. */
   async #signIn(request: WebRequest, body: Buffer | null, report: Report): Promise<Headers> {
-    const { name, password } = credentialsOf(jsonOf(body));
+    const { name, password } = Object(jsonOf(body)) as Record<string, unknown>;
     const basic = Buffer.from(`${name}:${password}`).toString("base64");
     const metadata = metadataOf("authorization", `Basic ${basic}`);
     const peer = { ...request.peer, certificateName: null };
     const open = this.#openAs({ metadata, peer }, report);
-    await ask(request, open, Auth.UserGet, { name }).catch((error: unknown) => {
+    await ask(request, open, Auth.UserGet, { name: String(name) }).catch((error: unknown) => {
       const isOutage = error instanceof CallFailed && error.code === Status.UNAVAILABLE;
       if (!isOutage || this.#o.member.raft.leader !== 0n) throw error;
       throw new CallFailed(error.code, NO_LEADER);
     });
     if (!this.#o.member.users.isEnabled) return [];
-    return [["set-cookie", this.#sessions.begin(utf8ByteString(name))]];
+    return [["set-cookie", this.#sessions.begin(utf8ByteString(String(name)))]];
   }
 
   #signOut(request: WebRequest): void {
@@ -333,22 +333,15 @@ function answerError(request: WebRequest, status: number, error: string): void {
   request.answer({ status, headers, body: JSON.stringify({ error: error.trim() }) });
 }
 
-/** @throws CallFailed */
+/** @throws CallFailed, also for a field that cannot be converted to text, such as `{"toString": 1}` */
 function jsonOf(body: Buffer | null): unknown {
   try {
-    return JSON.parse(String(body));
-  } catch {
-    throw new CallFailed(Status.INVALID_ARGUMENT, "the body must be JSON");
-  }
-}
-
-/** @throws CallFailed for a value that cannot be converted to text, such as `{"toString": 1}` */
-function credentialsOf(json: unknown): { readonly name: string; readonly password: string } {
-  const { name, password } = Object(json) as Record<string, unknown>;
-  try {
-    return { name: String(name), password: String(password) };
-  } catch {
-    throw new CallFailed(Status.INVALID_ARGUMENT, "the name and the password must be strings");
+    const json: unknown = JSON.parse(String(body));
+    Object.values(Object(json)).forEach(String);
+    return json;
+  } catch (error) {
+    const problem = error instanceof SyntaxError ? "must be JSON" : "has a field of the wrong type";
+    throw new CallFailed(Status.INVALID_ARGUMENT, `the body ${problem}`);
   }
 }
 
