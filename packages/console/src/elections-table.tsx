@@ -18,7 +18,7 @@ export function ElectionsTable({ rows }: { readonly rows: readonly ElectionSumma
           </tr>
         </thead>
         <tbody>
-          {rows.map(({ name, leader, since, ending, candidates }) => (
+          {rows.map(({ name, leader, since, ending, result, candidates }) => (
             <tr key={name}>
               <td class="name">
                 <Link to={addressOf("elections", { name })}>{name}</Link>
@@ -32,7 +32,7 @@ export function ElectionsTable({ rows }: { readonly rows: readonly ElectionSumma
                 {leader !== null && isSilent(leader.lease) && <Badge tone="bad">not renewed</Badge>}
                 {ending !== null && (
                   <>
-                    <span class="muted">last term:</span> <Ending ending={ending} />
+                    <span class="muted">last term:</span> <Ending ending={result ?? ending} />
                   </>
                 )}
               </td>

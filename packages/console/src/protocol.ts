@@ -103,6 +103,7 @@ export interface ElectionSummary {
   readonly since: Moment | null;
   /** Without a leader, how the last term ended. */
   readonly ending: TermEnding | null;
+  readonly result?: TermResult;
   readonly candidates: number;
 }
 
@@ -115,10 +116,16 @@ export interface Moment {
 }
 
 /**
- * - `resigned`: the leader gave up or transferred the leadership, and did not say why
- * - `failed`: it resigned because its callback threw
- * - `stopped`: it resigned because of a shutdown, its signal or a higher priority
- * - `returned`: it resigned because its callback returned
+ * Why a leader has resigned, if it has said so. It is a field of its own, because a page that was
+ * loaded before an upgrade fails on an ending that it does not know.
+ * - `failed`: its callback threw
+ * - `stopped`: because of a shutdown, its signal or a higher priority
+ * - `returned`: its callback returned
+ */
+export type TermResult = "failed" | "stopped" | "returned";
+
+/**
+ * - `resigned`: the leader gave up or transferred the leadership
  * - `expired`: its lease was not renewed in time
  * - `lost`: the leader gave up its session before the lease expired, because it could not renew it in time
  * - `interrupted`: `expired` or `lost`, during or soon after an {@link Outage}
@@ -130,9 +137,6 @@ export interface Moment {
  */
 export type TermEnding =
   | "resigned"
-  | "failed"
-  | "stopped"
-  | "returned"
   | "expired"
   | "lost"
   | "interrupted"
@@ -166,13 +170,13 @@ export interface TermRow {
   readonly fence: number;
   readonly start: Moment;
   /** Null for the current term. */
-  readonly end: (Moment & { readonly ending: TermEnding }) | null;
+  readonly end: (Moment & { readonly ending: TermEnding; readonly result?: TermResult }) | null;
 }
 
 /** Counts of the failures that the user may read, in all namespaces. */
 export interface Failures {
-  /** Elections whose terms keep failing, and the first of their names. */
-  readonly elections: { readonly total: number; readonly names: readonly string[] };
+  /** Elections whose terms keep failing, and the first of their names. 1.0.0-rc.1 omits it. */
+  readonly elections?: { readonly total: number; readonly names: readonly string[] };
   /** Schedules whose last run failed. */
   readonly schedules: number;
   /** Run-once jobs that failed. */

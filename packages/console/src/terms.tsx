@@ -2,7 +2,7 @@ import { exact, span } from "./format.ts";
 import { latest } from "./live.ts";
 import { useNow } from "./now.ts";
 import { Badge, Empty, Section, Since, Who } from "./parts.tsx";
-import type { Moment, Outage, TermEnding, TermList, TermRow } from "./protocol.ts";
+import type { Moment, Outage, TermEnding, TermList, TermResult, TermRow } from "./protocol.ts";
 import { useSignal } from "./signal.ts";
 
 const ENDINGS = {
@@ -21,7 +21,7 @@ const ENDINGS = {
 } as const;
 
 /** How a term ended. */
-export function Ending({ ending }: { readonly ending: TermEnding }) {
+export function Ending({ ending }: { readonly ending: TermEnding | TermResult }) {
   const { tone, label, detail } = ENDINGS[ending];
   return (
     <>
@@ -158,7 +158,7 @@ function Row({ row, axis }: { readonly row: TermRow; readonly axis: Axis }) {
   const { owner, fence, start, end } = row;
   const endMs = end?.ms ?? axis.nowMs;
   const isInDoubt = end === null && axis.outages[0]?.endMs === null;
-  const tone = end !== null ? ENDINGS[end.ending].tone : isInDoubt ? "plain" : "good";
+  const tone = end !== null ? ENDINGS[end.result ?? end.ending].tone : isInDoubt ? "plain" : "good";
   return (
     <tr>
       <td class="name">
@@ -181,7 +181,7 @@ function Row({ row, axis }: { readonly row: TermRow; readonly axis: Axis }) {
         {end === null ? (
           <Badge tone={tone}>{isInDoubt ? "last known leader" : "leading"}</Badge>
         ) : (
-          <Ending ending={end.ending} />
+          <Ending ending={end.result ?? end.ending} />
         )}
       </td>
       <td class="number muted extra">{fence}</td>

@@ -19,7 +19,9 @@ const PROCESS = { host: hostname(), pid: process.pid };
 
 /** The terms, oldest first. */
 const outcomesOf = ({ terms }: QueueDetail) =>
-  terms!.rows.map(({ owner, end }) => `${owner.text} ${end?.ending ?? "leading"}`).reverse();
+  terms!.rows
+    .map(({ owner, end }) => `${owner.text} ${end?.result ?? end?.ending ?? "leading"}`)
+    .reverse();
 
 const leaseOf = (key: string) => BigInt(`0x${/\/([0-9a-f]+)-[^/]+$/.exec(key)![1]}`);
 
@@ -142,7 +144,7 @@ test("every member names the process of a term that failed at once", async () =>
     const rows = async () => (await read("queue", { name: "billing" })).terms!.rows;
     await expect
       .poll(rows, { timeout: 10_000 })
-      .toMatchObject([{ owner: PROCESS, end: { ending: "failed" } }]);
+      .toMatchObject([{ owner: PROCESS, end: { ending: "resigned", result: "failed" } }]);
   }
 });
 

@@ -1,5 +1,5 @@
 import type { ByteString } from "@conclave/base";
-import type { Moment, TermEnding } from "@conclave/console";
+import type { Moment, TermEnding, TermResult } from "@conclave/console";
 import type { LeaseProcess } from "@conclave/wire";
 
 /** Ended terms that are kept for one election. Beyond it, its oldest is forgotten. Count. */
@@ -24,9 +24,11 @@ export interface Term {
   readonly start: Moment;
 }
 
+export type Ending = TermEnding | TermResult;
+
 export interface EndedTerm extends Term {
   readonly end: Moment;
-  readonly ending: TermEnding;
+  readonly ending: Ending;
 }
 
 export interface Election {
@@ -72,7 +74,7 @@ export class TermHistory {
   }
 
   /** Requires: the candidate was added. */
-  remove({ key }: Candidate, ending: TermEnding, at: Moment, revision: number): void {
+  remove({ key }: Candidate, ending: Ending, at: Moment, revision: number): void {
     const election = this.elections.get(prefixOf(key))!;
     const { current, candidates } = election;
     candidates.delete(key);
@@ -102,7 +104,7 @@ export class TermHistory {
     return election;
   }
 
-  #keep(election: Election, { candidate, start }: Term, ending: TermEnding, end: Moment): void {
+  #keep(election: Election, { candidate, start }: Term, ending: Ending, end: Moment): void {
     const term = { candidate, start, end, ending };
     election.ended.push(term);
     this.#ended.set(term, election);

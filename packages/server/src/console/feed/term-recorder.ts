@@ -1,5 +1,5 @@
 import type { ByteString } from "@conclave/base";
-import { INTERNAL_PREFIX, type TermEnding } from "@conclave/console";
+import { INTERNAL_PREFIX } from "@conclave/console";
 import { type Change, KeyValueView, type WriteCause } from "@conclave/state-machine";
 import { queueOf } from "@conclave/wire";
 import { deleterOf, termResultOf } from "../../api/forced-removal.ts";
@@ -7,7 +7,7 @@ import type { MemberView } from "../../reporting/member-view.ts";
 import type { Report } from "../../reporting/report.ts";
 import { ApplyTimes } from "./apply-times.ts";
 import { Outages } from "./outages.ts";
-import { type Candidate, TermHistory } from "./term-history.ts";
+import { type Candidate, type Ending, TermHistory } from "./term-history.ts";
 
 /** Candidates of all elections together. Beyond it, nothing is recorded until there are fewer. Count. */
 export const CANDIDATES_MAX = 50_000;
@@ -138,7 +138,7 @@ export class TermRecorder {
     }
   }
 
-  #endingOf(candidate: Candidate, cause: WriteCause): TermEnding {
+  #endingOf(candidate: Candidate, cause: WriteCause): Ending {
     const ending = endingOf(candidate.key, cause);
     if (ending !== "expired" && ending !== "lost") return ending;
     const { sinceMs, ttlMs } = this.#sessions.get(candidate)!;
@@ -197,7 +197,7 @@ function isRecorded({ key, lease, value }: Candidate): boolean {
   return queueOf(key, lease) !== null && !INTERNAL_PREFIX.test(key);
 }
 
-function endingOf(key: ByteString, cause: WriteCause): TermEnding {
+function endingOf(key: ByteString, cause: WriteCause): Ending {
   if (cause === "request") return "deleted";
   if (typeof cause === "string") return cause;
   return termResultOf(key, cause) ?? ENDINGS[deleterOf(key, cause)];

@@ -1,6 +1,14 @@
 import { utf8ByteString } from "@conclave/base";
-import type { ElectionSummary, Failures, Summary, TermList, TermRow } from "@conclave/console";
-import type { Election, EndedTerm, Term } from "../feed/term-history.ts";
+import type {
+  ElectionSummary,
+  Failures,
+  Summary,
+  TermEnding,
+  TermList,
+  TermResult,
+  TermRow,
+} from "@conclave/console";
+import type { Election, EndedTerm, Ending, Term } from "../feed/term-history.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { ownerOfCandidate, ownerOfTerm } from "./owner.ts";
 import { isReadable, readableQueue, readableQueues } from "./readable-queues.ts";
@@ -48,7 +56,13 @@ function isUnconfirmed({ outages }: ViewContext, terms: readonly EndedTerm[], at
 }
 
 function endedRowOf({ candidate, start, end, ending }: EndedTerm): TermRow {
-  return { owner: ownerOfTerm(candidate), fence: candidate.fence, start, end: { ...end, ending } };
+  const owner = ownerOfTerm(candidate);
+  return { owner, fence: candidate.fence, start, end: { ...end, ...fieldsOf(ending) } };
+}
+
+function fieldsOf(ending: Ending): { ending: TermEnding; result?: TermResult } {
+  const isResult = ending === "failed" || ending === "stopped" || ending === "returned";
+  return isResult ? { ending: "resigned", result: ending } : { ending };
 }
 
 function currentRowOf(context: ViewContext, { candidate, start }: Term): TermRow {
@@ -84,7 +98,7 @@ export function summarizeElections(context: ViewContext): Summary<ElectionSummar
 }
 
 /** Those whose last two terms have failed, until the next failure is clearly overdue. */
-export function failingElections(context: ViewContext): Failures["elections"] {
+export function failingElections(context: ViewContext): NonNullable<Failures["elections"]> {
   const failed = context.feed.cached(`failed ${context.rights}`, () =>
     [...(context.terms?.elections.values() ?? [])]
       .filter((election) => hasFailedTwice(election) && isReadable(context, election))
@@ -118,7 +132,7 @@ function leaderlessRowOf(context: ViewContext, election: Election): ElectionSumm
   const { end, ending } = election.ended.findLast(
     (_, at, all) => !isUnconfirmed(context, all, at),
   )!;
-  return { name: nameOf(election), leader: null, since: end, ending, candidates: 0 };
+  return { name: nameOf(election), leader: null, since: end, ...fieldsOf(ending), candidates: 0 };
 }
 
 function nameOf({ prefix }: Election): string {
