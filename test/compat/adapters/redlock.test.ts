@@ -240,6 +240,12 @@ describeEachServer(
       expect(await redlock.quit()).toEqual(["OK"]);
     });
 
+    test("a subclass keeps its own getter for clients", async () => {
+      class Own extends Redlock {}
+      Object.defineProperty(Own.prototype, "clients", { get: () => "own" });
+      expect(new Own([await clients.connect()]).clients).toBe("own");
+    });
+
     test("a lock that was lost can neither be extended nor released", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
       const lock = await new Redlock([client]).acquire(["a"], 5_000);

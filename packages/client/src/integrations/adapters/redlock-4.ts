@@ -1,6 +1,7 @@
 import { EventEmitter } from "node:events";
 import type { Loose } from "@conclave/base";
 import type { Client } from "../../client.ts";
+import { defineHidden } from "./hidden-property.ts";
 import { ExecutionError, Lock, Redlock, ResourceLockedError, type Settings } from "./redlock.ts";
 
 type Callback<Result> = (error: Error | null, result?: Result) => void;
@@ -94,14 +95,13 @@ export class RedlockV4 extends EventEmitter {
   /** The class of its locks. Its constructor recreates a lock, for example to release it in another process. */
   static readonly Lock: typeof LockV4 = LockV4;
   /** The one client of this instance. */
-  readonly servers: Client[];
+  declare readonly servers: Client[];
   readonly #redlock: Redlock;
 
   constructor(clients: Client | Iterable<Client>, settings: Loose<Partial<Settings>> = {}) {
     super();
     this.#redlock = new Redlock(clients, settings);
-    this.servers = [...this.#redlock.clients];
-    Object.defineProperty(this, "servers", { enumerable: false }); // Programs serialize their locks.
+    defineHidden(this, "servers", [...this.#redlock.clients]);
     this.#redlock.on("error", (error) => {
       if (!(error instanceof ResourceLockedError)) this.emit("clientError", error);
     });

@@ -11,6 +11,7 @@ import { JointSignal, pause } from "../../support/async/abort.ts";
 import { LockLostError } from "../../support/errors/errors.ts";
 import { isKind } from "../../support/runtime/retry.ts";
 import { contextOf, type HolderLifecycle } from "./adapter-context.ts";
+import { defineHidden } from "./hidden-property.ts";
 import { namesOf, RedlockStore } from "./redlock-store.ts";
 
 /**
@@ -207,7 +208,7 @@ export class Redlock extends EventEmitter {
   /** The settings of this instance, including defaults. */
   readonly settings: Settings;
   /** The one client of this instance. */
-  readonly clients: Set<Client>;
+  declare readonly clients: Set<Client>;
   readonly #client: Client;
   readonly #lifecycle: HolderLifecycle;
   readonly #store: RedlockStore;
@@ -224,8 +225,7 @@ export class Redlock extends EventEmitter {
       throw new TypeError("Redlock takes one client: its cluster already provides the quorum");
     }
     this.on("error", () => {}); // Without a listener, an "error" event would end the process.
-    this.clients = new Set([client]);
-    Object.defineProperty(this, "clients", { enumerable: false }); // Programs serialize their locks.
+    defineHidden(this, "clients", new Set([client]));
     this.#client = client;
     this.#lifecycle = lifecycleOf(contextOf(client));
     this.#store = contextOf(client).singleton(RedlockStore);
