@@ -3,7 +3,7 @@ import { Admin } from "./etcd/admin/admin.ts";
 import { Users } from "./etcd/admin/users.ts";
 import { ClientContext } from "./etcd/context.ts";
 import type { KeyValue } from "./etcd/kv/key-value.ts";
-import { type Bytes, checkBytes, type Target } from "./etcd/kv/keys.ts";
+import { type Bytes, checkBytes, type TargetInput } from "./etcd/kv/keys.ts";
 import { Kv } from "./etcd/kv/kv.ts";
 import { Txn } from "./etcd/kv/txn.ts";
 import { type KeyCodec, type KeyTemplate, keyTemplate } from "./etcd/kv/typed-key.ts";
@@ -267,7 +267,7 @@ export class Client implements AsyncDisposable {
   }
 
   /** Watches a key or a range for changes, starting now or at a given revision. See {@link Watch}. */
-  watch(target: Target, options: Loose<WatchOptions> = {}): Watch {
+  watch(target: TargetInput, options: Loose<WatchOptions> = {}): Watch {
     if (this.#context.closed.aborted) throw closedError();
     const { hub, namespace, lifecycle } = this.#context;
     return new Watch(hub, namespace, target, options, lifecycle.finished);
@@ -281,17 +281,17 @@ export class Client implements AsyncDisposable {
    * @throws ConclaveError if the keys cannot be read, or INVALID_VALUE with `invalid: "throw"`
    */
   mirror(
-    target: Target,
+    target: TargetInput,
     codec?: undefined,
     options?: Loose<MirrorOptions>,
   ): Promise<Mirror<KeyValue>>;
   mirror<T>(
-    target: Target,
+    target: TargetInput,
     codec: ValueCodec<T>,
     options?: Loose<MirrorOptions>,
   ): Promise<Mirror<T>>;
   async mirror<T>(
-    target: Target,
+    target: TargetInput,
     codec: ValueCodec<T> = (pair) => pair as T,
     options: Loose<MirrorOptions> = {},
   ): Promise<Mirror<T>> {

@@ -9,7 +9,7 @@ import {
 } from "../../support/arguments/arguments.ts";
 import type { CallOptions } from "../../support/arguments/limits.ts";
 import { printed } from "../../support/observe/printed.ts";
-import type { Namespace, Target } from "../kv/keys.ts";
+import type { Namespace, TargetInput } from "../kv/keys.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type Call, callOn } from "./refusal.ts";
 
@@ -324,7 +324,7 @@ export class Users {
   async grantPermission(
     role: string,
     kind: PermissionKind,
-    target: Target,
+    target: TargetInput,
     options: Loose<CallOptions> = {},
   ): Promise<void> {
     const permType = TYPE_OF_KIND[kind];
@@ -340,7 +340,7 @@ export class Users {
    */
   async revokePermission(
     role: string,
-    target: Target,
+    target: TargetInput,
     options: Loose<CallOptions> = {},
   ): Promise<void> {
     const request = { role: nameOf(role, "role"), ...this.#namespace.rangeOf(target) };

@@ -16,7 +16,10 @@ export type Target =
   | Bytes
   | { readonly key: Bytes }
   | { readonly prefix: Bytes }
-  | { readonly from: Bytes; readonly to?: Bytes | undefined };
+  | { readonly from: Bytes; readonly to?: Bytes };
+
+/** A {@link Target} whose `to` may also be `undefined`. */
+export type TargetInput = Target | { readonly from: Bytes; readonly to?: Bytes | undefined };
 
 /** The range `[key, rangeEnd)` in protocol form. An empty `rangeEnd` selects only `key`; `"\0"` means no upper bound. */
 export interface KeyRange {
@@ -143,7 +146,7 @@ export class Namespace {
   }
 
   /** Returns the prefixed range for a request. Use {@link keptRange} to retain it. */
-  rangeOf(target: Target): KeyRange {
+  rangeOf(target: TargetInput): KeyRange {
     const isText = typeof target === "string";
     if (isText && target.endsWith("/")) return this.#rangeOfPrefix(target);
     if (isText || ArrayBuffer.isView(target)) return { key: this.keyOf(target), rangeEnd: EMPTY };

@@ -5,7 +5,7 @@ import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import { type CallTracker, UNTRACKED } from "../../support/async/call-tracker.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { KeyValue } from "./key-value.ts";
-import type { Bytes, Namespace, Target } from "./keys.ts";
+import type { Bytes, Namespace, TargetInput } from "./keys.ts";
 import {
   type DeleteOptions,
   type DeleteResult,
@@ -75,7 +75,7 @@ export class Kv {
    * @throws CompactedError if `revision` has been compacted; ConclaveError FUTURE_REVISION if it does not exist yet
    */
   async getAll(
-    target: Target,
+    target: TargetInput,
     options: Loose<RangeOptions & CallOptions> = {},
   ): Promise<RangeResult> {
     const limits = limitsOf(options, READ_RULES);
@@ -95,7 +95,7 @@ export class Kv {
    * console.log(await client.kv.count("queue/")); // 1
    * ```
    */
-  count(target: Target, options: Loose<ReadOptions & CallOptions> = {}): Promise<number> {
+  count(target: TargetInput, options: Loose<ReadOptions & CallOptions> = {}): Promise<number> {
     const read = this.getAll(target, { ...options, countOnly: true });
     return requireAwait(read.then(({ count }) => count));
   }
@@ -134,7 +134,7 @@ export class Kv {
    * @throws ConclaveError, with the outcome `"unknown"` if the keys may have been deleted
    */
   async deleteAll(
-    target: Target,
+    target: TargetInput,
     options: Loose<DeleteOptions & CallOptions> = {},
   ): Promise<DeleteResult> {
     const limits = limitsOf(options, WRITE_RULES);

@@ -15,7 +15,7 @@ import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions } from "../../support/arguments/limits.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { KeyValue } from "./key-value.ts";
-import { type Bytes, bytesToSend, checkBytes, type Namespace, type Target } from "./keys.ts";
+import { type Bytes, bytesToSend, checkBytes, type Namespace, type TargetInput } from "./keys.ts";
 import {
   isTypedKey,
   type TypedKey,
@@ -201,7 +201,7 @@ export const WRITE_RULES: Rules<PutOptions & DeleteOptions & CallOptions> = {
 
 export function rangeRequest(
   namespace: Namespace,
-  target: Target,
+  target: TargetInput,
   options: Loose<RangeOptions>,
 ): RangeRequestInit {
   const { sort } = options;
@@ -263,7 +263,7 @@ export function putResult(
 
 export function deleteRequest(
   namespace: Namespace,
-  target: Target,
+  target: TargetInput,
   options: Loose<DeleteOptions>,
 ): DeleteRangeRequestInit {
   const { key, rangeEnd } = namespace.rangeOf(target);
@@ -306,7 +306,7 @@ export function deleteResult(
 export const op = {
   get: getOp,
 
-  getAll(target: Target, options: Loose<RangeOptions> = {}): Op<RangeResult> {
+  getAll(target: TargetInput, options: Loose<RangeOptions> = {}): Op<RangeResult> {
     checkOptions(options, READ_RULES);
     return {
       isRead: true,
@@ -323,7 +323,7 @@ export const op = {
     return op.deleteAll(targetOf(key), options);
   },
 
-  deleteAll(target: Target, options: Loose<DeleteOptions> = {}): Op<DeleteResult> {
+  deleteAll(target: TargetInput, options: Loose<DeleteOptions> = {}): Op<DeleteResult> {
     checkOptions(options, WRITE_RULES);
     return {
       isRead: false,

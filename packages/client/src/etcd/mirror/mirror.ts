@@ -10,7 +10,7 @@ import { printed } from "../../support/observe/printed.ts";
 import { Backoff, isKind } from "../../support/runtime/retry.ts";
 import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { type KeyRange, keptRange, type Target, textOf } from "../kv/keys.ts";
+import { type KeyRange, keptRange, type TargetInput, textOf } from "../kv/keys.ts";
 import { decoderOf, type ValueCodec } from "../kv/value-codec.ts";
 import { followRange, type Snapshot } from "./mirror-source.ts";
 import { BatchReader, type InvalidPolicy, type MirrorBatch, MirrorState } from "./mirror-state.ts";
@@ -109,7 +109,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   /** @internal `listener` receives each batch first, synchronously as it is applied. */
   constructor(
     context: ClientContext,
-    target: Target,
+    target: TargetInput,
     decode: (pair: KeyValue) => T,
     options: Loose<MirrorOptions>,
     listener: (batch: MirrorBatch<T>) => void = () => {},
@@ -378,7 +378,7 @@ export async function opened<View extends AsyncDisposable>(
 /** Creates a mirror, and waits for the initial load. */
 export function openMirror<T>(
   context: ClientContext,
-  target: Target,
+  target: TargetInput,
   codec: ValueCodec<T>,
   options: Loose<MirrorOptions>,
 ): Promise<Mirror<T>> {

@@ -6,7 +6,7 @@ import { AsyncReader } from "../../support/async/async-reader.ts";
 import type { ConclaveError } from "../../support/errors/errors.ts";
 import { printed } from "../../support/observe/printed.ts";
 import { KeyValue } from "../kv/key-value.ts";
-import type { Namespace, Target } from "../kv/keys.ts";
+import type { Namespace, TargetInput } from "../kv/keys.ts";
 import type { Subscription } from "./subscription.ts";
 import type { WatchHub } from "./watch-hub.ts";
 
@@ -188,7 +188,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   constructor(
     hub: WatchHub,
     namespace: Namespace,
-    target: Target,
+    target: TargetInput,
     options: Loose<WatchOptions>,
     finished?: AbortSignal,
   ) {

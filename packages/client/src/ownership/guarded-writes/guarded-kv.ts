@@ -1,6 +1,6 @@
 import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
-import type { Bytes, Target } from "../../etcd/kv/keys.ts";
+import type { Bytes, TargetInput } from "../../etcd/kv/keys.ts";
 import {
   type DeleteOptions,
   type DeleteResult,
@@ -76,7 +76,7 @@ export class GuardedKv {
 
   /** Deletes every key of a range if the hold is still valid. @throws LockLostError if not; ConclaveError */
   async deleteAll(
-    target: Target,
+    target: TargetInput,
     options: Loose<DeleteOptions & CallOptions> = {},
   ): Promise<DeleteResult> {
     const [deleted] = await this.commit([op.deleteAll(target, options)], options);
