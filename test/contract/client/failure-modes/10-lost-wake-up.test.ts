@@ -29,7 +29,8 @@ describeEachServer(
         );
         await client.session.open();
         caller.hold("answers", TXN); // The transaction that creates the entry also reads the queue.
-        const waiting = client.locks.acquire("job", { timeout: "10s" });
+        // At the end of a `timeout`, the last attempt would grant the lock without a wake-up.
+        const waiting = client.locks.acquire("job", { signal: AbortSignal.timeout(10_000) });
         await eventually(() => expect(caller.heldCount).toBe(1));
         await Promise.all(locks.map((lock) => lock.release()));
         caller.letGo();
