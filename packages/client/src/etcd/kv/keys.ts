@@ -11,6 +11,15 @@ export type Bytes = string | Uint8Array;
  * - Any other string, or bytes: a single key.
  * - `{ key }` or `{ prefix }`: explicitly a single key or a prefix.
  * - `{ from, to }`: the keys in `[from, to)`. Without `to`, the range has no upper bound.
+ *
+ * @example
+ * ```ts
+ * import type { Target } from "conclave/client";
+ *
+ * await client.kv.put("days/03", "open");
+ * const firstWeek: Target = { from: "days/01", to: "days/08" };
+ * console.log(await client.kv.count(firstWeek)); // 1
+ * ```
  */
 export type Target =
   | Bytes
@@ -19,7 +28,9 @@ export type Target =
   | { readonly from: Bytes; readonly to?: Bytes };
 
 /** A {@link Target} whose `to` may also be `undefined`. */
-export type TargetInput = Target | { readonly from: Bytes; readonly to?: Bytes | undefined };
+export type TargetInput =
+  | Exclude<Target, { readonly from: Bytes }>
+  | { readonly from: Bytes; readonly to?: Bytes | undefined };
 
 /** The range `[key, rangeEnd)` in protocol form. An empty `rangeEnd` selects only `key`; `"\0"` means no upper bound. */
 export interface KeyRange {
