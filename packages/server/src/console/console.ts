@@ -333,7 +333,7 @@ function answerError(request: WebRequest, status: number, error: string): void {
   request.answer({ status, headers, body: JSON.stringify({ error: error.trim() }) });
 }
 
-/** @throws CallFailed, also for a field that cannot be converted to text, such as `{"toString": 1}` */
+/** @throws CallFailed, also if a field cannot be converted to text, such as `{"toString": 1}` */
 function jsonOf(body: Buffer | null): unknown {
   try {
     const json: unknown = JSON.parse(String(body));
