@@ -1,6 +1,7 @@
 // @module-tag console
 // @module-tag needs/processes
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@conclave/client";
 import { describe, expect, test } from "vitest";
 import { clusterOf } from "../../../packages/server/src/testing/restorable-cluster.ts";
@@ -10,6 +11,7 @@ import { fillIncident, startMember } from "./shop.ts";
 
 /** Allows for a busy machine. */
 const TIMEOUT_MS = 120_000;
+const STANDBY_TTL_MS = 15_000;
 
 describe.skipIf(!chromium.present)(`in an incident${missingOf([chromium])}`, () => {
   const browser = browserOfSuite();
@@ -82,12 +84,14 @@ describe.skipIf(!chromium.present)(`in an incident${missingOf([chromium])}`, () 
       const election = client.election("billing");
       const term = await election.campaign({ value: "worker-a" });
       // A standby that does not come back, so that its key outlasts the leader's.
-      const { leaseId } = await client.leases.grant("15s");
+      const { leaseId } = await client.leases.grant(STANDBY_TTL_MS);
       await client.kv.put(`billing/${leaseId.toString(16)}`, "worker-b", { leaseId });
       const page = await openPage(browser(), `${cluster.clientUrl(0)}/ui/elections?name=billing`);
       const terms = page.getByRole("region", { name: "Recent terms" });
       await cluster.stop([1, 2]);
       await terms.getByText("last known leader").waitFor();
+      // An outage that is shorter than the interval between renewals does not explain an expiry.
+      await sleep(STANDBY_TTL_MS / 3);
       await expect.poll(() => term.lost.aborted, { timeout: 30_000 }).toBe(true);
       expect(await page.getByText("not renewed").count()).toBe(0);
       await takeScreenshots(page, "terms-in-outage");
