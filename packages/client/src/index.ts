@@ -12,7 +12,7 @@ export {
 } from "./etcd/admin/users.ts";
 export { type Comparable, type Comparison, compare, type Relations } from "./etcd/kv/compare.ts";
 export { KeyValue } from "./etcd/kv/key-value.ts";
-export type { Bytes, Target } from "./etcd/kv/keys.ts";
+export type { Bytes, Target, TargetInput } from "./etcd/kv/keys.ts";
 export { Kv } from "./etcd/kv/kv.ts";
 export {
   type DeleteOptions,

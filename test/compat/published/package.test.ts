@@ -27,6 +27,7 @@ import {
   COMPUTING_HOLDER,
   CREDENTIALS_PROGRAM,
   kitProgram,
+  LIBRARY,
   LOCKED,
   lockingProgram,
   SELF_DEADLOCK,
@@ -171,6 +172,23 @@ describe("a project that installed the tarball", { timeout }, () => {
     expect(await readFile(join(project, "turns.log"), "utf8")).toMatch(
       /^(enter (\w)\nleave \2\nenter (?!\2)(\w)\nleave \3\n)\1{4}$/,
     );
+  });
+
+  test("emits the declarations of a library whose types are inferred from the SDK", async () => {
+    const library = join(project, "library");
+    await link(library, "@types/node");
+    for (const name of ["index.mts", "index.cts"]) await writeFile(join(library, name), LIBRARY);
+    const compilerOptions = {
+      module: "nodenext",
+      types: ["node"],
+      declaration: true,
+      skipLibCheck: true,
+    };
+    await writeFile(join(library, "tsconfig.json"), JSON.stringify({ compilerOptions }));
+    await succeed(library, ["node", join(root, "node_modules/typescript-native/bin/tsc")]);
+    for (const name of ["index.d.mts", "index.d.cts"]) {
+      expect(await readFile(join(library, name), "utf8")).toContain('import("conclave/client")');
+    }
   });
 
   test("compiles and runs the examples of the README and the guides", async () => {

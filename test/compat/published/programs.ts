@@ -140,3 +140,14 @@ export const CREDENTIALS_PROGRAM = `(async () => {
   await client.close();
   await server.close();
 })();`;
+
+/** Its declarations must name the types of the SDK's parameters, which the entry point therefore has to export. */
+export const LIBRARY = `
+import { createClient, op } from "conclave/client";
+
+const client = createClient("http://127.0.0.1:2379");
+export const getAll = client.kv.getAll.bind(client.kv);
+export const acquire = client.locks.acquire.bind(client.locks);
+export const watch = client.watch.bind(client);
+export const deleteAll = op.deleteAll;
+`;

@@ -27,7 +27,18 @@ export type Target =
   | { readonly prefix: Bytes }
   | { readonly from: Bytes; readonly to?: Bytes };
 
-/** A {@link Target} whose `to` may also be `undefined`. */
+/**
+ * A {@link Target} whose `to` may also be `undefined`. The two types differ only with `exactOptionalPropertyTypes`.
+ *
+ * @example
+ * ```ts
+ * import type { TargetInput } from "conclave/client";
+ *
+ * const daysFrom = (from: string, to?: string): TargetInput => ({ from, to });
+ * await client.kv.put("days/03", "open");
+ * console.log(await client.kv.count(daysFrom("days/01", "days/08"))); // 1
+ * ```
+ */
 export type TargetInput =
   | Exclude<Target, { readonly from: Bytes }>
   | { readonly from: Bytes; readonly to?: Bytes | undefined };
