@@ -35,9 +35,12 @@ export const isPrerelease = ({ version }) => version.includes("-");
 /**
  * npm shows the README of the published package, which cannot be corrected afterwards.
  * @param {string} readme @param {Release} release
- * @throws unless its command installs this release from the registry
+ * @throws if it still has the placeholder, or its command does not install this release from the registry
  */
 export function checkReadme(readme, release) {
+  if (readme.includes("<this repository>")) {
+    throw new CommandFailed(`replace <this repository> in README.md with ${release.url}`);
+  }
   const expected = isPrerelease(release) ? `${release.name}@next` : release.name;
   const received = /^npm install (\S+)/m.exec(readme)?.[1];
   if (received === expected) return;

@@ -41,6 +41,13 @@ test.each([
   expect(check(wrong)).toThrow(`expected "npm install ${right}" in README.md; received ${wrong}`);
 });
 
+test("the README must name the repository", () => {
+  const readme = "git clone <this repository>\nnpm install conclave\n";
+  expect(() => checkReadme(readme, release)).toThrow(
+    "replace <this repository> in README.md with https://git.example/Owner/Name",
+  );
+});
+
 test("the notes are the version's section, with absolute links", () => {
   const changelog =
     "# Changes\n\n## 1.2.3\n\n### New\n[a](docs/a.md#b) [c](https://c.example)\n\n## 1.2.2\n\nold\n";
