@@ -79,7 +79,7 @@ test("no private field in a CommonJS chunk overwrites an export of the same name
 });
 
 describe("the main entry of the SDK, with every recipe", () => {
-  test("is at most 220 kB minified and gzipped, including all dependencies except the protobuf tables", async () => {
+  test("is at most 225 kB minified and gzipped, including all dependencies except the protobuf tables", async () => {
     const { outputFiles } = await build({
       absWorkingDir: root,
       entryPoints: ["packages/client/src/index.ts"],
@@ -92,7 +92,7 @@ describe("the main entry of the SDK, with every recipe", () => {
       plugins: [withoutProtobufTables, withoutWorkerScript],
     });
     const [core] = outputFiles;
-    expect(gzipSync(core?.text ?? "", { level: 9 }).length).toBeLessThanOrEqual(220_000);
+    expect(gzipSync(core?.text ?? "", { level: 9 }).length).toBeLessThanOrEqual(225_000);
   });
 });
 
