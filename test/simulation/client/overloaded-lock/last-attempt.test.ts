@@ -5,6 +5,7 @@
 import { Client, type ConclaveError, type LockOptions } from "@conclave/client";
 import { mutualExclusion, type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test, vi } from "vitest";
+import { HAS_SHORTCUTS } from "../../../support/client-support.ts";
 import { releasedClient } from "../deploy-outcomes.ts";
 
 const RELEASED = releasedClient("1.0.0-rc.1");
@@ -179,7 +180,10 @@ test.for([110, 130, 150, 200, 300])(
       const now = await inScene(request, { type: Client });
       const lateMsMax = now.held === null ? before.lateMs + MEMBER_MS : LATE_MS_MAX;
       expect(now.lateMs, `${earlyMs} ms before`).toBeLessThanOrEqual(lateMsMax);
-      if (now.held === null) expect(now.error.message).toBe(before.error?.message);
+      if (now.held !== null) continue;
+      expect([now.error.code, before.error?.code]).toEqual(["TIMEOUT", "TIMEOUT"]);
+      // Otherwise the timeout can interrupt the confirming read, and the last attempt names the cause.
+      if (HAS_SHORTCUTS) expect(now.error.message).toBe(before.error?.message);
     }
   },
 );
