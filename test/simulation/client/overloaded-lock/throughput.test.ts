@@ -28,6 +28,8 @@ const RELEASED: Sdk = {
 const SECTIONS = 50;
 /** Where a run starts and ends can change its count by this many sections. */
 const SECTIONS_ERROR = 2;
+/** Numbers of seeds. With readers, the rates of single runs differ by up to a third. */
+const LARGER_SAMPLES = [5, 40];
 /** More than sections of 10 ms allow. */
 const PATIENT: Arrivals = { perSecond: 130, timeouts: "none", forMs: 1_500, seed: 1 };
 
@@ -86,7 +88,10 @@ async function measure(workload: Workload, seeds: readonly number[]) {
 /** Near a limit chance decides, so a rate that is too low needs a larger sample. */
 async function check(workload: Workload): ReturnType<typeof measure> {
   let found = await measure(workload, [1]);
-  if (found.current < found.required) found = await measure(workload, [1, 2, 3, 4, 5]);
+  for (const length of LARGER_SAMPLES) {
+    const seeds = Array.from({ length }, (_, at) => at + 1);
+    if (found.current < found.required) found = await measure(workload, seeds);
+  }
   const figures = Object.entries(found).map(([name, rate]) => `${name}=${rate.toFixed(1)}`);
   if (process.env.CONCLAVE_REPORT) console.log(titleOf(workload), ...figures);
   expect(found.current, figures.join(" ")).toBeGreaterThanOrEqual(found.required);
