@@ -35,7 +35,7 @@ export const isPrerelease = ({ version }) => version.includes("-");
 /**
  * npm shows the README of the published package, which cannot be corrected afterwards.
  * @param {string} readme @param {Release} release
- * @throws if it still has the placeholder, or its command does not install this release from the registry
+ * @throws if it still has the placeholder, or its command does not install this release from npm
  */
 export function checkReadme(readme, release) {
   if (readme.includes("<this repository>")) {

@@ -141,7 +141,7 @@ export const CREDENTIALS_PROGRAM = `(async () => {
   await server.close();
 })();`;
 
-/** Its declarations must name the types of the SDK's parameters, which the entry point therefore has to export. */
+/** Its declarations name the types of the SDK's parameters, so the SDK must export those. */
 export const LIBRARY = `
 import { createClient, op } from "conclave/client";
 

@@ -182,7 +182,7 @@ test.for([110, 130, 150, 200, 300])(
       expect(now.lateMs, `${earlyMs} ms before`).toBeLessThanOrEqual(lateMsMax);
       if (now.held !== null) continue;
       expect([now.error.code, before.error?.code]).toEqual(["TIMEOUT", "TIMEOUT"]);
-      // Otherwise the timeout can interrupt the confirming read, and the last attempt names the cause.
+      // Without shortcuts, the timeout can interrupt the confirming read, which changes the text.
       if (HAS_SHORTCUTS) expect(now.error.message).toBe(before.error?.message);
     }
   },

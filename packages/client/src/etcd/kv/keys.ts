@@ -28,7 +28,8 @@ export type Target =
   | { readonly from: Bytes; readonly to?: Bytes };
 
 /**
- * A {@link Target} whose `to` may also be `undefined`. The two types differ only with `exactOptionalPropertyTypes`.
+ * A {@link Target} whose `to` may also be `undefined`. The two types differ only with
+ * `exactOptionalPropertyTypes`.
  *
  * @example
  * ```ts
