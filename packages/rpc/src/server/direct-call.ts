@@ -4,6 +4,7 @@ import type { Expiring } from "../grpc/deadlines.ts";
 import type { Metadata } from "../http2/header-field.ts";
 import type { PeerAddress } from "../http2/link.ts";
 import type { MethodCounts } from "./method-counts.ts";
+import { DEADLINE_TEXT } from "./server-call.ts";
 import type { Method, ServerCore } from "./server-core.ts";
 
 /** A call that arrived by another protocol than gRPC, such as JSON over HTTP. */
@@ -42,8 +43,6 @@ export interface DirectCall {
   /** Signals that the caller can accept responses again. */
   drained(): void;
 }
-
-const DEADLINE_TEXT = "context deadline exceeded";
 
 /** Calls a registered method, including its guards, with the same limits and deadlines as over gRPC. */
 export function callDirectly(
@@ -121,6 +120,10 @@ abstract class Direct implements Expiring {
   protected takes({ length }: Uint8Array): boolean {
     if (this.isOver) return false;
     this.counts.onReceived(length);
+    if (this.deadlineMs <= this.#startedMs) {
+      this.onDeadline();
+      return false;
+    }
     const { messageBytesMax } = this.#core.limits;
     if (length <= messageBytesMax) return true;
     const text = `grpc: received message larger than max (${length} vs. ${messageBytesMax})`;

@@ -13,7 +13,7 @@ import type { MethodCounts } from "./method-counts.ts";
 type Fields = (readonly [string, string])[];
 
 const NO_PEER: PeerAddress = { remoteAddress: "", remotePort: 0, certificateName: null };
-const DEADLINE_TEXT = "context deadline exceeded";
+export const DEADLINE_TEXT = "context deadline exceeded";
 
 /** The connection methods that a call uses. */
 export interface ServerCallConnection {

@@ -28,6 +28,7 @@ import { MESSAGE_PREFIX_BYTES } from "../http2/stream.ts";
 import { DeferredPings, PING_MEASURED_BYTES } from "./deferred-pings.ts";
 import type { InputBudget } from "./input-budget.ts";
 import {
+  DEADLINE_TEXT,
   type ServerCall,
   type ServerCallConnection,
   StreamServerCall,
@@ -176,6 +177,13 @@ export class ServerConnection extends Connection implements ServerCallConnection
     const method = head.verdict === "call" ? this.#core.methods.get(head.path) : undefined;
     if (method === undefined) {
       this.#rejectHead(id, endStream, head);
+      return;
+    }
+    // The deadline passed while the client was sending the call, so nobody waits for its result.
+    if (head.timeoutMs === 0) {
+      method.counts.started += 1;
+      method.counts.onEnd(Status.DEADLINE_EXCEEDED, 0);
+      this.#reject(id, endStream, "200", Status.DEADLINE_EXCEEDED, DEADLINE_TEXT);
       return;
     }
     if (method.kind === "unary") this.#openUnary(id, endStream, head, method);

@@ -68,6 +68,16 @@ describe("requests (gRPC over HTTP/2)", () => {
     },
   );
 
+  test("a call that arrives with no time left is DEADLINE_EXCEEDED, and its handler does not run", () => {
+    const client = greetedClient();
+    client.say(
+      client.peer.headers(1, END_HEADERS, requestFields(ECHO, [["grpc-timeout", "0n"]])),
+      frame(FrameType.DATA, END_STREAM, 1, message("x")),
+    );
+    expect(client.peer.fieldsOf(1)).toContain("grpc-status: 4");
+    expect(client.peer.body(1)).toHaveLength(0);
+  });
+
   test("a unary call without a message is INTERNAL, and so is one that ends inside it", () => {
     expect(refused(requestFields(ECHO))).toContain("grpc-status: 13");
     const client = greetedClient();

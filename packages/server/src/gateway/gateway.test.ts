@@ -147,6 +147,13 @@ describe("unary calls", () => {
     );
   });
 
+  test("a put that arrives with no time left is not applied", async () => {
+    const key = base64("late");
+    expect((await post("/v3/kv/put", { key }, { "grpc-timeout": "0n" })).status).toBe(504);
+    await call("/v3/kv/put", { key: base64("later") });
+    expect((await call("/v3/kv/range", { key })).kvs).toBeUndefined();
+  });
+
   test("a client that disconnects leaves the queue of a lock", async () => {
     const [holder, waiter] = [
       await call("/v3/lease/grant", { TTL: 60 }),
