@@ -22,3 +22,11 @@ test("a queue returns its items in order while it grows and shrinks", () => {
   expect(shifted).toBe(pushed);
   expect(queue.at(0)).toBeUndefined();
 });
+
+test("pop returns the newest item, and none that was shifted", () => {
+  const queue = new Fifo<number>();
+  for (let item = 0; item < 2_000; item += 1) queue.push(item);
+  expect(queue.shift()).toBe(0);
+  for (let item = 1_999; item > 0; item -= 1) assert.equal(queue.pop(), item);
+  expect([queue.pop(), queue.shift(), queue.length]).toEqual([undefined, undefined, 0]);
+});

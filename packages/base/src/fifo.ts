@@ -23,6 +23,11 @@ export class Fifo<T> {
     this.#slots.push(item);
   }
 
+  /** Removes and returns the newest item. */
+  pop(): T | undefined {
+    return this.length === 0 ? undefined : this.#slots.pop();
+  }
+
   /** Removes and returns the oldest item. */
   shift(): T | undefined {
     const slots = this.#slots;

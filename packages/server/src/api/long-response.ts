@@ -34,6 +34,8 @@ export interface LongResponseOptions {
  * the client receives them: a response of a gigabyte takes no more memory for values than a small one.
  */
 export class LongResponse implements LongRead {
+  readonly connection: object;
+  readonly deadlineMs: number;
   readonly #o: LongResponseOptions;
   readonly #method: string;
   #unsent: Unsent | null = null;
@@ -46,6 +48,9 @@ export class LongResponse implements LongRead {
   constructor(options: LongResponseOptions) {
     const { unsent, ...rest } = options;
     this.#o = rest;
+    this.connection = rest.call.peer;
+    // The response to a write is never passed over: its caller would not learn the outcome.
+    this.deadlineMs = rest.evaluate === undefined ? Number.POSITIVE_INFINITY : rest.call.deadlineMs;
     this.#method = rest.call.path.slice(rest.call.path.lastIndexOf("/") + 1);
     if (unsent !== undefined) this.#hold(unsent);
   }

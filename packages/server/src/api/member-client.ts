@@ -140,6 +140,9 @@ export class MemberClient implements LocalClient {
       reject(new EtcdFailure(error));
     };
     this.#state.longReads.submit({
+      // The services of all clients share one turn.
+      connection: this.#member,
+      deadlineMs: Number.POSITIVE_INFINITY,
       isWanted: true,
       get gatheredBytes() {
         return reading.gatheredBytes;

@@ -7,7 +7,11 @@ import type { EtcdError } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { type LongRead, LongReads, type Progress } from "./long-reads.ts";
 
+const CONNECTION = {};
+
 class Read implements LongRead {
+  connection = CONNECTION;
+  readonly deadlineMs = Number.POSITIVE_INFINITY;
   gatheredBytes = 0;
   isWanted = true;
   isDone = false;
@@ -91,8 +95,22 @@ test("a limited number of reads runs, further ones are queued, and the rest is r
   turn();
   turn();
   expect(all.map(({ stepsLeft }) => stepsLeft)).toEqual([1, 1, 2, 2, 2]);
+  // The first read has a slot of the idle connections, and two more have those of the busy ones.
+  turn();
+  turn();
+  expect(all.map(({ stepsLeft }) => stepsLeft)).toEqual([0, 1, 1, 2, 2]);
   while (reads.pending > 0) turn();
   expect(all.map(({ isDone }) => isDone)).toEqual([true, true, true, true, false]);
+});
+
+test("a full queue still accepts the read of a connection that has none", () => {
+  const { reads, turn } = fixture();
+  for (let count = 0; count < LIMITS.pendingMax; count++) reads.submit(new Read(2));
+  const quiet = new Read(2);
+  quiet.connection = {};
+  reads.submit(quiet);
+  turn();
+  expect(quiet.isDone).toBe(true);
 });
 
 test("a read with a slow client does not block others, and resumes when the client has read", () => {

@@ -2,12 +2,17 @@ import type { Clock, Timer } from "@conclave/base";
 import type { EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { ReadDescription, SlowRequests } from "../requests/slow-requests.ts";
+import { LongReadQueue, type QueuedRead, TIMEOUT_TOLERANCE } from "./long-read-queue.ts";
 
 /** The result of a step of a {@link LongRead}: it has more work, is waiting for its client, or is complete. */
 export type Progress = "more" | "blocked" | "done";
 
 /** A large read that runs in steps. It ends with either a "done" step or a call of `refuse`. */
 export interface LongRead {
+  /** Identifies the connection of the caller. Connections take turns. */
+  readonly connection: object;
+  /** In monotonic ms, or Infinity if the read must keep its place however many others expire. */
+  readonly deadlineMs: number;
   /** Memory that it holds. */
   readonly gatheredBytes: number;
   /** False once the caller has stopped waiting. */
@@ -24,9 +29,9 @@ export interface LongRead {
 }
 
 export interface LongReadLimits {
-  /** Reads that run concurrently; the others are queued. Count. */
+  /** Reads that run concurrently in each of the two lanes of {@link LongReadQueue}. Count. */
   readonly runningMax: number;
-  /** Pending reads before new ones are refused with "too many requests". Count. */
+  /** Pending reads before a connection that has one is refused with "too many requests". Count. */
   readonly pendingMax: number;
   /**
    * Total memory of all reads. Above it, the newest reads are restarted, and then those whose clients have been stalled the longest are
@@ -57,14 +62,28 @@ const STEPS_MAX = 64;
 /** Interval between checks for overdue reads. Milliseconds. */
 const CHECK_MS = 5_000;
 
-interface PendingRead {
+class PendingRead implements QueuedRead {
   readonly read: LongRead;
+  readonly connection: object;
+  readonly timeoutMs: number;
   readonly beganMs: number;
   blockedSinceMs: number;
   /** Total time spent waiting for its client. */
-  blockedMs: number;
+  blockedMs = 0;
   /** Its share of the total, as last counted. */
-  gatheredBytes: number;
+  gatheredBytes = 0;
+
+  constructor(read: LongRead, nowMs: number) {
+    this.read = read;
+    this.connection = read.connection;
+    this.timeoutMs = read.deadlineMs - nowMs;
+    this.beganMs = nowMs;
+    this.blockedSinceMs = nowMs;
+  }
+
+  get isWanted(): boolean {
+    return this.read.isWanted;
+  }
 }
 
 /**
@@ -77,8 +96,8 @@ export class LongReads {
   readonly #defer: (callback: () => void) => void;
   readonly #isReadable: () => boolean;
   readonly #slowRequests: SlowRequests | null;
-  /** In order of arrival or resumption. The first `runningMax` run. */
-  #ready: PendingRead[] = [];
+  /** The reads that run or wait for their turn. */
+  readonly #queue: LongReadQueue<PendingRead>;
   /** Reads that are waiting for their clients, longest wait first. */
   readonly #blocked = new Map<LongRead, PendingRead>();
   #next = 0;
@@ -101,25 +120,29 @@ export class LongReads {
     this.#defer = options.defer;
     this.#isReadable = options.isReadable;
     this.#slowRequests = options.slowRequests ?? null;
+    this.#queue = new LongReadQueue(this.#limits.runningMax, (pending) => {
+      this.#reportIfExpired(pending);
+      this.#refuse(pending, EtcdErrors.requestCanceled);
+    });
   }
 
   get pending(): number {
-    return this.#ready.length + this.#blocked.size;
+    return this.#queue.running.length + this.#queue.waitingCount + this.#blocked.size;
   }
 
   submit(read: LongRead): void {
     const { pendingMax, gatheredBytesMax } = this.#limits;
     // Requests and the results of writes hold memory that a restart does not free. The oldest read may have any size.
-    const heldBytes = this.#gatheredBytes - (this.#ready[0]?.gatheredBytes ?? 0);
-    if (this.pending >= pendingMax || heldBytes > 1.5 * gatheredBytesMax) {
+    const heldBytes = this.#gatheredBytes - (this.#queue.oldest?.gatheredBytes ?? 0);
+    const isFull = this.pending >= pendingMax && this.#queue.has(read.connection);
+    if (isFull || heldBytes > 1.5 * gatheredBytesMax) {
       read.refuse(EtcdErrors.tooManyRequests);
       return;
     }
-    const beganMs = this.#clock.nowMs();
-    const pending = { read, beganMs, blockedSinceMs: beganMs, blockedMs: 0, gatheredBytes: 0 };
-    this.#ready.push(pending);
+    const pending = new PendingRead(read, this.#clock.nowMs());
     this.#count(pending);
     this.#timer ??= this.#clock.setTimer(CHECK_MS, this.#onTimer);
+    this.#queue.add(pending, "fresh");
     this.wake();
   }
 
@@ -129,13 +152,13 @@ export class LongReads {
     if (pending === undefined) return;
     this.#blocked.delete(read);
     pending.blockedMs += this.#clock.nowMs() - pending.blockedSinceMs;
-    this.#ready.push(pending);
+    this.#queue.add(pending, "resumed");
     this.wake();
   }
 
   /** Schedules the next slice. Call it when the state becomes readable. */
   wake(): void {
-    if (this.#isScheduled || this.#ready.length === 0) return;
+    if (this.#isScheduled || this.pending === this.#blocked.size) return;
     this.#isScheduled = true;
     this.#defer(() => {
       this.#isScheduled = false;
@@ -149,15 +172,15 @@ export class LongReads {
   close(): void {
     this.#timer?.cancel();
     this.#timer = null;
-    const all = [...this.#ready, ...this.#blocked.values()];
-    this.#ready = [];
+    const all = [...this.#queue.takeAll(), ...this.#blocked.values()];
     this.#blocked.clear();
     for (const pending of all) this.#refuse(pending, EtcdErrors.stopped);
   }
 
   #slice(): void {
     const untilMs = this.#clock.nowMs() + this.#limits.sliceMs;
-    for (let steps = 0; steps < STEPS_MAX && this.#ready.length > 0; steps += 1) {
+    this.#queue.fill(this.#clock.nowMs());
+    for (let steps = 0; steps < STEPS_MAX && this.#queue.running.length > 0; steps += 1) {
       this.#stepNext();
       if (this.#clock.nowMs() >= untilMs) break;
     }
@@ -166,21 +189,30 @@ export class LongReads {
 
   /** Steps the running reads in round-robin order. */
   #stepNext(): void {
-    const running = Math.min(this.#limits.runningMax, this.#ready.length);
-    const at = this.#next % running;
+    const { running } = this.#queue;
+    const at = this.#next % running.length;
     this.#next = at + 1;
-    const pending = this.#ready[at]!;
+    const pending = running[at]!;
     const { read } = pending;
     const progress = read.isWanted ? read.step(STEP_WORK) : "unwanted";
     this.#count(pending);
     if (progress === "more") return;
-    this.#ready.splice(at, 1);
+    if (progress === "unwanted") this.#reportIfExpired(pending);
+    this.#queue.remove(pending);
     if (progress === "unwanted") this.#refuse(pending, EtcdErrors.requestCanceled);
     else if (progress === "done") this.#finish(pending);
     else {
       pending.blockedSinceMs = this.#clock.nowMs();
       this.#blocked.set(read, pending);
     }
+    this.#queue.fill(this.#clock.nowMs());
+  }
+
+  /** A read that is abandoned before its time is up says nothing about the load. */
+  #reportIfExpired(pending: PendingRead): void {
+    const { beganMs, timeoutMs } = pending;
+    if (TIMEOUT_TOLERANCE * (this.#clock.nowMs() - beganMs) < timeoutMs) return;
+    this.#queue.onExpired(pending, beganMs + timeoutMs);
   }
 
   #count(pending: PendingRead): void {
@@ -213,9 +245,9 @@ export class LongReads {
 
   #shed(): void {
     const { gatheredBytesMax } = this.#limits;
-    for (let at = this.#ready.length - 1; at > 0; at -= 1) {
+    if (this.#gatheredBytes <= gatheredBytesMax) return;
+    for (const pending of [...this.#queue.waiting(), ...this.#queue.running.slice(1).reverse()]) {
       if (this.#gatheredBytes <= gatheredBytesMax) return;
-      const pending = this.#ready[at]!;
       pending.read.restart();
       this.#count(pending);
     }
@@ -233,7 +265,8 @@ export class LongReads {
       if (nowMs - pending.blockedSinceMs < blockedMsMax) break;
       this.#refuseBlocked(pending, EtcdErrors.timeout);
     }
-    for (const { read, beganMs } of [...this.#ready, ...this.#blocked.values()]) {
+    const all = [...this.#queue.running, ...this.#queue.waiting(), ...this.#blocked.values()];
+    for (const { read, beganMs } of all) {
       if (nowMs - beganMs >= heldMsMax) read.releaseRevision();
     }
     if (this.pending > 0) this.#timer = this.#clock.setTimer(CHECK_MS, this.#onTimer);

@@ -1,0 +1,209 @@
+/** Decides which long reads run, and which one starts next. */
+import { assert, Fifo } from "@conclave/base";
+
+export interface QueuedRead {
+  /** Identifies the connection of the caller. */
+  readonly connection: object;
+  /** The time that it had left when it was submitted, or Infinity. Milliseconds. */
+  readonly timeoutMs: number;
+  /** False once the caller has stopped waiting. */
+  readonly isWanted: boolean;
+}
+
+/**
+ * Timeouts that differ by less than this factor count as equal. Calls with the same timeout arrive
+ * with slightly different times left, and a client's timer can fire before the member's.
+ */
+export const TIMEOUT_TOLERANCE = 1.125;
+
+/** The reads of one connection. */
+class ConnectionReads<Read> {
+  /** Reads that have not started. */
+  readonly fresh = new Fifo<Read>();
+  /** Reads that had to wait for their client. They go first, because their work is partly done. */
+  readonly resumed = new Fifo<Read>();
+  runningCount = 0;
+  /** The lane in which it waits. Invariant: null if and only if no read waits. */
+  lane: Lane<Read> | null = null;
+
+  get next(): Read | undefined {
+    return this.resumed.at(0) ?? this.fresh.at(0);
+  }
+}
+
+/** Reads have expired while others were waiting. */
+interface Overload {
+  /** Reads with at most this timeout are *at risk*. */
+  readonly timeoutMs: number;
+  /**
+   * Until then, the newest read starts in place of one that is at risk. It is half a timeout
+   * after the expiry, so the reads that were passed over still have time: a queue that is never
+   * empty, but short enough to be served in order, recovers. Monotonic ms.
+   */
+  readonly newestFirstUntilMs: number;
+}
+
+/** Connections that wait for the same group of slots. */
+class Lane<Read> {
+  readonly connections = new Fifo<ConnectionReads<Read>>();
+  readonly running = new Set<Read>();
+  /** Invariant: null if no connection waits. */
+  overload: Overload | null = null;
+}
+
+/**
+ * Connections take turns, and the reads of each start in order. The first read of an idle
+ * connection has a lane of its own, so that it does not wait for the slots of busy connections.
+ *
+ * In a queue that is longer than the timeout of its reads, the oldest read has no time left, and
+ * serving it first finishes nothing. So after a read has expired, the newest read takes the turn of
+ * one with no longer a timeout (Maurer, "Fail at Scale", 2015: adaptive LIFO), and such reads run
+ * one at a time. A read with a longer timeout keeps its place, and so cannot starve.
+ */
+export class LongReadQueue<Read extends QueuedRead> {
+  /** In the order in which they started. */
+  readonly running: Read[] = [];
+  waitingCount = 0;
+  readonly #runningMax: number;
+  readonly #onUnwanted: (read: Read) => void;
+  /** Invariant: each has a read that runs or waits. */
+  readonly #connections = new Map<object, ConnectionReads<Read>>();
+  readonly #idle = new Lane<Read>();
+  readonly #busy = new Lane<Read>();
+
+  /**
+   * @param runningMax the slots of each of the two lanes
+   * @param onUnwanted receives a read that was abandoned while it waited, and has left the queue
+   */
+  constructor(runningMax: number, onUnwanted: (read: Read) => void) {
+    this.#runningMax = runningMax;
+    this.#onUnwanted = onUnwanted;
+  }
+
+  /** The read that has run the longest, or else the one that starts next. */
+  get oldest(): Read | undefined {
+    return this.running[0] ?? (this.#idle.connections.at(0) ?? this.#busy.connections.at(0))?.next;
+  }
+
+  /** Whether a read of the connection runs or waits. */
+  has(connection: object): boolean {
+    return this.#connections.has(connection);
+  }
+
+  /** The reads that wait, roughly the newest first. */
+  *waiting(): Generator<Read> {
+    for (const { fresh, resumed } of [...this.#connections.values()].reverse()) {
+      for (const reads of [fresh, resumed]) {
+        for (let at = reads.length - 1; at >= 0; at -= 1) yield reads.at(at)!;
+      }
+    }
+  }
+
+  add(read: Read, kind: "fresh" | "resumed"): void {
+    const known = this.#connections.get(read.connection);
+    const reads = known ?? new ConnectionReads<Read>();
+    this.#connections.set(read.connection, reads);
+    reads[kind].push(read);
+    this.waitingCount += 1;
+    if (reads.lane === null) this.#enter(known === undefined ? this.#idle : this.#busy, reads);
+  }
+
+  /** Starts reads in the free slots. */
+  fill(nowMs: number): void {
+    for (const lane of [this.#idle, this.#busy]) {
+      while (lane.running.size < this.#runningMax && this.#maybeStart(lane, nowMs));
+      if (lane.connections.length === 0) lane.overload = null;
+    }
+  }
+
+  /** Frees the slot of a running read. */
+  remove(read: Read): void {
+    const wasRunning = this.#idle.running.delete(read) || this.#busy.running.delete(read);
+    assert(wasRunning, "only a running read has a slot");
+    this.running.splice(this.running.indexOf(read), 1);
+    this.#connections.get(read.connection)!.runningCount -= 1;
+    this.#forgetIfIdle(read.connection);
+  }
+
+  /** Reports that a read has expired. Requires: it runs, or is being passed to `onUnwanted`. */
+  onExpired(read: Read, deadlineMs: number): void {
+    const lane = this.#laneOf(read);
+    const { overload } = lane;
+    if (isAtRisk(read, overload) && deadlineMs <= overload!.newestFirstUntilMs) return;
+    const { timeoutMs } = read;
+    lane.overload = { timeoutMs, newestFirstUntilMs: deadlineMs + timeoutMs / 2 };
+  }
+
+  /** Removes and returns all reads. */
+  takeAll(): Read[] {
+    const all = [...this.running.splice(0), ...[...this.waiting()].reverse()];
+    this.#connections.clear();
+    this.waitingCount = 0;
+    for (const lane of [this.#idle, this.#busy]) {
+      lane.running.clear();
+      while (lane.connections.shift() !== undefined);
+    }
+    return all;
+  }
+
+  #laneOf(read: Read): Lane<Read> {
+    if (this.#idle.running.has(read)) return this.#idle;
+    if (this.#busy.running.has(read)) return this.#busy;
+    return this.#connections.get(read.connection)!.lane!;
+  }
+
+  #maybeStart(lane: Lane<Read>, nowMs: number): boolean {
+    this.#dropUnwanted(lane);
+    const first = lane.connections.at(0);
+    if (first === undefined) return false;
+    const { overload } = lane;
+    const isNextAtRisk = isAtRisk(first.next!, overload);
+    // Reads that share the processor each take longer, and could all expire.
+    if (isNextAtRisk && [...lane.running].some((read) => isAtRisk(read, overload))) return false;
+    const isNewestFirst =
+      isNextAtRisk && first.resumed.length === 0 && nowMs < overload!.newestFirstUntilMs;
+    // An idle connection is as old as its read. A busy one keeps its turn.
+    const reads =
+      isNewestFirst && lane === this.#idle ? lane.connections.pop()! : lane.connections.shift()!;
+    const read = reads.resumed.shift() ?? (isNewestFirst ? reads.fresh.pop() : reads.fresh.shift());
+    assert(read !== undefined, "a connection waits without a read");
+    this.waitingCount -= 1;
+    reads.runningCount += 1;
+    lane.running.add(read);
+    this.running.push(read);
+    reads.lane = null;
+    if (reads.next !== undefined) this.#enter(this.#busy, reads);
+    return true;
+  }
+
+  #dropUnwanted(lane: Lane<Read>): void {
+    const { connections } = lane;
+    while (connections.length > 0) {
+      const first = connections.at(0)!;
+      if (first.next!.isWanted) return;
+      const read = (first.resumed.shift() ?? first.fresh.shift())!;
+      this.waitingCount -= 1;
+      this.#onUnwanted(read);
+      // An abandoned read costs a busy connection no turn.
+      if (first.next !== undefined && lane === this.#busy) continue;
+      connections.shift();
+      first.lane = null;
+      if (first.next !== undefined) this.#enter(this.#busy, first);
+      this.#forgetIfIdle(read.connection);
+    }
+  }
+
+  #enter(lane: Lane<Read>, reads: ConnectionReads<Read>): void {
+    reads.lane = lane;
+    lane.connections.push(reads);
+  }
+
+  #forgetIfIdle(connection: object): void {
+    const { runningCount, lane } = this.#connections.get(connection)!;
+    if (runningCount === 0 && lane === null) this.#connections.delete(connection);
+  }
+}
+
+function isAtRisk({ timeoutMs }: QueuedRead, overload: Overload | null): boolean {
+  return overload !== null && timeoutMs <= TIMEOUT_TOLERANCE * overload.timeoutMs;
+}
