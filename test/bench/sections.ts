@@ -6,6 +6,7 @@ import { instructionsSection } from "./instructions/section.ts";
 import { locksSection } from "./locks/section.ts";
 import { proxySection } from "./network/proxy-section.ts";
 import { networkSection } from "./network/section.ts";
+import { longReadsSection } from "./overload/long-reads.ts";
 import { overloadSection } from "./overload/section.ts";
 import { tenfoldSection } from "./pairs/tenfold.ts";
 import { zookeeperSection } from "./pairs/zookeeper.ts";
@@ -26,6 +27,7 @@ import { takeoverSection } from "./takeover/section.ts";
 export const sections: readonly Section[] = [
   clusterSection,
   overloadSection,
+  longReadsSection,
   applicationSection,
   locksSection,
   instructionsSection,
@@ -52,6 +54,7 @@ export const sections: readonly Section[] = [
 export const mainSections: readonly Section[] = [
   clusterSection,
   overloadSection,
+  longReadsSection,
   applicationSection,
   takeoverSection,
   transactionsSection,
