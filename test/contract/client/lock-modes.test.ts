@@ -245,6 +245,7 @@ describeEachServer(
         }
         const some = await tries(take(1, 5));
         expect(some.filter((lock) => lock !== null)).toHaveLength(5);
+        expect(await a.kv.count("s/")).toBe(5);
       });
 
       test("try takes the remaining permits, or nothing if there are too few", async () => {

@@ -1,42 +1,76 @@
-/** `try` adds conditions to the creation, so that an entry is written only if it need not wait. */
+/** `try` adds conditions to the creation, so that a lock that is taken costs no key. */
 
 import { type Comparison, compare } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { op } from "../../etcd/kv/op.ts";
-import { pause } from "../../support/async/abort.ts";
-import { Backoff } from "../../support/runtime/retry.ts";
+import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import { PendingReleases } from "../mutex/cleanup.ts";
 import { nobodyIn } from "../mutex/entry.ts";
+import { queueOf } from "../mutex/entry-requests.ts";
 import type { Entry } from "../mutex/mutex.ts";
-import { assertAgreement, entriesIn, hasEntryKey, obstacles, queuePrefix } from "../mutex/order.ts";
+import {
+  assertAgreement,
+  entriesIn,
+  hasEntryKey,
+  obstacles,
+  type QueueView,
+  queuePrefix,
+} from "../mutex/order.ts";
 import { AbandonedKeys } from "./abandoned-keys.ts";
 
-/** Attempts on a queue that keeps changing, before the lock counts as taken. */
-const ATTEMPTS_MAX = 50;
-/**
- * Delays between attempts, ms. Without jitter, simultaneous requests would keep invalidating each
- * other.
- */
-const RETRY_MIN_MS = 1;
-const RETRY_MAX_MS = 50;
+/** How long a refusal waits for the deletion of its entry, which continues in the background. ms */
+const DELETION_WAIT_MS = 500;
 
-/** @returns false if the lock is taken */
+/** @returns false if the lock is taken. Otherwise the entry exists, and no earlier one blocks it */
 export async function createIfFree(entry: Entry, signal: AbortSignal): Promise<boolean> {
-  const { runtime } = entry.context;
-  if (entry.claim.kind === "exclusive") {
-    const { createRevision, others } = await entry.create(signal, entry.names.map(nobodyIn));
+  const createIf = async (conditions: readonly Comparison[]): Promise<boolean | null> => {
+    const { createRevision, others } = await entry.create(signal, conditions);
     if (createRevision > 0) return true;
-    // Otherwise other leased keys, such as registrations, may be the cause.
-    if (others.some((key) => hasEntryKey(key) && !isAbandoned(entry, key))) return false;
-  }
-  const backoff = new Backoff(runtime.prng, RETRY_MIN_MS, RETRY_MAX_MS);
-  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-    const stillFree = await checkQueues(entry, signal);
-    if (stillFree === null) return false;
-    if ((await entry.create(signal, stillFree)).createRevision > 0) return true;
-    await pause(runtime.clock, backoff.nextDelayMs(), signal);
-  }
+    // Otherwise other leased keys, such as registrations, or compatible claims may be the cause.
+    return others.some((key) => hasEntryKey(key) && !isAbandoned(entry, key)) ? false : null;
+  };
+  const isFree =
+    entry.claim.kind === "exclusive" ? await createIf(entry.names.map(nobodyIn)) : null;
+  if (isFree !== null) return isFree;
+  const stillFree = await checkQueues(entry, signal);
+  if (stillFree === null) return false;
+  return (await createIf(stillFree)) ?? (await createUnlessBlocked(entry, signal));
+}
+
+/**
+ * Follows a lost race. In a busy queue, a condition would fail again and again, so the entry is
+ * created without one, and deleted if an earlier entry blocks it.
+ */
+async function createUnlessBlocked(entry: Entry, signal: AbortSignal): Promise<boolean> {
+  const { context, keys } = entry;
+  await entry.create(signal);
+  if (!(await isBlocked(entry, signal))) return true;
+  entry.discard();
+  const deleted = context.singleton(PendingReleases).untilCleared(keys);
+  await waitAtMost(context.runtime.clock, DELETION_WAIT_MS, deleted);
   return false;
+}
+
+/** Reads the queues only if the creation has seen too little of them. */
+async function isBlocked(entry: Entry, signal: AbortSignal): Promise<boolean> {
+  const { context, names, claim, createRevision, view } = entry;
+  if (view !== null) {
+    if (mustWait(entry, view.queues)) return true;
+    if (view.queues.every(({ isWhole }) => isWhole)) return false;
+  }
+  const earlier = { maxCreateRevision: createRevision - 1 };
+  const reads = names.map((name) => op.getAll(queuePrefix(name), earlier));
+  const { results } = await context.readAll({ signal }, ...reads);
+  return mustWait({ names, claim }, results.map(queueOf));
+}
+
+/** @throws ConclaveError FAILED_PRECONDITION if the claim cannot share a queue with these entries */
+function mustWait(
+  { names, claim }: Pick<Entry, "names" | "claim">,
+  queues: readonly Pick<QueueView, "ahead">[],
+): boolean {
+  assertAgreement(names, claim, queues);
+  return queues.some(({ ahead }) => obstacles(claim, ahead).length > 0);
 }
 
 /** An entry before its creation. A timed lock has no keys yet. */
@@ -58,7 +92,7 @@ export async function checkQueues(
   entry: NewEntry,
   signal: AbortSignal,
 ): Promise<Comparison[] | null> {
-  const { context, names, claim, keys } = entry;
+  const { context, names, keys } = entry;
   const reads = names.map((name) => op.getAll(queuePrefix(name)));
   const { results, revision } = await context.readAll({ signal }, ...reads);
   const abandoned = results.flatMap(({ items }) => items).filter((key) => isAbandoned(entry, key));
@@ -68,8 +102,7 @@ export async function checkQueues(
   // A late request may have created the entry itself. The next attempt finds it.
   const isOther = (key: KeyValue) => !abandoned.includes(key) && !keys.includes(key.keyText);
   const queues = results.map(({ items }) => ({ ahead: entriesIn(items.filter(isOther)) }));
-  assertAgreement(names, claim, queues);
-  if (queues.some(({ ahead }) => obstacles(claim, ahead).length > 0)) return null;
+  if (mustWait(entry, queues)) return null;
   // An empty queue may be entered and left meanwhile. Any other must get no new key.
   return names.map((name, at) =>
     results[at]!.items.some(({ leaseId }) => leaseId !== 0n)

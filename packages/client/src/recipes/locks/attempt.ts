@@ -43,7 +43,7 @@ async function attemptQueued(steps: AttemptSteps): Promise<Lock> {
   }
 }
 
-/** Creates an entry only if it need not wait. */
+/** Keeps an entry only if it need not wait. */
 async function attemptConditional(steps: AttemptSteps): Promise<Lock | null> {
   if (steps.isTakenLocally) return await steps.abandon();
   try {

@@ -1,0 +1,93 @@
+// @module-tag locks
+// @module-tag needs/cpu
+
+/** `try` returns null only if it saw that it would have had to wait. */
+import { Client, type LockOptions } from "@conclave/client";
+import { type Simulation, simulate } from "@conclave/testing";
+import { expect, test, vi } from "vitest";
+import { releasedClient } from "./deploy-outcomes.ts";
+
+const RELEASED = releasedClient("1.0.0");
+const PROCESSES = 10;
+
+async function connect(sim: Simulation, types: readonly (typeof Client)[]): Promise<Client[]> {
+  const clients = Array.from({ length: PROCESSES }, (_, at) =>
+    sim.clientOfType(types[at % types.length]!),
+  );
+  await Promise.all(clients.map(({ session }) => session.open()));
+  for (const client of clients) sim.delay(client, 2);
+  return clients;
+}
+
+const tryTogether = (clients: readonly Client[], count: number, options: LockOptions) =>
+  Promise.all(
+    Array.from({ length: count }, (_, at) => clients[at % PROCESSES]!.locks.try("api", options)),
+  );
+
+test.for([
+  { title: "200 readers", count: 200, options: { mode: "shared" }, holders: 200 },
+  { title: "100 for 100 permits", count: 100, options: { permits: 1, of: 100 }, holders: 100 },
+  { title: "150 for 70 permits", count: 150, options: { permits: 1, of: 70 }, holders: 70 },
+  { title: "60 for 3 permits", count: 60, options: { permits: 1, of: 3 }, holders: 3 },
+] as const)(
+  "of $title at once, $holders succeed, and the others have left no key",
+  ({ count, options, holders }) =>
+    simulate({ members: 1 }, async (sim) => {
+      const locks = await tryTogether(await connect(sim, [Client]), count, options);
+      expect(locks.filter((lock) => lock !== null)).toHaveLength(holders);
+      expect(await sim.client().kv.count("api/")).toBe(holders);
+    }),
+);
+
+test("data below the name hides no holder from a try that has lost a race", () =>
+  simulate({ members: 1 }, async (sim) => {
+    const clients = await connect(sim, [Client]);
+    const { kv } = sim.client();
+    const options = { permits: 1, of: 2 };
+    await clients[0]!.locks.acquire("api", options);
+    const tries = tryTogether(clients, PROCESSES, options);
+    await sim.sleep(5); // They have read the queue.
+    await Promise.all(Array.from({ length: 20 }, (_, at) => kv.put(`api/data-${at}`, "")));
+    expect((await tries).filter((lock) => lock !== null)).toHaveLength(1);
+    expect(await kv.count("api/")).toBe(22);
+  }));
+
+test("an exclusive try succeeds while registrations keep appearing below its name", () =>
+  simulate({ members: 1 }, async (sim) => {
+    const [client, other] = [sim.client(), sim.client()];
+    const leaseId = await other.session.open();
+    const register = (at: number) =>
+      other.kv.put(`api/host-${at}`, '{"Op":0,"Addr":"host:80"}', { leaseId });
+    await register(0);
+    sim.delay(client, 20);
+    let isDone = false;
+    const trying = client.locks.try("api").finally(() => (isDone = true));
+    for (let at = 1; !isDone; at += 1) await Promise.all([register(at), sim.sleep(10)]);
+    expect(await trying).not.toBeNull();
+  }));
+
+test.for([10, 20])("30 tries of 1.0.0 and of this version share %i permits", (of) =>
+  simulate({ members: 1 }, async (sim) => {
+    const clients = await connect(sim, [Client, RELEASED]);
+    const locks = await tryTogether(clients, 30, { permits: 1, of });
+    expect(locks.filter((lock) => lock !== null)).toHaveLength(of);
+    expect(await sim.client().kv.count("api/")).toBe(of);
+  }),
+);
+
+test.for([{}, { mode: "shared" }, { permits: 1, of: 2 }] as const)(
+  "a try with %j that meets no other makes as many requests as in 1.0.0, free or taken",
+  (options) =>
+    simulate({ members: 1 }, async (sim) => {
+      const clients = (await connect(sim, [Client, RELEASED])).slice(0, 2);
+      const countOf = async (client: Client): Promise<number> => {
+        using calls = vi.spyOn(client.context.transport, "call");
+        const lock = await client.locks.try("api", options);
+        await lock?.release();
+        return calls.mock.calls.length;
+      };
+      expect(await countOf(clients[0]!)).toBe(await countOf(clients[1]!));
+      await sim.client().locks.acquire("api");
+      expect(await countOf(clients[0]!)).toBe(await countOf(clients[1]!));
+    }),
+);
