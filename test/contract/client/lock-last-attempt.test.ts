@@ -90,6 +90,25 @@ describeEachServer("the last attempt of a waiter", (server) => {
     expect(await keyCount()).toBe(1);
   });
 
+  test.for([
+    { title: "a reader", options: { mode: "shared" }, later: {} },
+    { title: "a permit", options: { permits: 1, of: 2 }, later: { permits: 1, of: 2 } },
+  ] as const)("grants $title beside a holder only if the 8 waiters ahead have left", async (it) => {
+    const other = await clients.connect();
+    await other.locks.acquire("job", it.options);
+    const leaseId = await other.session.open();
+    const keys = Array.from({ length: 8 }, (_, at) => `job/${at + 1}`);
+    const timeOutAfter = async (deleted: readonly string[]) => {
+      for (const key of keys) await other.kv.put(key, JSON.stringify(it.later), { leaseId });
+      const { timeOut } = await queue(other, "job", it.options);
+      for (const key of deleted) await other.kv.delete(key);
+      return await timeOut();
+    };
+    await expect(timeOutAfter(keys.toSpliced(3, 1))).rejects.toMatchObject({ code: "TIMEOUT" });
+    expect(await other.kv.count("job/")).toBe(2);
+    expect(await (await timeOutAfter(keys)).release()).toBe("released");
+  });
+
   test("does not grant it if its own key was deleted", async () => {
     const other = await clients.connect();
     await putGoEntry(other);

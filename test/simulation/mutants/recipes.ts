@@ -42,7 +42,7 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
     title: "A waiter is granted at its timeout, whatever is ahead of it",
     simulator: "cluster",
     edits: [
-      { file: LEAVE, find: ", ...frontsAreGone(entry, last))", replace: ")" },
+      { file: LEAVE, find: ", ...frontsAreGone(entry, queues))", replace: ")" },
       {
         file: LEAVE,
         find: "maxCreateRevision: entry.createRevision - 1",

@@ -36,6 +36,11 @@ export const KINDS = {
       section(fence.revision),
     ),
 
+  delay: ({ client, timeout, section }) =>
+    client.locks.request("stock", { delay: "2s", ...limitOf(timeout) }, ({ fence }) =>
+      section(fence.revision),
+    ),
+
   async timed({ client, timeout, section }) {
     const lock = await client.locks.acquireFor("stock", "10s", limitOf(timeout));
     await section(lock.fence.revision);
@@ -60,9 +65,17 @@ export const KINDS = {
     concurrently(request, { mode: request.nth % 2 === 0 ? "shared" : "exclusive" }),
 
   semaphore: (request) => concurrently(request, { permits: 1, of: 2 }),
+
+  "semaphore-of-ten": (request) => concurrently(request, { permits: 1, of: 10 }),
 } satisfies Record<string, (request: Request) => Promise<void>>;
 
 export type Kind = keyof typeof KINDS;
 
 /** The kinds that admit several holders at a time. */
-export const CONCURRENT_KINDS: readonly Kind[] = ["readers-and-writers", "semaphore"];
+export const HOLDERS_MAX: Readonly<Partial<Record<Kind, number>>> = {
+  "readers-and-writers": Infinity,
+  semaphore: 2,
+  "semaphore-of-ten": 10,
+};
+
+export const CONCURRENT_KINDS = Object.keys(HOLDERS_MAX) as readonly Kind[];

@@ -4,7 +4,7 @@ import { nextBelow, seededPrng } from "@conclave/base";
 import type { Client } from "@conclave/client";
 import type { Redlock } from "@conclave/client/redlock";
 import { type Simulation, simulate } from "@conclave/testing";
-import { CONCURRENT_KINDS, KINDS, type Request } from "./kinds.ts";
+import { HOLDERS_MAX, KINDS, type Request } from "./kinds.ts";
 import type { Fleet, Workload } from "./workloads.ts";
 
 const SECTION_MS = 10;
@@ -27,25 +27,27 @@ export interface Arrivals {
   readonly seed: number;
 }
 
-/** Counts the sections of one run, and asserts that exclusive ones neither overlap nor overtake. */
+/** Counts the sections of one run, and asserts that they neither exceed their limit nor overtake. */
 class Sections {
   count = 0;
   #holders = 0;
   #lastFence = 0;
+  readonly #holdersMax: number;
   readonly #sim: Simulation;
-  readonly #isExclusive: boolean;
+  readonly #sectionMs: number;
 
-  constructor(sim: Simulation, { kind }: Fleet) {
+  constructor(sim: Simulation, { kind, sectionMs = SECTION_MS }: Fleet) {
+    this.#sectionMs = sectionMs;
     this.#sim = sim;
-    this.#isExclusive = !CONCURRENT_KINDS.includes(kind);
+    this.#holdersMax = HOLDERS_MAX[kind] ?? 1;
   }
 
   async run(fence: number | null): Promise<void> {
-    assert(!this.#isExclusive || this.#holders === 0, "two sections overlap");
+    assert(this.#holders < this.#holdersMax, "too many sections overlap");
     assert(fence === null || fence > this.#lastFence, "a waiter was overtaken");
     this.#lastFence = fence ?? 0;
     this.#holders += 1;
-    await this.#sim.sleep(SECTION_MS);
+    await this.#sim.sleep(this.#sectionMs);
     this.#holders -= 1;
     this.count += 1;
   }

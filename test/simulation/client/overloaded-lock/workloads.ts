@@ -12,6 +12,8 @@ export interface Fleet {
   readonly processes: number;
   /** The delay between a process and the member. A write takes twice that, and the disk's time. */
   readonly distanceMs: number;
+  /** How long a holder keeps the lock. Default 10. */
+  readonly sectionMs?: number;
 }
 
 export interface Workload extends Fleet {
@@ -24,7 +26,12 @@ export function titleOf({ kind, processes, distanceMs, load, timeouts }: Workloa
   return `${kind} processes=${processes} distance=${distanceMs} load=${load} timeouts=${timeouts}`;
 }
 
-const FLEETS: readonly Fleet[] = (Object.keys(KINDS) as Kind[]).flatMap((kind) =>
+/** `few-processes.test.ts` covers the other two. */
+const COMPARED_KINDS = (Object.keys(KINDS) as Kind[]).filter(
+  (kind) => kind !== "delay" && kind !== "semaphore-of-ten",
+);
+
+const FLEETS: readonly Fleet[] = COMPARED_KINDS.flatMap((kind) =>
   PROCESSES.flatMap((processes) =>
     DISTANCES_MS.map((distanceMs) => ({ kind, processes, distanceMs })),
   ),

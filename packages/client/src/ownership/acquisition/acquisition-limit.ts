@@ -2,13 +2,15 @@
 
 import type { ClientContext } from "../../etcd/context.ts";
 import type { Comparison } from "../../etcd/kv/compare.ts";
+import type { Session } from "../../etcd/session/session.ts";
 import type { CallBounds } from "../../support/arguments/limits.ts";
 import { JointSignal, OperationLimit } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import type { Entry, Grant } from "../mutex/mutex.ts";
 import type { View } from "../mutex/order.ts";
-import { DIAGNOSIS_TIMEOUT_MS, isTimeout } from "./explain-timeout.ts";
-import { type Expiry, LastAttempts, type Leaving } from "./last-attempt.ts";
+import { DIAGNOSIS_TIMEOUT_MS, isTimeout, type QueueReads, readQueues } from "./explain-timeout.ts";
+import { type Expiry, LastAttempts } from "./last-attempt.ts";
+import { Overtime } from "./overtime.ts";
 
 /** A limit that the caller measures itself, and reports by aborting the signal of its request. */
 export interface OwnDeadline {
@@ -25,8 +27,8 @@ export class AcquisitionLimit extends OperationLimit {
   /** When the acquisition began, and when its timeout ends. Both are Infinity without a timeout. */
   readonly sinceMs: number = Infinity;
   readonly deadlineMs: number = Infinity;
-  /** Its last attempt, unless that has granted the entry. */
-  leaving: Leaving | null = null;
+  /** The reads for its error, if they began beside an overtime or a last attempt. */
+  reads: QueueReads | null = null;
   readonly #context: ClientContext;
   readonly #what: string;
   readonly #bounds: CallBounds;
@@ -55,13 +57,29 @@ export class AcquisitionLimit extends OperationLimit {
 
   /** Whether a request after the timeout has used the time that its error may take. */
   get isOverdue(): boolean {
-    return this.leaving !== null || (this.#isExtended && this.signal.aborted);
+    return this.reads !== null || (this.#isExtended && this.signal.aborted);
   }
 
   /** How long the error may still be delayed, ms. */
   get errorDelayMs(): number {
-    if (this.leaving === null) return DIAGNOSIS_TIMEOUT_MS;
-    return Math.max(0, this.leaving.deadlineMs - this.#context.runtime.clock.nowMs());
+    if (this.reads === null) return DIAGNOSIS_TIMEOUT_MS;
+    return Math.max(0, this.reads.deadlineMs - this.#context.runtime.clock.nowMs());
+  }
+
+  /**
+   * The limit for the requests that create an entry. The reads for the error begin at the timeout,
+   * so that they have their usual time, and the overtime does not add to it.
+   * @param attempt aborts with this limit or with the session
+   */
+  overtime(attempt: AbortSignal, session: Session, names: readonly string[]): Overtime {
+    return new Overtime(this.#context.runtime.clock, attempt, () => {
+      if (!isTimeout(attempt.reason) || !this.#isWanted) return null;
+      this.reads = readQueues(this.#context, names, this.sinceMs);
+      // Nobody awaits them after a grant.
+      for (const queue of this.reads.queues) queue.catch(() => {});
+      const { signal } = this.#bounds;
+      return [this.#shutdown, session.internalSignal, ...(signal ? [signal] : [])];
+    });
   }
 
   /**
@@ -72,20 +90,22 @@ export class AcquisitionLimit extends OperationLimit {
    */
   maybeAttempt(entry: Entry, last: View | null, roundTrips: number): Promise<Grant | null> | null {
     const expiry = this.#expiryOf(entry);
-    this.leaving = expiry && this.#context.singleton(LastAttempts).maybeBegin(entry, last, expiry);
+    const leaving = expiry && this.#context.singleton(LastAttempts).maybeBegin(entry, last, expiry);
+    if (leaving === null) return null;
+    this.reads = leaving;
     const neededMs = DIAGNOSIS_TIMEOUT_MS - DIAGNOSIS_TIMEOUT_MS / roundTrips;
     const decide = (view: View | null) =>
       this.errorDelayMs < neededMs ? null : this.#grantIfWanted(entry, view);
-    return this.leaving?.view.then(decide) ?? null;
+    return leaving.view.then(decide);
   }
 
   /** Null unless the wait has ended only because its time is up. */
   #expiryOf({ names, session }: Entry): Expiry | null {
-    const { signal, sinceMs } = this;
+    const { signal, sinceMs, reads } = this;
     if (!signal.aborted || session.internalSignal.aborted || !this.#isWanted) return null;
-    if (isTimeout(signal.reason)) return { conditions: [], explained: names, sinceMs };
+    if (isTimeout(signal.reason)) return { conditions: [], explained: names, sinceMs, reads };
     const deadline = this.#ownDeadline;
-    return deadline ? { conditions: deadline.conditions, explained: [], sinceMs } : null;
+    return deadline ? { conditions: deadline.conditions, explained: [], sinceMs, reads } : null;
   }
 
   get #ownDeadline(): OwnDeadline | undefined {
@@ -101,7 +121,7 @@ export class AcquisitionLimit extends OperationLimit {
   #grantIfWanted(entry: Entry, view: View | null): Grant | null {
     try {
       const grant = this.#isWanted ? entry.grant(view) : null;
-      if (grant !== null) this.leaving = null;
+      if (grant !== null) this.reads = null;
       return grant;
     } catch (error) {
       // The timeout came first, so it remains the error.

@@ -77,6 +77,8 @@ export class Acquisition implements Disposable {
   readonly #own: AcquisitionLimit | null = null;
   readonly #admitted: AdmittedRequest | undefined;
   #attempt: JointSignal | null = null;
+  /** Replaces the signal of the attempt between {@link allowOvertime} and {@link endOvertime}. */
+  #overtime: JointSignal | null = null;
   /** The revocation that {@link untilRevoked} did not wait for. */
   #revoking: Promise<void> | null = null;
 
@@ -156,6 +158,24 @@ export class Acquisition implements Disposable {
   checkDeadline(): void {
     if (this.#obstacle !== "awaited" || this.#own === null) return;
     if (this.context.runtime.clock.nowMs() >= this.#own.deadlineMs) this.#own.expire?.();
+  }
+
+  /**
+   * If it has waited for other tasks and still has time, {@link signal} outlasts the timeout until
+   * {@link endOvertime}: see `overtime.ts`. Requires: it is bound to the session.
+   */
+  allowOvertime(session: Session): void {
+    this.checkDeadline();
+    if (this.#obstacle !== "awaited" || !this.hasTimeout || this.signal.aborted) return;
+    this.#overtime = this.#own!.overtime(this.signal, session, this.#options.names);
+    this.signal = this.#overtime.signal;
+  }
+
+  endOvertime(): void {
+    if (this.#overtime === null) return;
+    this.#overtime[Symbol.dispose]();
+    this.#overtime = null;
+    this.signal = this.#attempt!.signal;
   }
 
   /**
@@ -258,7 +278,7 @@ export class Acquisition implements Disposable {
       mayBeDeadlock: within?.length === 0,
       obstacle: this.#obstacle,
       sinceMs: this.#own?.sinceMs ?? Infinity,
-      reads: this.#own?.leaving ?? undefined,
+      reads: this.#own?.reads ?? undefined,
     };
     return await withHolder(context, error, names, wait);
   }

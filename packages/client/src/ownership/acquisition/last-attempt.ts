@@ -12,13 +12,7 @@ import type { LeaveResult } from "../mutex/leave.ts";
 import type { Entry } from "../mutex/mutex.ts";
 import { queuePrefix, type View } from "../mutex/order.ts";
 import { LocalQueues } from "../waiting/local-queue.ts";
-import {
-  DIAGNOSIS_TIMEOUT_MS,
-  FRONT_OF_QUEUE,
-  type QueueReads,
-  readQueue,
-  readQueues,
-} from "./explain-timeout.ts";
+import { FRONT_OF_QUEUE, type QueueReads, readQueue, readQueues } from "./explain-timeout.ts";
 
 /**
  * On etcd, a waiter makes no last attempt if it has seen more keys in its queue. etcd would read
@@ -34,6 +28,8 @@ export interface Expiry {
   readonly explained: readonly string[];
   /** When the request began, on the client's clock. */
   readonly sinceMs: number;
+  /** The reads for the error, if they have already begun. Their deadline is that of the attempt. */
+  readonly reads: QueueReads | null;
 }
 
 /** A last attempt in progress, with the reads for its error. */
@@ -65,7 +61,7 @@ export class LastAttempts {
   maybeBegin(
     entry: Entry,
     last: View | null,
-    { conditions, explained, sinceMs }: Expiry,
+    { conditions, explained, sinceMs, reads: begun }: Expiry,
   ): Leaving | null {
     if (!this.#mayAttempt(entry, last)) return null;
     const context = this.#context;
@@ -76,14 +72,14 @@ export class LastAttempts {
       mayCarry
         ? this.#queueFrom(response, carried.push(name) - 1, name, timeoutMs)
         : readQueue(context, name, timeoutMs);
-    const { queues, deadlineMs } = readQueues(context, explained, sinceMs, read);
+    const { queues, deadlineMs } = begun ?? readQueues(context, explained, sinceMs, read);
     mayCarry = false; // A read that is repeated later needs a request of its own.
     // Nobody awaits them after a grant.
     for (const queue of queues) queue.catch(() => {});
 
     const reads = carried.map((name) => op.getAll(queuePrefix(name), FRONT_OF_QUEUE));
     entry.leave(last, { conditions, reads }).then(respond, () => respond(null));
-    return { queues, deadlineMs, view: this.#viewFrom(response, entry.names[0]!) };
+    return { queues, deadlineMs, view: this.#viewFrom(response, entry.names[0]!, deadlineMs) };
   }
 
   /** Whether the reads for the error can be part of the write, and so take as long. */
@@ -100,9 +96,10 @@ export class LastAttempts {
     return last?.queues.every(({ keyCount = 0 }) => keyCount <= ETCD_QUEUE_KEYS_MAX) ?? false;
   }
 
-  async #viewFrom(response: Response, name: string): Promise<View | null> {
+  async #viewFrom(response: Response, name: string, deadlineMs: number): Promise<View | null> {
+    const { clock } = this.#context.runtime;
     this.#pending.add(name);
-    const isInTime = await waitAtMost(this.#context.runtime.clock, DIAGNOSIS_TIMEOUT_MS, response);
+    const isInTime = await waitAtMost(clock, Math.max(0, deadlineMs - clock.nowMs()), response);
     this.#pending.delete(name);
     return isInTime ? ((await response)?.view ?? null) : null;
   }

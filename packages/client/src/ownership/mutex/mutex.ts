@@ -222,6 +222,7 @@ export class Entry implements StoredEntry, Creation {
       for (;;) {
         const grant = this.grant(view);
         if (grant !== null) return grant;
+        signal.throwIfAborted();
         const waiting = this.#waitForObstacle(view, newest, signal, shortcut);
         // Without an obstacle, the view was refused because it shows only a part of a queue.
         const limit = waiting === null ? WHOLE_QUEUE : decidingCount(this.claim);

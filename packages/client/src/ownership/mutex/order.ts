@@ -83,6 +83,9 @@ export const WATCHED_MAX = 8;
  */
 export const NEXT_MAX = 16;
 
+/** The most waiters ahead whose departure a last attempt checks one by one. Count. */
+export const LEAVING_MAX = 8;
+
 /** Whether a claim may have to wait for more entries than can be watched individually. */
 export function isWide(claim: Claim): boolean {
   return claim.kind === "permits" && claim.of - claim.permits + 1 > WATCHED_MAX;
@@ -90,12 +93,12 @@ export function isWide(claim: Claim): boolean {
 
 /**
  * How many earlier entries prove that a claim has to wait, whatever they claim; 0 if all are
- * needed. For an exclusive or a wide claim they also show whether it is near the front.
+ * needed. They also show whether it is near the front.
  */
 export function decidingCount(claim: Claim): number {
   if (claim.kind === "exclusive") return FRONT_MAX;
   if (claim.kind === "shared") return 0;
-  return isWide(claim) ? claim.of + NEXT_MAX : claim.of - claim.permits + 1;
+  return isWide(claim) ? claim.of + NEXT_MAX : claim.of - claim.permits + LEAVING_MAX;
 }
 
 /**

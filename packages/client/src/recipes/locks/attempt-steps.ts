@@ -98,6 +98,7 @@ export class AttemptSteps {
 
   /** Makes the entry, which does not exist at the server yet. */
   prepareEntry(session: Session): Entry | Promise<Entry> {
+    this.#acquisition.allowOvertime(session);
     const releases = this.#context.singleton(RetainedLocks).giveUp(this.#options.names);
     const leaseId = releases.length === 0 && this.#options.delayMs === 0 ? session.leaseId : null;
     if (leaseId === null) return this.#prepareEntryLater(session, releases);
@@ -175,6 +176,7 @@ export class AttemptSteps {
 
   /** Records that the entry exists. @returns null unless the creation has proved its grant */
   grantAtCreation(entry: Entry): Grant | null {
+    this.#acquisition.endOvertime();
     this.#tickets.forHandover?.setState("queued");
     return entry.grant(entry.view);
   }
@@ -251,6 +253,7 @@ export class AttemptSteps {
 
   /** Ends an attempt that has no lock. Never rejects. */
   abandon(): Promise<null> | null {
+    this.#acquisition.endOvertime();
     this.#entry?.discard();
     const closing = this.#close(true);
     return (closing && this.#acquisition.untilRevoked(closing))?.then(() => null) ?? null;

@@ -1,0 +1,72 @@
+// @module-tag locks
+// @module-tag limits
+// @module-tag needs/cpu
+// @module-tag repeat/full
+
+/**
+ * A lock serves few busy processes as well as many. CI runs a sample, and `CONCLAVE_FULL=1` all
+ * workloads. `CONCLAVE_REPORT=1` prints the figures.
+ */
+import { Client } from "@conclave/client";
+import { Redlock } from "@conclave/client/redlock";
+import { expect, test } from "vitest";
+import { isFullSuite } from "../../../support/full.ts";
+import { releasedClient } from "../deploy-outcomes.ts";
+import { runWorkload, type Sdk } from "./run.ts";
+import type { Fleet } from "./workloads.ts";
+
+const CURRENT: Sdk = { client: Client, adapter: Redlock };
+/** The last release whose requests give up while their keys are created. */
+const RELEASED: Sdk = { client: releasedClient("1.0.0"), adapter: Redlock };
+
+const RUN = isFullSuite ? { forMs: 2_000, seed: 1 } : { forMs: 500, seed: 1 };
+const KINDS = ["semaphore", "semaphore-of-ten", "two-names", "delay"] as const;
+
+type Case = readonly [kind: Fleet["kind"], processes: number, load: number];
+
+const casesOf = (kinds: readonly Fleet["kind"][]): Case[] =>
+  kinds.flatMap((kind) =>
+    [1, 2, 4, 100].flatMap((processes) => [10, 20].map((load): Case => [kind, processes, load])),
+  );
+
+const SAMPLE: readonly Case[] = [
+  ["semaphore", 4, 10],
+  ["two-names", 1, 10],
+  ["delay", 1, 20],
+];
+
+/** Sections per second, for patient callers and then for each fleet of SDKs under overload. */
+async function ratesOf([kind, processes, load]: Case, ...fleets: (readonly Sdk[])[]) {
+  const sectionMs = kind === "semaphore-of-ten" ? 100 : 10;
+  const fleet = { kind, processes, distanceMs: 2, sectionMs };
+  const patient = await runWorkload([CURRENT], fleet, { ...RUN, perSecond: 260, timeouts: "none" });
+  const arrivals = { ...RUN, perSecond: load * patient, timeouts: "equal" } as const;
+  const rates: number[] = [];
+  for (const sdks of fleets) rates.push(await runWorkload(sdks, fleet, arrivals));
+  if (process.env.CONCLAVE_REPORT) console.log(kind, processes, load, patient, ...rates);
+  return { patient, rates };
+}
+
+test.for(isFullSuite ? casesOf(KINDS) : SAMPLE)(
+  "%s in %i processes keeps 0.8 of its patient rate at %i times that load",
+  { timeout: 600_000 },
+  async (workload) => {
+    const { patient, rates } = await ratesOf(workload, [CURRENT]);
+    expect(rates[0]).toBeGreaterThanOrEqual(0.8 * patient);
+  },
+);
+
+test.for(isFullSuite ? casesOf(["exclusive"]) : ([["exclusive", 1, 10]] satisfies Case[]))(
+  "%s in %i processes is no slower than in 1.0.0 at %i times its patient rate",
+  { timeout: 600_000 },
+  async (workload) => {
+    const { rates } = await ratesOf(workload, [CURRENT], [RELEASED]);
+    // Where a run starts and ends can change its count by a section at each end.
+    expect(rates[0]).toBeGreaterThanOrEqual(rates[1]! - 2_000 / RUN.forMs);
+  },
+);
+
+test("a semaphore keeps serving while half of its processes run 1.0.0", async () => {
+  const { patient, rates } = await ratesOf(["semaphore", 4, 10], [CURRENT, RELEASED]);
+  expect(rates[0]).toBeGreaterThanOrEqual(0.8 * patient);
+});
