@@ -330,9 +330,11 @@ export class StateMachine {
       const wantsResult = observer.wantsResults?.(origin) ?? true;
       // Deliver earlier events first, while their previous pairs are still readable.
       if (reader.kind === CommandKind.COMPACT) this.watchHub.beforeCompaction();
+      if (reader.kind !== CommandKind.AUTH) this.users.reportLosses();
       const result = this.#executor.execute(reader, entry.term, wantsResult);
       if (wantsResult) observer.onResult(origin, sequence, result);
     }
+    this.users.endEntry();
     this.watchHub.sendPublished();
     this.#appliedIndex = entry.index;
     this.#appliedTerm = entry.term;

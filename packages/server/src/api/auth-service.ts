@@ -154,7 +154,7 @@ class AuthService {
       if (!users.user(caller)?.roles.includes(name)) this.#requireRoot(caller);
       const role = users.role(utf8ByteString(name));
       if (role === null) throw new EtcdFailure(EtcdErrors.roleNotFound);
-      return { perm: name === "root" ? [ROOT_PERMISSION] : role.keyPermission };
+      return { perm: name === "root" ? [ROOT_PERMISSION] : role.list() };
     });
   }
 

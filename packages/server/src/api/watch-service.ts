@@ -37,10 +37,10 @@ export function registerWatchService(
     return call;
   });
   const { users, watchHub } = member.state.machine;
-  users.observeLosses(() => {
+  users.observeLosses((isAffected) => {
     // Deliver the events that were written before the permission was revoked.
     watchHub.flush();
-    for (const call of calls) call.onPermissionsRevoked();
+    for (const call of calls) call.onPermissionsRevoked(isAffected);
   });
   let rules = "";
   member.onTick(() => {
@@ -160,8 +160,8 @@ class WatchCall implements ServerStreamHandler {
   }
 
   /** Ends the watches that the user no longer has permission for, before anything else is written. */
-  onPermissionsRevoked(): void {
-    if (this.#known !== null) this.#endForbidden(this.#known.user);
+  onPermissionsRevoked(isAffected: (user: ByteString) => boolean): void {
+    if (this.#known !== null && isAffected(this.#known.user)) this.#endForbidden(this.#known.user);
   }
 
   /** Handles the cases that {@link onPermissionsRevoked} misses: authentication was enabled, or a snapshot was loaded. */

@@ -1,7 +1,11 @@
-import { type ByteString, byteStringOf, keyAfter } from "@conclave/base";
+import { type ByteString, byteStringOf, keyAfter, ZERO_BYTE } from "@conclave/base";
+import { firstReached } from "./sorted-search.ts";
 
 /** Greater than every key, because keys are byte strings. */
-const AFTER_ALL_KEYS = "\u0100" as ByteString;
+export const AFTER_ALL_KEYS = "\u0100" as ByteString;
+
+/** The keys in `[start, end)`. The end of an open range is {@link AFTER_ALL_KEYS}. */
+export type KeyInterval = readonly [start: ByteString, end: ByteString];
 
 /**
  * The union of the key ranges of a set of permissions. Adjacent and overlapping ranges are merged, as in etcd, so permissions for `[a, b)`
@@ -12,12 +16,10 @@ export class KeyRanges {
   readonly #starts: ByteString[] = [];
   readonly #ends: ByteString[] = [];
 
-  /** @param ranges in etcd's notation: an empty end means a single key, and one zero byte means no upper bound */
-  constructor(ranges: Iterable<readonly [key: Uint8Array, rangeEnd: Uint8Array]>) {
-    const sorted = [...ranges]
-      .map(([key, rangeEnd]) => [byteStringOf(key), endOf(byteStringOf(key), rangeEnd)] as const)
+  constructor(intervals: readonly KeyInterval[]) {
+    const sorted = intervals
       .filter(([start, end]) => start < end)
-      .sort(([a], [b]) => (a < b ? -1 : 1));
+      .sort((a, b) => (a[0] < b[0] ? -1 : 1));
     for (const [start, end] of sorted) {
       const last = this.#ends.length - 1;
       if (last < 0 || start > this.#ends[last]!) {
@@ -27,16 +29,44 @@ export class KeyRanges {
     }
   }
 
-  /** In order. The end of an open range is greater than every key. */
-  intervals(): (readonly [start: ByteString, end: ByteString])[] {
+  get count(): number {
+    return this.#starts.length;
+  }
+
+  /** In order. */
+  intervals(): KeyInterval[] {
     return this.#starts.map((start, at) => [start, this.#ends[at]!]);
+  }
+
+  /** The interval that contains `key` or ends at it, or null. */
+  intervalAround(key: ByteString): KeyInterval | null {
+    const at = this.#lastFrom(key);
+    return at >= 0 && key <= this.#ends[at]! ? [this.#starts[at]!, this.#ends[at]!] : null;
+  }
+
+  add([start, end]: KeyInterval): void {
+    if (end <= start) return;
+    const first = firstReached(this.#ends, (other) => other >= start);
+    const count = this.#lastFrom(end) + 1 - first;
+    const from = count > 0 && this.#starts[first]! < start ? this.#starts[first]! : start;
+    const last = first + count - 1;
+    const to = count > 0 && this.#ends[last]! > end ? this.#ends[last]! : end;
+    this.#starts.splice(first, count, from);
+    this.#ends.splice(first, count, to);
+  }
+
+  /** Removes the whole interval that contains `key`. @returns it, or null if there is none */
+  takeAround(key: ByteString): KeyInterval | null {
+    if (!this.coversKey(key)) return null;
+    const at = this.#lastFrom(key);
+    return [this.#starts.splice(at, 1)[0]!, this.#ends.splice(at, 1)[0]!];
   }
 
   /** Whether the set contains the whole range. */
   covers(key: Uint8Array, rangeEnd: Uint8Array): boolean {
     if (rangeEnd.length === 0) return this.#coversBytes(key);
-    const start = byteStringOf(key);
-    return this.coversBetween(start, endOf(start, rangeEnd));
+    const end = isOpenEnd(rangeEnd) ? null : byteStringOf(rangeEnd);
+    return this.coversBetween(byteStringOf(key), end);
   }
 
   /** Like {@link coversKey}, but without allocating a string, because every get calls it. */
@@ -87,9 +117,10 @@ function compare(key: Uint8Array, text: ByteString): number {
   return key.length - text.length;
 }
 
-function endOf(key: ByteString, rangeEnd: Uint8Array): ByteString {
-  if (rangeEnd.length === 0) return keyAfter(key);
-  return isOpenEnd(rangeEnd) ? AFTER_ALL_KEYS : byteStringOf(rangeEnd);
+/** From etcd's notation: an empty end means a single key, and a zero byte means no upper bound. */
+export function intervalOf(key: ByteString, rangeEnd: ByteString): KeyInterval {
+  if (rangeEnd === "") return [key, keyAfter(key)];
+  return [key, rangeEnd === ZERO_BYTE ? AFTER_ALL_KEYS : rangeEnd];
 }
 
 /** Whether a range end is one zero byte, which means no upper bound. */

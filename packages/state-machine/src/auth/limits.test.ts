@@ -18,6 +18,7 @@ import { leaseKey } from "../store/records.ts";
 import { bytes, Member } from "../testing/member.ts";
 import { AuthChange, encodeAuthChange } from "./auth-change.ts";
 import { Rights } from "./rights.ts";
+import { RolePermissions } from "./role-permissions.ts";
 
 const SHOP = utf8ByteString("shop");
 let member: Member;
@@ -71,7 +72,7 @@ test("a transaction is credited with the values that it removes, within its user
   const perm = { permType: PermissionType.WRITE, key: bytes("a"), rangeEnd: bytes("b") };
   const footprintOf = (txn: TxnRequestInit) =>
     member.machine.footprintOf(
-      new Rights(false, [perm]),
+      new Rights(false, [new RolePermissions([perm])]),
       TxnRequest.decode(TxnRequest.encode(txn)),
     );
   member.grant(1n);

@@ -2,10 +2,17 @@
 // @module-tag needs/node
 
 import { type ByteString, byteStringOf } from "@conclave/base";
-import { DeleteRangeRequest, PermissionType, PutRequest, TxnRequest } from "@conclave/wire";
+import {
+  DeleteRangeRequest,
+  type Permission,
+  PermissionType,
+  PutRequest,
+  TxnRequest,
+} from "@conclave/wire";
 import { expect, test } from "vitest";
 import { bytes, Member } from "../testing/member.ts";
 import { Rights } from "./rights.ts";
+import { RolePermissions } from "./role-permissions.ts";
 
 const { READ, WRITE, READWRITE } = PermissionType;
 
@@ -14,6 +21,8 @@ const grant = (permType: PermissionType, key: string, end = "") => ({
   permType,
   ...range(key, end),
 });
+const rightsOf = (permissions: readonly Permission[]): Rights =>
+  new Rights(false, [new RolePermissions(permissions)]);
 
 test.each([
   { granted: [["a", ""]], asked: ["a", ""], may: true, why: "the key itself" },
@@ -85,16 +94,13 @@ test.each([
     why: "asking backwards, beyond the range",
   },
 ])("a user may read $why: $may", ({ granted, asked, may }) => {
-  const rights = new Rights(
-    false,
-    granted.map(([key, end]) => grant(READ, key!, end)),
-  );
+  const rights = rightsOf(granted.map(([key, end]) => grant(READ, key!, end)));
   expect(rights.mayRead(range(asked[0]!, asked[1]))).toBe(may);
   expect(rights.mayDelete(DeleteRangeRequest.create(range(asked[0]!, asked[1])))).toBe(false);
 });
 
 /** May write w/, read r/, and both below b/. */
-const rights = new Rights(false, [
+const rights = rightsOf([
   grant(READ, "r/", "r0"),
   grant(WRITE, "w/", "w0"),
   grant(READWRITE, "b/", "b0"),

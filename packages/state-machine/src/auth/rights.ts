@@ -7,7 +7,8 @@ import {
   type RequestOp,
   type TxnRequest,
 } from "@conclave/wire";
-import { KeyRanges } from "./key-ranges.ts";
+import { type KeySet, unionOf } from "./range-union.ts";
+import { RolePermissions } from "./role-permissions.ts";
 
 /** Keys from `key` to `rangeEnd`, in etcd's notation. */
 interface RequestedRange {
@@ -36,23 +37,21 @@ export const ROOT_PERMISSION: Permission = {
   rangeEnd: new Uint8Array(1),
 };
 
+const ROOT_ROLES = [new RolePermissions([ROOT_PERMISSION])];
+
 /** The combined permissions of a user's roles. This class alone defines which permissions each request requires. */
 export class Rights {
   /** Root may do everything, including managing users and the cluster. */
   readonly isRoot: boolean;
-  readonly #read: KeyRanges;
-  readonly writable: KeyRanges;
+  readonly #read: KeySet;
+  readonly writable: KeySet;
 
-  constructor(isRoot: boolean, permissions: readonly Permission[]) {
-    const rangesFor = (type: PermissionType): KeyRanges =>
-      new KeyRanges(
-        (isRoot ? [ROOT_PERMISSION] : permissions)
-          .filter(({ permType }) => permType === type || permType === PermissionType.READWRITE)
-          .map(({ key, rangeEnd }) => [key, rangeEnd]),
-      );
+  /** The result is valid until one of the roles changes. */
+  constructor(isRoot: boolean, roles: readonly RolePermissions[]) {
+    const ranges = (isRoot ? ROOT_ROLES : roles).map((role) => role.ranges);
     this.isRoot = isRoot;
-    this.#read = rangesFor(PermissionType.READ);
-    this.writable = rangesFor(PermissionType.WRITE);
+    this.#read = unionOf(ranges.map(({ readable }) => readable));
+    this.writable = unionOf(ranges.map(({ writable }) => writable));
   }
 
   mayRead({ key, rangeEnd }: RequestedRange): boolean {
@@ -106,7 +105,7 @@ export class Rights {
 const NOTHING = new Uint8Array(0);
 
 /** A lease may have very many keys. They usually lie in one range, and then only the bounds are checked. */
-function coversAll(ranges: KeyRanges, keys: KeysOnLease): boolean {
+function coversAll(ranges: KeySet, keys: KeysOnLease): boolean {
   const { first, last } = keys;
   if (first !== undefined && last !== undefined && ranges.coversBetween(first, keyAfter(last))) {
     return true;

@@ -1,10 +1,11 @@
 // @module-tag auth
 // @module-tag needs/node
 
+import assert from "node:assert/strict";
 import { utf8ByteString } from "@conclave/base";
 import { Auth, type MethodDescriptor, PermissionType, PutRequest } from "@conclave/wire";
 import { beforeEach, expect, test, vi } from "vitest";
-import { CommandKind } from "../command.ts";
+import { CommandBatch, CommandKind } from "../command.ts";
 import { bytes, Member, text } from "../testing/member.ts";
 import { AuthChange, encodeAuthChange, encodeSignIn } from "./auth-change.ts";
 
@@ -62,6 +63,73 @@ function protect(): void {
   expect(new Set(steps)).toEqual(new Set(["auth"]));
   member.user = "root";
 }
+
+/** Applies one entry with all these changes, and a put for each string among them. */
+function applyTogether(commands: readonly (Uint8Array | string)[]): void {
+  const batch = new CommandBatch(1 << 24);
+  const root = utf8ByteString(member.user);
+  for (const body of commands) {
+    if (typeof body !== "string") batch.append(CommandKind.AUTH, 1, 1, body, root);
+    else batch.append(CommandKind.PUT, 1, 1, PutRequest.encode({ key: bytes(body) }), root);
+  }
+  member.applyData(batch.take(), ({ kind }) => assert.notEqual(kind, "refused"));
+}
+
+const permitting = (name: string, key: string): Uint8Array =>
+  encodeAuthChange(
+    AuthChange.ROLE_GRANT_PERMISSION,
+    Auth.RoleGrantPermission.request.encode({ name, perm: { key: bytes(key) } }),
+  );
+const forbidding = (role: string, key: string): Uint8Array =>
+  encodeAuthChange(
+    AuthChange.ROLE_REVOKE_PERMISSION,
+    Auth.RoleRevokePermission.request.encode({ role, key: bytes(key) }),
+  );
+
+test("an entry stores a role and a user once, however often it changes them", () => {
+  protect();
+  const names = Array.from({ length: 300 }, (_, at) => `n${(at * 7) % 300}`);
+  for (const name of names) addRole(name);
+  const granting = (role: string): Uint8Array =>
+    encodeAuthChange(
+      AuthChange.USER_GRANT_ROLE,
+      Auth.UserGrantRole.request.encode({ user: "shop", role }),
+    );
+  const put = vi.spyOn(member.store, "put");
+  applyTogether(names.flatMap((name) => [permitting("shop", name), granting(name)]));
+  const stored = put.mock.calls.map(([key]) => key).filter((key) => key.endsWith("shop"));
+  expect(stored).toEqual(["hshop", "gshop"]);
+  const { digest } = member.machine;
+  member.restart();
+  const { users } = member.machine;
+  const shop = utf8ByteString("shop");
+  expect(member.machine.digest).toBe(digest);
+  expect(users.user(shop)?.roles).toEqual([...names.sort(), "shop"]);
+  const keys = users
+    .role(shop)!
+    .list()
+    .map(({ key }) => text(key));
+  expect(keys).toEqual([...names, "shop/"]);
+});
+
+test("consecutive losses are reported together, before the next command of another kind", () => {
+  protect();
+  for (const key of ["a", "b", "c", "d"]) permit("shop", key);
+  const reports: unknown[] = [];
+  const { machine } = member;
+  machine.users.observeLosses((isAffected) => {
+    const affected = ["root", "shop"].filter((name) => isAffected(utf8ByteString(name)));
+    const left = machine.users.role(utf8ByteString("shop"))!.count;
+    reports.push({ affected, left, revision: machine.revision });
+  });
+  const [a, b, c, d] = ["a", "b", "c", "d"].map((key) => forbidding("shop", key));
+  applyTogether([a!, b!, "key", c!, permitting("shop", "c"), d!]);
+  expect(reports).toEqual([
+    { affected: ["shop"], left: 3, revision: 1 },
+    { affected: ["shop"], left: 2, revision: 2 },
+    { affected: ["shop"], left: 2, revision: 2 },
+  ]);
+});
 
 // The errors are those of etcd's server/auth/store.go.
 test("invalid changes are refused", () => {
@@ -158,7 +226,7 @@ test("names and keys are sorted bytewise", () => {
   addRole("r");
   for (const key of ["b", "a", "c"]) permit("r", key);
   permit("r", "b", "", PermissionType.READ); // takes the place of the other
-  const { keyPermission } = member.machine.users.role(utf8ByteString("r"))!;
+  const keyPermission = member.machine.users.role(utf8ByteString("r"))!.list();
   expect(keyPermission.map(({ key, permType }) => text(key) + permType)).toEqual([
     "a2",
     "b0",

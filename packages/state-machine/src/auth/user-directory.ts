@@ -21,7 +21,9 @@ import type { Refusal } from "../store/refusal.ts";
 import type { StateStore } from "../store/state-store.ts";
 import { AuthChange, decodeSignIn, type SignIn } from "./auth-change.ts";
 import { isOpenEnd } from "./key-ranges.ts";
+import { KnownUser } from "./known-user.ts";
 import { Rights } from "./rights.ts";
+import { RolePermissions } from "./role-permissions.ts";
 
 const SETTINGS = TABLE.auth as string as ByteString;
 /** The name of the administrator user and role. */
@@ -37,6 +39,9 @@ export type Resource = (typeof RESOURCES)[number];
 /** Notified of each sign-in. Tokens are temporary, so they are not part of the state. */
 export type SignInObserver = (user: ByteString, signIn: SignIn) => void;
 
+/** Notified that permissions were removed. `isAffected` is valid during the call. */
+export type LossObserver = (isAffected: (user: ByteString) => boolean) => void;
+
 /** Changes that can remove permissions. */
 const TAKES_RIGHTS: ReadonlySet<number | undefined> = new Set([
   AuthChange.USER_DELETE,
@@ -45,16 +50,12 @@ const TAKES_RIGHTS: ReadonlySet<number | undefined> = new Set([
   AuthChange.ROLE_REVOKE_PERMISSION,
 ]);
 
-/** Names are stored as UTF-8 byte strings, which determines their order and their record keys. */
-interface KnownUser {
-  readonly message: User;
-  /** The revision that created the user or last set the password. Earlier authentications are invalid. */
-  readonly since: number;
-}
-
 /**
  * The auth store: users, roles and whether authentication is enabled. All of it is stored in records, and so is part of snapshots and of
  * the digest. While a snapshot is being loaded, the previous state stays in effect.
+ *
+ * Names are UTF-8 byte strings, which determines their order and their record keys. One entry may
+ * change a user or a role thousands of times, so its record is written once, by {@link endEntry}.
  */
 export class UserDirectory {
   readonly #store: StateStore;
@@ -62,7 +63,13 @@ export class UserDirectory {
   /** All records of this directory, as stored. */
   readonly #records = new Map<ByteString, Uint8Array>();
   #users = new Map<ByteString, KnownUser>();
-  #roles = new Map<ByteString, Role>();
+  #roles = new Map<ByteString, RolePermissions>();
+  /** The users of each role. No set is empty. */
+  #holders = new Map<string, Set<ByteString>>();
+  /** The keys of the users' and roles' records that this entry has made outdated. */
+  readonly #outdated = new Set<string>();
+  /** The same keys, for the losses of permissions that the observer has yet to learn of. */
+  readonly #losses = new Set<string>();
   #limits = new Map<ByteString, UserResources>();
   /** Computed on demand, and cleared on every change. */
   readonly #rights = new Map<ByteString, Rights>();
@@ -70,7 +77,7 @@ export class UserDirectory {
   #revision = FIRST_REVISION;
   #onSignIn: SignInObserver = () => {};
   #onDisable: () => void = () => {};
-  #onRightsTaken: () => void = () => {};
+  #onRightsTaken: LossObserver = () => {};
 
   constructor(store: StateStore, digest: StateDigest) {
     this.#store = store;
@@ -101,9 +108,17 @@ export class UserDirectory {
     this.#onDisable = onDisable;
   }
 
-  /** The observer is called when permissions are removed, before the next entry is applied, so that its events do not reach those users. */
-  observeLosses(observer: () => void): void {
+  /** See {@link reportLosses}. */
+  observeLosses(observer: LossObserver): void {
     this.#onRightsTaken = observer;
+  }
+
+  get userCount(): number {
+    return this.#users.size;
+  }
+
+  get roleCount(): number {
+    return this.#roles.size;
   }
 
   userNames(): ByteString[] {
@@ -118,7 +133,7 @@ export class UserDirectory {
     return this.#users.get(name)?.message ?? null;
   }
 
-  role(name: ByteString): Role | null {
+  role(name: ByteString): Pick<RolePermissions, "count" | "list"> | null {
     return this.#roles.get(name) ?? null;
   }
 
@@ -142,8 +157,13 @@ export class UserDirectory {
 
   /** Like {@link refusal}, for operations that require root. */
   refusalButRoot(user: ByteString): Refusal | null {
-    const refusal = this.refusal(user, ({ isRoot }) => isRoot);
-    return refusal === "permissionDenied" && !this.#users.has(user) ? "userNotFound" : refusal;
+    if (!this.#isEnabled || this.#hasRole(user, ROOT)) return null;
+    if (user === "") return "userEmpty";
+    return this.#users.has(user) ? "permissionDenied" : "userNotFound";
+  }
+
+  #hasRole(user: ByteString, role: string): boolean {
+    return this.#holders.get(role)?.has(user) === true;
   }
 
   /** Returns null for an unknown user. */
@@ -152,10 +172,9 @@ export class UserDirectory {
     if (known !== undefined) return known;
     const user = this.user(name);
     if (user === null) return null;
-    const permissions = user.roles.flatMap(
-      (role) => this.role(utf8ByteString(role))?.keyPermission ?? [],
-    );
-    const rights = new Rights(user.roles.includes(ROOT), permissions);
+    const isRoot = this.#hasRole(name, ROOT);
+    const roleOf = (role: string) => this.#roles.get(utf8ByteString(role)) ?? [];
+    const rights = new Rights(isRoot, isRoot ? [] : user.roles.flatMap(roleOf));
     this.#rights.set(name, rights);
     return rights;
   }
@@ -164,10 +183,38 @@ export class UserDirectory {
   execute(body: Uint8Array, user: ByteString): Refusal | null {
     const change = body[0];
     const request = body.subarray(1);
+    if (!TAKES_RIGHTS.has(change)) this.reportLosses();
     if (change === AuthChange.SIGN_IN) return this.#signIn(user, decodeSignIn(request));
-    const refusal = this.refusalButRoot(user) ?? this.#change(change, request);
-    if (refusal === null && TAKES_RIGHTS.has(change)) this.#onRightsTaken();
-    return refusal;
+    return this.refusalButRoot(user) ?? this.#change(change, request);
+  }
+
+  /**
+   * Call before any command but AUTH, so that its events do not reach users that have lost the
+   * permission. Consecutive losses are reported together, because the observer's work is large.
+   */
+  reportLosses(): void {
+    const losses = this.#losses;
+    if (losses.size === 0) return;
+    const isLost = (role: string): boolean => losses.has(TABLE.role + utf8ByteString(role));
+    this.#onRightsTaken(
+      (name) => losses.has(TABLE.user + name) || (this.user(name)?.roles.some(isLost) ?? false),
+    );
+    losses.clear();
+  }
+
+  /** Call after the last command of each entry. Writes the records of changed users and roles. */
+  endEntry(): void {
+    if (this.#outdated.size === 0) return;
+    this.reportLosses();
+    for (const key of this.#outdated) {
+      const name = key.slice(1) as ByteString;
+      const record =
+        key[0] === TABLE.user
+          ? this.#users.get(name)?.encode()
+          : this.#roles.get(name)?.encode(name);
+      this.#save(key, record === undefined ? null : unpooled(record));
+    }
+    this.#outdated.clear();
   }
 
   /** Executes a command of kind USER_LIMITS from `caller`. @returns why it was refused, or null */
@@ -242,109 +289,110 @@ export class UserDirectory {
     const key = utf8ByteString(name);
     if (name === "") return "userEmpty";
     if (this.#users.has(key)) return "userAlreadyExists";
-    const password = options?.noPassword ? NO_BYTES : fromBase64(hashedPassword);
     const user = User.create({
-      name: bytesOf(key),
-      password,
+      name: unpooled(bytesOf(key)),
+      password: options?.noPassword ? NO_BYTES : fromBase64(hashedPassword),
       options: options ?? { noPassword: false },
     });
-    this.#saveUser(key, user, this.#revision + 1);
-    return this.#endChange();
+    this.#users.set(key, new KnownUser(user, this.#revision + 1));
+    return this.#endChangeOf(TABLE.user + key);
   }
 
   #deleteUser({ name }: AuthUserDeleteRequest): Refusal | null {
     if (this.#isEnabled && name === ROOT) return "invalidAuthManagement";
     const key = utf8ByteString(name);
-    if (!this.#users.delete(key)) return "userNotFound";
-    this.#save(TABLE.user + key, null);
+    const user = this.user(key);
+    if (user === null) return "userNotFound";
+    this.#users.delete(key);
+    for (const role of user.roles) this.#removeHolder(role, key);
     if (this.#limits.has(key)) this.#saveLimits(key, null);
-    return this.#endChange();
+    this.#losses.add(TABLE.user + key);
+    return this.#endChangeOf(TABLE.user + key);
   }
 
   #changePassword({ name, hashedPassword }: AuthUserChangePasswordRequest): Refusal | null {
     const key = utf8ByteString(name);
-    const user = this.user(key);
-    if (user === null) return "userNotFound";
-    const password = user.options?.noPassword ? NO_BYTES : fromBase64(hashedPassword);
-    this.#saveUser(key, { ...user, password }, this.#revision + 1);
-    return this.#endChange();
+    const user = this.#users.get(key);
+    if (user === undefined) return "userNotFound";
+    const password = user.message.options?.noPassword ? NO_BYTES : fromBase64(hashedPassword);
+    user.setPassword(password, this.#revision + 1);
+    return this.#endChangeOf(TABLE.user + key);
   }
 
   #grantRole({ user: name, role }: AuthUserGrantRoleRequest): Refusal | null {
     const key = utf8ByteString(name);
-    const user = this.user(key);
-    if (user === null) return "userNotFound";
+    const user = this.#users.get(key);
+    if (user === undefined) return "userNotFound";
     if (role !== ROOT && !this.#roles.has(utf8ByteString(role))) return "roleNotFound";
-    if (user.roles.includes(role)) return null;
-    this.#saveRolesOf(key, user, [...user.roles, role].sort(inOrderOfBytes));
-    return this.#endChange();
+    if (this.#hasRole(key, role)) return null;
+    user.addRole(role);
+    this.#addHolder(role, key);
+    return this.#endChangeOf(TABLE.user + key);
   }
 
   #revokeRole({ name, role }: AuthUserRevokeRoleRequest): Refusal | null {
     if (this.#isEnabled && name === ROOT && role === ROOT) return "invalidAuthManagement";
     const key = utf8ByteString(name);
-    const user = this.user(key);
-    if (user === null) return "userNotFound";
-    if (!user.roles.includes(role)) return "roleNotGranted";
-    this.#saveRolesOf(key, user, without(user.roles, role));
+    if (!this.#users.has(key)) return "userNotFound";
+    if (!this.#hasRole(key, role)) return "roleNotGranted";
+    this.#takeRole(key, role);
     return this.#endChange();
+  }
+
+  #takeRole(name: ByteString, role: string): void {
+    this.#users.get(name)!.removeRole(role);
+    this.#removeHolder(role, name);
+    this.#losses.add(TABLE.user + name);
+    this.#outdated.add(TABLE.user + name);
+  }
+
+  #addHolder(role: string, user: ByteString): void {
+    this.#holders.set(role, (this.#holders.get(role) ?? new Set<ByteString>()).add(user));
+  }
+
+  #removeHolder(role: string, user: ByteString): void {
+    const holders = this.#holders.get(role);
+    if (holders?.delete(user) && holders.size === 0) this.#holders.delete(role);
   }
 
   #addRole({ name }: AuthRoleAddRequest): Refusal | null {
     const key = utf8ByteString(name);
     if (name === "") return "roleEmpty";
     if (this.#roles.has(key)) return "roleAlreadyExists";
-    this.#saveRole(key, []);
-    return this.#endChange();
+    this.#roles.set(key, new RolePermissions());
+    return this.#endChangeOf(TABLE.role + key);
   }
 
   #deleteRole({ role }: AuthRoleDeleteRequest): Refusal | null {
     if (this.#isEnabled && role === ROOT) return "invalidAuthManagement";
     const key = utf8ByteString(role);
     if (!this.#roles.delete(key)) return "roleNotFound";
-    this.#save(TABLE.role + key, null);
-    for (const [name, { message: user }] of [...this.#users]) {
-      if (user.roles.includes(role)) this.#saveRolesOf(name, user, without(user.roles, role));
-    }
-    return this.#endChange();
+    for (const name of this.#holders.get(role) ?? []) this.#takeRole(name, role);
+    return this.#endChangeOf(TABLE.role + key);
   }
 
   #grantPermission({ name, perm }: AuthRoleGrantPermissionRequest): Refusal | null {
     if (perm === null) return "permissionNotGiven";
     if (!isRange(perm)) return "invalidAuthManagement";
     const key = utf8ByteString(name);
-    const role = this.role(key);
-    if (role === null) return "roleNotFound";
-    const others = role.keyPermission.filter((other) => !isSameRange(other, perm));
-    this.#saveRole(key, [...others, perm].sort(inOrderOfKeys));
-    return this.#endChange();
+    const role = this.#roles.get(key);
+    if (role === undefined) return "roleNotFound";
+    role.grant(perm);
+    return this.#endChangeOf(TABLE.role + key);
   }
 
   #revokePermission(request: AuthRoleRevokePermissionRequest): Refusal | null {
     const key = utf8ByteString(request.role);
-    const role = this.role(key);
-    if (role === null) return "roleNotFound";
-    const left = role.keyPermission.filter((permission) => !isSameRange(permission, request));
-    if (left.length === role.keyPermission.length) return "permissionNotGranted";
-    this.#saveRole(key, left);
+    const role = this.#roles.get(key);
+    if (role === undefined) return "roleNotFound";
+    if (!role.maybeRevoke(request)) return "permissionNotGranted";
+    this.#losses.add(TABLE.role + key);
+    return this.#endChangeOf(TABLE.role + key);
+  }
+
+  #endChangeOf(recordKey: string): null {
+    this.#outdated.add(recordKey);
     return this.#endChange();
-  }
-
-  #saveRolesOf(name: ByteString, user: User, roles: string[]): void {
-    this.#saveUser(name, { ...user, roles }, this.since(name)!);
-  }
-
-  /** Decodes the record again, so that the stored user does not keep views of the log entry. */
-  #saveUser(name: ByteString, user: User, since: number): void {
-    const record = unpooled(Buffer.concat([encodeCounts(since), User.encode(user)]));
-    this.#save(TABLE.user + name, record);
-    this.#users.set(name, userFrom(record));
-  }
-
-  #saveRole(name: ByteString, keyPermission: readonly Permission[]): void {
-    const record = unpooled(Role.encode({ name: bytesOf(name), keyPermission }));
-    this.#save(TABLE.role + name, record);
-    this.#roles.set(name, Role.decode(record));
   }
 
   #endChange(): null {
@@ -403,13 +451,19 @@ export class UserDirectory {
     this.#revision = revision;
     this.#users = new Map();
     this.#roles = new Map();
+    this.#holders = new Map();
     this.#limits = new Map();
     this.#rights.clear();
     for (const [key, value] of this.#records) {
       const name = key.slice(1) as ByteString;
-      if (key[0] === TABLE.user) this.#users.set(name, userFrom(value));
-      else if (key[0] === TABLE.role) this.#roles.set(name, Role.decode(value));
+      if (key[0] === TABLE.user) this.#users.set(name, KnownUser.decode(value));
       else if (key[0] === TABLE.limits) this.#limits.set(name, UserResources.decode(value));
+      else if (key[0] === TABLE.role) {
+        this.#roles.set(name, new RolePermissions(Role.decode(value).keyPermission));
+      }
+    }
+    for (const [name, { message }] of this.#users) {
+      for (const role of message.roles) this.#addHolder(role, name);
     }
   }
 
@@ -423,24 +477,8 @@ const NO_BYTES = new Uint8Array(0);
 /** A record stays in memory, and must not keep a block of Node's buffer pool with it. */
 const unpooled = (record: Uint8Array): Uint8Array => Buffer.from(new Uint8Array(record).buffer);
 
-function userFrom(record: Uint8Array): KnownUser {
-  return { since: countAt(record, 0), message: User.decode(record.subarray(8)) };
-}
-
 function fromBase64(text: string): Uint8Array {
-  return Buffer.from(text, "base64");
-}
-
-function without(roles: readonly string[], role: string): string[] {
-  return roles.filter((other) => other !== role);
-}
-
-function inOrderOfBytes(a: string, b: string): number {
-  return utf8ByteString(a) < utf8ByteString(b) ? -1 : 1;
-}
-
-function inOrderOfKeys({ key: a }: Permission, { key: b }: Permission): number {
-  return Buffer.compare(a, b);
+  return unpooled(Buffer.from(text, "base64"));
 }
 
 /** An inverted range permits nothing, so it must be a mistake. */
@@ -448,13 +486,4 @@ function isRange({ key, rangeEnd }: Permission): boolean {
   if (key.length === 0) return false;
   if (rangeEnd.length === 0 || isOpenEnd(rangeEnd)) return true;
   return byteStringOf(key) < byteStringOf(rangeEnd);
-}
-
-type RangeOfKeys = Pick<Permission, "key" | "rangeEnd">;
-
-function isSameRange(a: RangeOfKeys, b: RangeOfKeys): boolean {
-  return (
-    byteStringOf(a.key) === byteStringOf(b.key) &&
-    byteStringOf(a.rangeEnd) === byteStringOf(b.rangeEnd)
-  );
 }

@@ -136,7 +136,7 @@ function readableBy({ member, user }: ViewContext): string[] {
   const { users } = member;
   const roles = users.user(user)?.roles ?? [];
   return roles
-    .flatMap((role) => users.role(utf8ByteString(role))?.keyPermission ?? [])
+    .flatMap((role) => users.role(utf8ByteString(role))?.list() ?? [])
     .filter(({ permType }) => permType !== PermissionType.WRITE)
     .map(({ key, rangeEnd }) => rangeText(key, rangeEnd));
 }

@@ -43,7 +43,7 @@ function rightsOfRole(users: UsersView, name: string): RoleRights {
   if (name === "root") return { name, rights: ["full access"] };
   return {
     name,
-    rights: users.role(utf8ByteString(name))?.keyPermission.map(permissionText) ?? [],
+    rights: users.role(utf8ByteString(name))?.list().map(permissionText) ?? [],
   };
 }
 
