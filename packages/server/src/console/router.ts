@@ -81,11 +81,12 @@ export class ConsoleRouter implements HttpGateway {
     return true;
   }
 
-  #forward(request: WebRequest, body: Buffer | null): void {
+  #forward(request: GuardedRequest, body: Buffer | null): void {
     const report = this.#o.member.beginReport("console", () => request.answer(FAILED));
     void report.run(async () => {
       const opened = this.#console ?? (await this.#open());
-      if (!report.isRunning) return;
+      // A request that was cancelled during the load gets no further notification.
+      if (!report.isRunning || !request.report.isRunning) return;
       if (opened !== null) return opened.answer(request, body, report);
       const headers = [["content-type", "text/plain; charset=utf-8"]] as const;
       request.answer({ status: 503, headers, body: NOT_LOADED });
