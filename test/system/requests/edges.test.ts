@@ -7,7 +7,6 @@
 // The setup of all tests fails this one if the boundary catches anything.
 import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { SERVER_LIMITS } from "@conclave/rpc";
 import {
   AlarmAction,
   type AnyMethod,
@@ -336,9 +335,6 @@ test("a member answers the edges of every input, and lives with what it has acce
 
   await tryMethods(restored, METHODS.filter(isRemoval));
   if (!isFullSuite) return;
-  // After a cancelled stream, `fetch` keeps a connection on which it has sent nothing. A member
-  // that was stopped in this process closes it only after this time, and does not answer on it.
-  await sleep(SERVER_LIMITS.handshakeTimeoutMs);
   const last = await checkRestart(cluster, restored);
   expect(await saveBackup(cluster, last)).toBe(0);
   await checkRestore(cluster, last);

@@ -30,6 +30,7 @@ export async function stopMember(parts: OpenParts, failed: Promise<Error>): Prom
   clientListeners?.close();
   listeners.close();
   assembled?.peerServer.close();
+  listeners.slots.closeAll();
   await assembled?.member.peers.written;
   await auditLog?.close();
   await held?.close();

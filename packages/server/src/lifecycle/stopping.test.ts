@@ -2,9 +2,10 @@
 // @module-tag needs/node
 // @module-tag slow
 
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
-import { connect } from "node:net";
+import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KV } from "@conclave/wire";
@@ -50,6 +51,35 @@ test.for([
         isPinged,
       ]);
     }
+  },
+);
+
+test.for([
+  { scheme: "http", sent: "" },
+  { scheme: "http", sent: "PRI * " },
+  { scheme: "https", sent: "" },
+])(
+  "close() closes an $scheme connection that has sent only '$sent', on every port",
+  async ({ scheme, sent }) => {
+    const ports = await freePorts(3);
+    const [client, metrics, peer] = ports.map((port) => [`${scheme}://127.0.0.1:${port}`]);
+    const { server } = await runningMember({
+      listenClientUrls: client!,
+      listenMetricsUrls: metrics!,
+      listenPeerUrls: peer!,
+      ...(scheme === "https" && { autoTls: true, peerAutoTls: true }),
+    });
+    const accepted: Socket[] = [];
+    const onAccepted = (message: unknown) => accepted.push((message as { socket: Socket }).socket);
+    subscribe("net.server.socket", onAccepted);
+    onTestFinished(() => void unsubscribe("net.server.socket", onAccepted));
+    for (const port of ports)
+      connect(port, "127.0.0.1")
+        .on("error", () => {})
+        .write(sent);
+    await expect.poll(() => accepted.length, { timeout: 30_000 }).toBe(ports.length);
+    await server.close();
+    expect(accepted.map(({ destroyed }) => destroyed)).toEqual([true, true, true]);
   },
 );
 

@@ -44,6 +44,11 @@ export class ConnectionSlots {
     hold(this.#peers, socket);
     return "everything";
   }
+
+  /** Also closes the connections that no server knows, because they have sent nothing yet. */
+  closeAll(): void {
+    for (const socket of [...this.#shared, ...this.#peers, ...this.#probes]) socket.destroy();
+  }
 }
 
 function hold(slots: Set<Socket>, socket: Socket): void {
