@@ -39,7 +39,8 @@ export class LeaseCheckpoints {
   #term = 0;
   /** This member has applied every entry after this index since it was loaded, and all are of `#term`. */
   #observedAfterIndex = 0;
-  /** Invariant: both maps contain only leases that exist. */
+  /** Granted or renewed in this term. Invariant: this and the maps have only leases that exist. */
+  #renewed = new Set<bigint>();
   #usedMs = new Map<bigint, number>();
   #inheritedMs = new Map<bigint, number>();
 
@@ -57,16 +58,18 @@ export class LeaseCheckpoints {
   #beginTerm(index: number, term: number): void {
     this.#term = term;
     this.#observedAfterIndex = index;
+    this.#renewed = new Set();
     this.#inheritedMs = this.#usedMs;
     this.#usedMs = new Map();
   }
 
   /** A checkpoint that follows may have been measured for an earlier lease with this id. */
   onGranted(id: bigint): void {
-    this.#usedMs.set(id, RENEWED);
+    this.#renewed.add(id);
   }
 
   onRevoked(id: bigint): void {
+    this.#renewed.delete(id);
     this.#usedMs.delete(id);
     this.#inheritedMs.delete(id);
   }
@@ -75,8 +78,11 @@ export class LeaseCheckpoints {
   record({ index, usedMs }: LeaseCheckpoint, hasLease: (id: bigint) => boolean): void {
     const isCurrent = index >= this.#observedAfterIndex;
     for (const [id, ms] of usedMs) {
-      if (!hasLease(id) || this.#usedMs.get(id) === RENEWED) continue;
-      if (isCurrent || ms === RENEWED) this.#usedMs.set(id, ms);
+      if (!hasLease(id) || this.#renewed.has(id)) continue;
+      if (ms === RENEWED) {
+        this.#renewed.add(id);
+        this.#usedMs.delete(id);
+      } else if (isCurrent) this.#usedMs.set(id, ms);
     }
   }
 

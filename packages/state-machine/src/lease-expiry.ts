@@ -6,8 +6,8 @@ interface TimedLease {
   readonly ttlMs: number;
   /** The part of the TTL that was used under earlier leaders. Valid only until the first renewal. */
   inheritedMs: number;
-  /** When it was granted, or this member became the leader if that was later. */
-  sinceMs: number;
+  /** It existed when this member became the leader, and has not been renewed since. */
+  isUnrenewed: boolean;
   /** When the lease expires. */
   dueMs: number;
   /** When to check it next: `dueMs`, or later if proposing its expiry failed. */
@@ -19,10 +19,14 @@ interface TimedLease {
   isRevoked: boolean;
 }
 
-const NOT_QUEUED = -1;
+/**
+ * The times are fractions from the start. V8 would otherwise change the layout of every lease when
+ * this member becomes the leader, which takes a second for a million.
+ */
+const NOT_QUEUED = -0.5;
 /** The heap is rebuilt when its size exceeds twice the number of leases by this much. */
 const REVOKED_QUEUED_MAX = 1_024;
-/** Number of renewed leases repositioned in the heap per call (about 3 ms). The rest wait for the next call. */
+/** Renewed or revoked leases that one call moves in the heap (about 3 ms). Count. */
 const MOVED_MAX = 4_096;
 
 /**
@@ -34,6 +38,7 @@ export class LeaseExpiry implements LeaseObserver {
   #queue = newQueue();
   #isLeader = false;
   #nowMs = 0;
+  #promotedMs = 0;
 
   get isLeader(): boolean {
     return this.#isLeader;
@@ -57,8 +62,17 @@ export class LeaseExpiry implements LeaseObserver {
   /** Called on every member. The lease's TTL starts now. */
   onLeaseGranted(id: bigint, ttlSeconds: number): void {
     const ttlMs = ttlSeconds * 1000;
-    const times = { dueMs: 0, wakeMs: 0, queuedMs: NOT_QUEUED, sinceMs: this.#nowMs };
-    const lease = { id, ttlMs, inheritedMs: 0, ...times, isExpiring: false, isRevoked: false };
+    const lease: TimedLease = {
+      id,
+      ttlMs,
+      inheritedMs: 0,
+      dueMs: NOT_QUEUED,
+      wakeMs: NOT_QUEUED,
+      queuedMs: NOT_QUEUED,
+      isUnrenewed: false,
+      isExpiring: false,
+      isRevoked: false,
+    };
     this.#leases.set(id, lease);
     if (this.#isLeader) this.#schedule(lease, this.#nowMs + ttlMs);
   }
@@ -69,6 +83,11 @@ export class LeaseExpiry implements LeaseObserver {
     this.#leases.delete(id);
   }
 
+  onLeasesCleared(): void {
+    this.#leases.clear();
+    this.#queue = newQueue();
+  }
+
   /**
    * Called when this member becomes the leader. Every lease restarts with the part of its TTL that it is not known to have used, plus
    * `extendMs`, to cover the time in which renewals were impossible (etcd #14758).
@@ -76,28 +95,42 @@ export class LeaseExpiry implements LeaseObserver {
   promote(nowMs: number, extendMs: number, inheritedMsOf: (id: bigint) => number = () => 0): void {
     this.advance(nowMs);
     this.#isLeader = true;
+    this.#promotedMs = nowMs;
     this.#queue = newQueue();
     for (const lease of this.#leases.values()) {
       lease.isExpiring = false;
       lease.queuedMs = NOT_QUEUED;
-      lease.sinceMs = nowMs;
+      lease.isUnrenewed = true;
       lease.inheritedMs = Math.min(lease.ttlMs, inheritedMsOf(lease.id));
       this.#schedule(lease, nowMs + lease.ttlMs - lease.inheritedMs + extendMs);
     }
   }
 
-  /** All leases, the earliest deadline first. Requires: leader. */
-  byDeadline(): bigint[] {
-    return [...this.#leases.values()].sort((a, b) => a.dueMs - b.dueMs).map(({ id }) => id);
+  /**
+   * Of the leases that were not renewed since the promotion, the `countMax` with the earliest
+   * deadlines, in that order. It takes one pass, and never sorts all of them. Requires: leader.
+   */
+  earliestUnrenewed(countMax: number): bigint[] {
+    const earliest: TimedLease[] = [];
+    const trim = (): void => void earliest.sort((a, b) => a.dueMs - b.dueMs).splice(countMax);
+    let lastMs = Number.POSITIVE_INFINITY;
+    for (const lease of this.#leases.values()) {
+      if (!lease.isUnrenewed || lease.dueMs >= lastMs) continue;
+      if (earliest.push(lease) < 2 * countMax) continue;
+      trim();
+      lastMs = earliest.at(-1)!.dueMs;
+    }
+    trim();
+    return earliest.map(({ id }) => id);
   }
 
-  /** The used part of a lease's TTL in whole milliseconds; 0 for an unknown lease. Requires: leader, and no renewal in this term. */
+  /** The used part of a lease's TTL in whole milliseconds; 0 for an unknown lease. Requires: see {@link earliestUnrenewed}. */
   usedMs(id: bigint, nowMs: number): number {
     const lease = this.#leases.get(id);
     if (lease === undefined) return 0;
     return Math.min(
       lease.ttlMs,
-      lease.inheritedMs + Math.max(0, Math.floor(nowMs - lease.sinceMs)),
+      lease.inheritedMs + Math.max(0, Math.floor(nowMs - this.#promotedMs)),
     );
   }
 
@@ -116,6 +149,7 @@ export class LeaseExpiry implements LeaseObserver {
     this.advance(nowMs);
     const lease = this.#leases.get(id);
     if (lease === undefined || lease.isExpiring || lease.dueMs <= nowMs) return 0;
+    lease.isUnrenewed = false;
     this.#schedule(lease, Math.max(lease.dueMs, nowMs + lease.ttlMs));
     return lease.ttlMs / 1000;
   }
@@ -146,10 +180,11 @@ export class LeaseExpiry implements LeaseObserver {
     for (;;) {
       const first = this.#queue.peek();
       if (first === undefined || first.queuedMs > nowMs || weight >= countMax) return due;
+      if (moves === MOVED_MAX) return due;
       if (first.isRevoked) {
+        moves += 1;
         this.#queue.pop();
       } else if (first.wakeMs > first.queuedMs) {
-        if (moves === MOVED_MAX) return due;
         moves += 1;
         first.queuedMs = first.wakeMs;
         this.#queue.replaceFirst(first);
@@ -161,6 +196,11 @@ export class LeaseExpiry implements LeaseObserver {
         weight += weightOf(first.id);
       }
     }
+  }
+
+  /** Whether {@link takeDue} stopped before it had checked every lease that may have expired. */
+  get isBehind(): boolean {
+    return (this.#queue.peek()?.queuedMs ?? Number.POSITIVE_INFINITY) <= this.#nowMs;
   }
 
   /** Reschedules a lease whose expiry could not be proposed. It still cannot be renewed. */

@@ -67,6 +67,8 @@ export interface LeaseEnd {
 export interface LeaseObserver {
   onLeaseGranted(id: bigint, ttlSeconds: number): void;
   onLeaseRevoked(id: bigint): void;
+  /** The state is about to be replaced. The leases of the new one are reported as granted. */
+  onLeasesCleared(): void;
 }
 
 /**
@@ -231,8 +233,7 @@ export class Lessor implements LeaseAttachments {
   }
 
   clear(): void {
-    const observer = this.#observer;
-    if (observer !== null) for (const id of this.#leases.keys()) observer.onLeaseRevoked(id);
+    this.#observer?.onLeasesCleared();
     this.#leases.clear();
     this.#leaseOfKey.clear();
     this.#countByOwner.clear();

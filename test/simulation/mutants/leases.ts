@@ -85,8 +85,8 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: EXPIRY,
-        find: "const times = { dueMs: 0, wakeMs",
-        replace: "const times = { dueMs: this.#nowMs + ttlMs, wakeMs",
+        find: "dueMs: NOT_QUEUED,",
+        replace: "dueMs: this.#nowMs + ttlMs,",
       },
       {
         file: EXPIRY,

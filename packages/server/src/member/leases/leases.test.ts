@@ -127,6 +127,32 @@ function keeper() {
   };
 }
 
+test("if many leases end together, the next expiry follows when the last one is applied", () => {
+  const { clock, lead, grant, revoke, tick, expired } = keeper();
+  lead();
+  for (let id = 1n; id <= 2_500n; id += 1n) grant(id, 10);
+  tick(10_000);
+  for (let batch = 0; batch < 3; batch += 1) {
+    clock.advance(1);
+    expect(expired).toHaveLength(batch + 1);
+    for (const id of expired[batch]!.leases) revoke(id);
+  }
+  expect(expired.map(({ leases }) => leases.length)).toEqual([1_000, 1_000, 500]);
+});
+
+test("a lease expires on time behind many that were renewed", () => {
+  const { clock, lead, grant, renew, tick, expired } = keeper();
+  lead();
+  for (let id = 1n; id <= 20_000n; id += 1n) grant(id, 10);
+  tick(1);
+  grant(30_000n, 10);
+  tick(5_000);
+  for (let id = 1n; id <= 20_000n; id += 1n) renew(id);
+  tick(5_000);
+  clock.advance(10);
+  expect(expired).toEqual([{ term: TERM, leases: [30_000n] }]);
+});
+
 test("the leader proposes to revoke an expired lease in its term, and not earlier", () => {
   const { lead, grant, tick, expired } = keeper();
   lead();

@@ -25,7 +25,7 @@ import { LeaseProcesses } from "./lease-processes.ts";
 import { RenewalForwarder } from "./renewal-forwarder.ts";
 import { RunningTime } from "./running-time.ts";
 
-/** Lease expirations proposed per tick. Count. */
+/** Leases in one expiry. Another follows at each tick, and when the previous one is applied. */
 const EXPIRE_BATCH_MAX = 1_000;
 /** Keys of a lease that count as one more lease in that batch. */
 const KEYS_PER_EXPIRY = 64;
@@ -87,6 +87,9 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   #term: Term = 0;
   /** Replaced in every term that this member leads; null while it is not the leader. */
   #checkpointer: LeaseCheckpointer | null = null;
+  /** The last lease of an expiry behind which more leases are due, or 0. */
+  #lastExpiring = 0n;
+  #isExpiryDeferred = false;
   /** Renewals that this member granted as the leader. Count. */
   renewals = 0;
 
@@ -107,6 +110,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
       members: () => state.machine.members().keys(),
       hasLease: (id) => state.machine.lease(id) !== null,
     });
+    state.machine.observeLeases(this);
   }
 
   /** Grants a lease. An id of 0 is replaced before proposing, so that all members grant the same id. */
@@ -128,10 +132,22 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     }
   }
 
-  /** Observes the leases of the loaded state. */
+  /** Nobody could renew a lease while a leader's state was being replaced. */
   onLoaded(): void {
     this.processes.forgetAll(); // A snapshot does not report the leases that ended before it.
-    this.#machine.observeLeases(this);
+    if (this.#expiry.isLeader) this.#expiry.promote(this.#time.nowMs(), 0);
+  }
+
+  onLeasesCleared(): void {
+    this.#expiry.onLeasesCleared();
+    this.#checkpointer?.forgetAll();
+    this.#answerAwaitingEnd(0);
+  }
+
+  #answerAwaitingEnd(ttlSeconds: 0 | null): void {
+    const waiting = [...this.#awaitingEnd.values()];
+    this.#awaitingEnd.clear();
+    for (const answers of waiting) for (const answer of answers) answer(ttlSeconds);
   }
 
   onLeaseGranted(id: bigint, ttlSeconds: number): void {
@@ -142,6 +158,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     this.#expiry.onLeaseRevoked(id);
     this.#checkpointer?.forget(id);
     this.processes.forget(id);
+    if (id === this.#lastExpiring) this.#expireInNextTurn();
     const waiting = this.#awaitingEnd.get(id);
     if (waiting === undefined) return;
     this.#awaitingEnd.delete(id);
@@ -154,8 +171,8 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     const nowMs = this.#time.nowMs();
     this.#expiry.promote(nowMs, electionTimeoutMs, (id) => this.#machine.inheritedLeaseMs(id));
     // Checkpoints are kept in memory, so only another member can use them.
-    const leases = this.#machine.members().size > 1 ? this.#expiry.byDeadline() : [];
-    this.#checkpointer = new LeaseCheckpointer(this.#expiry, leases, nowMs, electionTimeoutMs);
+    const isNeeded = this.#machine.members().size > 1;
+    this.#checkpointer = new LeaseCheckpointer(this.#expiry, isNeeded, nowMs, electionTimeoutMs);
     this.#maybeCheckpoint(nowMs);
   }
 
@@ -164,9 +181,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     if (role === "leader") return;
     this.#expiry.demote();
     this.#checkpointer = null;
-    const waiting = [...this.#awaitingEnd.values()];
-    this.#awaitingEnd.clear();
-    for (const answers of waiting) for (const answer of answers) answer(null);
+    this.#answerAwaitingEnd(null);
   }
 
   beforePropose(): void {
@@ -185,9 +200,27 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   onTick(): void {
     if (!this.#expiry.isLeader || !this.#consensus.isHealthyLeader) return;
     this.#maybeCheckpoint(this.#time.nowMs());
+    this.#expireDue();
+  }
+
+  #expireInNextTurn(): void {
+    this.#lastExpiring = 0n;
+    if (this.#isExpiryDeferred) return;
+    this.#isExpiryDeferred = true;
+    this.#o.clock.setTimer(0, () => {
+      this.#isExpiryDeferred = false;
+      if (this.#expiry.isLeader && this.#consensus.isHealthyLeader) this.#expireDue();
+    });
+  }
+
+  #expireDue(): void {
     const due = this.#expiry.takeDue(this.#time.nowMs(), EXPIRE_BATCH_MAX, (id) =>
       Math.ceil((this.#machine.costs.ofRevoke(id) + 1) / KEYS_PER_EXPIRY),
     );
+    if (this.#expiry.isBehind) {
+      if (due.length === 0) this.#expireInNextTurn();
+      else this.#lastExpiring = due.at(-1)!;
+    }
     if (due.length === 0) return;
     const retry = (): void => {
       const dueMs = this.#time.nowMs() + EXPIRE_RETRY_MS;
