@@ -146,6 +146,16 @@ export const WEB_LOCKS_SCENARIOS: Readonly<
     return [outcomes, order];
   },
 
+  "requests with and without a signal keep their order behind a steal": async (locks) => {
+    const { signal } = new AbortController();
+    const order: number[] = [];
+    const requests = [{ steal: true }, { signal }, {}, { signal }, {}];
+    await Promise.all(
+      requests.map((options, at) => untyped(locks, "behind", options, () => order.push(at))),
+    );
+    return order;
+  },
+
   "a query": async (locks) => {
     const held = await hold(locks, "queried", "shared");
     const waiting = locks.request("queried", () => {});

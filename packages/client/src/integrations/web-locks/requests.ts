@@ -105,7 +105,10 @@ export class OwnRequests {
     );
     this.#gates.set(name, next);
     void next.then(() => this.#gates.get(name) === next && this.#gates.delete(name));
-    if (gate !== undefined) await (settings.signal ? orAborted(gate, settings.signal) : gate);
+    // Both ways take the same number of microtasks, or one request would overtake another.
+    if (gate !== undefined) {
+      await (settings.signal ? orAborted(gate, settings.signal) : gate.then(() => {}));
+    }
     if (earlier.some(({ fence, isOver }) => fence === null && !isOver)) {
       await this.#snapshotWith(earlier, `${name}/`).catch(() => {}); // The steal outlasts an outage.
     }
