@@ -50,8 +50,19 @@ const isFirst = {
   result: CompareResult.GREATER,
 };
 const isEmpty = { ...isFirst, result: CompareResult.EQUAL };
-const releaseUnless = (compare: CompareInit[], success: RequestOpInit[] = [read]) =>
-  txn({ requestTxn: { compare, success, failure: [release] } }, read);
+const isOwn = { ...isEmpty, ...deletion("lock") };
+const releaseUnless = (
+  compare: CompareInit[],
+  success: RequestOpInit[] = [read],
+  guards = [isOwn],
+) =>
+  [
+    KV.Txn.path,
+    TxnRequest.encode({
+      compare: guards,
+      success: [{ requestTxn: { compare, success, failure: [release] } }, read],
+    }),
+  ] as const;
 
 test.each([
   ["a revocation", true, [Lease.LeaseRevoke.path, Uint8Array.of()] as const],
@@ -86,6 +97,12 @@ test.each([
   ],
   ["the last attempt of a waiter", true, releaseUnless([isFirst])],
   ["a last attempt that needs an empty range too", true, releaseUnless([isEmpty, isFirst])],
+  ["the same without a check of its own key", false, releaseUnless([isFirst], [read], [])],
+  [
+    "the same with a check of another key",
+    false,
+    releaseUnless([isFirst], [read], [{ ...isOwn, ...deletion("plain") }]),
+  ],
   ["a nested deletion unless a range is empty", false, releaseUnless([isEmpty])],
   ["a nested deletion if a range has keys", false, releaseUnless([isFirst], [release])],
   [

@@ -97,15 +97,15 @@ function* usedByTxn({ compare, success, failure }: TxnRequestView): Generator<Su
 }
 
 /** The SDK combines the releases of one turn as nested transactions. */
-function onlyReleases(request: TxnRequestView, keys: LeasedKeys, isNested = false): boolean {
+function onlyReleases(request: TxnRequestView, keys: LeasedKeys, outer?: TxnRequestView): boolean {
   const { compare, success, failure } = request;
   // Any earlier write may change the result of comparing a range.
-  if (compare.some(isRange) && !(isNested && isLastAttempt(request))) return false;
+  if (compare.some(isRange) && !(outer && isLastAttempt(request, outer))) return false;
   const writes = [...success, ...failure].filter(({ requestRange }) => requestRange === null);
   return (
     writes.length > 0 &&
     writes.every(({ requestDeleteRange, requestTxn }) => {
-      if (requestTxn !== null) return onlyReleases(requestTxn, keys, true);
+      if (requestTxn !== null) return onlyReleases(requestTxn, keys, request);
       return requestDeleteRange !== null && deletesLeasedKey(requestDeleteRange, keys);
     })
   );
@@ -113,17 +113,24 @@ function onlyReleases(request: TxnRequestView, keys: LeasedKeys, isNested = fals
 
 /**
  * Whether it deletes a waiter's key unless the older keys of its queue are gone, and otherwise only
- * reads. The waiter is correct with either result.
+ * reads. The waiter is correct with either result. The outer transaction checks that the key is
+ * still the waiter's.
  */
-function isLastAttempt({ compare, success, failure }: TxnRequestView): boolean {
+function isLastAttempt(request: TxnRequestView, outer: TxnRequestView): boolean {
+  const { compare, success, failure } = request;
   const ranges = compare.filter(isRange);
   if (ranges.some(({ target }) => target !== CompareTarget.CREATE)) return false;
   const deletion = failure[0]?.requestDeleteRange;
   if (!deletion || success.some(({ requestRange }) => requestRange === null)) return false;
   const key = keyOf(deletion);
-  return ranges.some(
+  const isGuarded = outer.compare.some(
+    (it) =>
+      it.target === CompareTarget.CREATE && it.result === CompareResult.EQUAL && keyOf(it) === key,
+  );
+  const isInQueue = ranges.some(
     (it) => it.result === CompareResult.GREATER && keyOf(it) <= key && key < endOf(it),
   );
+  return isGuarded && isInQueue;
 }
 
 function deletesLeasedKey(request: DeleteRangeRequestView, keys: LeasedKeys): boolean {
