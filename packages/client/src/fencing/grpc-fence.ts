@@ -3,13 +3,13 @@ import { type FenceToken, fenceText } from "./fence-token.ts";
 import { assertValidCheck, FENCE_HEADER, type FenceCheck, fenceRefusal } from "./http-fence.ts";
 
 /** The subset of grpc-js's `Metadata` that is used here. */
-interface GrpcMetadata {
+type GrpcMetadata = {
   get(key: string): (string | Uint8Array)[];
-}
+};
 
-interface GrpcCall {
+type GrpcCall = {
   readonly metadata: GrpcMetadata;
-}
+};
 
 type GrpcCallback = (error: { readonly code: number; readonly details: string }) => void;
 

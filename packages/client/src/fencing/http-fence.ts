@@ -96,14 +96,14 @@ export function assertValidCheck<Request>(check: Loose<FenceCheck<Request>>): vo
 }
 
 /** The subset of Node.js, Express and Fastify requests that is used here. */
-interface HeadersOfNode {
+type HeadersOfNode = {
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
-}
+};
 
 /** The subset of Express's response that is used here. */
-interface ExpressResponse {
+type ExpressResponse = {
   status(code: number): { json(body: unknown): unknown };
-}
+};
 
 /**
  * Returns Express middleware that responds with 412 to requests with a stale fence.
@@ -131,9 +131,9 @@ export function expressFence<Request extends HeadersOfNode>(check: Loose<FenceCh
 }
 
 /** The subset of Fastify's reply that is used here. */
-interface FastifyReply {
+type FastifyReply = {
   code(status: number): { send(body: unknown): unknown };
-}
+};
 
 /**
  * Returns a Fastify `preHandler` hook that responds with 412 to requests with a stale fence.
@@ -161,9 +161,9 @@ export function fastifyFence<Request extends HeadersOfNode>(check: Loose<FenceCh
 }
 
 /** The subset of Hono's context that is used here. */
-interface HonoContext {
+type HonoContext = {
   readonly req: { header(name: string): string | undefined };
-}
+};
 
 /**
  * Returns middleware for Hono, and similar frameworks based on the web `Response`, that responds with 412 to requests with a stale fence.

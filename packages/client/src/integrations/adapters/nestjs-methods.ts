@@ -56,13 +56,13 @@ export interface Started {
 }
 
 /** A method decorator that works both as a standard decorator and with `experimentalDecorators`, which Nest requires. */
-export interface MarkMethod {
+export type MarkMethod = {
   (target: object, key: string | symbol, descriptor: PropertyDescriptor): void;
   <Made extends (...args: never[]) => unknown>(
     method: Made,
     context: ClassMethodDecoratorContext,
   ): Made;
-}
+};
 
 /** Decorators by method, which survives copying to another class, and by prototype and name, which survives wrapping. */
 const startsByMethod = new WeakMap<object, readonly Start[]>();

@@ -21,9 +21,9 @@ export interface NodeCronOptions {
 }
 
 /** Matches node-cron's declaration. */
-interface RunCoordinator {
+type RunCoordinator = {
   shouldRun(key: string, ttlMs: number): Promise<boolean>;
-}
+};
 
 /**
  * Returns a coordinator that lets only one process execute each scheduled run of a `distributed` `node-cron` task. The task needs a `name`

@@ -5,7 +5,7 @@ import { observe } from "./observe.ts";
 export type { Loose } from "@conclave/base";
 
 /** The part of `prom-client` that is used. */
-interface PromClient<Registry> {
+type PromClient<Registry> = {
   readonly Gauge: new (
     settings: MetricSettings<Registry> & { collect?(): Promise<void> },
   ) => {
@@ -17,14 +17,14 @@ interface PromClient<Registry> {
   readonly Histogram: new (
     settings: MetricSettings<Registry> & { buckets: number[] },
   ) => { startTimer(labels: Labels): (labels: Labels) => number };
-}
+};
 
-interface MetricSettings<Registry> {
+type MetricSettings<Registry> = {
   readonly name: string;
   readonly help: string;
   readonly labelNames: string[];
   readonly registers?: Registry[];
-}
+};
 
 type Labels = Record<string, string>;
 

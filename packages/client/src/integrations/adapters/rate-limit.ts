@@ -107,14 +107,14 @@ async function withHttpStatus<Result>(request: Promise<Result>): Promise<Result>
 }
 
 /** Matches the declaration of express-rate-limit. */
-interface ExpressStore {
+type ExpressStore = {
   init(options: object): void;
   readonly prefix: string;
   increment(key: string): Promise<{ totalHits: number; resetTime: Date | undefined }>;
   decrement(key: string): Promise<void>;
   resetKey(key: string): Promise<void>;
   get(key: string): Promise<{ totalHits: number; resetTime: Date | undefined }>;
-}
+};
 
 /**
  * Returns an `express-rate-limit` store whose counters are shared by all processes. The middleware's `limit` must be a number.
@@ -163,13 +163,17 @@ export function expressRateLimitStore(
 
 type FastifyCallback = (error: Error | null, result?: { current: number; ttl: number }) => void;
 
-/** Matches the declaration of `@fastify/rate-limit`. */
-interface FastifyStore {
+/**
+ * An instance of the class that {@link fastifyRateLimitStore} returns. It matches the declaration of
+ * `@fastify/rate-limit`.
+ * @since 1.1.0
+ */
+export type FastifyStore = {
   incr(key: string, callback: FastifyCallback, timeWindow: number, max: number): void;
   read(key: string, callback: FastifyCallback, timeWindow: number, max: number): void;
   decr(key: string, callback: FastifyCallback, timeWindow: number, max: number): void;
   child(routeOptions: object): FastifyStore;
-}
+};
 
 /** Settings that this store cannot support, because it does not count refused requests. */
 interface FastifySettings {
@@ -244,7 +248,7 @@ function answer(usage: Promise<Usage>, callback: FastifyCallback): void {
 }
 
 /** Matches the declaration of `@nestjs/throttler`. */
-interface NestStorage {
+type NestStorage = {
   increment(
     key: string,
     ttl: number,
@@ -257,7 +261,7 @@ interface NestStorage {
     isBlocked: boolean;
     timeToBlockExpire: number;
   }>;
-}
+};
 
 /**
  * Returns a `@nestjs/throttler` storage whose counters are shared by all processes.
