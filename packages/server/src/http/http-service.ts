@@ -211,7 +211,7 @@ export class HttpService {
 
   #serve(request: GuardedRequest): void {
     const { report } = request;
-    const isServed = report.guard(() => this.#gateway?.answer(request))();
+    const isServed = report.call(() => this.#gateway?.answer(request));
     if (isServed !== true) void report.run(() => this.#answer(request));
   }
 

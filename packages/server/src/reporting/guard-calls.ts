@@ -1,3 +1,4 @@
+import type { StatusCode } from "@conclave/base";
 import type { DirectCall, DirectCaller } from "@conclave/rpc";
 import { type Boundary, SourceFailed } from "./boundary.ts";
 import type { Report } from "./report.ts";
@@ -11,39 +12,85 @@ export type OpenCall = (path: string, caller: DirectCaller) => DirectCall;
  * @param open must not be guarded already, because any exception of it is fatal
  */
 export function guardCalls(boundary: Boundary, report: Report, open: OpenCall): OpenCall {
-  const send = (action: () => void): void => {
-    if (report.isRunning) boundary.sendToCore(action);
-  };
   return (path, caller) => {
     if (!report.isRunning) throw new SourceFailed("the request has ended");
-    const guarded = guardedCaller(report, caller);
+    const guarded = new GuardedCaller(report, caller);
     const call = boundary.sendToCore(() => open(path, guarded));
-    const cancel = (): void => boundary.sendToCore(() => call.cancel());
-    // A report can fail within a callback of the call, which must return first.
-    report.atEnd(() => queueMicrotask(cancel));
-    return {
-      request: (message) => send(() => call.request(message)),
-      requestsEnd: () => send(() => call.requestsEnd()),
-      drained: () => send(() => call.drained()),
-      cancel() {
-        if (!report.hasFailed) cancel();
-      },
-    };
+    return new GuardedCall(boundary, report, call);
   };
 }
 
-function guardedCaller(report: Report, caller: DirectCaller): DirectCaller {
-  const onMessage = report.guard(caller.onMessage.bind(caller));
-  const onPiece = report.guard(caller.onPiece.bind(caller));
-  const isWritable = report.guard(() => caller.writable);
-  return {
-    onMessage: (message, rest) => onMessage(message, rest) ?? false,
-    onPiece: (piece) => onPiece(piece) ?? false,
-    onEnd: report.guard(caller.onEnd.bind(caller)),
-    pause: report.guard(() => caller.pause()),
-    resume: report.guard(() => caller.resume()),
-    get writable() {
-      return isWritable() ?? false;
-    },
-  };
+// These are classes, because every HTTP request creates one of each. An object literal with a
+// getter and a closure for each method costs several microseconds.
+
+class GuardedCall implements DirectCall {
+  readonly #boundary: Boundary;
+  readonly #report: Report;
+  readonly #call: DirectCall;
+
+  constructor(boundary: Boundary, report: Report, call: DirectCall) {
+    this.#boundary = boundary;
+    this.#report = report;
+    this.#call = call;
+    // A report can fail within a callback of the call, which must return first.
+    report.atEnd(() => queueMicrotask(() => this.#cancel()));
+  }
+
+  request(message: Uint8Array): void {
+    this.#send(() => this.#call.request(message));
+  }
+
+  requestsEnd(): void {
+    this.#send(() => this.#call.requestsEnd());
+  }
+
+  drained(): void {
+    this.#send(() => this.#call.drained());
+  }
+
+  cancel(): void {
+    if (!this.#report.hasFailed) this.#cancel();
+  }
+
+  #cancel(): void {
+    this.#boundary.sendToCore(() => this.#call.cancel());
+  }
+
+  #send(action: () => void): void {
+    if (this.#report.isRunning) this.#boundary.sendToCore(action);
+  }
+}
+
+class GuardedCaller implements DirectCaller {
+  readonly #report: Report;
+  readonly #caller: DirectCaller;
+
+  constructor(report: Report, caller: DirectCaller) {
+    this.#report = report;
+    this.#caller = caller;
+  }
+
+  onMessage(message: Uint8Array, rest?: Uint8Array): boolean {
+    return this.#report.call(() => this.#caller.onMessage(message, rest)) ?? false;
+  }
+
+  onPiece(piece: Uint8Array): boolean {
+    return this.#report.call(() => this.#caller.onPiece(piece)) ?? false;
+  }
+
+  onEnd(code: StatusCode, message: string): void {
+    this.#report.call(() => this.#caller.onEnd(code, message));
+  }
+
+  pause(): void {
+    this.#report.call(() => this.#caller.pause());
+  }
+
+  resume(): void {
+    this.#report.call(() => this.#caller.resume());
+  }
+
+  get writable(): boolean {
+    return this.#report.call(() => this.#caller.writable) ?? false;
+  }
 }

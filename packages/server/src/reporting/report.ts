@@ -27,22 +27,23 @@ export class Report implements Clock {
     return this.#state === "failed";
   }
 
-  /**
-   * Wraps a callback. It returns undefined if it throws, and does not run after the report's end.
-   */
+  /** Runs a callback, unless the report has ended. Returns undefined then, or if it throws. */
+  call<Result>(callback: () => Result): Result | undefined {
+    if (!this.isRunning) return undefined;
+    try {
+      return callback();
+    } catch (error) {
+      this.#boundary.checkCore();
+      this.#fail(error);
+      return undefined;
+    }
+  }
+
+  /** Wraps a callback in {@link call}. */
   guard<Inputs extends readonly unknown[], Result>(
     callback: (...inputs: Inputs) => Result,
   ): (...inputs: Inputs) => Result | undefined {
-    return (...inputs) => {
-      if (!this.isRunning) return undefined;
-      try {
-        return callback(...inputs);
-      } catch (error) {
-        this.#boundary.checkCore();
-        this.#fail(error);
-        return undefined;
-      }
-    };
+    return (...inputs) => this.call(() => callback(...inputs));
   }
 
   /** Starts `work` synchronously. Never rejects. */
@@ -65,7 +66,7 @@ export class Report implements Clock {
     };
     const timer = this.#boundary.clock.setTimer(delayMs, () => {
       this.#cleanups.delete(cancel);
-      this.guard(callback)();
+      this.call(callback);
     });
     this.atEnd(cancel);
     return { cancel };
