@@ -21,7 +21,8 @@ export class Keepalive {
   readonly #limits: KeepaliveLimits;
   readonly #clock: Clock;
   #timer: Timer | null = null;
-  #isPinging = false;
+  /** When the PING that the timer waits for was sent; null if it waits for none. */
+  #pingedAtMs: number | null = null;
 
   constructor(target: KeepaliveTarget, limits: KeepaliveLimits, clock: Clock) {
     this.#target = target;
@@ -40,9 +41,9 @@ export class Keepalive {
     });
   }
 
-  /** Sends a PING now, unless one is outstanding. */
+  /** Sends a PING now, unless one is unanswered. The timer of an answered one may still be running. */
   pingNow(): void {
-    if (this.#isPinging) return;
+    if (this.#pingedAtMs !== null && this.#target.heardAtMs <= this.#pingedAtMs) return;
     this.stop();
     this.#ping();
   }
@@ -57,9 +58,9 @@ export class Keepalive {
 
   #ping(): void {
     const pingedAtMs = this.#clock.nowMs();
-    this.#isPinging = true;
+    this.#pingedAtMs = pingedAtMs;
     this.#timer = this.#clock.setTimer(this.#limits.keepaliveTimeoutMs, () => {
-      this.#isPinging = false;
+      this.#pingedAtMs = null;
       if (this.#target.heardAtMs > pingedAtMs || !this.#target.mayPing) this.start();
       else this.#target.onSilence();
     });
