@@ -3,6 +3,7 @@
 
 import { fileURLToPath } from "node:url";
 import { connect } from "@conclave/client";
+import { ShardKeys } from "@conclave/client/internal";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type RunningServer, startServer } from "../../lifecycle/server.ts";
 import type { ProcessHost } from "../../process/process-host.ts";
@@ -422,6 +423,14 @@ describe("client commands", () => {
       `nobody holds "order/44"\n"shop/order/44" is held: conclave why --namespace shop/ order/44\n${backoffHint("order%2F44")}`,
     );
     expect(below).toContain('"order/44" is held by ');
+  });
+
+  test("why does not offer the SDK's own election as one of the user's", async () => {
+    await using client = await connect(server.clientUrls, { namespace: "app/" });
+    await client.election(new ShardKeys("tenants").planner).campaign();
+    expect((await conclave(["why", "--namespace", "app/", "planner"])).output).toBe(
+      `nobody holds "planner"\n${backoffHint("app%2Fplanner")}`,
+    );
   });
 
   test("why --namespace succeeds if the other namespaces are too large to search", async () => {

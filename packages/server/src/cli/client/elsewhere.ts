@@ -1,6 +1,7 @@
 import { escaped } from "@conclave/base";
 import { type Client, ConclaveError } from "@conclave/client";
 import { onceKeys, redlockNameOf } from "@conclave/client/internal";
+import { INTERNAL_PREFIX } from "@conclave/console";
 import { commandAbout, namespaceOf } from "./advice.ts";
 import { connectInTime } from "./connect.ts";
 import type { Connected } from "./context.ts";
@@ -18,7 +19,7 @@ export async function foundElsewhere(
     held
       .filter((other) => other.endsWith(wanted))
       .map((other) => ({ wanted, namespace: other.slice(0, -wanted.length) }))
-      .filter(({ namespace }) => /^$|\W$/.test(namespace)),
+      .filter(({ namespace }) => /^$|\W$/.test(namespace) && !INTERNAL_PREFIX.test(namespace)),
   );
   const lines = new Map<string, string>();
   for (const { wanted, namespace } of matches) {
