@@ -134,6 +134,27 @@ test("the overview lists the readable elections that keep failing, until they st
   await expect.poll(failing, { timeout: 10_000 }).toEqual({ total: 0, names: [] });
 });
 
+test("an election is not listed as failing after a term that worked for days", async () => {
+  const { client, read } = await startConsole();
+  const { now } = Date;
+  let aheadMs = 0;
+  using _ = vi.spyOn(Date, "now").mockImplementation(() => now() + aheadMs);
+  const fail = async (afterMs: number) => {
+    const body = async () => {
+      await read("queue", { name: "billing" }); // The member has seen the term start.
+      aheadMs += afterMs;
+      throw new Error("broken");
+    };
+    await expect(client.election("billing").lead(body)).rejects.toThrow("broken");
+  };
+  const failing = async () => (await read("overview")).failures.elections?.names;
+  await fail(3 * 86_400_000);
+  await fail(60_000);
+  await expect.poll(failing, { timeout: 10_000 }).toEqual(["billing"]);
+  await fail(4 * 86_400_000);
+  await expect.poll(failing, { timeout: 10_000 }).toEqual([]);
+});
+
 test("every member names the process of a term that failed at once", async () => {
   const cluster = await clusterOf(3);
   await using client = await connect(cluster.clientUrl(0), { session: { ttl: "1m" } });

@@ -20,6 +20,8 @@ const LEADERLESS_MAX = 50;
 const WITHDRAWAL_MS = 1_000;
 /** Several times the longest backoff of a candidate. Milliseconds. */
 const RECOVERY_MS = 20_000;
+/** A term that has lasted longer has worked, so its failure starts a new series. Milliseconds. */
+const FAILING_TERM_MS_MAX = 600_000;
 
 /** An election that the user may not read looks like one that has had no leader. */
 export function termsOf(context: ViewContext, name: string): TermList | null {
@@ -97,7 +99,7 @@ export function summarizeElections(context: ViewContext): Summary<ElectionSummar
   return { total: without.length + led.length, lacking: without.length, rows };
 }
 
-/** Those whose last two terms have failed, until the next failure is clearly overdue. */
+/** Those that have failed twice in quick succession, until the next failure is clearly overdue. */
 export function failingElections(context: ViewContext): NonNullable<Failures["elections"]> {
   const failed = context.feed.cached(`failed ${context.rights}`, () =>
     [...(context.terms?.elections.values() ?? [])]
@@ -107,7 +109,8 @@ export function failingElections(context: ViewContext): NonNullable<Failures["el
   const nowMs = Date.now();
   const failing = failed.filter(hasFailedTwice).filter(({ ended }) => {
     const { start, end } = ended.at(-1)!;
-    return nowMs - end.ms < RECOVERY_MS + 2 * (end.ms - start.ms);
+    const termMs = end.ms - start.ms;
+    return termMs <= FAILING_TERM_MS_MAX && nowMs - end.ms < RECOVERY_MS + 2 * termMs;
   });
   return { total: failing.length, names: failing.slice(0, SUMMARY_ROWS_MAX).map(nameOf) };
 }
