@@ -82,6 +82,16 @@ describe.skipIf(missing !== "")(`the keep-alive worker${missing}`, () => {
     },
   );
 
+  test("with a certificate in files, a client trusts a default CA that is added later", async () => {
+    const source = new URL("added-ca-program.ts", import.meta.url);
+    await using added = await sourceProgram(fileURLToPath(source));
+    const { certFile, keyFile } = await authority.issue("client");
+    const args = [added.file, server.clientUrls[0]!, authority.ca.certFile, certFile, keyFile];
+    await using command = new RunningCommand(node26.path, args);
+    const { stdout, stderr } = await command.result(50_000);
+    expect(stdout, stderr).toBe("refused\nconnected\n");
+  });
+
   test("does not trust a CA that its process has withdrawn", async () => {
     const { stdout, stderr } = await run("worker", "withdrawn");
     expect([stdout, stderr]).toEqual(["", expect.stringMatching(/was lost: expired.*certificate/)]);

@@ -57,7 +57,9 @@ function withContents(given: Loose<TlsOptions>): Loose<TlsOptions> {
 function withContext(tls: TlsOptions): TlsOptions {
   // Bun and Deno have TLS implementations of their own.
   if (process.versions.bun !== undefined || process.versions.deno !== undefined) return tls;
-  const defaults = { minVersion: "TLSv1.2", allowPartialTrustChain: tls.ca !== undefined } as const;
+  // A context would keep the default CAs of this moment, which the program can still change.
+  if (tls.ca == null) return tls;
+  const defaults = { minVersion: "TLSv1.2", allowPartialTrustChain: true } as const;
   const prepared = { secureContext: createSecureContext({ ...defaults, ...tls }), ...tls };
   return prepared;
 }
