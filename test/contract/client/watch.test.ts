@@ -5,6 +5,7 @@
 
 import { compare, op, type WatchEvent } from "@conclave/client";
 import { expect, test } from "vitest";
+import { answersInOrder } from "../../../packages/client/src/etcd/watch/progress-poller.ts";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -33,6 +34,24 @@ describeEachServer(
       const events = await take(watch, 3);
       expect(events.map(brief)).toEqual(["put o/1 a", "put o/1 b", "delete o/1"]);
       expect(events.map(({ previous }) => previous?.text)).toEqual([undefined, "a", "b"]);
+    });
+
+    test("the cursor of a quiet watch advances, and a watch from it misses nothing", async () => {
+      const { client, clock } = await clients.connectTimeless();
+      const { version } = await client.admin.status();
+      // Servers that answer progress requests out of order allow this only for a single key.
+      const target = answersInOrder(version) ? "o/" : { key: "o/1" };
+      await client.kv.put("o/1", "a");
+      await using watch = client.watch(target);
+      await watch.started();
+      const { revision } = await client.kv.put("other", "x");
+      await eventually(() => {
+        if (watch.cursor! <= revision) clock.advance(4_000);
+        expect(watch.cursor).toBeGreaterThan(revision);
+      });
+      await using resumed = client.watch(target, { from: watch.cursor! });
+      await client.kv.put("o/1", "b");
+      expect((await take(resumed, 1)).map(brief)).toEqual(["put o/1 b"]);
     });
 
     // Failure mode 10: nothing can slip through between a read and the watch that follows it.

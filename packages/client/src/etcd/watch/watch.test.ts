@@ -350,3 +350,28 @@ test("started() resolves before an event that arrives together with the confirma
   await Promise.all([started, event]);
   expect(order).toEqual(["started", "event"]);
 });
+
+test("the cursor advances while nothing changes, and never passes an unread event", async () => {
+  const rig = new Rig();
+  const watch = rig.watch();
+  expect(watch.cursor).toBeNull();
+  const { watchId } = rig.answerCreate(10);
+  expect(watch.cursor).toBe(11);
+  rig.events(watchId, 900, 20, 20, 30);
+  rig.push({ watchId, header: { revision: 500 } });
+  const cursors = [watch.cursor];
+  for (const _ of [1, 2, 3]) await watch.next().then(() => cursors.push(watch.cursor));
+  expect(cursors).toEqual([20, 20, 30, 501]);
+});
+
+test.each(["return", "abort"])("the cursor stays before the events that %s drops", async (end) => {
+  const [rig, stop] = [new Rig(), new AbortController()];
+  const watch = rig.watch({ from: 5, signal: stop.signal });
+  const { watchId } = rig.answerCreate(900);
+  expect(watch.cursor).toBe(5);
+  rig.events(watchId, 900, 20, 30);
+  await watch.next();
+  if (end === "abort") stop.abort();
+  await watch.return();
+  expect(watch.cursor).toBe(30);
+});

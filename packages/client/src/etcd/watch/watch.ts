@@ -182,6 +182,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   );
   readonly #starters: Deferred<number>[] = [];
   #startedAt: number | null = null;
+  /** The revision of the first event that was dropped unread; null if none was. */
+  #droppedFrom: number | null = null;
   #over: { readonly error: ConclaveError | null } | null = null;
 
   /** @internal `finished` ends it without an error. */
@@ -236,6 +238,27 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     const starter = deferred<number>();
     this.#starters.push(starter);
     return starter.promise;
+  }
+
+  /**
+   * The revision to pass as `from` to resume after the events that have been read. Unlike {@link WatchEvent.next}, it also advances while
+   * the watched keys do not change, about once a minute. Store it regularly, so that the stored position is not compacted. It never passes
+   * an unread event, but it does pass the one that is being processed. Without `from`, it is `null` until the watch has started.
+   *
+   * @since 1.1.0
+   * @example
+   * ```ts
+   * const { revision } = await client.kv.put("orders/1", "paid");
+   * await using watch = client.watch("orders/", { from: revision });
+   * console.log(watch.cursor === revision); // true
+   * const { value: event } = await watch.next();
+   * console.log(watch.cursor === event?.next); // true
+   * ```
+   */
+  get cursor(): number | null {
+    return (
+      this.#droppedFrom ?? this.#buffer[this.#read]?.revision ?? this.#subscription.cursor.next
+    );
   }
 
   /** Returns the next event. Called by `for await`. @throws the errors listed for the class */
@@ -300,6 +323,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
 
   /** Ends the watch, and drops its unread events. */
   #leave(error: ConclaveError | null): void {
+    this.#droppedFrom ??= this.#buffer[this.#read]?.revision ?? null;
     this.#buffer.length = 0;
     this.#unreadBytes = 0;
     this.#read = 0;
