@@ -23,6 +23,8 @@ function warningsOf(program: (client: Client) => unknown): Promise<unknown[]> {
 
 async function* generator() {}
 
+const withStack = (line: string): unknown => expect.stringMatching(`^${line}\\n +at `);
+
 test.each<[string, (client: Client) => unknown]>([
   ['lock "a" returned a generator', (client) => client.locks.request("a", generator)],
   ['lock "a" returned an Observable', (client) => client.locks.request("a", () => of(1))],
@@ -80,7 +82,7 @@ test("the warning about a failed callback names its shard", async () => {
   const program = (client: Client) =>
     client.shards("tenants", { ids: ["acme"] }).run(() => Promise.reject(new Error("broken")));
   expect(await warningsOf(program)).toEqual([
-    'the shard "acme" of "tenants" failed and will be retried: broken',
+    withStack('the shard "acme" of "tenants" failed and will be retried: broken'),
   ]);
 });
 
@@ -91,13 +93,16 @@ test("the warning about a shard that fails after it was stopped announces no ret
       throw new Error("broken");
     });
   expect(await warningsOf(program)).toEqual([
-    'the shard "acme" of "tenants" failed after it was told to stop: broken',
+    withStack('the shard "acme" of "tenants" failed after it was told to stop: broken'),
   ]);
 });
 
 test.each([
   { failures: 1, warnings: [] },
-  { failures: 9, warnings: ['leading "billing" failed and will be retried: too slow'] },
+  {
+    failures: 9,
+    warnings: [withStack('leading "billing" failed and will be retried: .*too slow.*')],
+  },
 ])("a leader whose callback times out $failures times warns if it repeats", async (row) => {
   let terms = 0;
   const program = (client: Client) =>
@@ -106,4 +111,53 @@ test.each([
       await term.until();
     });
   expect(await warningsOf(program)).toEqual(row.warnings);
+});
+
+type Fail = () => never;
+
+const EVERY_SECOND = "* * * * * *";
+const broken = () => Promise.reject(new Error("broken"));
+
+test.each<[string, (client: Client, fail: Fail) => unknown]>([
+  ["a leader", (client, fail) => client.election("a").lead(fail, { onError: "stand-again" })],
+  ["shards", (client, fail) => client.shards("a", { count: 4 }).run(fail)],
+  ["a schedule", (client, fail) => client.schedule("a", EVERY_SECOND, fail)],
+  [
+    "the onError of shards",
+    (client, onError) => client.shards("a", { count: 4 }).run(broken, { onError }),
+  ],
+  [
+    "the onError of a schedule",
+    (client, onError) => client.schedule("a", EVERY_SECOND, broken, { onError }),
+  ],
+  [
+    "the backoff of a queue's worker",
+    async (client, backoff) => {
+      for (const value of [1, 2, 3, 4]) await client.queue("a").add(value);
+      client.queue("a").work(broken, { backoff });
+    },
+  ],
+])("%s: each of two errors with one message is reported once, with its cause", async (_, start) => {
+  let calls = 0;
+  function readOrders(): never {
+    throw new Error("fetch failed", { cause: new Error("refused") });
+  }
+  function sendInvoices(): never {
+    throw new Error("fetch failed", { cause: new Error("refused") });
+  }
+  const fail = () => (++calls % 2 === 1 ? readOrders() : sendInvoices());
+  expect(await warningsOf((client) => start(client, fail))).toEqual([
+    expect.stringMatching(/fetch failed\n +at readOrders.*caused by: refused/s),
+    expect.stringMatching(/fetch failed\n +at sendInvoices.*caused by: refused/s),
+  ]);
+  expect(calls).toBeGreaterThan(3);
+});
+
+test("a schedule that keeps failing is reported again after ten minutes", async () => {
+  const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  await simulate({ members: 1 }, async (sim) => {
+    sim.client().schedule("a", "* * * * *", broken);
+    await sim.sleep("15m");
+  });
+  expect(warn).toHaveBeenCalledTimes(2);
 });

@@ -70,7 +70,7 @@ test("a reporter warns once per error code, and about an onError that throws", a
   await turn();
   expect(warn.mock.calls.map(([message]) => message)).toEqual([
     "the work failed and will be retried: NO_SPACE",
-    "the work failed in onError: broken",
+    expect.stringMatching(/^the work failed in onError: broken\n +at /),
   ]);
 });
 

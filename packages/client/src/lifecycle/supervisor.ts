@@ -1,5 +1,4 @@
 /** Runs the SDK's background work: leaders, schedules, workers, registrations and mirrors. */
-import { inspect } from "node:util";
 import { JointSignal, pause } from "../support/async/abort.ts";
 import { ConclaveError } from "../support/errors/errors.ts";
 import { type WarningCode, warn } from "../support/errors/warn.ts";
@@ -11,12 +10,15 @@ import {
   isKind,
 } from "../support/runtime/retry.ts";
 import type { Runtime } from "../support/runtime/runtime.ts";
+import { isFromCallback } from "./callback-errors.ts";
+import { FailureLog } from "./failure-log.ts";
 
 /** Reports the errors of one piece of background work to the user's callback, or else as process warnings. Never throws. */
 export class ErrorReporter {
   readonly #subject: string;
   readonly #warningCode: WarningCode;
   readonly #onError: ((error: unknown) => unknown) | undefined;
+  #log: FailureLog | undefined;
 
   /** @param subject names the work in a warning, such as `the schedule "nightly"` */
   constructor(subject: string, warningCode: WarningCode, onError?: (error: unknown) => unknown) {
@@ -33,17 +35,23 @@ export class ErrorReporter {
     const onError = this.#onError;
     const event = isStopped ? "failed after it was told to stop" : "failed and will be retried";
     if (onError === undefined) this.#warn(`${subject} ${event}`, error);
-    else
-      (async () => onError(error))().catch((thrown) =>
-        this.#warn(`${subject} failed in onError`, thrown),
-      );
+    else this.callOnError(() => onError(error), subject);
   }
 
-  /** Warns once for each error code, or for each message of an error that has no code. */
+  /** For an `onError` that takes more than the error. Warns if it throws. */
+  callOnError(call: () => unknown, subject: string = this.#subject): void {
+    (async () => call())().catch((thrown) => this.#warn(`${subject} failed in onError`, thrown));
+  }
+
+  /** The SDK's own failures are reported once for each code. Their stack would not help. */
   #warn(event: string, error: unknown): void {
-    const message = error instanceof Error ? error.message : inspect(error);
-    const identity = error instanceof ConclaveError ? error.code : message;
-    warn(this.#warningCode, `${event}: ${message}`, { owner: this, key: identity });
+    if (error instanceof ConclaveError && !isFromCallback(error)) {
+      warn(this.#warningCode, `${event}: ${error.message}`, { owner: this, key: error.code });
+      return;
+    }
+    this.#log ??= new FailureLog();
+    const description = this.#log.maybeDescribe(error);
+    if (description !== null) warn(this.#warningCode, `${event}: ${description}`);
   }
 }
 

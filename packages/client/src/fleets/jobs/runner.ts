@@ -2,6 +2,7 @@ import type { ClientContext } from "../../etcd/context.ts";
 import { op } from "../../etcd/kv/op.ts";
 import { openMirror } from "../../etcd/mirror/mirror.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
+import { FailureLog } from "../../lifecycle/failure-log.ts";
 import { RunningJobs } from "../../lifecycle/running-jobs.ts";
 import { ErrorReporter, type NextStep, supervise } from "../../lifecycle/supervisor.ts";
 import type { Lock } from "../../recipes/locks/options.ts";
@@ -16,6 +17,9 @@ import type { ResolvedSchedule } from "./schedule-options.ts";
 import { ScheduleNames } from "./schedule-warnings.ts";
 import { requestRun, StoredRun } from "./stored-run.ts";
 
+/** Runs that fail with the same error are reported at most this often. ms */
+const REPEAT_AFTER_MS = 600_000;
+
 /**
  * Runs a schedule in this process. The {@link Planner} records each run when it is due, the
  * {@link Lanes} acquire the locks of unfinished runs, and this class makes the attempts.
@@ -25,6 +29,7 @@ export class Runner<Result> {
   readonly #context: ClientContext;
   readonly #planner: Planner<Result>;
   readonly #reporter: ErrorReporter;
+  readonly #failures = new FailureLog(REPEAT_AFTER_MS);
   readonly #close = new AbortController();
   /** Aborts when no further run may start here. */
   readonly #stopped: AbortSignal;
@@ -38,8 +43,10 @@ export class Runner<Result> {
     this.#context = context;
     this.#planner = new Planner(context, schedule);
     const now = () => new Date(context.singleton(AgreedClock).nowMs());
-    this.#reporter = this.#reporterFor(onError, now);
-    const subject = `the schedule ${JSON.stringify(schedule.name)}`;
+    const { name } = schedule;
+    const subject = `the schedule ${JSON.stringify(name)}`;
+    const callback = onError && ((error: unknown) => onError(error, { name, moment: now() }));
+    this.#reporter = new ErrorReporter(subject, "CONCLAVE_JOB", callback);
     this.#running = new RunningJobs(context.runtime, subject, "CONCLAVE_JOB");
     const stops = [
       this.#close.signal,
@@ -173,19 +180,14 @@ export class Runner<Result> {
   }
 
   #reportFailure(error: unknown, moment: string): void {
-    const { onError = warnOfFailure } = this.schedule;
-    this.#reporterFor(onError, () => new Date(moment)).report(error);
+    const { name, onError } = this.schedule;
+    const run = { name, moment: new Date(moment) };
+    if (onError !== undefined) {
+      this.#reporter.callOnError(() => onError(error, run));
+      return;
+    }
+    const description = this.#failures.maybeDescribe(error, this.#context.runtime.clock.nowMs());
+    const event = `the job ${JSON.stringify(name)} of ${run.moment.toISOString()} failed`;
+    if (description !== null) warn("CONCLAVE_JOB", `${event}: ${description}`);
   }
-
-  #reporterFor(onError: ResolvedSchedule<Result>["onError"], moment: () => Date): ErrorReporter {
-    const { name } = this.schedule;
-    const callback = onError && ((error: unknown) => onError(error, { name, moment: moment() }));
-    return new ErrorReporter(`the schedule ${JSON.stringify(name)}`, "CONCLAVE_JOB", callback);
-  }
-}
-
-function warnOfFailure(error: unknown, { name, moment }: Pick<ScheduledRun, "name" | "moment">) {
-  const event = `the job ${JSON.stringify(name)} of ${moment.toISOString()} failed`;
-  const cause = error instanceof Error ? error.stack : error;
-  warn("CONCLAVE_JOB", `${event}: ${cause}`);
 }

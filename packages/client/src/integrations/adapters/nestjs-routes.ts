@@ -5,6 +5,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { deferred } from "@conclave/base";
 import { IS_NODE } from "../../host/async-context.ts";
+import { describeError } from "../../lifecycle/failure-log.ts";
 import { isColdObservable, type Observable } from "../../lifecycle/lazy-results.ts";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import type { Lock } from "../../recipes/locks/options.ts";
@@ -144,7 +145,7 @@ function withRouteContext(
         // Unsubscribing would release the lock but not stop a promise, so a retry could overlap it.
         waitAtMost(contextOf(lock).runtime.clock, ABANDONED_MS_MAX, ended.promise)
           .then(close)
-          .catch((error) => warn("CONCLAVE_NEST", String(error)));
+          .catch((error) => warn("CONCLAVE_NEST", describeError(error)));
       };
     },
   });

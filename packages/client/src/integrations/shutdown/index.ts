@@ -3,6 +3,7 @@ import type { Server } from "node:net";
 import { deferred, type Loose, systemClock } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { Schedule } from "../../fleets/jobs/schedule.ts";
+import { describeError } from "../../lifecycle/failure-log.ts";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import { warnOfEarlyExit, warnOfOverrun } from "../../lifecycle/shutdown-warnings.ts";
 import { checkOptions, must, type Rules } from "../../support/arguments/arguments.ts";
@@ -235,7 +236,7 @@ async function runHook(hook: () => unknown, name: string, graceMs: number): Prom
     try {
       await hook();
     } catch (error) {
-      warn("CONCLAVE_SHUTDOWN", `${name} failed: ${error}`);
+      warn("CONCLAVE_SHUTDOWN", `${name} failed: ${describeError(error)}`);
     }
     isRunning = false;
   };

@@ -33,7 +33,7 @@ export async function runWorker(
     const part =
       id === null ? subject : `the shard ${JSON.stringify(id)} of ${JSON.stringify(keys.name)}`;
     if (onError === undefined) warnings.report(error, part, isStopped);
-    else new ErrorReporter(part, WARNING_CODE, () => onError(error, id)).report(error);
+    else warnings.callOnError(() => onError(error, id), part);
   };
   using stop = new JointSignal(
     context.lifecycle.stages.signalOf("grace"),
