@@ -105,10 +105,11 @@ export function recordHold(
   };
   history.holds.push(record);
   history.note(`${client} holds ${names} with fence ${fence}`);
-  hold.lost.addEventListener(
+  const { lost } = hold;
+  lost.addEventListener(
     "abort",
     () => {
-      const reason: unknown = hold.lost.reason;
+      const reason: unknown = lost.reason;
       const end: LossReason | "released" =
         reason instanceof LockLostError ? reason.reason : "released";
       record.toMs = history.nowMs;

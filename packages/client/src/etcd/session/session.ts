@@ -92,6 +92,11 @@ export class Session implements AsyncDisposable {
   #binding: Binding | null = null;
   readonly #companions = new Set<bigint>();
 
+  /** Whether the program has read {@link signal}, or got the error of {@link assert}. @internal */
+  isLossSeen = false;
+  /** What {@link close} awaits before it revokes the lease. Requires: it never rejects. @internal */
+  beforeRevoke: (() => Promise<void>) | null = null;
+
   /** @internal */
   constructor(parts: SessionParts, options: ResolvedSessionOptions) {
     this.#parts = parts;
@@ -138,6 +143,7 @@ export class Session implements AsyncDisposable {
 
   /** Aborts with a {@link SessionLostError} when the session is lost. */
   get signal(): AbortSignal {
+    this.isLossSeen = true;
     return this.#lost.signal;
   }
 
@@ -205,6 +211,12 @@ export class Session implements AsyncDisposable {
    * ```
    */
   assert(): void {
+    if (this.state === "lost") this.isLossSeen = true;
+    if (this.#phase.kind === "lost") throw this.#phase.error;
+  }
+
+  /** {@link assert} for the SDK's own use, whose error the program may never get. @internal */
+  assertNotLost(): void {
     this.#loseIfOverdue();
     if (this.#phase.kind === "lost") throw this.#phase.error;
   }
@@ -272,7 +284,11 @@ export class Session implements AsyncDisposable {
    */
   async close(reason: LossReason = "session"): Promise<void> {
     const phase = this.#phase;
+    this.#loseIfOverdue(); // After a block, its holders have to learn the true reason.
     this.#lose(reason);
+    // With fast failover, the server is already deleting the keys.
+    const isIntact = phase.kind === "live" && !this.#options.fastFailover;
+    if (isIntact && this.beforeRevoke !== null) await this.beforeRevoke();
     try {
       if (phase.kind === "live") await revokeLease(this.#parts.transport, phase.leaseId);
       if (phase.kind === "opening") await phase.granted; // Revokes the new lease, because the session is now lost.
@@ -326,7 +342,7 @@ export class Session implements AsyncDisposable {
       this.#binding = this.#parts.bindings.bind({ lease: leaseId }, this.internalSignal);
       await this.#binding.settled();
     }
-    this.assert();
+    this.assertNotLost();
     return leaseId;
   }
 
@@ -417,13 +433,16 @@ export class Session implements AsyncDisposable {
    * after the deadline that it extends, but only if no loss has been reported yet.
    */
   #loseIfOverdue(): void {
+    const reason = this.overdueReason();
+    if (reason !== null) this.#lose(reason);
+  }
+
+  /** Why it has to be given up now, or null. Unlike a read of its state, this calls no listener. @internal */
+  overdueReason(): LossReason | null {
     const phase = this.#phase;
-    if (phase.kind !== "live") return;
+    if (phase.kind !== "live") return null;
     const update = phase.keepAlive.takeUpdate();
-    if (update === "stalled") {
-      this.#lose("stalled");
-      return;
-    }
+    if (update === "stalled") return "stalled";
     if (update !== null) {
       phase.validity.onRenewed(update.sentAtMs, update.ttlMs);
       this.#renewalTimes.add(update.tookMs);
@@ -431,8 +450,8 @@ export class Session implements AsyncDisposable {
       phase.failure = null;
     }
     const nowMs = this.#parts.runtime.clock.nowMs();
-    if (phase.validity.isProvenAt(nowMs)) return;
-    this.#lose(reasonOfExpiry(phase.keepAlive, nowMs));
+    if (phase.validity.isProvenAt(nowMs)) return null;
+    return reasonOfExpiry(phase.keepAlive, nowMs);
   }
 
   /** Returns the time of the next check: the deadline, or earlier to notice that a worker considers this thread stalled. */

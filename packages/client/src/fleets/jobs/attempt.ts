@@ -73,7 +73,8 @@ export async function acquireRunLock(
 ): Promise<Lock | null> {
   using stop = new JointSignal(signal, finished);
   try {
-    return await new Locks(context).acquire(lock, { signal: stop.signal, timeout: FOREVER, label });
+    const options = { signal: stop.signal, timeout: FOREVER, label };
+    return forRuns(await new Locks(context).acquire(lock, options));
   } catch (error) {
     if (signal.aborted && hasCode(error, "TIMEOUT")) throw error; // It also names the holder.
     signal.throwIfAborted();
@@ -107,6 +108,12 @@ export interface Attempt<Result> extends Pick<JobRetries, "retries"> {
 type AttemptOutcome =
   | { readonly kind: "done" | "superseded" }
   | { readonly kind: "failed" | "retry" | "interrupted"; readonly error: unknown };
+
+/** The loss of a run's lock concerns the program only while its job is running. */
+export function forRuns<Held extends Lock | null>(lock: Held): Held {
+  if (lock !== null) lock.isLossSeen = true;
+  return lock;
+}
 
 const SUPERSEDED: AttemptOutcome = { kind: "superseded" };
 
@@ -158,10 +165,13 @@ export async function runAttempt<Result>(
   const job = () => runObserved({ ...facts, kind }, call);
   const held = () => {
     lock.assert(); // The response to the write may have been late.
+    lock.isLossSeen = false;
     return runHeld(lock, job);
   };
   const end = await runCallback(clock, held, timeout?.signal ?? null, OVERRUN_MS);
   timeout?.cancel();
+  lock.reportLoss();
+  lock.isLossSeen = true;
   if (end.kind === "overran") {
     const warning = `${late()} and did not stop within ${OVERRUN_MS / 1_000} s; it may still be running`;
     warn("CONCLAVE_JOB", warning);

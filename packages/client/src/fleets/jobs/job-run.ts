@@ -82,5 +82,17 @@ export function jobRun(
     ops.push(...added);
   };
   const { fence, lost, kv } = run.lock;
-  return { ...run, fence, lost, kv, commitWith };
+  const current = { ...run, fence, lost, kv, commitWith };
+  for (const name of ["signal", "lost"] as const) {
+    let signal = current[name];
+    const get = (): AbortSignal => {
+      run.lock.isLossSeen = true;
+      return signal;
+    };
+    const set = (other: AbortSignal): void => {
+      signal = other;
+    };
+    Object.defineProperty(current, name, { get, set });
+  }
+  return current;
 }

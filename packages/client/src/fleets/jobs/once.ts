@@ -18,7 +18,14 @@ import {
 import { inDoubt } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { retry } from "../../support/runtime/retry.ts";
-import { acquireRunLock, CRASHES_MAX, jobRetries, runAttempt, waitBeforeRetry } from "./attempt.ts";
+import {
+  acquireRunLock,
+  CRASHES_MAX,
+  forRuns,
+  jobRetries,
+  runAttempt,
+  waitBeforeRetry,
+} from "./attempt.ts";
 import { maybeExpire, sweepIfDue } from "./expiry.ts";
 import { onceKeys } from "./format.ts";
 import type { JobRun } from "./job-run.ts";
@@ -122,7 +129,7 @@ async function runOrWait<Result>(
   while (!isSettled()) {
     // If the record has changed since it was read, the attempt's first write finds that out.
     const tryLock = () => new Locks(context).try(keys.lock, { signal, label: name });
-    const free = await retry(runtime, { signal }, tryLock);
+    const free = forRuns(await retry(runtime, { signal }, tryLock));
     await using lock = free ?? (await waitForRunner(context, name, run, signal));
     if (free === null) await run.read(signal);
     if (lock === null || isSettled()) continue;
@@ -185,7 +192,7 @@ async function forgetUnderLock(
   using limit = context.limit(`forgetting ${JSON.stringify(name)}`, limitsOf(options));
   const { signal } = limit;
   const keys = onceKeys(name);
-  await using lock = await new Locks(context).try(keys.lock, { signal, label: name });
+  await using lock = forRuns(await new Locks(context).try(keys.lock, { signal, label: name }));
   if (lock === null) {
     const message = `${JSON.stringify(name)} is running; wait for it to finish, then forget it`;
     throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);

@@ -57,6 +57,8 @@ export class WakeUpLock implements AsyncDisposable {
     const cancel = new AbortController();
     using request = new JointSignal(signal, cancel.signal);
     const acquiring = this.#locks.acquire(this.#keys.of("turn"), { signal: request.signal });
+    // The loss of this lock only makes another worker poll.
+    acquiring.then((lock) => (lock.isLossSeen = true)).catch(() => {});
     try {
       for (;;) {
         const lock = await this.#orNextPoll(acquiring);

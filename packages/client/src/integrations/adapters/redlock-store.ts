@@ -66,6 +66,8 @@ interface Guard extends Disposable {
 export class RedlockStore {
   readonly #context: AdapterContext;
   readonly #tracked = new Map<number, Tracked>();
+  /** The fences of the extensions in flight, and whether their lock has been released since. */
+  readonly #extending = new Map<number, boolean>();
 
   constructor(context: AdapterContext) {
     this.#context = context;
@@ -175,6 +177,7 @@ export class RedlockStore {
     // One at a time: each revokes the previous lease, and with reordered responses that would be the lock's current one.
     const queue = this.#context.singleton(LocalQueues).of(`conclave.redlock/${fence}`);
     const ticket = await queue.enter(this.#context.closed);
+    this.#extending.set(fence, false);
     try {
       const endMs = this.#context.runtime.clock.nowMs() + durationMs;
       const findAll = async () => {
@@ -182,9 +185,12 @@ export class RedlockStore {
         return pairs.length === names.length ? pairs : [];
       };
       const written = await extendKeys(this.#context, findAll, leaseMsOf(durationMs), {});
-      if (written !== null) this.#track(names, fence, written.leaseId, endMs);
-      return written !== null && !this.#mayHaveExpired(written);
+      if (written === null) return false;
+      if (this.#extending.get(fence)) this.#revoke(written.leaseId);
+      else this.#track(names, fence, written.leaseId, endMs);
+      return !this.#mayHaveExpired(written);
     } finally {
+      this.#extending.delete(fence);
       ticket.end();
     }
   }
@@ -194,6 +200,7 @@ export class RedlockStore {
     try {
       const pairs = await this.#find(names, fence);
       if (pairs.length > 0) await deleteKeys(this.#context, pairs, PRIORITY);
+      if (this.#extending.has(fence)) this.#extending.set(fence, true);
       return pairs.length === names.length;
     } finally {
       this.#revoke(this.#untrack(fence, "released"));

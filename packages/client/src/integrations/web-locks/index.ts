@@ -1,6 +1,7 @@
 import type { Loose } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import type { LockOwner } from "../../ownership/acquisition/queued-entries.ts";
+import { unseen } from "../../ownership/holds/ownership.ts";
 import type { Lock } from "../../recipes/locks/locks.ts";
 import type { QueuedLock } from "../../recipes/locks/query.ts";
 import { onAbort } from "../../support/async/abort.ts";
@@ -188,9 +189,12 @@ const clientIdOf = ({ host, pid }: Omit<LockOwner, "label">): string => `${host}
 
 /** Rejects when the lock is lost; stays pending after a release. */
 function untilLost(lock: Lock): Promise<never> {
+  const lost = unseen(lock, () => lock.lost);
   return new Promise((_, reject) => {
-    onAbort(lock.lost, () => {
-      if (lock.lost.reason instanceof LockLostError) reject(lock.lost.reason);
+    onAbort(lost, () => {
+      if (!(lost.reason instanceof LockLostError)) return;
+      lock.isLossSeen = true;
+      reject(lost.reason);
     });
   });
 }

@@ -24,8 +24,10 @@ import type { Entry, Grant } from "../mutex/mutex.ts";
 import { isDevelopment, warnOfBlindHold } from "./blind-hold.ts";
 import { untilContended } from "./contention.ts";
 import { HoldScope } from "./hold-scope.ts";
+import { LastChecks } from "./last-check.ts";
 import { WATCH_AFTER_MS, watchOwnKeys } from "./own-key-watch.ts";
-import { Ownership } from "./ownership.ts";
+import { isClose, Ownership, unseen } from "./ownership.ts";
+import { UnseenLosses } from "./unseen-losses.ts";
 
 const ALREADY_LOST: ReleaseResult = "already-lost";
 const NOT_EXCLUSIVE =
@@ -96,6 +98,7 @@ export class Hold extends Ownership implements AsyncDisposable {
   /** Its record for a shutdown. It ends when the keys are released. @internal */
   readonly section: Section;
   readonly #entry: Entry;
+  readonly #losses: UnseenLosses;
   /** The revision of its fence. */
   readonly #createRevision: number;
   /** Functions that stop its timers and watches. */
@@ -109,6 +112,8 @@ export class Hold extends Ownership implements AsyncDisposable {
   #givingUp: Promise<ReleaseResult> | null = null;
   /** Whether its guards were handed out, for transactions that the SDK cannot track. */
   #guardsAreOut = false;
+  /** Whether it was released after its loss, which may have deleted its keys. */
+  #isReleasedLate = false;
   #state: HoldState = { kind: "held" };
 
   /** @internal */
@@ -120,6 +125,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.names = entry.names;
     this.keys = entry.keys;
     this.#entry = entry;
+    this.#losses = context.singleton(UnseenLosses);
     this.#createRevision = entry.createRevision;
     this.settings = settings;
     const holder: Holder = {
@@ -144,6 +150,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.#after(WATCH_AFTER_MS, () => this.#watchOwnKeys(grant));
     if (maxHoldMs !== null) this.#after(maxHoldMs, () => this.#lose("max-hold"), true);
     context.runtime.onHold?.(this);
+    this.isLossSeen = false; // An observer is not the holder.
     const kind = this.isTerm ? "election" : "lock";
     this.#observed = beginHold(kind, this.names, entry.createRevision);
     // Last, because the session may have ended since the grant, and the observers must see that.
@@ -246,7 +253,7 @@ export class Hold extends Ownership implements AsyncDisposable {
    * ```
    */
   get contended(): Promise<void> {
-    this.#contended ??= untilContended(this.#entry, this.lost);
+    this.#contended ??= unseen(this, () => untilContended(this.#entry, this.lost));
     return this.#contended;
   }
 
@@ -260,7 +267,8 @@ export class Hold extends Ownership implements AsyncDisposable {
   }
 
   /**
-   * Releases the lock or term. Never throws; calling it again returns the same result.
+   * Releases the lock or term. Never throws; calling it again returns the same result. If it was
+   * lost and the holder has not noticed, the process gets the warning `CONCLAVE_UNSEEN_LOSS`.
    *
    * @example
    * ```ts
@@ -273,11 +281,31 @@ export class Hold extends Ownership implements AsyncDisposable {
     if (state.kind === "released") return state.over;
     if (state.kind === "lost") {
       // The work has ended, so others need not wait for the lease to expire. A lock delay still applies.
+      this.#isReleasedLate = true;
       if (this.session.internalSignal.aborted) this.#entry.discard(this.keys);
+      this.reportLoss();
       return Promise.resolve(ALREADY_LOST);
     }
     const isQuiet = !this.#guardsAreOut && this.kv.writes.haveEnded;
-    return this.#endByRelease(() => this.settings.release?.(isQuiet) ?? this.#entry.release());
+    const over = this.#endByRelease(
+      () => this.settings.release?.(isQuiet) ?? this.#entry.release(),
+    );
+    // After a block, no timer has found the session lost yet.
+    if (!this.isLossSeen && this.session.internalSignal.aborted) {
+      const { reason, cause } = this.#lossOfSession();
+      this.#losses.report(this, this.lossError("unknown", reason, cause));
+    }
+    return over;
+  }
+
+  /** Warns if it was lost, and the holder has not seen that. @internal */
+  reportLoss(): void {
+    this.#losses.report(this);
+  }
+
+  /** @internal */
+  override get hasCallback(): boolean {
+    return this.section.hasCallback;
   }
 
   /**
@@ -364,12 +392,22 @@ export class Hold extends Ownership implements AsyncDisposable {
   }
 
   #onSessionLost(): void {
-    const { reason } = this.session.internalSignal;
-    this.#lose(reason instanceof SessionLostError ? reason.reason : "session", reason);
+    const { reason, cause } = this.#lossOfSession();
+    this.#lose(reason, cause);
+    if (!isClose(reason) || this.isLossSeen || this.hasCallback || this.#givingUp !== null) return;
+    this.context.singleton(LastChecks).add(this.#entry, () => {
+      if (!this.#isReleasedLate) this.#losses.report(this, this.lossFoundAtRelease());
+    });
+  }
+
+  #lossOfSession(): Omit<Lost, "kind"> {
+    const cause: unknown = this.session.internalSignal.reason;
+    return { reason: cause instanceof SessionLostError ? cause.reason : "session", cause };
   }
 
   /** The server refused a guarded write, so the hold is lost or released. */
   protected onGuardFailed(): Error {
+    this.isLossSeen = true;
     this.#lose("deleted");
     return this.endError("not-applied");
   }
@@ -384,7 +422,7 @@ export class Hold extends Ownership implements AsyncDisposable {
   #endByRelease(remove: () => Promise<ReleaseResult>): Promise<ReleaseResult> {
     this.#stopWatching();
     const removed = remove();
-    const over = this.#cleanUpAfter(removed);
+    const over = this.#cleanUpAfter(removed, this.#givingUp === null);
     this.#setState({ kind: "released", removed, over });
     this.markEnded();
     this.#observed?.("released");
@@ -402,6 +440,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     const mayHaveKeys = lost.reason === "max-hold" || this.keys.length > 1;
     if (mayHaveKeys && !this.session.internalSignal.aborted) this.#entry.discard(this.keys);
     this.#observed?.(lost.reason);
+    if (!isClose(lost.reason)) this.#losses.onLost(this);
   }
 
   /** Call it first: any later check of the session may find it lost, and end the hold again. */
@@ -410,9 +449,13 @@ export class Hold extends Ownership implements AsyncDisposable {
     for (const stop of this.#stops) stop();
   }
 
-  #cleanUpAfter(removed: Promise<ReleaseResult>): Promise<ReleaseResult> {
+  /** @param isRelease false after a loss or during a transfer, which report in other ways */
+  #cleanUpAfter(removed: Promise<ReleaseResult>, isRelease = false): Promise<ReleaseResult> {
     return removed.then((result) => {
       this.section.end();
+      if (isRelease && result === "already-lost") {
+        this.#losses.report(this, this.lossFoundAtRelease());
+      }
       return this.settings.onOver(result === "released")?.then(() => result) ?? result;
     });
   }
@@ -423,12 +466,15 @@ export class Hold extends Ownership implements AsyncDisposable {
   }
 
   /** @internal */
+  protected lossError(outcome: Outcome, reason: LossReason, cause: unknown): LockLostError {
+    const options = { cause, explanation: explanationOf(reason, this.context.transport.wording) };
+    return new LockLostError(this.#entry.code, outcome, this.name, reason, options);
+  }
+
+  /** @internal */
   protected endError(outcome: Outcome): ConclaveError {
-    if (this.#state.kind === "lost") {
-      const { reason, cause } = this.#state;
-      const options = { cause, explanation: explanationOf(reason, this.context.transport.wording) };
-      return new LockLostError(this.#entry.code, outcome, this.name, reason, options);
-    }
+    const state = this.#state;
+    if (state.kind === "lost") return this.lossError(outcome, state.reason, state.cause);
     const message = `${JSON.stringify(this.name)} was released; is every call that uses it awaited?`;
     return new ConclaveError("CLOSED", "not-applied", message);
   }
@@ -438,7 +484,7 @@ printed(Hold.prototype, (hold) => ({
   name: hold.name,
   key: hold.key,
   fence: hold.fence,
-  remaining: Math.round(hold.remaining()),
+  remaining: Math.round(unseen(hold, () => hold.remaining())),
 }));
 
 recognizeCopies({ Hold }); // For `within`.

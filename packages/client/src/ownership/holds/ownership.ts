@@ -4,7 +4,13 @@ import type { Session } from "../../etcd/session/session.ts";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import type { CallOptions } from "../../support/arguments/limits.ts";
 import { holderSignals, onAbort } from "../../support/async/abort.ts";
-import type { ConclaveError, Outcome } from "../../support/errors/errors.ts";
+import {
+  type ConclaveError,
+  LockLostError,
+  type LossReason,
+  type Outcome,
+  SessionLostError,
+} from "../../support/errors/errors.ts";
 import type { Fence } from "../fence.ts";
 import type { GuardedKv } from "../guarded-writes/guarded-kv.ts";
 
@@ -31,6 +37,12 @@ export abstract class Ownership {
   abstract readonly kv: GuardedKv;
   /** A condition for your own transactions that is true while the ownership lasts. */
   abstract readonly guard: Comparison;
+  /**
+   * Whether a loss needs no warning: the program has read a signal or was told of the loss, or the
+   * SDK holds this for its own purposes.
+   * @internal
+   */
+  isLossSeen = false;
   protected readonly session: Session;
   /** Whether the owner has read the fence or anything that reveals a loss. @internal */
   protected isObserved = false;
@@ -50,6 +62,7 @@ export abstract class Ownership {
    */
   get signal(): AbortSignal {
     this.isObserved = true;
+    this.isLossSeen = true;
     return this.#stopped.signal;
   }
 
@@ -81,6 +94,7 @@ export abstract class Ownership {
    */
   get lost(): AbortSignal {
     this.isObserved = true;
+    this.isLossSeen = true;
     const { signal } = this.#over;
     holderSignals.set(signal, this);
     return signal;
@@ -95,7 +109,9 @@ export abstract class Ownership {
   /** Returns the number of milliseconds for which the ownership is still known to be valid, or 0. Reads the clock on each call. */
   remaining(): number {
     this.isObserved = true;
-    return this.#hasEnded ? 0 : this.session.remaining();
+    const remainingMs = this.#hasEnded ? 0 : this.session.remaining();
+    if (remainingMs <= 0) this.isLossSeen = true;
+    return remainingMs;
   }
 
   /**
@@ -104,7 +120,9 @@ export abstract class Ownership {
    */
   assert(): void {
     this.isObserved = true;
-    if (this.isOver) throw this.endError("not-applied");
+    if (!this.isOver) return;
+    this.isLossSeen = true;
+    throw this.endError("not-applied");
   }
 
   /**
@@ -120,6 +138,26 @@ export abstract class Ownership {
   /** Resolves when {@link signal} aborts. Never rejects. */
   until(): Promise<void> {
     return new Promise((resolve) => void onAbort(this.signal, () => resolve()));
+  }
+
+  /** Why it was lost, or null. @internal */
+  abstract loss(outcome?: Outcome): ConclaveError | null;
+
+  /** The loss that the next look at the clock would find, or null. Ends nothing. @internal */
+  overdueLoss(): ConclaveError | null {
+    const reason = this.#hasEnded ? null : this.session.overdueReason();
+    return reason && this.lossError("unknown", reason, new SessionLostError(reason));
+  }
+
+  /** Whether it is held for a callback, whose caller will get the error of a loss. @internal */
+  get hasCallback(): boolean {
+    return false;
+  }
+
+  /** Whether `loss` is news to the program. A `close` of its own is not. @internal */
+  isUnseen(loss: ConclaveError): boolean {
+    if (this.isLossSeen || (loss instanceof LockLostError && isClose(loss.reason))) return false;
+    return !(loss.cause instanceof SessionLostError && this.session.isLossSeen);
   }
 
   /** Aborts {@link signal}. The ownership continues. @internal */
@@ -141,6 +179,21 @@ export abstract class Ownership {
   /** The server no longer has its keys, so it is lost unless it was released. Returns the error to throw. */
   protected abstract onGuardFailed(): Error;
 
+  /** @internal */
+  protected abstract lossError(outcome: Outcome, reason: LossReason, cause: unknown): LockLostError;
+
   /** Why it has ended. @internal */
   protected abstract endError(outcome: Outcome): ConclaveError;
+}
+
+/** Whether the program has ended a hold by closing its session or its client. */
+export const isClose = (reason: LossReason): boolean =>
+  reason === "session" || reason === "shutdown";
+
+/** Reads a signal of `owned` on behalf of the SDK, which does not show the program a loss. */
+export function unseen<Value>(owned: Pick<Ownership, "isLossSeen">, read: () => Value): Value {
+  const { isLossSeen } = owned;
+  const value = read();
+  owned.isLossSeen = isLossSeen;
+  return value;
 }

@@ -135,7 +135,10 @@ export async function lead(
     const giveUp = () => preemption.handOver().then(() => term.resign());
     let thrown: unknown;
     try {
-      if (term.ending.aborted) return "again";
+      if (term.ending.aborted) {
+        term.isLossSeen = true; // No work has started.
+        return "again";
+      }
       const { clock } = context.runtime;
       const startedMs = clock.nowMs();
       let end = await runCallback(clock, () => body(term), term.ending, graceMs);

@@ -1,7 +1,7 @@
 import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import { checkBytes } from "../../etcd/kv/keys.ts";
-import { noteCallbackError } from "../../lifecycle/callback-errors.ts";
+import { causesOf, isStaleFence, noteCallbackError } from "../../lifecycle/callback-errors.ts";
 import { warnIfLazy } from "../../lifecycle/lazy-results.ts";
 import { acquireForTask } from "../../lifecycle/work-context.ts";
 import {
@@ -21,7 +21,7 @@ import { queuePrefix } from "../../ownership/mutex/order.ts";
 import { must, mustCount } from "../../support/arguments/arguments.ts";
 import { type CallOptions, type Duration, limitsOf } from "../../support/arguments/limits.ts";
 import { orAborted } from "../../support/async/abort.ts";
-import type { Outcome } from "../../support/errors/errors.ts";
+import { type Outcome, SessionLostError } from "../../support/errors/errors.ts";
 import { attemptLock } from "./attempt.ts";
 import { warnOfCallback, withoutCallback } from "./ignored-callback.ts";
 import {
@@ -310,11 +310,13 @@ export class Locks {
       result = await runHeld(lock, body);
     } catch (error) {
       noteCallbackError(error);
+      if (showsLoss(error, lock)) lock.isLossSeen = true;
       await this.#release(lock);
       throw error;
     }
     warnIfLazy(result, "lock", lock.name);
     throwIfLost(lock, "unknown");
+    if (!lock.settings.releasesInBackground) lock.isLossSeen = true;
     if ((await this.#release(lock)) === "already-lost") throw lock.lossFoundAtRelease();
     return result;
   }
@@ -383,6 +385,18 @@ const ownAcquire = Locks.prototype.acquire;
 function throwIfLost(lock: Lock, outcome: Outcome): void {
   const loss = lock.loss(outcome);
   if (loss === null) return;
+  lock.isLossSeen = true;
   void lock.release(); // Others need not wait for the lease to expire.
   throw loss;
+}
+
+/** Whether a callback has failed because its fence was refused, or the lock's session was lost. */
+function showsLoss(error: unknown, lock: Lock): boolean {
+  const isLossOfSession = (each: unknown): boolean =>
+    each instanceof SessionLostError && each === lock.loss()?.cause;
+  try {
+    return causesOf(error).some((each) => isStaleFence(each) || isLossOfSession(each));
+  } catch {
+    return false; // A getter of the error must not prevent the release.
+  }
 }

@@ -8,6 +8,7 @@ import type { CallLimits } from "../../etcd/transport/transport.ts";
 import { type TimedLockId, timedTokenOf } from "../../ownership/acquisition/token.ts";
 import { type Fence, holderFence } from "../../ownership/fence.ts";
 import { GuardedKv } from "../../ownership/guarded-writes/guarded-kv.ts";
+import { UnseenLosses } from "../../ownership/holds/unseen-losses.ts";
 import { STOLEN } from "../../ownership/mutex/entry.ts";
 import { mustCount } from "../../support/arguments/arguments.ts";
 import {
@@ -34,6 +35,9 @@ import {
  * out. After that, the time is evidently too short for this connection.
  */
 export const LATE_RESPONSES_MAX = 3;
+
+const CHECK_TIME =
+  "Use a longer ttl or extend it, and check remaining() or verify() during the work";
 
 const UNCONFIRMED =
   "the server has not confirmed its token, which may have been changed. Use await locks.resume(name, token) instead of fromToken";
@@ -79,6 +83,10 @@ export class TimedLock {
   #revision = 0;
   /** Whether the server has shown that the entry existed, so that the fence is genuine. */
   #isConfirmed = false;
+  /** Whether the program has released it or learned of its end, since it was last extended. */
+  #isEndSeen = false;
+  /** Whether this object has released it, or is about to. That also ends a concurrent extension. */
+  #isReleased = false;
   #kv: GuardedKv | null = null;
 
   /** @internal */
@@ -170,6 +178,14 @@ export class TimedLock {
    * {@link Locks.fromToken}, it is 0 until the lock is extended.
    */
   remaining(): number {
+    const remainingMs = this.#remainingMs();
+    // After `fromToken`, 0 only means that the time is not known.
+    if (remainingMs === 0 && this.#revision > 0) this.#isEndSeen = true;
+    return remainingMs;
+  }
+
+  #remainingMs(): number {
+    if (this.#isReleased) return 0;
     return Math.max(0, this.#validUntilMs - this.#context.runtime.clock.nowMs());
   }
 
@@ -209,9 +225,10 @@ export class TimedLock {
       await this.#reattach(ttlMs, limits, onUncertainRetry).catch((error: unknown) => {
         throw doubt === null ? error : inDoubt(error, doubt);
       });
-      if (this.remaining() > 0) return;
+      if (this.#validUntilMs > this.#context.runtime.clock.nowMs()) return;
       doubt = "it was extended, but the response was late";
     }
+    this.#isEndSeen = true;
     throw lateError(this.name, "unknown");
   }
 
@@ -238,19 +255,27 @@ export class TimedLock {
   }
 
   /**
-   * Releases the lock, unless it has ended.
+   * Releases the lock, unless it has ended. If it has, and the program has not noticed, the process
+   * gets the warning `CONCLAVE_UNSEEN_LOSS`.
    * @throws ConclaveError if the server cannot be reached. Call it again, or let the lock expire
    */
   async release(options: Loose<CallOptions> = {}): Promise<"released" | "already-lost"> {
     using limit = this.#limit("releasing", options);
     const limits = { ...limitsOf(options), signal: limit.signal, hasPriority: true };
     const pairs = await this.#find(limits);
+    if (pairs.length === 0 && !this.#isEndSeen) {
+      this.#context.singleton(UnseenLosses).warn(this.#lossError(), CHECK_TIME);
+    }
     this.#end(pairs.length === 0 ? "lost" : "released");
     if (pairs.length === 0) {
       if (this.#names.length > 1) await this.#releaseRest(limits);
       return "already-lost";
     }
-    await this.#delete(pairs, limits);
+    this.#isReleased = true;
+    await this.#delete(pairs, limits).catch((error: unknown) => {
+      this.#isReleased = false; // The program may keep the lock, and extend it.
+      throw error;
+    });
     return "released";
   }
 
@@ -313,18 +338,25 @@ export class TimedLock {
     this.#revision = revision;
     this.#validUntilMs = validUntilMs;
     this.#isConfirmed = true;
-    this.#report("granted", this.remaining());
+    if (this.#isReleased) return;
+    this.#isEndSeen = false;
+    this.#report("granted", this.#remainingMs());
   }
 
   /** The server no longer has the entry. @returns the error to throw */
   #onLost(): LockLostError {
     this.#end("lost");
+    return this.#lossError();
+  }
+
+  #lossError(): LockLostError {
     const explanation = "; its time has run out, or it was released or stolen";
     return new LockLostError("LOCK_LOST", "not-applied", this.name, "expired", { explanation });
   }
 
   #end(kind: "released" | "lost"): void {
     this.#validUntilMs = Number.NEGATIVE_INFINITY;
+    this.#isEndSeen = true;
     // The response to an earlier extension may still arrive, and must not make it valid again.
     this.#revision = Math.max(this.#revision, this.#context.transport.server.revision + 1);
     this.#report(kind, 0);

@@ -5,6 +5,7 @@ import type { KeyRange, Namespace } from "../../etcd/kv/keys.ts";
 import type { WatchSink } from "../../etcd/watch/subscription.ts";
 import { untilEvent } from "../../etcd/watch/until-event.ts";
 import { endWithShutdown } from "../../lifecycle/work-context.ts";
+import { Ownership, unseen } from "../../ownership/holds/ownership.ts";
 import { JointSignal } from "../../support/async/abort.ts";
 import { hasCode } from "../../support/errors/errors.ts";
 import { retry } from "../../support/runtime/retry.ts";
@@ -35,7 +36,9 @@ export async function untilChanged(
   endWithShutdown(lifecycle, waiting);
   for (const hold of tx.required) {
     // A client that is cut off gets no event.
-    if ("lost" in hold && hold.lost instanceof AbortSignal) waiting.alsoEndWith(hold.lost);
+    const read = (): unknown => ("lost" in hold ? hold.lost : null);
+    const lost = hold instanceof Ownership ? unseen(hold, read) : read();
+    if (lost instanceof AbortSignal) waiting.alsoEndWith(lost);
   }
   ranges.push(...rangesGuarded(namespace, tx));
   const verifyHolds = async (): Promise<void> => {

@@ -30,6 +30,7 @@ export type WarningCode =
   | "CONCLAVE_TRANSACT_UNAWAITED"
   | "CONCLAVE_UNCONFIRMED_FENCE"
   | "CONCLAVE_UNFINISHED_JOB"
+  | "CONCLAVE_UNSEEN_LOSS"
   | "CONCLAVE_WORKER";
 
 /** Identifies the repetitions of a warning, which are dropped. */

@@ -56,6 +56,8 @@ export interface Runtime {
    * stops the calls.
    */
   readonly beforeContinuations?: (check: () => number) => () => void;
+  /** Calls back when the process exits. Returns a function that cancels that. @internal */
+  readonly atExit?: (callback: () => void) => () => void;
   /** Called when a hold begins, so that a simulation can record it. */
   readonly onHold?: (hold: BegunHold) => void;
   /** The same for timed locks, which any client may extend or release. @internal */

@@ -1,5 +1,6 @@
 import { causesOf, isStaleFence } from "../../../lifecycle/callback-errors.ts";
 import { type CallbackEnd, runCallback } from "../../../lifecycle/run-callback.ts";
+import { unseen } from "../../../ownership/holds/ownership.ts";
 import { ConclaveError } from "../../../support/errors/errors.ts";
 import type { Runtime } from "../../../support/runtime/runtime.ts";
 import type { WorkerRecord } from "../group/format.ts";
@@ -15,6 +16,8 @@ export type ShardBody = (shard: Shard) => unknown;
 const RESTART_DELAY_MS = 1_000;
 /** The interval at which a failing worker restarts a shard, whatever its backoff. */
 const EARLY_RESTART_MS = 1_000;
+
+const isFencedOff = (error: unknown): boolean => causesOf(error).some(isStaleFence);
 
 interface RunnerOptions extends Pick<ResolvedRunOptions, "graceMs" | "retries"> {
   readonly body: ShardBody;
@@ -95,7 +98,7 @@ export class ShardRunner implements AsyncDisposable {
 
   owns(id: string): boolean {
     const body = this.#bodies.stateOf(id);
-    return body.kind === "running" && !body.shard.signal.aborted;
+    return body.kind === "running" && !body.shard.ending.aborted;
   }
 
   isReady(id: string): boolean {
@@ -153,7 +156,8 @@ export class ShardRunner implements AsyncDisposable {
   }
 
   async #run(shard: Shard): Promise<void> {
-    const { id, signal } = shard;
+    const { id } = shard;
+    const signal = unseen(shard, () => shard.signal);
     const { clock } = this.#runtime;
     const { body, graceMs } = this.#options;
     const sinceMs = clock.nowMs();
@@ -161,6 +165,8 @@ export class ShardRunner implements AsyncDisposable {
     this.#failures.onStarted(id);
     const end = await runCallback(clock, () => body(shard), signal, graceMs);
     const wasStopped = signal.aborted;
+    if (wasStopped && "error" in end && isFencedOff(end.error)) shard.isLossSeen = true;
+    shard.reportLoss();
     if (end.kind === "overran") {
       void this.#onOverrun(shard, end.ended);
       return;
@@ -199,6 +205,7 @@ export class ShardRunner implements AsyncDisposable {
     const message = `the body of shard ${JSON.stringify(id)} did not end within ${this.#options.graceMs} ms after its signal aborted, and may overlap with the next owner; pass shard.signal to the work, or raise grace`;
     const error = new ConclaveError("TIMEOUT", "unknown", message);
     this.#bodies.move(id, { kind: "overrun" });
+    shard.isLossSeen = true; // The error is reported.
     shard.end("deleted", error);
     this.#failures.keep(id);
     this.#markFailing(id, error, 0);
@@ -213,8 +220,7 @@ export class ShardRunner implements AsyncDisposable {
   /** A refused write is no failure, but programs count on `onError` to learn of the refusal. */
   #reportAfterStop(id: string, end: CallbackEnd<unknown>): void {
     if (end.kind === "returned") return;
-    const isFencedOff = causesOf(end.error).some(isStaleFence);
-    if (end.kind === "threw" || isFencedOff) this.#options.report(end.error, id, true);
+    if (end.kind === "threw" || isFencedOff(end.error)) this.#options.report(end.error, id, true);
   }
 
   #markFailing(id: string, error: unknown, ranMs: number): void {

@@ -5,7 +5,8 @@ import { op } from "../../../etcd/kv/op.ts";
 import type { Session } from "../../../etcd/session/session.ts";
 import { type Fence, holderFence } from "../../../ownership/fence.ts";
 import { GuardedKv } from "../../../ownership/guarded-writes/guarded-kv.ts";
-import { Ownership } from "../../../ownership/holds/ownership.ts";
+import { isClose, Ownership, unseen } from "../../../ownership/holds/ownership.ts";
+import { UnseenLosses } from "../../../ownership/holds/unseen-losses.ts";
 import { type CallOptions, limitsOf } from "../../../support/arguments/limits.ts";
 import {
   ConclaveError,
@@ -91,6 +92,7 @@ export class Shard extends Ownership {
     });
     const { fence } = this;
     context.runtime.onHold?.({ names: [key], fence, signal: this.signal, lost: this.lost });
+    this.isLossSeen = false; // An observer is not the owner.
     this.#observed = beginHold("shard", [this.#name], parts.revision);
   }
 
@@ -108,6 +110,21 @@ export class Shard extends Ownership {
     this.markEnded();
     this.#observed?.(reason);
     this.#parts.onOver();
+    if (reason !== "released" && !isClose(reason)) this.#losses.onLost(this);
+  }
+
+  /** Warns if it was lost, and its body has not seen that. @internal */
+  reportLoss(): void {
+    this.#losses.report(this);
+  }
+
+  /** @internal */
+  loss(outcome: Outcome = "unknown"): ConclaveError | null {
+    return this.isOver && this.#end!.reason !== "released" ? this.endError(outcome) : null;
+  }
+
+  get #losses(): UnseenLosses {
+    return this.#context.singleton(UnseenLosses);
   }
 
   get #name(): string {
@@ -123,16 +140,20 @@ export class Shard extends Ownership {
   }
 
   protected onGuardFailed(): Error {
+    this.isLossSeen = true;
     this.end("deleted");
     return this.endError("not-applied");
   }
 
   /** @internal */
+  protected lossError(outcome: Outcome, reason: LossReason, cause: unknown): LockLostError {
+    return new LockLostError("LOCK_LOST", outcome, this.#name, reason, { cause });
+  }
+
+  /** @internal */
   protected endError(outcome: Outcome): ConclaveError {
     const { reason, cause } = this.#end!;
-    if (reason !== "released") {
-      return new LockLostError("LOCK_LOST", outcome, this.#name, reason, { cause });
-    }
+    if (reason !== "released") return this.lossError(outcome, reason, cause);
     const message = `shard ${JSON.stringify(this.#name)} was released when its body ended; is every call that uses it awaited?`;
     return new ConclaveError("CLOSED", "not-applied", message);
   }
@@ -141,5 +162,5 @@ export class Shard extends Ownership {
 printed(Shard.prototype, (shard) => ({
   id: shard.id,
   fence: shard.fence,
-  remaining: Math.round(shard.remaining()),
+  remaining: Math.round(unseen(shard, () => shard.remaining())),
 }));

@@ -35,6 +35,7 @@ export async function maybeAcquire(
   try {
     const lock = await new Locks(context).acquire(name, { signal: waiting.signal });
     void lock.fence; // Suppresses the warning about a lost lock, which only affects fairness here.
+    lock.isLossSeen = true;
     return lock;
   } catch {
     signal.throwIfAborted();

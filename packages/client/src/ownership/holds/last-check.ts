@@ -1,0 +1,55 @@
+/**
+ * Reads the keys of the holds that end with a `close`, before their lease is revoked. A release
+ * would show that a key was gone, but a revocation does not.
+ */
+import type { ClientContext } from "../../etcd/context.ts";
+import { op } from "../../etcd/kv/op.ts";
+import type { Session } from "../../etcd/session/session.ts";
+import type { Entry } from "../mutex/mutex.ts";
+
+/** The most that this delays a `close`. ms */
+const TIMEOUT_MS = 500;
+/** The default limit of operations in one transaction. Count. */
+const KEYS_MAX = 128;
+
+interface Check {
+  readonly entry: Entry;
+  readonly onGone: () => void;
+}
+
+export class LastChecks {
+  readonly #context: ClientContext;
+  readonly #checks = new WeakMap<Session, Check[]>();
+
+  constructor(context: ClientContext) {
+    this.#context = context;
+  }
+
+  /** Calls `onGone` if a key of the entry is missing. Requires: its session is being closed. */
+  add(entry: Entry, onGone: () => void): void {
+    if (this.#context.connection.state === "disconnected") return;
+    const checks = this.#checks.get(entry.session) ?? [];
+    checks.push({ entry, onGone });
+    this.#checks.set(entry.session, checks);
+    entry.session.beforeRevoke = () => this.#run(checks);
+  }
+
+  /** Never rejects. */
+  async #run(checks: readonly Check[]): Promise<void> {
+    const all = checks.flatMap((check) => check.entry.keys.map((key) => ({ ...check, key })));
+    const limits = { timeoutMs: TIMEOUT_MS, hasPriority: true };
+    const read = async (part: typeof all): Promise<void> => {
+      const { results } = await this.#context.readAll(
+        limits,
+        ...part.map(({ key }) => op.get(key)),
+      );
+      for (const [at, { entry, onGone }] of part.entries()) {
+        const own = results[at];
+        if (own?.createRevision !== entry.createRevision || own.leaseId !== entry.leaseId) onGone();
+      }
+    };
+    const reads: Promise<void>[] = [];
+    while (all.length > 0) reads.push(read(all.splice(-KEYS_MAX)));
+    await Promise.allSettled(reads);
+  }
+}
