@@ -79,6 +79,10 @@ test("calls go to the instances with the preferred metadata while one is up, and
     expect(await calledAfter("1s")).toEqual(["slow:80"]);
     await closed;
 
+    const unweighted = await fast.services.register("search", { ...instance, weight: 0 });
+    expect(await calledAfter("1s")).toEqual(["slow:80"]);
+    await unweighted.close();
+
     await fast.services.register("search", instance);
     sim.partition(fast, "all"); // its machine fails
     expect(await calledAfter("1s")).toEqual(["fast:80"]);
@@ -110,3 +114,45 @@ test("names that are escaped as advised neither nest nor collide", () =>
       expect(await client.locks.try(name), name).not.toBeNull();
     }
   }));
+
+test("a leader that logs its errors stands again", async () => {
+  const lead = await programOf("run-on-the-leader.md", "onError(error)", (source) =>
+    source.replace(/console\.log.*/, 'throw new Error("broken");'),
+  );
+  using log = vi.spyOn(console, "error").mockReturnValue();
+  await simulate(ONE_MEMBER, async (sim) => {
+    await lead(sim.client(), {});
+    await sim.advance("10s");
+  });
+  expect(log.mock.calls.length).toBeGreaterThan(2);
+  expect(log).toHaveBeenLastCalledWith(expect.any(String), new Error("broken"));
+});
+
+test("the successor of a leader that follows a quiet prefix continues after a compaction", async () => {
+  const lead = await programOf("run-on-the-leader.md", "watch.cursor", (source) =>
+    source
+      .replace(/console\.log.*/, "process.work(event.keyText);")
+      .replace("setInterval(", "process.repeat(term.signal, "),
+  );
+  await simulate(ONE_MEMBER, async (sim) => {
+    const [first, second, writer] = [sim.client(), sim.client(), sim.client()];
+    const mailed: string[] = [];
+    async function repeat(signal: AbortSignal, tick: () => void, ms: number): Promise<void> {
+      while (await sim.sleep(ms).then(() => !signal.aborted)) tick();
+    }
+    const host = { work: (key: string) => mailed.push(key), repeat };
+    await lead(first, host);
+    await sim.advance("1s");
+    await writer.kv.put("orders/1", "");
+    for (const _ of [1, 2, 3]) await writer.kv.put("other", "");
+    const { revision } = await writer.kv.put("other", "");
+    await sim.advance("3m");
+    await writer.kv.compact(revision);
+    await first.close();
+    await writer.kv.put("orders/2", "");
+    await lead(second, host);
+    await sim.advance("5s");
+    expect(mailed).toEqual(["orders/1", "orders/2"]);
+    await second.close();
+  });
+});

@@ -101,6 +101,22 @@ for (const store of STORES) {
         await rm(directory, { recursive: true, force: true });
       });
 
+      test.runIf(store.name === "S3")("gives a new version the default retention", async () => {
+        const script = `
+          const { connection: s3, update } = await import(${JSON.stringify(await writeRecipe(store))});
+          const object = { Bucket: "locked", Key: "orders/1.json" };
+          const Rule = { DefaultRetention: { Mode: "GOVERNANCE", Days: 2 } };
+          await s3.createBucket({ Bucket: "locked", ObjectLockEnabledForBucket: true });
+          await s3.putObjectLockConfiguration({ Bucket: "locked", ObjectLockConfiguration: { ObjectLockEnabled: "Enabled", Rule } });
+          await s3.putObject({ ...object, Body: "{}", ObjectLockMode: "GOVERNANCE", ObjectLockRetainUntilDate: new Date(Date.now() + 3_600_000) });
+          await update(1, { revision: 5 }, { cents: 2 });
+          console.log(Math.round(((await s3.headObject(object)).ObjectLockRetainUntilDate - Date.now()) / 86_400_000));`;
+        const env = { PATH: process.env.PATH, ...running.env, BUCKET: "locked" };
+        const args = ["--input-type=module", "-e", script];
+        const { stdout, stderr } = await runCommand(node24.path, args, { env });
+        expect(stdout, stderr).toBe("2\n");
+      });
+
       async function startHolder(edit?: Edit, storeEnv = running.env): Promise<Holder> {
         const args = [await writeRecipe(store, edit), store.heading, conclave.endpoint, table];
         const env = { PATH: process.env.PATH, ...storeEnv };
