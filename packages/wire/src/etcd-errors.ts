@@ -1,6 +1,7 @@
 /**
- * All errors of etcd 3.6 (api/v3rpc/rpctypes/error.go), followed by those that reach clients without being in that table. They are separate
- * constants in their own entry point, so that a client bundle contains only the ones it uses.
+ * The errors of etcd 3.6 (api/v3rpc/rpctypes/error.go) that a member sends or the SDK recognizes,
+ * followed by those that reach clients without being in that table. They are separate constants in
+ * their own entry point, so that a client bundle contains only the ones it uses.
  */
 
 import { Status } from "@conclave/base";
@@ -16,9 +17,6 @@ export const tooManyOps = /* @__PURE__ */ make.invalidArgument(
 );
 export const duplicateKey = /* @__PURE__ */ make.invalidArgument(
   "duplicate key given in txn request",
-);
-export const invalidClientApiVersion = /* @__PURE__ */ make.invalidArgument(
-  "invalid client api version",
 );
 export const invalidSortOption = /* @__PURE__ */ make.invalidArgument("invalid sort option");
 export const requestTooLarge = /* @__PURE__ */ make.invalidArgument("request is too large");
@@ -36,7 +34,6 @@ export const noSpace = /* @__PURE__ */ make.resourceExhausted("mvcc: database sp
 export const leaseNotFound = /* @__PURE__ */ make.notFound("requested lease not found");
 export const leaseExists = /* @__PURE__ */ make.failedPrecondition("lease already exists");
 export const leaseTtlTooLarge = /* @__PURE__ */ make.outOfRange("too large lease TTL");
-export const watchCanceled = /* @__PURE__ */ make.canceled("watch canceled");
 
 // Membership.
 export const memberExists = /* @__PURE__ */ make.failedPrecondition("member ID already exist");
@@ -57,7 +54,6 @@ export const learnerNotReady = /* @__PURE__ */ make.failedPrecondition(
 export const tooManyLearners = /* @__PURE__ */ make.failedPrecondition(
   "too many learner members in cluster",
 );
-export const clusterIdMismatch = /* @__PURE__ */ make.failedPrecondition("cluster ID mismatch");
 
 /** Loses its code in the same way as {@link notEnoughStartedMembers}. */
 export const tooManyRequests = /* @__PURE__ */ make.unknown(
@@ -113,12 +109,6 @@ export const timeout = /* @__PURE__ */ make.unavailable("request timed out");
 export const timeoutDueToLeaderFail = /* @__PURE__ */ make.unavailable(
   "request timed out, possibly due to previous leader failure",
 );
-export const timeoutDueToConnectionLost = /* @__PURE__ */ make.unavailable(
-  "request timed out, possibly due to connection lost",
-);
-export const timeoutWaitAppliedIndex = /* @__PURE__ */ make.unavailable(
-  "request timed out, waiting for the applied index took too long",
-);
 export const unhealthy = /* @__PURE__ */ make.unavailable("unhealthy cluster");
 export const corrupt = /* @__PURE__ */ make.dataLoss("corrupt cluster");
 /** UNAVAILABLE before 3.6. */
@@ -133,9 +123,6 @@ export const wrongDowngradeVersionFormat = /* @__PURE__ */ make.invalidArgument(
 );
 export const invalidDowngradeTargetVersion = /* @__PURE__ */ make.invalidArgument(
   "invalid downgrade target version",
-);
-export const clusterVersionUnavailable = /* @__PURE__ */ make.failedPrecondition(
-  "cluster version not found during downgrade",
 );
 export const downgradeInProcess = /* @__PURE__ */ make.failedPrecondition(
   "cluster has a downgrade job in progress",
