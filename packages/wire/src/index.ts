@@ -14,6 +14,7 @@ export {
 } from "./codec/reader.ts";
 export { sizeOfInt64Bigint, Writer } from "./codec/writer.ts";
 export { WANTS_CURRENT_HEADER } from "./current-header.ts";
+export { DEFAULT_REQUEST_BYTES_MAX, DEFAULT_TXN_OPS_MAX } from "./default-limits.ts";
 export { type EtcdError, goErrorText } from "./etcd-error.ts";
 export * from "./failover.ts";
 export * from "./generated/index.ts";

@@ -1,8 +1,10 @@
+import { assert } from "@conclave/base";
 import { FENCE_SCOPE, type FenceScope } from "../fencing/fence-scope.ts";
 import { ONCE, warn } from "../support/errors/warn.ts";
 
 /** Enough digits for every safe integer, so that fences of equal width sort as text. */
 const TEXT_DIGITS = 16;
+assert(String(Number.MAX_SAFE_INTEGER).length <= TEXT_DIGITS, "every fence must fit its text");
 
 /**
  * A fencing token. It increases with each new holder of a name, so a resource that records the highest fence it has seen can reject a previous

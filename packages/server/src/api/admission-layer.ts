@@ -1,9 +1,9 @@
-import type { StatusCode } from "@conclave/base";
+import { assert, type StatusCode } from "@conclave/base";
 import type { RpcServer, ServerStream, StreamOpener, UnaryHandler } from "@conclave/rpc";
 import { DecodeError, type EtcdError, KV, RangeRequestView } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Member } from "../member/member.ts";
-import { Admission } from "./admission.ts";
+import { Admission, REQUEST_BYTES } from "./admission.ts";
 import { failWith } from "./answers.ts";
 import { HeldStream, IGNORING } from "./held-stream.ts";
 import type { Layer } from "./method-registry.ts";
@@ -23,6 +23,7 @@ const BACKLOG_REQUESTS = 8_192;
 const BACKLOG_BYTES = 8 * 1024 * 1024;
 /** See `connectionBytesMax`. It is enough for a million small requests. Bytes. */
 const CONNECTION_BYTES_MAX = 1024 * 1024 * 1024;
+assert(CONNECTION_BYTES_MAX > 1e6 * REQUEST_BYTES, "a million small requests must fit");
 
 const NO_MESSAGE = new Uint8Array(0);
 

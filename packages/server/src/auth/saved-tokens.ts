@@ -1,13 +1,15 @@
-import type { ByteString } from "@conclave/base";
+import { assert, type ByteString } from "@conclave/base";
 import type { UserDirectory } from "@conclave/state-machine";
 import type { Logger } from "../observe/logger.ts";
 import { textOf } from "../storage/disk/errors.ts";
+import { SMALL_FILE_BYTES_MAX } from "../storage/disk/small-file.ts";
 import type { TokenFile } from "../storage/token-file.ts";
 import type { SimpleTokens } from "./simple-tokens.ts";
 
 const FORMAT = 1;
 /** The newest tokens that fit are saved, about 15,000. A small file must stay below 1 MiB. */
 export const SAVED_BYTES_MAX = 1_000_000;
+assert(SAVED_BYTES_MAX < SMALL_FILE_BYTES_MAX, "the tokens must fit a small file");
 /** The least time between two writes. Each saved token adds 1 ms, which bounds the cost. */
 const PAUSE_MS = 1_000;
 /** Use prolongs a token, so the file is also rewritten at this interval while it has any. */

@@ -1,11 +1,12 @@
-import type { Clock } from "@conclave/base";
-import type { DiskSpace } from "../member/resources/disk-space.ts";
+import { assert, type Clock } from "@conclave/base";
+import { type DiskSpace, RESERVES_TO_CLEAR } from "../member/resources/disk-space.ts";
 import type { Logger } from "../observe/logger.ts";
 import { type BackupDirectory, removeChain, sizeOf } from "./backup-directory.ts";
-import { floorOf, mibOf, reportedSpaceOf } from "./backup-space.ts";
+import { floorOf, mibOf, RESERVES, reportedSpaceOf } from "./backup-space.ts";
 
 /** The part of the floor above which a member clears its NOSPACE alarm. */
 const DATA_PART = 2 / 3;
+assert(DATA_PART === RESERVES_TO_CLEAR / RESERVES, "the alarm is cleared at this part");
 
 export interface BackupRoomOptions {
   readonly directory: Pick<BackupDirectory, "path" | "chains" | "dispensable">;

@@ -1,13 +1,15 @@
 import { stat } from "node:fs/promises";
 import { dirname } from "node:path";
-import { type DiskSpace, reserveOf } from "../member/resources/disk-space.ts";
+import { assert } from "@conclave/base";
+import { type DiskSpace, RESERVES_TO_CLEAR, reserveOf } from "../member/resources/disk-space.ts";
 import { errorCode } from "../storage/disk/errors.ts";
 import { diskSpaceOf } from "../storage/disk/node-disk.ts";
 import type { EtcdFile } from "./etcd-file.ts";
 
 const MIB = 1024 * 1024;
 /** The NOSPACE alarm is cleared above two reserves, and the ballast may need a third. Count. */
-const RESERVES = 3;
+export const RESERVES = 3;
+assert(RESERVES === RESERVES_TO_CLEAR + 1, "backups must leave room to clear the alarm");
 /** Interval of free space checks while a backup is written. Bytes. */
 const CHECK_BYTES = MIB;
 

@@ -28,6 +28,7 @@ const NODE_BYTES = 64 * 1024;
 export const KEY_BYTES_MAX = 32 * 1024;
 /** Longest key of most buckets. Far below a node, so that each level of a tree is much smaller than the one under it. Bytes. */
 const KEY_BYTES_USUAL = 512;
+assert(100 * KEY_BYTES_USUAL <= NODE_BYTES, "a node must hold many keys");
 
 const NODE_BYTES_MIN = 4 * (ELEMENT_BYTES + KEY_BYTES_USUAL);
 /** The unused space before the freelist is emitted in chunks of this many pages. */

@@ -1,3 +1,4 @@
+import { DEFAULT_REQUEST_BYTES_MAX, DEFAULT_TXN_OPS_MAX } from "@conclave/wire";
 import type { LogFormat, LogLevel } from "../observe/logger.ts";
 import type { ProviderSettings, TokenSettings } from "./auth-settings.ts";
 import type { InitialMember } from "./initial-cluster.ts";
@@ -354,11 +355,11 @@ export const serverDefaults = {
   snapshotIncrementsMs: 0,
   snapshotKeep: 7,
   quotaBackendBytes: 2 * 1024 ** 3,
-  maxTxnOps: 128,
+  maxTxnOps: DEFAULT_TXN_OPS_MAX,
   maxRequestKeys: 0,
   maxResponseBytes: 2 ** 31 - 1,
   maxBufferBytes: 0,
-  maxRequestBytes: 1_572_864,
+  maxRequestBytes: DEFAULT_REQUEST_BYTES_MAX,
   maxConcurrentStreams: 2 ** 32 - 1,
   grpcKeepaliveMinTimeMs: 5_000,
   grpcKeepaliveIntervalMs: 7_200_000,

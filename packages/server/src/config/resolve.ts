@@ -1,3 +1,4 @@
+import { assert } from "@conclave/base";
 import { parseProviderSettings, parseTokenSettings } from "./auth-settings.ts";
 import { checkKinds } from "./check-kinds.ts";
 import { historyRetentionOf } from "./history-retention.ts";
@@ -30,7 +31,7 @@ const ELECTION_TIMEOUT_MS_MAX = 50_000;
 /** etcd's ratio. With fewer heartbeats per timeout, one lost packet could cause an election. */
 const HEARTBEATS_PER_ELECTION_MIN = 5;
 /** A message must fit a frame of the log and one buffer in memory with room to spare. */
-const REQUEST_BYTES_MAX = 512 * 1024 ** 2;
+export const REQUEST_BYTES_MAX = 512 * 1024 ** 2;
 /** etcd has the same minimum. */
 const PROGRESS_INTERVAL_MS_MIN = 100;
 
@@ -89,6 +90,7 @@ function nameOf({ name = serverDefaults.name }: ServerOptions): string {
 const FULL_BACKUP_INTERVAL_MS = 24 * 3_600_000;
 /** Stays below the maximum delay of a timer. */
 const BACKUP_INTERVAL_MS_MAX = 20 * 24 * 3_600_000;
+assert(BACKUP_INTERVAL_MS_MAX < 2 ** 31, "the interval must fit a timer");
 
 export const REMOTE_RULE =
   "must be an rclone remote such as NAME:BUCKET/PATH or :s3:BUCKET/PATH, or an absolute path";

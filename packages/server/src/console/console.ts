@@ -1,4 +1,4 @@
-import { type ByteString, NO_BYTES, Status, utf8ByteString } from "@conclave/base";
+import { assert, type ByteString, NO_BYTES, Status, utf8ByteString } from "@conclave/base";
 import type { Action, Sample, Update, Viewer, ViewName } from "@conclave/console";
 import type { DirectCall, DirectCaller, DirectRequest, Metadata, WebRequest } from "@conclave/rpc";
 import { Auth } from "@conclave/wire";
@@ -22,7 +22,7 @@ import { QueueFeed } from "./feed/queue-feed.ts";
 import type { Samples } from "./feed/samples.ts";
 import type { TermRecorder } from "./feed/term-recorder.ts";
 import type { ViewContext } from "./feed/view-context.ts";
-import { LiveStream, SignInNeeded, type ViewUpdate } from "./live-stream.ts";
+import { LiveStream, SignInNeeded, UPDATE_INTERVAL_MS, type ViewUpdate } from "./live-stream.ts";
 import { Sessions } from "./sessions.ts";
 import { dependsOnFeedOnly, readersOfViews } from "./views.ts";
 
@@ -48,6 +48,7 @@ const STREAMS_MAX = 1_000;
 const TEXTS_MAX = 256;
 /** Together with a stream's update interval, this keeps the delay below a second. Milliseconds. */
 const READ_AGAIN_MS = 500;
+assert(READ_AGAIN_MS + UPDATE_INTERVAL_MS < 1_000, "a change must show within a second");
 
 const API = "/ui/api/";
 const JSON_HEADERS: Headers = [

@@ -4,7 +4,7 @@ import type { MemberView } from "../reporting/member-view.ts";
 import type { Report } from "../reporting/report.ts";
 
 /** The minimum interval between two updates of a page. Milliseconds. */
-const UPDATE_INTERVAL_MS = 400;
+export const UPDATE_INTERVAL_MS = 400;
 /** The offset between two streams. It is coprime with the interval, so hundreds of streams get distinct offsets. Milliseconds. */
 const STAGGER_MS = 37;
 /** The heartbeat interval. A page reconnects after missing two. Milliseconds. */

@@ -1,3 +1,4 @@
+import { assert } from "@conclave/base";
 import { createRpcServer, type RpcServer, type RpcServerOptions } from "@conclave/rpc";
 import { VALUE_CACHE_BYTES_MAX_DEFAULT } from "@conclave/state-machine";
 import type { ServiceHost } from "../api/services.ts";
@@ -5,6 +6,7 @@ import type { AuditLog } from "../auth/audit-log.ts";
 import { initialUsersOf } from "../auth/initial-users.ts";
 import type { InitialUser } from "../auth/initial-users-file.ts";
 import type { ServerConfig } from "../config/options.ts";
+import { REQUEST_BYTES_MAX } from "../config/resolve.ts";
 import { ClientApi } from "../listeners/client-api.ts";
 import { redirectClients } from "../listeners/redirect-clients.ts";
 import { Member } from "../member/member.ts";
@@ -15,7 +17,17 @@ import type { Capacity } from "../member/resources/capacity.ts";
 import { DEFAULT_LOG_LIMITS } from "../member/resources/log-truncator.ts";
 import { restartRevision } from "../member/state/restart-revision.ts";
 import { PEER_SERVER_LIMITS } from "../peer/peer-channels.ts";
+import { DIRECT_BYTES_MAX } from "../storage/disk/direct-file.ts";
+import { GROUP_BYTES_USUAL } from "../storage/log/wal.ts";
+import { GROUP_BODY_BYTES_MAX } from "../storage/log/wal-format.ts";
 import type { MemberProfile } from "../storage/member-profile.ts";
+
+// These constants are in layers that do not import each other.
+assert(GROUP_BYTES_USUAL <= DIRECT_BYTES_MAX, "a full group of the log must be one direct write");
+assert(
+  2 * REQUEST_BYTES_MAX <= GROUP_BODY_BYTES_MAX,
+  "the largest request must fit a group of the log",
+);
 
 /** The disk, network, clock and randomness of a member. They are either real or simulated. */
 export interface MemberHost

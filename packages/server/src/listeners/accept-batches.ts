@@ -1,7 +1,12 @@
-import type { Clock } from "@conclave/base";
+import { assert, type Clock } from "@conclave/base";
+import { serverDefaults } from "../config/options.ts";
 
 /** How long the end of a turn may wait for further connections. Far below a heartbeat. ms */
 export const BATCH_MS_MAX = 20;
+assert(
+  5 * BATCH_MS_MAX <= serverDefaults.heartbeatIntervalMs,
+  "a batch must not delay a heartbeat",
+);
 
 /**
  * Extends a turn while connections are waiting to be accepted. Node accepts one connection in each

@@ -1,4 +1,4 @@
-import type { Clock } from "@conclave/base";
+import { assert, type Clock } from "@conclave/base";
 import type { RpcServer } from "@conclave/rpc";
 
 /** A member with no more connections than this stops at once. Count. */
@@ -13,6 +13,7 @@ const PAUSE_MS_PER_CONNECTION = 3;
  * steps, this fits into the 30 s that Kubernetes allows by default. Milliseconds.
  */
 const DURATION_MS_MAX = 20_000;
+assert(DURATION_MS_MAX < 30_000, "a stop must fit the default grace period of Kubernetes");
 const STEP_MS = 50;
 /**
  * With more connections than this, the others get them faster than they should, and clients that

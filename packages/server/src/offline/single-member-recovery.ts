@@ -1,3 +1,4 @@
+import { assert } from "@conclave/base";
 import { changedMembership, type Entry, encodeMembershipEntry } from "@conclave/raft";
 import { drawIdentityId } from "../member/readiness/identity-number.ts";
 import { applyEntry } from "../member/state/apply-entry.ts";
@@ -16,6 +17,7 @@ const NO_BYTES = new Uint8Array(0);
  * than a million.
  */
 const TERMS_SKIPPED = 2_000_000;
+assert(TERMS_SKIPPED > 1_000_000, "released SDKs must recognize a recovery");
 
 /**
  * Exists while the log and the state are changed, which takes two writes. A member that started between them would be alone, but

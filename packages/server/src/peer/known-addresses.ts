@@ -1,9 +1,14 @@
 import { isIP } from "node:net";
-import type { Clock } from "@conclave/base";
+import { assert, type Clock } from "@conclave/base";
 import { type Dial, type Resolve, systemResolve } from "@conclave/rpc";
+import { serverDefaults } from "../config/options.ts";
 
 /** Longer than a working resolver takes, and well below an election timeout. Milliseconds. */
 export const LOOKUP_PATIENCE_MS = 250;
+assert(
+  4 * LOOKUP_PATIENCE_MS <= serverDefaults.electionTimeoutMs,
+  "a lookup must not cause an election",
+);
 
 /**
  * Connects to the previous addresses of a host if its lookup is slow. Lookups run in Node's thread

@@ -15,6 +15,7 @@ import { type WatchRegistry, type WatchSink, WatchStream } from "./watch-stream.
 export const FRAGMENT_BYTES_MAX = 2 * 1024 * 1024;
 /** Consecutive revisions are combined into one response up to this size, which fits in one HTTP/2 frame. A larger revision is not split. */
 const RESPONSE_BYTES_MAX = 15 * 1024;
+assert(RESPONSE_BYTES_MAX < 16 * 1024, "a combined response must fit one HTTP/2 frame");
 /** Minimum number of watchers of one range that form a watcher group, whose changes may be batched. */
 export const GROUP_WATCHERS_MIN = 128;
 /** Number of lagging watchers whose catch-up plans are kept. The others repeat their lookup. */

@@ -2,7 +2,7 @@ import { Maintenance, type StatusResponse } from "@conclave/wire";
 import type { Transport } from "../transport/transport.ts";
 
 /** So long that even its first attempt outlasts the search for a leader. Milliseconds. */
-const STATUS_TIMEOUT_MS = 10_000;
+export const MEMBER_STATUS_TIMEOUT_MS = 10_000;
 
 /**
  * The latest status of each endpoint, which keeps a snapshot away from members that do not respond.
@@ -55,7 +55,7 @@ export class MemberStatuses implements Disposable {
 
   async #ask(endpoint: string): Promise<void> {
     const { signal } = this.#disposed;
-    const limits = { endpoint, signal, timeoutMs: STATUS_TIMEOUT_MS, hasPriority: true };
+    const limits = { endpoint, signal, timeoutMs: MEMBER_STATUS_TIMEOUT_MS, hasPriority: true };
     this.#pending.add(endpoint);
     await this.#transport.call(Maintenance.Status, {}, "read", limits).then(
       (status) => this.#latest.set(endpoint, status),

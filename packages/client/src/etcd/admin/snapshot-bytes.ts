@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { open, rename, rm } from "node:fs/promises";
+import { assert } from "@conclave/base";
 import {
   type BackupEndInit,
   Maintenance,
@@ -12,8 +13,8 @@ import { ConclaveError } from "../../support/errors/errors.ts";
 import { warn } from "../../support/errors/warn.ts";
 import type { Runtime } from "../../support/runtime/runtime.ts";
 import type { MessageHandler } from "../transport/message-stream.ts";
-import { mayRetry, type Transport } from "../transport/transport.ts";
-import { MemberStatuses } from "./member-statuses.ts";
+import { ATTEMPT_PART, mayRetry, type Transport } from "../transport/transport.ts";
+import { MEMBER_STATUS_TIMEOUT_MS, MemberStatuses } from "./member-statuses.ts";
 
 /** Chunks that are buffered before the stream is paused. Count; etcd's chunks are 32 KiB. */
 const CHUNKS_HELD_MAX = 16;
@@ -24,6 +25,10 @@ const CHECKSUM_BYTES = 32;
 
 /** How long a member with a leader is sought, which covers an election. Milliseconds. */
 const LEADER_WAIT_MS = 3_000;
+assert(
+  ATTEMPT_PART * MEMBER_STATUS_TIMEOUT_MS > LEADER_WAIT_MS,
+  "a status must outlast the search for a leader",
+);
 const LEADER_PAUSE_MS = 200;
 const STATUS_TIMEOUT_MS = 1_000;
 const MAY_BE_OLD =

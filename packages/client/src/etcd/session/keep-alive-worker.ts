@@ -1,5 +1,5 @@
 import { Worker } from "node:worker_threads";
-import type { Clock, Timer } from "@conclave/base";
+import { assert, type Clock, type Timer } from "@conclave/base";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { warn } from "../../support/errors/warn.ts";
 import type { ClusterMark } from "../transport/restore-detector.ts";
@@ -12,7 +12,7 @@ import type {
   Renewal,
   StartKeepAlive,
 } from "./keep-alive.ts";
-import type { ResolvedSessionOptions } from "./session-options.ts";
+import { type ResolvedSessionOptions, STALL_LIMIT_MIN_MS } from "./session-options.ts";
 import {
   Heartbeat,
   SharedLease,
@@ -125,6 +125,7 @@ export class WorkerKeepAlive implements KeepAlive {
 
 /** The main thread's heartbeat interval. */
 export const BEAT_EVERY_MS = 100;
+assert(5 * BEAT_EVERY_MS <= STALL_LIMIT_MIN_MS, "a stall must span several heartbeats");
 /** By default, V8 reserves up to 512 MiB, and aborts the process if that exceeds `ulimit -v`. */
 const BACKUP_CODE_RANGE_MIB = 16;
 

@@ -94,7 +94,7 @@ const MARGIN_MAX_PART = 2 / 3;
 /** About the resolution of timers, ms. A smaller number was probably meant as seconds. */
 const MARGIN_NUMBER_MIN = 10;
 /** The main thread sends at most ten heartbeats per second, so a shorter limit would be unreliable. */
-const STALL_LIMIT_MIN_MS = 500;
+export const STALL_LIMIT_MIN_MS = 500;
 
 /**
  * Validates the options. Missing ones are taken from `defaults`, except those derived from an explicit `ttl`.

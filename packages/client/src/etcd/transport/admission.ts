@@ -2,7 +2,7 @@
  * How much work one client has in progress. Lock requests, calls with priority and bursts of large
  * calls have their own queues. Streams, and so renewals and watches, need no credit.
  */
-import type { Clock } from "@conclave/base";
+import { assert, type Clock } from "@conclave/base";
 import type { TxnRequestInit } from "@conclave/wire";
 import type { Runtime } from "../../support/runtime/runtime.ts";
 import { AdmissionQueue, REQUESTS_PER_ITERATION_MAX } from "./admission-queue.ts";
@@ -20,6 +20,7 @@ export const CREDIT_BYTES = 4 * 1024;
  * connection interleaves such requests with later ones, so nothing can rely on their order.
  */
 const SMALL_CALL_CREDITS_MAX = 4;
+assert(SMALL_CALL_CREDITS_MAX * CREDIT_BYTES === 16 * 1024, "a small call fills one HTTP/2 frame");
 /**
  * Unfinished calls that need more credits together are a burst. That many could have had to wait in
  * a single queue, so it does not matter which queues they took, or whether they are stranded.

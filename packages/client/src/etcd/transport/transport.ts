@@ -221,7 +221,7 @@ const REQUIRE_LEADER = { hasleader: "true" } as const;
 /**
  * Each attempt of a retryable call gets this fraction of the remaining time, so that a hung member leaves time to try another.
  */
-const ATTEMPT_PART = 1 / 2;
+export const ATTEMPT_PART = 1 / 2;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
 /** Services whose calls a member without a leader can only hold until they time out. */

@@ -1,3 +1,5 @@
+import { assert } from "@conclave/base";
+import { DEFAULT_TXN_OPS_MAX } from "@conclave/wire";
 import type { Op } from "../../etcd/kv/op.ts";
 import type { Fence } from "../../ownership/fence.ts";
 import type { GuardedKv } from "../../ownership/guarded-writes/guarded-kv.ts";
@@ -6,6 +8,7 @@ import { mustCount } from "../../support/arguments/arguments.ts";
 
 /** Operations that can be committed with a result. Count. A transaction has 128, and the record needs some. */
 const OPS_MAX = 100;
+assert(OPS_MAX < DEFAULT_TXN_OPS_MAX, "the record must fit the transaction too");
 
 /**
  * One attempt of a job, passed to the job's function.

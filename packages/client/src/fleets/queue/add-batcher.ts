@@ -25,7 +25,7 @@ const PAGE_JOBS = 512;
 /** Jobs of one client and queue that wait to be written. Beyond it `add` rejects with LOCAL_QUEUE_FULL. */
 const UNWRITTEN_MAX = 20_000;
 /** How long a batch may take, including the resolution of a lost response. */
-const BATCH_TIMEOUT_MS = 30_000;
+export const BATCH_TIMEOUT_MS = 30_000;
 
 /** A job that enters the queue, or moves within it. */
 export interface Placement {

@@ -1,7 +1,9 @@
-import { type Deferred, deferred } from "@conclave/base";
+import { assert, type Deferred, deferred } from "@conclave/base";
+import { DEFAULT_TXN_OPS_MAX } from "@conclave/wire";
 
 /** Operations of the items in one transaction. A server accepts 128, and the batch as a whole needs up to 14. Count. */
 const OPS_MAX = 112;
+assert(OPS_MAX + 14 <= DEFAULT_TXN_OPS_MAX, "a batch must fit one transaction");
 /** Values in one transaction, unless a single one is larger. A server accepts 1.5 MiB. */
 const BYTES_MAX = 512 * 1024;
 

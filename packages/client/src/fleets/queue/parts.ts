@@ -1,12 +1,14 @@
+import { assert } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import type { TypedKey } from "../../etcd/kv/typed-key.ts";
-import { AddBatcher } from "./add-batcher.ts";
+import { AddBatcher, BATCH_TIMEOUT_MS } from "./add-batcher.ts";
 import type { FinishedIds } from "./finished-ids.ts";
 import type { QueueKeys } from "./format.ts";
 import { Removals } from "./removals.ts";
 
 /** The writers of a queue are dropped after this time without use. Far longer than a batch may take. */
 const IDLE_MS_MAX = 5 * 60_000;
+assert(IDLE_MS_MAX >= 10 * BATCH_TIMEOUT_MS, "a writer must outlast its batch");
 
 interface Writers {
   readonly adds: AddBatcher;

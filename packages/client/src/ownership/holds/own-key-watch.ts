@@ -1,3 +1,4 @@
+import { assert } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import { KeyValue } from "../../etcd/kv/key-value.ts";
 import { AdmissionQueue } from "../../etcd/transport/admission-queue.ts";
@@ -9,9 +10,11 @@ import type { LossReason } from "../../support/errors/errors.ts";
 import { FOREGROUND_DELAY } from "../../support/runtime/retry.ts";
 import { STOLEN } from "../mutex/entry.ts";
 import type { Grant } from "../mutex/mutex.ts";
+import { UNVERIFIED_MAX_MS } from "../waiting/shortcuts.ts";
 
 /** A key is watched only after this long, ms: most holds are shorter, and a watch costs more than the lock. No event is missed. */
 export const WATCH_AFTER_MS = 50;
+assert(UNVERIFIED_MAX_MS + WATCH_AFTER_MS <= 100, "a deletion must be noticed within 100 ms");
 /** Retries of a client's key watches that may fail in one second. Count. */
 export const FAILED_RETRIES_PER_SECOND_MAX = 128;
 

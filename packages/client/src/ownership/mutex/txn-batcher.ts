@@ -1,4 +1,5 @@
-import { KV, type TxnRequestInit, type TxnResponse } from "@conclave/wire";
+import { assert } from "@conclave/base";
+import { DEFAULT_TXN_OPS_MAX, KV, type TxnRequestInit, type TxnResponse } from "@conclave/wire";
 import type { Transport } from "../../etcd/transport/transport.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { isKind, isUncertain } from "../../support/runtime/retry.ts";
@@ -8,6 +9,7 @@ import { isKind, isUncertain } from "../../support/runtime/retry.ts";
  * request while the server applies another.
  */
 export const BATCH_MAX = 16;
+assert(BATCH_MAX < DEFAULT_TXN_OPS_MAX, "a batch must fit one transaction");
 
 const RESOLVED = Promise.resolve();
 

@@ -19,7 +19,7 @@ import { QueueWatches } from "./queue-watch.ts";
  * How long a task that takes over locally trusts its new entry without reading it, ms. The hold
  * starts to watch its key after the same time again, so a deletion is noticed within 100 ms.
  */
-const UNVERIFIED_MAX_MS = 50;
+export const UNVERIFIED_MAX_MS = 50;
 
 /** @param ticket the task's ticket, if it can take over from other tasks of its client */
 export function shortcutOf(entry: Entry, ticket?: Ticket): Shortcut {

@@ -1,3 +1,5 @@
+import { assert } from "@conclave/base";
+import { DEFAULT_TXN_OPS_MAX } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { op, type RangeResult } from "../../etcd/kv/op.ts";
 import {
@@ -19,6 +21,7 @@ const HOLDERS_MIN = 8;
 const HOLDERS_MAX = 4_096;
 /** Operations in one request: half of etcd's default `--max-txn-ops`. */
 const OPS_MAX = 64;
+assert(2 * OPS_MAX <= DEFAULT_TXN_OPS_MAX, "a request takes at most half of the limit");
 
 /** The keys of a queue's holders, and the waits of their tasks. */
 type Front = { readonly holders: ReadonlySet<string>; readonly waits: readonly string[] };

@@ -4,7 +4,7 @@ import { CommandBatch, CommandKind, encodeLeaseExpire } from "@conclave/state-ma
 import { leasesIn } from "./lease-commands.ts";
 
 /** The allocation size for entries. An expiry of 1,000 leases takes half of it. Bytes. */
-const SLAB_BYTES = 16 * 1024;
+export const SLAB_BYTES = 16 * 1024;
 /** No waiter has this sequence number, so the result of an expiry is dropped. */
 const NO_SEQUENCE = 0;
 

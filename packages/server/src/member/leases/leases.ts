@@ -1,4 +1,4 @@
-import { nextUint64, Status } from "@conclave/base";
+import { assert, nextUint64, Status } from "@conclave/base";
 import type { LogIndex, MemberId, Raft, Role, Term } from "@conclave/raft";
 import {
   CommandKind,
@@ -15,6 +15,7 @@ import { PeerPath } from "../../peer/peer-protocol.ts";
 import type { PeerTransport } from "../../peer/peer-transport.ts";
 import type { RenewalAnswer } from "../../peer/renewal-batch.ts";
 import type { Consensus, ConsensusListener } from "../consensus/consensus.ts";
+import { SLAB_BYTES } from "../consensus/expiry-proposer.ts";
 import type { MemberOptions } from "../member-options.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { ProposalWaiter } from "../requests/proposer.ts";
@@ -27,6 +28,7 @@ import { RunningTime } from "./running-time.ts";
 
 /** Leases in one expiry. Another follows at each tick, and when the previous one is applied. */
 const EXPIRE_BATCH_MAX = 1_000;
+assert(2 * 8 * EXPIRE_BATCH_MAX <= SLAB_BYTES, "an expiry takes at most half of a slab");
 /** Keys of a lease that count as one more lease in that batch. */
 const KEYS_PER_EXPIRY = 64;
 /** Delay before an expiry is retried because leadership was not confirmed. Milliseconds. */

@@ -1,3 +1,4 @@
+import { assert } from "@conclave/base";
 import { type LogIndex, type MemberId, quorumOf } from "@conclave/raft";
 import type { ClusterMember } from "@conclave/state-machine";
 import type { EtcdError } from "@conclave/wire";
@@ -9,6 +10,7 @@ import { isPeerUrl } from "../../config/values.ts";
  * this time here, and etcdctl times out after 5 s. Milliseconds.
  */
 export const HEALTH_INTERVAL_MS = 3_000;
+assert(HEALTH_INTERVAL_MS < 5_000, "a change must finish before etcdctl times out");
 
 /** The leader's view of the cluster when it validates a change. */
 export interface MembershipView {

@@ -28,6 +28,8 @@ const GROWTH_PART = 1 / 8;
 const RESERVE_BYTES = 128 * MIB;
 /** On a small file system, the reserve is limited to this fraction. */
 const RESERVE_PART = 0.1;
+/** The NOSPACE alarm is cleared above this many reserves. Count. */
+export const RESERVES_TO_CLEAR = 2;
 
 /** Space that is reserved for when the disk is full. */
 export interface ReservedSpace {
@@ -78,7 +80,8 @@ export class DiskSpaceWatch {
 
   /** Whether the alarm can be cleared: there is space for twice the reserve plus the ballast. */
   get hasRoom(): boolean {
-    const neededBytes = 2 * this.#reserveBytes + (this.#o.ballast?.missingBytes ?? 0);
+    const neededBytes =
+      RESERVES_TO_CLEAR * this.#reserveBytes + (this.#o.ballast?.missingBytes ?? 0);
     return this.#space !== null && this.#space.availableBytes > neededBytes;
   }
 
@@ -199,7 +202,7 @@ export class BallastController implements ReservedSpace {
 
   #isTimeToFill({ availableBytes, totalBytes }: DiskSpace, runningMs: number): boolean {
     const reserveBytes = reserveOf(totalBytes);
-    if (availableBytes < this.#ballast.sizeBytes + 2 * reserveBytes) return false;
+    if (availableBytes < this.#ballast.sizeBytes + RESERVES_TO_CLEAR * reserveBytes) return false;
     return availableBytes <= RESERVES_TO_SPARE * reserveBytes || runningMs >= FILL_DELAY_MS;
   }
 }

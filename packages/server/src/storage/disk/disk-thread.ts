@@ -1,6 +1,9 @@
 /// <reference path="../../bundle/script.d.ts" />
+
 import { access } from "node:fs";
 import { Worker } from "node:worker_threads";
+import { assert } from "@conclave/base";
+import { DIRECT_BYTES_MAX } from "./direct-file.ts";
 import script from "./disk-thread-main.ts?script";
 import {
   type CallMessage,
@@ -14,6 +17,7 @@ import { type FileCalls, poolCalls } from "./file-calls.ts";
 
 /** The log's largest usual group. A longer write is short, and its caller continues it. Bytes. */
 export const WRITE_BYTES_MAX = 4 * 1024 * 1024 + 4096;
+assert(WRITE_BYTES_MAX >= DIRECT_BYTES_MAX, "a full group must be one write");
 /** The event loop waits for a write of at most this size, for at most this time. */
 const BLOCKING = { bytesMax: 8 * 1024, msMax: 1 } as const;
 /** A pool that takes longer for an empty job is busy. Milliseconds. */

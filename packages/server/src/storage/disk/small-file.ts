@@ -3,7 +3,7 @@ import type { Disk } from "./disk.ts";
 import { DataDirectoryError } from "./errors.ts";
 
 /** Small files are read in one call, up to this size. Bytes. */
-const SIZE_BYTES_MAX = 1024 * 1024;
+export const SMALL_FILE_BYTES_MAX = 1024 * 1024;
 
 /** The last line of a file: the checksum of the preceding text. */
 const CHECKSUM_LINE = /crc32 ([0-9a-f]{8})\n$/;
@@ -20,7 +20,7 @@ export async function readSmallFile(
   if (!(await disk.list(directory)).includes(name)) return null;
   const file = await disk.open(`${directory}/${name}`, { create: false });
   try {
-    const bytes = Buffer.from(await file.read(0, SIZE_BYTES_MAX));
+    const bytes = Buffer.from(await file.read(0, SMALL_FILE_BYTES_MAX));
     const text = checkedText(bytes);
     if (text !== null) return text;
     const message = `${directory}/${name} is damaged: checksum mismatch`;

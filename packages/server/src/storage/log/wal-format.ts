@@ -20,7 +20,8 @@ export const GROUP_HEADER_BYTES = 40;
 /** Groups begin at multiples of this. */
 export const GROUP_ALIGNMENT = 8;
 /** Maximum size of a group's body. It must fit the 32-bit length field. */
-const GROUP_BODY_BYTES_MAX = 2 ** 30;
+export const GROUP_BODY_BYTES_MAX = 2 ** 30;
+assert(GROUP_BODY_BYTES_MAX < 2 ** 32, "the size of a body must fit its field");
 
 const SEGMENT_MAGIC = Buffer.from("CNCLVWAL", "latin1");
 const GROUP_MAGIC = 0x50475743;

@@ -68,6 +68,7 @@ interface PendingBatch {
 }
 
 const MIB = 1024 * 1024;
+export const GROUP_BYTES_USUAL = 4 * MIB;
 const NO_HARD_STATE: HardState = { term: 0, vote: 0n, commit: 0 };
 
 function replayOptions(options: WalOptions, { reading }: VoteFile): ReplayOptions {
@@ -153,7 +154,7 @@ export class Wal {
     this.#onFatal = options.onFatal;
     this.#schedule = options.schedule ?? queueMicrotask;
     this.#segmentBytes = options.segmentBytes ?? 32 * MIB;
-    this.#groupBytesMax = options.groupBytesMax ?? 4 * MIB;
+    this.#groupBytesMax = options.groupBytesMax ?? GROUP_BYTES_USUAL;
     this.#pendingBytesMax = options.pendingBytesMax ?? 64 * MIB;
     this.#sealAfterIdleMs = options.sealAfterIdleMs ?? 50;
     this.#segments = segments;

@@ -1,4 +1,5 @@
-import type { Loose } from "@conclave/base";
+import { assert, type Loose } from "@conclave/base";
+import { DEFAULT_REQUEST_BYTES_MAX } from "@conclave/wire";
 import { settleMsOf } from "../../../lifecycle/settling.ts";
 import {
   checkOptions,
@@ -85,6 +86,10 @@ export interface ResolvedRunOptions extends Pick<WorkerRecord, "weight" | "capac
 
 /** The maximum size of a shard id or a worker name. A transaction with 100 of their keys, percent-encoded, must fit into one request. */
 const NAME_BYTES_MAX = 256;
+assert(
+  100 * 3 * NAME_BYTES_MAX < DEFAULT_REQUEST_BYTES_MAX,
+  "100 encoded names must fit a request",
+);
 /** The maximum size of a list of ids, as JSON. A server accepts requests of 1.5 MiB. */
 const IDS_BYTES_MAX = 2 ** 20;
 const META_BYTES_MAX = 16 * 1024;

@@ -1,4 +1,4 @@
-import type { Timer } from "@conclave/base";
+import { assert, type Timer } from "@conclave/base";
 import type { ClientContext } from "../../../etcd/context.ts";
 import { SessionLostError } from "../../../support/errors/errors.ts";
 import { wallNowMs } from "../../../support/runtime/runtime.ts";
@@ -13,6 +13,7 @@ const TICK_MS = 250;
 const TRIAL_MAX_MS = 25_000;
 /** How long a failing worker waits before it asks for a shard again. */
 const RETRIAL_AFTER_MS = 20_000;
+assert(TRIAL_MAX_MS + RETRIAL_AFTER_MS < 60_000, "a worker must recover within a minute");
 /** A lost session is forgiven unless there was another within this time. */
 const LOSS_MEMORY_MS = 120_000;
 /**
