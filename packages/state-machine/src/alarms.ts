@@ -15,6 +15,8 @@ export class Alarms {
   readonly #digest: StateDigest;
   /** By record key. */
   readonly #active = new Map<ByteString, AlarmMember>();
+  /** Every write checks for NOSPACE while any alarm is active. */
+  readonly #countByType = new Map<AlarmType, number>();
 
   constructor(store: StateStore, digest: StateDigest) {
     this.#store = store;
@@ -26,8 +28,7 @@ export class Alarms {
   }
 
   isActive(alarm: AlarmType): boolean {
-    for (const active of this.#active.values()) if (active.alarm === alarm) return true;
-    return false;
+    return this.#countByType.has(alarm);
   }
 
   isRaisedFor(alarm: AlarmType, memberId: bigint): boolean {
@@ -53,8 +54,9 @@ export class Alarms {
       if (active === undefined) {
         this.#store.put(key, NO_BYTES);
         this.#digest.add(hashOfRecord(key, NO_BYTES));
+        this.#active.set(key, raised);
+        this.#count(alarm, 1);
       }
-      this.#active.set(key, raised);
       return [raised];
     }
     if (action !== AlarmAction.DEACTIVATE || active === undefined) return [];
@@ -68,7 +70,14 @@ export class Alarms {
       if (memberID === memberId) this.#remove(key);
   }
 
+  #count(alarm: AlarmType, change: 1 | -1): void {
+    const count = (this.#countByType.get(alarm) ?? 0) + change;
+    if (count === 0) this.#countByType.delete(alarm);
+    else this.#countByType.set(alarm, count);
+  }
+
   #remove(key: ByteString): void {
+    this.#count(alarmAt(key).alarm, -1);
     this.#active.delete(key);
     this.#store.delete(key);
     this.#digest.remove(hashOfRecord(key, NO_BYTES));
@@ -77,10 +86,12 @@ export class Alarms {
   /** Loads one record of the alarm table. */
   load(key: ByteString): void {
     this.#active.set(key, alarmAt(key));
+    this.#count(alarmAt(key).alarm, 1);
     this.#digest.add(hashOfRecord(key, NO_BYTES));
   }
 
   clear(): void {
     this.#active.clear();
+    this.#countByType.clear();
   }
 }

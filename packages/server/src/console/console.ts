@@ -15,6 +15,7 @@ import type { MemberView } from "../reporting/member-view.ts";
 import type { Report } from "../reporting/report.ts";
 import { performAction } from "./actions.ts";
 import { answerAsset, SECURITY_HEADERS } from "./assets.ts";
+import { LeaseSearches } from "./feed/lease-searches.ts";
 import { LeaseTimes } from "./feed/lease-times.ts";
 import { NameFeeds } from "./feed/name-feeds.ts";
 import type { PermanentFeed } from "./feed/permanent-feed.ts";
@@ -74,6 +75,7 @@ export class Console {
   readonly #o: ConsoleOptions;
   readonly #feed: QueueFeed;
   readonly #lists: NameFeeds;
+  readonly #leaseSearches: LeaseSearches;
   readonly #leaseTimes: LeaseTimes;
   readonly #sessions: Sessions;
   readonly #sites: SiteCheck;
@@ -88,6 +90,7 @@ export class Console {
     this.#o = options;
     this.#feed = new QueueFeed(member);
     this.#lists = new NameFeeds(member);
+    this.#leaseSearches = new LeaseSearches(() => member.state.eachLease());
     this.#leaseTimes = new LeaseTimes(member);
     const isSecure = urls.every(isEncrypted);
     this.#sessions = new Sessions(member.users, member, member.id, isSecure);
@@ -255,6 +258,7 @@ export class Console {
         return feed;
       },
       lists: this.#lists,
+      leaseSearches: this.#leaseSearches,
       leaseTimes: this.#leaseTimes,
       get samples() {
         return samples.current;

@@ -52,9 +52,8 @@ export class RolePermissions {
     return this.#ranges;
   }
 
-  /** The first `countMax` permissions. */
-  list(countMax: number = this.count): Permission[] {
-    return this.#grants.slice(0, countMax).map(permissionOf);
+  list(): Permission[] {
+    return this.#grants.map(permissionOf);
   }
 
   /** Replaces any permission for the same range. */

@@ -26,10 +26,20 @@ test("with too many candidates nothing is recorded, until there are fewer", () =
     tickAfter(ms);
     return recorder.history?.candidateCount;
   };
+  // So many take several ticks to find, and one of them resigns meanwhile.
+  expect(countAfter(0)).toBeUndefined();
+  onChange({ key: "e0/1", pair, isDelete: true, isLeased: true }, "request");
+  const countAfterScan = (ms: number) => {
+    tickAfter(ms);
+    for (let tick = 0; tick < 20; tick += 1) tickAfter(0);
+    return recorder.history?.candidateCount;
+  };
+  expect(countAfterScan(0)).toBe(CANDIDATES_MAX - 1);
+  onChange({ key: "e0/1", pair, isCreate: true, isLeased: true }, "request");
   expect(countAfter(0)).toBe(CANDIDATES_MAX);
   keys.push("more/1");
   onChange({ key: "more/1", pair, isCreate: true, isLeased: true }, "request");
-  expect([countAfter(0), countAfter(RECOUNT_MS)]).toEqual([undefined, undefined]);
+  expect([countAfter(0), countAfterScan(RECOUNT_MS)]).toEqual([undefined, undefined]);
   keys.length = 3;
   expect([countAfter(RECOUNT_MS - 1), countAfter(1)]).toEqual([undefined, 3]);
 });

@@ -13,6 +13,9 @@ import { type Candidate, type Ending, TermHistory } from "./term-history.ts";
 export const CANDIDATES_MAX = 50_000;
 /** How often the candidates are counted again while there are too many. Milliseconds. */
 export const RECOUNT_MS = 600_000;
+/** Leases and keys that a scan visits per tick. Reading a key counts as several. Count. */
+const SCAN_WORK = 50_000;
+const READ_WORK = 10;
 /** Elections with longer keys are not recorded. Bytes. */
 const KEY_BYTES_MAX = 1_024;
 /** The part of a candidate's value that is kept. Bytes. */
@@ -34,12 +37,19 @@ const ENDINGS = {
   unknown: "deleted",
 } as const;
 
+/** A search for the existing candidates. Writes keep up to date what it has found so far. */
+interface Scan {
+  readonly found: Map<ByteString, Candidate>;
+  /** Yields its work. */
+  readonly steps: Generator<number, void>;
+}
+
 /**
  * Keeps a {@link TermHistory} of this member's state, even when no page is open. It sees every
  * write, so it rejects the keys of locks by their shape, without decoding anything.
  */
 export class TermRecorder {
-  /** Null while the state is being loaded, or has too many candidates. */
+  /** Null while the state is being loaded or scanned, or has too many candidates. */
   history: TermHistory | null = null;
   readonly outages = new Outages();
   /** When each candidate was first seen, and its TTL. Its lease may be gone when it is removed. */
@@ -52,6 +62,7 @@ export class TermRecorder {
   readonly #view = new KeyValueView();
   /** The candidates whose process is unknown, and the remaining attempts to learn it. At most twice {@link CANDIDATES_MAX}. */
   readonly #unnamed = new Map<Candidate, number>();
+  #scan: Scan | null = null;
   #nextScanMs = Number.NEGATIVE_INFINITY;
   #nextLookupMs = Number.NEGATIVE_INFINITY;
 
@@ -71,7 +82,7 @@ export class TermRecorder {
   #onTick(nowMs: number): void {
     this.#checkLeader();
     if (!this.#member.state.isLoaded) return;
-    if (this.history === null && nowMs >= this.#nextScanMs) this.#scan();
+    if (this.history === null && nowMs >= this.#nextScanMs) this.#continueScan();
     if (nowMs < this.#nextLookupMs) return;
     this.#nextLookupMs = nowMs + LOOKUPS.intervalMs;
     for (const [candidate, attempts] of this.#unnamed) this.#lookUp(candidate, attempts);
@@ -83,24 +94,45 @@ export class TermRecorder {
 
   #stop(forMs: number): void {
     this.history = null;
+    this.#scan = null;
     this.#unnamed.clear();
     this.#nextScanMs = this.#member.nowMs() + forMs;
   }
 
-  /** Starts a history with the candidates that exist. Their terms began at an unknown time. */
-  #scan(): void {
+  #continueScan(): void {
+    this.#scan ??= { found: new Map(), steps: this.#visitLeases() };
+    const { found, steps } = this.#scan;
+    for (let work = 0; work < SCAN_WORK && this.#scan !== null; ) {
+      const { done, value } = steps.next();
+      if (done) this.#begin([...found.values()]);
+      else work += value;
+    }
+  }
+
+  *#visitLeases(): Generator<number, void> {
     const { state } = this.#member;
-    const candidates: Candidate[] = [];
     for (const id of state.eachLease()) {
+      yield 1;
       for (const key of state.keysOnLease(id)) {
         const isEntry = mayBeCandidate(key) && queueOf(key, id) !== null;
-        const candidate = isEntry ? this.#read(key, this.#member.pairOf(key)!) : null;
-        if (candidate === null || !isRecorded(candidate)) continue;
-        if (candidates.push(candidate) <= CANDIDATES_MAX) continue;
-        this.#stop(RECOUNT_MS);
-        return;
+        if (isEntry) this.#onScanned(key, this.#member.pairOf(key));
+        yield isEntry ? READ_WORK : 1;
       }
     }
+  }
+
+  /** @param pair null if the key was deleted */
+  #onScanned(key: ByteString, pair: Uint8Array | null): void {
+    const { found } = this.#scan!;
+    const candidate = pair && this.#read(key, pair);
+    if (candidate !== null && isRecorded(candidate)) found.set(key, candidate);
+    else found.delete(key);
+    if (found.size > CANDIDATES_MAX) this.#stop(RECOUNT_MS);
+  }
+
+  /** Starts a history with the candidates that exist. Their terms began at an unknown time. */
+  #begin(candidates: Candidate[]): void {
+    this.#scan = null;
     const start = { ms: Date.now(), isExact: false };
     this.history = new TermHistory(start.ms);
     for (const candidate of candidates.sort((a, b) => a.fence - b.fence)) {
@@ -111,6 +143,7 @@ export class TermRecorder {
 
   #onChange({ key, pair, revision, isCreate, isDelete }: Change, cause: WriteCause): void {
     const { history } = this;
+    if (this.#scan !== null) this.#onScanned(key, isDelete ? null : pair);
     if (history === null) return;
     this.#checkLeader(); // A new leader may write before the next tick.
     if (isCreate) {

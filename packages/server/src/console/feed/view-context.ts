@@ -2,6 +2,7 @@ import type { ByteString } from "@conclave/base";
 import type { Outage } from "@conclave/console";
 import type { Rights } from "@conclave/state-machine";
 import type { MemberView } from "../../reporting/member-view.ts";
+import type { LeaseSearches } from "./lease-searches.ts";
 import type { LeaseTimes } from "./lease-times.ts";
 import type { NameFeeds } from "./name-feeds.ts";
 import type { QueueFeed } from "./queue-feed.ts";
@@ -14,6 +15,7 @@ export interface ViewContext {
   readonly member: MemberView;
   readonly feed: QueueFeed;
   readonly lists: NameFeeds;
+  readonly leaseSearches: LeaseSearches;
   readonly leaseTimes: LeaseTimes;
   readonly samples: Samples;
   /** Null if terms are not being recorded. */

@@ -1,5 +1,6 @@
 import type { ByteString } from "@conclave/base";
 import type { EndedLease, LeaseList, LeaseRow, Owner } from "@conclave/console";
+import type { FoundLeases } from "../feed/lease-searches.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { ownerOfCandidate, processIn } from "./owner.ts";
 import { EVERYTHING } from "./readable-queues.ts";
@@ -10,13 +11,29 @@ const EXAMPLES_MAX = 3;
 const SEARCHED_MAX = 50;
 
 export function readLeases(context: ViewContext, query: URLSearchParams): LeaseList {
-  const { state } = context.member;
   const searched = searchedIn(query);
-  const ids = state.leaseIds();
-  const all = context.mayRead(EVERYTHING) ? ids : ids.filter((id) => isShownTo(context, id));
-  const found = searched === "" ? all : all.filter((id) => isFound(context, id, searched));
-  const rows = rowsOf(context, found, query, (id) => rowOf(context, id));
-  return { all: all.length, ...rows, ended: endedLeases(context, searched) };
+  const { shownCount, ids, isComplete } = findLeases(context, searched);
+  const { feed, member } = context;
+  const progress = { isComplete: isComplete && feed.isComplete, isTruncated: feed.isTruncated };
+  const page = rowsOf({ feed: progress }, ids, query, (id) => id);
+  // A long search may have found a lease that has ended since, or has got other keys.
+  const rows = page.rows
+    .filter((id) => member.state.lease(id) !== null)
+    .filter((id) => context.mayRead(EVERYTHING) || isShownTo(context, id))
+    .map((id) => rowOf(context, id));
+  return { all: shownCount, ...page, rows, ended: endedLeases(context, searched) };
+}
+
+function findLeases(context: ViewContext, searched: string): FoundLeases {
+  const showsAll = context.mayRead(EVERYTHING);
+  if (showsAll && searched === "") {
+    const ids = context.member.state.leaseIds();
+    return { shownCount: ids.length, ids, isComplete: true };
+  }
+  return context.leaseSearches.continue(`${context.rights}\n${searched}`, (id) => {
+    if (!showsAll && !isShownTo(context, id)) return "hidden";
+    return searched === "" || isFound(context, id, searched) ? "found" : "other";
+  });
 }
 
 /** A lease without keys may be another user's idle session, unless it counts for this user. */

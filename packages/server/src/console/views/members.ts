@@ -6,6 +6,9 @@ import type { AccountView, UsersView } from "../../reporting/member-view.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { statusOfMembers } from "./overview.ts";
 
+/** A role is listed for each of its users. Beyond this many lines, it shows only a count. */
+const PERMISSIONS_MAX = 20_000;
+
 export function readMembers({ member, user }: ViewContext): MembersView {
   const { users } = member;
   return {
@@ -22,9 +25,19 @@ function rightsOfUsers(
   users: UsersView,
   accounts: ReadonlyMap<ByteString, AccountView>,
 ): UserRights[] {
+  let left = PERMISSIONS_MAX;
+  const rightsOfRole = (name: string): RoleRights => {
+    if (name === "root") return { name, rights: ["full access"] };
+    const role = users.role(utf8ByteString(name));
+    if (role === null) return { name, rights: [] };
+    const { count } = role;
+    if (count > Math.max(1, left)) return { name, rights: [`${count} permissions`] };
+    left -= count;
+    return { name, rights: role.list().map(permissionText) };
+  };
   return users.userNames().map((name) => ({
     name: textOf(name),
-    roles: (users.user(name)?.roles ?? []).map((role) => rightsOfRole(users, role)),
+    roles: (users.user(name)?.roles ?? []).map(rightsOfRole),
     usage: usageOf(accounts.get(name)),
   }));
 }
@@ -37,14 +50,6 @@ function usageOf(account: AccountView | undefined): ResourceUsage[] {
     used: usage[resource],
     limit: account.limits[resource] || null,
   }));
-}
-
-function rightsOfRole(users: UsersView, name: string): RoleRights {
-  if (name === "root") return { name, rights: ["full access"] };
-  return {
-    name,
-    rights: users.role(utf8ByteString(name))?.list().map(permissionText) ?? [],
-  };
 }
 
 const VERBS = {
