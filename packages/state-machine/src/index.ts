@@ -32,7 +32,7 @@ export {
   isSurelyOfRevision,
   KeyValueView,
 } from "./mvcc/key-value.ts";
-export { PendingResponse } from "./mvcc/pending-response.ts";
+export { deferredBytesOf, PendingResponse } from "./mvcc/pending-response.ts";
 export { type RangeAnswer, RangeReading } from "./mvcc/range-reading.ts";
 export type { RequestCosts } from "./mvcc/request-cost.ts";
 export type { Change } from "./mvcc/store.ts";
@@ -47,6 +47,7 @@ export {
 export type { StoredBytes, UsageSegment } from "./mvcc/usage.ts";
 export type { ApplyObserver, KeyObserver, WriteCause } from "./observers.ts";
 export { hashOfStoredRecord, VALUE_CACHE_BYTES_MAX_DEFAULT } from "./replicated-state.ts";
+export { type BudgetShare, ResponseBudget } from "./response-budget.ts";
 export type {
   AlarmResult,
   AuthResult,

@@ -6,10 +6,10 @@ import { describe, expect, test } from "vitest";
 import { WHOLE_CLUSTER } from "./alarms.ts";
 import { CommandKind } from "./command.ts";
 import { LEASE_TTL_SECONDS_MAX } from "./lessor.ts";
-import { Member, text } from "./testing/member.ts";
+import { Member } from "./testing/member.ts";
 
 const refused = (refusal: string) => ({ kind: "refused", refusal });
-const keysOf = (member: Member, id: bigint) => member.machine.lease(id)?.keys().map(text);
+const keysOf = (member: Member, id: bigint) => member.machine.lease(id)?.keys();
 
 describe("grant", () => {
   test("accepts any unused id except 0, and raises a TTL that is too short", () => {

@@ -130,6 +130,12 @@ export class Lessor implements LeaseAttachments {
     return this.#leases.keys();
   }
 
+  /** Whether the keys of every lease that has any pass the test. */
+  every(test: (keys: KeysOnLease) => boolean): boolean {
+    for (const { keys } of this.#leases.values()) if (keys !== null && !test(keys)) return false;
+    return true;
+  }
+
   /** The keys attached to a lease, in byte order. */
   keysOf(id: bigint): readonly ByteString[] {
     const keys = this.#leases.get(id)?.keys;

@@ -243,7 +243,7 @@ describe.each(testSeeds(1, 3))("CONCLAVE_SEED=%i", (seed) => {
       expect(member.machine.revision).toBe(model.revision);
       expect(member.machine.keyCount).toBe(model.states[model.revision]!.size);
       for (const id of LEASES) {
-        const keys = member.machine.lease(id)?.keys().map(text) ?? null;
+        const keys = member.machine.lease(id)?.keys() ?? null;
         expect(keys).toEqual(model.leases.has(id) ? model.keysOf(id) : null);
       }
     }

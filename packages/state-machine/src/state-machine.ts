@@ -423,16 +423,21 @@ export class StateMachine {
   }
 
   /** Returns a lease's TTL and keys, or null if it does not exist. Only the leader knows the remaining time. */
-  lease(id: bigint): { readonly ttlSeconds: number; keys(): readonly Uint8Array[] } | null {
+  lease(id: bigint): { readonly ttlSeconds: number; keys(): readonly ByteString[] } | null {
     const { lessor } = this.#state;
     const ttlSeconds = lessor.ttlSecondsOf(id);
     if (ttlSeconds === null) return null;
-    return { ttlSeconds, keys: () => lessor.keysOf(id).map((key) => Buffer.from(key, "latin1")) };
+    return { ttlSeconds, keys: () => lessor.keysOf(id) };
   }
 
   /** The keys attached to a lease, unordered. */
   keysOnLease(id: bigint): KeysOnLease {
     return this.#state.lessor.attachedTo(id);
+  }
+
+  /** Whether the keys of every lease that has any pass the test. */
+  everyLease(test: (keys: KeysOnLease) => boolean): boolean {
+    return this.#state.lessor.every(test);
   }
 
   /** All lease ids, in grant order. */

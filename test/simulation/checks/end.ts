@@ -1,4 +1,3 @@
-import { byteStringOf } from "@conclave/base";
 import type { StateMachine } from "@conclave/state-machine";
 import { countChecked } from "./coverage.ts";
 import type { Replay } from "./replay.ts";
@@ -27,11 +26,7 @@ export function checkEnd(machine: StateMachine, { model }: Replay): void {
   check(machine.leaseCount === model.leases.size, () => `L5: ${machine.leaseCount} leases`);
   for (const [id, ttlSeconds] of model.leases) {
     check(!isShort(ttlSeconds), () => `L2: lease ${id} of ${ttlSeconds} s did not end`);
-    const keys = machine
-      .lease(id)
-      ?.keys()
-      .map((key) => byteStringOf(key))
-      .sort();
+    const keys = machine.lease(id)?.keys();
     check(
       keys?.join() === model.keysOf(id).join(),
       () => `L5: lease ${id} has keys ${keys}, not ${model.keysOf(id)}`,

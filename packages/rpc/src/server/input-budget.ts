@@ -1,7 +1,11 @@
-import type { Clock } from "@conclave/base";
+import type { ByteString, Clock } from "@conclave/base";
+import type { PeerAddress } from "../http2/link.ts";
 
 /** A request whose body is still arriving. */
 export interface ArrivingRequest {
+  readonly peer: PeerAddress;
+  /** Empty or absent, unless it is a stream that has been authenticated. */
+  readonly user?: ByteString;
   /** Refuses the request and discards what has arrived. */
   shed(): void;
 }
@@ -11,15 +15,18 @@ const COUNTED_BYTES_MIN = 16 * 1024;
 /** A request that has not arrived after this time gives way to others. */
 const STALLED_MS = 10_000;
 
+/** @param refused the request that is refused otherwise */
+type Allows = (totalBytes: number, refused: ArrivingRequest) => boolean;
+
 /** Limits the memory for requests that are still arriving, across all connections. Earlier requests have priority, so some always complete. */
 export class InputBudget {
   readonly #clock: Clock;
-  readonly #allows: (totalBytes: number) => boolean;
+  readonly #allows: Allows;
   /** Oldest first. */
   readonly #arriving = new Map<ArrivingRequest, { readonly sinceMs: number; bytes: number }>();
   #bytes = 0;
 
-  constructor(clock: Clock, allows: (totalBytes: number) => boolean) {
+  constructor(clock: Clock, allows: Allows) {
     this.#clock = clock;
     this.#allows = allows;
   }
@@ -32,9 +39,10 @@ export class InputBudget {
     this.#bytes += bytes - entry.bytes;
     entry.bytes = bytes;
     this.#arriving.set(request, entry);
-    while (this.#arriving.size > 1 && this.#arriving.has(request) && !this.#allows(this.#bytes)) {
+    while (this.#arriving.size > 1 && this.#arriving.has(request)) {
       const [oldest, { sinceMs }] = this.#arriving.entries().next().value!;
       const refused = this.#clock.nowMs() - sinceMs >= STALLED_MS ? oldest : request;
+      if (this.#allows(this.#bytes, refused)) return;
       this.release(refused);
       refused.shed();
     }

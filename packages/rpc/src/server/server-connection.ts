@@ -1,4 +1,4 @@
-import { Status, type StatusCode } from "@conclave/base";
+import { type ByteString, NO_BYTES, Status, type StatusCode } from "@conclave/base";
 import {
   encodeGrpcMessage,
   HeaderCache,
@@ -20,7 +20,7 @@ import {
 } from "../http2/frame.ts";
 import { FieldKind } from "../http2/header-field.ts";
 import type { ServerLimits } from "../http2/limits.ts";
-import type { ByteLink } from "../http2/link.ts";
+import type { ByteLink, PeerAddress } from "../http2/link.ts";
 import { ResponseBacklog } from "../http2/response-backlog.ts";
 import type { Route } from "../http2/route.ts";
 import type { Stream } from "../http2/stream.ts";
@@ -29,7 +29,7 @@ import { DeferredPings, PING_MEASURED_BYTES } from "./deferred-pings.ts";
 import type { InputBudget } from "./input-budget.ts";
 import {
   DEADLINE_TEXT,
-  type ServerCall,
+  ServerCall,
   type ServerCallConnection,
   StreamServerCall,
   type UnaryServerCall,
@@ -106,6 +106,18 @@ export class ServerConnection extends Connection implements ServerCallConnection
     this.#core.input.receive(this, chunk);
   }
 
+  get peer(): PeerAddress {
+    return this.link.peer;
+  }
+
+  /** See {@link ConnectedClient}. */
+  get user(): ByteString {
+    for (const stream of this.streams.values()) {
+      if (stream instanceof ServerCall && stream.user !== "") return stream.user;
+    }
+    return NO_BYTES;
+  }
+
   protected isIdle(id: number): boolean {
     return id > this.lastPeerStreamId || id % 2 === 0;
   }
@@ -169,7 +181,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
       this.#reject(id, endStream, "200", Status.RESOURCE_EXHAUSTED, text);
       return;
     }
-    if (!this.#core.overload.allowsCalls(this.#core.callCount + 1, this.streams.size)) {
+    if (!this.#core.overload.allowsCalls(this.#core.callCount + 1, this.streams.size, this)) {
       const httpStatus = head.verdict === "call" ? "200" : "429";
       this.#reject(id, endStream, httpStatus, Status.RESOURCE_EXHAUSTED, this.overloadText);
       return;

@@ -1,9 +1,10 @@
-import type { Clock, StatusCode } from "@conclave/base";
+import type { ByteString, Clock, StatusCode } from "@conclave/base";
 import type { StreamOpener, UnaryHandler } from "../grpc/call.ts";
 import type { DeadlineWheel } from "../grpc/deadlines.ts";
 import type { ServerLimits } from "../http2/limits.ts";
+import type { PeerAddress } from "../http2/link.ts";
 import type { EarlyFlush } from "./early-flush.ts";
-import type { InputBudget } from "./input-budget.ts";
+import type { ArrivingRequest, InputBudget } from "./input-budget.ts";
 import type { InputScheduler } from "./input-scheduler.ts";
 import type { MethodCounts } from "./method-counts.ts";
 import type { UnaryServerCall } from "./server-call.ts";
@@ -17,14 +18,21 @@ export type Method =
 /** Returns the status for a call to an unregistered method. */
 export type Fallback = (path: string) => { readonly code: StatusCode; readonly message: string };
 
+/** The client of a connection. */
+export interface ConnectedClient {
+  readonly peer: PeerAddress;
+  /** The user of one of its open calls, or empty. Finding it takes a search. */
+  readonly user: ByteString;
+}
+
 /** Limits on what all connections use together. */
 export interface Overload {
   /** The message of the RESOURCE_EXHAUSTED status that a refused call receives. */
   readonly text: string;
   /** @param own the calls that are open on the connection of the new one */
-  allowsCalls(total: number, own: number): boolean;
+  allowsCalls(total: number, own: number, client: ConnectedClient): boolean;
   /** @param totalBytes the announced size of the requests that are still arriving */
-  allowsInput(totalBytes: number): boolean;
+  allowsInput(totalBytes: number, client: ArrivingRequest): boolean;
 }
 
 /** The state shared by all connections of a server. */

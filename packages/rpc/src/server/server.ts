@@ -12,7 +12,7 @@ import { InputScheduler } from "./input-scheduler.ts";
 import { MethodCounts } from "./method-counts.ts";
 import { UnaryServerCall } from "./server-call.ts";
 import { type ExitWatch, ServerConnection } from "./server-connection.ts";
-import type { Fallback, Method, Overload, ServerCore } from "./server-core.ts";
+import type { ConnectedClient, Fallback, Method, Overload, ServerCore } from "./server-core.ts";
 import type { WebRequest } from "./web-call.ts";
 
 export interface RpcServerOptions {
@@ -61,7 +61,9 @@ export class RpcServer implements ServerCore {
     this.clock = options.clock ?? systemClock();
     this.#atTurnEnd = options.atTurnEnd ?? eventLoopTurn();
     this.overload = options.overload ?? UNLIMITED;
-    this.inputBudget = new InputBudget(this.clock, (bytes) => this.overload.allowsInput(bytes));
+    this.inputBudget = new InputBudget(this.clock, (bytes, request) =>
+      this.overload.allowsInput(bytes, request),
+    );
     this.deadlines = new DeadlineWheel(this.clock);
     this.input = new InputScheduler(this.limits.turnIntakeBytesMax, this.#atTurnEnd);
     const { outputBytesMax } = this.limits;
@@ -127,6 +129,11 @@ export class RpcServer implements ServerCore {
   /** For the connection of a call, given the call's `peer`. Null if it is not a TCP connection of this server. */
   exitWatchOf(peer: PeerAddress): ExitWatch | null {
     return this.#connectionsByPeer.get(peer)?.exitWatch() ?? null;
+  }
+
+  /** The client of a call, given the call's `peer`. An HTTP request has no user. */
+  clientOf(peer: PeerAddress): Partial<ConnectedClient> {
+    return this.#connectionsByPeer.get(peer) ?? { peer };
   }
 
   /** Makes the client of a call, given the call's `peer`, send new calls on a new connection. */

@@ -1,4 +1,4 @@
-import { type ByteString, Status, type StatusCode } from "@conclave/base";
+import { Status, type StatusCode } from "@conclave/base";
 import type { ServerStream } from "@conclave/rpc";
 import { DecodeError, type MethodDescriptor } from "@conclave/wire";
 import { EtcdFailure } from "../errors/etcd-failure.ts";
@@ -7,16 +7,18 @@ import type { GuardedHandler, GuardedOpener } from "./call-guard.ts";
 /** The reason of a call's signal if its client was told to repeat the call on another member. */
 export const REROUTED: Error = new Error("the call was rerouted to another member");
 
+type CallerOfStream = Pick<ServerStream, "user" | "peer">;
+
 /**
  * Serves a long-running unary method with an async function, whose signal aborts when the call is cancelled. A thrown error becomes the
  * status. etcd errors are sent as UNKNOWN, because etcd's lock and election services use an in-process client and lose the code.
  */
 export function serveAbortable<Request, Response, ResponseInit>(
   method: MethodDescriptor<Request, Response, never, ResponseInit>,
-  serve: (request: Request, signal: AbortSignal, user: ByteString) => Promise<ResponseInit>,
+  serve: (request: Request, signal: AbortSignal, caller: CallerOfStream) => Promise<ResponseInit>,
 ): GuardedOpener {
-  return serveAbortableStream(method, async (request, signal, user, send) => {
-    send(await serve(request, signal, user));
+  return serveAbortableStream(method, async (request, signal, caller, send) => {
+    send(await serve(request, signal, caller));
   });
 }
 
@@ -26,7 +28,7 @@ export function serveAbortableStream<Request, Response, ResponseInit>(
   serve: (
     request: Request,
     signal: AbortSignal,
-    user: ByteString,
+    caller: CallerOfStream,
     send: (response: ResponseInit) => void,
   ) => Promise<void>,
 ): GuardedOpener {
@@ -39,7 +41,7 @@ class AbortableCall<Request, Response, ResponseInit> implements GuardedHandler {
   readonly #serve: (
     request: Request,
     signal: AbortSignal,
-    user: ByteString,
+    caller: CallerOfStream,
     send: (response: ResponseInit) => void,
   ) => Promise<void>;
   readonly #abort = new AbortController();
@@ -51,7 +53,7 @@ class AbortableCall<Request, Response, ResponseInit> implements GuardedHandler {
     serve: (
       request: Request,
       signal: AbortSignal,
-      user: ByteString,
+      caller: CallerOfStream,
       send: (response: ResponseInit) => void,
     ) => Promise<void>,
   ) {
@@ -76,7 +78,7 @@ class AbortableCall<Request, Response, ResponseInit> implements GuardedHandler {
     const send = (response: ResponseInit): void => {
       this.#stream.send(this.#method.response.encode(response));
     };
-    this.#serve(this.#request, this.#abort.signal, this.#stream.user, send).then(
+    this.#serve(this.#request, this.#abort.signal, this.#stream, send).then(
       () => this.#stream.end(Status.OK),
       (error: unknown) => this.#end(error),
     );

@@ -38,8 +38,7 @@ export class Access implements Layer {
     const serve = (call: UnaryCall, message: Uint8Array, caller: Caller): void => {
       // Also set for a rejected call, so that the audit log has the user.
       if (typeof caller === "string") call.user = caller;
-      const refusal =
-        this.#refusal(caller, access) ?? limits.checkRequest(call.user, rate, message);
+      const refusal = this.#refusal(caller, access) ?? limits.checkRequest(call, rate, message);
       if (refusal !== null) {
         // A client cannot sign in without a leader, and takes a denied probe for a sign of health.
         const isProbe = path === Cluster.MemberList.path && requiresLeader(call.metadata);
@@ -67,7 +66,7 @@ export class Access implements Layer {
     const { users, callers, limits } = this.#o;
     const open = (stream: ServerStream, caller: Caller): ServerStreamHandler => {
       if (typeof caller === "string") stream.user = caller;
-      const refusal = this.#refusal(caller, access) ?? limits.checkRequest(stream.user, rate, null);
+      const refusal = this.#refusal(caller, access) ?? limits.checkRequest(stream, rate, null);
       if (refusal !== null) {
         const code = isCodeless ? Status.UNKNOWN : (refusal.code as StatusCode);
         stream.end(code, refusal.message);

@@ -38,7 +38,8 @@ export function admissionOf(server: RpcServer, member: Member): Admission {
       consensus.unappliedBytes >= BACKLOG_BYTES,
     appliedIndex: () => state.machine.appliedIndex,
     backlogMsMax: peers.timeoutMs,
-    hasMemoryFor: (heldBytes) => capacity.allows("write_bytes", heldBytes),
+    hasMemoryFor: (heldBytes, peer) =>
+      capacity.allows("write_bytes", heldBytes, server.clientOf(peer)),
     connectionBytesMax: capacity.bufferBytes(CONNECTION_BYTES_MAX),
     setPaused: (peer, isPaused) => server.setConnectionPaused(peer, isPaused),
   });

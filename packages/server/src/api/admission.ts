@@ -56,7 +56,7 @@ export interface AdmissionOptions {
    */
   readonly backlogMsMax: number;
   /** Whether there is memory to hold requests of this size, on all connections together. */
-  readonly hasMemoryFor: (heldBytes: number) => boolean;
+  readonly hasMemoryFor: (heldBytes: number, peer: PeerAddress) => boolean;
   /**
    * A connection is not read while its held requests exceed this. Until then it is, because its
    * renewals and releases arrive behind those requests. Bytes.
@@ -171,7 +171,7 @@ export class Admission {
     const queue = this.#queues.get(peer) ?? new ConnectionQueue(peer);
     // The client that fills the memory is refused, and not those with a few requests.
     const isBulk = queue.bytes + bytes > SHARE_BYTES && !isRelease(request);
-    if (isBulk && !this.#o.hasMemoryFor(this.#heldBytes + bytes)) {
+    if (isBulk && !this.#o.hasMemoryFor(this.#heldBytes + bytes, peer)) {
       request.refuse("memory");
       return;
     }

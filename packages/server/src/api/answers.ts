@@ -1,5 +1,5 @@
 import { type ByteString, Status, type StatusCode } from "@conclave/base";
-import type { UnaryCall, UnaryHandler } from "@conclave/rpc";
+import type { PeerAddress, UnaryCall, UnaryHandler } from "@conclave/rpc";
 import {
   type CommandResult,
   errorOfRefusal,
@@ -27,10 +27,24 @@ export function failWith(call: Failable, error: EtcdError): void {
 /** Results of one kind, for instance `ResultOf<"put">`. */
 export type ResultOf<Kind extends CommandResult["kind"]> = Extract<CommandResult, { kind: Kind }>;
 
+/** The fields of a response after its header. They are measured first, and then sent in pieces. */
+export type PendingBody = Pick<
+  PendingResponse,
+  | "oldestRevision"
+  | "isVoid"
+  | "sizeBytes"
+  | "gatheredBytes"
+  | "bufferedBytes"
+  | "isEncoded"
+  | "rewind"
+  | "measure"
+  | "encodeNext"
+>;
+
 /** A response that is yet to be built, and the revision for its header. */
 export interface Unsent {
   readonly revision: number;
-  readonly pending: PendingResponse;
+  readonly pending: PendingBody;
 }
 
 type SendPending = (call: UnaryCall, unsent: Unsent) => void;
@@ -57,6 +71,10 @@ export class CommandCall<Kind extends CommandResult["kind"]> implements Proposal
 
   get user(): ByteString {
     return this.#call.user;
+  }
+
+  get peer(): PeerAddress {
+    return this.#call.peer;
   }
 
   onResult(result: CommandResult): void {
@@ -109,7 +127,8 @@ export class ReadCall<Request> implements ReadWaiter {
   describe(): ReadDescription {
     const { key, rangeEnd } = this.#request as Partial<KeyRange>;
     const method = this.#call.path.slice(this.#call.path.lastIndexOf("/") + 1);
-    return { method, ...(key && { key }), ...(rangeEnd && { rangeEnd }) };
+    const { peer, user } = this.#call;
+    return { method, peer, user, ...(key && { key }), ...(rangeEnd && { rangeEnd }) };
   }
 
   onRefused(error: EtcdError): void {

@@ -14,6 +14,7 @@ import {
   Auth,
   Limits,
   type MethodDescriptor,
+  type Permission,
   type ResponseHeader,
   TOKEN_TTL_TRAILER,
 } from "@conclave/wire";
@@ -24,6 +25,7 @@ import { EtcdFailure } from "../errors/etcd-failure.ts";
 import type { Member } from "../member/member.ts";
 import { CommandCall, decoding, failWith, ReadCall } from "./answers.ts";
 import type { MethodRegistry } from "./method-registry.ts";
+import { answerList } from "./pending-list.ts";
 
 export interface AuthServiceOptions {
   readonly member: Member;
@@ -33,6 +35,14 @@ export interface AuthServiceOptions {
 
 interface Headed {
   readonly header?: ResponseHeader;
+}
+
+interface ListQuery<Item, ResponseInit> {
+  /** The expected length of the list. */
+  readonly count: number;
+  /** @throws EtcdFailure */
+  readonly read: () => readonly Item[];
+  readonly responseOf: (items: readonly Item[]) => ResponseInit;
 }
 
 /** The Auth service: users, roles and tokens. The state machine applies the changes; passwords are hashed before they are proposed. */
@@ -141,21 +151,66 @@ class AuthService {
       enabled: users.isEnabled,
       authRevision: users.revision,
     }));
-    this.#query(Auth.UserList, () => ({ users: users.userNames().map(textOf) }));
-    this.#query(Auth.RoleList, () => ({ roles: users.roleNames().map(textOf) }));
-    this.#query(Auth.UserGet, ({ name }, caller) => {
+    this.#list(Auth.UserList, () => ({
+      count: users.userCount,
+      read: () => users.userNames(),
+      responseOf: (names) => ({ users: names.map(textOf) }),
+    }));
+    this.#list(Auth.RoleList, () => ({
+      count: users.roleCount,
+      read: () => users.roleNames(),
+      responseOf: (names) => ({ roles: names.map(textOf) }),
+    }));
+    this.#list(Auth.UserGet, ({ name }, caller) => {
       const key = utf8ByteString(name);
-      if (caller !== key) this.#requireRoot(caller);
-      const user = users.user(key);
-      if (user === null) throw new EtcdFailure(EtcdErrors.userNotFound);
-      return { roles: user.roles };
+      const read = (): string[] => {
+        if (caller !== key) this.#requireRoot(caller);
+        const user = users.user(key);
+        if (user === null) throw new EtcdFailure(EtcdErrors.userNotFound);
+        return [...user.roles];
+      };
+      return {
+        count: users.user(key)?.roles.length ?? 0,
+        read,
+        responseOf: (roles: readonly string[]) => ({ roles }),
+      };
     });
-    this.#query(Auth.RoleGet, ({ role: name }, caller) => {
-      if (!users.user(caller)?.roles.includes(name)) this.#requireRoot(caller);
-      const role = users.role(utf8ByteString(name));
-      if (role === null) throw new EtcdFailure(EtcdErrors.roleNotFound);
-      return { perm: name === "root" ? [ROOT_PERMISSION] : role.list() };
+    this.#list(Auth.RoleGet, ({ role: name }, caller) => {
+      const key = utf8ByteString(name);
+      const read = (): Permission[] => {
+        if (!users.user(caller)?.roles.includes(name)) this.#requireRoot(caller);
+        const role = users.role(key);
+        if (role === null) throw new EtcdFailure(EtcdErrors.roleNotFound);
+        return name === "root" ? [ROOT_PERMISSION] : role.list();
+      };
+      return {
+        count: users.role(key)?.count ?? 0,
+        read,
+        responseOf: (perm: readonly Permission[]) => ({ perm }),
+      };
     });
+  }
+
+  /** Serves a query whose response is a list, with a linearizable read. */
+  #list<Request, ResponseInit, Item>(
+    method: MethodDescriptor<Request, unknown, unknown, ResponseInit>,
+    queryOf: (request: Request, caller: ByteString) => ListQuery<Item, NoInfer<ResponseInit>>,
+  ): void {
+    const { state, consensus } = this.#o.member;
+    const onReadable = (call: UnaryCall, request: Request): void => {
+      const { count, read, responseOf } = queryOf(request, call.user);
+      answerList<Item>(call, state, count, () => {
+        try {
+          return { items: read(), encode: (items) => method.response.encode(responseOf(items)) };
+        } catch (error) {
+          failOn(call, error);
+          return null;
+        }
+      });
+    };
+    this.#serve(method, (call, request) =>
+      consensus.readLinearizable(new ReadCall(call, request, onReadable)),
+    );
   }
 
   /** @throws EtcdFailure */

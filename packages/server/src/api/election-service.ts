@@ -35,30 +35,32 @@ export function registerElectionService(
 ): void {
   methods.stream(
     Election.Campaign.path,
-    serveAbortable(Election.Campaign, (request, signal, user) =>
-      campaign(client.as(user), cleanup, request, signal),
+    serveAbortable(Election.Campaign, (request, signal, caller) =>
+      campaign(client.as(caller), cleanup, request, signal),
     ),
   );
   methods.stream(
     Election.Proclaim.path,
-    serveAbortable(Election.Proclaim, async (request, _signal, user) => ({
-      header: await proclaim(client.as(user), request),
+    serveAbortable(Election.Proclaim, async (request, _signal, caller) => ({
+      header: await proclaim(client.as(caller), request),
     })),
   );
   methods.stream(
     Election.Leader.path,
-    serveAbortable(Election.Leader, (request, _signal, user) => leader(client.as(user), request)),
+    serveAbortable(Election.Leader, (request, _signal, caller) =>
+      leader(client.as(caller), request),
+    ),
   );
   methods.stream(
     Election.Resign.path,
-    serveAbortable(Election.Resign, async (request, _signal, user) => ({
-      header: await resign(client.as(user), request),
+    serveAbortable(Election.Resign, async (request, _signal, caller) => ({
+      header: await resign(client.as(caller), request),
     })),
   );
   methods.stream(
     Election.Observe.path,
-    serveAbortableStream(Election.Observe, (request, signal, user, send) =>
-      observe(client.as(user), request, signal, send),
+    serveAbortableStream(Election.Observe, (request, signal, caller, send) =>
+      observe(client.as(caller), request, signal, send),
     ),
   );
 }

@@ -57,7 +57,8 @@ export class KvReads {
     }
     const request = TxnRequestView.decode(body);
     const isCheap = this.#state.machine.costs.ofTxn(request, CHEAP_COST_MAX) <= CHEAP_COST_MAX;
-    const unsent = isCheap && call.hasRoom ? this.#txn(call, request) : undefined;
+    const hasRoom = call.hasRoom && !this.#state.longReads.isFull;
+    const unsent = isCheap && hasRoom ? this.#txn(call, request) : undefined;
     if (unsent === null) return;
     const response = new LongResponse({
       call,

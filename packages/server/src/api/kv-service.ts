@@ -1,5 +1,6 @@
 import type { UnaryCall } from "@conclave/rpc";
 import {
+  type BudgetShare,
   CommandKind,
   checkDeleteRangeRequest,
   checkPutRequest,
@@ -27,6 +28,7 @@ import {
 } from "@conclave/wire";
 import type { Consensus } from "../member/consensus/consensus.ts";
 import type { Member } from "../member/member.ts";
+import type { ProposalWaiter } from "../member/requests/proposer.ts";
 import type { MemberState } from "../member/state/state.ts";
 import {
   answerIfRefused,
@@ -45,6 +47,7 @@ import { LongResponse } from "./long-response.ts";
 import type { MethodRegistry } from "./method-registry.ts";
 import { learnerRefusal } from "./move-client.ts";
 import { streamingRange } from "./range-stream.ts";
+import { ReadingTxns } from "./reading-txns.ts";
 import { leaseFull, type SizeLimits } from "./size-limits.ts";
 import { timeTrailers } from "./time-trailers.ts";
 import { DELETE_RANGE, PUT, RESERVE_TXN, TXN, type WriteQueue } from "./write-queue.ts";
@@ -98,6 +101,7 @@ class KvService {
   readonly #costs: RequestCosts;
   readonly #writes: WriteQueue;
   readonly #reads: KvReads;
+  readonly #txns: ReadingTxns;
   readonly #headers: HeaderEncoder;
 
   constructor(member: Member, limits: RequestLimits & SizeLimits, writes: WriteQueue) {
@@ -109,6 +113,7 @@ class KvService {
     this.#costs = member.state.machine.costs;
     this.#writes = writes;
     this.#reads = new KvReads(member.state, limits, this.#headers);
+    this.#txns = new ReadingTxns(member.state.responseBudget, member.capacity, this.#proposeTxn);
   }
 
   range(call: UnaryCall, request: RangeRequest, body: Uint8Array): void {
@@ -163,16 +168,47 @@ class KvService {
       return;
     }
     if (answerIfRefused(call, checkCommandBytes(body, this.#limits))) return;
+    this.#txns.submit(call, request, body);
+  }
+
+  readonly #proposeTxn = (
+    call: UnaryCall,
+    request: TxnRequestView,
+    body: Uint8Array,
+    share: BudgetShare | null,
+  ): void => {
+    const waiter =
+      share === null
+        ? new CommandCall(call, "txn", this.#encodeTxn, this.#sendPending)
+        : this.#waiterWith(share, call);
     const { requestKeysMax } = this.#limits;
     const overfilling = this.#costs.putThatOverfillsLease(request, requestKeysMax);
     if (overfilling !== null) {
-      failWith(call, leaseFull(overfilling, requestKeysMax));
+      waiter.onRefused(leaseFull(overfilling, requestKeysMax));
       return;
     }
-    const waiter = new CommandCall(call, "txn", this.#encodeTxn, this.#sendPending);
     const type = this.#member.health.quota.usesReserve(request, body.length) ? RESERVE_TXN : TXN;
     const allowed = this.#member.limits.checkTxn(request, body.length, waiter);
     if (allowed !== null) this.#writes.propose(type, call, request, body, allowed);
+  };
+
+  /** Passes the share on to a response with deferred reads, and otherwise releases it. */
+  #waiterWith(share: BudgetShare, call: UnaryCall): ProposalWaiter {
+    const waiter = new CommandCall(call, "txn", this.#encodeTxn, (_, unsent) =>
+      this.#sendPending(call, unsent, share),
+    );
+    return {
+      user: call.user,
+      peer: call.peer,
+      onResult: (result) => {
+        if (result.kind !== "txn" || result.pending === null) share.release();
+        waiter.onResult(result);
+      },
+      onRefused: (error) => {
+        share.release();
+        waiter.onRefused(error);
+      },
+    };
   }
 
   compact(call: UnaryCall, request: CompactionRequest, body: Uint8Array): void {
@@ -185,15 +221,20 @@ class KvService {
           else this.#state.sweeper.whenSwept(() => waiter.onResult(result));
         },
         user: call.user,
+        peer: call.peer,
         onRefused: (error) => waiter.onRefused(error),
       });
     }
   }
 
-  readonly #sendPending = (call: UnaryCall, unsent: Unsent): void => {
+  readonly #sendPending = (
+    call: UnaryCall,
+    unsent: Unsent,
+    share: BudgetShare | null = null,
+  ): void => {
     const state = this.#state;
     auditApplied(call, unsent.revision);
-    state.longReads.submit(new LongResponse({ call, state, limits: this.#limits, unsent }));
+    state.longReads.submit(new LongResponse({ call, state, limits: this.#limits, unsent, share }));
   };
 
   readonly #encodePut = ({ revision, prevKv }: ResultOf<"put">): Uint8Array => {

@@ -1,4 +1,4 @@
-import { Status, type StatusCode } from "@conclave/base";
+import { bytesOf, Status, type StatusCode } from "@conclave/base";
 import type { ServerStream, ServerStreamHandler, UnaryCall, UnaryHandler } from "@conclave/rpc";
 import { errorOfRefusal, LEASE_TTL_SECONDS_MAX, type Rights } from "@conclave/state-machine";
 import {
@@ -23,9 +23,9 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Member } from "../member/member.ts";
 import { answerIfForbidden, CommandCall, decoding, failWith, ReadCall } from "./answers.ts";
 import type { CallGuard } from "./call-guard.ts";
-import { answerInTurn } from "./long-response.ts";
 import type { MethodRegistry } from "./method-registry.ts";
-import { CHEAP_COST_MAX, LEASE_REVOKE, type WriteQueue } from "./write-queue.ts";
+import { answerList } from "./pending-list.ts";
+import { LEASE_REVOKE, type WriteQueue } from "./write-queue.ts";
 
 /** Maximum number of pending keep-alives on one stream before the stream is paused. */
 const KEEP_ALIVES_PENDING_MAX = 1_024;
@@ -74,16 +74,6 @@ function registerGrantAndRevoke(register: Register, member: Member, writes: Writ
   );
 }
 
-/** Long lists are built one at a time, and only for a client that reads its responses. */
-function answerListing(
-  { state }: Member,
-  call: UnaryCall,
-  count: number,
-  answer: () => void,
-): void {
-  state.whenLoaded(count <= CHEAP_COST_MAX ? answer : () => answerInTurn(call, state, answer));
-}
-
 /** Every user may ask for the time of any lease, but only one who may read its keys learns its process. */
 function addProcess({ state, leases }: Member, call: UnaryCall, id: bigint, next: () => void) {
   const mayLearn = (): boolean => {
@@ -105,14 +95,15 @@ function registerQueries(register: Register, member: Member): void {
       if (time === null) return failWith(call, error ?? EtcdErrors.timeout);
       const { remaining: TTL, granted: grantedTTL } = time;
       const keyCount = wantsKeys ? member.state.machine.costs.ofRevoke(ID) : 0;
-      answerListing(member, call, keyCount, () => {
+      answerList(call, member.state, keyCount, () => {
         const { machine } = member.state;
         const mayList = (rights: Rights) => rights.mayReadAll(machine.keysOnLease(ID));
-        if (wantsKeys && answerIfForbidden(call, machine.users, mayList)) return;
-        const lease = machine.lease(ID);
-        const keys = wantsKeys && lease !== null ? lease.keys() : [];
-        const header = member.state.header(member.state.machine.revision);
-        call.reply(LeaseTimeToLiveResponse.encode({ header, ID, TTL, grantedTTL, keys }));
+        if (wantsKeys && answerIfForbidden(call, machine.users, mayList)) return null;
+        return {
+          head: LeaseTimeToLiveResponse.encode({ ID, TTL, grantedTTL }),
+          items: (wantsKeys && machine.lease(ID)?.keys()) || [],
+          encode: (keys) => LeaseTimeToLiveResponse.encode({ keys: keys.map(bytesOf) }),
+        };
       });
     });
   };
@@ -128,16 +119,15 @@ function registerQueries(register: Register, member: Member): void {
   register(
     Lease.LeaseLeases,
     decoding(LeaseLeasesRequest, (call) => {
-      answerListing(member, call, member.state.machine.leaseCount, () => {
-        const { machine } = member.state;
-        const ids = machine.leaseIds();
+      const { machine } = member.state;
+      answerList(call, member.state, machine.leaseCount, () => {
         // A lease's ID is enough to renew or revoke it.
-        const mayList = (rights: Rights) =>
-          ids.every((id) => rights.mayReadAll(machine.keysOnLease(id)));
-        if (answerIfForbidden(call, machine.users, mayList)) return;
-        const leases = ids.map((ID) => ({ ID }));
-        const header = member.state.header(member.state.machine.revision);
-        call.reply(LeaseLeasesResponse.encode({ header, leases }));
+        const mayList = (rights: Rights) => machine.everyLease((keys) => rights.mayReadAll(keys));
+        if (answerIfForbidden(call, machine.users, mayList)) return null;
+        return {
+          items: machine.leaseIds(),
+          encode: (ids) => LeaseLeasesResponse.encode({ leases: ids.map((ID) => ({ ID })) }),
+        };
       });
     }),
   );

@@ -17,14 +17,14 @@ export function registerLockService(
 ): void {
   methods.stream(
     Lock.Lock.path,
-    serveAbortable(Lock.Lock, (request, signal, user) =>
-      lock(client.as(user), cleanup, request, signal),
+    serveAbortable(Lock.Lock, (request, signal, caller) =>
+      lock(client.as(caller), cleanup, request, signal),
     ),
   );
   methods.stream(
     Lock.Unlock.path,
-    serveAbortable(Lock.Unlock, async (request, _signal, user) => {
-      const { header } = await client.as(user).deleteRange({ key: request.key });
+    serveAbortable(Lock.Unlock, async (request, _signal, caller) => {
+      const { header } = await client.as(caller).deleteRange({ key: request.key });
       return { header };
     }),
   );

@@ -1,7 +1,7 @@
 // @module-tag kv
 // @module-tag needs/node
 
-import type { StatusCode } from "@conclave/base";
+import { type StatusCode, VirtualClock } from "@conclave/base";
 import type { UnaryCall } from "@conclave/rpc";
 import {
   AuthChange,
@@ -11,6 +11,7 @@ import {
   encodeAuthChange,
   HeaderEncoder,
   MemoryStateStore,
+  ResponseBudget,
   StateMachine,
   TurnBudget,
 } from "@conclave/state-machine";
@@ -21,6 +22,7 @@ import {
   DeleteRangeRequest,
   DeleteRangeResponse,
   KV,
+  LeaseLeasesResponse,
   PutRequest,
   RangeRequest,
   type RangeRequestInit,
@@ -32,6 +34,7 @@ import { expect, test } from "vitest";
 import type { MemberState } from "../member/state/state.ts";
 import { KvReads } from "./kv-reads.ts";
 import { LongResponse } from "./long-response.ts";
+import { answerList, PIECE_ITEMS } from "./pending-list.ts";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
@@ -96,6 +99,8 @@ function fixture(keys: number, valueBytes: number, limits = LIMITS) {
   const held: number[] = [];
   const went: LongResponse[] = [];
   const submitted: LongResponse[] = [];
+  const clock = new VirtualClock();
+  const budget = new ResponseBudget(1_000_000, clock);
   const state = {
     machine,
     header: (revision: number) => ({ clusterId: 1n, memberId: 2n, revision, raftTerm: 3 }),
@@ -105,6 +110,8 @@ function fixture(keys: number, valueBytes: number, limits = LIMITS) {
         return () => held.splice(held.indexOf(revision), 1);
       },
     },
+    whenLoaded: (callback: () => void) => callback(),
+    responseBudget: budget,
     longReads: {
       submit: (read: LongResponse) => submitted.push(read),
       resume: (read: LongResponse) => went.push(read),
@@ -129,7 +136,20 @@ function fixture(keys: number, valueBytes: number, limits = LIMITS) {
     });
     return submitted.at(-1)!;
   };
-  return { machine, apply, put, call, range, deleteAll, held, went };
+  return {
+    machine,
+    apply,
+    put,
+    call,
+    range,
+    deleteAll,
+    held,
+    went,
+    submitted,
+    state,
+    budget,
+    clock,
+  };
 }
 
 function finish(range: LongResponse): void {
@@ -179,6 +199,54 @@ test("a range is not evaluated until its client can receive the response", () =>
   expect(went).toEqual([read]);
   expect(read.step(1_000)).toBe("done");
   expect(RangeResponse.decode(Buffer.concat(call.pieces)).kvs).toHaveLength(10);
+});
+
+test("a sort by value waits until there is memory for it, and holds nothing meanwhile", () => {
+  const { call, range, held, went, budget, clock } = fixture(20, 100_000);
+  const events = budget.maybeTake(5_000_000)!;
+  const read = range({ sortTarget: SortTarget.VALUE, limit: 1, sortOrder: 2 });
+  while (read.step(1_000) === "more");
+  expect([read.awaitsMemory, held, budget.bytes]).toEqual([true, [], events.bytes]);
+  events.release();
+  clock.advance(0);
+  expect(went).toEqual([read]);
+  finish(read);
+  const { kvs } = RangeResponse.decode(Buffer.concat(call.pieces));
+  expect([kvs.map(({ value }) => value[0]), budget.bytes]).toEqual([[19], 0]);
+});
+
+/** Answers with a list of leases. @returns the response that it must have */
+function listLeases({ call, state }: ReturnType<typeof fixture>, count: number): Uint8Array {
+  const items = Array.from({ length: count }, (_, at) => ({ ID: 2n ** 62n + BigInt(at) }));
+  answerList(call as unknown as UnaryCall, state, count, () => ({
+    items,
+    encode: (leases) => LeaseLeasesResponse.encode({ leases }),
+  }));
+  return LeaseLeasesResponse.encode({ header: state.header(1), leases: items });
+}
+
+test.each([0, 33, PIECE_ITEMS, 20 * PIECE_ITEMS])("a list of %d items arrives whole", (count) => {
+  const parts = fixture(0, 0);
+  const expected = listLeases(parts, count);
+  for (const read of parts.submitted) finish(read);
+  const { pieces } = parts.call;
+  expect(Buffer.concat(pieces).equals(expected)).toBe(true);
+  expect([pieces.length, parts.budget.bytes]).toEqual([Math.ceil(count / PIECE_ITEMS) || 1, 0]);
+});
+
+test("a long list that its client does not read gives way to a response that waits", () => {
+  const parts = fixture(0, 0);
+  const { call, submitted, went, budget, clock } = parts;
+  listLeases(parts, 60 * PIECE_ITEMS);
+  const read = submitted[0]!;
+  while (read.step(1_000) === "more");
+  clock.advance(30_000);
+  expect([went, budget.maybeTake(2_000_000)]).toEqual([[], null]);
+  budget.whenRoom(2_000_000, null, () => {});
+  clock.advance(6_000);
+  expect([went, read.step(1_000), call.text]).toEqual([[read], "done", tooManyRequests.message]);
+  clock.advance(0);
+  expect(budget.bytes).toBe(2_000_000);
 });
 
 test("a range is denied if its user lost the permission while the client was not reading", () => {

@@ -1,12 +1,13 @@
-import { Status } from "@conclave/base";
+import { type ByteString, Status } from "@conclave/base";
 import type { UnaryCall } from "@conclave/rpc";
-import type { PendingResponse } from "@conclave/state-machine";
+import type { BudgetShare } from "@conclave/state-machine";
 import { type EtcdError, RangeResponse } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { ReadDescription } from "../member/requests/slow-requests.ts";
 import type { LongRead, Progress } from "../member/state/long-reads.ts";
 import type { MemberState } from "../member/state/state.ts";
-import { failWith, type Unsent } from "./answers.ts";
+import { failWith, type PendingBody, type Unsent } from "./answers.ts";
+import { ResponseMemory } from "./response-memory.ts";
 import { responseTooLarge, type SizeLimits, sortTooLarge } from "./size-limits.ts";
 
 /** Minimum size of a piece: one HTTP/2 frame. Bytes. */
@@ -14,7 +15,10 @@ const PIECE_BYTES = 16 * 1024;
 
 export interface LongResponseOptions {
   readonly call: UnaryCall;
-  readonly state: Pick<MemberState, "header" | "machine" | "sweeper" | "longReads">;
+  readonly state: Pick<
+    MemberState,
+    "header" | "machine" | "sweeper" | "longReads" | "responseBudget"
+  >;
   readonly limits: Pick<SizeLimits, "responseBytesMax" | "bufferBytesMax">;
   /** Absent: {@link evaluate} is called when the client has room for the response. */
   readonly unsent?: Unsent | undefined;
@@ -23,6 +27,8 @@ export interface LongResponseOptions {
    * cannot be repeated.
    */
   readonly evaluate?: () => Unsent | null;
+  /** The room that was reserved for the reads of a write. The response releases it. */
+  readonly share?: BudgetShare | null;
   /** Memory that the request holds. */
   readonly requestBytes?: number;
   /** The keys that the log names if the request is slow. */
@@ -38,10 +44,15 @@ export class LongResponse implements LongRead {
   readonly deadlineMs: number;
   readonly #o: LongResponseOptions;
   readonly #method: string;
+  /** The call is reused once it is answered. */
+  readonly #user: ByteString;
+  readonly #peer: UnaryCall["peer"];
+  readonly #memory: ResponseMemory;
   #unsent: Unsent | null = null;
   /** Allows compaction of the revisions being read; null if none are held. */
   #release: (() => void) | null = null;
   #isSending = false;
+  #isEvicted = false;
   /** Size of the last piece, which may still be queued for the client. */
   #pieceBytes = 0;
 
@@ -52,12 +63,23 @@ export class LongResponse implements LongRead {
     // The response to a write is never passed over: its caller would not learn the outcome.
     this.deadlineMs = rest.evaluate === undefined ? Number.POSITIVE_INFINITY : rest.call.deadlineMs;
     this.#method = rest.call.path.slice(rest.call.path.lastIndexOf("/") + 1);
+    this.#user = rest.call.user;
+    this.#peer = rest.call.peer;
+    this.#memory = new ResponseMemory(rest.state.responseBudget, rest.share ?? null, () => {
+      this.#isEvicted = true;
+      this.#resume();
+    });
     if (unsent !== undefined) this.#hold(unsent);
   }
 
   get gatheredBytes(): number {
     const selected = this.#unsent?.pending.gatheredBytes ?? 0;
-    return selected + this.#pieceBytes + (this.#o.requestBytes ?? 0);
+    const uncounted = Math.max(0, selected - this.#memory.bytes);
+    return uncounted + this.#pieceBytes + (this.#o.requestBytes ?? 0);
+  }
+
+  get awaitsMemory(): boolean {
+    return this.#memory.isWaiting;
   }
 
   get isWanted(): boolean {
@@ -66,6 +88,7 @@ export class LongResponse implements LongRead {
 
   refuse(error: EtcdError): void {
     this.releaseRevision();
+    this.#memory.release();
     failWith(this.#o.call, this.#o.evaluate === undefined ? afterWrite(error) : error);
   }
 
@@ -76,6 +99,7 @@ export class LongResponse implements LongRead {
 
   restart(): void {
     if (this.#isSending) return;
+    this.#memory.shrink(0);
     if (this.#o.evaluate === undefined) this.#unsent!.pending.rewind();
     else {
       this.releaseRevision();
@@ -85,10 +109,26 @@ export class LongResponse implements LongRead {
 
   describe(): ReadDescription {
     const bytes = this.#unsent?.pending.sizeBytes;
-    return { method: this.#method, ...this.#o.range, ...(bytes !== undefined && { bytes }) };
+    const client = { peer: this.#peer, user: this.#user };
+    return {
+      method: this.#method,
+      ...client,
+      ...this.#o.range,
+      ...(bytes !== undefined && { bytes }),
+    };
   }
 
   step(work: number): Progress {
+    if (this.#isEvicted) this.refuse(EtcdErrors.tooManyRequests);
+    const progress = this.#isEvicted ? "done" : this.#step(work);
+    if (progress === "done") this.#memory.release();
+    else this.#memory.onStep(progress === "blocked");
+    return progress;
+  }
+
+  readonly #resume = (): void => this.#o.state.longReads.resume(this);
+
+  #step(work: number): Progress {
     if (this.#unsent === null) return this.#evaluate();
     const { pending, revision } = this.#unsent;
     if (!this.#isReadable(pending)) return this.#onGone(pending);
@@ -99,14 +139,16 @@ export class LongResponse implements LongRead {
       this.refuse(refusal);
       return "done";
     }
+    const { bufferedBytes } = pending;
+    if (!this.#memory.maybeGrow(bufferedBytes)) return this.#waitForMemory(bufferedBytes);
     if (!isMeasured) return "more";
+    // A transaction may sort its ranges again while it is sent.
+    if (this.#method !== "Txn") this.#memory.shrink(bufferedBytes);
     if (!this.#o.call.hasRoom) return this.#waitForRoom();
     const { call, state } = this.#o;
-    // Every response has its header in field 1.
-    const header = RangeResponse.encode({ header: state.header(revision) });
-    const resume = (): void => state.longReads.resume(this);
-    call.onDrain = resume;
-    call.onCancel = resume;
+    const header = headerField(state, revision);
+    call.onDrain = this.#resume;
+    call.onCancel = this.#resume;
     call.replyInPieces(header.length + pending.sizeBytes);
     this.#isSending = true;
     return this.#send(pending, Buffer.concat([header, pending.encodeNext(PIECE_BYTES, work)]));
@@ -121,7 +163,15 @@ export class LongResponse implements LongRead {
   }
 
   #waitForRoom(): Progress {
-    this.#o.call.whenRoom(() => this.#o.state.longReads.resume(this));
+    this.#o.call.whenRoom(this.#resume);
+    return "blocked";
+  }
+
+  /** Keeps nothing meanwhile. Its final size is unknown, so it asks for twice what did not fit. */
+  #waitForMemory(bytes: number): Progress {
+    this.restart();
+    this.#o.call.onCancel = this.#resume;
+    this.#memory.whenRoom(2 * bytes, this.#resume);
     return "blocked";
   }
 
@@ -130,21 +180,21 @@ export class LongResponse implements LongRead {
     this.#release = this.#o.state.sweeper.hold(unsent.pending.oldestRevision);
   }
 
-  #checkSize({ sizeBytes, sortBytes }: PendingResponse): EtcdError | null {
+  #checkSize({ sizeBytes, bufferedBytes }: PendingBody): EtcdError | null {
     const { responseBytesMax, bufferBytesMax } = this.#o.limits;
     const length = HEADER_BYTES_MAX + sizeBytes;
     if (length > responseBytesMax) return responseTooLarge(length, responseBytesMax);
-    return sortBytes > bufferBytesMax ? sortTooLarge(bufferBytesMax) : null;
+    return bufferedBytes > bufferBytesMax ? sortTooLarge(bufferBytesMax) : null;
   }
 
-  #isReadable(pending: PendingResponse): boolean {
+  #isReadable(pending: PendingBody): boolean {
     if (pending.isVoid) return false;
     const { compactRevision } = this.#o.state.machine;
     return this.#release !== null || pending.oldestRevision >= compactRevision;
   }
 
   /** A snapshot replaced the state, or a compaction stopped waiting. */
-  #onGone(pending: PendingResponse): Progress {
+  #onGone(pending: PendingBody): Progress {
     if (!this.#isSending && this.#o.evaluate !== undefined) {
       this.restart();
       return "more";
@@ -153,7 +203,7 @@ export class LongResponse implements LongRead {
     return "done";
   }
 
-  #send(pending: PendingResponse, piece: Uint8Array): Progress {
+  #send(pending: PendingBody, piece: Uint8Array): Progress {
     if (piece.length === 0) return "more";
     if (pending.isEncoded) this.releaseRevision();
     this.#pieceBytes = piece.length;
@@ -163,19 +213,10 @@ export class LongResponse implements LongRead {
   }
 }
 
-/** Queues a response that is built in one go, so that many of them do not share one turn of the event loop. */
-export function answerInTurn(call: UnaryCall, state: MemberState, answer: () => void): void {
-  const evaluate = (): null => {
-    answer();
-    return null;
-  };
-  state.longReads.submit(new LongResponse({ call, state, limits: NO_LIMITS, evaluate }));
+/** Every response has its header in field 1. */
+export function headerField(state: Pick<MemberState, "header">, revision: number): Uint8Array {
+  return RangeResponse.encode({ header: state.header(revision) });
 }
-
-const NO_LIMITS = {
-  responseBytesMax: Number.POSITIVE_INFINITY,
-  bufferBytesMax: Number.POSITIVE_INFINITY,
-};
 
 /** Five 64-bit fields, with their tags and the header's own. */
 const HEADER_BYTES_MAX = 58;

@@ -1,4 +1,5 @@
 import type { ByteString } from "@conclave/base";
+import type { PeerAddress, ServerStream } from "@conclave/rpc";
 import {
   CommandKind,
   type CommandResult,
@@ -47,8 +48,8 @@ interface KeyChange {
  * EtcdFailure.
  */
 export interface LocalClient {
-  /** A client with the permissions of a user. */
-  as(user: ByteString): LocalClient;
+  /** A client with the permissions of a user. The log names `peer` as its address. */
+  as(caller: Pick<ServerStream, "user" | "peer">): LocalClient;
   header(): ResponseHeader;
   /** Linearizable. */
   range(request: RangeRequestInit): Promise<RangeResponse>;
@@ -74,13 +75,15 @@ const CHANGES_HELD_MAX = 1_024;
 /** The {@link LocalClient} of this member. Its requests have the same limits as those of the KV service. */
 export class MemberClient implements LocalClient {
   readonly #user: ByteString;
+  readonly #peer: PeerAddress | undefined;
   readonly #member: Member;
   readonly #state: MemberState;
   readonly #consensus: Consensus;
   readonly #limits: RequestLimits;
 
   /** @param user the user whose permissions apply if authentication is enabled */
-  constructor(member: Member, limits: RequestLimits, user = "" as ByteString) {
+  constructor(member: Member, limits: RequestLimits, user = "" as ByteString, peer?: PeerAddress) {
+    this.#peer = peer;
     this.#user = user;
     this.#member = member;
     this.#state = member.state;
@@ -88,8 +91,8 @@ export class MemberClient implements LocalClient {
     this.#limits = limits;
   }
 
-  as(user: ByteString): MemberClient {
-    return new MemberClient(this.#member, this.#limits, user);
+  as({ user, peer }: Pick<ServerStream, "user" | "peer">): MemberClient {
+    return new MemberClient(this.#member, this.#limits, user, peer);
   }
 
   header(): ResponseHeader {
@@ -232,6 +235,7 @@ export class MemberClient implements LocalClient {
       const fail = (error: EtcdError): void => reject(new EtcdFailure(error));
       submit({
         user: this.#user,
+        peer: this.#peer,
         onResult: (result) => {
           if (result.kind === "refused") return fail(errorOfRefusal(result.refusal));
           const value = read(result);
@@ -254,7 +258,7 @@ export class MemberClient implements LocalClient {
     const wake = (): void => buffer.wake();
     signal.addEventListener("abort", wake);
     try {
-      this.#require(this.#member.limits.checkWatch(this.#user, stream));
+      this.#require(this.#member.limits.checkWatch({ user: this.#user, peer: this.#peer }, stream));
       stream.create(WatchCreateRequest.create({ key, rangeEnd, startRevision }));
       while (!signal.aborted) {
         const change = buffer.take();

@@ -27,7 +27,7 @@ export function registerSnapshotCall(methods: MethodRegistry, member: Member): v
   const opener = (stream: ServerStream): ServerStreamHandler => {
     if (
       running === SNAPSHOTS_MAX ||
-      (running > 0 && !member.capacity.allows("snapshots", running + 1))
+      (running > 0 && !member.capacity.allows("snapshots", running + 1, stream))
     ) {
       const sending = running === 1 ? "a snapshot" : `${running} snapshots`;
       const message = `this member is already sending ${sending}; try again later`;

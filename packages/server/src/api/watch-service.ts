@@ -109,7 +109,7 @@ class WatchCall implements ServerStreamHandler {
     if (this.#watches.isClosed) return;
     const { users, watchHub } = this.#member.state.machine;
     const total = watchHub.watcherCount + 1;
-    if (!this.#member.capacity.allows("watches", total, this.#watches.watcherCount)) {
+    if (!this.#member.capacity.allows("watches", total, this.#stream, this.#watches.watcherCount)) {
       this.#watches.refuse(goTextOf(NO_MEMORY));
       return;
     }
@@ -121,7 +121,7 @@ class WatchCall implements ServerStreamHandler {
       if (this.#watches.isClosed) return;
       const refusal =
         this.#refusal(caller, (rights) => rights.mayWatch(keyRangeOfWatch(range))) ??
-        this.#member.limits.checkWatch(this.#stream.user, this.#watches);
+        this.#member.limits.checkWatch(this.#stream, this.#watches);
       if (refusal === null) this.#watches.create(range, id);
       else this.#watches.refuse(goTextOf(refusal));
     };

@@ -160,6 +160,7 @@ export class WriteQueue {
       });
     const releasing: ProposalWaiter = {
       user: call.user,
+      peer: waiter.peer,
       onResult: (result) => {
         release();
         waiter.onResult(result);

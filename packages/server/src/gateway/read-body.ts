@@ -1,5 +1,5 @@
 import { Status } from "@conclave/base";
-import type { ArrivingRequest, BodyReader, InputBudget } from "@conclave/rpc";
+import type { ArrivingRequest, BodyReader, InputBudget, PeerAddress } from "@conclave/rpc";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { GuardedRequest } from "../http/guarded-request.ts";
 import { JSON_HEADERS, refuse } from "./errors.ts";
@@ -44,6 +44,10 @@ class WholeBody implements BodyReader, ArrivingRequest {
     this.#limits = limits;
     this.#onWhole = onWhole;
     this.#onTooLarge = onTooLarge;
+  }
+
+  get peer(): PeerAddress {
+    return this.#request.peer;
   }
 
   onBody(chunk: Buffer): void {

@@ -129,8 +129,8 @@ export function createClientServer(
     limits: { ...limits, outputBytesMax: capacity.bufferBytes(SERVER_LIMITS.outputBytesMax) },
     overload: {
       text: EtcdErrors.tooManyRequests.message,
-      allowsCalls: (total, own) => capacity.allows("calls", total, own),
-      allowsInput: (totalBytes) => capacity.allows("request_bytes", totalBytes),
+      allowsCalls: (total, own, client) => capacity.allows("calls", total, client, own),
+      allowsInput: (totalBytes, client) => capacity.allows("request_bytes", totalBytes, client),
     },
   });
 }

@@ -25,7 +25,13 @@ export class ConnectionSlots {
   }
 
   assignToClient(socket: Socket): Slot {
-    if (this.#capacity.allows("connections", this.#shared.size + 1)) {
+    // Looking up the address is a system call, which only a refusal needs.
+    const client = {
+      get peer() {
+        return { remoteAddress: socket.remoteAddress ?? "", remotePort: socket.remotePort ?? 0 };
+      },
+    };
+    if (this.#capacity.allows("connections", this.#shared.size + 1, client)) {
       hold(this.#shared, socket);
       return "everything";
     }

@@ -1,10 +1,13 @@
-import { assert } from "@conclave/base";
+import { assert, memoizeLast } from "@conclave/base";
 import {
   DeleteRangeResponse,
   PutResponse,
   RangeResponse,
   type RangeResponseInit,
+  type RequestOpView,
+  type ResponseHeaderInit,
   type ResponseOpInit,
+  type TxnRequestView,
   TxnResponse,
   type TxnResponseInit,
 } from "@conclave/wire";
@@ -25,7 +28,7 @@ const TAG = {
 
 /** Selections that are kept between measuring and sending. Further ones are selected twice. Bytes. */
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
-/** Memory of a deferred read before it has selected anything, approximately. Bytes. */
+/** Memory of a deferred read, and of its operation while the transaction is applied. Bytes. */
 const READ_BYTES = 1024;
 /** The cost of starting a read, in key visits. */
 const READ_WORK = 8;
@@ -35,7 +38,16 @@ interface Pairs {
   readonly reading: RangeReading;
   readonly tag: number;
   readonly isRange: boolean;
+  /** Set in a transaction, where they are nested in two more messages. */
+  readonly operation: Operation | null;
+  /** Without the operation. */
   sizeBytes: number;
+}
+
+/** The tag of a response in its ResponseOp, and its fields before the pairs. */
+interface Operation {
+  readonly tag: number;
+  readonly head: Uint8Array;
 }
 
 /** A field that holds a message. `sizeBytes` excludes its tag and length. */
@@ -47,6 +59,22 @@ interface Message {
 
 type Part = Uint8Array | Pairs | Message;
 type Deferred = ReadonlyMap<ResponseOpInit, RangeReading>;
+
+/** The most memory that a transaction's reads take if they are all deferred. */
+export function deferredBytesOf({ success, failure }: TxnRequestView): number {
+  return Math.max(deferredBytesIn(success), deferredBytesIn(failure));
+}
+
+function deferredBytesIn(branch: readonly RequestOpView[]): number {
+  let bytes = 0;
+  for (const { requestRange, requestPut, requestDeleteRange, requestTxn } of branch) {
+    if (requestTxn !== null) bytes += deferredBytesOf(requestTxn);
+    else if (requestRange !== null || (requestPut ?? requestDeleteRange)?.prevKv) {
+      bytes += READ_BYTES;
+    }
+  }
+  return bytes;
+}
 
 /**
  * A response, without its header, whose pairs are still in the store. It is first measured, using only the index, and then encoded in
@@ -118,8 +146,8 @@ export class PendingResponse {
     return this.#fixedBytes + this.#keptBytes + current.gatheredBytes;
   }
 
-  /** Bytes that are loaded to sort a range by value. */
-  get sortBytes(): number {
+  /** Bytes that must be in memory together: those that are loaded to sort a range by value. */
+  get bufferedBytes(): number {
     return this.#current?.sortBytes ?? 0;
   }
 
@@ -203,7 +231,13 @@ export class PendingResponse {
   }
 
   *#encodePairs(read: Pairs, bytesMin: number, work: number): Generator<Uint8Array | null, void> {
-    const { reading, tag } = read;
+    const { reading, tag, operation } = read;
+    if (operation !== null) {
+      const innerBytes = operation.head.length + read.sizeBytes;
+      yield prefixOf({ tag: TAG.responses, sizeBytes: fieldBytes(innerBytes) });
+      yield prefixOf({ tag: operation.tag, sizeBytes: innerBytes });
+      yield operation.head;
+    }
     this.#current = reading;
     while (!reading.step(work)) yield null;
     if (reading.stepWork > 0) yield null;
@@ -218,39 +252,65 @@ export class PendingResponse {
   }
 }
 
-function pairs(reading: RangeReading, tag: number, isRange = false): Pairs {
-  return { reading, tag, isRange, sizeBytes: 0 };
+function pairs(
+  reading: RangeReading,
+  tag: number,
+  isRange = false,
+  operation: Operation | null = null,
+): Pairs {
+  return { reading, tag, isRange, operation, sizeBytes: 0 };
 }
 
 function message(tag: number, parts: readonly Part[]): Message {
   return { tag, parts, sizeBytes: 0 };
 }
 
+/** There may be 100,000 operations, so the complete ones that are adjacent share one part. */
 function txnParts({ responses = [], ...head }: TxnResponseInit, deferred: Deferred): Part[] {
-  const operations = (responses as readonly ResponseOpInit[]).map((operation): Part => {
-    const field = operationField(operation, deferred);
-    if (field === null) return TxnResponse.encode({ responses: [operation] });
-    return message(TAG.responses, [field]);
-  });
-  return [TxnResponse.encode(head), ...operations];
+  const parts: Part[] = [TxnResponse.encode(head)];
+  const complete: ResponseOpInit[] = [];
+  const addComplete = (): void => {
+    if (complete.length > 0) parts.push(TxnResponse.encode({ responses: complete.splice(0) }));
+  };
+  for (const operation of responses as readonly ResponseOpInit[]) {
+    const part = partOf(operation, deferred);
+    if (part === null) complete.push(operation);
+    else {
+      addComplete();
+      parts.push(part);
+    }
+  }
+  addComplete();
+  return parts;
 }
 
 /** @returns null if the operation is complete as it is */
-function operationField(operation: ResponseOpInit, deferred: Deferred): Message | null {
+function partOf(operation: ResponseOpInit, deferred: Deferred): Part | null {
   const { responseRange, responsePut, responseDeleteRange, responseTxn } = operation;
-  if (responseTxn) return message(TAG.responseTxn, txnParts(responseTxn, deferred));
+  if (responseTxn) {
+    return message(TAG.responses, [message(TAG.responseTxn, txnParts(responseTxn, deferred))]);
+  }
   const reading = deferred.get(operation);
   if (reading === undefined) return null;
   if (responsePut) {
-    return message(TAG.responsePut, [PutResponse.encode(responsePut), pairs(reading, TAG.prevKv)]);
+    const head = PutResponse.encode(responsePut);
+    return pairs(reading, TAG.prevKv, false, { tag: TAG.responsePut, head });
   }
   if (responseDeleteRange) {
     const head = DeleteRangeResponse.encode(responseDeleteRange);
-    return message(TAG.responseDeleteRange, [head, pairs(reading, TAG.prevKvs)]);
+    return pairs(reading, TAG.prevKvs, false, { tag: TAG.responseDeleteRange, head });
   }
-  const head = RangeResponse.encode(responseRange as RangeResponseInit);
-  return message(TAG.responseRange, [head, pairs(reading, TAG.kvs, true)]);
+  const { header } = responseRange as RangeResponseInit;
+  return pairs(reading, TAG.kvs, true, rangeOperationAt((header as ResponseHeaderInit).revision));
 }
+
+/** A deferred range has only a header, which the ranges of a transaction share. */
+const rangeOperationAt = memoizeLast(
+  (revision: number | undefined): Operation => ({
+    tag: TAG.responseRange,
+    head: RangeResponse.encode({ header: { revision } }),
+  }),
+);
 
 /** Also records the size of each message. */
 function sizeOf(parts: readonly Part[]): number {
@@ -260,12 +320,13 @@ function sizeOf(parts: readonly Part[]): number {
     else if ("parts" in part) {
       part.sizeBytes = sizeOf(part.parts);
       bytes += fieldBytes(part.sizeBytes);
-    } else bytes += part.sizeBytes;
+    } else if (part.operation === null) bytes += part.sizeBytes;
+    else bytes += fieldBytes(fieldBytes(part.operation.head.length + part.sizeBytes));
   }
   return bytes;
 }
 
-function prefixOf({ tag, sizeBytes }: Message): Uint8Array {
+function prefixOf({ tag, sizeBytes }: Omit<Message, "parts">): Uint8Array {
   const prefix = Buffer.allocUnsafe(1 + varintSize(sizeBytes));
   prefix[0] = tag;
   writeVarint(prefix, 1, sizeBytes);

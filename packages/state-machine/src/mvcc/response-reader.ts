@@ -24,6 +24,9 @@ const REQUEST_WORK_MIN = 256;
  */
 const SELECTION_DISCOUNT = 10;
 
+/** Deferred reads of one response that keep what they have selected so far. Count. */
+const BEGUN_READS_MAX = 128;
+
 const ALL_PAIRS: RangeOptions = RangeRequest.create({});
 const NO_PAIRS: RangeAnswer = { kvs: [], more: false, count: 0 };
 
@@ -78,6 +81,7 @@ export class ResponseReader {
     if (reading !== null) {
       this.#deferredReads ??= new Map();
       this.#deferredReads.set(operation, reading);
+      if (this.#deferredReads.size > BEGUN_READS_MAX) reading.rewind();
     }
     return operation;
   }

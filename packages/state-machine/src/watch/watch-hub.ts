@@ -1,11 +1,13 @@
 import { assert, Fifo } from "@conclave/base";
 import type { HeaderFacts } from "../header-encoder.ts";
 import type { Change, MvccStore } from "../mvcc/store.ts";
+import type { ResponseBudget } from "../response-budget.ts";
 import type { TurnBudget } from "../turn-budget.ts";
 import { HistoryReader, SHARED_BYTES_MAX } from "./catch-up.ts";
 import { type EventBatch, WatchResponseEncoder } from "./event-codec.ts";
 import { eventBytesOf, HeldChanges } from "./held-changes.ts";
 import { IntervalIndex } from "./interval-index.ts";
+import { COUNTED_BYTES_MIN, LargeEvents } from "./large-events.ts";
 import { RangeDeliveries } from "./range-deliveries.ts";
 import { CHANGES_MAX, RecentChanges } from "./recent-changes.ts";
 import type { Watcher, WatcherStream } from "./watch-stream.ts";
@@ -40,6 +42,8 @@ export interface WatchHubOptions {
   readonly fragmentBytesMax?: number;
   /** Bytes of events that are encoded in one turn. Once it is used up, the remaining watchers catch up later. Default: no limit. */
   readonly budget?: TurnBudget;
+  /** Memory for large batches of events. Watchers wait for room in it. Default: no limit. */
+  readonly memory?: ResponseBudget;
   /** A watcher is cancelled if its events of one revision exceed this size. Default: no limit. */
   readonly responseBytesMax?: number;
 }
@@ -69,6 +73,7 @@ export class WatchHub implements WatchRegistry {
   readonly #fragmentBytesMax: number;
   readonly #responseBytesMax: number;
   readonly #budget: TurnBudget | null;
+  readonly #large: LargeEvents | null;
   /** Changes that are published but not sent yet, by the first watcher of each affected range. */
   readonly #touched = new Map<Watcher, Change[]>();
   /** The approximate size of those changes. */
@@ -96,6 +101,11 @@ export class WatchHub implements WatchRegistry {
     this.#fragmentBytesMax = options.fragmentBytesMax ?? FRAGMENT_BYTES_MAX;
     this.#responseBytesMax = options.responseBytesMax ?? Number.POSITIVE_INFINITY;
     this.#budget = options.budget ?? null;
+    const onRoom = (stream: WatcherStream): void => {
+      stream.isQueued = false;
+      this.#enqueue(stream);
+    };
+    this.#large = options.memory ? new LargeEvents(options.memory, onRoom) : null;
   }
 
   get revision(): number {
@@ -261,14 +271,17 @@ export class WatchHub implements WatchRegistry {
     if (this.#touched.has(watcher)) this.sendPublished();
     this.#index.remove(watcher);
     this.#planned.delete(watcher);
+    this.#large?.endClaim(watcher);
     this.#watcherCount -= 1;
   }
 
   onStreamReady(stream: WatcherStream): void {
+    this.#large?.onDrained(stream);
     this.#enqueue(stream);
   }
 
   onStreamClosed(stream: WatcherStream): void {
+    this.#large?.forget(stream);
     this.#streams.delete(stream);
   }
 
@@ -321,9 +334,10 @@ export class WatchHub implements WatchRegistry {
       if (watcher.isLagging || stream.isClosed) continue;
       const events = deliveries.eventsFor(watcher);
       if (events === null) continue;
-      if ((stream.isWritable || hadRoom?.has(stream)) && this.#maybeAfford(stream, events)) {
+      const mayBeSent =
+        (stream.isWritable || hadRoom?.has(stream)) && this.#maybeAfford(stream, events);
+      if (mayBeSent && this.#maybeSend(watcher, deliveries.lastRevision, events)) {
         hadRoom?.add(stream);
-        this.#send(watcher, deliveries.lastRevision, events);
       } else this.#fallBehind(watcher, deliveries.firstRevisionFor(watcher));
     }
     if (watchers >= GROUP_WATCHERS_MIN) this.#isHolding = this.#onGroupNotified(watchers);
@@ -343,6 +357,20 @@ export class WatchHub implements WatchRegistry {
 
   #bytesMaxFor({ convertsMessages }: WatcherStream): number {
     return this.#responseBytesMax / (convertsMessages ? CONVERSION_FACTOR : 1);
+  }
+
+  /** @returns false if the events have to wait for memory */
+  #maybeSend(watcher: Watcher, revision: number, events: EventBatch): boolean {
+    if (events.sizeBytes > COUNTED_BYTES_MIN && this.#large !== null) {
+      return this.#maybeSendLarge(this.#large, watcher, revision, events);
+    }
+    this.#send(watcher, revision, events);
+    return true;
+  }
+
+  /** A method of its own, because its closure would cost every small batch an allocation. */
+  #maybeSendLarge(large: LargeEvents, to: Watcher, revision: number, events: EventBatch): boolean {
+    return large.maybeSend(to, events, () => this.#send(to, revision, events));
   }
 
   /** Sends all fragments immediately, even if the stream becomes full. */
@@ -401,12 +429,13 @@ export class WatchHub implements WatchRegistry {
   /**
    * Sends the next batch of missed events and advances the cursor. The header contains the last completely sent revision, so a client can
    * resume after it.
-   * @returns false if the lookup is incomplete or the watcher was cancelled
+   * @returns false if the lookup is incomplete, or the watcher was cancelled or waits for memory
    */
   #sendHistory(watcher: Watcher, workMax: number): boolean {
     const batch = this.#history.read(watcher, workMax);
     this.#limitPlans(watcher);
     if (batch === null) return false;
+    this.#large?.endClaim(watcher);
     const { events, throughRevision } = batch;
     assert(throughRevision >= watcher.cursor, "catch-up must make progress");
     if (!isFree(watcher.stream, events))
@@ -420,16 +449,31 @@ export class WatchHub implements WatchRegistry {
     }
     // The reader does not cache a batch of this size, so it is sent now to every watcher that waits for it.
     const others = events.sizeBytes > SHARED_BYTES_MAX ? this.#waitingWith(watcher) : [];
+    if (events.count > 0 && !this.#maybeSend(watcher, throughRevision, events)) {
+      this.#waitForMemory(watcher, events);
+      return false;
+    }
     watcher.cursor = throughRevision + 1;
-    if (events.count > 0) this.#send(watcher, throughRevision, events);
     for (const other of others) {
       if (!other.stream.isWritable || other.stream.isClosed) continue;
+      if (!this.#maybeSend(other, throughRevision, events)) continue;
       other.cursor = watcher.cursor;
-      other.plan = null;
-      this.#planned.delete(other);
-      this.#send(other, throughRevision, events);
+      this.#dropPlan(other);
+      this.#large?.endClaim(other);
     }
     return true;
+  }
+
+  /** The events are read again then. The synced watchers of the stream do not wait. */
+  #waitForMemory(watcher: Watcher, events: EventBatch): void {
+    this.#dropPlan(watcher);
+    watcher.stream.isQueued = true;
+    this.#large?.claim(watcher, events);
+  }
+
+  #dropPlan(watcher: Watcher): void {
+    watcher.plan = null;
+    this.#planned.delete(watcher);
   }
 
   /** The other lagging watchers that need the same events next, and can share their encoding. */
@@ -451,8 +495,7 @@ export class WatchHub implements WatchRegistry {
     this.#planned.add(watcher);
     if (this.#planned.size <= PLANS_MAX) return;
     const [oldest] = this.#planned;
-    oldest!.plan = null;
-    this.#planned.delete(oldest!);
+    this.#dropPlan(oldest!);
   }
 }
 

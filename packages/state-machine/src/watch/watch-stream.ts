@@ -16,13 +16,15 @@ export interface WatcherStream {
   readonly isClosed: boolean;
   /** See {@link WatchSink}. */
   readonly convertsMessages: boolean;
+  readonly queuedBytes: number;
   /** The lagging watchers, in FIFO order. Maintained by the hub. */
   readonly lagging: Set<Watcher>;
-  /** Whether the stream is in the hub's queue. Maintained by the hub. */
+  /** Whether it is in the hub's queue, or waits for memory. Maintained by the hub. */
   isQueued: boolean;
   watchers(): IterableIterator<Watcher>;
   /** Sends a response. `head` may be reused once this returns. */
   send(head: Uint8Array, events: Uint8Array): void;
+  dropConnection(reason: string): void;
   notifyProgress(): void;
   /** Cancels a watcher whose position was compacted. */
   cancelCompacted(watcher: Watcher, compactRevision: number): void;
@@ -159,6 +161,10 @@ export interface WatchSink {
    * @returns false if the buffer is now full. Until {@link WatchStream.onDrain}, only responses to requests are sent.
    */
   send(head: Uint8Array, events: Uint8Array): boolean;
+  /** Bytes that the client has yet to read, if that is known. */
+  readonly queuedBytes?: number;
+  /** Discards the queued responses of a client that keeps others waiting. */
+  dropConnection?(reason: string): void;
 }
 
 /** A stream's view of its hub. */
@@ -206,6 +212,14 @@ export class WatchStream implements WatcherStream {
 
   get convertsMessages(): boolean {
     return this.#sink.convertsMessages === true;
+  }
+
+  get queuedBytes(): number {
+    return this.#sink.queuedBytes ?? 0;
+  }
+
+  dropConnection(reason: string): void {
+    this.#sink.dropConnection?.(reason);
   }
 
   get isClosed(): boolean {

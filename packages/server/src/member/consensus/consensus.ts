@@ -202,7 +202,7 @@ export class Consensus {
       waiter.onRefused(refusal);
       return;
     }
-    if (!isUrgent && !this.#hasMemoryFor(body)) {
+    if (!isUrgent && !this.#hasMemoryFor(body, waiter)) {
       waiter.onRefused(EtcdErrors.tooManyRequests);
       return;
     }
@@ -211,11 +211,11 @@ export class Consensus {
   }
 
   /** The queues between a client and the store have fixed limits, which together exceed the memory of a small container. */
-  #hasMemoryFor({ length }: Uint8Array): boolean {
+  #hasMemoryFor({ length }: Uint8Array, waiter: ProposalWaiter): boolean {
     if (length < LARGE_COMMAND_BYTES) return true;
     const { unappliedBytes } = this.#driver;
     if (unappliedBytes === 0) return true;
-    return this.#o.capacity?.allows("write_bytes", unappliedBytes + length) !== false;
+    return this.#o.capacity?.allows("write_bytes", unappliedBytes + length, waiter) !== false;
   }
 
   /** Another member's batch: see {@link RaftDriver.proposeForwarded}. */

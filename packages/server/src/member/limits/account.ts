@@ -1,6 +1,7 @@
 import { type ByteString, bytesOf, type Clock, Status } from "@conclave/base";
 import type { Resource, Rights, UsageSegment } from "@conclave/state-machine";
 import { type EtcdError, LIMIT_EXCEEDED, UserResources } from "@conclave/wire";
+import { clientFields, type Requester } from "../../observe/client-fields.ts";
 import type { Logger } from "../../observe/logger.ts";
 import { StorageBudget } from "./storage-budget.ts";
 import { TokenBucket } from "./token-bucket.ts";
@@ -83,11 +84,11 @@ export class Account {
   }
 
   /** Counts and logs a refusal. @param detail continues the sentence that begins with the user's name */
-  refuse(resource: Resource, detail: string): EtcdError {
+  refuse(resource: Resource, detail: string, { peer }: Requester): EtcdError {
     const event = LIMIT_EXCEEDED[resource];
     this.refusals[resource] += 1;
     this.#o.logger.warn(`${event}; refusing requests of this user: see conclave user limit`, {
-      user: this.name,
+      ...clientFields({ peer, user: this.#user }),
       limit: this.limits[resource],
     });
     // Released SDKs repeat a request after RESOURCE_EXHAUSTED, which helps only against a rate limit.

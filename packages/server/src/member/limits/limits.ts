@@ -7,6 +7,7 @@ import {
   type TxnRequest,
   TxnRequestView,
 } from "@conclave/wire";
+import type { Requester } from "../../observe/client-fields.ts";
 import { rateLimited } from "../../observe/rate-limited.ts";
 import type { Quota } from "../health/alarms.ts";
 import type { MemberOptions } from "../member-options.ts";
@@ -113,12 +114,14 @@ export class Limits {
   }
 
   /** Call before each watch is created on `stream`, and {@link onWatchesClosed} at its end. @returns why it is refused, or null */
-  checkWatch(user: ByteString, stream: WatchStream): EtcdError | null {
-    if (user === "") return null;
+  checkWatch(client: Requester, stream: WatchStream): EtcdError | null {
+    const { user } = client;
+    if (!user) return null;
     const account = this.#accountOf(user);
     const limit = account?.limits.watches;
     if (limit && this.#watchCountOf(user) >= limit) {
-      return account.refuse("watches", `may have ${limit} watches on each member; close one first`);
+      const detail = `may have ${limit} watches on each member; close one first`;
+      return account.refuse("watches", detail, client);
     }
     this.#watchStreams.set(user, (this.#watchStreams.get(user) ?? new Set()).add(stream));
     return null;
@@ -131,11 +134,11 @@ export class Limits {
 
   /** @param message null for a stream @returns why the rate limit refuses the request, or null */
   checkRequest(
-    user: ByteString,
+    client: Requester,
     rateClass: RateClass,
     message: Uint8Array | null,
   ): EtcdError | null {
-    const account = this.#accountOf(user);
+    const account = this.#accountOf(client.user);
     if (account === undefined || rateClass === "session") return null;
     const nowMs = this.#o.clock.nowMs();
     const rate = account.limits.requestsPerSecond;
@@ -147,7 +150,7 @@ export class Limits {
         account.deletions.maybeTake(deletionRate, nowMs));
     if (!isAllowed) {
       const detail = `may send ${rate} requests per second to each member; retry later`;
-      return account.refuse("requestsPerSecond", detail);
+      return account.refuse("requestsPerSecond", detail, client);
     }
     account.countRequest(nowMs);
     return null;
@@ -165,7 +168,7 @@ export class Limits {
     if (account.limits.storedBytes === 0) return waiter;
     const write = this.#machine.footprintOf(account.rights, request, account.creditedKeys);
     if (write.putBytes === 0) return waiter;
-    if (unlessRefused(waiter, this.#storageRefusal(account, write)) === null) return null;
+    if (unlessRefused(waiter, this.#storageRefusal(account, write, waiter)) === null) return null;
     if (write.purpose === "finishing") {
       account.live.onFinishing(write.growthBytes);
       account.total.onFinishing(write.putBytes);
@@ -181,7 +184,7 @@ export class Limits {
    * History counts only while the store is nearly full. If it always counted, a user would stay at its limit after deleting its keys,
    * or a compaction for one user would have to take the history of all others.
    */
-  #storageRefusal(account: Account, write: Footprint): EtcdError | null {
+  #storageRefusal(account: Account, write: Footprint, client: Requester): EtcdError | null {
     const { live, total, liveBytes, historyBytes, isCounted } = account;
     const limit = account.limits.storedBytes;
     const freeBytes = this.#o.quotaBytes - this.#machine.sizeBytes;
@@ -193,20 +196,20 @@ export class Limits {
     if (!live.fits(limit, liveBytes, write.growthBytes, write)) {
       const used = `stores ${liveBytes + live.pendingBytes} of ${limit} bytes`;
       const detail = `${used}, and the request adds ${write.growthBytes}; delete keys, or raise the limit`;
-      return account.refuse("storedBytes", detail);
+      return account.refuse("storedBytes", detail, client);
     }
     if (!countsHistory || total.fits(limit, liveBytes + historyBytes, write.putBytes, write))
       return null;
     const used = `stores ${liveBytes} of ${limit} bytes, and ${historyBytes} bytes of history`;
     const detail = `${used}, which counts while the store is nearly full; retry after the next compaction`;
-    return account.refuse("storedBytes", detail);
+    return account.refuse("storedBytes", detail, client);
   }
 
   #checkLease(account: Account, waiter: ProposalWaiter): ProposalWaiter | null {
     const limit = account.limits.leases;
     if (this.#machine.leaseCountOf(waiter.user!) + account.pendingLeases >= limit) {
       const detail = `may have ${limit} leases; revoke one, or wait until one expires`;
-      return unlessRefused(waiter, account.refuse("leases", detail));
+      return unlessRefused(waiter, account.refuse("leases", detail, waiter));
     }
     return pending(waiter, (sign) => {
       account.pendingLeases += sign;
@@ -247,8 +250,11 @@ export class Limits {
       this.#accounts.set(user, Object.assign(account, { limits, rights }));
     }
     const accounts = [...this.#accounts.values()];
-    const tracked = usage.track(accounts.map(({ rights }) => rights.writable.intervals()));
-    for (const [at, account] of accounts.entries()) account.segments = tracked[at]!;
+    // Users whose only role is the same share their ranges, of which there may be thousands.
+    const sets = [...new Set(accounts.map(({ rights }) => rights.writable))];
+    const tracked = usage.track(sets.map((set) => set.intervals()));
+    const segments = new Map(sets.map((set, at) => [set, tracked[at]!]));
+    for (const account of accounts) account.segments = segments.get(account.rights.writable)!;
     if (!this.#isCounting) this.#count();
   }
 
@@ -269,6 +275,7 @@ function pending(waiter: ProposalWaiter, count: (sign: 1 | -1) => void): Proposa
   count(1);
   return {
     user: waiter.user!,
+    peer: waiter.peer,
     onResult: (result) => {
       count(-1);
       waiter.onResult(result);

@@ -1,4 +1,5 @@
 import { assert, type ByteString, type Clock } from "@conclave/base";
+import type { PeerAddress } from "@conclave/rpc";
 import { CommandBatch, type CommandKind, type CommandResult } from "@conclave/state-machine";
 import type { EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
@@ -9,6 +10,8 @@ export interface ProposalBatch {
   /** Sequences `[first, last]`, all from this member and boot. */
   readonly first: number;
   readonly last: number;
+  /** The address of the client of each command, for the log of slow requests. */
+  readonly peers: readonly (PeerAddress | undefined)[];
   /** When the first command arrived. Monotonic milliseconds. */
   readonly sinceMs: number;
 }
@@ -47,6 +50,7 @@ export class Proposer {
   readonly #open: CommandBatch;
   #openFirst = 1;
   #openSinceMs = 0;
+  #openPeers: (PeerAddress | undefined)[] = [];
   #nextSequence = 1;
   #closedBytes = 0;
   /** Accepted commands that timed out or whose outcome is unknown. Count. */
@@ -89,6 +93,7 @@ export class Proposer {
       assert(isTaken, "an empty batch must accept any command");
     }
     this.#nextSequence += 1;
+    this.#openPeers.push(waiter.peer);
     const nowMs = this.#clock.nowMs();
     if (sequence === this.#openFirst) this.#openSinceMs = nowMs;
     this.#waiting.add(sequence, waiter, nowMs + this.#limits.timeoutMs);
@@ -122,7 +127,15 @@ export class Proposer {
   #closeBatch(): void {
     const last = this.#nextSequence - 1;
     const entryData = this.#open.take();
-    this.#closed.push({ entryData, first: this.#openFirst, last, sinceMs: this.#openSinceMs });
+    const peers = this.#openPeers;
+    this.#closed.push({
+      entryData,
+      first: this.#openFirst,
+      last,
+      peers,
+      sinceMs: this.#openSinceMs,
+    });
+    this.#openPeers = [];
     this.#closedBytes += entryData.length;
     this.#openFirst = this.#nextSequence;
   }
@@ -193,6 +206,8 @@ export class Proposer {
 export interface ProposalWaiter {
   /** The authenticated user who issued the command. Default: this member. */
   readonly user?: ByteString;
+  /** The address of the client, for the log. */
+  readonly peer?: PeerAddress | undefined;
   /** The command was applied locally. `result` may be reused by the next command: read it before returning. */
   onResult(result: CommandResult): void;
   /** No result will arrive. `error` has etcd's semantics: after a timeout the command may still take effect. */

@@ -2,6 +2,7 @@
 // @module-tag monitoring
 // @module-tag needs/node
 
+import { utf8ByteString } from "@conclave/base";
 import { CommandBatch, CommandKind } from "@conclave/state-machine";
 import { DeleteRangeRequest, PutRequest, TxnRequest } from "@conclave/wire";
 import { expect, test } from "vitest";
@@ -22,7 +23,7 @@ function logged() {
 function batchOf(...commands: readonly (readonly [CommandKind, Uint8Array])[]) {
   const batch = new CommandBatch(1_000_000);
   for (const [at, [kind, body]] of commands.entries()) batch.append(kind, 1, at + 1, body);
-  return { entryData: batch.take(), first: 1, last: commands.length, sinceMs: 0 };
+  return { entryData: batch.take(), first: 1, last: commands.length, peers: [], sinceMs: 0 };
 }
 
 const key = (text: string): Uint8Array => Buffer.from(text);
@@ -45,6 +46,22 @@ test("a command that took more than 100 ms is logged with etcd's message, its ke
     { ...common, method: "Put", key: "a", bytes: put.length },
     { ...common, method: "DeleteRange", key: "b", rangeEnd: "c", bytes: 6 },
     { ...common, method: "Txn", key: "d", operations: 1, bytes: expect.any(Number) },
+  ]);
+});
+
+test("a slow request is logged with the address and the user of its client", () => {
+  const { slow, lines } = logged();
+  const user = utf8ByteString("zoë");
+  const peer = { remoteAddress: "10.0.0.7", remotePort: 41_000, certificateName: null };
+  const batch = new CommandBatch(1_000);
+  batch.append(CommandKind.LEASE_EXPIRE, 1, 8, key(""));
+  batch.append(CommandKind.PUT, 1, 9, PutRequest.encode({ key: key("a") }), user);
+  const sent = { entryData: batch.take(), first: 8, last: 9, peers: [undefined, peer], sinceMs: 0 };
+  slow.onAnswered(sent, 101, () => DISK);
+  slow.onRead({ method: "Range", peer: { ...peer, remoteAddress: "::1" }, user }, 101, DISK, 101);
+  expect(lines).toMatchObject([
+    { method: "Put", client: "10.0.0.7:41000", user: "zoë" },
+    { method: "Range", client: "[::1]:41000", user: "zoë" },
   ]);
 });
 

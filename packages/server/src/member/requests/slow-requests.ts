@@ -1,5 +1,6 @@
 import { CommandKind, CommandReader } from "@conclave/state-machine";
 import { DeleteRangeRequest, PutRequest, type RequestOp, TxnRequest } from "@conclave/wire";
+import { clientFields, type Requester } from "../../observe/client-fields.ts";
 import type { LogFields, Logger } from "../../observe/logger.ts";
 import type { SlowestPart } from "./entry-times.ts";
 import type { ProposalBatch } from "./proposer.ts";
@@ -10,7 +11,7 @@ const LINES_MAX = 3;
 const KEY_LENGTH_MAX = 256;
 
 /** The description of a read in the log. */
-export interface ReadDescription {
+export interface ReadDescription extends Requester {
   readonly method: string;
   readonly key?: Uint8Array;
   readonly rangeEnd?: Uint8Array;
@@ -40,7 +41,7 @@ export class SlowRequests {
 
   /** The commands of a batch were answered. */
   onAnswered(
-    { entryData, sinceMs }: ProposalBatch,
+    { entryData, first, peers, sinceMs }: ProposalBatch,
     nowMs: number,
     findSlowestPart: () => SlowestPart,
   ): void {
@@ -50,11 +51,12 @@ export class SlowRequests {
     let slowest: SlowestPart | null = null;
     this.#reader.reset(entryData);
     while (this.#reader.next()) {
-      const { kind } = this.#reader;
+      const { kind, sequence, user } = this.#reader;
       if (kind in DESCRIPTIONS && this.#hasLine(nowMs)) {
         const body = this.#reader.body();
         slowest ??= findSlowestPart();
-        this.#log(tookMs, slowest, { ...DESCRIPTIONS[kind]!(body), bytes: body.length });
+        const client = clientFields({ peer: peers[sequence - first], user });
+        this.#log(tookMs, slowest, { ...DESCRIPTIONS[kind]!(body), bytes: body.length, ...client });
       }
     }
   }
@@ -68,7 +70,12 @@ export class SlowRequests {
   ): void {
     if (description === undefined || tookMs <= this.slowMs || !this.#hasLine(nowMs)) return;
     const { method, key, rangeEnd, bytes } = description;
-    this.#log(tookMs, slowest, { method, ...rangeFields(key, rangeEnd), bytes });
+    this.#log(tookMs, slowest, {
+      method,
+      ...rangeFields(key, rangeEnd),
+      bytes,
+      ...clientFields(description),
+    });
   }
 
   /** Logs the number of suppressed messages. */

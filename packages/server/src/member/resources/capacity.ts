@@ -1,4 +1,5 @@
 import type { Clock } from "@conclave/base";
+import { clientFields, type Requester } from "../../observe/client-fields.ts";
 import type { HostResources } from "../../observe/host-resources.ts";
 import type { Logger } from "../../observe/logger.ts";
 
@@ -34,6 +35,15 @@ const SHORT_PART = 5 / 8;
 /** The same for a client with few calls or watches, so that the client that leaks them is refused first. */
 const CRITICAL_PART = 3 / 4;
 const FEW = 8;
+/**
+ * When others are refused, ordinary clients may still add this fraction of the guaranteed calls or
+ * watches. The more a client has, the less of it is open to it, and from `ORDINARY_MAX` on nothing.
+ */
+const RESERVE_PART = 1 / 4;
+const ORDINARY_MAX = 1_000;
+
+/** With enough memory, see {@link Capacity.responseBytes}. */
+const RESPONSE_BYTES_MAX = 512 * KIB * KIB;
 
 /** The memory for which the default sizes of the caches are chosen. */
 const AMPLE_BYTES = 512 * KIB * KIB;
@@ -66,6 +76,8 @@ export class Capacity {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #loggedMs = new Map<ClientResource, number>();
+  /** The total at which each resource last had memory, beyond its guaranteed share. */
+  readonly #reached = new Map<Measured, number>();
   #used = { usedBytes: 0, heapBytes: 0 };
   #measuredMs = Number.NEGATIVE_INFINITY;
 
@@ -93,6 +105,15 @@ export class Capacity {
     return flagBytes === Infinity ? Math.floor(CRITICAL_PART * this.memoryBytes) : flagBytes;
   }
 
+  /**
+   * What the responses that are built as a whole may take beside the largest one. It leaves room
+   * for small responses below the limit of unread output, at which connections are closed.
+   */
+  get responseBytes(): number {
+    const bytes = Math.min(this.bufferBytes(RESPONSE_BYTES_MAX), this.#host.heapBytesMax / 4);
+    return Math.floor(CRITICAL_PART * bytes);
+  }
+
   /** How many units of a resource are allowed even if memory is short. */
   guaranteedCount(resource: Measured): number {
     const { memoryBytes, heapBytesMax } = this.#host;
@@ -102,10 +123,20 @@ export class Capacity {
 
   /**
    * Whether there is memory for `total` units of a resource.
-   * @param own how many of them the requesting connection or stream already has
+   * @param own for calls and watches: how many the requesting connection or stream already has
    */
-  hasMemoryFor(resource: Measured, total: number, own = FEW): boolean {
-    if (total <= this.guaranteedCount(resource)) return true;
+  hasMemoryFor(resource: Measured, total: number, own = ORDINARY_MAX): boolean {
+    const guaranteed = this.guaranteedCount(resource);
+    if (total <= guaranteed) return true;
+    const isPlentiful = this.#isPlentiful(resource, total, own);
+    const reached = isPlentiful ? total : Math.min(total, this.#reached.get(resource) ?? 0);
+    this.#reached.set(resource, reached);
+    if (isPlentiful || own >= ORDINARY_MAX) return isPlentiful;
+    const reserve = RESERVE_PART * guaranteed * (1 - own / ORDINARY_MAX);
+    return total <= Math.max(guaranteed, reached) + reserve;
+  }
+
+  #isPlentiful(resource: Measured, total: number, own: number): boolean {
     const { memoryBytes, heapBytesMax } = this.#host;
     const bytes = total * UNIT_BYTES[resource];
     // These are allowed some time before they take their memory.
@@ -117,14 +148,20 @@ export class Capacity {
   }
 
   /** Like {@link hasMemoryFor}, but also considers the open files, and counts and logs a refusal. */
-  allows(resource: ClientResource, total: number, own?: number): boolean {
+  allows(resource: ClientResource, total: number, client: Requester, own?: number): boolean {
     const lacksFiles = resource === "connections" && total > this.connectionsMax;
     if (!lacksFiles && this.hasMemoryFor(resource, total, own)) return true;
     this.refusals[resource] += 1;
     const nowMs = this.#clock.nowMs();
     if (nowMs < (this.#loggedMs.get(resource) ?? -LOGGED_EVERY_MS) + LOGGED_EVERY_MS) return false;
     this.#loggedMs.set(resource, nowMs);
-    const fields = { resource, total, refusals: this.refusals[resource] };
+    const fields = {
+      resource,
+      ...clientFields(client),
+      held: own,
+      total,
+      refusals: this.refusals[resource],
+    };
     if (lacksFiles) {
       this.#logger.warn(
         "rejected new connections: the limit of open files is reached; look for a client that leaks connections, or raise the limit",

@@ -13,8 +13,10 @@ export interface LongRead {
   readonly connection: object;
   /** In monotonic ms, or Infinity if the read must keep its place however many others expire. */
   readonly deadlineMs: number;
-  /** Memory that it holds. */
+  /** Memory that it holds, except its share of the response budget. */
   readonly gatheredBytes: number;
+  /** Whether it is blocked by the response budget, and not by its client. Default false. */
+  readonly awaitsMemory?: boolean;
   /** False once the caller has stopped waiting. */
   readonly isWanted: boolean;
   /** Runs for about as long as scanning `work` keys takes. A "blocked" read calls {@link LongReads.resume} later. */
@@ -128,6 +130,11 @@ export class LongReads {
 
   get pending(): number {
     return this.#queue.running.length + this.#queue.waitingCount + this.#blocked.size;
+  }
+
+  /** Whether a new read should gather nothing before its turn. */
+  get isFull(): boolean {
+    return this.#gatheredBytes > this.#limits.gatheredBytesMax;
   }
 
   submit(read: LongRead): void {
@@ -253,7 +260,7 @@ export class LongReads {
     }
     for (const pending of this.#blocked.values()) {
       if (this.#gatheredBytes <= gatheredBytesMax) return;
-      this.#refuseBlocked(pending, EtcdErrors.tooManyRequests);
+      if (!pending.read.awaitsMemory) this.#refuseBlocked(pending, EtcdErrors.tooManyRequests);
     }
   }
 
@@ -263,7 +270,7 @@ export class LongReads {
     const { blockedMsMax, heldMsMax } = this.#limits;
     for (const pending of this.#blocked.values()) {
       if (nowMs - pending.blockedSinceMs < blockedMsMax) break;
-      this.#refuseBlocked(pending, EtcdErrors.timeout);
+      if (!pending.read.awaitsMemory) this.#refuseBlocked(pending, EtcdErrors.timeout);
     }
     const all = [...this.#queue.running, ...this.#queue.waiting(), ...this.#blocked.values()];
     for (const { read, beganMs } of all) {

@@ -3,6 +3,7 @@ import type { MemberId, Raft } from "@conclave/raft";
 import {
   KeyValueHash,
   type RefusedResult,
+  ResponseBudget,
   StateMachine,
   TABLE,
   TurnBudget,
@@ -77,6 +78,7 @@ export class MemberState {
   /** Null if the state is not on a disk. */
   readonly reclaimer: SpaceReclaimer | null;
   readonly longReads: LongReads;
+  readonly responseBudget: ResponseBudget;
   /** Runs a callback at the end of this turn of the event loop. */
   readonly defer: (callback: () => void) => void;
   readonly #o: MemberStateOptions;
@@ -107,6 +109,8 @@ export class MemberState {
     this.#raft = raft;
     this.store = store;
     this.defer = defer;
+    const responseBytesMax = options.capacity?.responseBytes ?? Number.POSITIVE_INFINITY;
+    this.responseBudget = new ResponseBudget(responseBytesMax, clock);
     this.machine = new StateMachine({
       store,
       // The minimum is enforced before a grant is proposed, so that members may have different election timeouts.
@@ -116,6 +120,7 @@ export class MemberState {
       readBudget: new TurnBudget(READ_BUDGET, defer),
       watch: {
         budget: new TurnBudget(WATCH_BUDGET_BYTES, defer),
+        memory: this.responseBudget,
         responseBytesMax: options.watchResponseBytesMax ?? Number.POSITIVE_INFINITY,
         header: () => this.header(0),
         onCatchUpNeeded: () => this.#catchUp(),
@@ -140,7 +145,7 @@ export class MemberState {
     });
     this.reclaimer = stateSpace === null ? null : this.#makeReclaimer(stateSpace);
     const { gatheredBytesMax: bytesMax } = LONG_READ_LIMITS;
-    // Twice the usual share, because one sorted range may take half of the default.
+    // Twice the usual share, because selecting millions of keys may take half of the default.
     const gatheredBytesMax = 2 * (options.capacity?.bufferBytes(bytesMax / 2) ?? bytesMax / 2);
     this.longReads = new LongReads({
       limits: { ...LONG_READ_LIMITS, gatheredBytesMax },

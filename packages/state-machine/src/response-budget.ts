@@ -1,0 +1,153 @@
+import type { Clock, Timer } from "@conclave/base";
+
+/** How often the readers are checked while something waits. Milliseconds. */
+const POLL_MS = 100;
+/** A client that reads nothing for this long gives way to those that wait. Milliseconds. */
+export const STALLED_MS = 5_000;
+
+/** A client that keeps a share in use until it has read its response. */
+export interface BudgetReader {
+  /** A number that changes when the client reads, or null while it is not the one that delays. */
+  poll(): number | null;
+  /** Gives up the response, and releases its share. */
+  evict(): void;
+}
+
+/** The part of the budget that one response has. */
+export interface BudgetShare {
+  /** 0 after its release. */
+  readonly bytes: number;
+  /** Always succeeds for a smaller size. @returns whether the new size fits */
+  maybeResize(bytes: number): boolean;
+  /** Idempotent. */
+  release(): void;
+}
+
+interface Waiter {
+  readonly bytes: number;
+  /** A share that it has already, and wants to enlarge. */
+  readonly share: BudgetShare | null;
+  readonly onRoom: (share: BudgetShare) => void;
+}
+
+/**
+ * The memory of all responses that must be built as a whole: the events of a large revision, sorts
+ * by value, long lists, and transactions with many reads. The largest one is not counted, so each
+ * fits eventually, and a huge one does not stop the others. What does not fit now waits.
+ */
+export class ResponseBudget {
+  readonly #bytesMax: number;
+  readonly #clock: Clock;
+  readonly #shares = new Set<BudgetShare>();
+  /** Oldest first. Bounded by the calls of clients, because each has at most one. */
+  readonly #waiters = new Set<Waiter>();
+  readonly #readers = new Map<BudgetReader, { mark: number | null; unchangedMs: number }>();
+  #bytes = 0;
+  /** Null if it must be looked up again. */
+  #largestBytes: number | null = 0;
+  #poll: Timer | null = null;
+  #wake: Timer | null = null;
+
+  constructor(bytesMax: number, clock: Clock) {
+    this.#bytesMax = bytesMax;
+    this.#clock = clock;
+  }
+
+  /** The sum of all shares. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** @returns null if there is no room now */
+  maybeTake(bytes: number): BudgetShare | null {
+    if (!this.#fits(0, bytes)) return null;
+    const share = {
+      bytes: 0,
+      maybeResize: (size: number): boolean => {
+        if (size > share.bytes && !this.#fits(share.bytes, size)) return false;
+        this.#resize(share, size);
+        return true;
+      },
+      release: (): void => this.#resize(share, 0),
+    };
+    this.#resize(share, bytes);
+    return share;
+  }
+
+  /**
+   * Calls back in a later turn with a share of this size: a new one, or `share` enlarged.
+   * @returns a function that ends the wait
+   */
+  whenRoom(bytes: number, share: BudgetShare | null, onRoom: Waiter["onRoom"]): () => void {
+    const waiter = { bytes, share, onRoom };
+    this.#waiters.add(waiter);
+    this.#poll ??= this.#clock.setTimer(POLL_MS, this.#onPoll);
+    return () => this.#remove(waiter);
+  }
+
+  /** Evicts the reader if it stalls while others wait. @returns a function that ends this */
+  supervise(reader: BudgetReader): () => void {
+    this.#readers.set(reader, { mark: null, unchangedMs: 0 });
+    return () => void this.#readers.delete(reader);
+  }
+
+  #fits(oldBytes: number, newBytes: number): boolean {
+    const total = this.#bytes - oldBytes + newBytes;
+    if (total - newBytes <= this.#bytesMax && newBytes >= this.#largest()) return true;
+    return total - this.#largest() <= this.#bytesMax;
+  }
+
+  #largest(): number {
+    if (this.#largestBytes !== null) return this.#largestBytes;
+    let largest = 0;
+    for (const { bytes } of this.#shares) largest = Math.max(largest, bytes);
+    this.#largestBytes = largest;
+    return largest;
+  }
+
+  #resize(share: BudgetShare & { bytes: number }, bytes: number): void {
+    const isShrinking = bytes < share.bytes;
+    if (isShrinking && share.bytes === this.#largestBytes) this.#largestBytes = null;
+    if (this.#largestBytes !== null) this.#largestBytes = Math.max(this.#largestBytes, bytes);
+    this.#bytes += bytes - share.bytes;
+    share.bytes = bytes;
+    if (bytes > 0) this.#shares.add(share);
+    else this.#shares.delete(share);
+    if (isShrinking && this.#waiters.size > 0) this.#wake ??= this.#clock.setTimer(0, this.#onWake);
+  }
+
+  #remove(waiter: Waiter): void {
+    this.#waiters.delete(waiter);
+    if (this.#waiters.size > 0) return;
+    this.#poll?.cancel();
+    this.#poll = null;
+  }
+
+  readonly #onWake = (): void => {
+    this.#wake = null;
+    for (const waiter of [...this.#waiters]) {
+      if (!this.#waiters.has(waiter)) continue;
+      const { bytes, share: own, onRoom } = waiter;
+      const share = own === null ? this.maybeTake(bytes) : own.maybeResize(bytes) && own;
+      if (!share) continue;
+      this.#remove(waiter);
+      onRoom(share);
+    }
+  };
+
+  readonly #onPoll = (): void => {
+    this.#poll = this.#clock.setTimer(POLL_MS, this.#onPoll);
+    for (const [reader, seen] of this.#readers) {
+      const mark = reader.poll();
+      seen.unchangedMs = mark !== null && mark === seen.mark ? seen.unchangedMs + POLL_MS : 0;
+      seen.mark = mark;
+    }
+    // One at a time, because its share may be enough.
+    for (const [reader, { unchangedMs }] of this.#readers) {
+      if (unchangedMs < STALLED_MS) continue;
+      this.#readers.delete(reader);
+      reader.evict();
+      return;
+    }
+  };
+}

@@ -1,0 +1,128 @@
+import type { BudgetShare, ResponseBudget } from "../response-budget.ts";
+import type { EventBatch } from "./event-codec.ts";
+import type { Watcher, WatcherStream } from "./watch-stream.ts";
+
+/** Smaller batches never wait. A stream queues at most one of them. Bytes. */
+export const COUNTED_BYTES_MIN = 256 * 1024;
+/** Events that wait for their client as JSON take up to this many times their size. */
+const CONVERTED_FACTOR = 2;
+
+/** The memory of encoded events, and how many streams or senders still need it. */
+interface HeldEvents {
+  readonly share: BudgetShare;
+  users: number;
+}
+
+interface QueuedEvents {
+  readonly held: HeldEvents;
+  readonly endSupervision: () => void;
+  /** The stream is writable again, but the last bytes may still be queued. */
+  hasDrained: boolean;
+}
+
+/** Counts large batches of events against the budget, from their encoding until they are read. */
+export class LargeEvents {
+  readonly #budget: ResponseBudget;
+  readonly #onRoom: (stream: WatcherStream) => void;
+  readonly #encoded = new WeakMap<EventBatch, HeldEvents>();
+  readonly #queued = new Map<WatcherStream, QueuedEvents>();
+  /** For each watcher that waits, or has got its share and not used it yet: gives that up. */
+  readonly #claims = new Map<Watcher, () => void>();
+
+  /** @param onRoom called when a stream no longer waits */
+  constructor(budget: ResponseBudget, onRoom: (stream: WatcherStream) => void) {
+    this.#budget = budget;
+    this.#onRoom = onRoom;
+  }
+
+  /** Calls `send` if the events fit into the budget now. @returns whether it did */
+  maybeSend(watcher: Watcher, events: EventBatch, send: () => void): boolean {
+    const { stream } = watcher;
+    const shared = stream.convertsMessages ? undefined : this.#encoded.get(events);
+    const held = shared?.users ? shared : this.#maybeHold(stream, events);
+    if (held === null) return false;
+    held.users += 1;
+    send();
+    if (stream.isWritable || stream.isClosed) letGo(held);
+    else this.#onQueued(stream, held);
+    return true;
+  }
+
+  #maybeHold(stream: WatcherStream, events: EventBatch): HeldEvents | null {
+    const share = this.#budget.maybeTake(bytesOf(stream, events));
+    if (share === null) return null;
+    const held = { share, users: 0 };
+    if (!stream.convertsMessages) this.#encoded.set(events, held);
+    return held;
+  }
+
+  /** Waits until the events fit, and keeps their room until {@link endClaim}. */
+  claim(watcher: Watcher, events: EventBatch): void {
+    const { stream } = watcher;
+    const endWait = this.#budget.whenRoom(bytesOf(stream, events), null, (share) => {
+      // Its other watchers may have filled the stream meanwhile.
+      const endSupervision = this.#budget.supervise({
+        poll: () => (stream.isWritable ? null : 0),
+        evict: () => this.endClaim(watcher),
+      });
+      this.#claims.set(watcher, () => {
+        endSupervision();
+        share.release();
+      });
+      this.#onRoom(stream);
+    });
+    this.#claims.set(watcher, () => {
+      endWait();
+      this.#onRoom(stream);
+    });
+  }
+
+  endClaim(watcher: Watcher): void {
+    if (this.#claims.size === 0) return;
+    const end = this.#claims.get(watcher);
+    this.#claims.delete(watcher);
+    end?.();
+  }
+
+  onDrained(stream: WatcherStream): void {
+    const queued = this.#queued.get(stream);
+    if (queued === undefined) return;
+    if (queued.hasDrained || stream.queuedBytes === 0) this.forget(stream);
+    else queued.hasDrained = true;
+  }
+
+  /** Stops counting the events that the stream has queued. */
+  forget(stream: WatcherStream): void {
+    const queued = this.#queued.get(stream);
+    if (queued === undefined) return;
+    this.#queued.delete(stream);
+    queued.endSupervision();
+    letGo(queued.held);
+  }
+
+  #onQueued(stream: WatcherStream, held: HeldEvents): void {
+    this.forget(stream);
+    const endSupervision = this.#budget.supervise({
+      poll: () => {
+        if (queued.hasDrained && stream.queuedBytes === 0) this.forget(stream);
+        return stream.queuedBytes;
+      },
+      evict: () => {
+        // An HTTP response shows no progress. Its connection is closed if unread output piles up.
+        if (!stream.convertsMessages) stream.dropConnection("the client does not read its events");
+        this.forget(stream);
+      },
+    });
+    const queued: QueuedEvents = { held, endSupervision, hasDrained: false };
+    this.#queued.set(stream, queued);
+  }
+}
+
+function letGo(held: HeldEvents): void {
+  held.users -= 1;
+  if (held.users === 0) held.share.release();
+}
+
+function bytesOf({ convertsMessages }: WatcherStream, { sizeBytes }: EventBatch): number {
+  return convertsMessages ? CONVERTED_FACTOR * sizeBytes : sizeBytes;
+}
