@@ -2,8 +2,7 @@
 // @module-tag needs/processes
 
 import { once } from "node:events";
-import { accessSync, constants, existsSync, readFileSync } from "node:fs";
-import { mkdir, rmdir, writeFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
 import { connect as connectHttp2 } from "node:http2";
 import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
@@ -14,6 +13,7 @@ import * as sdk from "@conclave/client";
 import { Watch, WatchRequest } from "@conclave/wire";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { freePorts } from "../support/free-ports.ts";
+import { hasMemoryCgroups, startLimited } from "../support/limited-cluster.ts";
 import { ProcessCluster } from "../support/process-cluster.ts";
 import { conclaveServer } from "../support/tools.ts";
 import { RawConnection } from "./overload/raw-connection.ts";
@@ -90,26 +90,6 @@ test.skipIf(!existsSync("/proc/self/limits"))(
   },
 );
 
-/** This process's memory cgroup, if it may create others below it. Version 2 forbids that for a cgroup that contains processes. */
-function ownCgroup(): string | null {
-  try {
-    const path = /^\d+:memory:(.*)$/m.exec(readFileSync("/proc/self/cgroup", "utf8"))![1];
-    accessSync(`/sys/fs/cgroup/memory${path}`, constants.W_OK);
-    return `/sys/fs/cgroup/memory${path}`;
-  } catch {
-    return null;
-  }
-}
-
-/** Starts a member with 512 MiB. */
-async function startSmall(): Promise<ProcessCluster> {
-  const cgroup = `${ownCgroup()}/conclave-test-${process.pid}`;
-  await mkdir(cgroup);
-  onTestFinished(() => rmdir(cgroup));
-  await writeFile(`${cgroup}/memory.limit_in_bytes`, String(512 * 2 ** 20));
-  return startAfter(`echo $$ > ${cgroup}/cgroup.procs`);
-}
-
 const BODY = Buffer.alloc(1_000_000);
 const HEAD = `PUT /v3/text/keys/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${BODY.length + 1}\r\n\r\n`;
 
@@ -119,9 +99,9 @@ const statusOf = (socket: Socket): Promise<string> =>
     socket.once("close", () => resolve("closed"));
   });
 
-describe.skipIf(ownCgroup() === null)("a member with 512 MiB", LONG, () => {
+describe.skipIf(!hasMemoryCgroups)("a member with 512 MiB", LONG, () => {
   test("survives 600 concurrent uploads of 1 MB", async () => {
-    await using deployment = await startSmall();
+    await using deployment = await startLimited(512);
     const { clientPort } = deployment.members[0]!.settings;
     const sockets = await leak(clientPort, 600);
     await get(connect(clientPort), "/version"); // The member has now accepted the others.
@@ -137,7 +117,7 @@ describe.skipIf(ownCgroup() === null)("a member with 512 MiB", LONG, () => {
   });
 
   test("survives 500 uploads of 1 MB that arrive one by one, faster than it stores them", async () => {
-    await using deployment = await startSmall();
+    await using deployment = await startLimited(512);
     const member = deployment.members[0]!;
     const { clientPort } = member.settings;
     // The kernel queues the connections and their data, and the member then takes one in each turn.

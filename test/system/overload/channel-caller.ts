@@ -8,6 +8,8 @@ export interface CallEnd {
 
 /** Makes unary calls of any size, and respects flow control. */
 export class ChannelCaller implements Disposable {
+  /** Sent with each call. */
+  metadata: Readonly<Record<string, string>> = {};
   readonly #channel: Channel;
 
   constructor(port: number) {
@@ -17,8 +19,9 @@ export class ChannelCaller implements Disposable {
   }
 
   call(path: string, body: Uint8Array): Promise<CallEnd> {
+    const options = { waitForReady: true, metadata: this.metadata };
     return new Promise((resolve) => {
-      this.#channel.unary(path, body, { waitForReady: true }, ({ code, message }) =>
+      this.#channel.unary(path, body, options, ({ code, message }) =>
         resolve({ status: code, text: message }),
       );
     });

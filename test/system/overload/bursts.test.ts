@@ -1,0 +1,29 @@
+// @module-tag limits
+// @module-tag needs/cores
+// @module-tag repeat/overload
+
+import { test } from "vitest";
+import { conclaveServer, missingOf } from "../../support/tools.ts";
+import * as bursts from "./bursts.ts";
+import { LimitedRun } from "./limited-run.ts";
+import { isFull } from "./sizes.ts";
+
+const missing = missingOf([conclaveServer]);
+
+// At a smaller size, the sample in memory-sample.test.ts is enough.
+test.skipIf(missing !== "" || !isFull).for([
+  { count: 10_000, what: "changes of one role", send: bursts.changeOneRole },
+  { count: 10_000, what: "changes of one user", send: bursts.changeOneUser },
+  { count: 20_000, what: "changes of one key", send: bursts.changeOneKey },
+  { count: 20_000, what: "changes of one lease", send: bursts.changeOneLease },
+  { count: 5_000, what: "requests for one lock or election", send: bursts.joinOneQueue },
+  { count: 20, what: "transactions of 74,088 reads", send: bursts.sendManyReads },
+  { count: 250, what: "MB of events for each of two watchers", send: bursts.deleteWatched },
+])(
+  `a member of 512 MiB serves $count $what${missing}`,
+  { timeout: 600_000 },
+  async ({ count, send }) => {
+    await using run = await LimitedRun.start(512);
+    await send(run, count);
+  },
+);

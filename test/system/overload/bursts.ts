@@ -1,0 +1,207 @@
+/** Bursts of writes that concern one object, and of responses that must be built as a whole. */
+import { randomBytes } from "node:crypto";
+import {
+  AlarmAction,
+  Auth,
+  Election,
+  KV,
+  Lease,
+  Limits,
+  Lock,
+  Maintenance,
+  RangeRequest,
+  type RequestOpInit,
+  SortTarget,
+  TxnRequest,
+  Watch,
+  WatchRequest,
+} from "@conclave/wire";
+import { expect, onTestFinished } from "vitest";
+import { callAll } from "./channel-caller.ts";
+import type { LimitedRun } from "./limited-run.ts";
+import {
+  addLargeRole,
+  addRoles,
+  addUsers,
+  grantAll,
+  leaseAt,
+  putAll,
+  tenantAt,
+} from "./populations.ts";
+import { RawConnection } from "./raw-connection.ts";
+
+const bytes = (text: string): Buffer => Buffer.from(text);
+const prefixOf = (name: string) => ({ key: bytes(`${name}/`), rangeEnd: bytes(`${name}0`) });
+const PATIENT = { timeout: 120_000 };
+
+/** Enables authentication, and makes the further calls as root, which also has these roles. */
+async function protect(run: LimitedRun, ...roles: readonly string[]): Promise<void> {
+  await run.send(Auth.UserAdd, 1, () => ({ name: "root", password: "secret" }));
+  for (const role of ["root", ...roles]) {
+    await run.send(Auth.UserGrantRole, 1, () => ({ user: "root", role }));
+  }
+  await run.send(Auth.AuthEnable, 1, () => ({}));
+  run.caller.metadata = { authorization: `Basic ${btoa("root:secret")}` };
+  await run.send(Auth.AuthStatus, 1, () => ({}));
+}
+
+export async function changeOneRole(run: LimitedRun, count: number): Promise<void> {
+  await run.phase("grants", () => addLargeRole(run, count));
+  await protect(run, "large");
+  const grantAt = (at: number) => ({ name: "large", perm: tenantAt(at) });
+  await run.phase("repeated grants", () => run.send(Auth.RoleGrantPermission, count, grantAt));
+  await run.phase("reads", () => run.send(Auth.RoleGet, count / 50, () => ({ role: "large" })));
+  await run.phase("revocations", () =>
+    run.send(Auth.RoleRevokePermission, count, (at) => ({ role: "large", ...tenantAt(at) })),
+  );
+  await run.phase("replay", async () => {
+    await run.member.kill();
+    await run.member.restart();
+  });
+}
+
+export async function changeOneUser(run: LimitedRun, count: number): Promise<void> {
+  await addUsers(run, count);
+  await addRoles(run, count);
+  await protect(run);
+  const grantRoles = () =>
+    run.send(Auth.UserGrantRole, count, (at) => ({ user: "u0", role: `r${at}` }));
+  await run.phase("grants", grantRoles);
+  await run.phase("limits", () =>
+    run.send(Limits.SetLimits, count, (at) => ({ user: "u0", limits: { leases: at + 1 } })),
+  );
+  await run.phase("passwords", () =>
+    run.send(Auth.UserChangePassword, count, () => ({ name: "u0" })),
+  );
+  await run.phase("revocations", () =>
+    run.send(Auth.UserRevokeRole, count, (at) => ({ name: "u0", role: `r${at}` })),
+  );
+  await grantRoles();
+  await run.phase("deletions of its roles", () =>
+    run.send(Auth.RoleDelete, count, (at) => ({ role: `r${at}` })),
+  );
+  await run.phase("deletions of users", () =>
+    run.send(Auth.UserDelete, count, (at) => ({ name: `u${at}` })),
+  );
+}
+
+export async function changeOneKey(run: LimitedRun, count: number): Promise<void> {
+  const key = bytes("key");
+  const value = randomBytes(1_000);
+  await run.phase("puts", () => run.send(KV.Put, count, () => ({ key, value, prevKv: true })));
+  await run.phase("transactions", () =>
+    run.send(KV.Txn, count, () => ({
+      success: [{ requestPut: { key, ignoreValue: true } }, { requestRange: { key } }],
+    })),
+  );
+  await run.phase("deletes", () => run.send(KV.DeleteRange, count, () => ({ key, prevKv: true })));
+  await run.phase("compactions", () =>
+    run.send(KV.Compact, count, (at) => ({ revision: at + 1, physical: true })),
+  );
+  await run.phase("alarms", () =>
+    run.send(Maintenance.Alarm, count, (at) => ({
+      action: at % 2 === 0 ? AlarmAction.ACTIVATE : AlarmAction.DEACTIVATE,
+      memberID: 1n,
+      alarm: 9,
+    })),
+  );
+}
+
+export async function changeOneLease(run: LimitedRun, count: number): Promise<void> {
+  const ID = leaseAt(0);
+  await grantAll(run, 1);
+  await run.phase("puts", () =>
+    run.send(KV.Put, count, (at) => ({ key: bytes(`${at}`), lease: ID })),
+  );
+  await run.phase("lists of its keys", () =>
+    run.send(Lease.LeaseTimeToLive, count / 50, () => ({ ID, keys: true })),
+  );
+  const successes = async (path: string, body: Uint8Array): Promise<number> => {
+    const ends = await Promise.all(
+      Array.from({ length: count }, () => run.caller.call(path, body)),
+    );
+    return ends.filter(({ status }) => status === 0).length;
+  };
+  await run.phase("revocations and grants", async () => {
+    const { LeaseRevoke: revoke, LeaseGrant: grant } = Lease;
+    expect(await successes(revoke.path, revoke.request.encode({ ID }))).toBe(1);
+    expect(await successes(grant.path, grant.request.encode({ ID, TTL: 60 }))).toBe(1);
+  });
+}
+
+/** The services of locks and elections, each with one queue. */
+export async function joinOneQueue(run: LimitedRun, count: number): Promise<void> {
+  await grantAll(run, count);
+  const name = bytes("name");
+  const keyAt = (at: number): Buffer => bytes(`name/${leaseAt(at).toString(16)}`);
+  const { path, request } = Lock.Lock;
+  const takeTurn = async (at: number): Promise<void> => {
+    const { status } = await run.caller.call(path, request.encode({ name, lease: leaseAt(at) }));
+    expect(status).toBe(0);
+    await run.send(Lock.Unlock, 1, () => ({ key: keyAt(at) }));
+  };
+  await run.phase("locks", () =>
+    Promise.all(Array.from({ length: count }, (_, at) => takeTurn(at))),
+  );
+  const lease = leaseAt(0);
+  await run.phase("campaigns", () => run.send(Election.Campaign, count, () => ({ name, lease })));
+  // Each lock took two revisions.
+  const leader = { name, key: keyAt(0), rev: 2 * count + 2, lease };
+  await run.phase("proclamations", () =>
+    run.send(Election.Proclaim, count, (at) => ({ leader, value: bytes(`${at}`) })),
+  );
+  await run.phase("resignations", () => run.send(Election.Resign, count, () => ({ leader })));
+}
+
+/** Transactions that count as writes, each of 42 × 42 × 42 reads, or of 128. */
+export async function sendManyReads(run: LimitedRun, count: number): Promise<void> {
+  await putAll(run, 100, (at) => ({ key: bytes(`data/${at}`), value: bytes("x") }));
+  const read: RequestOpInit = { requestRange: { ...prefixOf("data"), limit: 1 } };
+  const times = (length: number, operation: RequestOpInit) => ({
+    success: Array<RequestOpInit>(length).fill(operation),
+  });
+  const nested = TxnRequest.encode(
+    times(42, { requestTxn: times(42, { requestTxn: times(42, read) }) }),
+  );
+  // Each is one very large write, whose pause is documented.
+  await run.phase(
+    "nested",
+    () => callAll(run.caller, KV.Txn.path, Array(count).fill(nested)),
+    Number.POSITIVE_INFINITY,
+  );
+  const flat = times(127, read);
+  const put = { requestPut: { key: bytes("other") } };
+  await run.phase("flat", () =>
+    run.send(KV.Txn, 250 * count, () => ({ success: [...flat.success, put] })),
+  );
+  await run.phase("read-only", () => run.send(KV.Txn, 250 * count, () => flat));
+}
+
+/** Two watchers of overlapping prefixes see the previous values, while a third client sorts them. */
+export async function deleteWatched(run: LimitedRun, megabytes: number): Promise<void> {
+  const value = randomBytes(1_000_000);
+  await run.send(KV.Put, megabytes, (at) => ({ key: bytes(`app/reports/${at}`), value }), 1);
+  const received = [0, 0];
+  for (const [at, name] of ["app", "app/reports"].entries()) {
+    const onData = (_id: number, { length }: Buffer): void => {
+      received[at]! += length;
+    };
+    const connection = await RawConnection.open(run.member.settings.clientPort, { onData });
+    onTestFinished(() => connection[Symbol.dispose]());
+    const create = WatchRequest.encode({ createRequest: { ...prefixOf(name), prevKv: true } });
+    connection.sendMessages(connection.open(Watch.Watch.path), create);
+  }
+  await expect.poll(() => Math.min(...received), PATIENT).toBeGreaterThan(0);
+  const reports = prefixOf("app/reports");
+  const sort = { ...reports, sortTarget: SortTarget.VALUE, sortOrder: 1, limit: 1 };
+  const sorted = RangeRequest.encode({ ...sort, revision: megabytes + 1 });
+  await run.phase(
+    "delete",
+    async () => {
+      await run.send(KV.DeleteRange, 1, () => reports);
+      await callAll(run.caller, KV.Range.path, [sorted, sorted]);
+      await expect.poll(() => Math.min(...received), PATIENT).toBeGreaterThan(megabytes * 1e6);
+    },
+    Number.POSITIVE_INFINITY, // One very large write.
+  );
+}

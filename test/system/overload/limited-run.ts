@@ -1,0 +1,75 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { Maintenance, type MethodDescriptor } from "@conclave/wire";
+import { expect, onTestFailed } from "vitest";
+import { startLimited, takeExtremes } from "../../support/limited-cluster.ts";
+import type { MemberProcess } from "../../support/member-process.ts";
+import type { ProcessCluster } from "../../support/process-cluster.ts";
+import { ChannelCaller, callAll } from "./channel-caller.ts";
+
+/** Half of the default election timeout. */
+export const STEP_MS_MAX = 500;
+/** Long enough for the probe to report the last step. */
+const SETTLE_MS = 250;
+
+export type Method<Init> = MethodDescriptor<unknown, unknown, Init, never>;
+
+/** A cluster with limited memory, and the checks of its members after each phase of a test. */
+export class LimitedRun implements AsyncDisposable {
+  readonly cluster: ProcessCluster;
+  /** The first member, and a connection to it. */
+  readonly member: MemberProcess;
+  readonly caller: ChannelCaller;
+  readonly #memoryMiB: number;
+  readonly #report: string[] = [];
+
+  private constructor(cluster: ProcessCluster, memoryMiB: number) {
+    this.cluster = cluster;
+    this.member = cluster.members[0]!;
+    this.caller = new ChannelCaller(this.member.settings.clientPort);
+    this.#memoryMiB = memoryMiB;
+  }
+
+  static async start(memoryMiB: number, flags: string[] = []): Promise<LimitedRun> {
+    const cluster = await startLimited(memoryMiB, flags);
+    onTestFailed(() => console.error(cluster.logTail()));
+    const run = new LimitedRun(cluster, memoryMiB);
+    // A channel queues only a limited number of calls while it connects.
+    await run.send(Maintenance.Status, 1, () => ({}));
+    return run;
+  }
+
+  /** Makes `count` calls, which must all succeed. By default they are all in flight at once. */
+  send<Init>(
+    { path, request }: Method<Init>,
+    count: number,
+    requestAt: (at: number) => NoInfer<Init>,
+    atOnce: number = count,
+  ): Promise<void> {
+    function* bodies(): Generator<Uint8Array> {
+      for (let at = 0; at < count; at += 1) yield request.encode(requestAt(at));
+    }
+    return callAll(this.caller, path, bodies(), Math.min(count, atOnce));
+  }
+
+  /** Runs `work`, and checks that every member stayed within its memory and kept answering. */
+  async phase(name: string, work: () => Promise<unknown>, stepMsMax = STEP_MS_MAX): Promise<void> {
+    const fromMs = performance.now();
+    await work();
+    const seconds = ((performance.now() - fromMs) / 1000).toFixed(1);
+    await sleep(SETTLE_MS);
+    for (const member of this.cluster.members) {
+      const { stepMs, peakMiB } = takeExtremes(member);
+      const what = `${name}, ${member.name}`;
+      this.#report.push(`${what}: ${seconds} s, longest step ${stepMs} ms, peak ${peakMiB} MiB`);
+      expect(member.running, `${what}: running`).toBe(true);
+      expect.soft(stepMs, `${what}: longest step in ms`).toBeLessThan(stepMsMax);
+      expect.soft(peakMiB, `${what}: peak in MiB`).toBeLessThan(this.#memoryMiB);
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.caller[Symbol.dispose]();
+    await this.cluster[Symbol.asyncDispose]();
+    if (process.env.CONCLAVE_REPORT) console.log(this.#report.join("\n"));
+  }
+}

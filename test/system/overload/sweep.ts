@@ -1,0 +1,94 @@
+/** Puts a member that holds very many of something through everything that touches all of them. */
+import { Cluster, KV } from "@conclave/wire";
+import { expect } from "vitest";
+import { eventually } from "../../support/eventually.ts";
+import type { MemberProcess } from "../../support/member-process.ts";
+import { LimitedRun } from "./limited-run.ts";
+import type { Population } from "./populations.ts";
+
+const PATIENT_MS = 300_000;
+/** Each listing is requested this many times at once. */
+const READERS = 3;
+const VIEWS = [
+  ...["overview", "leases", "members", "access", "keys", "services", "barriers"],
+  ...["shard-groups", "schedules", "onces", "job-queues"],
+];
+
+/** @param divisor makes the population smaller */
+export async function sweep(population: Population, divisor: number): Promise<void> {
+  const { memoryMiB, listings, views = [] } = population;
+  await using run = await LimitedRun.start(memoryMiB, ["--snapshot-count=100"]);
+  const { member, cluster } = run;
+  const each = <T>(work: () => Promise<T>) => Promise.all(Array.from({ length: READERS }, work));
+  await run.phase("filling", () => population.fill(run, population.count / divisor));
+  await run.phase("listing over gRPC", async () => {
+    for (const { path, body } of listings) {
+      for (const end of await each(() => run.caller.call(path, body))) expect(end).toEqual(OK);
+    }
+  });
+  await run.phase("listing over HTTP", async () => {
+    for (const { route, json } of listings) await each(() => readAll(member, `/v3/${route}`, json));
+  });
+  await run.phase("metrics", () => readAll(member, "/metrics"));
+  await run.phase("console", async () => {
+    for (const view of [...VIEWS, ...views]) await readView(member, view);
+  });
+  await run.phase("backup", () => readAll(member, "/v3/maintenance/snapshot", "{}"));
+  await run.phase("snapshot to a new member", () => addMember(run));
+  await run.phase("leader change", async () => {
+    const leader = await cluster.leader();
+    const successor = cluster.othersThan(leader)[0]!;
+    const targetID = await idOf(successor);
+    await readAll(leader, "/v3/maintenance/transfer-leadership", JSON.stringify({ targetID }));
+    expect(await cluster.leader()).toBe(successor);
+    await run.send(KV.Put, 1, () => ({ key: Buffer.from("after") }));
+  });
+  await run.phase("restart", async () => {
+    await member.kill();
+    member.start();
+    await cluster.healthy(PATIENT_MS);
+  });
+}
+
+const OK = { status: 0, text: "" };
+
+/** Reads a response without keeping it. */
+async function readAll({ endpoint }: MemberProcess, path: string, body?: string): Promise<void> {
+  const response = await fetch(`http://${endpoint}${path}`, body ? { method: "POST", body } : {});
+  expect(response.status, path).toBe(200);
+  for await (const _ of response.body!);
+}
+
+async function idOf({ endpoint }: MemberProcess): Promise<string> {
+  const asked = { method: "POST", body: "{}" };
+  const response = await fetch(`http://${endpoint}/v3/maintenance/status`, asked);
+  return ((await response.json()) as { header: { member_id: string } }).header.member_id;
+}
+
+/** Follows a page until the member has read everything for it. */
+async function readView({ endpoint }: MemberProcess, view: string): Promise<void> {
+  const response = await fetch(`http://${endpoint}/ui/api/live?view=${view}`);
+  expect(response.status, view).toBe(200);
+  let text = "";
+  for await (const chunk of response.body!.pipeThrough(new TextDecoderStream())) {
+    text += chunk;
+    if (!chunk.endsWith("\n\n")) continue;
+    const update = text.split("\n\n").findLast((event) => event.includes('"view":'));
+    if (update !== undefined && !update.includes('"state":"reading"')) return;
+    text = "";
+  }
+  throw new Error(`the page ${view} has ended`);
+}
+
+async function addMember(run: LimitedRun): Promise<void> {
+  // A small log would be sent instead of a snapshot.
+  await run.send(KV.Put, 200, () => ({ key: Buffer.from("log"), value: Buffer.alloc(10_000) }), 1);
+  const added = await run.cluster.add("m2");
+  const peerURLs = [`http://127.0.0.1:${added.settings.peerPort}`];
+  await run.send(Cluster.MemberAdd, 1, () => ({ peerURLs, isLearner: true }));
+  added.start();
+  await eventually(async () => expect(added.log()).toContain("snapshot installed"), PATIENT_MS);
+  const ID = BigInt(await idOf(added));
+  await eventually(() => run.send(Cluster.MemberPromote, 1, () => ({ ID })), PATIENT_MS);
+  await run.cluster.healthy(PATIENT_MS);
+}
