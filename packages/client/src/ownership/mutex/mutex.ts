@@ -200,7 +200,7 @@ export class Entry implements StoredEntry, Creation {
     this.#hasAgreed = true;
     const grant = grantIfUnblocked<Entry>(this, view);
     // The view may be old: the lease can have expired while this process was paused.
-    if (grant !== null) this.session.assert();
+    if (grant !== null) this.session.assertNotLost();
     return grant;
   }
 

@@ -196,7 +196,7 @@ export class AttemptSteps {
     const grant = await this.#context.singleton(Deadlocks).detect(entry, waiting, held);
     if (this.#notifiesWaiters) notifyGranted(entry);
     // The session may have ended during the awaits since the grant.
-    entry.session.assert();
+    entry.session.assertNotLost();
     return grant;
   }
 
