@@ -77,6 +77,7 @@ const parsed = new Map<string, ts.SourceFile | undefined>();
 export function programWith(
   files: ReadonlyMap<string, string>,
   settings = compilerOptions(),
+  entries = publicEntries(),
 ): ts.Program {
   const options = { ...settings, noEmit: true };
   const host = ts.createCompilerHost(options, true);
@@ -90,14 +91,17 @@ export function programWith(
     if (!parsed.has(key)) parsed.set(key, getSourceFile(file, target));
     return parsed.get(key);
   };
-  return ts.createProgram([...publicEntries(), ...files.keys()], options, host);
+  return ts.createProgram([...entries, ...files.keys()], options, host);
 }
 
 /** Like {@link publicSymbols}, for an existing program that includes the entry points. */
-export function publicSymbolsIn(program: ts.Program): readonly PublicSymbol[] {
+export function publicSymbolsIn(
+  program: ts.Program,
+  entries = publicEntries(),
+): readonly PublicSymbol[] {
   const checker = program.getTypeChecker();
   const found = new Map<ts.Symbol, readonly PublicSymbol[]>();
-  for (const entry of publicEntries()) {
+  for (const entry of entries) {
     const module = checker.getSymbolAtLocation(program.getSourceFile(entry)!);
     if (module === undefined) throw new Error(`${entry} exports nothing`);
     for (const exported of checker.getExportsOfModule(module)) {
