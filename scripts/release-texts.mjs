@@ -51,6 +51,11 @@ export function checkReadme(readme, release) {
 
 /** The changelog's section for a release, with links that work outside the repository. @param {string} changelog @param {Release} release */
 export function notesOf(changelog, { version, url }) {
+  if (/^## Unreleased$/m.test(changelog)) {
+    throw new CommandFailed(
+      `CHANGELOG.md lists changes since ${version} as unreleased; give them a new version first. See docs/inside/releasing.md`,
+    );
+  }
   const section = changelog.split(/^## /m).find((text) => text.startsWith(`${version}\n`));
   if (section === undefined) throw new CommandFailed(`CHANGELOG.md has no heading "## ${version}"`);
   const notes = section
@@ -58,6 +63,17 @@ export function notesOf(changelog, { version, url }) {
     .replaceAll("](#", "](CHANGELOG.md#")
     .replaceAll(/\]\((?!\w+:)/g, `](${url}/blob/v${version}/`);
   return `${notes.trim()}\n`;
+}
+
+/** What the owner can do if npm does not accept the package. @param {Release} release @param {string} tarball @param {readonly string[]} options of `npm publish` */
+export function refusalOf({ name, version }, tarball, options) {
+  return [
+    `npm did not accept ${name}@${version}. Its reason is above, in the lines with "oidc" or "error".`,
+    "If the version was published in the last 15 minutes, wait until npm shows it. Otherwise download",
+    'the artifact "package" of this run, and publish it yourself:',
+    `  npm publish ./${tarball} ${options.join(" ")}`,
+    `When "npm view ${name}@${version}" shows it, run this job again to publish the other parts.`,
+  ].join("\n");
 }
 
 /** The chart's values, with the release's image as the default. @param {string} values @param {Release} release */

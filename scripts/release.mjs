@@ -6,7 +6,14 @@
 import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { CommandFailed, main, readJson, root, run } from "./commands.mjs";
-import { checkReadme, isPrerelease, notesOf, releaseOf, withImage } from "./release-texts.mjs";
+import {
+  checkReadme,
+  isPrerelease,
+  notesOf,
+  refusalOf,
+  releaseOf,
+  withImage,
+} from "./release-texts.mjs";
 
 /** @typedef {import("./release-texts.mjs").Release} Release */
 
@@ -35,18 +42,23 @@ async function succeed(command, ...args) {
 }
 
 /**
- * A published package cannot be replaced, so it ties the version to its commit.
+ * A published package cannot be replaced, so it ties the version to its commit. One that names no
+ * commit is accepted, or its version could never get an image, a chart or notes.
  * @param {Release} release
  * @throws if it is from another commit, or the registry does not answer
  */
 async function isPublished({ name, version, commit }) {
   const spec = `${name}@${version}`;
-  const { code, output } = await run("npm", ["view", spec, "gitHead"], { isQuiet: true });
+  const { code, output } = await run("npm", ["view", spec, "version", "gitHead"], {
+    isQuiet: true,
+  });
   if (code !== 0) {
     if (output.includes("E404")) return false;
     throw new CommandFailed(`cannot tell whether ${spec} is published`, output);
   }
-  if (!output.includes(commit)) {
+  if (!output.includes(version)) return false;
+  if (!output.includes("gitHead")) console.log(`warning: ${spec} does not name its commit`);
+  else if (!output.includes(commit)) {
     throw new CommandFailed(
       `${spec} was not published from ${commit}; move the tag back, or release a new version`,
       output,
@@ -176,14 +188,16 @@ const STEPS = {
       return;
     }
     const tag = isPrerelease(release) ? ["--tag=next"] : [];
-    await succeed(
-      "npm",
+    const options = [...tag, "--access=public"];
+    // Only this level shows why npm has refused the workflow's identity.
+    const { code } = await run("npm", [
       "publish",
       packageOf(release),
-      ...tag,
-      "--access=public",
-      "--loglevel=warn",
-    );
+      ...options,
+      "--loglevel=verbose",
+    ]);
+    if (code !== 0)
+      throw new CommandFailed(refusalOf(release, basename(packageOf(release)), options));
   },
 
   async image(release) {

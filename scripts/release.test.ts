@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { root } from "./commands.mjs";
+import { notesOf } from "./release-texts.mjs";
 
 const VERSION = "1.2.3";
 const COMMIT = "c0ffee";
@@ -73,7 +74,9 @@ function runSteps({ publishCode = 0, pushCode = 0, ...views }: Views, version: s
 const publish = (views: Views) => runSteps(views, VERSION).outcome;
 
 const withShell = test.skipIf(process.platform === "win32");
-const PUBLISHED = `echo ${COMMIT}`;
+const publishedFrom = (commit: string): string =>
+  `echo version = ${VERSION}; echo gitHead = ${commit}`;
+const PUBLISHED = publishedFrom(COMMIT);
 
 const UNPUBLISHED = "echo E404; exit 1";
 const ABSENT = "echo not found; exit 1";
@@ -85,6 +88,14 @@ withShell.each([
   ["nothing", UNPUBLISHED, ABSENT, UNRELEASED, EVERYTHING],
   ["not even a repository of images", UNPUBLISHED, FORBIDDEN, UNRELEASED, EVERYTHING],
   ["the package", PUBLISHED, ABSENT, UNRELEASED, ["untagged", "pack", "image", "chart", "create"]],
+  ["only another version", "exit 0", ABSENT, UNRELEASED, EVERYTHING],
+  [
+    "a package that names no commit",
+    `echo ${VERSION}`,
+    ABSENT,
+    UNRELEASED,
+    ["untagged", "pack", "image", "chart", "create"],
+  ],
   ["a draft", PUBLISHED, "exit 0", "exit 0", ["pack", "upload", "edit"]],
   ["everything", PUBLISHED, "exit 0", `echo conclave-chart-${VERSION}.tgz`, ["pack"]],
 ])("a release publishes only the missing parts when %s exists", (_, npm, registry, gh, calls) => {
@@ -92,7 +103,7 @@ withShell.each([
 });
 
 withShell.each([
-  ["the package is from another commit", "echo decade", "move the tag back"],
+  ["the package is from another commit", publishedFrom("decade"), "move the tag back"],
   ["the registry fails", "echo E503; exit 1", "cannot tell whether"],
 ])("a release publishes nothing when %s", (_, npm, message) => {
   const stderr = expect.stringContaining(message);
@@ -114,9 +125,10 @@ withShell.each([
   );
 });
 
-withShell("a release stops if npm has the package, but does not show it yet", () => {
+withShell("a release stops if npm refuses the package, and says how to publish it by hand", () => {
   const views = { npm: UNPUBLISHED, publishCode: 1, registry: ABSENT, gh: UNRELEASED };
-  expect(publish(views)).toMatchObject({ status: 1, calls: ["untagged", "publish"] });
+  const stderr = expect.stringContaining(`npm publish ./conclave-${VERSION}.tgz --access=public`);
+  expect(publish(views)).toEqual({ status: 1, stderr, calls: ["untagged", "publish"] });
 });
 
 withShell("a release does not replace the image when the container registry fails", () => {
@@ -133,6 +145,20 @@ withShell.each([
 ])("a release does not publish to npm when %s", (_, failure, calls) => {
   const views = { npm: UNPUBLISHED, registry: ABSENT, gh: UNRELEASED, ...failure };
   expect(publish(views)).toMatchObject({ status: 1, calls });
+});
+
+test("the workflow keeps the package before it tries to publish it", () => {
+  const steps: { uses?: string; run?: string }[] = workflow.jobs.release.steps;
+  const at = (text: string): number =>
+    steps.findIndex(({ uses, run }) => (uses ?? run)?.includes(text));
+  expect(at("upload-artifact")).toBeGreaterThan(at("release.mjs pack"));
+  expect(at("upload-artifact")).toBeLessThan(at("release.mjs npm"));
+});
+
+test("a commit with unreleased changes is not published under the last version", () => {
+  const release = { name: "conclave", version: VERSION, commit: COMMIT, url: "", image: "" };
+  const changelog = `## Unreleased\n\nA fix.\n\n## ${VERSION}\n\nA feature.\n`;
+  expect(() => notesOf(changelog, release)).toThrow("give them a new version");
 });
 
 test("the workflow builds, checks and signs in before it publishes to npm", () => {

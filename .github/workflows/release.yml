@@ -31,6 +31,16 @@ jobs:
 
       - name: Build the notes, the chart and the package, and check the image
         run: node scripts/release.mjs pack check
+      - name: Keep the package, which the owner can publish if npm refuses this workflow
+        uses: actions/upload-artifact@v4
+        with:
+          name: package
+          path: |
+            .cache/release/*.tgz
+            !.cache/release/conclave-chart-*
+          include-hidden-files: true # the folder's name starts with a dot
+          if-no-files-found: error
+          overwrite: true
       - name: Check the access to the registries and to GitHub
         env:
           GH_TOKEN: ${{ github.token }}
