@@ -224,3 +224,17 @@ export const SUITES = [
 
 /** The file with a `FileRecord` for each test file of a suite's last run. @param {string} suite */
 export const recordOf = (suite) => join(root, `.cache/test-runs/${suite}.json`);
+
+/**
+ * @param {Suite} suite
+ * @param {readonly string[]} failures the lines `failed: …` of test-summary.mjs
+ */
+export function repeatCommandsOf({ name }, failures) {
+  const files = new Set(
+    failures.flatMap((line) => /^failed: (\S+\.test\.\w+)/.exec(line)?.[1] ?? []),
+  );
+  return [
+    `repeat the suite: .ci/run ${name}`,
+    ...[...files].map((file) => `repeat the file: npx vitest run --mode ${name} ${file}`),
+  ];
+}

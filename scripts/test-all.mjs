@@ -7,7 +7,7 @@
 import { spawn } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { CommandFailed, main, readJson, root } from "./commands.mjs";
-import { recordOf, SUITES } from "./suites.mjs";
+import { recordOf, repeatCommandsOf, SUITES } from "./suites.mjs";
 import { versionsFor } from "./versions.mjs";
 
 /** The length of the list of slowest files. */
@@ -96,7 +96,9 @@ await main(async () => {
     );
     minutes = Math.max(0, minutes - Math.ceil(seconds / 60));
     // Repeat the failures, because often only the end of a long log is read.
-    times.push(...(output.match(/^(failed: |timed out after \d+ minutes$).*/gm) ?? []));
+    const failures = output.match(/^(failed: |timed out after \d+ minutes$).*/gm) ?? [];
+    times.push(...failures);
+    if (/\nexit code \S+$/.test(output)) times.push(...repeatCommandsOf(suite, failures));
   }
   printSlowest(chosen.map(({ name }) => name));
   times.push(`total: ${Math.round((performance.now() - allStartedMs) / 1000)} s`);
