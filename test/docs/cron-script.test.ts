@@ -90,6 +90,23 @@ describe.skipIf(missing !== "").concurrent(`a script from cron${missing}`, () =>
     });
   });
 
+  test("that exits in a shard after a block warns too", async () => {
+    await using script = start(`
+      import { execSync } from "node:child_process";
+      import { createClient } from "conclave/client";
+      const client = createClient("${server.endpoint}", { session: { ${SESSION} } });
+      await client.shards("group", { count: 1 }).run(() => {
+        execSync("${WORK}", { stdio: "inherit" });
+        process.exit();
+      });`);
+    await script.waitForOutput(/working/, PATIENCE_MS);
+    const isGone = async () => (await client.shards("group").status()).workers.length === 0;
+    await vi.waitUntil(isGone, { timeout: PATIENCE_MS, interval: 500 });
+    script.endInput();
+    const { code, stderr } = await script.result(PATIENCE_MS);
+    expect([code, stderr]).toEqual([0, expect.stringMatching(/"group\/0" was lost: stalled/)]);
+  });
+
   // No timer runs between the block and the end, so the end itself has to notice the loss.
   test.for([
     ["release", "await lock.release(); await client.close()"],

@@ -123,6 +123,11 @@ test.each<[string, (client: Client, fail: Fail) => unknown]>([
   ["shards", (client, fail) => client.shards("a", { count: 4 }).run(fail)],
   ["a schedule", (client, fail) => client.schedule("a", EVERY_SECOND, fail)],
   [
+    "a health check",
+    (client, health) =>
+      client.services.register("a", { addr: "a:80" }, { health, healthInterval: "1s" }),
+  ],
+  [
     "the onError of shards",
     (client, onError) => client.shards("a", { count: 4 }).run(broken, { onError }),
   ],

@@ -412,3 +412,21 @@ test("the name of @Lock() can come from arguments of any type, which are strings
     return id;
   });
 });
+
+test.each([
+  { name: "@Lock", decorator: Lock("a"), warningCount: 0 },
+  { name: "@OnLeader", decorator: OnLeader("a"), warningCount: 1 },
+  { name: "@OnShard", decorator: OnShard("a", { count: 1 }), warningCount: 1 },
+])("a method with $name that misses a loss rejects or warns", async (row) => {
+  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  let calls = 0;
+  const work = (client: Client) => client.sleep(++calls === 1 ? "10s" : "1s");
+  await withMethod([row.decorator as MethodDecorator], work, async ({ sim, client, call }) => {
+    const rejected = row.warningCount === 0 && expect(call()).rejects.toThrow("was lost");
+    await sim.sleep("3s");
+    await sim.pause(client, "30s");
+    await Promise.all([rejected, sim.sleep("1s")]);
+  });
+  const warnings = warn.mock.calls.filter(([text]) => /was lost: stalled/.test(String(text)));
+  expect(warnings).toHaveLength(row.warningCount);
+});

@@ -1,5 +1,6 @@
 /** Runs the health check of a registration, and applies its thresholds. */
 import type { HealthProblem } from "@conclave/wire";
+import { noteCallbackError } from "../../lifecycle/callback-errors.ts";
 import { OperationLimit, orAborted, pause } from "../../support/async/abort.ts";
 import { ActiveClock } from "../../support/runtime/active-clock.ts";
 import { type Runtime, wallNowMs } from "../../support/runtime/runtime.ts";
@@ -31,12 +32,16 @@ export type Health =
 /** A longer reason is cut. Characters. */
 const REASON_MAX = 256;
 
-/** Runs the check repeatedly, one call at a time, until `signal` aborts. Calls back when the health or the reason changes. */
+/**
+ * Runs the check repeatedly, one call at a time, until `signal` aborts. Calls back when the health or the reason changes.
+ * @param onRepeated receives the further errors that change neither
+ */
 export async function watchHealth(
   runtime: Runtime,
   settings: HealthCheckOptions,
   signal: AbortSignal,
   onChange: (health: Health) => void,
+  onRepeated: (error: unknown) => void,
 ): Promise<void> {
   let health: Health = { kind: "unknown" };
   /** Consecutive results that contradict `health`. */
@@ -56,7 +61,7 @@ export async function watchHealth(
         : { kind: "healthy" };
       contrary = 0;
       onChange(health);
-    }
+    } else if (known !== null && failure?.isVerdict === false) onRepeated(failure.error);
     await pause(runtime.clock, settings.intervalMs, signal).catch(() => {}); // The loop checks the signal.
   }
 }
@@ -75,6 +80,7 @@ async function ask(
     if (result) return null;
     return { error: new Error("the health check returned false"), isVerdict: true };
   } catch (error) {
+    if (error !== limit.signal.reason) noteCallbackError(error);
     return { error: error ?? new Error("the health check failed"), isVerdict: false };
   }
 }

@@ -11,7 +11,7 @@ import { printed } from "../../support/observe/printed.ts";
 import { isKind, retry } from "../../support/runtime/retry.ts";
 import { drawNonce } from "../../support/runtime/runtime.ts";
 import { checkedInstance, encodeEndpoint, type Instance, servicePrefix } from "./endpoint.ts";
-import { watchHealth } from "./health.ts";
+import { type Health, watchHealth } from "./health.ts";
 import { HealthRecord } from "./health-record.ts";
 import {
   type RegisterOptions,
@@ -186,10 +186,15 @@ export class Registration implements AsyncDisposable {
     );
     void this.#writer.run(this.#reporter);
     if (this.#settings.health === null) return;
-    void watchHealth(runtime, this.#settings.health, this.#writer.leaving, (health) => {
+    // Another error can have the same message. A warning can tell, and `onError` is not flooded.
+    const onRepeated = (error: unknown): void => {
+      if (this.#settings.onError === undefined) this.#reporter.report(error);
+    };
+    const onChange = (health: Health): void => {
       this.#dispatch({ kind: "checked", health });
       if (health.kind === "unhealthy" && !health.isVerdict) this.#reporter.report(health.error);
-    });
+    };
+    void watchHealth(runtime, this.#settings.health, this.#writer.leaving, onChange, onRepeated);
   }
 
   /** @internal Rejects if the user may not write the keys, which an unhealthy instance has not tried yet. Waits `waitMs` for the cluster. */

@@ -19,6 +19,8 @@ const CHECK_SIGNAL = "Pass its signal to the work, or call assert() before you r
 
 /** The losses of one client that its program has not seen. */
 export class UnseenLosses {
+  /** The shards that are owned. Unlike locks and terms, they have no section of their own. */
+  readonly shards: Set<Ownership> = new Set();
   readonly #context: ClientContext;
   readonly #pending = new Set<Ownership>();
   /** Warnings that Node.js emits only in the next tick, which `process.exit` does not wait for. */
@@ -89,7 +91,7 @@ export class UnseenLosses {
     this.#isExiting = true;
     for (const message of this.#unsent.splice(0)) warnAtExit(CODE, message);
     for (const owned of this.#pending) this.report(owned);
-    for (const work of this.#context.lifecycle.heldWork) {
+    for (const work of [...this.#context.lifecycle.heldWork, ...this.shards]) {
       if (work instanceof Ownership) this.report(work, work.overdueLoss());
     }
   }

@@ -93,6 +93,7 @@ export class Shard extends Ownership {
     const { fence } = this;
     context.runtime.onHold?.({ names: [key], fence, signal: this.signal, lost: this.lost });
     this.isLossSeen = false; // An observer is not the owner.
+    this.#losses.shards.add(this);
     this.#observed = beginHold("shard", [this.#name], parts.revision);
   }
 
@@ -107,6 +108,7 @@ export class Shard extends Ownership {
     this.session.remaining(); // After a pause, the expired session is the true reason.
     if (this.#end !== null) return;
     this.#end = { reason, cause };
+    this.#losses.shards.delete(this);
     this.markEnded();
     this.#observed?.(reason);
     this.#parts.onOver();
