@@ -147,8 +147,8 @@ export class Outflow implements OutputHolder {
   }
 
   #list(stream: Stream): void {
-    if (stream.listedAsSender || stream.sendWindow <= 0 || stream.queuedBytes === 0) return;
-    stream.listedAsSender = true;
+    if (stream.senders !== null || stream.sendWindow <= 0 || stream.queuedBytes === 0) return;
+    stream.senders = this.#senders;
     this.#senders.push(stream);
   }
 
@@ -158,8 +158,8 @@ export class Outflow implements OutputHolder {
     this.tookAtMs = this.#clock.nowMs();
     while (this.#senders.length > 0 && this.window > 0 && !this.#congested) {
       const stream = this.#senders.shift()!;
-      if (!stream.listedAsSender) continue; // dropped since
-      stream.listedAsSender = false;
+      if (stream.senders !== this.#senders) continue; // dropped since
+      stream.senders = null;
       if (stream.sendWindow > 0) this.#writeQueuedFrame(stream);
       if (stream.queuedBytes > 0) this.#list(stream);
       else if (stream.endQueued) stream.writeEnd();
@@ -232,7 +232,7 @@ export class Outflow implements OutputHolder {
     while (stream.queue.length > 0) this.#budget.release(this, stream.queue.shift()!);
     stream.queueOffset = 0;
     stream.queuedBytes = 0;
-    stream.listedAsSender = false;
+    stream.senders = null;
     stream.wantsDrain = false;
   }
 }

@@ -184,8 +184,11 @@ export abstract class Stream implements MessageSink {
   queuedBytes = 0;
   /** END_STREAM (client) or trailers (server) follow the queue. */
   endQueued = false;
-  /** Whether the stream is in the connection's list of senders. */
-  listedAsSender = false;
+  /**
+   * The list of senders in which it waits, or null. A pooled object can also still be in the list
+   * of an earlier connection, which must not send its data.
+   */
+  senders: Fifo<Stream> | null = null;
   /** `send` returned false, and `onDrain` has not been called yet. */
   wantsDrain = false;
 
@@ -227,7 +230,7 @@ export abstract class Stream implements MessageSink {
     this.queueOffset = 0;
     this.queuedBytes = 0;
     this.endQueued = false;
-    this.listedAsSender = false;
+    this.senders = null;
     this.wantsDrain = false;
   }
 
