@@ -149,18 +149,18 @@ describe("while all reads finish in time", () => {
 
 describe("when reads expire", () => {
   const loads = [2, 10].flatMap((load) =>
-    [1, 4, 16, 100, 5_000].flatMap((connections) =>
-      [3, 50].map((costMs) => ({ load, connections, costMs })),
+    [1, 4, 8, 40, 100, 5_000].flatMap((connections) =>
+      [3, 50, 100].map((costMs) => ({ load, connections, costMs })),
     ),
   );
 
   test.each(loads)(
-    "$load times the capacity, $connections connections, $costMs ms each: most of it is used",
+    "$load times the capacity, $connections connections, $costMs ms each: much of it is used",
     ({ load, connections, costMs }) => {
       const member = new Member();
       const outcomes = member.flood(load, connectionsOf(connections), { costMs, timeoutMs: 250 });
       member.run(5_000);
-      expect((inTime(outcomes) * costMs) / 5_000).toBeGreaterThan(0.5);
+      expect((inTime(outcomes) * costMs) / 5_000).toBeGreaterThan(costMs < 100 ? 0.7 : 0.4);
     },
   );
 
@@ -171,7 +171,7 @@ describe("when reads expire", () => {
     expect((inTime(outcomes) * 20) / 5_000).toBeGreaterThan(0.7);
   });
 
-  const patient = [1, 4, 5_000].flatMap((connections) =>
+  const patient = [1, 4, 100, 5_000].flatMap((connections) =>
     [600, 5_000, NO_TIMEOUT].map((timeoutMs) => ({ connections, timeoutMs })),
   );
 
@@ -185,7 +185,8 @@ describe("when reads expire", () => {
       member.run(5_000);
       expect(outcomes.length).toBeGreaterThan(10);
       expect(inTime(outcomes)).toBe(outcomes.length);
-      expect(longestMs(outcomes)).toBeLessThan(300);
+      // It waits until the older reads have expired, and then for its connection's turn.
+      expect(longestMs(outcomes)).toBeLessThan(2 * 250);
     },
   );
 

@@ -6,6 +6,8 @@ export interface QueuedRead {
   readonly connection: object;
   /** The time that it had left when it was submitted, or Infinity. Milliseconds. */
   readonly timeoutMs: number;
+  /** When it was submitted. Monotonic ms. */
+  readonly beganMs: number;
   /** False once the caller has stopped waiting. */
   readonly isWanted: boolean;
 }
@@ -15,6 +17,9 @@ export interface QueuedRead {
  * with slightly different times left, and a client's timer can fire before the member's.
  */
 export const TIMEOUT_TOLERANCE = 1.125;
+
+/** Under overload, a connection loses its turn if its newest read has used this part of its time. */
+const STALE_PART = 1 / 3;
 
 /** The reads of one connection. */
 class ConnectionReads<Read> {
@@ -47,7 +52,7 @@ interface Overload {
 class Lane<Read> {
   readonly connections = new Fifo<ConnectionReads<Read>>();
   readonly running = new Set<Read>();
-  /** Invariant: null if no connection waits. */
+  /** Invariant: null if no read waits. */
   overload: Overload | null = null;
 }
 
@@ -68,6 +73,8 @@ export class LongReadQueue<Read extends QueuedRead> {
   readonly #onUnwanted: (read: Read) => void;
   /** Invariant: each has a read that runs or waits. */
   readonly #connections = new Map<object, ConnectionReads<Read>>();
+  /** Connections that count as busy until no read waits, because one of their reads has expired. */
+  #withExpiry = new WeakSet<object>();
   readonly #idle = new Lane<Read>();
   readonly #busy = new Lane<Read>();
 
@@ -102,18 +109,22 @@ export class LongReadQueue<Read extends QueuedRead> {
   add(read: Read, kind: "fresh" | "resumed"): void {
     const known = this.#connections.get(read.connection);
     const reads = known ?? new ConnectionReads<Read>();
+    const isIdle = known === undefined && !this.#withExpiry.has(read.connection);
     this.#connections.set(read.connection, reads);
     reads[kind].push(read);
     this.waitingCount += 1;
-    if (reads.lane === null) this.#enter(known === undefined ? this.#idle : this.#busy, reads);
+    if (reads.lane === null) this.#enter(isIdle ? this.#idle : this.#busy, reads);
   }
 
   /** Starts reads in the free slots. */
   fill(nowMs: number): void {
     for (const lane of [this.#idle, this.#busy]) {
       while (lane.running.size < this.#runningMax && this.#maybeStart(lane, nowMs));
-      if (lane.connections.length === 0) lane.overload = null;
     }
+    if (this.#idle.connections.length === 0) this.#idle.overload = null;
+    if (this.waitingCount > 0) return;
+    this.#busy.overload = null;
+    this.#withExpiry = new WeakSet();
   }
 
   /** Frees the slot of a running read. */
@@ -129,6 +140,7 @@ export class LongReadQueue<Read extends QueuedRead> {
   onExpired(read: Read, deadlineMs: number): void {
     const lane = this.#laneOf(read);
     const { overload } = lane;
+    this.#withExpiry.add(read.connection);
     if (isAtRisk(read, overload) && deadlineMs <= overload!.newestFirstUntilMs) return;
     const { timeoutMs } = read;
     lane.overload = { timeoutMs, newestFirstUntilMs: deadlineMs + timeoutMs / 2 };
@@ -154,14 +166,13 @@ export class LongReadQueue<Read extends QueuedRead> {
 
   #maybeStart(lane: Lane<Read>, nowMs: number): boolean {
     this.#dropUnwanted(lane);
-    const first = lane.connections.at(0);
-    if (first === undefined) return false;
-    const { overload } = lane;
-    const isNextAtRisk = isAtRisk(first.next!, overload);
+    const { connections, overload, running } = lane;
+    if (connections.length === 0) return false;
     // Reads that share the processor each take longer, and could all expire.
-    if (isNextAtRisk && [...lane.running].some((read) => isAtRisk(read, overload))) return false;
-    const isNewestFirst =
-      isNextAtRisk && first.resumed.length === 0 && nowMs < overload!.newestFirstUntilMs;
+    const isTaken = overload !== null && [...running].some((read) => isAtRisk(read, overload));
+    if (isTaken && isAtRisk(connections.at(0)!.next!, overload)) return false;
+    if (lane === this.#busy) passOverStale(lane, nowMs);
+    const isNewestFirst = servesNewest(lane, nowMs);
     // An idle connection is as old as its read. A busy one keeps its turn.
     const reads =
       isNewestFirst && lane === this.#idle ? lane.connections.pop()! : lane.connections.shift()!;
@@ -201,6 +212,23 @@ export class LongReadQueue<Read extends QueuedRead> {
   #forgetIfIdle(connection: object): void {
     const { runningCount, lane } = this.#connections.get(connection)!;
     if (runningCount === 0 && lane === null) this.#connections.delete(connection);
+  }
+}
+
+/** Whether the newest read takes the turn of the first connection's oldest. */
+function servesNewest({ connections, overload }: Lane<QueuedRead>, nowMs: number): boolean {
+  const { next, resumed } = connections.at(0)!;
+  return isAtRisk(next!, overload) && resumed.length === 0 && nowMs < overload!.newestFirstUntilMs;
+}
+
+/** If all connections are stale, the first keeps its turn. */
+function passOverStale(lane: Lane<QueuedRead>, nowMs: number): void {
+  const { connections } = lane;
+  for (let count = connections.length; count > 0 && servesNewest(lane, nowMs); count -= 1) {
+    const { fresh } = connections.at(0)!;
+    const { beganMs, timeoutMs } = fresh.at(fresh.length - 1)!;
+    if (nowMs - beganMs < STALE_PART * timeoutMs) return;
+    connections.push(connections.shift()!);
   }
 }
 
