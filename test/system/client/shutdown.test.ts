@@ -149,7 +149,7 @@ describeEachServer(
       ["one client twice", quiet],
       ["second call for one client", { ...quiet, stdout: "served\n" }],
       ["onClosed", { ...quiet, stdout: "closed\ncleaned up\n" }],
-      ["failing onClosed", warns("onClosed failed: Error: no pool")],
+      ["failing onClosed", warns("onClosed failed: no pool")],
       ["many listeners", quiet],
       ["duplicate signal", quiet],
       ["loop", { ...quiet, stdout: "loop ended\n" }],
