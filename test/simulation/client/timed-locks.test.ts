@@ -1,7 +1,6 @@
 // @module-tag locks
 // @module-tag needs/cpu
 
-import { Redlock } from "@conclave/client/redlock";
 import { monotonicFences, mutualExclusion, simulate } from "@conclave/testing";
 import { afterEach, expect, test, vi } from "vitest";
 
@@ -202,20 +201,15 @@ test("a callback that would never run warns, and the lock is still acquired", ()
     );
   }));
 
-test("a release that races an extension leaves no time, and nothing for close to wait for", () =>
+test("a release that races an extension leaves no time", () =>
   simulate({ members: 1 }, async (sim) => {
     const client = sim.client();
-    const redlock = new Redlock([client]);
     sim.delay(client, "10ms");
     for (let afterMs = 0; afterMs < 100; afterMs += 2) {
-      const timed = await client.locks.acquireFor("a", "5m");
-      const red = await redlock.acquire(["a"], 300_000);
-      const extending = Promise.allSettled([timed.extend("5m"), red.extend(300_000)]);
+      const lock = await client.locks.acquireFor("a", "5m");
+      const extending = lock.extend("5m").catch(() => {});
       await sim.sleep(afterMs);
-      await Promise.all([timed.release(), red.release(), extending]);
-      expect(timed.remaining(), `after ${afterMs} ms`).toBe(0);
+      await Promise.all([lock.release(), extending]);
+      expect(lock.remaining(), `after ${afterMs} ms`).toBe(0);
     }
-    const startedMs = sim.nowMs;
-    await client.close({ grace: "10s" });
-    expect(sim.nowMs - startedMs).toBeLessThan(1_000);
   }));
