@@ -23,6 +23,8 @@ const GRACE_MS = 50 - DEADLINE_TICK_MS;
 /** A connection, as seen by its calls. */
 export interface CallConnection {
   readonly endpoint: string;
+  /** When it last received data that left a message incomplete. Monotonic ms. */
+  readonly receivingAtMs: number;
   /** Sends or queues a message. Returns false if the caller should wait for `onSendable`. */
   sendOn(call: ClientCall, message: Uint8Array): boolean;
   isWritable(call: ClientCall): boolean;
@@ -75,6 +77,8 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
   /** The total of `options.activeClock` that `deadlineMs` allows for. */
   #blockedMs: number;
   #hadGrace = false;
+  /** The connection's `receivingAtMs` that `deadlineMs` allows for. */
+  #receivingAtMs = 0;
 
   constructor(method: string, options: CallOptions, owner: CallOwner) {
     super();
@@ -94,6 +98,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
     this.connection = connection;
     this.endpoint = connection.endpoint;
     this.#sent = true;
+    this.#receivingAtMs = connection.receivingAtMs;
     this.seenAtMs = null;
   }
 
@@ -110,6 +115,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
   onDeadline(): void {
     const nowMs = this.owner.clock.nowMs();
     if (this.maybeExtendDeadline() && this.deadlineMs > nowMs) return;
+    if (this.#maybeRenewDeadline() && this.deadlineMs > nowMs) return;
     const expire = () => this.abort(Status.DEADLINE_EXCEEDED, "context deadline exceeded");
     if (!this.#sent || this.#hadGrace) expire();
     else if (nowMs - this.deadlineMs <= GRACE_MS) this.owner.defer(expire);
@@ -118,6 +124,17 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
       this.#hadGrace = true;
       this.#moveDeadline(nowMs + GRACE_MS);
     }
+  }
+
+  /** Any large message counts, because the response may be queued behind it. */
+  #maybeRenewDeadline(): boolean {
+    const { renewTimeoutMs } = this.options;
+    const receivingAtMs = this.connection?.receivingAtMs ?? this.#receivingAtMs;
+    if (renewTimeoutMs === undefined || receivingAtMs === this.#receivingAtMs) return false;
+    this.#receivingAtMs = receivingAtMs;
+    this.#hadGrace = false;
+    this.#moveDeadline(Math.max(this.deadlineMs, receivingAtMs + renewTimeoutMs()));
+    return true;
   }
 
   #moveDeadline(deadlineMs: number): void {

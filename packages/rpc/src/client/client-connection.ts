@@ -52,6 +52,7 @@ export class ClientConnection extends Connection implements CallConnection {
   wasRecycled = false;
   /** When {@link ping} sent the PING that is still unanswered. Monotonic ms. */
   pingedAtMs: number | null = null;
+  receivingAtMs = Number.NEGATIVE_INFINITY;
   readonly #authority: string;
   readonly #owner: ClientConnectionOwner;
   readonly #prefixes = new Map<string, MethodPrefix>();
@@ -175,13 +176,13 @@ export class ClientConnection extends Connection implements CallConnection {
 
   #headBlock(call: ClientCall): Buffer {
     const { encoder } = this;
-    const { metadata } = call.options;
+    const { metadata, renewTimeoutMs } = call.options;
     const known = this.#prefixes.get(call.method);
     encoder.begin();
     if (known !== undefined && known.generation === encoder.generation) encoder.append(known.block);
     else this.#encodePrefix(call.method);
     for (const name in metadata) encoder.field(name, metadata[name]!);
-    if (call.deadlineMs !== Number.POSITIVE_INFINITY) {
+    if (call.deadlineMs !== Number.POSITIVE_INFINITY && renewTimeoutMs === undefined) {
       encoder.passingField("grpc-timeout", formatTimeout(call.deadlineMs - this.clock.nowMs()));
     }
     return encoder.end();
@@ -248,6 +249,20 @@ export class ClientConnection extends Connection implements CallConnection {
     if (endStream) call.remoteClosed = true;
     call.onHead(head, endStream);
     if (endStream && call.id === id) this.endRemote(call);
+  }
+
+  override onData(
+    id: number,
+    endStream: boolean,
+    flowBytes: number,
+    bytes: Buffer,
+    start: number,
+    end: number,
+  ): void {
+    super.onData(id, endStream, flowBytes, bytes, start, end);
+    // The rest of a cancelled response delays the others too.
+    const isPart = this.streams.get(id)?.reader.insideMessage ?? !endStream;
+    if (isPart) this.receivingAtMs = this.heardAtMs;
   }
 
   /** Usually a response that was in flight when its call was cancelled. */

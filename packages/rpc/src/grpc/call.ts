@@ -139,6 +139,12 @@ export interface CallOptions {
   readonly timeoutMs?: number;
   /** @internal Measures `timeoutMs` without the blocks of the event loop, which it adds up. */
   readonly activeClock?: (Clock & { readonly blockedMs: number }) | undefined;
+  /**
+   * @internal Lets the call outlast `timeoutMs` on a slow link, so the server is told no deadline.
+   * Called at the deadline if part of a large message has arrived on its connection meanwhile.
+   * @returns the next timeout, which counts from that arrival
+   */
+  readonly renewTimeoutMs?: () => number;
   readonly signal?: AbortSignal;
   /**
    * Waits for a connection until the deadline, instead of failing with UNAVAILABLE. Default false: the call waits only during the first

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import type { Loose } from "@conclave/base";
+import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import { ConclaveError, hasCode, messageOf } from "../../support/errors/errors.ts";
 import { printed } from "../../support/observe/printed.ts";
 import type { ClientContext } from "../context.ts";
@@ -92,6 +93,7 @@ export interface LiveValue<T> {
  */
 export class Live<T> implements AsyncDisposable {
   readonly #key: string;
+  readonly #transport: ClientContext["transport"];
   readonly #mirror: Mirror<LiveValue<T>>;
   readonly #fallback: LiveValue<T> | null;
   #shown: LiveValue<T> | null;
@@ -103,6 +105,7 @@ export class Live<T> implements AsyncDisposable {
     codec: ValueCodec<T>,
     options: Loose<LiveOptions<T>>,
   ) {
+    this.#transport = context.transport;
     this.#key = typeof key === "string" ? key : textOf(bytesFrom(key, "key"));
     const fallback = { value: options.fallback as T, revision: null, source: "fallback" } as const;
     this.#fallback = "fallback" in options ? fallback : null;
@@ -188,7 +191,10 @@ export class Live<T> implements AsyncDisposable {
   /** @internal Resolves when a value is available. */
   async start(): Promise<void> {
     try {
-      await this.#mirror.ready();
+      // With a fallback, a program starts as soon on a slow link as in an outage.
+      const { activeClock, timeoutMs } = this.#transport;
+      const ready = this.#mirror.ready();
+      await (this.#fallback === null ? ready : waitAtMost(activeClock, timeoutMs, ready));
     } catch (error) {
       if (this.#fallback === null || this.#mirror.failure !== null) throw error;
     }

@@ -1,65 +1,16 @@
-import { KV, type Event as WireEvent, type KeyValue as WireKeyValue } from "@conclave/wire";
+import type { Event as WireEvent } from "@conclave/wire";
 import { type NextStep, type Supervision, supervise } from "../../lifecycle/supervisor.ts";
 import { onAbort } from "../../support/async/abort.ts";
 import { hasCode } from "../../support/errors/errors.ts";
 import { isKind } from "../../support/runtime/retry.ts";
 import type { ClientContext } from "../context.ts";
 import type { KeyRange } from "../kv/keys.ts";
-import {
-  areDifferentClusters,
-  type ClusterIds,
-  UNKNOWN_CLUSTER,
-} from "../transport/cluster-ids.ts";
-import type { Transport } from "../transport/transport.ts";
+import { areDifferentClusters } from "../transport/cluster-ids.ts";
 import type { WatchSpec } from "../watch/subscription.ts";
 import { regressedError } from "../watch/watch-hub.ts";
 import { HistorySample } from "./history-sample.ts";
-
-/** Pairs in one page, so that a large range does not arrive as one message. Count; Go's mirror uses the minimum. */
-const PAGE_PAIRS_MIN = 1_000;
-const PAGE_PAIRS_MAX = 10_000;
-/** Target size of a page of small pairs. Bytes. */
-const PAGE_BYTES = 2 ** 20;
-
-/** All pairs of a range at one revision. */
-export interface Snapshot {
-  readonly cluster: ClusterIds;
-  /** Store revision of all pages: watch from `revision + 1` to miss nothing. */
-  readonly revision: number;
-  readonly pairs: readonly WireKeyValue[];
-}
-
-/**
- * Reads a range in pages. The first page is a linearizable read, and the others use its revision. The server counts the rest of the range
- * for each page, so small pairs are read in fewer, larger pages.
- * @throws CompactedError if that revision is compacted before the last page is read; the caller starts over
- */
-async function readSnapshot(
-  transport: Transport,
-  range: KeyRange,
-  signal: AbortSignal,
-): Promise<Snapshot> {
-  const first = { ...range, limit: PAGE_PAIRS_MIN };
-  const limits = { signal };
-  let page = await transport.call(KV.Range, first, "read", limits);
-  const cluster = page.header ?? UNKNOWN_CLUSTER;
-  const revision = page.header?.revision ?? 0;
-  const pairs = [...page.kvs];
-  while (page.more) {
-    const key = Buffer.concat([pairs.at(-1)!.key, Uint8Array.of(0)]); // The smallest greater key.
-    const next = { ...range, key, revision, limit: pairsPerPage(page.kvs) };
-    page = await transport.call(KV.Range, next, "read", limits);
-    for (const pair of page.kvs) pairs.push(pair);
-  }
-  return { cluster, revision, pairs };
-}
-
-/** The number of pairs of this average size that fill a page. */
-function pairsPerPage(pairs: readonly WireKeyValue[]): number {
-  const sizeBytes = pairs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
-  const fitting = Math.floor((PAGE_BYTES * pairs.length) / sizeBytes);
-  return Math.min(PAGE_PAIRS_MAX, Math.max(PAGE_PAIRS_MIN, fitting));
-}
+import { type Snapshot, SnapshotReader } from "./snapshot-reader.ts";
+import { Staleness } from "./staleness.ts";
 
 /** What remains of a snapshot after its pairs were delivered. */
 interface Origin extends Omit<Snapshot, "pairs"> {
@@ -79,11 +30,13 @@ interface MirrorSourceSink {
 /**
  * Reads a range at a revision and watches it from the next one. It starts over whenever the watch cannot continue: after a
  * compaction (failure mode 11), when the store was wiped, restored or replaced (failure mode 13), or after any error.
+ * @param name names the mirror in a warning
  * @throws INVALID_VALUE from the sink, or a configuration error of the first read
  */
 export function followRange(
   context: ClientContext,
   range: KeyRange,
+  name: string,
   { signal, reporter }: Pick<Supervision, "signal" | "reporter">,
   sink: MirrorSourceSink,
 ): Promise<void> {
@@ -96,10 +49,14 @@ export function followRange(
   // The caller is still awaiting the first read, so a configuration error can reject its call.
   const isFatal = (error: unknown) =>
     (isFirstRead() && isKind(error, "denied", "invalid")) || hasCode(error, "INVALID_VALUE");
+  const reader = new SnapshotReader(context.transport, range);
+  const staleness = new Staleness(context, name, reader);
   const load = async (): Promise<Origin> => {
-    const snapshot = await readSnapshot(context.transport, range, signal);
+    staleness.enter("loading");
+    const snapshot = await reader.read(signal);
     signal.throwIfAborted();
-    const { cluster, revision } = snapshot;
+    staleness.enter("interrupted");
+    const { cluster, revision, wasInterrupted = false } = snapshot;
     const isSameStore =
       !isRegressed &&
       last !== null &&
@@ -107,28 +64,36 @@ export function followRange(
       revision >= last.revision;
     sink.onSnapshot(snapshot, isSameStore);
     isRegressed = false;
-    return { cluster, revision, sample: new HistorySample(range, revision, snapshot.pairs) };
+    const sample = new HistorySample(range, revision, snapshot.pairs);
+    return { cluster, revision, wasInterrupted, sample };
   };
-  return supervise(context, { signal, reporter, isFatal }, async (): Promise<NextStep> => {
+  const onSynced = (synced: boolean): void => {
+    staleness.enter(synced ? "synced" : "interrupted");
+    sink.onSynced(synced);
+  };
+  const step = async (): Promise<NextStep> => {
     attempts += 1;
     last = await load().catch((error: unknown) => {
+      staleness.onError(error);
       if (isFirstRead() && !isFatal(error)) sink.onFirstReadFailed(error);
       throw error;
     });
     signal.throwIfAborted(); // The sink, or a caller that waited for the snapshot, may have stopped the source.
     const spec = { ...range, startRevision: last.revision + 1, cluster: last.cluster };
-    const error = await watchUntilError(context, spec, last.sample, signal, sink);
+    const error = await watchUntilError(context, spec, last, signal, { ...sink, onSynced });
+    staleness.onError(error);
     if (!isKind(error, "lost")) throw error;
     isRegressed = hasCode(error, "REVISION_REGRESSED");
     return "again";
-  });
+  };
+  return supervise(context, { signal, reporter, isFatal }, step).finally(() => staleness.end());
 }
 
 /** Resolves with the error that ended the watch. Requires: `signal` has not aborted. */
 function watchUntilError(
   { hub, transport }: ClientContext,
   spec: WatchSpec,
-  sample: HistorySample,
+  origin: Origin,
   signal: AbortSignal,
   sink: MirrorSourceSink,
 ): Promise<unknown> {
@@ -139,7 +104,8 @@ function watchUntilError(
       sink.onSynced(false);
       resolve(error);
     };
-    let wasInterrupted = false;
+    const { sample } = origin;
+    let { wasInterrupted = false } = origin;
     const checkHistory = async (): Promise<void> => {
       if (await sample.isContradicted(transport, signal)) {
         subscription.fail(regressedError("the store has another history"));

@@ -5,7 +5,7 @@ import { ConclaveError } from "../../support/errors/errors.ts";
 import { KeyValue } from "../kv/key-value.ts";
 import type { Namespace } from "../kv/keys.ts";
 import { invalidValueError } from "../kv/value-codec.ts";
-import type { Snapshot } from "./mirror-source.ts";
+import type { Snapshot } from "./snapshot-reader.ts";
 
 /**
  * The changes to a mirror since the previous batch. Applying all batches to an empty map reproduces the mirror.

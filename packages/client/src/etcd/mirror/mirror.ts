@@ -12,8 +12,9 @@ import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type KeyRange, keptRange, type TargetInput, textOf } from "../kv/keys.ts";
 import { decoderOf, type ValueCodec } from "../kv/value-codec.ts";
-import { followRange, type Snapshot } from "./mirror-source.ts";
+import { followRange } from "./mirror-source.ts";
 import { BatchReader, type InvalidPolicy, type MirrorBatch, MirrorState } from "./mirror-state.ts";
+import type { Snapshot } from "./snapshot-reader.ts";
 
 /**
  * Options of {@link Client.mirror}.
@@ -131,7 +132,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     const subject = `the mirror of ${JSON.stringify(textOf(this.#range.key))}`;
     const reporter = new ErrorReporter(subject, "CONCLAVE_MIRROR", onError);
     const supervision = { signal: this.#stop.signal, reporter };
-    followRange(context, this.#range, supervision, {
+    followRange(context, this.#range, subject, supervision, {
       onSnapshot: (snapshot, isSameStore) => this.#onSnapshot(snapshot, isSameStore),
       onEvents: (events) => this.#publish(this.#state.applyEvents(events)),
       onSynced: (synced) => (this.#synced = synced),

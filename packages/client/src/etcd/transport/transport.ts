@@ -98,6 +98,11 @@ export interface ClosableCaller extends Caller {
 export interface CallLimits extends CallBounds {
   /** Measures a `timeoutMs` that is no deadline of the caller. Default: blocks count too. */
   readonly activeClock?: ActiveClock | undefined;
+  /**
+   * Whether the timeout of a read starts again while large responses are arriving. A custom
+   * transport cannot see that. Default false.
+   */
+  readonly waitsWhileReceiving?: boolean;
   /** Only this endpoint may serve it. Default: any. */
   readonly endpoint?: string | undefined;
   /**
@@ -191,6 +196,11 @@ function strand(call: Call): void {
   call.phase = "stranded";
   call.queue.strand(call.credits);
 }
+
+const renewalOf = (call: Call) => (): number => {
+  call.deadlineMs = call.clock.nowMs() + call.timeoutMs;
+  return call.timeoutMs;
+};
 
 function leaveQueue(call: Call): void {
   if (call.phase === "stranded") call.queue.leaveStranded(call.credits);
@@ -442,7 +452,7 @@ export class Transport {
   /** @throws the last error, with the cause and the outcome of the earlier attempts: one of them may have taken effect */
   async #retry(call: Call, first: unknown): Promise<unknown> {
     if (!(first instanceof ConclaveError)) throw first;
-    const { effect, clock, deadlineMs, limits } = call;
+    const { effect, clock, limits } = call;
     const { signal } = limits;
     const { retriesMax, delayMinMs, delayMaxMs, isUntilTimeout } = this.#defaults.retry;
     let [last, cause, outcome] = [first, first, first.outcome];
@@ -456,7 +466,9 @@ export class Transport {
     };
     const plan = {
       signal,
-      deadlineMs,
+      get deadlineMs() {
+        return call.deadlineMs;
+      },
       retryIf: (error: unknown) => mayRetry(error, effect),
       retries: isUntilTimeout && limits.timeoutMs !== undefined ? UNLIMITED : retriesMax,
       delay: { minMs: delayMinMs * 2, maxMs: delayMaxMs },
@@ -511,6 +523,7 @@ export class Transport {
     if (isRouted) options.destination = destinationOf(request as RangeRequestInit);
     this.#addMetadata(options, call, isRouted);
     if (method.path === Auth.Authenticate.path) options.isSignIn = true;
+    if (limits.waitsWhileReceiving && !isWrite) options.renewTimeoutMs = renewalOf(call);
     if (limits.signal) options.signal = limits.signal;
     if (status?.endpoint) options.avoidEndpoint = status.endpoint;
     if (limits.endpoint) options.endpoint = withoutCredentials(limits.endpoint);

@@ -121,7 +121,7 @@ export interface RetryPlan {
   readonly delay?: DelayRange;
   /** Attempts after the first. Default: unlimited. */
   readonly retries?: number;
-  /** The last attempt starts at this time of the runtime's clock. Default: none. */
+  /** The last attempt starts at this time of the runtime's clock, which may move. Default: none. */
   readonly deadlineMs?: number;
 }
 
@@ -150,16 +150,16 @@ export async function retryAfter<Result>(
   attempt: () => Promise<Result>,
 ): Promise<Result> {
   const { signal, retryIf = isOutage, delay = FOREGROUND_DELAY } = plan;
-  const { retries = Number.POSITIVE_INFINITY, deadlineMs = Number.POSITIVE_INFINITY } = plan;
+  const { retries = Number.POSITIVE_INFINITY } = plan;
+  const leftMs = (): number => (plan.deadlineMs ?? Number.POSITIVE_INFINITY) - clock.nowMs();
   let lastError = firstError;
-  const shouldRetry = (): boolean =>
-    !signal?.aborted && clock.nowMs() < deadlineMs && retryIf(lastError);
+  const shouldRetry = (): boolean => !signal?.aborted && leftMs() > 0 && retryIf(lastError);
   if (retries === 0 || !shouldRetry()) throw firstError;
   const backoff = new Backoff(prng, delay.minMs, delay.maxMs);
   const delayedAttempt = async (): Promise<Result> => {
     try {
       const delayMs = lastError instanceof ReroutedError ? 0 : backoff.nextDelayMs();
-      await pause(clock, Math.min(delayMs, deadlineMs - clock.nowMs()), signal);
+      await pause(clock, Math.min(delayMs, leftMs()), signal);
       return await attempt();
     } catch (error) {
       lastError = error;

@@ -10,6 +10,7 @@ import {
   type ConnectedPath,
   doubt,
   isConnected,
+  isReceivingSince,
   isResponsive,
   newConnection,
   type Path,
@@ -48,6 +49,8 @@ export function replaceSilentConnections(
   const calls = [...inUse.flatMap(({ link }) => link.calls), ...waiting];
   if (!calls.some((call) => waitedMsOf(call, sinceMs) >= 0)) return;
   for (const path of inUse) {
+    // The response to a PING may be queued behind a large message.
+    if (isReceivingSince(path, sinceMs)) continue;
     if (isPingOverdue(s, path)) {
       doubt(path);
       maybeRedial(s, path, { isForced: false });
@@ -118,6 +121,7 @@ export function onLateResponseDue(s: Step, path: ConnectedPath): void {
 
 /** Whether the current connection is dead, judging by a PING that is unanswered. */
 function isOutrun(s: Step, path: Path, dial: PendingDial): boolean {
+  if (isReceivingSince(path, dial.startedMs)) return false;
   // A round trip on a working connection is shorter than a dial, unless it waits behind other data.
   return isDead(s, path, 2 * (s.nowMs - dial.startedMs));
 }

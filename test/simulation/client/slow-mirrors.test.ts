@@ -1,0 +1,216 @@
+// @module-tag watch
+// @module-tag network
+// @module-tag needs/cpu
+
+/** Mirrors on a link that is too slow for a page to arrive within the client's timeout. */
+import { Client, type Mirror, op } from "@conclave/client";
+import type { CallOptions } from "@conclave/rpc";
+import { type Simulation, simulate } from "@conclave/testing";
+import { KV } from "@conclave/wire";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { type SlowLink, slowLink } from "../slow-link.ts";
+import { releasedClient } from "./deploy-outcomes.ts";
+
+const RELEASED = releasedClient("1.0.0");
+const VALUE_BYTES = 1_000;
+
+/** Its transport, like that of grpc-js, enforces each deadline and knows no members. */
+class CustomClient extends Client {
+  constructor(...[channel, ...rest]: ConstructorParameters<typeof Client>) {
+    const plain = ({ renewTimeoutMs: _, failover: __, ...options }: CallOptions) => options;
+    const caller: typeof channel = {
+      unary: (path, request, options, done) => channel.unary(path, request, plain(options), done),
+      stream: (path, options, handler) => channel.stream(path, plain(options), handler),
+      close: () => channel.close(),
+    };
+    super(caller, ...rest);
+  }
+}
+
+interface Scene {
+  readonly sim: Simulation;
+  /** The only client with a fast link. */
+  readonly writer: Client;
+  readonly link: SlowLink["down"];
+  readonly warnings: () => string[];
+}
+
+function withKeys<Result>(count: number, body: (scene: Scene) => Promise<Result>, members = 1) {
+  const { down: link } = slowLink((from) => from.startsWith("client") && from !== "client 1");
+  const spy = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => spy.mockRestore());
+  const warnings = () => spy.mock.calls.map(([message]) => String(message));
+  return simulate({ members, seed: 1 }, async (sim) => {
+    const writer = sim.client();
+    for (let at = 0; at < count; at += 100) {
+      const put = (_: unknown, more: number) =>
+        op.put(`routes/${at + more}`, "0".padEnd(VALUE_BYTES));
+      await writer
+        .txn()
+        .then(...Array.from({ length: 100 }, put))
+        .commit();
+    }
+    return await body({ sim, writer, link, warnings });
+  });
+}
+
+const open = (client: Client) => client.mirror("routes/", ({ text }) => text[0]);
+
+/** Changes a key during an outage of the clients, and compacts that change away. */
+async function forceReload({ sim, writer }: Scene, clients: readonly Client[]): Promise<void> {
+  for (const client of clients) sim.partition(client, "all");
+  await sim.sleep("15s");
+  await writer.kv.put("routes/0", "1");
+  await writer.kv.compact((await writer.kv.put("other", "")).revision);
+  sim.heal();
+}
+
+async function secondsUntilCurrent(
+  sim: Simulation,
+  mirrors: readonly Mirror<string | undefined>[],
+) {
+  let seconds = 0;
+  for (; seconds < 300 && mirrors.some((it) => it.get("routes/0") !== "1"); seconds += 1) {
+    await sim.sleep("1s");
+  }
+  return seconds;
+}
+
+function rangesOf(client: Client): () => { readonly key?: unknown; readonly limit?: number }[] {
+  const { calls } = vi.spyOn(client.context.transport, "call").mock;
+  return () => calls.flatMap(([method, request]) => (method === KV.Range ? [Object(request)] : []));
+}
+
+test.for([
+  { transport: "the built-in", type: Client, members: 1 },
+  { transport: "the built-in", type: Client, members: 3 },
+  { transport: "a custom", type: CustomClient, members: 1 },
+])(
+  "a fleet with $transport transport reloads from $members members within three times the time of its link",
+  ({ type, members }) => {
+    const body = async (scene: Scene) => {
+      const clients = Array.from({ length: 3 }, () => scene.sim.clientOfType(type));
+      const mirrors = await Promise.all(clients.map(open));
+      await forceReload(scene, clients);
+      scene.link.bytesPerSecond = (clients.length * 1_000 * VALUE_BYTES) / 30;
+      expect(await secondsUntilCurrent(scene.sim, mirrors)).toBeLessThanOrEqual(3 * 30);
+    };
+    return withKeys(1_000, body, members);
+  },
+);
+
+test("a first load takes as long as its link needs, and reads each page once", () =>
+  withKeys(2_000, async ({ sim, link }) => {
+    link.bytesPerSecond = 20_000;
+    expect((await open(sim.client())).size).toBe(2_000);
+    expect(link.sentBytes).toBeLessThan(1.1 * 2_000 * VALUE_BYTES);
+  }));
+
+test.for([
+  { fault: "an outage", isCompacted: false, firstPages: 1 },
+  { fault: "an outage with a compaction", isCompacted: true, firstPages: 2 },
+])("after $fault, a reload has read its first page $firstPages times", (it) =>
+  withKeys(2_000, async (scene) => {
+    const { sim, writer, link } = scene;
+    const client = sim.client();
+    const mirror = await open(client);
+    const ranges = rangesOf(client);
+    await forceReload(scene, [client]);
+    link.bytesPerSecond = 100_000;
+    while (ranges().length < 2) await sim.sleep("1s");
+    sim.partition(client, "all");
+    await sim.sleep("30s");
+    const { revision } = await writer.kv.delete("routes/1");
+    if (it.isCompacted) await writer.kv.compact(revision);
+    sim.heal();
+    await secondsUntilCurrent(sim, [mirror]);
+    await mirror.atLeast(revision);
+    expect(mirror.size).toBe(1_999);
+    expect(
+      ranges().filter((it) => "limit" in it && !("revision" in it) && !("keysOnly" in it)),
+    ).toHaveLength(it.firstPages);
+  }),
+);
+
+test("on a fast link, a mirror makes the requests of 1.0.0", () =>
+  withKeys(2_500, async (scene) => {
+    const clients = [Client, RELEASED].map((type) => scene.sim.clientOfType(type));
+    const spies = clients.map(({ context }) => vi.spyOn(context.transport, "call"));
+    const mirrors = await Promise.all(clients.map(open));
+    await forceReload(scene, clients);
+    await secondsUntilCurrent(scene.sim, mirrors);
+    const [now, before] = spies.map(({ mock }) => mock.calls.map(([, request]) => request));
+    expect(now).toEqual(before);
+    await scene.sim.sleep("1m");
+    expect(scene.warnings()).toEqual([]);
+  }));
+
+test.for([1, 3])(
+  "a first load from %i members that send nothing fails as soon as in 1.0.0",
+  (members) => {
+    const body = async ({ sim }: Scene) => {
+      const clients = [Client, RELEASED].map((type) => sim.clientOfType(type));
+      for (const client of clients) await client.kv.get("warm");
+      for (const client of clients) sim.dropAcks(client);
+      const failureOf = (client: Client) =>
+        open(client).then(
+          () => null,
+          ({ code }) => ({ code, atMs: sim.nowMs }),
+        );
+      const [now, before] = await Promise.all(clients.map(failureOf));
+      expect(now?.code).toBe(before!.code);
+      expect(now?.atMs).toBeLessThanOrEqual(before!.atMs + 10); // Deadlines are rounded.
+    };
+    return withKeys(0, body, members);
+  },
+);
+
+test("a first load fails if its link stops in the middle of a page", () =>
+  withKeys(1_000, async ({ sim, link }) => {
+    link.bytesPerSecond = 20_000;
+    const opening = open(sim.client()).then(
+      () => null,
+      ({ code }) => code,
+    );
+    await sim.sleep("12s");
+    link.bytesPerSecond = 1;
+    const stoppedAtMs = sim.nowMs;
+    expect(await opening).toMatch(/TIMEOUT|UNAVAILABLE/);
+    expect(sim.nowMs - stoppedAtMs).toBeLessThanOrEqual(10_000);
+  }));
+
+test("a live value starts with its fallback after the client's timeout, and then gets its value", () =>
+  withKeys(0, async ({ sim, writer, link }) => {
+    await writer.kv.put("config", "x".repeat(200_000));
+    link.bytesPerSecond = 20_000;
+    const sinceMs = sim.nowMs;
+    const live = await sim.client().live("config", ({ text }) => text.length, { fallback: 0 });
+    expect([live.value, Math.round((sim.nowMs - sinceMs) / 1_000)]).toEqual([0, 5]);
+    await sim.sleep("6s");
+    expect(live.value).toBe(200_000);
+  }));
+
+test("a mirror that stays stale on a connected client warns once, and says why", () =>
+  withKeys(1_000, async (scene) => {
+    const client = scene.sim.client();
+    const mirror = await open(client);
+    await forceReload(scene, [client]);
+    scene.link.bytesPerSecond = 10_000;
+    await secondsUntilCurrent(scene.sim, [mirror]);
+    expect(scene.warnings()).toEqual([
+      expect.stringMatching(
+        /^the mirror of "routes\/" has been stale for 30 s.*still loading.*compacted/,
+      ),
+    ]);
+  }));
+
+test("a mirror does not warn about a long outage, which has its own warning", () =>
+  withKeys(100, async ({ sim, warnings }) => {
+    const client = sim.client();
+    await open(client);
+    sim.partition(client, "all");
+    await sim.sleep("2m");
+    sim.heal();
+    await sim.sleep("1m");
+    expect(warnings()).toEqual([]);
+  }));
