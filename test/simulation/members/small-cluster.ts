@@ -1,6 +1,6 @@
 import type { ByteString } from "@conclave/base";
 import { CommandKind } from "@conclave/state-machine";
-import { Cluster, type SimulatedMember } from "@conclave/testing/cluster";
+import { Cluster, type ClusterOptions, type SimulatedMember } from "@conclave/testing/cluster";
 import { AlarmType, CompactionRequest, LeaseGrantRequest, PutRequest } from "@conclave/wire";
 
 const NO_OBSERVER = { onEvent: () => {} };
@@ -10,7 +10,12 @@ export class SmallCluster {
   readonly cluster: Cluster;
   #count = 0;
 
-  constructor(size: number, seed: number, snapshotCount = 1_000) {
+  constructor(
+    size: number,
+    seed: number,
+    snapshotCount = 1_000,
+    logLimits: ClusterOptions["logLimits"] = {},
+  ) {
     this.cluster = new Cluster({
       seed,
       size,
@@ -21,6 +26,7 @@ export class SmallCluster {
       preVote: true,
       snapshotCount,
       keptEntriesMax: 20,
+      logLimits,
     });
     for (const member of this.cluster.members) member.start();
   }

@@ -32,6 +32,8 @@ export interface MemberSettings {
    */
   readonly snapshotCount: number;
   readonly keptEntriesMax: number;
+  /** @internal Default: so low that members often need snapshots. */
+  readonly logLimits?: Partial<NonNullable<NonNullable<InternalLimits["member"]>["logLimits"]>>;
   /**
    * Whether a member with a damaged log recovers it from its peers, as a real one does, instead of
    * refusing to start. Default false.
@@ -72,6 +74,7 @@ export function internalLimitsOf(settings: Loose<MemberSettings>): InternalLimit
     keptEntriesMax,
     neededBytesMax: 8 * 1024,
     neededEntriesMax: 2 * keptEntriesMax,
+    ...settings.logLimits,
   };
   return {
     member: { raft: withoutUndefined(raft), logLimits, valueCacheBytesMax: VALUE_CACHE_BYTES_MAX },
