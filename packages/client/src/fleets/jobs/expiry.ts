@@ -1,8 +1,10 @@
 /** Expiry of `once` records that have a `keep`, by the wall clock. See kept-lease.ts. */
+
 import type { ClientContext } from "../../etcd/context.ts";
 import { compare } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { op } from "../../etcd/kv/op.ts";
+import { PatientReads } from "../../etcd/kv/patient-reads.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
 import { readKeptLease, revokeKeptLease } from "../../etcd/session/kept-lease.ts";
 import { originOf } from "../../support/runtime/runtime.ts";
@@ -53,6 +55,9 @@ export async function maybeExpire(
   return true;
 }
 
+/** The records include their results, so a page of them can be large. */
+class SweepReads extends PatientReads {}
+
 /** When a client last started a sweep. */
 class LastSweep {
   atMs = Number.NEGATIVE_INFINITY;
@@ -63,14 +68,15 @@ class LastSweep {
  * @throws ConclaveError, and leaves the records to the next sweep
  */
 export async function sweepIfDue(context: ClientContext, keepMs: number): Promise<void> {
-  const { kv, closed: signal, runtime } = context;
+  const { closed: signal, runtime } = context;
   const last = context.singleton(LastSweep);
   if (runtime.clock.nowMs() - last.atMs < Math.max(keepMs, SWEEP_INTERVAL_MIN_MS)) return;
   last.atMs = runtime.clock.nowMs();
   const check = { keepMs, signal, isSwept: true };
+  const reads = context.singleton(SweepReads);
   // Names are percent-encoded, so every key sorts below DEL.
   for (let from = ONCE_PREFIX, to = `${from}\x7f`; ; ) {
-    const { items, more } = await kv.getAll({ from, to }, { signal, limit: SWEEP_PAGE });
+    const { items, more } = await reads.getAll({ from, to }, { limit: SWEEP_PAGE }, signal);
     await Promise.all(items.map((pair) => maybeExpire(context, pair, check)));
     if (!more) return;
     from = `${items.at(-1)!.keyText}\0`;

@@ -1,6 +1,7 @@
 import type { ClientContext } from "../../etcd/context.ts";
 import { compare } from "../../etcd/kv/compare.ts";
 import { op } from "../../etcd/kv/op.ts";
+import { PatientReads } from "../../etcd/kv/patient-reads.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
 import { warn } from "../../support/errors/warn.ts";
 import { type Definition, DUE, definitionOf, momentIn, runRecordOf } from "./format.ts";
@@ -19,6 +20,9 @@ const DEFINITION_CHECK_MS = { min: 1_000, max: 60_000 };
 const AHEAD_MS = 60_000;
 /** Records deleted in one transaction. Count. */
 const PRUNED_MAX = 20;
+
+/** The records of runs include their results, so a page of them can be large. */
+class HistoryReads extends PatientReads {}
 
 /**
  * Creates and prunes the run records of a schedule.
@@ -163,8 +167,9 @@ export class Planner<Result> {
   async #lastScheduled(now: Date, signal: AbortSignal): Promise<string> {
     const { runs: from } = this.#schedule.keys;
     const sort = { by: "key", order: "descend" } as const;
+    const reads = this.#context.singleton(HistoryReads);
     for (let to = `${from}${now.toISOString()}\0`, limit = 1; ; limit = PRUNED_MAX) {
-      const { items, more } = await this.#context.kv.getAll({ from, to }, { signal, limit, sort });
+      const { items, more } = await reads.getAll({ from, to }, { limit, sort }, signal);
       const last = items.find(({ text }) => !runRecordOf(text).isManual);
       if (last !== undefined || !more) return momentIn(last?.keyText ?? "");
       to = items.at(-1)!.keyText;

@@ -5,8 +5,10 @@ import { asOutcome, type Comparison, compare, withPurpose } from "../../etcd/kv/
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { textOf } from "../../etcd/kv/keys.ts";
 import { type Op, op } from "../../etcd/kv/op.ts";
+import { PatientReads } from "../../etcd/kv/patient-reads.ts";
 import { isFull } from "../../etcd/session/full-store.ts";
 import { grantKeptLease, type KeptLease, revokeKeptLease } from "../../etcd/session/kept-lease.ts";
+import { Patience } from "../../etcd/transport/patience.ts";
 import { untilEvent } from "../../etcd/watch/until-event.ts";
 import { ErrorReporter } from "../../lifecycle/supervisor.ts";
 import { inDoubt } from "../../support/async/abort.ts";
@@ -52,8 +54,9 @@ export class StoredRun {
   }
 
   async read(signal: AbortSignal): Promise<RunRecord | null> {
-    const { runtime, kv } = this.#context;
-    const read = () => kv.getAll({ key: this.#key }, { signal });
+    const { runtime } = this.#context;
+    const reads = new PatientReads(this.#context);
+    const read = () => reads.getAll({ key: this.#key }, {}, signal);
     const { items, revision } = await retry(runtime, { signal }, read);
     this.#update(items[0] ?? null, revision);
     return this.record;
@@ -74,6 +77,7 @@ export class StoredRun {
     const warnings = reporter ?? new ErrorReporter(`recording ${key}`, "CONCLAVE_JOB");
     const sentTexts = new Set<string | undefined>();
     const deniedUntilMs = runtime.clock.nowMs() + DENIED_RETRY_MS;
+    const patience = new Patience(this.#context.transport);
     let attempts = 0;
     let lease: KeptLease | null = null;
     let leasesLeft = 2;
@@ -83,12 +87,14 @@ export class StoredRun {
       const expiry = lease ? { leaseTerm: lease.term } : { keepMs: keepMs && Math.ceil(keepMs) };
       const text = JSON.stringify({ ...record, ...expiry });
       sentTexts.add(text);
-      const done = await this.#context
+      const txn = this.#context
         .txn()
         .if(compare({ key }).modRevision.eq(this.modRevision), ...conditions)
         .then(op.put(key, text, { leaseId: lease?.leaseId ?? 0n }), ...ops)
-        .else(op.get(key))
-        .commit();
+        .else(op.get(key));
+      const done = await patience.run(undefined, ({ timeoutMs }) =>
+        txn.commit({ timeout: timeoutMs }),
+      );
       this.#update(done.succeeded ? null : done.results[0], done.revision);
       if (!done.succeeded) return attempts > 1 && sentTexts.has(this.pair?.text);
       this.record = record;

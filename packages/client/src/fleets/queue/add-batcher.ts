@@ -99,7 +99,11 @@ export class AddBatcher {
   }
 
   async #write(batch: Batch): Promise<void> {
-    const limits = { signal: this.#context.closed, timeoutMs: BATCH_TIMEOUT_MS };
+    const { closed, connection } = this.#context;
+    // Nobody would receive the timeout of a move. The sweeper would only repeat it.
+    const isSlowMove = batch.every(({ item }) => item.from !== undefined) && !connection.outage;
+    const timeoutMs = BATCH_TIMEOUT_MS * (isSlowMove ? this.#ledger.patience : 1);
+    const limits = { signal: closed, timeoutMs };
     using limit = this.#context.limit("adding jobs", limits);
     const clock = this.#context.singleton(AgreedClock);
     const isNewDelay = ({ lane, from }: Placement): boolean => lane === null && from === undefined;

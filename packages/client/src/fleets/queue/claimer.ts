@@ -2,6 +2,8 @@ import type { ClientContext } from "../../etcd/context.ts";
 import { compare } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { type Op, op, type RangeResult } from "../../etcd/kv/op.ts";
+import { Patience } from "../../etcd/transport/patience.ts";
+import type { CallLimits } from "../../etcd/transport/transport.ts";
 import {
   decodeHead,
   decodeJob,
@@ -72,6 +74,8 @@ export class JobClaimer {
   readonly #keys: QueueKeys;
   readonly #registration: WorkerRegistration;
   readonly #gate: IsolationGate;
+  readonly #laneReads: Patience;
+  readonly #pageReads: Patience;
   #lanes: readonly Lane[] = [];
   #readAtMs = Number.NEGATIVE_INFINITY;
   #claims = 0;
@@ -81,6 +85,8 @@ export class JobClaimer {
     this.#keys = keys;
     this.#registration = registration;
     this.#gate = context.singleton(IsolationGate);
+    this.#laneReads = new Patience(context.transport);
+    this.#pageReads = new Patience(context.transport);
   }
 
   /** Claims up to `count` jobs. `signal` does not cancel a claim that was sent, because its jobs must then run. @throws ConclaveError */
@@ -108,12 +114,14 @@ export class JobClaimer {
   /** Returns null if a lane has jobs to claim. */
   async #readLanes(signal: AbortSignal): Promise<ClaimResult | null> {
     const exhausted = this.#lanes.filter((lane) => !hasJobs(lane));
-    const { revision, results } = await this.#context.readAll(
-      { signal },
-      op.getAll(this.#keys.of("tail/")),
-      op.getAll(this.#keys.of("head/")),
-      op.get(this.#keys.of("paused")),
-      ...exhausted.map(({ lane, head }) => this.#getPage(lane, head)),
+    const { revision, results } = await this.#laneReads.run(signal, (limits) =>
+      this.#context.readAll(
+        limits,
+        op.getAll(this.#keys.of("tail/")),
+        op.getAll(this.#keys.of("head/")),
+        op.get(this.#keys.of("paused")),
+        ...exhausted.map(({ lane, head }) => this.#getPage(lane, head)),
+      ),
     );
     const [tails, heads, paused, ...pages] = results;
     if (paused !== null) return { kind: "paused", revision };
@@ -142,7 +150,9 @@ export class JobClaimer {
   ): Promise<Lane> {
     let { head } = lane;
     for (let page = headPage; ; page = undefined) {
-      page ??= (await this.#context.readAll({ signal }, this.#getPage(lane.lane, head))).results[0];
+      const read = (limits: CallLimits) =>
+        this.#context.readAll(limits, this.#getPage(lane.lane, head));
+      page ??= (await this.#pageReads.run(signal, read)).results[0];
       const waiting = unclaimedIn(page.items, head);
       if (waiting.length > 0 || head.page >= lane.tailPage) return { ...lane, head, waiting };
       head = { ...NO_HEAD, page: head.page + 1 };
@@ -185,7 +195,8 @@ export class JobClaimer {
     const waiting = lane.waiting.slice(entries.length);
     const advanced: Lane = { ...lane, head, headRevision: revision, waiting };
     this.#lanes = this.#lanes.map((each) => (each === lane ? advanced : each));
-    const reread = () => this.#context.readAll({ signal }, ...reads);
+    const patience = new Patience(this.#context.transport);
+    const reread = () => patience.run(signal, (limits) => this.#context.readAll(limits, ...reads));
     const read = results?.slice(2) ?? (await registration.persist(reread)).results;
     const pairs = read.filter((pair): pair is KeyValue => pair !== null);
     const claim: Claim = { key, left: pairs.length };

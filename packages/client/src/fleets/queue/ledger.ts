@@ -4,6 +4,7 @@ import { asOutcome, type Comparison, compare, withPurpose } from "../../etcd/kv/
 import { jsonIn, type KeyValue } from "../../etcd/kv/key-value.ts";
 import { type Op, op } from "../../etcd/kv/op.ts";
 import { assertHadSpace, isFull } from "../../etcd/session/full-store.ts";
+import { Patience } from "../../etcd/transport/patience.ts";
 import { isUncertain, retry } from "../../support/runtime/retry.ts";
 import { drawNonce } from "../../support/runtime/runtime.ts";
 import { addCounts, type Counter, NO_JOBS, type QueueCounts, type QueueKeys } from "./format.ts";
@@ -44,6 +45,8 @@ export class Ledger {
   readonly #context: ClientContext;
   readonly #keys: QueueKeys;
   readonly #owner: LedgerOwner | undefined;
+  readonly #commits: Patience;
+  readonly #rewrites: Patience;
   #key = "";
   /** The mod revision of the counter; 0 while it does not exist. */
   #modRevision = 0;
@@ -53,7 +56,14 @@ export class Ledger {
     this.#context = context;
     this.#keys = keys;
     this.#owner = owner;
+    this.#commits = new Patience(context.transport);
+    this.#rewrites = new Patience(context.transport);
     this.#startCounter();
+  }
+
+  /** The timeout of the next commit, as a multiple of the client's. */
+  get patience(): number {
+    return this.#commits.factor;
   }
 
   /**
@@ -70,12 +80,14 @@ export class Ledger {
       const nonce = drawNonce(this.#context.runtime.prng);
       const marks = purpose ? [withPurpose(this.#key, purpose)] : [];
       try {
-        const { succeeded, revision, results } = await this.#context
+        const request = this.#context
           .txn()
           .if(this.#isUnchanged(), ...txn.conditions, ...marks)
           .then(this.#put(nonce, counts), ...txn.writes)
-          .else(op.get(this.#key), ...(txn.otherwise ?? []))
-          .commitAs("once", { signal, isReroutable: true });
+          .else(op.get(this.#key), ...(txn.otherwise ?? []));
+        const { succeeded, revision, results } = await this.#commits.run(signal, (limits) =>
+          request.commitAs("once", { ...limits, isReroutable: true }),
+        );
         const [counter, ...others] = results as readonly unknown[];
         if (succeeded) {
           this.#modRevision = revision;
@@ -119,12 +131,14 @@ export class Ledger {
 
   /** Writes `nonce` to the counter if it is unchanged, and returns the counter. */
   async #rewrite(nonce: string, signal: AbortSignal): Promise<KeyValue | null> {
-    const { results } = await this.#context
+    const request = this.#context
       .txn()
       .if(this.#isUnchanged(), withPurpose(this.#key, "finishing"), asOutcome(this.#key))
       .then(this.#put(nonce, this.#counts), op.get(this.#key))
-      .else(op.get(this.#key))
-      .commitAs("idempotent", { signal });
+      .else(op.get(this.#key));
+    const { results } = await this.#rewrites.run(signal, (limits) =>
+      request.commitAs("idempotent", limits),
+    );
     return results.at(-1) as KeyValue | null;
   }
 

@@ -3,6 +3,7 @@ import { compare } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { op, type RangeResult } from "../../etcd/kv/op.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
+import { Patience } from "../../etcd/transport/patience.ts";
 import { Locks } from "../../recipes/locks/locks.ts";
 import { JointSignal, pause } from "../../support/async/abort.ts";
 import { type AttemptResult, Completions } from "./completions.ts";
@@ -43,6 +44,7 @@ const MERGED_MAX = 100;
 export class Sweeper {
   readonly #queue: QueueParts;
   readonly #resultOfCrash: (header: Header) => AttemptResult;
+  readonly #patience: Readonly<Record<"sweep" | "reassign" | "cleanUp", Patience>>;
   /** Jobs that were due by this time have been moved, unless they were added later. */
   #movedUntilMs = 0;
   /** How far the next sweep reads beyond that. A server scans the whole range whatever the limit, so a backlog is read in slices. */
@@ -54,6 +56,8 @@ export class Sweeper {
   constructor(queue: QueueParts, resultOfCrash: (header: Header) => AttemptResult) {
     this.#queue = queue;
     this.#resultOfCrash = resultOfCrash;
+    const patience = () => new Patience(queue.context.transport);
+    this.#patience = { sweep: patience(), reassign: patience(), cleanUp: patience() };
   }
 
   /** Waits for the lock, and sweeps. @throws ConclaveError, at the latest when `stop` aborts or the lock is lost */
@@ -93,12 +97,14 @@ export class Sweeper {
     if (isFull) this.#fullSweepAtMs = context.runtime.clock.nowMs();
     const toMs = isFull ? nowMs : Math.min(nowMs, this.#movedUntilMs + this.#spanMs);
     const fromMs = isFull ? 0 : Math.max(0, Math.min(toMs, this.#movedUntilMs) - CLOCK_SKEW_MS);
-    const { results } = await context.readAll(
-      { signal },
-      op.getAll(keys.of("worker/"), { keysOnly: true }),
-      op.getAll(keys.of("run/"), { keysOnly: true }),
-      op.getAll(keys.upTo("later", toMs, fromMs), { limit: MOVED_MAX }),
-      op.getAll(keys.of("in/"), { limit: MOVED_MAX }),
+    const { results } = await this.#patience.sweep.run(signal, (limits) =>
+      context.readAll(
+        limits,
+        op.getAll(keys.of("worker/"), { keysOnly: true }),
+        op.getAll(keys.of("run/"), { keysOnly: true }),
+        op.getAll(keys.upTo("later", toMs, fromMs), { limit: MOVED_MAX }),
+        op.getAll(keys.of("in/"), { limit: MOVED_MAX }),
+      ),
     );
     const [workers, claims, due, inbox] = results;
     const alive = new Set(workers.items.map(({ keyText }) => uidOf(keyText)));
@@ -136,7 +142,10 @@ export class Sweeper {
     const claim = await context.kv.get(claimKey, { signal });
     if (claim === null) return;
     const reads = claimedKeys(claim, keys).map((key) => op.get(key));
-    const completing = (await context.readAll({ signal }, ...reads)).results.map(async (pair) => {
+    const { results } = await this.#patience.reassign.run(signal, (limits) =>
+      context.readAll(limits, ...reads),
+    );
+    const completing = results.map(async (pair) => {
       // A key that is newer than the claim holds a retry of the job.
       if (pair === null || pair.createRevision > claim.createRevision) return;
       const { keyText: key, createRevision } = pair;
@@ -159,11 +168,13 @@ export class Sweeper {
     this.#cleanupAtMs = context.runtime.clock.nowMs();
     const nowMs = context.singleton(AgreedClock).nowMs();
     const oldCheckpoints = keys.upTo("checkpoint", Math.max(0, nowMs - COUNTER_IDLE_MS));
-    const { results } = await context.readAll(
-      { signal },
-      op.getAll(keys.upTo("expiry", nowMs)),
-      op.getAll(oldCheckpoints),
-      op.getAll(keys.of("count/")),
+    const { results } = await this.#patience.cleanUp.run(signal, (limits) =>
+      context.readAll(
+        limits,
+        op.getAll(keys.upTo("expiry", nowMs)),
+        op.getAll(oldCheckpoints),
+        op.getAll(keys.of("count/")),
+      ),
     );
     const [expiries, checkpoints, counters] = results;
     await expireIds(context, keys, expiries.items, signal);

@@ -17,6 +17,7 @@ import type { Comparison } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { bytesToSend, type KeyRange } from "../../etcd/kv/keys.ts";
 import { op, type RangeResult, rangeResult } from "../../etcd/kv/op.ts";
+import type { CallLimits } from "../../etcd/transport/transport.ts";
 import type { StoredEntry } from "./entry.ts";
 import {
   decidingCount,
@@ -118,11 +119,11 @@ export class EntryRequests {
     { names, keys }: StoredEntry,
     newest: readonly number[],
     limit: number,
-    signal: AbortSignal,
+    limits: CallLimits,
   ): Promise<{ readonly own: readonly (KeyValue | undefined)[]; readonly view: View }> {
     const sort = { by: "create", order: "descend" } as const;
     const { revision, results } = await this.#context.readAll(
-      { signal },
+      limits,
       ...keys.map((key) => op.getAll({ key })),
       ...names.map((name, at) =>
         op.getAll({ prefix: queuePrefix(name) }, { maxCreateRevision: newest[at]!, sort, limit }),

@@ -33,6 +33,7 @@ import type { ClientContext } from "../../etcd/context.ts";
 import type { Comparison } from "../../etcd/kv/compare.ts";
 import type { Bytes } from "../../etcd/kv/keys.ts";
 import type { Session } from "../../etcd/session/session.ts";
+import { Patience } from "../../etcd/transport/patience.ts";
 import { onFirst, untilEvent } from "../../etcd/watch/until-event.ts";
 import { LockLostError } from "../../support/errors/errors.ts";
 import { isUncertain, retry } from "../../support/runtime/retry.ts";
@@ -270,7 +271,8 @@ export class Entry implements StoredEntry, Creation {
 
   /** A waiter whose own key is gone must not become the holder (failure mode 4). */
   async #read(newest: readonly number[], limit: number, signal: AbortSignal): Promise<View> {
-    const read = () => this.#requests.read(this, newest, limit, signal);
+    const patience = new Patience(this.context.transport);
+    const read = () => patience.run(signal, (it) => this.#requests.read(this, newest, limit, it));
     const { own, view } = await retry(this.context.runtime, { signal }, read);
     if (own.every((pair) => pair?.createRevision === this.createRevision)) return view;
     throw new LockLostError(this.code, "not-applied", this.names.join(", "), "deleted");

@@ -6,6 +6,7 @@ import { textOf } from "../../etcd/kv/keys.ts";
 import { type Op, op, type RangeResult } from "../../etcd/kv/op.ts";
 import { assertHadSpace, isFull } from "../../etcd/session/full-store.ts";
 import type { Session } from "../../etcd/session/session.ts";
+import { Patience } from "../../etcd/transport/patience.ts";
 import type { CallLimits } from "../../etcd/transport/transport.ts";
 import { onFirst, untilEvent, untilFirst } from "../../etcd/watch/until-event.ts";
 import { discardEntry } from "../../ownership/mutex/cleanup.ts";
@@ -379,7 +380,9 @@ export class Party {
   }
 
   async #read<const Ops extends readonly Op<unknown>[]>(signal: AbortSignal, ...ops: Ops) {
-    return (await this.#retry(signal, () => this.#context.readAll({ signal }, ...ops))).results;
+    const patience = new Patience(this.#context.transport);
+    const read = () => patience.run(signal, (limits) => this.#context.readAll(limits, ...ops));
+    return (await this.#retry(signal, read)).results;
   }
 
   #retry<Result>(signal: AbortSignal, attempt: () => Promise<Result>): Promise<Result> {

@@ -1,7 +1,8 @@
 import { byteStringOf, type Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
-import type { RangeOptions } from "../../etcd/kv/op.ts";
+import type { RangeOptions, RangeResult } from "../../etcd/kv/op.ts";
+import { PatientReads } from "../../etcd/kv/patient-reads.ts";
 import { untilFirst } from "../../etcd/watch/until-event.ts";
 import { ErrorReporter } from "../../lifecycle/supervisor.ts";
 import { isEntry, queuePrefix } from "../../ownership/mutex/order.ts";
@@ -24,13 +25,15 @@ export async function readFirst(
   return leader && new Leader(leader);
 }
 
+const OLDEST_FIRST = { sort: { by: "create" } } as const;
+
 /** The keys below the name, oldest first. Those that {@link isEntry} accepts are the candidates. */
 function readQueue(
   { kv }: ClientContext,
   name: string,
   options: Loose<CallOptions & RangeOptions>,
 ) {
-  return kv.getAll({ prefix: queuePrefix(name) }, { ...options, sort: { by: "create" } });
+  return kv.getAll({ prefix: queuePrefix(name) }, { ...options, ...OLDEST_FIRST });
 }
 
 /** All candidates, in order. */
@@ -43,13 +46,21 @@ export async function readCandidates(
 }
 
 /** The first candidate in the queue, and the revision at which that was read. */
-export async function readLeader(
+type FoundLeader = { readonly leader: KeyValue | null; readonly revision: number };
+
+export function readLeader(
   context: ClientContext,
   name: string,
   options: Loose<CallOptions>,
-): Promise<{ readonly leader: KeyValue | null; readonly revision: number }> {
-  let { items, revision } = await readQueue(context, name, { ...options, limit: 1 });
-  if (!items.every(isEntry)) ({ items, revision } = await readQueue(context, name, options));
+): Promise<FoundLeader> {
+  return findLeader((range) => readQueue(context, name, { ...options, ...range }));
+}
+
+async function findLeader(
+  read: (range: RangeOptions) => Promise<RangeResult>,
+): Promise<FoundLeader> {
+  let { items, revision } = await read({ limit: 1 });
+  if (!items.every(isEntry)) ({ items, revision } = await read({}));
   return { leader: items.find(isEntry) ?? null, revision };
 }
 
@@ -68,6 +79,9 @@ export async function* observeLeader(
     return true;
   };
   const plan = { signal, retryIf, delay: BACKGROUND_DELAY };
+  const reads = new PatientReads(context);
+  const read = (range: RangeOptions) =>
+    reads.getAll({ prefix: queuePrefix(name) }, { ...range, ...OLDEST_FIRST }, signal);
   const readChange = async (): Promise<KeyValue | null> => {
     for (;;) {
       // A failed watch is replaced from a fresh read, because its revision may be gone.
@@ -77,7 +91,7 @@ export async function* observeLeader(
         if (shown) await untilFirst(context, "any", { key: shown.key }, from, signal);
         else await untilFirst(context, "put", { prefix: queuePrefix(name) }, from, signal);
       }
-      const { leader, revision } = await readLeader(context, name, { signal });
+      const { leader, revision } = await findLeader(read);
       watchFrom = revision + 1;
       const isNew = shown === undefined || hasChanged(shown, leader);
       shown = leader;

@@ -1,6 +1,7 @@
 /** Stores a plan. */
 import type { ClientContext } from "../../../etcd/context.ts";
 import { type Op, op } from "../../../etcd/kv/op.ts";
+import { Patience } from "../../../etcd/transport/patience.ts";
 import type { Term } from "../../../recipes/elections/term.ts";
 import type { StoredAssignment } from "../group/format.ts";
 import type { GroupState } from "../group/group.ts";
@@ -17,6 +18,13 @@ type Change = Op<{ readonly revision: number }>;
 interface SizedChange {
   readonly change: Change;
   readonly sizeBytes: number;
+}
+
+/** It outlasts a plan, because the next one repeats a write that has timed out. */
+class PlanPatience extends Patience {
+  constructor({ transport }: ClientContext) {
+    super(transport);
+  }
 }
 
 /**
@@ -45,7 +53,10 @@ export async function commitPlan(
 
   let revision = 0;
   for (const batch of inBatches(op.put(keys.plan, JSON.stringify(turnover)), changes)) {
-    revision = (await term.kv.commit(batch, { signal }))[0]!.revision;
+    const results = await context
+      .singleton(PlanPatience)
+      .run(signal, ({ timeoutMs }) => term.kv.commit(batch, { signal, timeout: timeoutMs }));
+    revision = results[0]!.revision;
   }
   // If this fails, the leases of the ended reservations expire.
   for (const leaseId of endedLeases) context.leases.revoke(leaseId).catch(() => {});
