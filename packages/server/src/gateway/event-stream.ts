@@ -112,7 +112,8 @@ class EventStream implements Watcher {
 
   #create(startRevision: number): void {
     this.#isBehind = startRevision > 0;
-    this.#watch.create({ ...this.#range, startRevision, progressNotify: true });
+    // Decoded all at once, the events of a large revision would take many times their size.
+    this.#watch.create({ ...this.#range, startRevision, progressNotify: true, fragment: true });
   }
 
   onResponse(response: WatchResponse): boolean {
@@ -151,15 +152,18 @@ class EventStream implements Watcher {
     return request.write(Buffer.from(text));
   }
 
-  #textOf({ header, created, canceled, compactRevision, events }: WatchResponse): string {
+  #textOf({ header, created, canceled, compactRevision, events, fragment }: WatchResponse): string {
     if (canceled) {
       // Continue with the remaining history. The client has to reread the keys for the compacted part.
       this.#text.report.defer(() => this.#create(compactRevision));
       const payload = JSON.stringify({ revision: compactRevision, reason: COMPACTED });
       return `event: compacted\ndata: ${payload}\n\n`;
     }
-    if (events.length > 0)
-      return events.map((event, at) => eventText(event, events[at + 1])).join("");
+    if (events.length > 0) {
+      // The next fragment may continue the revision.
+      const after = fragment ? events.at(-1) : undefined;
+      return events.map((event, at) => eventText(event, events[at + 1] ?? after)).join("");
+    }
     const revision = header?.revision ?? 0;
     const isAhead = (created && this.#isBehind) || revision < this.#after;
     // Some clients ignore the id of an event without data.

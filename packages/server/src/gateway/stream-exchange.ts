@@ -1,6 +1,6 @@
 import { Status, type StatusCode } from "@conclave/base";
 import type { BodyReader, DirectCall, DirectCaller } from "@conclave/rpc";
-import { jsonOfBytes, ValueSplitter } from "@conclave/wire/json";
+import { ValueSplitter } from "@conclave/wire/json";
 import {
   CallFailed,
   headersOfError,
@@ -9,7 +9,8 @@ import {
   streamErrorText,
   UNBUFFERED,
 } from "./errors.ts";
-import { type ExchangeOptions, joined, messageOf, tooLarge } from "./exchange.ts";
+import { type ExchangeOptions, messageOf, tooLarge } from "./exchange.ts";
+import { resultLine } from "./result-line.ts";
 
 const NO_OBJECT = invalidArgument("the body must contain only JSON objects");
 const TRUNCATED = invalidArgument("the body ends within a JSON object");
@@ -99,8 +100,7 @@ export class StreamExchange implements BodyReader, DirectCaller {
 
   onMessage(message: Uint8Array, rest?: Uint8Array): boolean {
     this.#begin(200);
-    const line = `{"result":${jsonOfBytes(this.#o.route.response, joined(message, rest))}}\n`;
-    this.writable = this.#o.request.write(Buffer.from(line));
+    this.writable = this.#o.request.write(resultLine(this.#o.route.response, message, rest));
     return this.writable;
   }
 

@@ -1,0 +1,20 @@
+// @module-tag http
+// @module-tag needs/node
+
+import { WatchResponse } from "@conclave/wire";
+import { jsonOfBytes, jsonType } from "@conclave/wire/json";
+import { expect, test } from "vitest";
+import { PIECE_BYTES, resultLine } from "./result-line.ts";
+
+test.each([
+  { count: 3, valueBytes: 900_000 },
+  { count: 30_000, valueBytes: 20 },
+])("$count events that are converted in pieces give the same line", ({ count, valueBytes }) => {
+  const kv = { key: Buffer.from("key"), modRevision: 7, value: Buffer.alloc(valueBytes, 1) };
+  const head = WatchResponse.encode({ header: { revision: 7 }, watchId: 2 });
+  const events = WatchResponse.encode({ events: Array(count).fill({ type: 1, kv }) });
+  expect(events.length).toBeGreaterThan(PIECE_BYTES);
+  const type = jsonType("WatchResponse");
+  const whole = `{"result":${jsonOfBytes(type, Buffer.concat([head, events]))}}\n`;
+  expect(resultLine(type, head, events).equals(Buffer.from(whole))).toBe(true);
+});
