@@ -8,7 +8,15 @@ import {
 } from "@conclave/client/internal";
 import { INTERNAL_PREFIX } from "@conclave/console";
 import { OrderedMap } from "@conclave/state-machine";
-import { isSdkCandidate, queueOf, timedEntryLease, KeyValue as WireKeyValue } from "@conclave/wire";
+import {
+  isSdkCandidate,
+  type Listing,
+  listingOf,
+  queueOf,
+  serviceOf,
+  timedEntryLease,
+  KeyValue as WireKeyValue,
+} from "@conclave/wire";
 import type { MemberView } from "../../reporting/member-view.ts";
 import type { Report } from "../../reporting/report.ts";
 import { IDLE_CHECK_MS, IDLE_MS, RETRY_MS } from "./idle.ts";
@@ -27,6 +35,13 @@ const VERSION_MS = 400;
 const CANDIDATE = /^[0-9a-f]+-[0-9a-f]{16}c$/;
 
 const NO_NAMESPACE = new Namespace("");
+
+/** An instance of a service. */
+export interface Registered extends Listing {
+  readonly service: string;
+  /** The registration or, if there is none, the health record. */
+  readonly kv: KeyValue;
+}
 
 /** The holders and waiters of one name. */
 export class Queue {
@@ -89,7 +104,9 @@ export class QueueFeed {
   /** The queues with more than one entry. */
   readonly shared = new Set<Queue>();
   /** Leased keys that are registrations or health records of service instances. */
-  readonly registrations = new Map<ByteString, KeyValue>();
+  readonly #registrations = new Map<ByteString, KeyValue>();
+  /** Those of them that are valid. Each is decoded when it arrives, and not all in one step. */
+  readonly instances = new Map<ByteString, Registered>();
   isComplete = false;
   #changes = 0;
   #version = 0;
@@ -161,7 +178,8 @@ export class QueueFeed {
     this.queues.clear();
     this.shared.clear();
     this.#found.clear();
-    this.registrations.clear();
+    this.#registrations.clear();
+    this.instances.clear();
     this.#tracked.clear();
     this.isComplete = false;
     this.#changes += 1;
@@ -227,7 +245,7 @@ export class QueueFeed {
       this.#delete(key); // Its previous version may have been tracked.
       return;
     }
-    const place = queue?.pairs ?? this.registrations;
+    const place = queue?.pairs ?? this.#registrations;
     const known = place.get(key);
     if (known === undefined && this.isTruncated) return;
     if (known !== undefined && known.modRevision > pair.modRevision) return;
@@ -237,13 +255,21 @@ export class QueueFeed {
     }
     const isLarge = pair.value.length > VALUE_BYTES_MAX;
     const value = isLarge ? new Uint8Array(0) : Uint8Array.from(pair.value);
-    place.set(key, new KeyValue(NO_NAMESPACE, { ...pair, key: bytesOf(key), value }));
+    const kv = new KeyValue(NO_NAMESPACE, { ...pair, key: bytesOf(key), value });
+    place.set(key, kv);
+    if (queue === null) this.#putInstance(key, kv);
     queue?.changed();
     if (queue !== null && queue.pairs.size > 1) this.shared.add(queue);
     if (queue !== null && this.queues.get(queue.prefix) === undefined) {
       this.queues.set(queue.prefix, queue);
     }
     this.#changes += 1;
+  }
+
+  #putInstance(key: ByteString, kv: KeyValue): void {
+    const listing = listingOf(kv.keyText, kv.text);
+    if (listing === null) this.instances.delete(key);
+    else this.instances.set(key, { ...listing, service: serviceOf(listing.endpoint), kv });
   }
 
   #queueOf(key: ByteString, pair: WireKeyValue): Queue | null {
@@ -266,7 +292,8 @@ export class QueueFeed {
       queue.changed();
       if (queue.pairs.size === 1) this.shared.delete(queue);
       if (queue.pairs.size === 0) this.queues.delete(queue.prefix);
-    } else this.registrations.delete(key);
+    } else this.#registrations.delete(key);
+    this.instances.delete(key);
     this.#changes += 1;
   }
 }

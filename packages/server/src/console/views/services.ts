@@ -1,19 +1,13 @@
 import type { ByteString } from "@conclave/base";
-import type { KeyValue } from "@conclave/client/internal";
 import type { Instance, InstanceDetail, Rows, ServiceRow, Summary } from "@conclave/console";
-import { combinedListings, type Listing, listingOf, serviceOf } from "@conclave/wire";
+import { combinedListings } from "@conclave/wire";
+import type { Registered } from "../feed/queue-feed.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { nameOfKey } from "./key-name.ts";
 import { rowsOf, SUMMARY_ROWS_MAX, searchedIn } from "./rows.ts";
 
 /** Zones in the row of a service. Count. */
 const ZONES_MAX = 8;
-
-interface Registered extends Listing {
-  readonly service: string;
-  /** The registration or, if there is none, the health record. */
-  readonly kv: KeyValue;
-}
 
 /** A service is listed if one of its instances matches the search. Those with unhealthy instances come first. */
 export function readServices(context: ViewContext, query: URLSearchParams): Rows<ServiceRow> {
@@ -49,9 +43,9 @@ export function readInstances(context: ViewContext, query: URLSearchParams): Row
 
 export function readInstance(context: ViewContext, query: URLSearchParams): InstanceDetail | null {
   if (!context.feed.isComplete) return null;
-  const key = Buffer.from(query.get("key") ?? "", "base64");
+  const key = Buffer.from(query.get("key") ?? "", "base64").toString();
   const all = [...servicesOf(context).values()].flat();
-  const registered = all.find(({ endpoint }) => endpoint.key === key.toString());
+  const registered = all.find(({ endpoint }) => endpoint.key === key);
   if (registered === undefined) return { instance: null, meta: null };
   const { meta } = registered.endpoint;
   const instance = instanceOf(context, registered);
@@ -59,7 +53,10 @@ export function readInstance(context: ViewContext, query: URLSearchParams): Inst
 }
 
 export function unhealthyInstances(context: ViewContext): number {
-  return [...servicesOf(context).values()].flat().filter(isUnhealthy).length;
+  let count = 0;
+  for (const instances of servicesOf(context).values())
+    count += instances.filter(isUnhealthy).length;
+  return count;
 }
 
 const isUnhealthy = ({ endpoint }: Registered): boolean => endpoint.status === "unhealthy";
@@ -74,9 +71,9 @@ function matcherOf(query: URLSearchParams): (registered: Registered) => boolean 
 function servicesOf({ feed, rights, mayRead }: ViewContext): ReadonlyMap<string, Registered[]> {
   return feed.cached(`services ${rights}`, () => {
     const services = new Map<string, Registered[]>();
-    const readable = [...feed.registrations].flatMap(
-      ([key, kv]) => (mayRead(one(key)) && decoded(kv)) || [],
-    );
+    const readable: Registered[] = [];
+    for (const [key, registered] of feed.instances)
+      if (mayRead(one(key))) readable.push(registered);
     for (const registered of combinedListings(readable)) {
       if (registered.service === "") continue;
       const instances = services.get(registered.service) ?? [];
@@ -85,14 +82,6 @@ function servicesOf({ feed, rights, mayRead }: ViewContext): ReadonlyMap<string,
     }
     return services;
   });
-}
-
-const known = new WeakMap<KeyValue, Registered | null>();
-
-/** Cached, because the list is rebuilt whenever any lock changes. */
-function decoded(kv: KeyValue): Registered | null {
-  if (!known.has(kv)) known.set(kv, registeredIn(kv));
-  return known.get(kv) ?? null;
 }
 
 function instanceOf({ leaseTimes }: ViewContext, registered: Registered): Instance {
@@ -113,9 +102,3 @@ function instanceOf({ leaseTimes }: ViewContext, registered: Registered): Instan
 }
 
 const one = (key: ByteString) => ({ key, isSingle: true, end: null });
-
-/** Null if the value is neither a registration nor a health record. */
-function registeredIn(kv: KeyValue): Registered | null {
-  const listing = listingOf(kv.keyText, kv.text);
-  return listing && { ...listing, service: serviceOf(listing.endpoint), kv };
-}
