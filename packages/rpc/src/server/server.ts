@@ -12,7 +12,7 @@ import { InputScheduler } from "./input-scheduler.ts";
 import { MethodCounts } from "./method-counts.ts";
 import { UnaryServerCall } from "./server-call.ts";
 import { type ExitWatch, ServerConnection } from "./server-connection.ts";
-import type { ConnectedClient, Fallback, Method, Overload, ServerCore } from "./server-core.ts";
+import type { Fallback, Method, Overload, ServerCore } from "./server-core.ts";
 import type { WebRequest } from "./web-call.ts";
 
 export interface RpcServerOptions {
@@ -129,11 +129,6 @@ export class RpcServer implements ServerCore {
   /** For the connection of a call, given the call's `peer`. Null if it is not a TCP connection of this server. */
   exitWatchOf(peer: PeerAddress): ExitWatch | null {
     return this.#connectionsByPeer.get(peer)?.exitWatch() ?? null;
-  }
-
-  /** The client of a call, given the call's `peer`. An HTTP request has no user. */
-  clientOf(peer: PeerAddress): Partial<ConnectedClient> {
-    return this.#connectionsByPeer.get(peer) ?? { peer };
   }
 
   /** Makes the client of a call, given the call's `peer`, send new calls on a new connection. */

@@ -38,8 +38,7 @@ export function admissionOf(server: RpcServer, member: Member): Admission {
       consensus.unappliedBytes >= BACKLOG_BYTES,
     appliedIndex: () => state.machine.appliedIndex,
     backlogMsMax: peers.timeoutMs,
-    hasMemoryFor: (heldBytes, peer) =>
-      capacity.allows("write_bytes", heldBytes, server.clientOf(peer)),
+    hasMemoryFor: (heldBytes, client) => capacity.allows("write_bytes", heldBytes, client),
     connectionBytesMax: capacity.bufferBytes(CONNECTION_BYTES_MAX),
     setPaused: (peer, isPaused) => server.setConnectionPaused(peer, isPaused),
   });
@@ -102,6 +101,7 @@ function admittingUnary(
     if (admission.maybeAdmit(call.peer, message.length)) return handler(call, message);
     const owned = Buffer.from(message);
     admission.hold(call.peer, {
+      user: call.user,
       messageBytes: owned.length,
       scope: scopeOf(call.path, owned, keys),
       start: () => {
@@ -123,6 +123,7 @@ function admittingStream(
     if (admission.maybeAdmit(stream.peer, 0)) return opener(stream);
     const admitted = new Promise<EtcdError | null>((resolve) => {
       admission.hold(stream.peer, {
+        user: stream.user,
         messageBytes: 0,
         scope: scopeOf(stream.path, NO_MESSAGE, keys),
         start: () => resolve(null),

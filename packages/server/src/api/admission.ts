@@ -5,8 +5,9 @@
  * Only starts are limited, so a lock request that waits for its turn uses up nothing. Renewals,
  * watches, probes and the messages of other members never come here.
  */
-import { assert, type Clock, Fifo, type Timer } from "@conclave/base";
+import { assert, type ByteString, type Clock, Fifo, type Timer } from "@conclave/base";
 import type { PeerAddress } from "@conclave/rpc";
+import type { Requester } from "../observe/client-fields.ts";
 
 /** What a request counts for in addition to its message, both as work and as memory. Bytes. */
 export const REQUEST_BYTES = 512;
@@ -35,6 +36,8 @@ export interface RequestScope {
 
 /** A request that could not start on arrival. Exactly one of its functions is called, once. */
 export interface HeldRequest {
+  /** For the log. Default: unknown. */
+  readonly user?: ByteString;
   readonly messageBytes: number;
   readonly scope: RequestScope;
   start(): void;
@@ -56,7 +59,7 @@ export interface AdmissionOptions {
    */
   readonly backlogMsMax: number;
   /** Whether there is memory to hold requests of this size, on all connections together. */
-  readonly hasMemoryFor: (heldBytes: number, peer: PeerAddress) => boolean;
+  readonly hasMemoryFor: (heldBytes: number, client: Requester) => boolean;
   /**
    * A connection is not read while its held requests exceed this. Until then it is, because its
    * renewals and releases arrive behind those requests. Bytes.
@@ -171,7 +174,7 @@ export class Admission {
     const queue = this.#queues.get(peer) ?? new ConnectionQueue(peer);
     // The client that fills the memory is refused, and not those with a few requests.
     const isBulk = queue.bytes + bytes > SHARE_BYTES && !isRelease(request);
-    if (isBulk && !this.#o.hasMemoryFor(this.#heldBytes + bytes, peer)) {
+    if (isBulk && !this.#o.hasMemoryFor(this.#heldBytes + bytes, { peer, user: request.user })) {
       request.refuse("memory");
       return;
     }

@@ -51,6 +51,7 @@ export function registerServices(
     consensus: member.consensus,
     whenLoaded: (callback) => member.state.whenLoaded(callback),
     costMax: limits.requestKeysMax,
+    copiedBytesMax: member.capacity.storedBytesMax,
     defer,
   });
   const { callers, passwords, signIn } = authenticationOf(config, member, host, catchUp.done);

@@ -38,6 +38,13 @@ export function tooManyKeys(keysMax: number): EtcdError {
   };
 }
 
+export function copiesTooMuch(bytes: number, bytesMax: number): EtcdError {
+  return {
+    code: Status.INVALID_ARGUMENT,
+    message: `etcdserver: the values that the request copies with ignore_value are larger than this member's memory allows (${bytes} vs. ${bytesMax}), whatever --max-request-keys is: split it into smaller transactions`,
+  };
+}
+
 /** The key with which the SDK's queue remembers the id of a finished job. */
 const FINISHED_JOB_ID = /conclave\.queue\/[^/]+\/id\//;
 

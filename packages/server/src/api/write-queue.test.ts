@@ -29,6 +29,7 @@ function fixture(denial: string | null = null) {
     consensus: { propose: (_kind, _body, waiter) => proposed.push(waiter) },
     whenLoaded: (callback) => callback(),
     costMax: 50_000,
+    copiedBytesMax: Number.POSITIVE_INFINITY,
     defer: (callback) => deferred.push(callback),
   });
   const submit = (cost: number, rangeEnd = new Uint8Array(1)) => {
@@ -79,6 +80,7 @@ test("a member that is loading a snapshot counts the keys of a range once it has
     consensus: { propose: () => outcomes.push("proposed") },
     whenLoaded: (callback) => loaded.push(callback),
     costMax: 2,
+    copiedBytesMax: Number.POSITIVE_INFINITY,
     defer: () => {},
   });
   machine.reset();

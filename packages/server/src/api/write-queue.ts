@@ -16,7 +16,7 @@ import {
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Consensus } from "../member/consensus/consensus.ts";
 import type { ProposalWaiter } from "../member/requests/proposer.ts";
-import { tooManyKeys } from "./size-limits.ts";
+import { copiesTooMuch, tooManyKeys } from "./size-limits.ts";
 
 /** A request up to this cost never waits: a log entry full of them is applied in a fraction of a second. See RequestCosts. */
 export const CHEAP_COST_MAX = 32;
@@ -31,6 +31,8 @@ interface WriteType<Request> {
   readonly codec: { decode(bytes: Uint8Array): Request };
   /** It may stop counting beyond `limit`. */
   costOf(costs: RequestCosts, request: Request, limit: number): number;
+  /** The stored bytes that it copies, if they can be more than one value. */
+  copiedBytesOf?(costs: RequestCosts, request: Request): number;
   /** Whether the user has the rights to the keys that the cost depends on. */
   isAllowed(rights: Rights, request: Request): boolean;
 }
@@ -53,6 +55,7 @@ export const TXN: WriteType<TxnRequestView> = {
   kind: CommandKind.TXN,
   codec: TxnRequestView,
   costOf: (costs, request, limit) => costs.ofTxn(request, limit),
+  copiedBytesOf: (costs, request) => costs.copiedBytesOf(request),
   isAllowed: (rights, request) => rights.mayRunTxn(request, () => []),
 };
 
@@ -79,6 +82,8 @@ export interface WriteQueueOptions {
   readonly consensus: Pick<Consensus, "propose">;
   /** `--max-request-keys` */
   readonly costMax: number;
+  /** A write that copies more could never be applied. */
+  readonly copiedBytesMax: number;
   readonly defer: (callback: () => void) => void;
 }
 
@@ -146,7 +151,7 @@ export class WriteQueue {
   }
 
   #proposeCostly({ type, call, body, waiter }: WaitingWrite): void {
-    const { machine, consensus, costMax, defer } = this.#o;
+    const { machine, consensus, costMax, copiedBytesMax, defer } = this.#o;
     const request = type.codec.decode(body);
     // Without a limit, it is enough to know whether other writes must wait.
     const countedMax = costMax === Infinity ? IN_PROGRESS_COST_MAX : costMax;
@@ -170,12 +175,15 @@ export class WriteQueue {
         waiter.onRefused(error);
       },
     };
-    if (cost <= costMax) {
+    const copiedBytes = type.copiedBytesOf?.(machine.costs, request) ?? 0;
+    if (cost <= costMax && copiedBytes <= copiedBytesMax) {
       consensus.propose(type.kind, body, releasing);
       return;
     }
     // The refusal would reveal how many keys another user's range has.
     const denied = machine.users.refusal(call.user, (rights) => type.isAllowed(rights, request));
-    releasing.onRefused(denied === null ? tooManyKeys(costMax) : errorOfRefusal(denied));
+    const refusal =
+      cost > costMax ? tooManyKeys(costMax) : copiesTooMuch(copiedBytes, copiedBytesMax);
+    releasing.onRefused(denied === null ? refusal : errorOfRefusal(denied));
   }
 }

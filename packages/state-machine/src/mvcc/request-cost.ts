@@ -45,9 +45,24 @@ export class RequestCosts {
   }
 
   ofPut(request: PutRequestView): number {
+    return this.#copiedByPut(request) / BYTES_PER_KEY;
+  }
+
+  /** The stored bytes that a transaction's puts with `ignore_value` copy, in the larger branch. */
+  copiedBytesOf({ success, failure }: TxnRequestView): number {
+    const ofOperation = ({ requestPut, requestTxn }: RequestOpView): number => {
+      if (requestTxn !== null) return this.copiedBytesOf(requestTxn);
+      return requestPut === null ? 0 : this.#copiedByPut(requestPut);
+    };
+    const ofBranch = (branch: readonly RequestOpView[]): number =>
+      branch.reduce((sum, operation) => sum + ofOperation(operation), 0);
+    return Math.max(ofBranch(success), ofBranch(failure));
+  }
+
+  #copiedByPut(request: PutRequestView): number {
     if (!request.ignoreValue) return 0;
     const slot = this.#store.index.liveAt(keyOf(request), this.#store.revision);
-    return slot === NO_SLOT ? 0 : this.#store.pairBytesAt(slot) / BYTES_PER_KEY;
+    return slot === NO_SLOT ? 0 : this.#store.pairBytesAt(slot);
   }
 
   ofDelete(request: DeleteRangeRequestView): number {

@@ -42,6 +42,9 @@ const FEW = 8;
 const RESERVE_PART = 1 / 4;
 const ORDINARY_MAX = 1_000;
 
+/** What a member that is applying large values takes besides them. */
+const BASE_BYTES = 128 * KIB * KIB;
+
 /** With enough memory, see {@link Capacity.responseBytes}. */
 const RESPONSE_BYTES_MAX = 512 * KIB * KIB;
 
@@ -112,6 +115,14 @@ export class Capacity {
   get responseBytes(): number {
     const bytes = Math.min(this.bufferBytes(RESPONSE_BYTES_MAX), this.#host.heapBytesMax / 4);
     return Math.floor(CRITICAL_PART * bytes);
+  }
+
+  /**
+   * No write that stores more than this can be applied. It is in memory three times: in the store's
+   * overlay, and in LevelDB's batch and table.
+   */
+  get storedBytesMax(): number {
+    return Math.floor(Math.max(this.memoryBytes - BASE_BYTES, this.memoryBytes / 2) / 3);
   }
 
   /** How many units of a resource are allowed even if memory is short. */
