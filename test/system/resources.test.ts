@@ -157,5 +157,8 @@ test(
       .toContain("etcdserver: too many requests");
     await using client = await sdk.connect(deployment.endpoints, PATIENT);
     await client.kv.put("other", "served");
+    expect(deployment.members[0]!.log()).toMatch(
+      /memory is short.*"resource":"(calls|watches)","client":"127\.0\.0\.1:\d+","held":\d+/,
+    );
   },
 );

@@ -19,6 +19,10 @@ test.skipIf(missing !== "" || !isFull).for([
   { count: 5_000, what: "requests for one lock or election", send: bursts.joinOneQueue },
   { count: 20, what: "transactions of 74,088 reads", send: bursts.sendManyReads },
   { count: 250, what: "MB of events for each of two watchers", send: bursts.deleteWatched },
+  { count: 95, what: "MB of events for each of six over HTTP", send: bursts.deleteWatchedOverHttp },
+  { count: 500_000, what: "Server-Sent Events of one delete", send: bursts.deleteFollowed },
+  { count: 200, what: "MB of values that transactions copy", send: bursts.copyValues },
+  { count: 20, what: "clients that leak watches, and another one", send: bursts.leakWatches },
 ])(
   `a member of 512 MiB serves $count $what${missing}`,
   { timeout: 600_000 },

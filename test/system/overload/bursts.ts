@@ -15,6 +15,7 @@ import {
   TxnRequest,
   Watch,
   WatchRequest,
+  WatchResponse,
 } from "@conclave/wire";
 import { expect, onTestFinished } from "vitest";
 import { callAll } from "./channel-caller.ts";
@@ -29,9 +30,12 @@ import {
   tenantAt,
 } from "./populations.ts";
 import { RawConnection } from "./raw-connection.ts";
+import { watchOf } from "./requests.ts";
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 const prefixOf = (name: string) => ({ key: bytes(`${name}/`), rangeEnd: bytes(`${name}0`) });
+/** The pause of one very large write is documented, and has no limit. */
+const ONE_LARGE_WRITE = Number.POSITIVE_INFINITY;
 const PATIENT = { timeout: 120_000 };
 
 /** Enables authentication, and makes the further calls as root, which also has these roles. */
@@ -163,11 +167,10 @@ export async function sendManyReads(run: LimitedRun, count: number): Promise<voi
   const nested = TxnRequest.encode(
     times(42, { requestTxn: times(42, { requestTxn: times(42, read) }) }),
   );
-  // Each is one very large write, whose pause is documented.
   await run.phase(
     "nested",
     () => callAll(run.caller, KV.Txn.path, Array(count).fill(nested)),
-    Number.POSITIVE_INFINITY,
+    ONE_LARGE_WRITE,
   );
   const flat = times(127, read);
   const put = { requestPut: { key: bytes("other") } };
@@ -202,6 +205,104 @@ export async function deleteWatched(run: LimitedRun, megabytes: number): Promise
       await callAll(run.caller, KV.Range.path, [sorted, sorted]);
       await expect.poll(() => Math.min(...received), PATIENT).toBeGreaterThan(megabytes * 1e6);
     },
-    Number.POSITIVE_INFINITY, // One very large write.
+    ONE_LARGE_WRITE,
   );
+}
+
+/** The same over HTTP, where each watcher needs its own copy of the events, as JSON. */
+export async function deleteWatchedOverHttp(run: LimitedRun, megabytes: number): Promise<void> {
+  const value = randomBytes(1_000_000);
+  await run.send(KV.Put, megabytes, (at) => ({ key: bytes(`app/${at}`), value }), 1);
+  const create_request = { key: btoa("app/"), range_end: btoa("app0"), prev_kv: true };
+  const asked = { method: "POST", body: JSON.stringify({ create_request }) };
+  const watch = () => fetch(`http://${run.member.endpoint}/v3/watch`, asked);
+  const responses = await Promise.all(Array.from({ length: 6 }, watch));
+  const readEvents = async ({ body }: Response): Promise<void> => {
+    let left = (4 / 3) * megabytes * 1e6;
+    for await (const { length } of body!) {
+      left -= length;
+      if (left <= 0) return;
+    }
+    throw new Error("the watch has ended");
+  };
+  const deleting = () => run.send(KV.DeleteRange, 1, () => prefixOf("app"));
+  await run.phase(
+    "delete",
+    () => Promise.all([deleting(), ...responses.map(readEvents)]),
+    ONE_LARGE_WRITE,
+  );
+}
+
+/** Only the last event of the revision has an id. */
+export async function deleteFollowed(run: LimitedRun, count: number): Promise<void> {
+  await putAll(run, count, (at) => ({ key: bytes(`app/${at}`) }));
+  const { body } = await fetch(`http://${run.member.endpoint}/v3/text/watch?prefix=app/`);
+  const readEvents = async (): Promise<void> => {
+    const id = `id: ${count / 100 + 2}\nevent: delete`;
+    let [rest, deletes] = ["", 0];
+    for await (const chunk of body!.pipeThrough(new TextDecoderStream())) {
+      const events = (rest + chunk).split("\n\n");
+      rest = events.pop()!;
+      deletes += events.filter((event) => event.includes("event: delete")).length;
+      if (events.some((event) => event.startsWith(id))) break;
+    }
+    expect(deletes).toBe(count);
+  };
+  const deleting = () => run.send(KV.DeleteRange, 1, () => prefixOf("app"));
+  await run.phase("delete", () => Promise.all([deleting(), readEvents()]), ONE_LARGE_WRITE);
+}
+
+/** One transaction that would copy all values is refused, and those that copy ten are served. */
+export async function copyValues(run: LimitedRun, megabytes: number): Promise<void> {
+  const value = randomBytes(1_000_000);
+  await run.send(KV.Put, megabytes, (at) => ({ key: bytes(`${at}`), value }), 1);
+  const tenAt = (tenth: number) => ({
+    success: Array.from({ length: 10 }, (_, at) => ({
+      requestPut: { key: bytes(`${10 * tenth + at}`), ignoreValue: true },
+    })),
+  });
+  const success = Array.from({ length: megabytes / 10 }, (_, at) => ({ requestTxn: tenAt(at) }));
+  await run.phase("copies", async () => {
+    await expect(run.send(KV.Txn, 1, () => ({ success }))).rejects.toThrow("member's memory");
+    await run.send(KV.Txn, megabytes / 10, tenAt);
+  });
+}
+
+/** Clients leak watches until they are refused. Another one then adds a few dozen. */
+export async function leakWatches(run: LimitedRun, clientCount: number): Promise<void> {
+  const { member } = run;
+  const open = async () => {
+    const seen = { responses: 0, refusals: 0 };
+    let rest = Buffer.alloc(0);
+    const onData = (_id: number, payload: Buffer): void => {
+      rest = Buffer.concat([rest, payload]);
+      while (rest.length >= 5 && rest.length >= 5 + rest.readUInt32BE(1)) {
+        const end = 5 + rest.readUInt32BE(1);
+        seen.responses += 1;
+        seen.refusals += Number(WatchResponse.decode(rest.subarray(5, end)).canceled);
+        rest = rest.subarray(end);
+      }
+    };
+    const connection = await RawConnection.open(member.settings.clientPort, { onData });
+    onTestFinished(() => connection[Symbol.dispose]());
+    const id = connection.open(Watch.Watch.path);
+    const add = async (count: number): Promise<void> => {
+      const first = seen.responses;
+      const keyAt = (at: number): string => `${"routes/".repeat(20)}${first + at}`;
+      connection.sendMessages(id, ...Array.from({ length: count }, (_, at) => watchOf(keyAt(at))));
+      await expect.poll(() => seen.responses, { ...PATIENT, interval: 5 }).toBe(first + count);
+    };
+    return { seen, add, port: connection.socket.localPort };
+  };
+  const leakers = await Promise.all(Array.from({ length: clientCount }, open));
+  await run.phase("leak", async () => {
+    while (leakers.some(({ seen }) => seen.refusals === 0)) {
+      await Promise.all(leakers.map(({ add }) => add(500)));
+    }
+    const ordinary = await open();
+    await ordinary.add(50);
+    expect(ordinary.seen).toEqual({ responses: 50, refusals: 0 });
+  });
+  const named = /"resource":"watches","client":"127\.0\.0\.1:(\d+)"/.exec(member.log())?.[1];
+  expect(leakers.map(({ port }) => port)).toContain(Number(named));
 }

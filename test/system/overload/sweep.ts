@@ -46,7 +46,9 @@ export async function sweep(population: Population, divisor: number): Promise<vo
   await run.phase("restart", async () => {
     await member.kill();
     member.start();
-    await cluster.healthy(PATIENT_MS);
+    await untilServing(member);
+    // The console looks for the candidates of elections in the first seconds.
+    await readView(member, "overview");
   });
 }
 
@@ -57,6 +59,12 @@ async function readAll({ endpoint }: MemberProcess, path: string, body?: string)
   const response = await fetch(`http://${endpoint}${path}`, body ? { method: "POST", body } : {});
   expect(response.status, path).toBe(200);
   for await (const _ of response.body!);
+}
+
+/** Unlike a health check, a read also succeeds during an alarm. */
+function untilServing(member: MemberProcess): Promise<void> {
+  const body = JSON.stringify({ key: btoa("any") });
+  return eventually(() => readAll(member, "/v3/kv/range", body), PATIENT_MS);
 }
 
 async function idOf({ endpoint }: MemberProcess): Promise<string> {
@@ -90,5 +98,5 @@ async function addMember(run: LimitedRun): Promise<void> {
   await eventually(async () => expect(added.log()).toContain("snapshot installed"), PATIENT_MS);
   const ID = BigInt(await idOf(added));
   await eventually(() => run.send(Cluster.MemberPromote, 1, () => ({ ID })), PATIENT_MS);
-  await run.cluster.healthy(PATIENT_MS);
+  await untilServing(added);
 }
