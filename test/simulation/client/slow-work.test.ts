@@ -114,6 +114,21 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     await until(sim, () => runs > 1);
   },
 
+  async "a group with many ids is created and assigned"({ sim, client, slowDown }) {
+    const ids = Array.from({ length: 4_000 }, (_, at) => String(at).padEnd(250, "x"));
+    slowDown("session");
+    const started = new Set<string>();
+    const running = client.shards("feeds", { ids }).run(
+      (shard) => {
+        started.add(shard.id);
+        return shard.until();
+      },
+      { capacity: 10 },
+    );
+    running.catch(() => {}); // It ends with the simulation.
+    await until(sim, () => started.size === 10);
+  },
+
   async "a reader joins a long queue"({ writer, client, slowDown }) {
     const leaseId = await writer.session.open();
     const value = JSON.stringify({ mode: "shared", label: VALUE.slice(0, 50_000) });

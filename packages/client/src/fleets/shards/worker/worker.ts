@@ -1,10 +1,13 @@
 import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../../etcd/context.ts";
+import { PatientReads } from "../../../etcd/kv/patient-reads.ts";
+import { Patience } from "../../../etcd/transport/patience.ts";
 import { isCausedBy } from "../../../lifecycle/callback-errors.ts";
 import { warnIfLazy } from "../../../lifecycle/lazy-results.ts";
 import { ErrorReporter, supervise } from "../../../lifecycle/supervisor.ts";
 import { Election } from "../../../recipes/elections/election.ts";
 import type { Term } from "../../../recipes/elections/term.ts";
+import type { CallBounds } from "../../../support/arguments/limits.ts";
 import { JointSignal } from "../../../support/async/abort.ts";
 import { isKind } from "../../../support/runtime/retry.ts";
 import { drawNonce, originOf } from "../../../support/runtime/runtime.ts";
@@ -57,8 +60,12 @@ export async function runWorker(
   let conflict: unknown = null;
   const isFatal = (error: unknown) =>
     error === conflict || (!hasStarted && isKind(error, "denied", "invalid"));
+  // The list of ids can be large.
+  const [patience, reads] = [new Patience(context.transport), new PatientReads(context)];
+  const open = ({ timeoutMs }: CallBounds) =>
+    openGroup(context, keys, declared, { signal, timeout: timeoutMs });
   await supervise(context, { signal, reporter: worker.reporter, isFatal }, async () => {
-    const config = await openGroup(context, keys, declared, { signal }).catch((error: unknown) => {
+    const config = await patience.run(signal, open).catch((error: unknown) => {
       const isMissing = (declared.count ?? declared.ids) === undefined && isKind(error, "refused");
       if (isMissing && !hasStarted) conflict = error;
       throw error;
@@ -67,7 +74,8 @@ export async function runWorker(
     if (conflict !== null) throw conflict;
     if (!hasStarted && declared.ids?.length) {
       const advice = "the ids option only creates a group, so call setIds() to change it";
-      warnIfDifferent(keys, declared.ids, await context.kv.get(keys.ids, { signal }), advice);
+      const { items } = await reads.getAll({ key: keys.ids }, {}, signal);
+      warnIfDifferent(keys, declared.ids, items[0] ?? null, advice);
     }
     await join(context, worker, config, { ...options, signal }, () => (hasStarted = true));
     return "again";
