@@ -142,6 +142,29 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     slowDown();
     for await (const leader of client.election("planner").observe()) if (leader !== null) break;
   },
+
+  async "a candidate with a large value is elected"({ client, slowDown }) {
+    slowDown("session");
+    await client.election("planner").campaign({ value: VALUE });
+  },
+
+  async "a large registration is written again"({ sim, writer, client, slowDown }) {
+    await client.services.register("api", { addr: "10.0.0.1:80", meta: VALUE });
+    slowDown("session");
+    await sim.expire(client);
+    const view = await writer.services.use("api");
+    expect(view.endpoints).toHaveLength(0);
+    await until(sim, () => view.endpoints.length === 1);
+  },
+
+  async "a party joins many others at a barrier"({ sim, writer, client, slowDown }) {
+    const arrive = (each: Client, at: number) =>
+      each.barrier("round", { parties: 301 }).arriveAndWait({ by: String(at).padEnd(200) });
+    const others = Array.from({ length: 300 }, (_, at) => arrive(writer, at));
+    await sim.sleep("1s");
+    slowDown();
+    await Promise.all([...others, arrive(client, 300)]);
+  },
 };
 
 const SETUPS = [

@@ -8,6 +8,7 @@ import { type DeleteResult, op } from "../../etcd/kv/op.ts";
 import { Txn } from "../../etcd/kv/txn.ts";
 import type { Session } from "../../etcd/session/session.ts";
 import type { Sessions } from "../../etcd/session/sessions.ts";
+import { Patience } from "../../etcd/transport/patience.ts";
 import type { Subscription } from "../../etcd/watch/subscription.ts";
 import { onFirst } from "../../etcd/watch/until-event.ts";
 import type { ConclaveError } from "../../support/errors/errors.ts";
@@ -44,6 +45,7 @@ type Removed = Pick<DeleteResult, "revision" | "deleted">;
 export class RegistrationKey {
   readonly key: string;
   readonly #context: ClientContext;
+  readonly #puts: Patience;
   readonly #instanceId: string;
   readonly #publications: readonly Publication[];
   /** Mod revision at which the key may be overwritten; 0: it does not exist. */
@@ -60,6 +62,7 @@ export class RegistrationKey {
     publications: readonly Publication[],
   ) {
     this.#context = context;
+    this.#puts = new Patience(context.transport);
     this.key = key;
     this.#instanceId = instanceId;
     this.#publications = publications;
@@ -181,10 +184,12 @@ export class RegistrationKey {
       }),
     );
     try {
-      return await this.#ifAt(this.#knownModRevision)
+      const txn = this.#ifAt(this.#knownModRevision)
         .then(op.put(this.#fullKey, value, lease), ...writes)
-        .else(op.get(this.#fullKey))
-        .commitAs("once", { signal, isReroutable: true });
+        .else(op.get(this.#fullKey));
+      return await this.#puts.run(signal, (limits) =>
+        txn.commitAs("once", { ...limits, isReroutable: true }),
+      );
     } catch (error) {
       if (isUncertain(error)) this.#wasUncertain = true;
       throw error;

@@ -67,9 +67,10 @@ async function findCreated(
   if (isUncertain(error)) entry.wasUncertain = true;
   const { runtime, kv } = entry.context;
   const plan = { signal, retryIf: (each: unknown) => waitsOut(entry, each) };
-  const found = await retry(runtime, plan, () => kv.get(entry.keys[0]!, { signal }));
+  const read = () => kv.getAll({ key: entry.keys[0]! }, { signal, keysOnly: true });
+  const [found] = (await retry(runtime, plan, read)).items;
   // What the request read was lost with its response, so there is no view.
-  if (found !== null) return { createRevision: found.createRevision, view: null, others: [] };
+  if (found) return { createRevision: found.createRevision, view: null, others: [] };
   assertHadSpace(error);
   throw error;
 }

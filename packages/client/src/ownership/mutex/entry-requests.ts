@@ -63,12 +63,14 @@ export class EntryRequests {
 
   /**
    * Reads the queues and creates the entry, unless it exists or a condition fails.
+   * @param timeoutMs default: the client's
    * @throws ConclaveError
    */
   create(
     entry: StoredEntry,
     conditions: readonly Comparison[],
     signal: AbortSignal,
+    timeoutMs?: number,
   ): Promise<TxnResponse> {
     const { namespace } = this.#context;
     const { names, claim, companions } = entry;
@@ -85,9 +87,11 @@ export class EntryRequests {
     for (const key of keys) success.push({ requestPut: { key, value, lease: entry.leaseId } });
     for (const { put } of companions) success.push(put.request(namespace));
     const request = { compare, success, failure };
-    return keys.length + companions.length === 1 && value.length <= BATCHED_VALUE_BYTES_MAX
+    const isSmall =
+      keys.length + companions.length === 1 && value.length <= BATCHED_VALUE_BYTES_MAX;
+    return isSmall && timeoutMs === undefined
       ? this.#creations.send(request, queuePrefix(names[0]!), signal)
-      : this.#creations.sendAlone(request, signal);
+      : this.#creations.sendAlone(request, signal, timeoutMs);
   }
 
   /** Interprets the response to {@link create}. @throws ConclaveError PROTOCOL */

@@ -35,6 +35,7 @@ import type { Bytes } from "../../etcd/kv/keys.ts";
 import type { Session } from "../../etcd/session/session.ts";
 import { Patience } from "../../etcd/transport/patience.ts";
 import { onFirst, untilEvent } from "../../etcd/watch/until-event.ts";
+import type { CallBounds } from "../../support/arguments/limits.ts";
 import { LockLostError } from "../../support/errors/errors.ts";
 import { isUncertain, retry } from "../../support/runtime/retry.ts";
 import { discardEntry } from "./cleanup.ts";
@@ -172,13 +173,16 @@ export class Entry implements StoredEntry, Creation {
   async create(signal: AbortSignal, conditions: readonly Comparison[] = []): Promise<Created> {
     assert(this.createRevision === 0, "an entry is created once");
     assert(!this.#isDiscarded, "a discarded entry is not created");
-    const commit = () => this.#requests.create(this, conditions, this.session.internalSignal);
+    const commit = ({ timeoutMs }: CallBounds) =>
+      this.#requests.create(this, conditions, this.session.internalSignal, timeoutMs);
     let created: Created;
     try {
       created = this.#requests.resultOf(this, await sendCreation(this, commit, signal));
     } catch (error) {
+      const patience = new Patience(this.context.transport);
+      const repeat = () => patience.run(undefined, ({ timeoutMs }) => commit({ timeoutMs }));
       const send = async () =>
-        this.#requests.resultOf(this, await sendCreation(this, commit, signal));
+        this.#requests.resultOf(this, await sendCreation(this, repeat, signal));
       created = await recoverCreation(this, error, send, signal).catch((last: unknown) => {
         this.#isDiscarded = true;
         throw abandon(this.context, this, this.#allKeys, signal, last);

@@ -59,9 +59,14 @@ export class TxnBatcher {
   }
 
   /** Sends `request` at once, by itself. @throws ConclaveError */
-  sendAlone(request: TxnRequestInit, signal: AbortSignal | undefined): Promise<TxnResponse> {
+  sendAlone(
+    request: TxnRequestInit,
+    signal: AbortSignal | undefined,
+    timeoutMs?: number,
+  ): Promise<TxnResponse> {
     const limits = {
       signal,
+      timeoutMs,
       isReroutable: true,
       hasPriority: this.#hasPriority,
     };
