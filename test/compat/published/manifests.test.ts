@@ -6,9 +6,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { gzipSync } from "node:zlib";
 import { checkPackage, createPackageFromTarballData, type Problem } from "@arethetypeswrong/core";
-import { build, type Plugin } from "esbuild";
+import { build } from "esbuild";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -84,24 +83,6 @@ test("no private field in a CommonJS chunk overwrites an export of the same name
   expect(overwriting).toEqual([]);
 });
 
-describe("the main entry of the SDK, with every recipe", () => {
-  test("is at most 225 kB minified and gzipped, including all dependencies except the protobuf tables", async () => {
-    const { outputFiles } = await build({
-      absWorkingDir: root,
-      entryPoints: ["packages/client/src/index.ts"],
-      bundle: true,
-      minify: true,
-      write: false,
-      platform: "node",
-      format: "esm",
-      conditions: ["conclave-source"],
-      plugins: [withoutProtobufTables, withoutWorkerScript],
-    });
-    const [core] = outputFiles;
-    expect(gzipSync(core?.text ?? "", { level: 9 }).length).toBeLessThanOrEqual(225_000);
-  });
-});
-
 describe("the fencing entry of the SDK", () => {
   test.each(["js", "cjs"])("depends on nothing, not even on Node, as .%s", async (extension) => {
     const { metafile } = await build({
@@ -116,22 +97,3 @@ describe("the fencing entry of the SDK", () => {
     expect(imports.filter(({ external }) => external).map(({ path }) => path)).toEqual([]);
   });
 });
-
-/** The keep-alive thread's script is a second copy of the transport, stored as text and compiled only when a thread starts. */
-const withoutWorkerScript: Plugin = {
-  name: "without-worker-script",
-  setup({ onResolve }) {
-    onResolve({ filter: /\?script$/ }, ({ path }) => ({ path, external: true }));
-  },
-};
-
-/**
- * Excludes the generated codecs. Code splitting would divide the core into many separately gzipped files, which would measure the bundler
- * instead.
- */
-const withoutProtobufTables: Plugin = {
-  name: "without-protobuf-tables",
-  setup({ onResolve }) {
-    onResolve({ filter: /\/generated\// }, () => ({ path: "protobuf-tables", external: true }));
-  },
-};

@@ -1,5 +1,6 @@
 // @module-tag shards
 // @module-tag needs/cpu
+// @module-tag repeat/full
 
 /**
  * The life of six workers with 60 shards and default options. `CONCLAVE_REPORT=1` prints the figures of each scenario, and a
@@ -9,7 +10,9 @@ import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { exclusiveShards, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
 import { HAS_SHORTCUTS } from "../../support/client-support.ts";
-import { type Deploy, deploy, Fleet, type Pod } from "./shards-fleet.ts";
+import { expectNoWorse } from "../../support/figures.ts";
+import { isFullSuite } from "../../support/full.ts";
+import { type Deploy, deploy, type Figures, Fleet, type Pod } from "./shards-fleet.ts";
 
 const [WORKERS, COUNT] = [6, 60];
 const TTL_MS = 10_000;
@@ -19,6 +22,10 @@ const LOOP_MS = 300_000;
  * draws. shards-availability.test.ts checks the documented limit with any seed.
  */
 const TARGET_SEED = 1;
+/** The recorded moves are the mean of these. */
+const RECORDED_SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
+/** CI compares the moves of this scenario, and the full suite those of all. */
+const RECORDED_SAMPLE = "a deploy of busy pods, 5 s per pod, without surge";
 
 interface Scenario {
   readonly title: string;
@@ -33,8 +40,8 @@ interface Scenario {
   readonly staysSick?: boolean;
   /** `run` is a minimum, and the others are maximums. */
   readonly target: { run?: number; peak?: number; moves?: number; seconds?: number };
-  /** Replaces `target.moves` with seeds other than {@link TARGET_SEED}. */
-  readonly movesWithOtherSeeds?: number;
+  /** Whether its moves are compared with those of the last release. */
+  readonly hasRecordedMoves?: boolean;
 }
 
 async function startFleet(fleet: Fleet): Promise<void> {
@@ -241,6 +248,7 @@ const SCENARIOS: readonly Scenario[] = [
       title: `a calm deploy, ${titleOf(how)}`,
       isVariant: how.perPodMs === 5_000,
       events: (fleet) => deploy(fleet, shuffled(fleet), how),
+      hasRecordedMoves: true,
       target: { peak: 15, moves: 1.25 * fewestMoves(how) },
     },
     {
@@ -248,15 +256,15 @@ const SCENARIOS: readonly Scenario[] = [
       isVariant: how.perPodMs !== 5_000 || !how.hasSurge,
       before: crashOnce,
       events: (fleet) => deploy(fleet, shuffled(fleet), how),
-      target: { peak: 15, moves: 100 },
+      hasRecordedMoves: true,
+      target: { peak: 15 },
     },
     {
       title: `a deploy of busy pods, ${titleOf(how)}`,
       isVariant: how.perPodMs !== 5_000 || how.hasSurge,
       events: (fleet) => deploy(fleet, [...fleet.pods], { ...how, isBusy: true }),
-      target: { peak: 15, moves: 100 },
-      // Without surge, about one seed in ten needs a few more than 100.
-      movesWithOtherSeeds: Math.max(100, 1.5 * fewestMoves(how)),
+      hasRecordedMoves: true,
+      target: { peak: 15 },
     },
   ]),
   {
@@ -380,32 +388,47 @@ const SCENARIOS: readonly Scenario[] = [
 
 const hasVariants = Number(process.env.CONCLAVE_SCALE ?? 1) > 1;
 
+function runScenario(scenario: Scenario, seed: number): Promise<Figures & { seconds: number }> {
+  const { before = startFleet, events, after, staysSick } = scenario;
+  return simulate({ members: 1, seed, limit: "1h" }, async (sim) => {
+    const fleet = new Fleet(sim, COUNT);
+    await before(fleet);
+    let seconds = 0;
+    const figures = await fleet.measure(async () => {
+      await events(fleet);
+      if (!staysSick) seconds = await fleet.secondsUntilEven();
+    });
+    await after?.();
+    sim.history.check(exclusiveShards("feeds"));
+    return { ...figures, seconds };
+  });
+}
+
 describe.each(SCENARIOS.filter(({ isVariant }) => hasVariants || !isVariant))(
   "$title",
   (scenario) => {
-    const { title, before = startFleet, events, after, staysSick, target } = scenario;
-    test.each(testSeeds(TARGET_SEED, 1))("meets its target, seed %i", (seed) => {
+    const { title, staysSick, target } = scenario;
+    test.each(testSeeds(TARGET_SEED, 1))("meets its target, seed %i", async (seed) => {
       printReplayOnFailure(seed);
-      return simulate({ members: 1, seed, limit: "1h" }, async (sim) => {
-        const fleet = new Fleet(sim, COUNT);
-        await before(fleet);
-        let seconds = 0;
-        const { run, peak, moves } = await fleet.measure(async () => {
-          await events(fleet);
-          if (!staysSick) seconds = await fleet.secondsUntilEven();
-        });
-        await after?.();
-        const balance = staysSick ? "" : `, even after ${seconds} s`;
-        const figures = `${title}: ${run} % run, peak ${peak}, ${moves} moves${balance}`;
-        if (process.env.CONCLAVE_REPORT) process.stdout.write(`${figures}\n`);
-        sim.history.check(exclusiveShards("feeds"));
-        if (!HAS_SHORTCUTS) return; // The targets are those of the SDK that users run.
-        if (seed === TARGET_SEED) expect(run, figures).toBeGreaterThanOrEqual(target.run ?? 0);
-        expect(peak, figures).toBeLessThanOrEqual(target.peak ?? COUNT);
-        const movesMax = seed === TARGET_SEED ? undefined : scenario.movesWithOtherSeeds;
-        expect(moves, figures).toBeLessThanOrEqual(movesMax ?? target.moves ?? Infinity);
-        expect(seconds, figures).toBeLessThanOrEqual(target.seconds ?? 60);
-      });
+      const { run, peak, moves, seconds } = await runScenario(scenario, seed);
+      const balance = staysSick ? "" : `, even after ${seconds} s`;
+      const figures = `${title}: ${run} % run, peak ${peak}, ${moves} moves${balance}`;
+      if (process.env.CONCLAVE_REPORT) process.stdout.write(`${figures}\n`);
+      if (!HAS_SHORTCUTS) return; // The targets are those of the SDK that users run.
+      if (seed === TARGET_SEED) expect(run, figures).toBeGreaterThanOrEqual(target.run ?? 0);
+      expect(peak, figures).toBeLessThanOrEqual(target.peak ?? COUNT);
+      expect(moves, figures).toBeLessThanOrEqual(target.moves ?? Infinity);
+      expect(seconds, figures).toBeLessThanOrEqual(target.seconds ?? 60);
     });
   },
 );
+
+for (const scenario of SCENARIOS.filter((each) => each.hasRecordedMoves && HAS_SHORTCUTS)) {
+  const { title } = scenario;
+  if (!isFullSuite && title !== RECORDED_SAMPLE) continue;
+  test(`${title} moves no more shards than in the last release`, { timeout: 600_000 }, async () => {
+    let sum = 0;
+    for (const seed of RECORDED_SEEDS) sum += (await runScenario(scenario, seed)).moves;
+    await expectNoWorse("shard moves", title, sum / RECORDED_SEEDS.length);
+  });
+}

@@ -11,6 +11,7 @@ import { Client } from "@conclave/client";
 import { Redlock } from "@conclave/client/redlock";
 import { expect, test } from "vitest";
 import { loadSdk } from "../../../compat/golden/released-sdk.ts";
+import { expectNoWorse } from "../../../support/figures.ts";
 import { isFullSuite } from "../../../support/full.ts";
 import { recordingOf, releasedClient } from "../deploy-outcomes.ts";
 import { CONCURRENT_KINDS } from "./kinds.ts";
@@ -28,8 +29,9 @@ const RELEASED: Sdk = {
 const SECTIONS = 50;
 /** Where a run starts and ends can change its count by this many sections. */
 const SECTIONS_ERROR = 2;
-/** Numbers of seeds. With readers, the rates of single runs differ by up to a third. */
-const LARGER_SAMPLES = [5, 40];
+const SEEDS = [1, 2];
+/** With readers, the rates of single runs differ by up to a third. */
+const CONCURRENT_SEEDS = [1, 2, 3, 4, 5, 6];
 /** More than sections of 10 ms allow. */
 const PATIENT: Arrivals = { perSecond: 130, timeouts: "none", forMs: 1_500, seed: 1 };
 
@@ -55,61 +57,51 @@ const SHORTFALL = {
 const rates = new Map<string, number>();
 
 /** Sections per second. */
-async function rateOf(sdk: Sdk, fleet: Fleet, arrivals: Arrivals): Promise<number> {
+async function rateOf(fleet: Fleet, arrivals: Arrivals): Promise<number> {
   const { kind, processes, distanceMs } = fleet;
-  const id = JSON.stringify([sdk === CURRENT, kind, processes, distanceMs, arrivals]);
-  if (!rates.has(id)) rates.set(id, await runWorkload([sdk], fleet, arrivals));
+  const id = JSON.stringify([kind, processes, distanceMs, arrivals]);
+  if (!rates.has(id)) rates.set(id, await runWorkload([CURRENT], fleet, arrivals));
   return rates.get(id)!;
 }
 
-/** The mean rates of some seeds. Concurrent holders get the load of an exclusive lock. */
-async function measure(workload: Workload, seeds: readonly number[]) {
-  const isConcurrent = CONCURRENT_KINDS.includes(workload.kind);
-  const exclusive: Fleet = isConcurrent ? { ...workload, kind: "exclusive" } : workload;
-  const capacity = await rateOf(CURRENT, exclusive, PATIENT);
-  const { load, timeouts } = workload;
-  const meanRateOf = async (sdk: Sdk, fleet: Fleet): Promise<number> => {
-    const arrivals = { perSecond: load * capacity, timeouts, forMs: (1_000 * SECTIONS) / capacity };
-    let sum = 0;
-    for (const seed of seeds) sum += await rateOf(sdk, fleet, { ...arrivals, seed });
-    return sum / seeds.length;
-  };
-  const current = await meanRateOf(CURRENT, workload);
-  const released = await meanRateOf(RELEASED, workload);
-  const error = (capacity * SECTIONS_ERROR) / SECTIONS;
+/** The mean rate of the seeds. */
+async function meanRateOf(fleet: Fleet, workload: Workload, capacity: number): Promise<number> {
+  const { kind, load, timeouts } = workload;
+  const seeds = CONCURRENT_KINDS.includes(kind) ? CONCURRENT_SEEDS : SEEDS;
+  const arrivals = { perSecond: load * capacity, timeouts, forMs: (1_000 * SECTIONS) / capacity };
+  let sum = 0;
+  for (const seed of seeds) sum += await rateOf(fleet, { ...arrivals, seed });
+  return sum / seeds.length;
+}
+
+async function checkExclusive(workload: Workload): Promise<void> {
+  const capacity = await rateOf(workload, PATIENT);
+  const rate = await meanRateOf(workload, workload, capacity);
+  await expectNoWorse("overloaded exclusive lock", titleOf(workload), rate);
+  if (workload.load > 1) expect(rate).toBeGreaterThanOrEqual(0.8 * capacity);
+}
+
+/** Concurrent holders get the load of an exclusive lock, and finish at least as many sections. */
+async function checkConcurrent(workload: Workload): Promise<void> {
+  const exclusive: Fleet = { ...workload, kind: "exclusive" };
+  const capacity = await rateOf(exclusive, PATIENT);
+  const rate = await meanRateOf(workload, workload, capacity);
+  await expectNoWorse("overloaded lock with concurrent holders", titleOf(workload), rate);
+  if (workload.load <= 1) return;
   const part = titleOf(workload) === SHORTFALL.title ? SHORTFALL.part : 1;
-  const ofOverload = isConcurrent
-    ? part * (await meanRateOf(CURRENT, exclusive)) - error
-    : 0.8 * capacity;
-  const required = Math.max(released - error, load > 1 ? ofOverload : 0);
-  return { capacity, released, current, required };
+  const error = (capacity * SECTIONS_ERROR) / SECTIONS;
+  const exclusiveRate = await meanRateOf(exclusive, workload, capacity);
+  expect(rate).toBeGreaterThanOrEqual(part * exclusiveRate - error);
 }
 
-/** Near a limit chance decides, so a rate that is too low needs a larger sample. */
-async function check(workload: Workload): ReturnType<typeof measure> {
-  let found = await measure(workload, [1]);
-  for (const length of LARGER_SAMPLES) {
-    const seeds = Array.from({ length }, (_, at) => at + 1);
-    if (found.current < found.required) found = await measure(workload, seeds);
-  }
-  const figures = Object.entries(found).map(([name, rate]) => `${name}=${rate.toFixed(1)}`);
-  if (process.env.CONCLAVE_REPORT) console.log(titleOf(workload), ...figures);
-  expect(found.current, figures.join(" ")).toBeGreaterThanOrEqual(found.required);
-  return found;
+for (const workload of WORKLOADS.filter((each) => isFullSuite || SAMPLE.includes(titleOf(each)))) {
+  const check = CONCURRENT_KINDS.includes(workload.kind) ? checkConcurrent : checkExclusive;
+  test(`a lock keeps serving: ${titleOf(workload)}`, { timeout: 600_000 }, () => check(workload));
 }
-
-test.for(SAMPLE)(
-  "a lock keeps serving where 1.0.0-rc.1 does not: %s",
-  { timeout: 600_000 },
-  async (title) => {
-    const { capacity, released } = await check(WORKLOADS.find((each) => titleOf(each) === title)!);
-    expect(released).toBeLessThan(capacity / 2);
-  },
-);
 
 test("a lock keeps serving while half of its processes run 1.0.0-rc.1", async () => {
   const fleet: Fleet = { kind: "exclusive", processes: 20, distanceMs: 8 };
-  const capacity = await rateOf(CURRENT, fleet, PATIENT);
+  const capacity = await rateOf(fleet, PATIENT);
   const arrivals = { ...PATIENT, perSecond: 10 * capacity, timeouts: "equal" } as const;
   const rate = await runWorkload([CURRENT, RELEASED], fleet, arrivals);
   expect(rate).toBeGreaterThanOrEqual(0.8 * capacity);
@@ -117,13 +109,7 @@ test("a lock keeps serving while half of its processes run 1.0.0-rc.1", async ()
 
 test("a single process finishes more than half of its patient rate", async () => {
   const fleet: Fleet = { kind: "exclusive", processes: 1, distanceMs: 1 };
-  const capacity = await rateOf(CURRENT, fleet, PATIENT);
+  const capacity = await rateOf(fleet, PATIENT);
   const arrivals = { ...PATIENT, perSecond: 10 * capacity, timeouts: "equal", forMs: 500 } as const;
-  expect(await rateOf(CURRENT, fleet, arrivals)).toBeGreaterThan(capacity / 2);
+  expect(await rateOf(fleet, arrivals)).toBeGreaterThan(capacity / 2);
 });
-
-for (const workload of isFullSuite ? WORKLOADS : []) {
-  test(`a lock keeps serving: ${titleOf(workload)}`, { timeout: 600_000 }, async () => {
-    await check(workload);
-  });
-}
