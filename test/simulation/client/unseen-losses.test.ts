@@ -5,6 +5,13 @@
 import { inspect } from "node:util";
 import { deferred } from "@conclave/base";
 import type { Client, Lock, Ownership, TimedLock } from "@conclave/client";
+import {
+  fenceGate,
+  memoryFenceStore,
+  objectPrecondition,
+  presentFence,
+  sqlFence,
+} from "@conclave/client/fencing";
 import { Redlock, RedlockV4 } from "@conclave/client/redlock";
 import { webLocks } from "@conclave/client/web-locks";
 import { type Simulation, simulate } from "@conclave/testing";
@@ -382,4 +389,41 @@ test("a client remembers 1,000 lost holds, and names 100 in a minute", async () 
   // Two are reported early, and the others by `close`.
   expect(warnings).toHaveLength(2 + 100 + 1);
   expect(warnings.at(-1)).toMatch(/^further holds/);
+});
+
+const NEWEST = Number.MAX_SAFE_INTEGER;
+
+test.each<[string, (holder: Pick<Lock, "fence">) => unknown]>([
+  [
+    "a gate",
+    async ({ fence }) => {
+      const gate = fenceGate(memoryFenceStore());
+      await gate.admit("a", NEWEST);
+      await gate.admit("a", fence);
+    },
+  ],
+  [
+    "an object store",
+    ({ fence }) => {
+      const { metadata } = objectPrecondition("a", null, NEWEST);
+      objectPrecondition("a", { version: "1", metadata }, fence);
+    },
+  ],
+  [
+    "a row",
+    ({ fence }) =>
+      sqlFence({ dialect: "postgres", table: "a", column: "b" }, fence).assertApplied(0),
+  ],
+  ["PostgreSQL", (holder) => presentFence(holder, () => Promise.reject({ code: "ZF001" }))],
+])("a holder whose fence %s has rejected gets no warning", async (_, present) => {
+  const warnings = await warningsOf(async (scene) => {
+    await using lock = await scene.client.locks.acquire("a");
+    const timed = await scene.client.locks.acquireFor("b", "5s");
+    await stall(scene);
+    for (const holder of [lock, timed]) {
+      await expect((async () => present(holder))()).rejects.toThrow("rejected fence");
+    }
+    await timed.release();
+  });
+  expect(warnings).toEqual([]);
 });

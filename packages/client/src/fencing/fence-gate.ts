@@ -1,3 +1,4 @@
+import { rejectionOf } from "./fence-scope.ts";
 import { type FenceToken, fenceRevision, StaleFenceError } from "./fence-token.ts";
 import { must } from "./must.ts";
 
@@ -89,7 +90,7 @@ export function fenceGate(store: FenceStore): FenceGate {
         // Database drivers return a BIGINT as a string or a bigint, and a missing row as undefined.
         const highest = found == null ? null : Number(found);
         if (highest !== null && fence < highest) {
-          throw new StaleFenceError(resource, fence, highest);
+          throw rejectionOf(token, new StaleFenceError(resource, fence, highest));
         }
         if (highest === fence || (await store.compareAndSet(resource, highest, fence))) return;
       }

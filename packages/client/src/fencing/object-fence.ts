@@ -1,3 +1,4 @@
+import { rejectionOf } from "./fence-scope.ts";
 import { type FenceToken, fenceRevision, fenceText, StaleFenceError } from "./fence-token.ts";
 import { FENCE_HEADER } from "./http-fence.ts";
 
@@ -53,7 +54,9 @@ export function objectPrecondition(
   const fence = fenceRevision(token);
   const stored = found?.metadata?.[FENCE_HEADER];
   const highest = stored === undefined ? null : fenceRevision(stored);
-  if (highest !== null && fence < highest) throw new StaleFenceError(name, fence, highest);
+  if (highest !== null && fence < highest) {
+    throw rejectionOf(token, new StaleFenceError(name, fence, highest));
+  }
   return {
     metadata: { [FENCE_HEADER]: fenceText(fence) },
     headers: found === null ? { "if-none-match": "*" } : { "if-match": found.version },

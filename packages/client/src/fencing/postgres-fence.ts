@@ -1,4 +1,4 @@
-import { FENCE_SCOPE, type FenceScope } from "./fence-scope.ts";
+import { FENCE_SCOPE, type FenceScope, rejectionOf } from "./fence-scope.ts";
 import { fenceRevision, StaleFenceError } from "./fence-token.ts";
 import { must } from "./must.ts";
 import { STALE_SQLSTATE } from "./postgres-present.ts";
@@ -56,7 +56,8 @@ export async function presentFence(
     must(isAwaitable, "the result of execute", "the promise of the query", executing);
     await executing;
   } catch (error) {
-    throw staleErrorOf(error, names, fence) ?? error;
+    const stale = staleErrorOf(error, names, fence);
+    throw stale === null ? error : rejectionOf(holder.fence, stale);
   }
 }
 

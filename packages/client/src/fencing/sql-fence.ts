@@ -1,4 +1,5 @@
 import type { Loose } from "@conclave/base";
+import { rejectionOf } from "./fence-scope.ts";
 import { type FenceToken, fenceRevision, StaleFenceError } from "./fence-token.ts";
 import { must, mustHave } from "./must.ts";
 
@@ -130,7 +131,7 @@ export function sqlFence(target: Loose<SqlFenceColumn>, token: FenceToken): SqlF
       const isCount = typeof rowCount === "number" || typeof rowCount === "bigint";
       must(isCount, "rowCount", "the number of rows that the statement matched", rowCount);
       if (Number(rowCount) === 0)
-        throw new StaleFenceError(table, fence, null, noRowMatched(column));
+        throw rejectionOf(token, new StaleFenceError(table, fence, null, noRowMatched(column)));
     },
   };
 }

@@ -73,6 +73,9 @@ export function holderFence(revision: number, scope: FenceScope): Fence {
   return fence;
 }
 
+/** Whether the program has got a `StaleFenceError` for a holder's fence. */
+export const isKnownStale = (fence: Fence): boolean => scopes.get(fence)?.isStale === true;
+
 function warnOfJsonParameter(): void {
   const message =
     "pg sends a Fence as JSON, with quotation marks, which a numeric column rejects. " +

@@ -11,7 +11,7 @@ import {
   type Outcome,
   SessionLostError,
 } from "../../support/errors/errors.ts";
-import type { Fence } from "../fence.ts";
+import { type Fence, isKnownStale } from "../fence.ts";
 import type { GuardedKv } from "../guarded-writes/guarded-kv.ts";
 
 /**
@@ -157,6 +157,7 @@ export abstract class Ownership {
   /** Whether `loss` is news to the program. A `close` of its own is not. @internal */
   isUnseen(loss: ConclaveError): boolean {
     if (this.isLossSeen || (loss instanceof LockLostError && isClose(loss.reason))) return false;
+    if (isKnownStale(this.fence)) return false;
     return !(loss.cause instanceof SessionLostError && this.session.isLossSeen);
   }
 

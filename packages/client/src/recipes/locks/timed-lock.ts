@@ -6,7 +6,7 @@ import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { op } from "../../etcd/kv/op.ts";
 import type { CallLimits } from "../../etcd/transport/transport.ts";
 import { type TimedLockId, timedTokenOf } from "../../ownership/acquisition/token.ts";
-import { type Fence, holderFence } from "../../ownership/fence.ts";
+import { type Fence, holderFence, isKnownStale } from "../../ownership/fence.ts";
 import { GuardedKv } from "../../ownership/guarded-writes/guarded-kv.ts";
 import { UnseenLosses } from "../../ownership/holds/unseen-losses.ts";
 import { STOLEN } from "../../ownership/mutex/entry.ts";
@@ -74,6 +74,8 @@ export class TimedLock {
    * {@link Locks.fromToken}, it is whatever the token says until the server has confirmed it.
    */
   readonly fence: Fence;
+  /** {@link fence}, without the warning of {@link unconfirmed}. */
+  readonly #fence: Fence;
   readonly #context: ClientContext;
   readonly #names: readonly string[];
   readonly #id: TimedLockId;
@@ -101,6 +103,7 @@ export class TimedLock {
         return isConfirmed() ? null : UNCONFIRMED;
       },
     });
+    this.#fence = this.fence;
     this.#context = context;
     this.#id = id;
   }
@@ -263,7 +266,7 @@ export class TimedLock {
     using limit = this.#limit("releasing", options);
     const limits = { ...limitsOf(options), signal: limit.signal, hasPriority: true };
     const pairs = await this.#find(limits);
-    if (pairs.length === 0 && !this.#isEndSeen) {
+    if (pairs.length === 0 && !this.#isEndSeen && !isKnownStale(this.#fence)) {
       this.#context.singleton(UnseenLosses).warn(this.#lossError(), CHECK_TIME);
     }
     this.#end(pairs.length === 0 ? "lost" : "released");
