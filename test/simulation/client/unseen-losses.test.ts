@@ -427,3 +427,26 @@ test.each<[string, (holder: Pick<Lock, "fence">) => unknown]>([
   });
   expect(warnings).toEqual([]);
 });
+
+test("a session that is closed together with its client releases an unchecked lock", async () => {
+  await simulate({ members: 1 }, async (sim) => {
+    const client = sim.client();
+    await client.locks.acquire("a");
+    await Promise.all([client.session.close(), client.close()]);
+    await sim.sleep("1s");
+    expect(await sim.client().kv.count("a/")).toBe(0);
+  });
+});
+
+test.each([300, 5_000])(
+  "in an outage, close with an unchecked lock keeps to the client's timeout of %i ms",
+  async (timeout) => {
+    await simulate({ members: 1 }, async (sim) => {
+      const client = sim.client({ timeout });
+      await client.locks.acquire("a", { timeout: "10s" });
+      sim.delay(client, "1m");
+      const closing = client.close().then(() => "closed");
+      expect(await Promise.race([closing, sim.sleep(timeout + 100)])).toBe("closed");
+    });
+  },
+);

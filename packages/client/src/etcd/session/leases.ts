@@ -242,6 +242,12 @@ export async function grantLease(
 }
 
 /** Revokes a lease if possible, and otherwise leaves it to expire. Never rejects. */
-export async function revokeLease(transport: Transport, leaseId: bigint): Promise<void> {
-  await transport.call(Lease.LeaseRevoke, { ID: leaseId }, "idempotent", PRIORITY).catch(() => {});
+export async function revokeLease(
+  transport: Transport,
+  leaseId: bigint,
+  limits: CallLimits = {},
+): Promise<void> {
+  await transport
+    .call(Lease.LeaseRevoke, { ID: leaseId }, "idempotent", { ...limits, ...PRIORITY })
+    .catch(() => {});
 }

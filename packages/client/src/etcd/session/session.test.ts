@@ -42,6 +42,7 @@ function partsOf(transport: Transport, runtime: Runtime): SessionParts {
       (lease, listener) =>
         new Renewer(transport, runtime, lease, listener, renewWhile),
     revokeLater: () => {},
+    finishBeforeClose: () => {},
     makeFork: (forked: ResolvedSessionOptions) => new Session(parts, forked),
   };
   return parts;

@@ -64,7 +64,12 @@ export interface SessionParts {
   makeFork(options: ResolvedSessionOptions): Session;
   /** Revokes a lease after `delayMs`, or when the client is closed. */
   revokeLater(leaseId: bigint, delayMs: number): void;
+  /** Makes the client's `close` wait for a revocation. Requires: it never rejects. */
+  finishBeforeClose(revocation: Promise<void>): void;
 }
+
+/** The most that {@link Session.beforeRevoke} delays a revocation. ms */
+const BEFORE_REVOKE_MS = 500;
 
 /**
  * A lease that is renewed automatically. Locks and leaderships depend on a session.
@@ -95,7 +100,7 @@ export class Session implements AsyncDisposable {
   /** Whether the program has read {@link signal}, or got the error of {@link assert}. @internal */
   isLossSeen = false;
   /** What {@link close} awaits before it revokes the lease. Requires: it never rejects. @internal */
-  beforeRevoke: (() => Promise<void>) | null = null;
+  beforeRevoke: ((timeoutMs: number) => Promise<void>) | null = null;
 
   /** @internal */
   constructor(parts: SessionParts, options: ResolvedSessionOptions) {
@@ -288,13 +293,27 @@ export class Session implements AsyncDisposable {
     this.#lose(reason);
     // With fast failover, the server is already deleting the keys.
     const isIntact = phase.kind === "live" && !this.#options.fastFailover;
-    if (isIntact && this.beforeRevoke !== null) await this.beforeRevoke();
+    if (isIntact && this.beforeRevoke !== null) {
+      const revoking = this.#revokeAfter(this.beforeRevoke, phase.leaseId);
+      this.#parts.finishBeforeClose(revoking); // The client may be closing too.
+      return await revoking;
+    }
     try {
       if (phase.kind === "live") await revokeLease(this.#parts.transport, phase.leaseId);
       if (phase.kind === "opening") await phase.granted; // Revokes the new lease, because the session is now lost.
     } catch {
       // The lease expires.
     }
+  }
+
+  /** Both steps together take no longer than a revocation alone may. Never rejects. */
+  async #revokeAfter(check: (timeoutMs: number) => Promise<void>, leaseId: bigint): Promise<void> {
+    const { transport, runtime } = this.#parts;
+    const checkMs = Math.min(BEFORE_REVOKE_MS, transport.timeoutMs / 2);
+    const startedMs = runtime.clock.nowMs();
+    await check(checkMs);
+    const timeoutMs = transport.timeoutMs - Math.min(checkMs, runtime.clock.nowMs() - startedMs);
+    await revokeLease(transport, leaseId, { timeoutMs, activeClock: transport.activeClock });
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -110,7 +110,8 @@ export class Sessions {
   readonly #all = new Set<Session>();
   /**
    * Pending revocations: one for each session that a restore may have revived, for each cancelled
-   * timed lock, and for the own leases of each request that has timed out.
+   * timed lock, for each closing session that first reads its keys, and for the own leases of each
+   * request that has timed out.
    */
   readonly #revocations = new Set<Promise<void>>();
   readonly #closed = new AbortController();
@@ -133,6 +134,7 @@ export class Sessions {
       prepareKeepAlive: (options) => this.#keepAlives.prepare(options),
       makeFork: (forked) => this.#make(forked),
       revokeLater: (leaseId, delayMs) => this.revokeLater(leaseId, delayMs),
+      finishBeforeClose: (revocation) => this.finishBeforeClose(revocation),
     };
     transport.restores.onRestore = () => {
       for (const session of [...this.#all]) session.onRestored();

@@ -7,8 +7,6 @@ import { op } from "../../etcd/kv/op.ts";
 import type { Session } from "../../etcd/session/session.ts";
 import type { Entry } from "../mutex/mutex.ts";
 
-/** The most that this delays a `close`. ms */
-const TIMEOUT_MS = 500;
 /** The default limit of operations in one transaction. Count. */
 const KEYS_MAX = 128;
 
@@ -31,13 +29,13 @@ export class LastChecks {
     const checks = this.#checks.get(entry.session) ?? [];
     checks.push({ entry, onGone });
     this.#checks.set(entry.session, checks);
-    entry.session.beforeRevoke = () => this.#run(checks);
+    entry.session.beforeRevoke = (timeoutMs) => this.#run(checks, timeoutMs);
   }
 
   /** Never rejects. */
-  async #run(checks: readonly Check[]): Promise<void> {
+  async #run(checks: readonly Check[], timeoutMs: number): Promise<void> {
     const all = checks.flatMap((check) => check.entry.keys.map((key) => ({ ...check, key })));
-    const limits = { timeoutMs: TIMEOUT_MS, hasPriority: true };
+    const limits = { timeoutMs, hasPriority: true };
     const read = async (part: typeof all): Promise<void> => {
       const { results } = await this.#context.readAll(
         limits,
