@@ -7,6 +7,7 @@ import { runInNewContext } from "node:vm";
 import { deferred } from "@conclave/base";
 import { createClient } from "@conclave/client";
 import { expect, test } from "vitest";
+import { eventually } from "../../support/eventually.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { conclaveServer } from "../../support/tools.ts";
 
@@ -32,6 +33,26 @@ test.skipIf(!conclaveServer.present)(
     const counting = client.locks.request("other", () => keptCount.promise);
     poll();
     expect(await counting).toBeLessThan(RUNS / 5);
+  },
+  120_000,
+);
+
+test.skipIf(!conclaveServer.present)(
+  "the exit listener does not keep an abandoned client in memory",
+  async () => {
+    setFlagsFromString("--expose-gc");
+    await using cluster = await ProcessCluster.start({ members: 1 });
+    const abandon = async (): Promise<WeakRef<object>> => {
+      const client = createClient(cluster.urls, { timeout: "20s" });
+      const lock = await client.locks.acquire("a", { session: "own" });
+      await lock.release();
+      return new WeakRef(lock.context);
+    };
+    const context = await abandon();
+    await eventually(() => {
+      runInNewContext("gc()");
+      expect(context.deref() === undefined).toBe(true);
+    });
   },
   120_000,
 );

@@ -17,6 +17,12 @@ const WINDOW_MS = 60_000;
 
 const CHECK_SIGNAL = "Pass its signal to the work, or call assert() before you rely on the result";
 
+/** The exit listener keeps an unclosed client in memory only while it has something to report. */
+interface ExitTarget {
+  readonly weak: WeakRef<UnseenLosses>;
+  strong: UnseenLosses | null;
+}
+
 /** The losses of one client that its program has not seen. */
 export class UnseenLosses {
   /** The shards that are owned. Unlike locks and terms, they have no section of their own. */
@@ -26,6 +32,7 @@ export class UnseenLosses {
   /** Warnings that Node.js emits only in the next tick, which `process.exit` does not wait for. */
   readonly #unsent: string[] = [];
   #window = { sinceMs: Number.NEGATIVE_INFINITY, count: 0 };
+  readonly #exitTarget: ExitTarget = { weak: new WeakRef(this), strong: null };
   #stopListening: (() => void) | undefined;
   #isExiting = false;
 
@@ -42,6 +49,7 @@ export class UnseenLosses {
     const [oldest] = this.#pending;
     if (this.#pending.size > PENDING_MAX) this.report(oldest!);
     if (this.#context.closed.aborted) this.#onClosed([owned]);
+    this.#updateExitListener();
   }
 
   /** Warns if the hold was lost and its holder has not seen that. Only the first call does. */
@@ -98,11 +106,20 @@ export class UnseenLosses {
 
   #updateExitListener(): void {
     const { closed, runtime } = this.#context;
-    if (!closed.aborted || this.#pending.size > 0 || this.#unsent.length > 0) {
-      this.#stopListening ??= runtime.atExit?.(() => this.#onExit());
+    const hasNews = this.#pending.size > 0 || this.#unsent.length > 0;
+    this.#exitTarget.strong = hasNews ? this : null;
+    if (!closed.aborted || hasNews) {
+      this.#stopListening ??= runtime.atExit?.(UnseenLosses.#listenerFor(this.#exitTarget));
     } else {
       this.#stopListening?.();
       this.#stopListening = undefined;
     }
+  }
+
+  static #listenerFor(target: ExitTarget): () => void {
+    return () => {
+      const losses = target.weak.deref();
+      if (losses !== undefined) losses.#onExit();
+    };
   }
 }
