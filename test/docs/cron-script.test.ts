@@ -13,7 +13,7 @@ import { startTestServer, type TestServer } from "@conclave/testing";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { freePorts } from "../support/free-ports.ts";
 import { RunningCommand } from "../support/run-command.ts";
-import { builtClient, conclaveServer, missingOf } from "../support/tools.ts";
+import { builtClient, bun, conclaveServer, missingOf } from "../support/tools.ts";
 import { blocksIn, onSources } from "./examples.ts";
 
 /** Only detects a hang. */
@@ -27,11 +27,11 @@ vi.setConfig({ testTimeout: 2 * PATIENCE_MS, maxConcurrency: 16 });
 let directory = "";
 let scriptCount = 0;
 
-function start(source: string): RunningCommand {
+function start(source: string, runtime: string = process.execPath): RunningCommand {
   const file = join(directory, `${++scriptCount}.mjs`);
   writeFileSync(file, onSources(source));
   const env = { ...process.env, NODE_ENV: "production" };
-  return new RunningCommand(process.execPath, [file], { env });
+  return new RunningCommand(runtime, [file], { env });
 }
 
 const guideScript = (endpoint: string, name: string): string =>
@@ -105,6 +105,21 @@ describe.skipIf(missing !== "").concurrent(`a script from cron${missing}`, () =>
     script.endInput();
     const { code, stderr } = await script.result(PATIENCE_MS);
     expect([code, stderr]).toEqual([0, expect.stringMatching(/"group\/0" was lost: stalled/)]);
+  });
+
+  test.skipIf(!bun.present)("that exits with a lost lock warns on Bun too", async () => {
+    const source = `
+      import { createClient } from "conclave/client";
+      const client = createClient("${server.endpoint}");
+      await client.locks.acquire("bun", { maxHold: 10, timeout: "1m" });
+      await client.sleep(100);
+      process.exit();`;
+    await using script = start(source, bun.path);
+    const { code, stderr } = await script.result(PATIENCE_MS);
+    expect([code, ...(stderr.match(/\[CONCLAVE.*/g) ?? [])]).toEqual([
+      0,
+      expect.stringMatching(/UNSEEN_LOSS.*lock "bun" was lost: max-hold/),
+    ]);
   });
 
   // No timer runs between the block and the end, so the end itself has to notice the loss.

@@ -70,10 +70,11 @@ export function isWarningDue(code: WarningCode, once: Once): boolean {
 
 /** For a listener of the `exit` event. {@link warn} waits for the next tick, and there is none. */
 export function warnAtExit(code: WarningCode, message: string): void {
-  process.emit(
-    "warning",
-    Object.assign(new Error(escapedLines(message)), { name: "Warning", code }),
-  );
+  const text = escapedLines(message);
+  // Node.js and Deno print warnings from a listener. Bun has none.
+  if (process.versions.bun !== undefined && process.listenerCount("warning") === 0) {
+    process.stderr.write(`[${code}] Warning: ${text}\n`);
+  } else process.emit("warning", Object.assign(new Error(text), { name: "Warning", code }));
 }
 
 function keysOf(code: WarningCode, { owner = process, topic = "" }: Once): Set<string> {
