@@ -2,6 +2,7 @@
 // @module-tag needs/cpu
 
 /** Common mistakes cause a warning that names the cause, and do not end the process. */
+import { once } from "node:events";
 import { type Client, ConclaveError } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { of, Subject } from "rxjs";
@@ -136,6 +137,20 @@ test.each<[string, (client: Client, fail: Fail) => unknown]>([
     (client, onError) => client.schedule("a", EVERY_SECOND, broken, { onError }),
   ],
   [
+    "a queue's handler",
+    async (client, fail) => {
+      for (const value of [1, 2, 3, 4]) await client.queue("a").add(value);
+      client.queue("a").work(fail);
+    },
+  ],
+  [
+    "once with retries",
+    async (client, fail) => {
+      const run = (name: string) => client.once(name, fail, { retries: 2, backoff: 10 });
+      for (const name of ["a", "b"]) await expect(run(name)).rejects.toThrow("fetch failed");
+    },
+  ],
+  [
     "the backoff of a queue's worker",
     async (client, backoff) => {
       for (const value of [1, 2, 3, 4]) await client.queue("a").add(value);
@@ -151,7 +166,8 @@ test.each<[string, (client: Client, fail: Fail) => unknown]>([
     throw new Error("fetch failed", { cause: new Error("refused") });
   }
   const fail = () => (++calls % 2 === 1 ? readOrders() : sendInvoices());
-  expect(await warningsOf((client) => start(client, fail))).toEqual([
+  const warnings = await warningsOf((client) => start(client, fail));
+  expect(warnings.filter((each) => !String(each).includes("failed: broken"))).toEqual([
     expect.stringMatching(/fetch failed\n +at readOrders.*caused by: refused/s),
     expect.stringMatching(/fetch failed\n +at sendInvoices.*caused by: refused/s),
   ]);
@@ -165,4 +181,16 @@ test("a schedule that keeps failing is reported again after ten minutes", async 
     await sim.sleep("15m");
   });
   expect(warn).toHaveBeenCalledTimes(2);
+});
+
+test.each<[string, Parameters<ReturnType<Client["queue"]>["work"]>]>([
+  ["aborts its job", [(job) => Promise.reject(job.abort("no such address"))]],
+  ["is stopped by a shutdown", [({ signal }) => once(signal, "abort").then(broken)]],
+  ["has a worker with onError", [broken, { onError: () => process.emitWarning("called") }]],
+])("a queue's handler that %s causes no warning", async (_, args) => {
+  const program = async (client: Client) => {
+    await client.queue("a").add(1);
+    client.queue("a").work(...args);
+  };
+  expect(await warningsOf(program)).toEqual([]);
 });

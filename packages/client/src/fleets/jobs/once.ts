@@ -4,6 +4,7 @@ import type { KeyCodec } from "../../etcd/kv/typed-key.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
 import { revokeKeptLease } from "../../etcd/session/kept-lease.ts";
 import { isFromCallback } from "../../lifecycle/callback-errors.ts";
+import { FailureLog } from "../../lifecycle/failure-log.ts";
 import { runAsSection } from "../../lifecycle/work-context.ts";
 import { Locks } from "../../recipes/locks/locks.ts";
 import type { Lock } from "../../recipes/locks/options.ts";
@@ -17,6 +18,7 @@ import {
 } from "../../support/arguments/limits.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
+import { warn } from "../../support/errors/warn.ts";
 import { retry } from "../../support/runtime/retry.ts";
 import {
   acquireRunLock,
@@ -141,7 +143,10 @@ async function runOrWait<Result>(
       isRestartable: true,
       finalWrite: { signal, keepMs },
     });
-    if (outcome.kind === "retry") await waitBeforeRetry(context, run, retries, signal);
+    if (outcome.kind === "retry") {
+      context.singleton(RetryWarnings).report(name, outcome.error);
+      await waitBeforeRetry(context, run, retries, signal);
+    }
     if (outcome.kind === "failed") throw outcome.error;
     const isCancelled = signal.aborted || lock.section.stages.hasReached("grace");
     const isLastCrash = (run.record?.crashes ?? 0) + 1 >= CRASHES_MAX;
@@ -152,6 +157,17 @@ async function runOrWait<Result>(
   const where = `attempt ${record.attempt}, by process ${record.pid} on ${record.host}`;
   const message = `${JSON.stringify(name)} failed in ${where}: ${record.error}`;
   throw new ConclaveError("ABORTED", "unknown", message);
+}
+
+/** The caller gets only the last error. All calls share one log, as their names are unbounded. */
+class RetryWarnings {
+  readonly #failures = new FailureLog();
+
+  report(name: string, error: unknown): void {
+    const description = this.#failures.maybeDescribe(error);
+    const event = `the job ${JSON.stringify(name)} failed and will be retried`;
+    if (description !== null) warn("CONCLAVE_JOB", `${event}: ${description}`);
+  }
 }
 
 /** Waits for the lock. @returns null if the run finishes first */

@@ -32,8 +32,9 @@ export interface WorkOptions {
    */
   readonly timeout?: Duration;
   /**
-   * Receives the worker's own errors, such as a denied permission or a full store; the worker keeps retrying. Outages are not
-   * reported, and a handler's errors are stored with its job. Default: a process warning for each kind of error.
+   * Receives the worker's own errors, such as a denied permission or a full store; the worker keeps
+   * retrying. Outages are not reported, and a handler's errors are stored with its job. Default: a
+   * process warning for each kind of error, including those of the handler.
    */
   readonly onError?: (error: unknown) => unknown;
 }

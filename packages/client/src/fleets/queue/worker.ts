@@ -1,5 +1,6 @@
 import { format } from "node:util";
 import { deferred } from "@conclave/base";
+import { FailureLog } from "../../lifecycle/failure-log.ts";
 import { warnIfLazy } from "../../lifecycle/lazy-results.ts";
 import { runCallback, startTimeout } from "../../lifecycle/run-callback.ts";
 import { type RunningJob, RunningJobs } from "../../lifecycle/running-jobs.ts";
@@ -9,6 +10,7 @@ import { warnOfUnfinishedJob } from "../../lifecycle/unfinished-job.ts";
 import { failIfRefused, runAsSection } from "../../lifecycle/work-context.ts";
 import { JointSignal } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
+import { warn } from "../../support/errors/warn.ts";
 import { runObserved } from "../../support/observe/diagnostics.ts";
 import { BACKGROUND_DELAY } from "../../support/runtime/retry.ts";
 import { type ClaimedJob, JobClaimer } from "./claimer.ts";
@@ -66,6 +68,7 @@ export class WorkerLoop<T> {
   /** Jobs whose result is not recorded yet. */
   readonly #jobs = new Set<Promise<void>>();
   readonly #attempts: RunningJobs;
+  readonly #failures = new FailureLog();
   /** Jobs whose handler has not ended. */
   #running = 0;
   #onSlotFree = (): void => {};
@@ -228,8 +231,17 @@ export class WorkerLoop<T> {
     if (!isFinal && (owner.shutdown.aborted || owner.registration.lost.aborted)) {
       return { kind: "retry", error, delayMs: 0, flags: { first: true }, isSpared: true };
     }
+    if (!isFinal) this.#warnOfFailure(thrown);
     if (isFinal || this.#isLastAttempt(header)) return { kind: "dead", error };
     return { kind: "retry", error, delayMs: this.#backoffMs(header, thrown) };
+  }
+
+  /** `onError` does not receive a handler's errors, but it replaces all warnings of its worker. */
+  #warnOfFailure(error: unknown): void {
+    if (this.#options.onError !== undefined) return;
+    const description = this.#failures.maybeDescribe(error);
+    if (description === null) return;
+    warn("CONCLAVE_WORKER", `a job of the queue "${this.#queue.keys.name}" failed: ${description}`);
   }
 
   #textOf(thrown: unknown): string {
