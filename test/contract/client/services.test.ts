@@ -109,6 +109,32 @@ describeEachServer(
       expect(new Set(later)).toEqual(new Set([failing]));
     });
 
+    test("a slow body makes its instance busier only if it is read inside call", async () => {
+      const { services } = await clients.connect();
+      const http = createServer((_, response) => response.write("first part"));
+      httpServers.push(http);
+      await new Promise<void>((resolve) => http.listen(0, "127.0.0.1", resolve));
+      const slow = `127.0.0.1:${(http.address() as AddressInfo).port}`;
+      await services.register("catalog", { addr: slow }, { drain: 0 });
+      await using catalog = await services.use("catalog");
+      const shareOfSlow = () =>
+        Array.from({ length: 5_000 }, () => catalog.pick()).filter(({ addr }) => addr === slow)
+          .length / 5_000;
+      const response = await catalog.fetch("/");
+      const other = await services.register("catalog", { addr: ADDR }, { drain: 0 });
+      await eventually(() => expect(catalog.endpoints).toHaveLength(2));
+      expect(shareOfSlow()).toBeCloseTo(0.5, 1);
+
+      await other.close();
+      await eventually(() => expect(catalog.endpoints).toHaveLength(1));
+      const reading = catalog.call(() => response.text()).catch(() => {});
+      await services.register("catalog", { addr: ADDR }, { drain: 0 });
+      await eventually(() => expect(catalog.endpoints).toHaveLength(2));
+      expect(shareOfSlow()).toBeLessThan(0.3);
+      http.closeAllConnections();
+      await reading;
+    });
+
     test("a view with where follows only the instances whose metadata has these fields", async () => {
       const { services } = await clients.connect();
       const register = async (name: string, meta: Endpoint["meta"]) => {

@@ -5,6 +5,7 @@
 /** When the SDK installs the promise hook, which slows down every `await` of the process. */
 import { promiseHooks } from "node:v8";
 import { connect } from "@conclave/client";
+import { Redlock } from "@conclave/client/redlock";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 
@@ -39,4 +40,15 @@ test("a barrier's phase keeps the promise hook only until it is left", async () 
   expect(uninstall).toHaveBeenCalledOnce();
   await client.session.close();
   expect(signal.aborted).toBe(true);
+});
+
+test("Redlock's using installs the promise hook, even if its routine ignores the signal", async () => {
+  const install = vi.spyOn(promiseHooks, "onBefore");
+  onTestFinished(() => install.mockRestore());
+  await using cluster = await ProcessCluster.start({ members: 1 });
+  await using client = await connect(cluster.endpoints, MINUTE);
+  expect(install).not.toHaveBeenCalled();
+  await new Redlock([client]).using(["a"], 30_000, async () => {
+    expect(install).toHaveBeenCalledOnce();
+  });
 });
