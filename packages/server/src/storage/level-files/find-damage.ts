@@ -1,6 +1,6 @@
 import type { Disk } from "../disk/disk.ts";
 import { errorCode } from "../disk/errors.ts";
-import { type LiveFiles, liveFiles, readLogRecords } from "./formats.ts";
+import { type LiveFiles, liveFiles, readLogInPlace, readLogRecords } from "./formats.ts";
 import { findTableDamage } from "./table-file.ts";
 
 /** The location of damage in a database. */
@@ -83,7 +83,7 @@ async function findInLogs(
   for (const name of names) {
     const number = numberOf(name, "log");
     if (number === null || number < logNumber) continue;
-    const { damage } = readLogRecords(await readWhole(disk, directory, name), "garbled");
+    const { damage } = readLogInPlace(await readWhole(disk, directory, name));
     if (damage !== null) return { file: name, offset: damage.offset };
   }
   return null;

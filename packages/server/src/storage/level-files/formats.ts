@@ -44,6 +44,26 @@ export function readLogRecords(
   from = 0,
   until: number = bytes.length,
 ): LogRecords {
+  return readRecords(bytes, lastWrite, from, until, (parts) => Buffer.concat(parts));
+}
+
+/** Reads a whole log of batches without further memory, by joining each record inside `bytes`. */
+export function readLogInPlace(bytes: Buffer): LogRecords {
+  return readRecords(bytes, "garbled", 0, bytes.length, (parts) => {
+    const start = parts[0]!.byteOffset - bytes.byteOffset;
+    let end = start;
+    for (const part of parts) end += part.copy(bytes, end);
+    return bytes.subarray(start, end);
+  });
+}
+
+function readRecords(
+  bytes: Buffer,
+  lastWrite: LastWrite,
+  from: number,
+  until: number,
+  join: (parts: readonly Buffer[]) => Buffer,
+): LogRecords {
   const records: Buffer[] = [];
   let parts: Buffer[] = [];
   let recordsEnd = from;
@@ -67,7 +87,7 @@ export function readLogRecords(
     if (isBegin(type) !== (parts.length === 0)) return result({ offset: at });
     parts.push(bytes.subarray(at + HEADER_BYTES, end));
     if (type === FULL || type === LAST) {
-      records.push(Buffer.concat(parts));
+      records.push(join(parts));
       parts = [];
       recordsEnd = end;
     }
@@ -76,19 +96,27 @@ export function readLogRecords(
   return result(null);
 }
 
-/** Encodes a log file that consists of one record. */
-export function encodeLog(record: Buffer): Buffer {
-  const fragmentBytesMax = BLOCK_BYTES - HEADER_BYTES;
+/** Encodes a log file. Requires: no record is empty. */
+export function encodeLog(records: readonly Buffer[]): Buffer {
   const fragments: Buffer[] = [];
-  for (let at = 0; at < record.length; at += fragmentBytesMax) {
-    const part = record.subarray(at, at + fragmentBytesMax);
-    const isLast = at + part.length === record.length;
-    const fragment = Buffer.concat([Buffer.alloc(HEADER_BYTES), part]);
-    fragment.writeUInt16LE(part.length, 4);
-    if (at === 0) fragment[6] = isLast ? FULL : FIRST;
-    else fragment[6] = isLast ? LAST : MIDDLE;
-    fragment.writeUInt32LE(maskedCrc32c(fragment, 6, fragment.length), 0);
-    fragments.push(fragment);
+  let blockLeft = BLOCK_BYTES;
+  for (const record of records) {
+    for (let at = 0, isFirst = true; at < record.length; isFirst = false) {
+      if (blockLeft < HEADER_BYTES) {
+        fragments.push(Buffer.alloc(blockLeft));
+        blockLeft = BLOCK_BYTES;
+      }
+      // If only a header fits into the block, the first fragment is empty.
+      const part = record.subarray(at, at + blockLeft - HEADER_BYTES);
+      at += part.length;
+      const fragment = Buffer.concat([Buffer.alloc(HEADER_BYTES), part]);
+      fragment.writeUInt16LE(part.length, 4);
+      if (isFirst) fragment[6] = at === record.length ? FULL : FIRST;
+      else fragment[6] = at === record.length ? LAST : MIDDLE;
+      fragment.writeUInt32LE(maskedCrc32c(fragment, 6, fragment.length), 0);
+      fragments.push(fragment);
+      blockLeft -= fragment.length;
+    }
   }
   return Buffer.concat(fragments);
 }

@@ -79,7 +79,7 @@ async function moveDown(path: string, table: TableOnDisk): Promise<void> {
     ...keys[0]!,
     ...keys.at(-1)!,
   );
-  await appendFile(join(path, (await currentManifest(nodeDisk, path))!), encodeLog(edit));
+  await appendFile(join(path, (await currentManifest(nodeDisk, path))!), encodeLog([edit]));
 }
 
 async function write(path: string, key: string, value: Buffer): Promise<void> {

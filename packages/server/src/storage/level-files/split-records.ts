@@ -123,7 +123,7 @@ async function writeLog(
 ): Promise<void> {
   const file = await disk.open(`${directory}/${name}`, { create: true });
   try {
-    await file.writeDurably(0, encodeLog(encodeBatch(batch)));
+    await file.writeDurably(0, encodeLog([encodeBatch(batch)]));
   } finally {
     await file.close();
   }

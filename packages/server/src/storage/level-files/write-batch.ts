@@ -27,6 +27,42 @@ export function decodeBatch(record: Buffer): WriteBatch {
   return { sequence: Number(record.readBigUInt64LE(0)), changes };
 }
 
+/** Smaller values are kept, so that a batch of a million small changes needs no index. Bytes. */
+const DROPPED_BYTES_MIN = 1024;
+
+/** Removes, in place, each large value of which the batch has a later large version. */
+export function dropReplacedValues(record: Buffer): Buffer {
+  const lastStarts = new Map<string, number>();
+  visitChanges(record, (largeKey, start) => {
+    if (largeKey !== null) lastStarts.set(largeKey, start);
+  });
+  let [length, count] = [HEADER_BYTES, 0];
+  visitChanges(record, (largeKey, start, end) => {
+    if (largeKey !== null && lastStarts.get(largeKey) !== start) return;
+    length += record.copy(record, length, start, end);
+    count += 1;
+  });
+  record.writeUInt32LE(count, 8);
+  return record.subarray(0, length);
+}
+
+/** `largeKey` is null unless the change has a large value. */
+function visitChanges(
+  record: Buffer,
+  visit: (largeKey: string | null, start: number, end: number) => void,
+): void {
+  let start = HEADER_BYTES;
+  for (const reader = new VarintReader(record, start); !reader.isAtEnd; ) {
+    const isDeletion = reader.number() === DELETION;
+    const key = reader.text();
+    const last = isDeletion ? key : reader.text();
+    const end = last.byteOffset + last.length - record.byteOffset;
+    const isLarge = !isDeletion && last.length >= DROPPED_BYTES_MIN;
+    visit(isLarge ? key.toString("latin1") : null, start, end);
+    start = end;
+  }
+}
+
 export function encodeBatch({ sequence, changes }: WriteBatch): Buffer {
   const header = Buffer.alloc(HEADER_BYTES);
   header.writeBigUInt64LE(BigInt(sequence), 0);

@@ -1,0 +1,75 @@
+// @module-tag storage
+// @module-tag needs/node
+// @module-tag slow
+
+import { readdir, stat, truncate } from "node:fs/promises";
+import { join } from "node:path";
+import { Level } from "level";
+import { expect, test } from "vitest";
+import { levelDatabases } from "../state/level-database.ts";
+import { temporaryDirectory } from "../testing/directory-run.ts";
+import { BLOCK_BYTES, encodeLog, readLogInPlace } from "./formats.ts";
+import { SAVED_BYTES_MIN } from "./shrink-log.ts";
+
+const VALUE_BYTES = 100_000;
+const VERSIONS = Math.ceil(SAVED_BYTES_MIN / VALUE_BYTES) + 10;
+const FIRST = ".".repeat(BLOCK_BYTES);
+const OPTIONS = { writeBufferSize: 64 << 20 };
+const valueAt = (at: number): string => `${at}`.padEnd(VALUE_BYTES, ".");
+
+/** A log with small batches, and then one that writes these keys many times. */
+async function databaseWith(keyAt: (version: number) => string) {
+  const path = await temporaryDirectory();
+  const level = new Level(path, OPTIONS);
+  await level.put("first", FIRST);
+  await level.put("gone", "old");
+  const batch = level.batch();
+  for (let at = 0; at < VERSIONS; at += 1) batch.put(keyAt(at), valueAt(at)).put("small", `${at}`);
+  await batch.put("gone", valueAt(0)).put("gone", valueAt(1)).del("gone").write();
+  await level.close();
+  const log = join(path, (await readdir(path)).find((name) => name.endsWith(".log"))!);
+  const sizeOfLog = async (): Promise<number> => (await stat(log)).size;
+  const prepare = async (): Promise<number> => {
+    await levelDatabases.prepare(path);
+    expect(await levelDatabases.findDamage(path)).toBeNull();
+    return sizeOfLog();
+  };
+  const read = async (): Promise<Record<string, string>> => {
+    await level.open();
+    const records = Object.fromEntries(await level.iterator().all());
+    await level.close();
+    return records;
+  };
+  return { log, sizeOfLog, prepare, read };
+}
+
+test("a batch that stores two records many times is shrunk to their last versions", async () => {
+  const { prepare, read } = await databaseWith((at) => `role${at % 2}`);
+  expect(await prepare()).toBeLessThan(2_000_000);
+  const [last, previous] = [VERSIONS - 1, VERSIONS - 2];
+  expect(await read()).toEqual({
+    first: FIRST,
+    [`role${last % 2}`]: valueAt(last),
+    [`role${previous % 2}`]: valueAt(previous),
+    small: `${last}`,
+  });
+});
+
+test("a large batch that was not written completely is removed", async () => {
+  const { log, sizeOfLog, prepare, read } = await databaseWith((at) => `key${at}`);
+  await truncate(log, (await sizeOfLog()) - 1_000);
+  expect(await prepare()).toBeLessThan(2_000_000);
+  expect(await read()).toEqual({ first: FIRST, gone: "old" });
+});
+
+test.each([0, 1, 6, 7, 8])("a record can follow one that leaves %d bytes of its block", (left) => {
+  const records = [Buffer.alloc(BLOCK_BYTES - 7 - left, "a"), Buffer.alloc(70_000, "bcd")];
+  const read = readLogInPlace(encodeLog(records));
+  expect([read.damage, read.records.map(String)]).toEqual([null, records.map(String)]);
+});
+
+test("a large batch of different records stays as it is", async () => {
+  const { sizeOfLog, prepare } = await databaseWith((at) => `key${at}`);
+  const before = await sizeOfLog();
+  expect(await prepare()).toBe(before);
+});
