@@ -2,10 +2,15 @@
 // @module-tag needs/cores
 // @module-tag repeat/overload
 
-import { test } from "vitest";
+import { Auth } from "@conclave/wire";
+import { expect, test } from "vitest";
+import { builtRelease, isInHistory } from "../../support/built-release.ts";
+import { hasMemoryCgroups, takeExtremes } from "../../support/limited-cluster.ts";
+import { releaseIndex } from "../../support/releases.mjs";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
 import * as bursts from "./bursts.ts";
 import { LimitedRun } from "./limited-run.ts";
+import { addLargeRole } from "./populations.ts";
 import { isFull } from "./sizes.ts";
 
 const missing = missingOf([conclaveServer]);
@@ -29,5 +34,32 @@ test.skipIf(missing !== "" || !isFull).for([
   async ({ count, send }) => {
     await using run = await LimitedRun.start(512);
     await send(run, count);
+  },
+);
+
+/** The last release that stored a whole role for each of its changes. */
+const STORES_EACH_VERSION = releaseIndex.releases.find(
+  ({ version }) => version === "1.0.0",
+)!.commit;
+
+test.skipIf(missing !== "" || !isFull || !hasMemoryCgroups || !isInHistory(STORES_EACH_VERSION))(
+  `a member starts with the data of 1.0.0 after a burst of grants has ended that${missing}`,
+  { timeout: 900_000 },
+  async () => {
+    const release = await builtRelease(STORES_EACH_VERSION);
+    await using run = await LimitedRun.start(512);
+    const { name, settings } = run.member;
+    await run.member.terminate();
+    const command = settings.command!.map((word) =>
+      word === conclaveServer.path ? release : word,
+    );
+    const earlier = run.cluster.reconfigure(name, { command });
+    await earlier.restart();
+    await expect(addLargeRole(run, 5_000)).rejects.toThrow();
+    await earlier.ended(300_000);
+    takeExtremes(earlier);
+    const current = run.cluster.reconfigure(name, settings);
+    await run.phase("start", () => current.restart());
+    await run.send(Auth.RoleGet, 1, () => ({ role: "large" }));
   },
 );
