@@ -51,13 +51,13 @@ export function checkReadme(readme, release) {
 
 /** The changelog's section for a release, with links that work outside the repository. @param {string} changelog @param {Release} release */
 export function notesOf(changelog, { version, url }) {
+  const section = changelog.split(/^## /m).find((text) => text.startsWith(`${version}\n`));
+  if (section === undefined) throw new CommandFailed(`CHANGELOG.md has no heading "## ${version}"`);
   if (/^## Unreleased$/m.test(changelog)) {
     throw new CommandFailed(
       `CHANGELOG.md lists changes since ${version} as unreleased; give them a new version first. See docs/inside/releasing.md`,
     );
   }
-  const section = changelog.split(/^## /m).find((text) => text.startsWith(`${version}\n`));
-  if (section === undefined) throw new CommandFailed(`CHANGELOG.md has no heading "## ${version}"`);
   const notes = section
     .slice(version.length)
     .replaceAll("](#", "](CHANGELOG.md#")
