@@ -47,6 +47,7 @@ export class ResponseMemory {
   /** Calls back when it has got the room to buffer this much. */
   whenRoom(bufferedBytes: number, onRoom: () => void): void {
     const bytes = this.#reservedBytes + bufferedBytes;
+    this.#endWait?.();
     this.#endWait = this.#budget.whenRoom(bytes, this.#share, (share) => {
       this.#endWait = null;
       this.#share = share;
