@@ -6,8 +6,10 @@
 /** A waiter whose timeout ends before it has learned of a release, on each kind of server. */
 import { deferred } from "@conclave/base";
 import type { Client, LockName, LockOptions } from "@conclave/client";
+import { KeyValue } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { ETCD_QUEUE_KEYS_MAX } from "../../../packages/client/src/ownership/acquisition/last-attempt.ts";
+import { scopeOf } from "../../../packages/server/src/api/releases.ts";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -16,6 +18,7 @@ import { TappedCaller } from "./failure-modes/tapped-caller.ts";
 
 const TIMEOUT_MS = 100;
 const TXN = "/etcdserverpb.KV/Txn";
+const PERMIT = { permits: 1, of: 2 };
 const NAMES = Array.from({ length: 32 }, (_, at) => (at === 0 ? "job" : `item-${at}`));
 
 describeEachServer("the last attempt of a waiter", (server) => {
@@ -107,6 +110,29 @@ describeEachServer("the last attempt of a waiter", (server) => {
     await expect(timeOutAfter(keys.toSpliced(3, 1))).rejects.toMatchObject({ code: "TIMEOUT" });
     expect(await other.kv.count("job/")).toBe(2);
     expect(await (await timeOutAfter(keys)).release()).toBe("released");
+  });
+
+  test.for([
+    { title: "one name", name: "job", options: {}, ahead: {} },
+    { title: "32 names with a delay", name: NAMES, options: { delay: "1s" }, ahead: {} },
+    { title: "a shared lock", name: "job", options: { mode: "shared" }, ahead: {} },
+    { title: "a permit", name: "job", options: PERMIT, ahead: PERMIT },
+  ] as const)("for $title has the form that passes a member's backlog", async (it) => {
+    const other = await clients.connect();
+    const leaseId = await other.session.open();
+    for (const key of ["job/1", "job/2", "job/3"]) {
+      await other.kv.put(key, JSON.stringify(it.ahead), { leaseId });
+    }
+    const { caller, timeOut } = await queue(other, it.name, it.options);
+    const sent: Uint8Array[] = [];
+    const unary = caller.unary.bind(caller);
+    caller.unary = (...call) => {
+      if (call[0] === TXN) sent.push(Uint8Array.from(call[1]));
+      unary(...call);
+    };
+    await expect(timeOut()).rejects.toMatchObject({ code: "TIMEOUT" });
+    const leased = { isLoaded: true, pairOf: () => KeyValue.encode({ lease: leaseId }) };
+    expect(scopeOf(TXN, sent[0]!, leased).releases).not.toEqual([]);
   });
 
   test("does not grant it if its own key was deleted", async () => {

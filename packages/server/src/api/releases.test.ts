@@ -63,6 +63,16 @@ const releaseUnless = (
       success: [{ requestTxn: { compare, success, failure: [release] } }, read],
     }),
   ] as const;
+const lastAttempt = { requestTxn: { compare: [isFirst], success: [read], failure: [release] } };
+/** A request for permits first asks whether the waiters ahead have left. */
+const afterChoice = (guards: CompareInit[]) => {
+  const isGone = { ...isOwn, ...deletion("ahead"), result: CompareResult.NOT_EQUAL };
+  const choice = { compare: [isGone], success: [lastAttempt], failure: [lastAttempt] };
+  return [
+    KV.Txn.path,
+    TxnRequest.encode({ compare: guards, success: [{ requestTxn: choice }] }),
+  ] as const;
+};
 
 test.each([
   ["a revocation", true, [Lease.LeaseRevoke.path, Uint8Array.of()] as const],
@@ -103,6 +113,8 @@ test.each([
     false,
     releaseUnless([isFirst], [read], [{ ...isOwn, ...deletion("plain") }]),
   ],
+  ["the last attempt of a waiter for permits", true, afterChoice([isOwn])],
+  ["that attempt without a check of its own key", false, afterChoice([])],
   ["a nested deletion unless a range is empty", false, releaseUnless([isEmpty])],
   ["a nested deletion if a range has keys", false, releaseUnless([isFirst], [release])],
   [

@@ -96,16 +96,19 @@ function* usedByTxn({ compare, success, failure }: TxnRequestView): Generator<Su
   }
 }
 
-/** The SDK combines the releases of one turn as nested transactions. */
-function onlyReleases(request: TxnRequestView, keys: LeasedKeys, outer?: TxnRequestView): boolean {
+/**
+ * The SDK combines the releases of one turn as nested transactions.
+ * @param outermost the whole request
+ */
+function onlyReleases(request: TxnRequestView, keys: LeasedKeys, outermost = request): boolean {
   const { compare, success, failure } = request;
   // Any earlier write may change the result of comparing a range.
-  if (compare.some(isRange) && !(outer && isLastAttempt(request, outer))) return false;
+  if (compare.some(isRange) && !isLastAttempt(request, outermost)) return false;
   const writes = [...success, ...failure].filter(({ requestRange }) => requestRange === null);
   return (
     writes.length > 0 &&
     writes.every(({ requestDeleteRange, requestTxn }) => {
-      if (requestTxn !== null) return onlyReleases(requestTxn, keys, request);
+      if (requestTxn !== null) return onlyReleases(requestTxn, keys, outermost);
       return requestDeleteRange !== null && deletesLeasedKey(requestDeleteRange, keys);
     })
   );
@@ -113,17 +116,18 @@ function onlyReleases(request: TxnRequestView, keys: LeasedKeys, outer?: TxnRequ
 
 /**
  * Whether it deletes a waiter's key unless the older keys of its queue are gone, and otherwise only
- * reads. The waiter is correct with either result. The outer transaction checks that the key is
- * still the waiter's.
+ * reads. The waiter is correct with either result. The outermost transaction checks that the key
+ * is still the waiter's. For a shared lock or permits, there are further ones in between.
  */
-function isLastAttempt(request: TxnRequestView, outer: TxnRequestView): boolean {
+function isLastAttempt(request: TxnRequestView, outermost: TxnRequestView): boolean {
+  if (request === outermost) return false;
   const { compare, success, failure } = request;
   const ranges = compare.filter(isRange);
   if (ranges.some(({ target }) => target !== CompareTarget.CREATE)) return false;
   const deletion = failure[0]?.requestDeleteRange;
   if (!deletion || success.some(({ requestRange }) => requestRange === null)) return false;
   const key = keyOf(deletion);
-  const isGuarded = outer.compare.some(
+  const isGuarded = outermost.compare.some(
     (it) =>
       it.target === CompareTarget.CREATE && it.result === CompareResult.EQUAL && keyOf(it) === key,
   );
