@@ -120,10 +120,6 @@ abstract class Direct implements Expiring {
   protected takes({ length }: Uint8Array): boolean {
     if (this.isOver) return false;
     this.counts.onReceived(length);
-    if (this.deadlineMs <= this.#startedMs) {
-      this.onDeadline();
-      return false;
-    }
     const { messageBytesMax } = this.#core.limits;
     if (length <= messageBytesMax) return true;
     const text = `grpc: received message larger than max (${length} vs. ${messageBytesMax})`;

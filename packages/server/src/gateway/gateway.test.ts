@@ -147,11 +147,11 @@ describe("unary calls", () => {
     );
   });
 
-  test("a put that arrives with no time left is not applied", async () => {
-    const key = base64("late");
-    expect((await post("/v3/kv/put", { key }, { "grpc-timeout": "0n" })).status).toBe(504);
+  test("a timeout of zero does not drop a put, as with etcd's gateway", async () => {
+    const key = base64("zero");
+    await post("/v3/kv/put", { key }, { "grpc-timeout": "0n" });
     await call("/v3/kv/put", { key: base64("later") });
-    expect((await call("/v3/kv/range", { key })).kvs).toBeUndefined();
+    expect((await call("/v3/kv/range", { key })).kvs).toHaveLength(1);
   });
 
   test("a client that disconnects leaves the queue of a lock", async () => {
