@@ -202,6 +202,38 @@ describe("when reads expire", () => {
     expect(inTime(outcomes)).toBe(outcomes.length);
   });
 
+  const oneOffs = [1, 4].flatMap((connections) =>
+    [0, 10_100].map((floodAtMs) => ({ connections, floodAtMs })),
+  );
+
+  test.each(oneOffs)(
+    "such a read starves no shorter timeout in an overload by $connections from $floodAtMs ms on",
+    ({ connections, floodAtMs }) => {
+      const member = new Member();
+      const all = connectionsOf(connections);
+      const connection = all[0]!;
+      // These keep the queue from becoming empty.
+      for (let at = 0; at < 8; at++) member.loop({ connection, costMs: 3, timeoutMs: NO_TIMEOUT });
+      member.run(10);
+      member.send({ connection, costMs: 1e6, timeoutMs: 10_000 });
+      member.run(floodAtMs);
+      member.flood(4, all, { costMs: 3, timeoutMs: 250 });
+      member.run(10_500 - floodAtMs);
+      const outcomes = member.loop({ connection, costMs: 3, timeoutMs: 1_000 });
+      member.run(4_000);
+      expect(outcomes.length).toBeGreaterThan(5);
+      expect(inTime(outcomes)).toBe(outcomes.length);
+    },
+  );
+
+  test("two loads with different timeouts leave much of the capacity in use", () => {
+    const member = new Member();
+    const all = connectionsOf(4);
+    const floods = [250, 1_000].map((timeoutMs) => member.flood(2, all, { costMs: 10, timeoutMs }));
+    member.run(10_000);
+    expect((inTime(floods.flat()) * 10) / 10_000).toBeGreaterThan(0.7);
+  });
+
   test("a quiet client with the same timeout as the overloading ones is served at once", () => {
     const member = new Member();
     member.flood(4, connectionsOf(4), { costMs: 10, timeoutMs: 250 });

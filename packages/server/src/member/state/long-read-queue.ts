@@ -46,6 +46,11 @@ interface Overload {
    * empty, but short enough to be served in order, recovers. Monotonic ms.
    */
   readonly newestFirstUntilMs: number;
+  /**
+   * Whether the read expired before it could start. Otherwise it may just have been too large, or
+   * have had a slow client, and any other expiry is better evidence.
+   */
+  readonly isCertain: boolean;
 }
 
 /** Connections that wait for the same group of slots. */
@@ -75,6 +80,8 @@ export class LongReadQueue<Read extends QueuedRead> {
   readonly #connections = new Map<object, ConnectionReads<Read>>();
   /** Connections that count as busy until no read waits, because one of their reads has expired. */
   #withExpiry = new WeakSet<object>();
+  /** Reads that have had a slot. */
+  readonly #started = new WeakSet<Read>();
   readonly #idle = new Lane<Read>();
   readonly #busy = new Lane<Read>();
 
@@ -141,9 +148,13 @@ export class LongReadQueue<Read extends QueuedRead> {
     const lane = this.#laneOf(read);
     const { overload } = lane;
     this.#withExpiry.add(read.connection);
-    if (isAtRisk(read, overload) && deadlineMs <= overload!.newestFirstUntilMs) return;
     const { timeoutMs } = read;
-    lane.overload = { timeoutMs, newestFirstUntilMs: deadlineMs + timeoutMs / 2 };
+    const expiry = {
+      timeoutMs,
+      newestFirstUntilMs: deadlineMs + timeoutMs / 2,
+      isCertain: !this.#started.has(read),
+    };
+    if (overload === null || supersedes(expiry, overload, deadlineMs)) lane.overload = expiry;
   }
 
   /** Removes and returns all reads. */
@@ -180,6 +191,7 @@ export class LongReadQueue<Read extends QueuedRead> {
     assert(read !== undefined, "a connection waits without a read");
     this.waitingCount -= 1;
     reads.runningCount += 1;
+    this.#started.add(read);
     lane.running.add(read);
     this.running.push(read);
     reads.lane = null;
@@ -232,6 +244,16 @@ function passOverStale(lane: Lane<QueuedRead>, nowMs: number): void {
   }
 }
 
-function isAtRisk({ timeoutMs }: QueuedRead, overload: Overload | null): boolean {
+/** One large read with a long timeout must not put all shorter timeouts at risk. */
+function supersedes(expiry: Overload, overload: Overload, deadlineMs: number): boolean {
+  if (!isAtRisk(expiry, overload)) return expiry.isCertain;
+  const isShorter = !isAtRisk(overload, expiry);
+  return deadlineMs > overload.newestFirstUntilMs || (isShorter && !overload.isCertain);
+}
+
+function isAtRisk(
+  { timeoutMs }: Pick<QueuedRead, "timeoutMs">,
+  overload: Overload | null,
+): boolean {
   return overload !== null && timeoutMs <= TIMEOUT_TOLERANCE * overload.timeoutMs;
 }
