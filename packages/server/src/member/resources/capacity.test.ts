@@ -66,6 +66,12 @@ test.each(["calls", "watches"] as const)(
   },
 );
 
+test("a client with few calls does not renew the reserve for those with more", () => {
+  const { capacity } = inContainer({ usedMiB: 330 });
+  const allowed = [1, 100].map((own) => capacity.allows("calls", 100_000 + own, {}, own));
+  expect(allowed).toEqual([true, false]);
+});
+
 test("a refusal names the client, and how many it holds", () => {
   const { capacity, lines } = inContainer({ usedMiB: 450 });
   const peer = { remoteAddress: "10.0.0.7", remotePort: 41_000 };

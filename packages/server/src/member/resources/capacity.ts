@@ -140,7 +140,9 @@ export class Capacity {
     const guaranteed = this.guaranteedCount(resource);
     if (total <= guaranteed) return true;
     const isPlentiful = this.#isPlentiful(resource, total, own);
-    const reached = isPlentiful ? total : Math.min(total, this.#reached.get(resource) ?? 0);
+    // Otherwise each new client, which starts with few, would renew the reserve.
+    const isRaised = isPlentiful && own >= FEW;
+    const reached = isRaised ? total : Math.min(total, this.#reached.get(resource) ?? 0);
     this.#reached.set(resource, reached);
     if (isPlentiful || own >= ORDINARY_MAX) return isPlentiful;
     const reserve = RESERVE_PART * guaranteed * (1 - own / ORDINARY_MAX);
