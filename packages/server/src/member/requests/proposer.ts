@@ -218,6 +218,7 @@ export interface ProposalWaiter {
 
 /** Initial size of the ring. Must be a power of two. */
 const SLOTS_MIN = 1_024;
+assert(Number.isInteger(Math.log2(SLOTS_MIN)), "the size of the ring must be a power of two");
 
 /**
  * The waiters, indexed by sequence number. Sequences are consecutive and complete roughly in order, so a ring buffer avoids the garbage

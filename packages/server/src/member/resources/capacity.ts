@@ -1,4 +1,5 @@
 import type { Clock } from "@conclave/base";
+import { assert } from "@conclave/base";
 import { clientFields, type Requester } from "../../observe/client-fields.ts";
 import type { HostResources } from "../../observe/host-resources.ts";
 import type { Logger } from "../../observe/logger.ts";
@@ -34,6 +35,7 @@ const GUARANTEED_PART = 1 / 8;
 const SHORT_PART = 5 / 8;
 /** The same for a client with few calls or watches, so that the client that leaks them is refused first. */
 const CRITICAL_PART = 3 / 4;
+assert(SHORT_PART < CRITICAL_PART, "a client that leaks must be refused first");
 const FEW = 8;
 /**
  * When others are refused, ordinary clients may still add this fraction of the guaranteed calls or
