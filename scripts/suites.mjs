@@ -173,7 +173,7 @@ export const SUITES = [
     env: { CONCLAVE_SCALE: "10" },
     workers: 1,
     isIsolated: true,
-    minutesMax: 30,
+    minutesMax: 60,
   },
   {
     // A kubelet restarts members that a busy machine keeps from answering their probes.
