@@ -229,12 +229,14 @@ export const recordOf = (suite) => join(root, `.cache/test-runs/${suite}.json`);
  * @param {Suite} suite
  * @param {readonly string[]} failures the lines `failed: …` of test-summary.mjs
  */
-export function repeatCommandsOf({ name }, failures) {
+export function repeatCommandsOf({ name, node, command = [] }, failures) {
+  const vitest = command.includes("vitest") ? command.join(" ") : `npx vitest run --mode ${name}`;
+  const label = node === undefined ? "repeat the file" : `repeat the file, on Node ${node}`;
   const files = new Set(
     failures.flatMap((line) => /^failed: (\S+\.test\.\w+)/.exec(line)?.[1] ?? []),
   );
   return [
     `repeat the suite: .ci/run ${name}`,
-    ...[...files].map((file) => `repeat the file: npx vitest run --mode ${name} ${file}`),
+    ...[...files].map((file) => `${label}: ${vitest} ${file}`),
   ];
 }

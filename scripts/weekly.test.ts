@@ -36,3 +36,11 @@ test("a failure comes with the commands that repeat its suite and its files", ()
     "repeat the file: npx vitest run --mode full test/a.test.ts",
   ]);
 });
+
+test.each([
+  ["node-22", "repeat the file, on Node 22: npx vitest run --mode node-22 a.test.ts"],
+  ["macos", "macos-tests.sh npx vitest run --mode macos a.test.ts"],
+])("a file of the suite %s is repeated on the same platform", (name, expected) => {
+  const suite = SUITES.find((each) => each.name === name)!;
+  expect(repeatCommandsOf(suite, ["failed: a.test.ts > first"])[1]).toContain(expected);
+});
