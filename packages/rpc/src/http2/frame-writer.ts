@@ -16,6 +16,7 @@ const OUTPUT_CHUNK_BYTES = 2 * (FRAME_HEADER_BYTES + FRAME_BYTES_DEFAULT);
 const POOLED_CHUNKS_MAX = 256;
 /** Output up to this size does not allocate a chunk. Twice this size still comes from Node's pool of small buffers. */
 const SMALL_OUTPUT_BYTES = 2_000;
+assert(2 * SMALL_OUTPUT_BYTES < 4 * 1024, "Node pools only buffers of less than 4 KiB");
 
 const pool: Buffer[] = [];
 const EMPTY = Buffer.alloc(0);

@@ -1,3 +1,4 @@
+import { assert } from "@conclave/base";
 import type { WebRequest } from "@conclave/rpc";
 import { EVENT_HEADERS } from "../gateway/errors.ts";
 import type { MemberView } from "../reporting/member-view.ts";
@@ -7,6 +8,7 @@ import type { Report } from "../reporting/report.ts";
 export const UPDATE_INTERVAL_MS = 400;
 /** The offset between two streams. It is coprime with the interval, so hundreds of streams get distinct offsets. Milliseconds. */
 const STAGGER_MS = 37;
+assert(UPDATE_INTERVAL_MS % STAGGER_MS !== 0, "the offset, a prime, must not divide the interval");
 /** The heartbeat interval. A page reconnects after missing two. Milliseconds. */
 const HEARTBEAT_MS = 5_000;
 

@@ -2,8 +2,10 @@
  * Decides from the history of its keys what became of a transaction of puts and deletes whose
  * response was lost.
  */
+
 import { deferred } from "@conclave/base";
 import {
+  DEFAULT_TXN_OPS_MAX,
   FilterType,
   KV,
   type RangeRequestInit,
@@ -21,7 +23,7 @@ import { ConclaveError } from "../../support/errors/errors.ts";
 import { isKind } from "../../support/runtime/retry.ts";
 
 /** The default limit of operations in a transaction. */
-const RANGES_PER_READ = 128;
+const RANGES_PER_READ = DEFAULT_TXN_OPS_MAX;
 /** Revisions that are examined concurrently. The one before them is read too. */
 const SPAN_MAX = 8 * RANGES_PER_READ - 1;
 

@@ -2,13 +2,14 @@
  * Reads the keys of the holds that end with a `close`, before their lease is revoked. A release
  * would show that a key was gone, but a revocation does not.
  */
+import { DEFAULT_TXN_OPS_MAX } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { op } from "../../etcd/kv/op.ts";
 import type { Session } from "../../etcd/session/session.ts";
 import type { Entry } from "../mutex/mutex.ts";
 
 /** The default limit of operations in one transaction. Count. */
-const KEYS_MAX = 128;
+const KEYS_MAX = DEFAULT_TXN_OPS_MAX;
 
 interface Check {
   readonly entry: Entry;

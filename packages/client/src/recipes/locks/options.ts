@@ -1,5 +1,5 @@
-import { type Loose, memoizeLast } from "@conclave/base";
-import { type Claim, EXCLUSIVE } from "@conclave/wire";
+import { assert, type Loose, memoizeLast } from "@conclave/base";
+import { type Claim, DEFAULT_TXN_OPS_MAX, EXCLUSIVE } from "@conclave/wire";
 import type { Session } from "../../etcd/session/session.ts";
 import { Hold } from "../../ownership/holds/hold.ts";
 import { claimFields } from "../../ownership/mutex/order.ts";
@@ -183,6 +183,7 @@ export const LOCK_RULES: Rules<RequestOptions> = {
 
 /** The most names of one lock. Each takes three of a transaction's 128 operations, and companions need some too. */
 export const LOCK_NAMES_MAX = 32;
+assert(4 * LOCK_NAMES_MAX <= DEFAULT_TXN_OPS_MAX, "a lock must fit one transaction");
 
 /** Validated options. */
 export interface ResolvedLockOptions {

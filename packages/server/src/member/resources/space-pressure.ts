@@ -1,3 +1,5 @@
+import { assert } from "@conclave/base";
+import { DEFAULT_REQUEST_BYTES_MAX } from "@conclave/wire";
 import { type MemberSpace, reserveOf, stateVolumeOf } from "./disk-space.ts";
 
 /**
@@ -29,6 +31,7 @@ const CRITICAL_GROWTH_PART = 1 / 8;
 const HEADROOM_PART = 1 / 64;
 /** More than a request of the largest default size. Bytes. */
 const HEADROOM_BYTES_MIN = 2 * 1024 * 1024;
+assert(HEADROOM_BYTES_MIN > DEFAULT_REQUEST_BYTES_MAX, "a request must fit the headroom");
 
 /** How much of the quota must be free before its alarm is cleared. */
 export function headroomOf(quotaBytes: number): number {

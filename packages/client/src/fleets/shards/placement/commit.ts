@@ -1,4 +1,6 @@
 /** Stores a plan. */
+import { assert } from "@conclave/base";
+import { DEFAULT_REQUEST_BYTES_MAX, DEFAULT_TXN_OPS_MAX } from "@conclave/wire";
 import type { ClientContext } from "../../../etcd/context.ts";
 import { type Op, op } from "../../../etcd/kv/op.ts";
 import { Patience } from "../../../etcd/transport/patience.ts";
@@ -10,8 +12,10 @@ import type { Write } from "./writes.ts";
 
 /** Operations in one transaction. A server accepts 128. Count. */
 const WRITES_MAX = 100;
+assert(WRITES_MAX < DEFAULT_TXN_OPS_MAX, "the writes must fit one transaction");
 /** Assignments in one transaction, unless a single one is larger. A server accepts 1.5 MiB. */
 const WRITE_BYTES_MAX = 512 * 1024;
+assert(2 * WRITE_BYTES_MAX < DEFAULT_REQUEST_BYTES_MAX, "the assignments must fit one request");
 
 type Change = Op<{ readonly revision: number }>;
 

@@ -1,4 +1,5 @@
 import type { Loose } from "@conclave/base";
+import { DEFAULT_TXN_OPS_MAX } from "@conclave/wire";
 import { must, mustCount, nameOf, type Rules } from "../../../support/arguments/arguments.ts";
 import { CALL_RULES, type Duration, durationMs } from "../../../support/arguments/limits.ts";
 
@@ -149,12 +150,9 @@ export interface ResolvedTransactOptions extends IsolationRules {
   readonly opsMax: number;
 }
 
-/** etcd's default of `--max-txn-ops`. */
-const OPS_MAX_DEFAULT = 128;
-
 /** @throws RangeError that names the invalid option */
 export function resolveTransactOptions(options: Loose<TransactOptions>): ResolvedTransactOptions {
-  const { retry = {}, opsMax = OPS_MAX_DEFAULT } = options;
+  const { retry = {}, opsMax = DEFAULT_TXN_OPS_MAX } = options;
   if (retry.retries !== undefined && retry.attempts !== undefined) {
     throw new TypeError("pass either retry.retries or the deprecated retry.attempts, not both");
   }
