@@ -435,8 +435,8 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.#setState(lost);
     this.markEnded();
     this.session.renewNow(); // A missing key may mean that the lease is gone.
-    // Keys on a session that is still renewed would block the name. The companions stay, because
-    // they are the lock delay.
+    // Keys on a session that is still renewed would block the name. The delay keys stay until
+    // their own lease expires.
     const mayHaveKeys = lost.reason === "max-hold" || this.keys.length > 1;
     if (mayHaveKeys && !this.session.internalSignal.aborted) this.#entry.discard(this.keys);
     this.#observed?.(lost.reason);

@@ -73,7 +73,7 @@ export class EntryRequests {
     timeoutMs?: number,
   ): Promise<TxnResponse> {
     const { namespace } = this.#context;
-    const { names, claim, companions } = entry;
+    const { names, claim, delayKeys } = entry;
     const keys = entry.keys.map((key) => namespace.keyOf(key));
     const value = bytesToSend(entry.value);
     const compare = keys.map((key) => createdAt(key, 0));
@@ -85,10 +85,9 @@ export class EntryRequests {
     const failure: RequestOpInit[] = [{ requestRange: { key: keys[0] } }];
     if (conditions.length > 0 && claim.kind === "exclusive") failure.push(...success);
     for (const key of keys) success.push({ requestPut: { key, value, lease: entry.leaseId } });
-    for (const { put } of companions) success.push(put.request(namespace));
+    for (const { put } of delayKeys) success.push(put.request(namespace));
     const request = { compare, success, failure };
-    const isSmall =
-      keys.length + companions.length === 1 && value.length <= BATCHED_VALUE_BYTES_MAX;
+    const isSmall = keys.length + delayKeys.length === 1 && value.length <= BATCHED_VALUE_BYTES_MAX;
     return isSmall && timeoutMs === undefined
       ? this.#creations.send(request, queuePrefix(names[0]!), signal)
       : this.#creations.sendAlone(request, signal, timeoutMs);
@@ -149,7 +148,7 @@ export class EntryRequests {
     const compare = keys.map((key) => createdAt(key, entry.createRevision));
     if (keys.length === 1) compare.push(leasedBy(keys[0]!, entry.leaseId));
     if (mark !== undefined) compare.push(...mark.requests(namespace));
-    for (const { key } of entry.companions) keys.push(namespace.keyOf(key));
+    for (const { key } of entry.delayKeys) keys.push(namespace.keyOf(key));
     const success = keys.map((key): RequestOpInit => ({ requestDeleteRange: { key } }));
     // If one of several keys is gone, the others must still be deleted.
     if (keys.length > 1) {

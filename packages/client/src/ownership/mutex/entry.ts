@@ -15,7 +15,7 @@ import type { Session } from "../../etcd/session/session.ts";
 import { queuePrefix } from "./order.ts";
 
 /** A key on a lease of its own that is created and deleted with an entry. */
-export interface Companion {
+export interface DelayKey {
   readonly key: string;
   readonly put: Op<unknown>;
 }
@@ -40,7 +40,7 @@ export interface EntryOptions {
    */
   readonly waitsOutOutages?: boolean;
   /** Default: none. */
-  readonly companions?: readonly Companion[] | undefined;
+  readonly delayKeys?: readonly DelayKey[] | undefined;
 }
 
 /**
@@ -54,7 +54,7 @@ export interface EntryId {
 
 /** What the store has of an entry. */
 export interface StoredEntry extends Pick<EntryOptions, "names" | "claim" | "value"> {
-  readonly companions: readonly Companion[];
+  readonly delayKeys: readonly DelayKey[];
   readonly keys: readonly string[];
   readonly leaseId: bigint;
   readonly createRevision: number;

@@ -55,7 +55,7 @@ export async function leaveUnlessFirst(
 ): Promise<LeaveResult> {
   const [firstGuard, ...otherGuards] = entryGuards(entry);
   const earlier = { maxCreateRevision: entry.createRevision - 1 };
-  const keys = [...entry.keys, ...entry.companions.map(({ key }) => key)];
+  const keys = [...entry.keys, ...entry.delayKeys.map(({ key }) => key)];
   const decide = (queues: readonly QueueView[], choicesLeft: number): Op<Decision> => {
     const keepOrDelete = context
       .txn()

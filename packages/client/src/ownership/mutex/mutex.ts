@@ -41,7 +41,7 @@ import { isUncertain, retry } from "../../support/runtime/retry.ts";
 import { discardEntry } from "./cleanup.ts";
 import { abandon, type Creation, errorToThrow, recoverCreation, sendCreation } from "./creation.ts";
 import {
-  type Companion,
+  type DelayKey,
   type EntryId,
   type EntryOptions,
   entryKey,
@@ -86,7 +86,7 @@ export interface WaitOptions {
 /** The limit of a read that returns every entry. */
 const WHOLE_QUEUE = 0;
 const NOT_CREATED: Created = { createRevision: 0, view: null, others: [] };
-const NO_COMPANIONS: readonly Companion[] = [];
+const NO_DELAY_KEYS: readonly DelayKey[] = [];
 
 /**
  * Grants the entry if the view shows that no earlier entry conflicts with it.
@@ -111,7 +111,7 @@ export class Entry implements StoredEntry, Creation {
   readonly names: readonly string[];
   readonly claim: Claim;
   readonly value: Bytes;
-  readonly companions: readonly Companion[];
+  readonly delayKeys: readonly DelayKey[];
   readonly waitsOutOutages: boolean;
   readonly session: Session;
   readonly leaseId: bigint;
@@ -139,7 +139,7 @@ export class Entry implements StoredEntry, Creation {
     this.names = names;
     this.claim = options.claim;
     this.value = options.value;
-    this.companions = options.companions ?? NO_COMPANIONS;
+    this.delayKeys = options.delayKeys ?? NO_DELAY_KEYS;
     this.waitsOutOutages = options.waitsOutOutages ?? true;
     this.session = session;
     this.leaseId = leaseId;
@@ -369,7 +369,7 @@ export class Entry implements StoredEntry, Creation {
   }
 
   get #allKeys(): readonly string[] {
-    return [...this.keys, ...this.companions.map(({ key }) => key)];
+    return [...this.keys, ...this.delayKeys.map(({ key }) => key)];
   }
 
   #freeNonce(): void {

@@ -131,7 +131,7 @@ export class AttemptSteps {
       value,
       session,
       suffix: this.#notifiesWaiters ? NOTIFYING_SUFFIX : "",
-      companions: this.#delay?.companions,
+      delayKeys: this.#delay?.delayKeys,
       waitsOutOutages: this.#entryWaitsOutOutages,
     };
     this.#entry = new Entry(this.#context, options, leaseId);

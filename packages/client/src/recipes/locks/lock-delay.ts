@@ -3,7 +3,7 @@ import type { ClientContext } from "../../etcd/context.ts";
 import { op } from "../../etcd/kv/op.ts";
 import { revokeLease } from "../../etcd/session/leases.ts";
 import type { Session } from "../../etcd/session/session.ts";
-import { type Companion, entryKey } from "../../ownership/mutex/entry.ts";
+import { type DelayKey, entryKey } from "../../ownership/mutex/entry.ts";
 import { drawLeaseId, drawNonce } from "../../support/runtime/runtime.ts";
 import type { ResolvedLockOptions } from "./options.ts";
 
@@ -11,13 +11,14 @@ import type { ResolvedLockOptions } from "./options.ts";
 const RENEWALS_PER_TTL = 3;
 
 /**
- * Keeps a lock unavailable for a while after its holder is lost (the "lock-delay" of Chubby and Consul). Each queue gets a companion
- * entry at the same revision as the holder's, on a second lease that outlives the session by the delay. A clean release deletes both
- * entries. After a loss, the companion stays until its lease expires. It blocks waiters like any other entry, so Go's mutexes and
- * `etcdctl lock` respect the delay too.
+ * Keeps a lock unavailable for a while after its holder is lost (the "lock-delay" of Chubby and
+ * Consul). Each queue gets a delay key at the same revision as the holder's key, on a companion
+ * lease that outlives the session by the delay. A clean release deletes both keys. After a loss,
+ * the delay key stays until its lease expires. It blocks waiters like any other entry, so Go's
+ * mutexes and `etcdctl lock` respect the delay too.
  */
 export interface LockDelay {
-  readonly companions: readonly Companion[];
+  readonly delayKeys: readonly DelayKey[];
   /** Revokes the lease after a clean release, and lets it expire after a loss. Never throws. */
   close(isClean: boolean): Promise<void>;
 }
@@ -53,7 +54,7 @@ export async function openLockDelay(
   const [value, nonce] = [JSON.stringify({ delay: delayMs }), drawNonce(prng)];
   const keys = names.map((name) => entryKey(name, leaseId, nonce));
   return {
-    companions: keys.map((key) => ({ key, put: op.put(key, value, { leaseId }) })),
+    delayKeys: keys.map((key) => ({ key, put: op.put(key, value, { leaseId }) })),
     async close(isClean) {
       timer?.cancel();
       timer = null;

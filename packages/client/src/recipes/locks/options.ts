@@ -181,7 +181,10 @@ export const LOCK_RULES: Rules<RequestOptions> = {
   releaseInBackground: 0,
 };
 
-/** The most names of one lock. Each takes three of a transaction's 128 operations, and companions need some too. */
+/**
+ * The most names of one lock. Each takes three of a transaction's 128 operations, and delay keys
+ * need some too.
+ */
 export const LOCK_NAMES_MAX = 32;
 assert(4 * LOCK_NAMES_MAX <= DEFAULT_TXN_OPS_MAX, "a lock must fit one transaction");
 
