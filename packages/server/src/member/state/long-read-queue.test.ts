@@ -15,6 +15,8 @@ interface Request {
   readonly timeoutMs: number;
   /** When the caller gives up. Default: at its timeout. */
   readonly abandonMs?: number;
+  /** The work after which it has to wait for its client, until the next turn. Default: never. */
+  readonly windowMs?: number;
 }
 
 interface Outcome {
@@ -34,7 +36,7 @@ class Member {
   });
 
   send(request: Request, onEnd: (outcome: Outcome) => void = () => {}): void {
-    const { connection, costMs, timeoutMs, abandonMs = timeoutMs } = request;
+    const { connection, costMs, timeoutMs, abandonMs = timeoutMs, windowMs = costMs } = request;
     const { clock } = this;
     const sentMs = clock.nowMs();
     let leftMs = costMs;
@@ -55,6 +57,10 @@ class Member {
       step: () => {
         clock.advance(STEP_MS);
         leftMs -= STEP_MS;
+        if (leftMs > 0 && (costMs - leftMs) % windowMs === 0) {
+          this.#arrived.push(() => this.#reads.resume(read));
+          return "blocked" as const;
+        }
         if (leftMs > 0) return "more" as const;
         end(true);
         return "done" as const;
@@ -132,6 +138,18 @@ describe("while all reads finish in time", () => {
     });
     member.run(2_000);
     expect(Math.abs(inTime(few!.flat()) - inTime(many!.flat()))).toBeLessThan(5);
+  });
+
+  test("a small read does not wait until the large responses of its connection are sent", () => {
+    const member = new Member();
+    const request = { connection: {}, timeoutMs: 5_000 };
+    const large = { ...request, costMs: 100, windowMs: 1 };
+    for (let at = 0; at < 20; at++) member.clock.setTimer(at, () => member.send(large));
+    member.run(500);
+    const small = member.loop({ ...request, costMs: 3 });
+    member.run(1_000);
+    expect(small.length).toBeGreaterThan(10);
+    expect(longestMs(small)).toBeLessThan(100);
   });
 
   test("the reads of a connection start in order, also after some were abandoned early", () => {
@@ -225,6 +243,27 @@ describe("when reads expire", () => {
       expect(inTime(outcomes)).toBe(outcomes.length);
     },
   );
+
+  test("a large response does not take all the turns of its connection", () => {
+    const member = new Member();
+    const all = connectionsOf(40);
+    const request = { connection: all[0]!, timeoutMs: NO_TIMEOUT };
+    member.flood(4, all, { costMs: 10, timeoutMs: 250 });
+    member.run(1_000);
+    member.send({ ...request, costMs: 1_000, windowMs: 1 });
+    const outcomes = member.loop({ ...request, costMs: 3, timeoutMs: 2_000 });
+    member.run(8_000);
+    expect(outcomes.length).toBeGreaterThan(8);
+    expect(inTime(outcomes)).toBe(outcomes.length);
+  });
+
+  test.each([1, 16, 100])("%i connections finish reads that wait for their clients", (count) => {
+    const member = new Member();
+    const request = { costMs: 30, windowMs: 3, timeoutMs: 250 };
+    const outcomes = member.flood(2, connectionsOf(count), request);
+    member.run(5_000);
+    expect((inTime(outcomes) * 30) / 5_000).toBeGreaterThan(0.7);
+  });
 
   test("two loads with different timeouts leave much of the capacity in use", () => {
     const member = new Member();

@@ -23,16 +23,15 @@ const STALE_PART = 1 / 3;
 
 /** The reads of one connection. */
 class ConnectionReads<Read> {
-  /** Reads that have not started. */
-  readonly fresh = new Fifo<Read>();
-  /** Reads that had to wait for their client. They go first, because their work is partly done. */
-  readonly resumed = new Fifo<Read>();
-  runningCount = 0;
-  /** The lane in which it waits. Invariant: null if and only if no read waits. */
+  /** In the order of their arrival or resumption. */
+  readonly queued = new Fifo<Read>();
+  /** Its reads that run, or are in {@link Lane.resumed}. */
+  activeCount = 0;
+  /** The lane in which it waits. Invariant: null if and only if no read is queued. */
   lane: Lane<Read> | null = null;
 
   get next(): Read | undefined {
-    return this.resumed.at(0) ?? this.fresh.at(0);
+    return this.queued.at(0);
   }
 }
 
@@ -56,6 +55,8 @@ interface Overload {
 /** Connections that wait for the same group of slots. */
 class Lane<Read> {
   readonly connections = new Fifo<ConnectionReads<Read>>();
+  /** Reads at risk that had to wait for their client. They go first, as they are partly done. */
+  readonly resumed = new Fifo<Read>();
   readonly running = new Set<Read>();
   /** Invariant: null if no read waits. */
   overload: Overload | null = null;
@@ -96,7 +97,8 @@ export class LongReadQueue<Read extends QueuedRead> {
 
   /** The read that has run the longest, or else the one that starts next. */
   get oldest(): Read | undefined {
-    return this.running[0] ?? (this.#idle.connections.at(0) ?? this.#busy.connections.at(0))?.next;
+    const nextOf = (lane: Lane<Read>) => lane.resumed.at(0) ?? lane.connections.at(0)?.next;
+    return this.running[0] ?? nextOf(this.#idle) ?? nextOf(this.#busy);
   }
 
   /** Whether a read of the connection runs or waits. */
@@ -106,21 +108,27 @@ export class LongReadQueue<Read extends QueuedRead> {
 
   /** The reads that wait, roughly the newest first. */
   *waiting(): Generator<Read> {
-    for (const { fresh, resumed } of [...this.#connections.values()].reverse()) {
-      for (const reads of [fresh, resumed]) {
-        for (let at = reads.length - 1; at >= 0; at -= 1) yield reads.at(at)!;
-      }
+    const queues = [...this.#connections.values()].reverse().map(({ queued }) => queued);
+    for (const reads of [...queues, this.#busy.resumed, this.#idle.resumed]) {
+      for (let at = reads.length - 1; at >= 0; at -= 1) yield reads.at(at)!;
     }
   }
 
-  add(read: Read, kind: "fresh" | "resumed"): void {
+  /** Adds a new read, or one that has been removed because it was blocked. */
+  add(read: Read): void {
     const known = this.#connections.get(read.connection);
     const reads = known ?? new ConnectionReads<Read>();
     const isIdle = known === undefined && !this.#withExpiry.has(read.connection);
     this.#connections.set(read.connection, reads);
-    reads[kind].push(read);
+    const lane = reads.lane ?? (isIdle ? this.#idle : this.#busy);
     this.waitingCount += 1;
-    if (reads.lane === null) this.#enter(isIdle ? this.#idle : this.#busy, reads);
+    if (this.#started.has(read) && isAtRisk(read, lane.overload)) {
+      reads.activeCount += 1;
+      lane.resumed.push(read);
+      return;
+    }
+    reads.queued.push(read);
+    if (reads.lane === null) this.#enter(lane, reads);
   }
 
   /** Starts reads in the free slots. */
@@ -139,7 +147,7 @@ export class LongReadQueue<Read extends QueuedRead> {
     const wasRunning = this.#idle.running.delete(read) || this.#busy.running.delete(read);
     assert(wasRunning, "only a running read has a slot");
     this.running.splice(this.running.indexOf(read), 1);
-    this.#connections.get(read.connection)!.runningCount -= 1;
+    this.#connections.get(read.connection)!.activeCount -= 1;
     this.#forgetIfIdle(read.connection);
   }
 
@@ -165,6 +173,7 @@ export class LongReadQueue<Read extends QueuedRead> {
     for (const lane of [this.#idle, this.#busy]) {
       lane.running.clear();
       while (lane.connections.shift() !== undefined);
+      while (lane.resumed.shift() !== undefined);
     }
     return all;
   }
@@ -178,25 +187,33 @@ export class LongReadQueue<Read extends QueuedRead> {
   #maybeStart(lane: Lane<Read>, nowMs: number): boolean {
     this.#dropUnwanted(lane);
     const { connections, overload, running } = lane;
-    if (connections.length === 0) return false;
     // Reads that share the processor each take longer, and could all expire.
     const isTaken = overload !== null && [...running].some((read) => isAtRisk(read, overload));
+    if (!isTaken && lane.resumed.length > 0) {
+      this.#start(lane, lane.resumed.shift()!);
+      return true;
+    }
+    if (connections.length === 0) return false;
     if (isTaken && isAtRisk(connections.at(0)!.next!, overload)) return false;
     if (lane === this.#busy) passOverStale(lane, nowMs);
     const isNewestFirst = servesNewest(lane, nowMs);
     // An idle connection is as old as its read. A busy one keeps its turn.
     const reads =
       isNewestFirst && lane === this.#idle ? lane.connections.pop()! : lane.connections.shift()!;
-    const read = reads.resumed.shift() ?? (isNewestFirst ? reads.fresh.pop() : reads.fresh.shift());
+    const read = isNewestFirst ? reads.queued.pop() : reads.queued.shift();
     assert(read !== undefined, "a connection waits without a read");
-    this.waitingCount -= 1;
-    reads.runningCount += 1;
-    this.#started.add(read);
-    lane.running.add(read);
-    this.running.push(read);
+    reads.activeCount += 1;
+    this.#start(lane, read);
     reads.lane = null;
     if (reads.next !== undefined) this.#enter(this.#busy, reads);
     return true;
+  }
+
+  #start(lane: Lane<Read>, read: Read): void {
+    this.waitingCount -= 1;
+    this.#started.add(read);
+    lane.running.add(read);
+    this.running.push(read);
   }
 
   #dropUnwanted(lane: Lane<Read>): void {
@@ -204,7 +221,7 @@ export class LongReadQueue<Read extends QueuedRead> {
     while (connections.length > 0) {
       const first = connections.at(0)!;
       if (first.next!.isWanted) return;
-      const read = (first.resumed.shift() ?? first.fresh.shift())!;
+      const read = first.queued.shift()!;
       this.waitingCount -= 1;
       this.#onUnwanted(read);
       // An abandoned read costs a busy connection no turn.
@@ -222,23 +239,22 @@ export class LongReadQueue<Read extends QueuedRead> {
   }
 
   #forgetIfIdle(connection: object): void {
-    const { runningCount, lane } = this.#connections.get(connection)!;
-    if (runningCount === 0 && lane === null) this.#connections.delete(connection);
+    const { activeCount, lane } = this.#connections.get(connection)!;
+    if (activeCount === 0 && lane === null) this.#connections.delete(connection);
   }
 }
 
 /** Whether the newest read takes the turn of the first connection's oldest. */
 function servesNewest({ connections, overload }: Lane<QueuedRead>, nowMs: number): boolean {
-  const { next, resumed } = connections.at(0)!;
-  return isAtRisk(next!, overload) && resumed.length === 0 && nowMs < overload!.newestFirstUntilMs;
+  return isAtRisk(connections.at(0)!.next!, overload) && nowMs < overload!.newestFirstUntilMs;
 }
 
 /** If all connections are stale, the first keeps its turn. */
 function passOverStale(lane: Lane<QueuedRead>, nowMs: number): void {
   const { connections } = lane;
   for (let count = connections.length; count > 0 && servesNewest(lane, nowMs); count -= 1) {
-    const { fresh } = connections.at(0)!;
-    const { beganMs, timeoutMs } = fresh.at(fresh.length - 1)!;
+    const { queued } = connections.at(0)!;
+    const { beganMs, timeoutMs } = queued.at(queued.length - 1)!;
     if (nowMs - beganMs < STALE_PART * timeoutMs) return;
     connections.push(connections.shift()!);
   }

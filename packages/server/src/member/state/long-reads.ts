@@ -149,7 +149,7 @@ export class LongReads {
     const pending = new PendingRead(read, this.#clock.nowMs());
     this.#count(pending);
     this.#timer ??= this.#clock.setTimer(CHECK_MS, this.#onTimer);
-    this.#queue.add(pending, "fresh");
+    this.#queue.add(pending);
     this.wake();
   }
 
@@ -159,7 +159,7 @@ export class LongReads {
     if (pending === undefined) return;
     this.#blocked.delete(read);
     pending.blockedMs += this.#clock.nowMs() - pending.blockedSinceMs;
-    this.#queue.add(pending, "resumed");
+    this.#queue.add(pending);
     this.wake();
   }
 
