@@ -91,3 +91,23 @@ test.for([{}, { mode: "shared" }, { permits: 1, of: 2 }] as const)(
       expect(await countOf(clients[0]!)).toBe(await countOf(clients[1]!));
     }),
 );
+
+test("a try takes a few round trips, however many refused tries of its client still have a key", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const [client] = await connect(sim, [Client]);
+    const timeOf = async (): Promise<number> => {
+      const sinceMs = sim.nowMs;
+      const lock = await client!.locks.try("api", { permits: 1, of: 3 });
+      const tookMs = sim.nowMs - sinceMs;
+      await lock?.release();
+      return tookMs;
+    };
+    const aloneMs = await timeOf();
+    const times: Promise<number>[] = [];
+    while (times.length < 200) {
+      times.push(timeOf(), timeOf(), timeOf(), timeOf());
+      await sim.sleep(1);
+    }
+    // Alone it takes two requests. A lost race and two deletions add three, and batches wait.
+    expect(Math.max(...(await Promise.all(times)))).toBeLessThan(5 * aloneMs);
+  }));

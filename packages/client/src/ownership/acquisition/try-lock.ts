@@ -84,8 +84,8 @@ const isAbandoned = ({ context }: NewEntry, { keyText }: KeyValue): boolean =>
   context.singleton(PendingReleases).has(keyText) || context.singleton(AbandonedKeys).has(keyText);
 
 /**
- * Reads the queues to see whether the claim would have to wait, and deletes this client's abandoned
- * entries from them.
+ * Reads the queues to see whether the claim would have to wait. If not, it deletes this client's
+ * abandoned entries from them.
  * @returns null if it would; otherwise conditions that hold as long as no entry is added
  */
 export async function checkQueues(
@@ -96,13 +96,13 @@ export async function checkQueues(
   const reads = names.map((name) => op.getAll(queuePrefix(name)));
   const { results, revision } = await context.readAll({ signal }, ...reads);
   const abandoned = results.flatMap(({ items }) => items).filter((key) => isAbandoned(entry, key));
-  for (const { key } of abandoned) {
-    await context.txn().then(op.delete(key)).commitAs("idempotent", { signal });
-  }
   // A late request may have created the entry itself. The next attempt finds it.
   const isOther = (key: KeyValue) => !abandoned.includes(key) && !keys.includes(key.keyText);
   const queues = results.map(({ items }) => ({ ahead: entriesIn(items.filter(isOther)) }));
   if (mustWait(entry, queues)) return null;
+  const remove = ({ key }: KeyValue) =>
+    context.txn().then(op.delete(key)).commitAs("idempotent", { signal });
+  await Promise.all(abandoned.map(remove));
   // An empty queue may be entered and left meanwhile. Any other must get no new key.
   return names.map((name, at) =>
     results[at]!.items.some(({ leaseId }) => leaseId !== 0n)
