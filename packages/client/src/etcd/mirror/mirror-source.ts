@@ -56,7 +56,7 @@ export function followRange(
     const snapshot = await reader.read(signal);
     signal.throwIfAborted();
     staleness.enter("interrupted");
-    const { cluster, revision, wasInterrupted = false } = snapshot;
+    const { cluster, revision } = snapshot;
     const isSameStore =
       !isRegressed &&
       last !== null &&
@@ -64,8 +64,7 @@ export function followRange(
       revision >= last.revision;
     sink.onSnapshot(snapshot, isSameStore);
     isRegressed = false;
-    const sample = new HistorySample(range, revision, snapshot.pairs);
-    return { cluster, revision, wasInterrupted, sample };
+    return { cluster, revision, sample: new HistorySample(range, revision, snapshot.pairs) };
   };
   const onSynced = (synced: boolean): void => {
     staleness.enter(synced ? "synced" : "interrupted");
@@ -75,12 +74,13 @@ export function followRange(
     attempts += 1;
     last = await load().catch((error: unknown) => {
       staleness.onError(error);
+      if (context.connection.outage !== null) reader.onOutage();
       if (isFirstRead() && !isFatal(error)) sink.onFirstReadFailed(error);
       throw error;
     });
     signal.throwIfAborted(); // The sink, or a caller that waited for the snapshot, may have stopped the source.
     const spec = { ...range, startRevision: last.revision + 1, cluster: last.cluster };
-    const error = await watchUntilError(context, spec, last, signal, { ...sink, onSynced });
+    const error = await watchUntilError(context, spec, last.sample, signal, { ...sink, onSynced });
     staleness.onError(error);
     if (!isKind(error, "lost")) throw error;
     isRegressed = hasCode(error, "REVISION_REGRESSED");
@@ -93,7 +93,7 @@ export function followRange(
 function watchUntilError(
   { hub, transport }: ClientContext,
   spec: WatchSpec,
-  origin: Origin,
+  sample: HistorySample,
   signal: AbortSignal,
   sink: MirrorSourceSink,
 ): Promise<unknown> {
@@ -104,8 +104,7 @@ function watchUntilError(
       sink.onSynced(false);
       resolve(error);
     };
-    const { sample } = origin;
-    let { wasInterrupted = false } = origin;
+    let wasInterrupted = false;
     const checkHistory = async (): Promise<void> => {
       if (await sample.isContradicted(transport, signal)) {
         subscription.fail(regressedError("the store has another history"));

@@ -9,7 +9,15 @@ import { ActiveClock } from "../../support/runtime/active-clock.ts";
 import type { Transport } from "../transport/transport.ts";
 import { SnapshotReader } from "./snapshot-reader.ts";
 
-type Response = ErrorCode | { readonly key: string; readonly more: boolean; readonly id?: bigint };
+interface Page {
+  readonly key: string;
+  readonly more: boolean;
+  readonly id?: bigint;
+  /** Default 1. etcd sends 0. */
+  readonly identity?: bigint;
+  readonly modRevision?: number;
+}
+type Response = ErrorCode | Page;
 
 const { signal } = new AbortController();
 
@@ -20,8 +28,9 @@ function readerOf(...responses: Response[]) {
     requests.push(`${Buffer.from(key).toString().replace("\0", "+")}@${revision} ${limit}`);
     const response = responses.shift()!;
     if (typeof response === "string") throw new ConclaveError(response, "not-applied", "failed");
-    const header = { revision: 7, clusterId: response.id ?? 1n, clusterIdentity: 0n };
-    const kvs = [{ key: Buffer.from(response.key), value: Buffer.alloc(10_000) }];
+    const { id = 1n, identity = 1n, modRevision = 5 } = response;
+    const header = { revision: 7, clusterId: id, clusterIdentity: identity };
+    const kvs = [{ key: Buffer.from(response.key), value: Buffer.alloc(10_000), modRevision }];
     return { header, kvs, more: response.more };
   };
   const activeClock = new ActiveClock(new VirtualClock(), 5_000);
@@ -52,6 +61,22 @@ test("it drops its pages if another cluster answers after an outage", async () =
   await expect(read()).rejects.toMatchObject({ code: "UNAVAILABLE" });
   expect(await read()).toEqual(["c"]);
   expect(requests.at(-1)).toBe("a@0 1000");
+});
+
+test.for([
+  { history: "the same", modRevision: 5, keys: ["b", "c"] },
+  { history: "another", modRevision: 2, keys: ["d"] },
+])("after an outage of etcd with $history history, it returns $keys", async (it) => {
+  const etcd = { identity: 0n, more: false };
+  const { read } = readerOf(
+    { ...etcd, key: "b", more: true },
+    "UNAVAILABLE",
+    { ...etcd, key: "c", modRevision: 6 },
+    { ...etcd, key: "b", modRevision: it.modRevision },
+    { ...etcd, key: "d" },
+  );
+  await expect(read()).rejects.toMatchObject({ code: "UNAVAILABLE" });
+  expect(await read()).toEqual(it.keys);
 });
 
 test("it divides a page that is too large, and fails only if one pair is", async () => {

@@ -9,6 +9,7 @@ import {
 } from "../transport/cluster-ids.ts";
 import { Patience } from "../transport/patience.ts";
 import type { Transport } from "../transport/transport.ts";
+import { HistorySample } from "./history-sample.ts";
 
 /**
  * Pairs in one page, so that a large range does not arrive as one message. Count; Go's mirror uses
@@ -27,12 +28,11 @@ export interface Snapshot {
   /** Store revision of all pages: watch from `revision + 1` to miss nothing. */
   readonly revision: number;
   readonly pairs: readonly WireKeyValue[];
-  /** Whether a failure came between two of its pages. Default false. */
-  readonly wasInterrupted?: boolean;
 }
 
 interface PartialSnapshot extends Snapshot {
   readonly pairs: WireKeyValue[];
+  /** Whether a failure has followed its last page. */
   wasInterrupted: boolean;
 }
 
@@ -72,7 +72,12 @@ export class SnapshotReader {
   async read(signal: AbortSignal): Promise<Snapshot> {
     try {
       for (;;) {
-        const snapshot = this.#add(await this.#readPage(signal));
+        const page = await this.#readPage(signal);
+        if (this.#partial?.wasInterrupted && (await this.#isRestored(this.#partial, signal))) {
+          this.#startOver();
+          continue;
+        }
+        const snapshot = this.#add(page);
         if (snapshot !== null) return snapshot;
       }
     } catch (error) {
@@ -80,6 +85,22 @@ export class SnapshotReader {
       else if (this.#partial !== null) this.#partial.wasInterrupted = true;
       throw error;
     }
+  }
+
+  /** Forgets the pages that took too long, because the link was not the cause. */
+  onOutage(): void {
+    this.#pairsInTime = Number.POSITIVE_INFINITY;
+  }
+
+  /** A restored etcd can have the same id and revision, but not the history of the earlier pages. */
+  async #isRestored(partial: PartialSnapshot, signal: AbortSignal): Promise<boolean> {
+    const { cluster, revision, pairs } = partial;
+    partial.wasInterrupted = false;
+    if (cluster.clusterIdentity !== 0n) return false;
+    return await new HistorySample(this.#range, revision, pairs).isContradicted(
+      this.#transport,
+      signal,
+    );
   }
 
   /** @returns the snapshot if this page completes it */
