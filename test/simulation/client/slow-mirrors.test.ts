@@ -10,6 +10,7 @@ import { KV } from "@conclave/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type SlowLink, slowLink } from "../slow-link.ts";
 import { releasedClient } from "./deploy-outcomes.ts";
+import { startProxy } from "./http2-proxy.ts";
 
 const RELEASED = releasedClient("1.0.0");
 const VALUE_BYTES = 1_000;
@@ -164,6 +165,56 @@ test.for([1, 3])(
     return withKeys(0, body, members);
   },
 );
+
+test("large events on a fast link do not prolong a first load that gets no response", () => {
+  const body = async ({ sim, writer }: Scene) => {
+    const hung = (sim.leader! + 1) % 3;
+    let isHung = false;
+    const choose = (path: string) => (isHung && path === KV.Range.path ? hung : sim.leader!);
+    const client = sim.clientBehind(startProxy(sim, { choose }));
+    await client.mirror("events/", () => null);
+    isHung = true;
+    sim.member(hung).pause(60_000);
+    let code: unknown = null;
+    open(client).catch((error) => (code = error.code));
+    for (let seconds = 0; seconds < 6; seconds += 1) {
+      await Promise.all([writer.kv.put("events/1", "x".repeat(50_000)), sim.sleep("1s")]);
+    }
+    expect(code).toMatch(/TIMEOUT|UNAVAILABLE/);
+  };
+  return withKeys(0, body, 3);
+});
+
+test.for([
+  { size: "small", count: 100, bytes: 1_000 },
+  { size: "large", count: 5, bytes: 100_000 },
+])("first loads wait behind each other's $size responses", ({ count, bytes }) =>
+  withKeys(0, async ({ sim, writer, link }) => {
+    const keys = Array.from({ length: count }, (_, at) => `config/${at}`);
+    await Promise.all(keys.map((key) => writer.kv.put(key, "x".repeat(bytes))));
+    link.bytesPerSecond = (count * bytes) / 20;
+    const client = sim.client();
+    const values = await Promise.all(
+      keys.map((key) => client.live(key, ({ text }) => text.length)),
+    );
+    expect(values.map(({ value }) => value)).toEqual(keys.map(() => bytes));
+  }),
+);
+
+test("a load that an outage has delayed asks for a whole page afterwards", () =>
+  withKeys(0, async ({ sim, writer }) => {
+    await writer.kv.put("config", "1");
+    const client = sim.client();
+    await client.kv.get("warm");
+    sim.partition(client, "all");
+    const live = await client.live("config", ({ text }) => text, { fallback: "0" });
+    const ranges = rangesOf(client);
+    await sim.sleep("1m");
+    sim.heal();
+    await sim.sleep("30s");
+    expect(live.value).toBe("1");
+    expect(ranges().findLast(({ limit }) => limit)?.limit).toBe(1_000);
+  }));
 
 test("a first load fails if its link stops in the middle of a page", () =>
   withKeys(1_000, async ({ sim, link }) => {

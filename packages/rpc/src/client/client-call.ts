@@ -20,11 +20,16 @@ import { bufferToKeep } from "./small-buffers.ts";
 /** A deadline that is noticed this late is put off by as much, once: with rounding, by 50 ms. */
 const GRACE_MS = 50 - DEADLINE_TICK_MS;
 
+/** Other responses renew a timeout only if they have occupied the link for this part of it. */
+const OCCUPIED_PART = 1 / 4;
+
 /** A connection, as seen by its calls. */
 export interface CallConnection {
   readonly endpoint: string;
-  /** When it last received data that left a message incomplete. Monotonic ms. */
+  /** When it last received a part of a frame or a message. Monotonic ms. */
   readonly receivingAtMs: number;
+  /** How long it has waited for the rest of frames and messages that had begun, in total. ms */
+  readonly transferMs: number;
   /** Sends or queues a message. Returns false if the caller should wait for `onSendable`. */
   sendOn(call: ClientCall, message: Uint8Array): boolean;
   isWritable(call: ClientCall): boolean;
@@ -70,6 +75,8 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
   seenAtMs: number | null = null;
   checkedAtMs: number | null = null;
   isStranded = false;
+  /** Whether a part of its response has arrived since `deadlineMs` was last renewed. */
+  hasProgressed = false;
   protected readonly owner: CallOwner;
   #sent = false;
   #headSeen = false;
@@ -77,8 +84,8 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
   /** The total of `options.activeClock` that `deadlineMs` allows for. */
   #blockedMs: number;
   #hadGrace = false;
-  /** The connection's `receivingAtMs` that `deadlineMs` allows for. */
-  #receivingAtMs = 0;
+  /** The connection's `transferMs` that `deadlineMs` allows for. */
+  #transferMs = 0;
 
   constructor(method: string, options: CallOptions, owner: CallOwner) {
     super();
@@ -98,7 +105,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
     this.connection = connection;
     this.endpoint = connection.endpoint;
     this.#sent = true;
-    this.#receivingAtMs = connection.receivingAtMs;
+    this.#transferMs = connection.transferMs;
     this.seenAtMs = null;
   }
 
@@ -126,12 +133,15 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
     }
   }
 
-  /** Any large message counts, because the response may be queued behind it. */
+  /** On a slow link, the response may be queued behind others. On a fast one, they prove nothing. */
   #maybeRenewDeadline(): boolean {
-    const { renewTimeoutMs } = this.options;
-    const receivingAtMs = this.connection?.receivingAtMs ?? this.#receivingAtMs;
-    if (renewTimeoutMs === undefined || receivingAtMs === this.#receivingAtMs) return false;
-    this.#receivingAtMs = receivingAtMs;
+    const { renewTimeoutMs, timeoutMs = 0 } = this.options;
+    if (renewTimeoutMs === undefined || this.connection === null) return false;
+    const { receivingAtMs, transferMs } = this.connection;
+    const isOccupied = transferMs - this.#transferMs > timeoutMs * OCCUPIED_PART;
+    if (!this.hasProgressed && !isOccupied) return false;
+    this.hasProgressed = false;
+    this.#transferMs = transferMs;
     this.#hadGrace = false;
     this.#moveDeadline(Math.max(this.deadlineMs, receivingAtMs + renewTimeoutMs()));
     return true;

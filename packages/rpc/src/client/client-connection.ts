@@ -53,6 +53,9 @@ export class ClientConnection extends Connection implements CallConnection {
   /** When {@link ping} sent the PING that is still unanswered. Monotonic ms. */
   pingedAtMs: number | null = null;
   receivingAtMs = Number.NEGATIVE_INFINITY;
+  transferMs = 0;
+  /** Whether the last chunk has ended with an incomplete message. */
+  #isInsideMessage = false;
   readonly #authority: string;
   readonly #owner: ClientConnectionOwner;
   readonly #prefixes = new Map<string, MethodPrefix>();
@@ -251,6 +254,20 @@ export class ClientConnection extends Connection implements CallConnection {
     if (endStream && call.id === id) this.endRemote(call);
   }
 
+  get isInsideFrame(): boolean {
+    return this.frames.isInsideFrame;
+  }
+
+  override onBytes(chunk: Buffer): void {
+    const { heardAtMs } = this;
+    const isContinued = this.isInsideFrame || this.#isInsideMessage;
+    this.#isInsideMessage = false;
+    super.onBytes(chunk);
+    if (!isContinued) return;
+    this.transferMs += this.heardAtMs - heardAtMs;
+    this.receivingAtMs = this.heardAtMs;
+  }
+
   override onData(
     id: number,
     endStream: boolean,
@@ -260,9 +277,11 @@ export class ClientConnection extends Connection implements CallConnection {
     end: number,
   ): void {
     super.onData(id, endStream, flowBytes, bytes, start, end);
-    // The rest of a cancelled response delays the others too.
-    const isPart = this.streams.get(id)?.reader.insideMessage ?? !endStream;
-    if (isPart) this.receivingAtMs = this.heardAtMs;
+    const call = this.streams.get(id) as ClientCall | undefined;
+    this.#isInsideMessage = call?.isReceiving ?? false;
+    if (!call?.isReceiving) return;
+    call.hasProgressed = true;
+    this.receivingAtMs = this.heardAtMs;
   }
 
   /** Usually a response that was in flight when its call was cancelled. */

@@ -141,8 +141,8 @@ export interface CallOptions {
   readonly activeClock?: (Clock & { readonly blockedMs: number }) | undefined;
   /**
    * @internal Lets the call outlast `timeoutMs` on a slow link, so the server is told no deadline.
-   * Called at the deadline if part of a large message has arrived on its connection meanwhile.
-   * @returns the next timeout, which counts from that arrival
+   * Called at the deadline if part of its response has arrived, or others have kept the link busy.
+   * @returns the next timeout, which counts from the last arrival
    */
   readonly renewTimeoutMs?: () => number;
   readonly signal?: AbortSignal;

@@ -72,6 +72,11 @@ export class FrameReader {
     this.#limits = limits;
   }
 
+  /** Whether the last chunk has ended inside a frame. */
+  get isInsideFrame(): boolean {
+    return this.#carry !== null || this.#splitBytesLeft > 0;
+  }
+
   expectPreface(): void {
     this.#prefaceLeft = PREFACE.length;
   }

@@ -15,6 +15,8 @@ export interface Link {
     /** The calls that the peer allows on it at a time. Count. */
     readonly peerStreamsMax: number;
     readonly heardAtMs: number;
+    /** Whether only a part of a frame has arrived. */
+    readonly isInsideFrame: boolean;
     /** When the PING that is still unanswered was sent. */
     readonly pingedAtMs: number | null;
     /**
@@ -235,10 +237,10 @@ export function pendingProbe({ state }: ConnectedPath): Probe | undefined {
   return state.probes.find(({ sentAtMs }) => sentAtMs > state.respondedToMs);
 }
 
-/** Whether a large message is still arriving. The response to a probe may be queued behind it. */
-export function isReceivingSince({ link }: Path, sinceMs: number): boolean {
-  const heardAtMs = link.connection?.heardAtMs ?? 0;
-  return heardAtMs > sinceMs && link.calls.some(({ isReceiving }) => isReceiving);
+/** Whether a message is still arriving. The response to a probe may be queued behind it. */
+export function isReceivingSince({ link: { connection, calls } }: Path, sinceMs: number): boolean {
+  if ((connection?.heardAtMs ?? 0) <= sinceMs) return false;
+  return connection?.isInsideFrame || calls.some(({ isReceiving }) => isReceiving);
 }
 
 /** Lists each path with its failure. */
