@@ -265,3 +265,13 @@ test("a mirror does not warn about a long outage, which has its own warning", ()
     await sim.sleep("1m");
     expect(warnings()).toEqual([]);
   }));
+
+// A mirror counts as synced once its watch is accepted, however far behind that watch is.
+test.fails("a mirror whose watch is a minute behind warns", () =>
+  withKeys(0, async ({ sim, writer, link, warnings }) => {
+    await open(sim.client());
+    link.bytesPerSecond = 10_000;
+    for (let at = 0; at < 20; at += 1) await writer.kv.put("routes/0", "x".repeat(50_000));
+    await sim.sleep("1m");
+    expect(warnings()).toEqual([expect.stringContaining("stale")]);
+  }));

@@ -194,3 +194,15 @@ describe.for(isFullSuite ? SETUPS : SETUPS.slice(0, 1))(
     });
   },
 );
+
+// Renewals wait behind the jobs that the member has already written, so the worker's session
+// expires, and its successor claims the same jobs again.
+test.fails("large jobs are run on a link that takes 50 s for each", async () => {
+  const link = slowLink((from) => from === "client 2");
+  await simulate({ members: 1, seed: 1, limit: 2 * LIMIT_MS }, async (sim) => {
+    const [writer, client] = [sim.client(), sim.client()];
+    for (const value of VALUES) await writer.queue("mail").add(value);
+    link.down.bytesPerSecond = BYTES_PER_SECOND.view;
+    await runAll(sim, client);
+  });
+});

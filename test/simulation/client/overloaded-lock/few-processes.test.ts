@@ -70,3 +70,13 @@ test("a semaphore keeps serving while half of its processes run 1.0.0", async ()
   const { patient, rates } = await ratesOf(["semaphore", 4, 10], [CURRENT, RELEASED]);
   expect(rates[0]).toBeGreaterThanOrEqual(0.8 * patient);
 });
+
+// Two distant processes find the lock free only once per round trip, whereas patient callers get an
+// event. They reach about 0.77.
+test.fails("delay in 2 processes keeps 0.8 of its patient rate at 8 ms from the member", async () => {
+  const fleet = { kind: "delay", processes: 2, distanceMs: 8, sectionMs: 10 } as const;
+  const run = { forMs: 2_000, seed: 1 };
+  const patient = await runWorkload([CURRENT], fleet, { ...run, perSecond: 260, timeouts: "none" });
+  const arrivals = { ...run, perSecond: 10 * patient, timeouts: "equal" } as const;
+  expect(await runWorkload([CURRENT], fleet, arrivals)).toBeGreaterThanOrEqual(0.8 * patient);
+});
