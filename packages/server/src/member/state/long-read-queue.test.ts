@@ -265,6 +265,23 @@ describe("when reads expire", () => {
     expect((inTime(outcomes) * 30) / 5_000).toBeGreaterThan(0.7);
   });
 
+  test.each([10, 40])("a patient read does not wait for 40 turns of %i ms each", (costMs) => {
+    const member = new Member();
+    const connection = {};
+    for (const [at, other] of connectionsOf(40).entries()) {
+      member.loop({ connection, costMs, timeoutMs: 250 });
+      member.clock.setTimer(6 * at, () =>
+        member.loop({ connection: other, costMs, timeoutMs: 250 }),
+      );
+    }
+    member.run(1_000);
+    const request = { connection, costMs, timeoutMs: NO_TIMEOUT };
+    const callers = [1, 2, 3].map(() => member.loop(request));
+    member.run(15_000);
+    for (const outcomes of callers) expect(outcomes.length).toBeGreaterThan(10);
+    expect(longestMs(callers.flat())).toBeLessThan(1_500);
+  });
+
   test("two loads with different timeouts leave much of the capacity in use", () => {
     const member = new Member();
     const all = connectionsOf(4);

@@ -83,6 +83,7 @@ export class LongReadQueue<Read extends QueuedRead> {
   #withExpiry = new WeakSet<object>();
   /** Reads that have had a slot. */
   readonly #started = new WeakSet<Read>();
+  #promotedMs = Number.NEGATIVE_INFINITY;
   readonly #idle = new Lane<Read>();
   readonly #busy = new Lane<Read>();
 
@@ -193,6 +194,7 @@ export class LongReadQueue<Read extends QueuedRead> {
       this.#start(lane, lane.resumed.shift()!);
       return true;
     }
+    if (isTaken && lane === this.#busy && running.size === 1) this.#promotePatient(lane, nowMs);
     if (connections.length === 0) return false;
     if (isTaken && isAtRisk(connections.at(0)!.next!, overload)) return false;
     if (lane === this.#busy) passOverStale(lane, nowMs);
@@ -207,6 +209,25 @@ export class LongReadQueue<Read extends QueuedRead> {
     reads.lane = null;
     if (reads.next !== undefined) this.#enter(this.#busy, reads);
     return true;
+  }
+
+  /**
+   * Moves the first connection whose read is not at risk to the front. Otherwise it would wait for
+   * a turn of each overloading connection. This happens once per timeout, because the read that is
+   * at risk then shares the processor, and may expire.
+   */
+  #promotePatient(lane: Lane<Read>, nowMs: number): void {
+    const { connections, overload } = lane;
+    if (nowMs - this.#promotedMs < overload!.timeoutMs) return;
+    this.#promotedMs = nowMs;
+    const all: ConnectionReads<Read>[] = [];
+    while (connections.length > 0) {
+      all.push(connections.shift()!);
+      this.#dropUnwanted(lane);
+    }
+    const patient = all.find(({ next }) => !isAtRisk(next!, overload));
+    if (patient !== undefined) connections.push(patient);
+    for (const reads of all) if (reads !== patient) connections.push(reads);
   }
 
   #start(lane: Lane<Read>, read: Read): void {
