@@ -1,6 +1,6 @@
 import type { Disk } from "../disk/disk.ts";
 import { findLiveFiles, numberOf } from "./find-damage.ts";
-import { shrinkLog } from "./shrink-log.ts";
+import { isUnfinishedLog, shrinkLog } from "./shrink-log.ts";
 import { rewriteSplitRecords } from "./split-records.ts";
 import { isHeldTable } from "./table-holds.ts";
 
@@ -18,7 +18,10 @@ export async function prepareFiles(disk: Disk, directory: string): Promise<numbe
   for (const name of names) {
     const number = numberOf(name, "ldb");
     const isOrphan = number !== null && !live.tables.has(number);
-    if (isOrphan || isHeldTable(name)) await disk.remove(`${directory}/${name}`);
+    if (isOrphan || isHeldTable(name) || isUnfinishedLog(name))
+      await disk.remove(`${directory}/${name}`);
+  }
+  for (const name of names) {
     const log = numberOf(name, "log");
     if (log !== null && log >= live.logNumber) await shrinkLog(disk, directory, log);
   }

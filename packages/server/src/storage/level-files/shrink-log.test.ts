@@ -2,13 +2,16 @@
 // @module-tag needs/node
 // @module-tag slow
 
-import { readdir, stat, truncate } from "node:fs/promises";
+import { readdir, stat, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Level } from "level";
 import { expect, test } from "vitest";
+import type { Disk } from "../disk/disk.ts";
+import { nodeDisk } from "../disk/node-disk.ts";
 import { levelDatabases } from "../state/level-database.ts";
 import { temporaryDirectory } from "../testing/directory-run.ts";
 import { BLOCK_BYTES, encodeLog, readLogInPlace } from "./formats.ts";
+import { prepareFiles } from "./prepare-files.ts";
 import { SAVED_BYTES_MIN } from "./shrink-log.ts";
 
 const VALUE_BYTES = 100_000;
@@ -40,7 +43,7 @@ async function databaseWith(keyAt: (version: number) => string) {
     await level.close();
     return records;
   };
-  return { log, sizeOfLog, prepare, read };
+  return { path, log, sizeOfLog, prepare, read };
 }
 
 test("a batch that stores two records many times is shrunk to their last versions", async () => {
@@ -72,4 +75,26 @@ test("a large batch of different records stays as it is", async () => {
   const { sizeOfLog, prepare } = await databaseWith((at) => `key${at}`);
   const before = await sizeOfLog();
   expect(await prepare()).toBe(before);
+});
+
+test("if the disk has no room for the new log, the old one stays, and nothing else", async () => {
+  const { path, sizeOfLog, read } = await databaseWith(() => "role");
+  const before = [await sizeOfLog(), await readdir(path)];
+  const open: Disk["open"] = async (name, options) => {
+    const full = Object.assign(new Error("no space left on device"), { code: "ENOSPC" });
+    const writeDurably = () => Promise.reject(full);
+    return Object.assign(await nodeDisk.open(name, options), { writeDurably });
+  };
+  await prepareFiles({ ...nodeDisk, open }, path);
+  expect([await sizeOfLog(), await readdir(path)]).toEqual(before);
+  expect((await read()).role).toBe(valueAt(VERSIONS - 1));
+});
+
+test("a new log that a crash left unfinished is removed, even if its old log is gone", async () => {
+  const { path, log, prepare, read } = await databaseWith(() => "role");
+  const names = await readdir(path);
+  for (const name of [log, join(path, "000001.log")]) await writeFile(`${name}.tmp`, FIRST);
+  expect(await prepare()).toBeLessThan(2_000_000);
+  expect(await readdir(path)).toEqual(names);
+  expect((await read()).role).toBe(valueAt(VERSIONS - 1));
 });
