@@ -91,3 +91,30 @@ test.each([
     isEnded: true,
   });
 });
+
+test("the last event of each revision has an id, wherever the fragments end", () => {
+  const report = viewedMachine({}).view.beginReport("http");
+  const written: Buffer[] = [];
+  const write = (piece: Buffer): boolean => written.push(piece) > 0;
+  const request = { method: "GET", headers: new Map(), begin() {}, write } as unknown as WebRequest;
+  const fragments = [[2], [3, 3], [3, 4]];
+  const open = (_: string, caller: DirectCaller) => ({
+    request() {
+      for (const [at, revisions] of fragments.entries()) {
+        const events = revisions.map((modRevision) => ({ kv: { modRevision } }));
+        caller.onMessage(WatchResponse.encode({ events, fragment: at < 2 }));
+      }
+    },
+    requestsEnd() {},
+    cancel() {},
+    drained() {},
+  });
+  answerEvents({ request, report, open, query: new URLSearchParams("key=a"), cors: [] });
+  expect(
+    written
+      .join("")
+      .trim()
+      .split("\n\n")
+      .map((event) => /^id: (\d)/.exec(event)?.[1] ?? "none"),
+  ).toEqual(["2", "none", "none", "3", "4"]);
+});

@@ -61,6 +61,8 @@ class EventStream implements Watcher {
   #isOver = false;
   /** Whether the watch starts in the past. The revision of its creation response is then ahead of the events sent. */
   #isBehind = false;
+  /** The last event of a fragment. Whether it gets an ID depends on the next one. */
+  #undecided: Event[] = [];
 
   constructor(text: TextRequest, hooks: EventHooks) {
     this.#text = text;
@@ -126,7 +128,8 @@ class EventStream implements Watcher {
       this.#text.report.defer(() => this.#watch.cancel()); // not from within the watch's own callback
       return true;
     }
-    this.writable = this.#write(this.#textOf(response));
+    const text = this.#textOf(response);
+    if (text !== "") this.writable = this.#write(text);
     if (response.created && response.header!.revision < this.#after) {
       void this.#text.report.run(() => this.#checkAfter());
     }
@@ -160,9 +163,9 @@ class EventStream implements Watcher {
       return `event: compacted\ndata: ${payload}\n\n`;
     }
     if (events.length > 0) {
-      // The next fragment may continue the revision.
-      const after = fragment ? events.at(-1) : undefined;
-      return events.map((event, at) => eventText(event, events[at + 1] ?? after)).join("");
+      const all = this.#undecided.concat(events);
+      this.#undecided = fragment ? all.splice(-1) : [];
+      return all.map((event, at) => eventText(event, all[at + 1] ?? this.#undecided[0])).join("");
     }
     const revision = header?.revision ?? 0;
     const isAhead = (created && this.#isBehind) || revision < this.#after;
