@@ -6,8 +6,8 @@ import type { AccountView, UsersView } from "../../reporting/member-view.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { statusOfMembers } from "./overview.ts";
 
-/** A role is listed for each of its users. Beyond this many lines, it shows only a count. */
-const PERMISSIONS_MAX = 20_000;
+/** A role is listed for each of its users. Beyond this many repeated lines, only for the first. */
+export const REPEATED_LINES_MAX = 500_000;
 
 export function readMembers({ member, user }: ViewContext): MembersView {
   const { users } = member;
@@ -21,19 +21,24 @@ export function readMembers({ member, user }: ViewContext): MembersView {
 const textOf = (bytes: ByteString | Uint8Array): string =>
   (typeof bytes === "string" ? Buffer.from(bytes, "latin1") : Buffer.from(bytes)).toString();
 
-function rightsOfUsers(
+export function rightsOfUsers(
   users: UsersView,
   accounts: ReadonlyMap<ByteString, AccountView>,
 ): UserRights[] {
-  let left = PERMISSIONS_MAX;
+  let left = REPEATED_LINES_MAX;
+  const listed = new Map<string, RoleRights>();
   const rightsOfRole = (name: string): RoleRights => {
     if (name === "root") return { name, rights: ["full access"] };
-    const role = users.role(utf8ByteString(name));
-    if (role === null) return { name, rights: [] };
-    const { count } = role;
-    if (count > Math.max(1, left)) return { name, rights: [`${count} permissions`] };
+    const known = listed.get(name);
+    if (known === undefined) {
+      const rights = users.role(utf8ByteString(name))?.list().map(permissionText) ?? [];
+      listed.set(name, { name, rights });
+      return { name, rights };
+    }
+    const count = known.rights.length;
+    if (count > Math.max(1, left)) return { name, rights: [`${count} permissions, as above`] };
     left -= count;
-    return { name, rights: role.list().map(permissionText) };
+    return known;
   };
   return users.userNames().map((name) => ({
     name: textOf(name),
