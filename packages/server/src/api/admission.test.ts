@@ -187,3 +187,27 @@ test("a member that stops refuses the held requests, and reads their connection 
   expect(refused.filter((text) => text.endsWith("stopping"))).toHaveLength(9);
   expect([started, [...paused]]).toEqual([[], []]);
 });
+
+test("nothing of a suspended connection starts, and then everything does in order", () => {
+  const { clock, admission, started, send } = member();
+  const resume = admission.suspend(a);
+  send(a, 1, { messageBytes: MIB });
+  send(a, 2);
+  send(b, 1);
+  clock.advance(100);
+  expect(started).toEqual(["b1"]);
+  resume();
+  send(a, 1);
+  clock.advance(10);
+  expect(started).toEqual(["b1", "a1", "a2", "a3", "a4"]);
+});
+
+test("a held request can suspend its connection, whose other requests a stop refuses", () => {
+  const { clock, admission, started, refused, send } = member();
+  const start = () => void admission.suspend(a);
+  admission.hold(a, { messageBytes: 0, scope: UNRELATED, start, refuse() {} });
+  send(a, 1);
+  clock.advance(100);
+  admission.refuseHeld();
+  expect([started, refused]).toEqual([[], ["a1 stopping"]]);
+});

@@ -143,10 +143,13 @@ export class Admission {
   /** Connections that are not being read. */
   pausedCount = 0;
   readonly #o: AdmissionOptions;
-  /** Invariant: each of these is in exactly one of the two lists below, and is not empty. */
+  /** Invariant: each of these is in exactly one of the three lists below, and is not empty. */
   readonly #queues = new Map<PeerAddress, ConnectionQueue>();
   readonly #unserved = new Fifo<ConnectionQueue>();
   readonly #rotation = new Fifo<ConnectionQueue>();
+  readonly #parked = new Set<ConnectionQueue>();
+  /** The connections of which nothing may start, each with the number of its suspensions. */
+  readonly #suspended = new Map<PeerAddress, number>();
   #heldBytes = 0;
   /** The requests that started on arrival in this turn. */
   #turnBytes = 0;
@@ -164,6 +167,7 @@ export class Admission {
   maybeAdmit(peer: PeerAddress, messageBytes: number): boolean {
     if (this.#turnBytes >= TURN_BYTES_MAX || this.#mustWait()) return false;
     if (this.heldCount > 0 && this.#queues.has(peer)) return false;
+    if (this.#isSuspended(peer)) return false;
     if (this.#turnBytes === 0) this.#o.defer(this.#onTurnEnd);
     this.#turnBytes += REQUEST_BYTES + messageBytes;
     return true;
@@ -190,8 +194,29 @@ export class Admission {
     this.#serveInNextTurn();
   }
 
+  /**
+   * Holds the further requests of a connection, behind one that has started but must wait.
+   * @returns a function that ends this, to be called once
+   */
+  suspend(peer: PeerAddress): () => void {
+    this.#suspended.set(peer, (this.#suspended.get(peer) ?? 0) + 1);
+    return () => {
+      const left = this.#suspended.get(peer)! - 1;
+      if (left > 0) this.#suspended.set(peer, left);
+      else this.#suspended.delete(peer);
+      const queue = this.#queues.get(peer);
+      if (queue !== undefined && this.#parked.delete(queue)) this.#relist(queue);
+    };
+  }
+
+  #isSuspended(peer: PeerAddress): boolean {
+    return this.#suspended.size > 0 && this.#suspended.has(peer);
+  }
+
   /** Refuses the held requests, because the member is stopping. */
   refuseHeld(): void {
+    for (const queue of this.#parked) this.#rotation.push(queue);
+    this.#parked.clear();
     for (const list of [this.#unserved, this.#rotation]) {
       for (let queue = list.shift(); queue !== undefined; queue = list.shift()) {
         while (queue.bytes > 0) this.#take(queue).refuse("stopping");
@@ -201,10 +226,10 @@ export class Admission {
     this.#assertInvariants();
   }
 
-  /** Requires: no queue is being served, because such a queue is in neither list. */
+  /** Requires: no queue is being served, because such a queue is in no list. */
   #assertInvariants(): void {
     const queueCount = this.#queues.size;
-    const listedCount = this.#unserved.length + this.#rotation.length;
+    const listedCount = this.#unserved.length + this.#rotation.length + this.#parked.size;
     assert(listedCount === queueCount, "each queue must be in exactly one list");
     assert(this.heldCount >= queueCount, "an empty queue is kept");
     assert(this.pausedCount <= queueCount, "a connection without held requests is paused");
@@ -261,7 +286,8 @@ export class Admission {
       if (this.#mustWait() && this.#overtakenBytes < Math.max(SHARE_BYTES, nextBytes)) return;
       const queue = this.#rotation.shift()!;
       // A request that is larger than a share starts alone.
-      const startedBytes = nextBytes > SHARE_BYTES ? this.#start(queue) : this.#startShare(queue);
+      const isAlone = nextBytes > SHARE_BYTES && !this.#isSuspended(queue.peer);
+      const startedBytes = isAlone ? this.#start(queue) : this.#startShare(queue);
       bytes += startedBytes;
       this.#overtakenBytes = Math.max(0, this.#overtakenBytes - startedBytes);
       this.#relist(queue);
@@ -272,6 +298,7 @@ export class Admission {
   #startShare(queue: ConnectionQueue): number {
     let bytes = 0;
     while (queue.next !== undefined && bytes + bytesOf(queue.next) <= SHARE_BYTES) {
+      if (this.#isSuspended(queue.peer)) break;
       bytes += this.#start(queue);
     }
     return bytes;
@@ -293,6 +320,7 @@ export class Admission {
 
   #relist(queue: ConnectionQueue): void {
     if (queue.bytes === 0) this.#queues.delete(queue.peer);
+    else if (this.#isSuspended(queue.peer)) this.#parked.add(queue);
     else this.#rotation.push(queue);
     this.#updatePause(queue);
   }

@@ -30,6 +30,7 @@ import type { Consensus } from "../member/consensus/consensus.ts";
 import type { Member } from "../member/member.ts";
 import type { ProposalWaiter } from "../member/requests/proposer.ts";
 import type { MemberState } from "../member/state/state.ts";
+import type { Admission } from "./admission.ts";
 import {
   answerIfRefused,
   CommandCall,
@@ -61,9 +62,10 @@ export function registerKvService(
   member: Member,
   limits: RequestLimits & SizeLimits,
   writes: WriteQueue,
+  admission: Admission,
   wallMs: (() => number) | null,
 ): void {
-  const service = new KvService(member, limits, writes);
+  const service = new KvService(member, limits, writes, admission);
   const addTimes = wallMs && timeTrailers(member, wallMs);
   const range = decoding(RangeRequest, (call, request, body) => {
     const isSortedByKey =
@@ -104,7 +106,12 @@ class KvService {
   readonly #txns: ReadingTxns;
   readonly #headers: HeaderEncoder;
 
-  constructor(member: Member, limits: RequestLimits & SizeLimits, writes: WriteQueue) {
+  constructor(
+    member: Member,
+    limits: RequestLimits & SizeLimits,
+    writes: WriteQueue,
+    admission: Admission,
+  ) {
     this.#member = member;
     this.#state = member.state;
     this.#consensus = member.consensus;
@@ -113,7 +120,12 @@ class KvService {
     this.#costs = member.state.machine.costs;
     this.#writes = writes;
     this.#reads = new KvReads(member.state, limits, this.#headers);
-    this.#txns = new ReadingTxns(member.state.responseBudget, member.capacity, this.#proposeTxn);
+    this.#txns = new ReadingTxns(
+      member.state.responseBudget,
+      member.capacity,
+      admission,
+      this.#proposeTxn,
+    );
   }
 
   range(call: UnaryCall, request: RangeRequest, body: Uint8Array): void {

@@ -22,19 +22,24 @@ function fixture() {
   const proposed = new Map<string, BudgetShare | null>();
   const failed: string[] = [];
   const capacity = { allows: (_: string, total: number) => total < 2.5 * NESTED.length };
-  const txns = new ReadingTxns(budget, capacity, ({ path }, request, _body, share) => {
+  const suspended = new Set<unknown>();
+  const suspend = (peer: unknown) => {
+    suspended.add(peer);
+    return () => void suspended.delete(peer);
+  };
+  const txns = new ReadingTxns(budget, capacity, { suspend }, ({ path }, request, _body, share) => {
     expect(request.failure.length).toBeGreaterThan(0);
     proposed.set(path, share);
   });
   const submit = (path: string, encoded = NESTED): UnaryCall => {
     const fail = (_code: number, text: string) => failed.push(`${path}: ${text}`);
-    const call = { path, fail, onCancel: null } as unknown as UnaryCall;
+    const call = { path, peer: path, fail, onCancel: null } as unknown as UnaryCall;
     const body = Buffer.from(encoded);
     txns.submit(call, TxnRequestView.decode(body), body);
     body.fill(0); // The buffer of a request is reused.
     return call;
   };
-  return { clock, budget, proposed, failed, submit };
+  return { clock, budget, proposed, failed, suspended, submit };
 }
 
 test("a transaction with many reads waits for the previous response, and a small one does not", () => {
@@ -61,4 +66,15 @@ test("a transaction is not proposed if it is cancelled, or there is no memory fo
     `b: ${requestCanceled.message}`,
     `c: ${requestCanceled.message}`,
   ]);
+});
+
+test("the connection of a transaction is suspended until that is proposed or cancelled", () => {
+  const { clock, proposed, suspended, submit } = fixture();
+  const calls = ["a", "b", "c"].map((name) => submit(name));
+  expect([...suspended]).toEqual(["b", "c"]);
+  calls[2]!.onCancel!();
+  expect([...suspended]).toEqual(["b"]);
+  proposed.get("a")!.release();
+  clock.advance(0);
+  expect([...suspended]).toEqual([]);
 });

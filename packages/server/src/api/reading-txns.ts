@@ -3,7 +3,7 @@ import { type BudgetShare, deferredBytesOf, type ResponseBudget } from "@conclav
 import { TxnRequestView } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Capacity } from "../member/resources/capacity.ts";
-import { REQUEST_BYTES } from "./admission.ts";
+import { type Admission, REQUEST_BYTES } from "./admission.ts";
 import { failWith } from "./answers.ts";
 
 /** A transaction whose reads may take up to this much memory never waits: about 32 reads. Bytes. */
@@ -21,15 +21,23 @@ type Propose = (
  * Delays transactions that write and have many reads until there is room for their responses. The
  * reads are prepared while the write is applied, and then they can neither wait nor be repeated.
  * Only the member that received a transaction prepares them, and not when it replays its log.
+ * The later requests of its connection wait behind it.
  */
 export class ReadingTxns {
   readonly #budget: ResponseBudget;
   readonly #capacity: Pick<Capacity, "allows">;
+  readonly #admission: Pick<Admission, "suspend">;
   readonly #propose: Propose;
   /** Limited like the requests that admission holds. */
   #waitingBytes = 0;
 
-  constructor(budget: ResponseBudget, capacity: Pick<Capacity, "allows">, propose: Propose) {
+  constructor(
+    budget: ResponseBudget,
+    capacity: Pick<Capacity, "allows">,
+    admission: Pick<Admission, "suspend">,
+    propose: Propose,
+  ) {
+    this.#admission = admission;
     this.#budget = budget;
     this.#capacity = capacity;
     this.#propose = propose;
@@ -55,14 +63,17 @@ export class ReadingTxns {
       return;
     }
     this.#waitingBytes += ownBytes;
+    const resume = this.#admission.suspend(call.peer);
     const endWait = this.#budget.whenRoom(bytes, null, (share) => {
       this.#waitingBytes -= ownBytes;
       call.onCancel = null;
+      resume();
       this.#propose(call, TxnRequestView.decode(body), body, share);
     });
     call.onCancel = () => {
       this.#waitingBytes -= ownBytes;
       endWait();
+      resume();
       failWith(call, EtcdErrors.requestCanceled);
     };
   }

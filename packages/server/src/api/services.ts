@@ -59,7 +59,7 @@ export function registerServices(
   const layers = createLayers({ server, member, catchUp, callers, auditLog, electionTimeoutMs });
   const { methods, guard } = layers;
   const client = new MemberClient(member, limits);
-  registerKvService(methods, member, limits, writes, wallMs);
+  registerKvService(methods, member, limits, writes, layers.admission, wallMs);
   registerWatchService(methods, member, callers);
   registerLeaseService(methods, member, guard, writes);
   new FailoverService(member, logger).register(methods, server);
