@@ -48,13 +48,18 @@ test("waiters get their shares in order, except those that have left or still do
 
 test("a reader is evicted only if it stalls while something waits", () => {
   const { budget, clock } = budgetOf(100);
-  const share = budget.maybeTake(1_000)!;
+  budget.maybeTake(1_000);
+  const share = budget.maybeTake(100)!;
   const reading = { isStalled: true, mark: 0 };
   const evict = vi.fn(() => share.release());
-  budget.supervise({ poll: () => (reading.isStalled ? reading.mark : ++reading.mark), evict });
+  budget.supervise({
+    share,
+    poll: () => (reading.isStalled ? reading.mark : ++reading.mark),
+    evict,
+  });
   clock.advance(10 * STALLED_MS);
   const onRoom = vi.fn();
-  budget.whenRoom(1_000, null, onRoom);
+  budget.whenRoom(100, null, onRoom);
   reading.isStalled = false;
   clock.advance(10 * STALLED_MS);
   reading.isStalled = true;
@@ -62,4 +67,15 @@ test("a reader is evicted only if it stalls while something waits", () => {
   expect(evict).not.toHaveBeenCalled();
   clock.advance(2);
   expect([evict.mock.calls.length, onRoom.mock.calls.length]).toEqual([1, 1]);
+});
+
+test("room that becomes free goes to a waiter, and not to a newcomer", () => {
+  const { budget, clock } = budgetOf(100);
+  const first = budget.maybeTake(1_000)!;
+  const onRoom = vi.fn();
+  budget.whenRoom(1_000, null, onRoom);
+  first.release();
+  expect(budget.maybeTake(1_000)).toBeNull();
+  clock.advance(0);
+  expect(onRoom).toHaveBeenCalledOnce();
 });

@@ -2,15 +2,22 @@ import type { Clock, Timer } from "@conclave/base";
 
 /** How often the readers are checked while something waits. Milliseconds. */
 const POLL_MS = 100;
-/** A client that reads nothing for this long gives way to those that wait. Milliseconds. */
+/**
+ * If a client reads nothing for this long while others wait, its response is no longer counted
+ * here, but only as unread output. The client loses nothing, because behind the buffers of a
+ * connection, one that reads slowly looks the same. Milliseconds.
+ */
 export const STALLED_MS = 5_000;
+/** The same for a response that exceeds the whole budget, and so must end. Milliseconds. */
+export const OVERSIZED_STALLED_MS = 60_000;
 
 /** A client that keeps a share in use until it has read its response. */
 export interface BudgetReader {
+  readonly share: Pick<BudgetShare, "bytes">;
   /** A number that changes when the client reads, or null while it is not the one that delays. */
   poll(): number | null;
-  /** Gives up the response, and releases its share. */
-  evict(): void;
+  /** Releases the share. @param isOversized whether it exceeds the whole budget */
+  evict(isOversized: boolean): void;
 }
 
 /** The part of the budget that one response has. */
@@ -58,8 +65,12 @@ export class ResponseBudget {
     return this.#bytes;
   }
 
-  /** @returns null if there is no room now */
+  /** @returns null if there is no room now, or if it is about to be offered to those that wait */
   maybeTake(bytes: number): BudgetShare | null {
+    return this.#wake === null ? this.#maybeTake(bytes) : null;
+  }
+
+  #maybeTake(bytes: number): BudgetShare | null {
     if (!this.#fits(0, bytes)) return null;
     const share = {
       bytes: 0,
@@ -128,7 +139,7 @@ export class ResponseBudget {
     for (const waiter of [...this.#waiters]) {
       if (!this.#waiters.has(waiter)) continue;
       const { bytes, share: own, onRoom } = waiter;
-      const share = own === null ? this.maybeTake(bytes) : own.maybeResize(bytes) && own;
+      const share = own === null ? this.#maybeTake(bytes) : own.maybeResize(bytes) && own;
       if (!share) continue;
       this.#remove(waiter);
       onRoom(share);
@@ -144,9 +155,10 @@ export class ResponseBudget {
     }
     // One at a time, because its share may be enough.
     for (const [reader, { unchangedMs }] of this.#readers) {
-      if (unchangedMs < STALLED_MS) continue;
+      const isOversized = reader.share.bytes > this.#bytesMax;
+      if (unchangedMs < (isOversized ? OVERSIZED_STALLED_MS : STALLED_MS)) continue;
       this.#readers.delete(reader);
-      reader.evict();
+      reader.evict(isOversized);
       return;
     }
   };

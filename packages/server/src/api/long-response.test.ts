@@ -234,19 +234,20 @@ test.each([0, 33, PIECE_ITEMS, 20 * PIECE_ITEMS])("a list of %d items arrives wh
   expect([pieces.length, parts.budget.bytes]).toEqual([Math.ceil(count / PIECE_ITEMS) || 1, 0]);
 });
 
-test("a long list that its client does not read gives way to a response that waits", () => {
+test("a long list that its client does not read makes room for another, and still arrives", () => {
   const parts = fixture(0, 0);
   const { call, submitted, went, budget, clock } = parts;
-  listLeases(parts, 60 * PIECE_ITEMS);
+  const expected = listLeases(parts, 60 * PIECE_ITEMS);
   const read = submitted[0]!;
   while (read.step(1_000) === "more");
   clock.advance(30_000);
   expect([went, budget.maybeTake(2_000_000)]).toEqual([[], null]);
   budget.whenRoom(2_000_000, null, () => {});
-  clock.advance(6_000);
-  expect([went, read.step(1_000), call.text]).toEqual([[read], "done", tooManyRequests.message]);
-  clock.advance(0);
-  expect(budget.bytes).toBe(2_000_000);
+  clock.advance(61_000);
+  expect([went, budget.bytes]).toEqual([[read], 2_000_000]);
+  expect(read.gatheredBytes).toBeGreaterThan(1_000_000);
+  finish(read);
+  expect(Buffer.concat(call.pieces).equals(expected)).toBe(true);
 });
 
 test("a range is denied if its user lost the permission while the client was not reading", () => {

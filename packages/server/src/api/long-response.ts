@@ -52,7 +52,6 @@ export class LongResponse implements LongRead {
   /** Allows compaction of the revisions being read; null if none are held. */
   #release: (() => void) | null = null;
   #isSending = false;
-  #isEvicted = false;
   /** Size of the last piece, which may still be queued for the client. */
   #pieceBytes = 0;
 
@@ -65,10 +64,8 @@ export class LongResponse implements LongRead {
     this.#method = rest.call.path.slice(rest.call.path.lastIndexOf("/") + 1);
     this.#user = rest.call.user;
     this.#peer = rest.call.peer;
-    this.#memory = new ResponseMemory(rest.state.responseBudget, rest.share ?? null, () => {
-      this.#isEvicted = true;
-      this.#resume();
-    });
+    // Without its share, its next step counts its memory against the limit of the long reads.
+    this.#memory = new ResponseMemory(rest.state.responseBudget, rest.share ?? null, this.#resume);
     if (unsent !== undefined) this.#hold(unsent);
   }
 
@@ -119,8 +116,7 @@ export class LongResponse implements LongRead {
   }
 
   step(work: number): Progress {
-    if (this.#isEvicted) this.refuse(EtcdErrors.tooManyRequests);
-    const progress = this.#isEvicted ? "done" : this.#step(work);
+    const progress = this.#step(work);
     if (progress === "done") this.#memory.release();
     else this.#memory.onStep(progress === "blocked");
     return progress;

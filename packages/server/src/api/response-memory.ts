@@ -6,7 +6,7 @@ const UNCOUNTED_BYTES_MAX = 256 * 1024;
 /** One long response's part of the response budget: what was reserved, and what it buffers. */
 export class ResponseMemory {
   readonly #budget: ResponseBudget;
-  readonly #reservedBytes: number;
+  #reservedBytes: number;
   readonly #onStalled: () => void;
   #share: BudgetShare | null;
   #endWait: (() => void) | null = null;
@@ -14,7 +14,7 @@ export class ResponseMemory {
   #steps = 0;
   #awaitsClient = false;
 
-  /** @param onStalled called if its client reads nothing while other responses wait for room */
+  /** @param onStalled called when it has lost its share, because its client reads nothing */
   constructor(budget: ResponseBudget, reserved: BudgetShare | null, onStalled: () => void) {
     this.#budget = budget;
     this.#share = reserved;
@@ -60,8 +60,12 @@ export class ResponseMemory {
     this.#awaitsClient = isBlocked && !this.isWaiting;
     if (!this.#awaitsClient || this.bytes === 0) return;
     this.#endSupervision ??= this.#budget.supervise({
+      share: this,
       poll: () => (this.#awaitsClient && this.bytes > 0 ? this.#steps : null),
-      evict: this.#onStalled,
+      evict: () => {
+        this.release();
+        this.#onStalled();
+      },
     });
   }
 
@@ -70,6 +74,9 @@ export class ResponseMemory {
     this.#endWait?.();
     this.#endWait = null;
     this.#endSupervision?.();
+    this.#endSupervision = null;
     this.#share?.release();
+    this.#share = null;
+    this.#reservedBytes = 0;
   }
 }

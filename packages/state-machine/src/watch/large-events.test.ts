@@ -5,14 +5,14 @@
 import { VirtualClock } from "@conclave/base";
 import { WatchCreateRequest, WatchResponse } from "@conclave/wire";
 import { expect, test } from "vitest";
-import { ResponseBudget, STALLED_MS } from "../response-budget.ts";
+import { OVERSIZED_STALLED_MS, ResponseBudget, STALLED_MS } from "../response-budget.ts";
 import { bytes, Member } from "../testing/member.ts";
 import { COUNTED_BYTES_MIN } from "./large-events.ts";
 
 /** A member with four large values below `a/b/`, whose deletion exceeds its budget. */
-function fixture() {
+function fixture(budgetBytes = COUNTED_BYTES_MIN) {
   const clock = new VirtualClock();
-  const budget = new ResponseBudget(COUNTED_BYTES_MIN, clock);
+  const budget = new ResponseBudget(budgetBytes, clock);
   const member = new Member({ watch: { memory: budget } });
   for (const at of [1, 2, 3, 4]) member.put(`a/b/${at}`, "v".repeat(COUNTED_BYTES_MIN));
   const { watchHub } = member.machine;
@@ -108,10 +108,10 @@ test("a client that does not read its events loses its connection, and a slow on
   const { served, waiting } = deleteWatched();
   for (let step = 0; step < 10; step += 1) {
     served.sink.queuedBytes -= 1;
-    run(STALLED_MS / 2);
+    run(OVERSIZED_STALLED_MS - 1_000);
   }
   expect([served.stream.isClosed, waiting.received]).toEqual([false, []]);
-  run(STALLED_MS);
+  run(2_000);
   expect([served.stream.isClosed, waiting.received]).toEqual([true, [4]]);
 });
 
@@ -126,4 +126,24 @@ test("a watcher that is cancelled while it waits takes nothing, and delays no ot
   served.read();
   run();
   expect(budget.bytes).toBe(0);
+});
+
+test("a client that pauses keeps events that fit the budget, and no longer delays others", () => {
+  const { budget, run, deleteWatched } = fixture(5 * COUNTED_BYTES_MIN);
+  budget.maybeTake(100 * COUNTED_BYTES_MIN);
+  const { served, waiting } = deleteWatched();
+  run(STALLED_MS + 1_000);
+  expect([served.stream.isClosed, waiting.received]).toEqual([false, [4]]);
+});
+
+test("a watcher that always has more large events takes turns with one that waits", () => {
+  const { member, run, deleteWatched } = fixture();
+  const { served, waiting } = deleteWatched();
+  member.put("a/b/5", "v".repeat(2 * COUNTED_BYTES_MIN));
+  served.read();
+  run();
+  expect([served.received, waiting.received]).toEqual([[4], [4]]);
+  waiting.read();
+  run();
+  expect(served.received).toEqual([4, 1]);
 });

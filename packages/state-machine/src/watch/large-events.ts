@@ -7,10 +7,19 @@ export const COUNTED_BYTES_MIN = 256 * 1024;
 /** Events that wait for their client as JSON take up to this many times their size. */
 const CONVERTED_FACTOR = 2;
 
+/** Room that is reserved holds no memory yet, so it can be given up whatever its size. */
+const NO_SHARE = { bytes: 0 };
+
 /** The memory of encoded events, and how many streams or senders still need it. */
 interface HeldEvents {
   readonly share: BudgetShare;
   users: number;
+}
+
+interface Claim {
+  /** The room that it has got; null while it waits, and once events have taken that over. */
+  share: BudgetShare | null;
+  readonly end: () => void;
 }
 
 interface QueuedEvents {
@@ -27,7 +36,7 @@ export class LargeEvents {
   readonly #encoded = new WeakMap<EventBatch, HeldEvents>();
   readonly #queued = new Map<WatcherStream, QueuedEvents>();
   /** For each watcher that waits, or has got its share and not used it yet: gives that up. */
-  readonly #claims = new Map<Watcher, () => void>();
+  readonly #claims = new Map<Watcher, Claim>();
 
   /** @param onRoom called when a stream no longer waits */
   constructor(budget: ResponseBudget, onRoom: (stream: WatcherStream) => void) {
@@ -39,7 +48,7 @@ export class LargeEvents {
   maybeSend(watcher: Watcher, events: EventBatch, send: () => void): boolean {
     const { stream } = watcher;
     const shared = stream.convertsMessages ? undefined : this.#encoded.get(events);
-    const held = shared?.users ? shared : this.#maybeHold(stream, events);
+    const held = shared?.users ? shared : this.#maybeHold(watcher, events);
     if (held === null) return false;
     held.users += 1;
     send();
@@ -48,40 +57,54 @@ export class LargeEvents {
     return true;
   }
 
-  #maybeHold(stream: WatcherStream, events: EventBatch): HeldEvents | null {
-    const share = this.#budget.maybeTake(bytesOf(stream, events));
+  #maybeHold(watcher: Watcher, events: EventBatch): HeldEvents | null {
+    const { stream } = watcher;
+    const share = this.#maybeTake(watcher, bytesOf(stream, events));
     if (share === null) return null;
     const held = { share, users: 0 };
     if (!stream.convertsMessages) this.#encoded.set(events, held);
     return held;
   }
 
-  /** Waits until the events fit, and keeps their room until {@link endClaim}. */
+  #maybeTake(watcher: Watcher, bytes: number): BudgetShare | null {
+    const claim = this.#claims.get(watcher);
+    if (!claim?.share) return this.#budget.maybeTake(bytes);
+    const { share } = claim;
+    if (!share.maybeResize(bytes)) return null;
+    claim.share = null;
+    return share;
+  }
+
+  /** Waits until the events fit, and keeps their room until they are sent, or {@link endClaim}. */
   claim(watcher: Watcher, events: EventBatch): void {
     const { stream } = watcher;
     const endWait = this.#budget.whenRoom(bytesOf(stream, events), null, (share) => {
       // Its other watchers may have filled the stream meanwhile.
       const endSupervision = this.#budget.supervise({
+        share: NO_SHARE,
         poll: () => (stream.isWritable ? null : 0),
         evict: () => this.endClaim(watcher),
       });
-      this.#claims.set(watcher, () => {
+      const end = (): void => {
         endSupervision();
-        share.release();
-      });
+        claim.share?.release();
+      };
+      const claim: Claim = { share, end };
+      this.#claims.set(watcher, claim);
       this.#onRoom(stream);
     });
-    this.#claims.set(watcher, () => {
+    const end = (): void => {
       endWait();
       this.#onRoom(stream);
-    });
+    };
+    this.#claims.set(watcher, { share: null, end });
   }
 
   endClaim(watcher: Watcher): void {
     if (this.#claims.size === 0) return;
-    const end = this.#claims.get(watcher);
+    const claim = this.#claims.get(watcher);
     this.#claims.delete(watcher);
-    end?.();
+    claim?.end();
   }
 
   onDrained(stream: WatcherStream): void {
@@ -103,13 +126,15 @@ export class LargeEvents {
   #onQueued(stream: WatcherStream, held: HeldEvents): void {
     this.forget(stream);
     const endSupervision = this.#budget.supervise({
+      share: held.share,
       poll: () => {
         if (queued.hasDrained && stream.queuedBytes === 0) this.forget(stream);
         return stream.queuedBytes;
       },
-      evict: () => {
+      evict: (isOversized) => {
         // An HTTP response shows no progress. Its connection is closed if unread output piles up.
-        if (!stream.convertsMessages) stream.dropConnection("the client does not read its events");
+        if (isOversized && !stream.convertsMessages)
+          stream.dropConnection("the client does not read its events");
         this.forget(stream);
       },
     });

@@ -435,7 +435,6 @@ export class WatchHub implements WatchRegistry {
     const batch = this.#history.read(watcher, workMax);
     this.#limitPlans(watcher);
     if (batch === null) return false;
-    this.#large?.endClaim(watcher);
     const { events, throughRevision } = batch;
     assert(throughRevision >= watcher.cursor, "catch-up must make progress");
     if (!isFree(watcher.stream, events))
@@ -449,7 +448,9 @@ export class WatchHub implements WatchRegistry {
     }
     // The reader does not cache a batch of this size, so it is sent now to every watcher that waits for it.
     const others = events.sizeBytes > SHARED_BYTES_MAX ? this.#waitingWith(watcher) : [];
-    if (events.count > 0 && !this.#maybeSend(watcher, throughRevision, events)) {
+    const mustWait = events.count > 0 && !this.#maybeSend(watcher, throughRevision, events);
+    this.#large?.endClaim(watcher);
+    if (mustWait) {
       this.#waitForMemory(watcher, events);
       return false;
     }
