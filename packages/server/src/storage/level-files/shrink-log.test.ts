@@ -6,6 +6,7 @@ import { readdir, stat, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Level } from "level";
 import { expect, test } from "vitest";
+import { collectGarbage } from "../disk/collect-garbage.ts";
 import type { Disk } from "../disk/disk.ts";
 import { nodeDisk } from "../disk/node-disk.ts";
 import { levelDatabases } from "../state/level-database.ts";
@@ -97,4 +98,13 @@ test("a new log that a crash left unfinished is removed, even if its old log is 
   expect(await prepare()).toBeLessThan(2_000_000);
   expect(await readdir(path)).toEqual(names);
   expect((await read()).role).toBe(valueAt(VERSIONS - 1));
+});
+
+test("no copy of a large log is in memory when LevelDB replays it", async () => {
+  const { path } = await databaseWith((at) => `key${at}`);
+  await collectGarbage();
+  const before = process.memoryUsage().arrayBuffers;
+  await levelDatabases.findDamage(path);
+  await levelDatabases.prepare(path);
+  expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(SAVED_BYTES_MIN);
 });

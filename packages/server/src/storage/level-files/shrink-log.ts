@@ -3,6 +3,7 @@
  * hundreds of megabytes of outdated versions. LevelDB needs three times the size of a batch to
  * replay it, so a member that ran out of memory while it wrote one could never start again.
  */
+import { collectGarbage } from "../disk/collect-garbage.ts";
 import type { Disk } from "../disk/disk.ts";
 import { errorCode } from "../disk/errors.ts";
 import { fileName, readWhole } from "./find-damage.ts";
@@ -25,6 +26,13 @@ export const isUnfinishedLog = (name: string): boolean => /^\d+\.log\.tmp$/.test
 export async function shrinkLog(disk: Disk, directory: string, number: number): Promise<void> {
   const name = fileName(number, "log");
   if ((await sizeOf(disk, `${directory}/${name}`)) < SAVED_BYTES_MIN) return;
+  // The check for damage has read the log too, and LevelDB will need all the memory there is.
+  await collectGarbage();
+  await maybeRewrite(disk, directory, name);
+  await collectGarbage();
+}
+
+async function maybeRewrite(disk: Disk, directory: string, name: string): Promise<void> {
   const bytes = await readWhole(disk, directory, name);
   const { records, damage } = readLogInPlace(bytes);
   if (damage !== null) return;
