@@ -29,6 +29,9 @@ import type { MemberHost } from "./assemble-member.ts";
 import type { Failure } from "./failure.ts";
 import type { OpenParts } from "./stop-member.ts";
 
+/** Ordinary load never makes a write of this size, so it never causes a garbage collection. */
+const HUGE_WRITE_BYTES_MIN = 32 * 1024 * 1024;
+
 /** What the steps of a start share. */
 export interface Startup {
   readonly config: ServerConfig;
@@ -94,6 +97,7 @@ async function openDisk(startup: Startup, options: StorageOptions): Promise<Memb
     ...prepared?.storage,
     ...(walPath !== null && { placeLog: (at) => placeLog(at, walPath) }),
     thread: startDiskThread(resources, logger),
+    hugeWriteBytes: Math.max(HUGE_WRITE_BYTES_MIN, resources.memoryBytes / 8),
   });
   parts.storage = await failure.race(opening);
   const held = await HeldDirectory.open(join(path, MEMBER));

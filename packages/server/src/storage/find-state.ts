@@ -111,9 +111,14 @@ async function prepare(path: string, options: StorageOptions): Promise<void> {
 }
 
 export async function openState(path: string, options: StorageOptions): Promise<LevelStore> {
-  const { clock, onFatal, disk = nodeDisk, databases = levelDatabases } = options;
+  const { clock, onFatal, hugeWriteBytes, disk = nodeDisk, databases = levelDatabases } = options;
   try {
-    const store = await LevelStore.open(path, { clock, onFatal, openDatabase: databases.open });
+    const store = await LevelStore.open(path, {
+      clock,
+      onFatal,
+      hugeWriteBytes,
+      openDatabase: databases.open,
+    });
     // LevelDB syncs file contents, but not every directory entry: neither its own directory nor CURRENT.
     await disk.syncDirectory(path);
     await disk.syncDirectory(dirname(path));

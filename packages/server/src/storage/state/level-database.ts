@@ -2,6 +2,7 @@ import type { Stats } from "node:fs";
 import { readdir, rename, rm, stat, truncate } from "node:fs/promises";
 import { assert } from "@conclave/base";
 import type { Level } from "level";
+import { collectGarbage } from "../disk/collect-garbage.ts";
 import { errorCode, textOf } from "../disk/errors.ts";
 import { checkDirectoryAccess, diskSpaceOf, nodeDisk } from "../disk/node-disk.ts";
 import type { LevelDamage } from "../level-files/find-damage.ts";
@@ -35,6 +36,11 @@ export interface LevelDatabase {
   filesBytes?(): Promise<number>;
   /** Empties LevelDB's diagnostic log if it is large. Never rejects. Absent if there is no such log. */
   trimDiagnostics?(): Promise<void>;
+  /**
+   * Frees LevelDB's copies of the last write, which had this size. Never rejects. Absent if it keeps
+   * none. Requires: no writes until it has settled.
+   */
+  freeLastWrite?(sizeBytes: number): Promise<void>;
   compactRange(from: string, to: string): Promise<void>;
   approximateSize(from: string, to: string): Promise<number>;
   close(): Promise<void>;
@@ -182,6 +188,14 @@ class OpenLevel implements LevelDatabase {
       paths.map(async (path) => sizes.set(path, usedBytesOf(await stat(path)))),
     );
     return [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0);
+  }
+
+  async freeLastWrite(sizeBytes: number): Promise<void> {
+    await collectGarbage();
+    const space = await diskSpaceOf(this.#directory).catch(() => null);
+    if (space === null || space.availableBytes < FLUSH_ROOM_BYTES + sizeBytes) return;
+    // After a failure, LevelDB refuses the next write, which reports it.
+    await this.#flusher.flush().catch(() => {});
   }
 
   trimDiagnostics(): Promise<void> {

@@ -21,6 +21,8 @@ export interface LevelStoreOptions {
   readonly flushAfterMs?: number;
   /** Threshold for {@link DurableStateStore.isOverlayFull}. Bytes. Default 16 MiB; more does not improve throughput. */
   readonly overlayBytesMax?: number;
+  /** The store stays full after a write of this size, until its memory is free. Default: none. */
+  readonly hugeWriteBytes?: number | undefined;
   /** Opens the database. Tests override it to inject faults. */
   readonly openDatabase?: (directory: string) => Promise<LevelDatabase>;
 }
@@ -57,6 +59,7 @@ export class LevelStore implements DurableStateStore {
   readonly #flushBytes: number;
   readonly #flushAfterMs: number;
   readonly #overlayBytesMax: number;
+  readonly #hugeWriteBytes: number;
 
   /** The LevelDB batch being filled, and its overlay for reads. Both contain sealed and unsealed writes. */
   #batch: LevelBatch | null = null;
@@ -100,6 +103,7 @@ export class LevelStore implements DurableStateStore {
     this.#flushBytes = options.flushBytes ?? MIB;
     this.#flushAfterMs = options.flushAfterMs ?? 1_000;
     this.#overlayBytesMax = options.overlayBytesMax ?? 16 * MIB;
+    this.#hugeWriteBytes = options.hugeWriteBytes ?? Number.POSITIVE_INFINITY;
     this.#appliedIndex = chain.appliedIndex;
     this.#startedIndex = chain.appliedIndex;
     this.#durableIndex = chain.appliedIndex;
@@ -299,10 +303,19 @@ export class LevelStore implements DurableStateStore {
     batch.write({ sync: true }).then(
       () => {
         this.writeDurations.observe((this.#clock.nowMs() - this.#writeStartedMs) / 1_000);
-        this.#complete(write, appliedIndex, applied);
+        const complete = (): void => this.#complete(write, appliedIndex, applied);
+        if (sizeBytes < this.#hugeWriteBytes) complete();
+        else void this.#freeWritten(applied).then(complete);
       },
       (cause: unknown) => this.#fail(cause),
     );
+  }
+
+  /** A write is in memory three times. Another of its size may not fit beside any of those. */
+  async #freeWritten(applied: Uint8Array | null): Promise<void> {
+    this.#writing = new Overlay();
+    if (applied !== null) this.#writing.put(META.applied, applied);
+    await this.#level.freeLastWrite?.(this.#writingBytes);
   }
 
   #complete(write: number, appliedIndex: LogIndex, applied: Uint8Array | null): void {
