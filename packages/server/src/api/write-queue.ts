@@ -175,7 +175,7 @@ export class WriteQueue {
         waiter.onRefused(error);
       },
     };
-    const copiedBytes = type.copiedBytesOf?.(machine.costs, request) ?? 0;
+    const copiedBytes = cost > costMax ? 0 : (type.copiedBytesOf?.(machine.costs, request) ?? 0);
     if (cost <= costMax && copiedBytes <= copiedBytesMax) {
       consensus.propose(type.kind, body, releasing);
       return;

@@ -7,6 +7,7 @@ import {
   type TxnRequestView,
 } from "@conclave/wire";
 import type { Lessor } from "../lessor.ts";
+import { compareHolds } from "./compare.ts";
 import { visitRange } from "./key-range.ts";
 import { keyOf, rangeOf } from "./request-keys.ts";
 import { NO_SLOT } from "./revision.ts";
@@ -48,15 +49,20 @@ export class RequestCosts {
     return this.#copiedByPut(request) / BYTES_PER_KEY;
   }
 
-  /** The stored bytes that a transaction's puts with `ignore_value` copy, in the larger branch. */
-  copiedBytesOf({ success, failure }: TxnRequestView): number {
+  /**
+   * The stored bytes that a transaction's puts with `ignore_value` would copy if it ran now.
+   * Requires: the state is loaded.
+   */
+  copiedBytesOf({ compare, success, failure }: TxnRequestView): number {
     const ofOperation = ({ requestPut, requestTxn }: RequestOpView): number => {
       if (requestTxn !== null) return this.copiedBytesOf(requestTxn);
       return requestPut === null ? 0 : this.#copiedByPut(requestPut);
     };
     const ofBranch = (branch: readonly RequestOpView[]): number =>
       branch.reduce((sum, operation) => sum + ofOperation(operation), 0);
-    return Math.max(ofBranch(success), ofBranch(failure));
+    const [ifTrue, ifFalse] = [ofBranch(success), ofBranch(failure)];
+    if (ifTrue === ifFalse) return ifTrue;
+    return compare.every((it) => compareHolds(this.#store, it)) ? ifTrue : ifFalse;
   }
 
   #copiedByPut(request: PutRequestView): number {

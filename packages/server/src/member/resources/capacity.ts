@@ -44,8 +44,8 @@ const FEW = 8;
 const RESERVE_PART = 1 / 4;
 const ORDINARY_MAX = 1_000;
 
-/** What a member that is applying large values takes besides them. */
-const BASE_BYTES = 128 * KIB * KIB;
+/** The least that a member takes besides the large values that it is applying. */
+const BASE_BYTES = 64 * KIB * KIB;
 
 /** With enough memory, see {@link Capacity.responseBytes}. */
 const RESPONSE_BYTES_MAX = 512 * KIB * KIB;
