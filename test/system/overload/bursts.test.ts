@@ -2,7 +2,8 @@
 // @module-tag needs/cores
 // @module-tag repeat/overload
 
-import { Auth } from "@conclave/wire";
+import { randomBytes } from "node:crypto";
+import { Auth, KV } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { builtRelease, isInHistory } from "../../support/built-release.ts";
 import { hasMemoryCgroups, takeExtremes } from "../../support/limited-cluster.ts";
@@ -36,6 +37,29 @@ test.skipIf(missing !== "" || !isFull).for([
     await send(run, count);
   },
 );
+
+// The limit on copies refuses only what can never fit. This is just below it, and ends the member.
+test
+  .skipIf(missing !== "" || !isFull)
+  .fails(
+    `a member of 512 MiB applies or refuses a transaction that copies 155 MB${missing}`,
+    { timeout: 600_000 },
+    async () => {
+      await using run = await LimitedRun.start(512);
+      const keyAt = (at: number): Buffer => Buffer.from(`${at}`);
+      const value = randomBytes(1_250_000);
+      await run.send(KV.Put, 124, (at) => ({ key: keyAt(at), value }), 1);
+      const success = Array.from({ length: 124 }, (_, at) => ({
+        requestPut: { key: keyAt(at), ignoreValue: true },
+      }));
+      const copy = async (): Promise<void> => {
+        await run.caller.call(KV.Txn.path, KV.Txn.request.encode({ success }));
+        // This waits until the copies are stored.
+        await run.send(KV.Put, 1, () => ({ key: keyAt(0) }));
+      };
+      await run.phase("copies", copy, Number.POSITIVE_INFINITY);
+    },
+  );
 
 /** The last release that stored a whole role for each of its changes. */
 const STORES_EACH_VERSION = releaseIndex.releases.find(

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import {
   AlarmAction,
   Auth,
+  CompareTarget,
   Election,
   KV,
   Lease,
@@ -177,6 +178,13 @@ export async function sendManyReads(run: LimitedRun, count: number): Promise<voi
   await run.phase("flat", () =>
     run.send(KV.Txn, 250 * count, () => ({ success: [...flat.success, put] })),
   );
+  // Every second one waits for memory, and each fails unless all earlier ones were applied.
+  const inOrderAt = (version: number) => ({
+    compare: [{ key: bytes("order"), target: CompareTarget.VERSION, version }],
+    success: [...(version % 2 ? [] : flat.success), { requestPut: { key: bytes("order") } }],
+    failure: [{ requestPut: { key: bytes("missing"), ignoreValue: true } }],
+  });
+  await run.phase("in order", () => run.send(KV.Txn, 250 * count, inOrderAt));
   await run.phase("read-only", () => run.send(KV.Txn, 250 * count, () => flat));
 }
 
@@ -266,6 +274,11 @@ export async function copyValues(run: LimitedRun, megabytes: number): Promise<vo
     await expect(run.send(KV.Txn, 1, () => ({ success }))).rejects.toThrow("member's memory");
     await run.send(KV.Txn, megabytes / 10, tenAt);
   });
+  // Each is one very large write, with its pause.
+  const largest = { success: success.slice(0, 13) };
+  await run.phase("largest copies", () => run.send(KV.Txn, 3, () => largest), ONE_LARGE_WRITE);
+  await run.member.terminate();
+  await run.phase("start", () => run.member.restart());
 }
 
 /** Clients leak watches until they are refused. Another one then adds a few dozen. */
