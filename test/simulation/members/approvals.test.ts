@@ -61,6 +61,24 @@ test("a member that restarts with an empty log and outdated approvals catches up
   expect(await small.put("key", "value", empty)).toBe(true);
 });
 
+test("a restarted member learns of a start that it could not record on a full disk", async () => {
+  const small = new SmallCluster(3, 1);
+  await small.until("an identity", () => small.cluster.members.every(hasIdentity));
+  await small.pass(2_000);
+  const [member, peer] = small.cluster.members.filter((each) => each !== small.leader);
+  member!.disk.troubles.isFull = true;
+  restart(peer!);
+  await small.pass(2_000);
+  expect(small.hasLogged("cannot record the start of a peer")).toBe(true);
+  member!.kill();
+  member!.disk.troubles.end();
+  member!.start();
+  using received = vi.spyOn(small.leader!.node!.peers, "onMessage");
+  await small.pass(1_000);
+  const [, boot] = received.mock.calls.find(([{ from }]) => from === peer!.id)!;
+  expect(member!.node!.peers.admits(peer!.id, boot, true)).toBe(true);
+});
+
 test("a member accepts the snapshot of a leader of its identity that cannot approve it", async () => {
   const small = new SmallCluster(3, 1, 10);
   const { members } = small.cluster;

@@ -277,10 +277,9 @@ export class Peers {
     // An applied entry is durable, which an appended one need not be.
     const needsRecord = this.#startedEmpty && this.#raft.appliedIndex === 0;
     const reason = refusal ?? (await this.#known.checkIntroduction(from, request, needsRecord));
-    // Releases up to 0.9.0 may have approved this start without that record.
-    const { boots, log } = request;
-    const hasRestartedEmpty = boots > 1 && log?.lastIndex === 0 && log.term === 0;
-    if (reason === null && hasRestartedEmpty) this.#introduction?.repeat(from);
+    // The peer may have approved this start without a record, because its disk was full.
+    const hasRestarted = request.boots > 1 && request.log !== null;
+    if (reason === null && hasRestarted) this.#introduction?.repeat(from);
     return reason;
   }
 
