@@ -11,6 +11,8 @@ const TURN_BYTES = 4_096;
 class Bottleneck {
   sentBytes = 0;
   bytesPerSecond = Number.POSITIVE_INFINITY;
+  /** How much must have passed before the receiver gets any of it, as with TLS. */
+  recordBytes = TURN_BYTES;
   readonly #turns: (() => void)[] = [];
   #isBusy = false;
 
@@ -18,8 +20,10 @@ class Bottleneck {
   async carry(clock: Clock, chunk: Buffer, onPiece: (piece: Buffer) => boolean): Promise<void> {
     for (let at = 0; at < chunk.length; ) {
       const isFast = this.bytesPerSecond === Number.POSITIVE_INFINITY;
-      const piece = chunk.subarray(at, isFast ? chunk.length : at + TURN_BYTES);
-      if (!isFast) await this.#pass(clock, piece.length);
+      const piece = chunk.subarray(at, isFast ? chunk.length : at + this.recordBytes);
+      for (let left = isFast ? 0 : piece.length; left > 0; left -= TURN_BYTES) {
+        await this.#pass(clock, Math.min(left, TURN_BYTES));
+      }
       at += piece.length;
       if (!onPiece(piece)) return;
     }

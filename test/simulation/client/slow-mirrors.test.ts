@@ -275,3 +275,20 @@ test.fails("a mirror whose watch is a minute behind warns", () =>
     await sim.sleep("1m");
     expect(warnings()).toEqual([expect.stringContaining("stale")]);
   }));
+
+/** Loads 200 kB through a link that takes 1.6 s for each TLS record. */
+const loadInRecords = (options: { readonly fallback?: number }) =>
+  withKeys(0, async ({ sim, writer, link }) => {
+    await writer.kv.put("config", "x".repeat(200_000));
+    Object.assign(link, { bytesPerSecond: 10_000, recordBytes: 16_384 });
+    const live = await sim.client().live("config", ({ text }) => text.length, options);
+    await sim.sleep(3 * 20_000);
+    expect(live.value).toBe(200_000);
+  });
+
+test("a value with a fallback arrives although each TLS record takes over a second", () =>
+  loadInRecords({ fallback: 0 }));
+
+// The client sees nothing until a record is complete, and replaces the connection as silent.
+test.fails("a first load succeeds although each TLS record takes over a second", () =>
+  loadInRecords({}));
