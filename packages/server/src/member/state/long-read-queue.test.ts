@@ -85,14 +85,19 @@ class Member {
   }
 
   /** Requests that arrive at random, whether or not earlier ones have ended. */
-  flood(load: number, connections: readonly object[], request: Omit<Request, "connection">) {
+  flood(
+    load: number,
+    connections: readonly object[],
+    request: Omit<Request, "connection">,
+    spread = 0.02,
+  ) {
     const outcomes: Outcome[] = [];
     const prng = seededPrng(1);
     const nextShare = (): number => nextBelow(prng, 1e6) / 1e6;
     const next = (): void => {
       const connection = connections[nextBelow(prng, connections.length)]!;
       // The time left varies with the way to the member.
-      const timeoutMs = request.timeoutMs * (1 - 0.02 * nextShare());
+      const timeoutMs = request.timeoutMs * (1 - spread * nextShare());
       this.send({ ...request, connection, timeoutMs }, (outcome) => outcomes.push(outcome));
       this.clock.setTimer((-Math.log(1 - nextShare()) * request.costMs) / load, next);
     };
@@ -280,6 +285,13 @@ describe("when reads expire", () => {
     member.run(15_000);
     for (const outcomes of callers) expect(outcomes.length).toBeGreaterThan(10);
     expect(longestMs(callers.flat())).toBeLessThan(1_500);
+  });
+
+  test("reads that arrive with different times left use much of the capacity", () => {
+    const member = new Member();
+    const outcomes = member.flood(2, connectionsOf(4), { costMs: 60, timeoutMs: 250 }, 0.5);
+    member.run(10_000);
+    expect((inTime(outcomes) * 60) / 10_000).toBeGreaterThan(0.4);
   });
 
   test("two loads with different timeouts leave much of the capacity in use", () => {

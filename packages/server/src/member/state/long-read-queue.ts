@@ -21,6 +21,9 @@ export const TIMEOUT_TOLERANCE = 1.125;
 /** Under overload, a connection loses its turn if its newest read has used this part of its time. */
 const STALE_PART = 1 / 3;
 
+/** The times left of one load can differ by this factor, because reads first wait elsewhere. */
+const OUTLIER_FACTOR = 4;
+
 /** The reads of one connection. */
 class ConnectionReads<Read> {
   /** In the order of their arrival or resumption. */
@@ -47,7 +50,7 @@ interface Overload {
   readonly newestFirstUntilMs: number;
   /**
    * Whether the read expired before it could start. Otherwise it may just have been too large, or
-   * have had a slow client, and any other expiry is better evidence.
+   * have had a slow client, and an expiry with a much shorter timeout is better evidence.
    */
   readonly isCertain: boolean;
 }
@@ -283,8 +286,8 @@ function passOverStale(lane: Lane<QueuedRead>, nowMs: number): void {
 
 /** One large read with a long timeout must not put all shorter timeouts at risk. */
 function supersedes(expiry: Overload, overload: Overload, deadlineMs: number): boolean {
-  if (!isAtRisk(expiry, overload)) return expiry.isCertain;
-  const isShorter = !isAtRisk(overload, expiry);
+  if (!isAtRisk(expiry, overload)) return true;
+  const isShorter = OUTLIER_FACTOR * expiry.timeoutMs < overload.timeoutMs;
   return deadlineMs > overload.newestFirstUntilMs || (isShorter && !overload.isCertain);
 }
 
