@@ -146,6 +146,7 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
   cancelled = false;
   onCancel: (() => void) | null = null;
   onRoom: (() => void) | null = null;
+  backlog: ResponseBacklog | null = null;
   onDrain: (() => void) | null = null;
   /** Response bytes that are counted as queued. */
   waitingBytes = 0;
@@ -292,6 +293,7 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
     this.handler = null;
     this.cancelled = false;
     this.onCancel = null;
+    this.backlog = null;
     this.onDrain = null;
     this.#octetsLeft = 0;
     this.initialMetadata = null;
