@@ -28,6 +28,7 @@ test.skipIf(missing !== "" || !isFull).for([
   { count: 95, what: "MB of events for each of six over HTTP", send: bursts.deleteWatchedOverHttp },
   { count: 500_000, what: "Server-Sent Events of one delete", send: bursts.deleteFollowed },
   { count: 200, what: "MB of values that transactions copy", send: bursts.copyValues },
+  { count: 128, what: "MB that each of three transactions copies", send: bursts.copyInTurn },
   { count: 20, what: "clients that leak watches, and another one", send: bursts.leakWatches },
 ])(
   `a member of 512 MiB serves $count $what${missing}`,

@@ -179,12 +179,14 @@ export async function sendManyReads(run: LimitedRun, count: number): Promise<voi
     run.send(KV.Txn, 250 * count, () => ({ success: [...flat.success, put] })),
   );
   // Every second one waits for memory, and each fails unless all earlier ones were applied.
+  // They are small, because a client that runs out of window interleaves its requests.
+  const reads = Array<RequestOpInit>(127).fill({ requestRange: { key: bytes("x") } });
   const inOrderAt = (version: number) => ({
     compare: [{ key: bytes("order"), target: CompareTarget.VERSION, version }],
-    success: [...(version % 2 ? [] : flat.success), { requestPut: { key: bytes("order") } }],
+    success: [...(version % 2 ? [] : reads), { requestPut: { key: bytes("order") } }],
     failure: [{ requestPut: { key: bytes("missing"), ignoreValue: true } }],
   });
-  await run.phase("in order", () => run.send(KV.Txn, 250 * count, inOrderAt));
+  await run.phase("in order", () => run.send(KV.Txn, 100 * count, inOrderAt));
   await run.phase("read-only", () => run.send(KV.Txn, 250 * count, () => flat));
 }
 
@@ -274,9 +276,16 @@ export async function copyValues(run: LimitedRun, megabytes: number): Promise<vo
     await expect(run.send(KV.Txn, 1, () => ({ success }))).rejects.toThrow("member's memory");
     await run.send(KV.Txn, megabytes / 10, tenAt);
   });
-  // Each is one very large write, with its pause.
-  const largest = { success: success.slice(0, 13) };
-  await run.phase("largest copies", () => run.send(KV.Txn, 3, () => largest), ONE_LARGE_WRITE);
+}
+
+/** Each of three transactions fits only alone. */
+export async function copyInTurn(run: LimitedRun, megabytes: number): Promise<void> {
+  const value = randomBytes(1_000_000);
+  await run.send(KV.Put, megabytes, (at) => ({ key: bytes(`${at}`), value }), 1);
+  const success = Array.from({ length: megabytes }, (_, at) => ({
+    requestPut: { key: bytes(`${at}`), ignoreValue: true },
+  }));
+  await run.phase("copies", () => run.send(KV.Txn, 3, () => ({ success })), ONE_LARGE_WRITE);
   await run.member.terminate();
   await run.phase("start", () => run.member.restart());
 }
