@@ -33,17 +33,28 @@ export class Report implements Clock {
     try {
       return callback();
     } catch (error) {
-      this.#boundary.checkCore();
-      this.#fail(error);
-      return undefined;
+      return this.#onThrown(error);
     }
   }
 
-  /** Wraps a callback in {@link call}. */
+  /** Wraps a callback, as if in {@link call}. Every write passes one, so it allocates no closure. */
   guard<Inputs extends readonly unknown[], Result>(
     callback: (...inputs: Inputs) => Result,
   ): (...inputs: Inputs) => Result | undefined {
-    return (...inputs) => this.call(() => callback(...inputs));
+    return (...inputs) => {
+      if (!this.isRunning) return undefined;
+      try {
+        return callback(...inputs);
+      } catch (error) {
+        return this.#onThrown(error);
+      }
+    };
+  }
+
+  #onThrown(error: unknown): undefined {
+    this.#boundary.checkCore();
+    this.#fail(error);
+    return undefined;
   }
 
   /** Starts `work` synchronously. Never rejects. */

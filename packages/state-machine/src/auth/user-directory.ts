@@ -193,8 +193,12 @@ export class UserDirectory {
    * permission. Consecutive losses are reported together, because the observer's work is large.
    */
   reportLosses(): void {
+    if (this.#losses.size > 0) this.#takeLosses();
+  }
+
+  /** A method of its own, because its closures would cost every command an allocation. */
+  #takeLosses(): void {
     const losses = this.#losses;
-    if (losses.size === 0) return;
     const isLost = (role: string): boolean => losses.has(TABLE.role + utf8ByteString(role));
     this.#onRightsTaken(
       (name) => losses.has(TABLE.user + name) || (this.user(name)?.roles.some(isLost) ?? false),
