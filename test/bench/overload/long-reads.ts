@@ -86,7 +86,8 @@ async function runRound(clients: readonly Client[], load: number, effort: Effort
   };
   const calls = [readQuietly()];
   for (let dueMs = performance.now(); dueMs < toMs; dueMs += 1_000 / (load * capacity)) {
-    if (dueMs > performance.now()) await sleep(dueMs - performance.now());
+    const earlyMs = dueMs - performance.now();
+    if (earlyMs > 0) await sleep(earlyMs);
     calls.push(read(busy[calls.length % busy.length]!, TIMEOUT_MS).then(onAnswered, onFailed));
   }
   await Promise.all(calls);
