@@ -2,9 +2,9 @@
 // @module-tag needs/node
 
 import { VirtualClock } from "@conclave/base";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { settle } from "../testing/scripted-caller.ts";
-import { Lifecycle } from "./lifecycle.ts";
+import { Lifecycle, waitAtMost } from "./lifecycle.ts";
 
 const GRACE_MS = 1_000;
 
@@ -76,4 +76,11 @@ test("an outer holder whose late wait ends after the grace period is not extende
   await pass(100);
   // This stage would otherwise start after half of the extension.
   expect([lifecycle.stages.hasReached("last-sections"), outer.isRefused]).toEqual([true, false]);
+});
+
+test("a wait for work that fails leaves no timer, which would keep the process alive", async () => {
+  const cancel = vi.fn();
+  const clock = { nowMs: () => 0, setTimer: () => ({ cancel }) };
+  await expect(waitAtMost(clock, 5_000, Promise.reject(new Error("denied")))).rejects.toThrow();
+  expect(cancel).toHaveBeenCalledOnce();
 });

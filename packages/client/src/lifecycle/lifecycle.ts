@@ -367,8 +367,9 @@ export class Lifecycle {
 const EXPIRED = Symbol("expired");
 
 /**
- * Waits for `work`, but for at most `limitMs`. Requires: `work` never rejects.
+ * Waits for `work`, but for at most `limitMs`.
  * @returns whether it has ended
+ * @throws the error of `work`, if it fails in that time
  */
 export async function waitAtMost(
   clock: Clock,
@@ -377,7 +378,9 @@ export async function waitAtMost(
 ): Promise<boolean> {
   const expired = deferred<typeof EXPIRED>();
   const timer = clock.setTimer(limitMs, () => expired.resolve(EXPIRED), true);
-  const first = await Promise.race([work, expired.promise]);
-  timer.cancel();
-  return first !== EXPIRED;
+  try {
+    return (await Promise.race([work, expired.promise])) !== EXPIRED;
+  } finally {
+    timer.cancel();
+  }
 }
