@@ -28,6 +28,7 @@ test.for([
   { title: "200 readers", count: 200, options: { mode: "shared" }, holders: 200 },
   { title: "100 for 100 permits", count: 100, options: { permits: 1, of: 100 }, holders: 100 },
   { title: "150 for 70 permits", count: 150, options: { permits: 1, of: 70 }, holders: 70 },
+  { title: "150 for 2 of 300 permits", count: 150, options: { permits: 2, of: 300 }, holders: 150 },
   { title: "60 for 3 permits", count: 60, options: { permits: 1, of: 3 }, holders: 3 },
 ] as const)(
   "of $title at once, $holders succeed, and the others have left no key",
@@ -38,6 +39,19 @@ test.for([
       expect(await sim.client().kv.count("api/")).toBe(holders);
     }),
 );
+
+test("a refused try for several permits does not hide a free permit from a smaller one", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const clients = await connect(sim, [Client]);
+    const sizes = [3, 3, 3, 3, 1];
+    const locks = await Promise.all(
+      sizes.map(async (permits, at) => {
+        await sim.sleep(at / 2); // All start within one round trip.
+        return await clients[at]!.locks.try("api", { permits, of: 7 });
+      }),
+    );
+    expect(sizes.filter((_, at) => locks[at] !== null)).toEqual([3, 3, 1]);
+  }));
 
 test("data below the name hides no holder from a try that has lost a race", () =>
   simulate({ members: 1 }, async (sim) => {

@@ -4,6 +4,8 @@ import { type Comparison, compare } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { op } from "../../etcd/kv/op.ts";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
+import { pause } from "../../support/async/abort.ts";
+import { Backoff } from "../../support/runtime/retry.ts";
 import { PendingReleases } from "../mutex/cleanup.ts";
 import { nobodyIn } from "../mutex/entry.ts";
 import { queueOf } from "../mutex/entry-requests.ts";
@@ -20,6 +22,17 @@ import { AbandonedKeys } from "./abandoned-keys.ts";
 
 /** How long a refusal waits for the deletion of its entry, which continues in the background. ms */
 const DELETION_WAIT_MS = 500;
+/**
+ * The races that a claim for several permits may lose before it joins the queue. Count. If it is
+ * refused there, its entry also blocks the smaller claims behind it, although they would fit.
+ */
+const RACES_MAX = 50;
+/** Delays between those races, ms. Without jitter, simultaneous requests would keep losing. */
+const RETRY_MIN_MS = 1;
+const RETRY_MAX_MS = 50;
+
+const racesMaxOf = (claim: Entry["claim"]): number =>
+  claim.kind === "permits" && claim.permits > 1 ? RACES_MAX : 1;
 
 /** @returns false if the lock is taken. Otherwise the entry exists, and no earlier one blocks it */
 export async function createIfFree(entry: Entry, signal: AbortSignal): Promise<boolean> {
@@ -29,12 +42,17 @@ export async function createIfFree(entry: Entry, signal: AbortSignal): Promise<b
     // Otherwise other leased keys, such as registrations, or compatible claims may be the cause.
     return others.some((key) => hasEntryKey(key) && !isAbandoned(entry, key)) ? false : null;
   };
-  const isFree =
-    entry.claim.kind === "exclusive" ? await createIf(entry.names.map(nobodyIn)) : null;
+  const { claim, context } = entry;
+  const isFree = claim.kind === "exclusive" ? await createIf(entry.names.map(nobodyIn)) : null;
   if (isFree !== null) return isFree;
-  const stillFree = await checkQueues(entry, signal);
-  if (stillFree === null) return false;
-  return (await createIf(stillFree)) ?? (await createUnlessBlocked(entry, signal));
+  const backoff = new Backoff(context.runtime.prng, RETRY_MIN_MS, RETRY_MAX_MS);
+  for (let races = 1; ; races += 1) {
+    const stillFree = await checkQueues(entry, signal);
+    const isCreated = stillFree === null ? false : await createIf(stillFree);
+    if (isCreated !== null) return isCreated;
+    if (races === racesMaxOf(claim)) return await createUnlessBlocked(entry, signal);
+    await pause(context.runtime.clock, backoff.nextDelayMs(), signal);
+  }
 }
 
 /**
