@@ -5,6 +5,7 @@ import { type StatusCode, VirtualClock } from "@conclave/base";
 import type { UnaryCall } from "@conclave/rpc";
 import {
   AuthChange,
+  type BudgetShare,
   CommandBatch,
   CommandKind,
   type CommandResult,
@@ -248,6 +249,35 @@ test("a long list that its client does not read makes room for another, and stil
   expect(read.gatheredBytes).toBeGreaterThan(1_000_000);
   finish(read);
   expect(Buffer.concat(call.pieces).equals(expected)).toBe(true);
+});
+
+test("a list that its connection resumes while it waits for memory leaves no share behind", () => {
+  const parts = fixture(0, 0);
+  const { call, submitted, budget, clock } = parts;
+  const largest = budget.maybeTake(5_000_000)!;
+  const expected = listLeases(parts, 24 * PIECE_ITEMS);
+  const read = submitted[0]!;
+  const run = (): void => {
+    while (read.step(1_000) === "more");
+  };
+  read.step(1_000);
+  call.hasRoom = false;
+  run();
+  // Its connection stays congested, so it loses its share to another response.
+  const others: BudgetShare[] = [];
+  budget.whenRoom(600_000, null, (share) => others.push(share));
+  clock.advance(6_000);
+  run();
+  // Then there is room for the list, but not for twice its size, for which it waits.
+  others[0]!.release();
+  clock.advance(0);
+  expect(read.awaitsMemory).toBe(true);
+  call.hasRoom = true;
+  run();
+  largest.release();
+  clock.advance(0);
+  finish(read);
+  expect([Buffer.concat(call.pieces).equals(expected), budget.bytes]).toEqual([true, 0]);
 });
 
 test("a range is denied if its user lost the permission while the client was not reading", () => {

@@ -30,8 +30,13 @@ export class ResponseMemory {
     return this.#endWait !== null;
   }
 
-  /** @returns whether there is room to buffer this much */
+  /**
+   * Ends any wait for room, whose share would otherwise replace the one that is taken here.
+   * @returns whether there is room to buffer this much
+   */
   maybeGrow(bufferedBytes: number): boolean {
+    this.#endWait?.();
+    this.#endWait = null;
     const bytes = this.#reservedBytes + bufferedBytes;
     if (bufferedBytes <= UNCOUNTED_BYTES_MAX || bytes <= this.bytes) return true;
     if (this.#share !== null) return this.#share.maybeResize(bytes);
