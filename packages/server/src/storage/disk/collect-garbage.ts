@@ -19,6 +19,8 @@ export async function collectGarbage(): Promise<void> {
 
 /** @returns undefined on a runtime that does not offer it */
 function hiddenGc(): (() => void) | undefined {
+  // V8 would abort the process, which for an embedded member is the application.
+  if (process.execArgv.some((flag) => /^--freeze.flags.after.init/.test(flag))) return undefined;
   try {
     setFlagsFromString("--expose-gc");
     const gc: (() => void) | undefined = runInNewContext("globalThis.gc");
