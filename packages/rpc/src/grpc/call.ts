@@ -140,7 +140,7 @@ export interface CallOptions {
   /** @internal Measures `timeoutMs` without the blocks of the event loop, which it adds up. */
   readonly activeClock?: (Clock & { readonly blockedMs: number }) | undefined;
   /**
-   * @internal Lets the call outlast `timeoutMs` on a slow link, so the server is told no deadline.
+   * @internal Lets the call outlast `timeoutMs` on a slow link, so the server gets no deadline.
    * Called at the deadline if part of its response has arrived, or others have kept the link busy.
    * @returns the next timeout, which counts from the last arrival
    */
