@@ -25,6 +25,9 @@ import {
 } from "./state.ts";
 import { maybeSendTimeoutNow, tickTransfer } from "./transfer.ts";
 
+/** A running member responds once per heartbeat. The second allows for a late response. */
+const SILENT_HEARTBEATS_MAX = 2;
+
 /** Starts the term with a no-op, because older entries commit only with an entry of the current term (Raft 5.4.2, 8). */
 export function becomeLeader(state: RaftState): void {
   assert(state.role === "candidate", "only a candidate can become leader");
@@ -68,7 +71,10 @@ export function tickLeader(state: RaftState): void {
       return;
     }
   }
-  for (const progress of leadership.progress.values()) progress.sentInTick = 0;
+  for (const progress of leadership.progress.values()) {
+    progress.sentInTick = 0;
+    progress.silentTicks += 1;
+  }
   tickTransfer(state);
   leadership.heartbeatElapsed += 1;
   if (leadership.heartbeatElapsed >= state.config.heartbeatTicks) {
@@ -107,7 +113,13 @@ function activeProgress(state: RaftState, from: MemberId): Progress | null {
   const progress = leadershipOf(state).progress.get(from);
   if (progress === undefined) return null;
   progress.isActive = true;
+  progress.silentTicks = 0;
   return progress;
+}
+
+/** See `MemberProgress.isReachable`. */
+export function isReachable({ config }: RaftState, progress: Progress): boolean {
+  return progress.isActive || progress.silentTicks <= SILENT_HEARTBEATS_MAX * config.heartbeatTicks;
 }
 
 export function onAppendResponse(state: RaftState, message: MessageOf<"append-response">): void {

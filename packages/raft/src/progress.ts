@@ -78,6 +78,8 @@ export class Progress {
   snapshotIndex: LogIndex = 0;
   /** Whether the member has responded since the last quorum check. */
   isActive: boolean;
+  /** Ticks since the member's last response in this term. Infinite before the first. */
+  silentTicks: number = Number.POSITIVE_INFINITY;
   /** The commit index last sent in an append. */
   sentCommit: LogIndex = 0;
   /** The latest read round that the member has acknowledged. */

@@ -4,7 +4,7 @@ import { isOutpaced } from "./disk-stall.ts";
 import { dispatch } from "./dispatch.ts";
 import { campaign, countOwnVote, electionTicksLeft, tickElection } from "./election.ts";
 import { forwardReads } from "./follower.ts";
-import { leaderTicksUntilDue, onLeaderDurable, tickLeader } from "./leader.ts";
+import { isReachable, leaderTicksUntilDue, onLeaderDurable, tickLeader } from "./leader.ts";
 import { type MembershipChange, sameMembership } from "./membership.ts";
 import type {
   Entry,
@@ -68,6 +68,8 @@ export interface MemberProgress {
   readonly snapshotIndex: LogIndex;
   /** Whether the member has responded since the last quorum check. */
   readonly isActive: boolean;
+  /** Like `isActive`, but also true between a quorum check and a running member's next response. */
+  readonly isReachable: boolean;
   /** Number of times that `match` was lowered because the member's disk lost acknowledged entries. */
   readonly takenBack: number;
 }
@@ -191,7 +193,8 @@ export class Raft {
     if (leadership === null) return [];
     return [...leadership.progress].map(([id, progress]) => {
       const { match, next, state, snapshotIndex, isActive, takenBack } = progress;
-      return { id, match, next, state, snapshotIndex, isActive, takenBack };
+      const known = { id, match, next, state, snapshotIndex, isActive, takenBack };
+      return { ...known, isReachable: isReachable(this.#state, progress) };
     });
   }
 

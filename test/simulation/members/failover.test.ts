@@ -47,3 +47,27 @@ test.each(SEEDS)("a pause of all members at once causes no election (seed %i)", 
   }
   expect(terms()).toEqual(before);
 });
+
+test.each(SEEDS)("a leader hands over just after a quorum check (seed %i)", async (seed) => {
+  const three = await settled(seed);
+  const { leader } = three;
+  const { consensus } = leader.node!;
+  const isJustChecked = () => consensus.raft.progress.every(({ isActive }) => !isActive);
+  await three.until(isJustChecked);
+  expect(isJustChecked()).toBe(true);
+  void consensus.handOver();
+  await three.pass(100);
+  expect(three.leader).not.toBe(leader);
+});
+
+test.each(SEEDS)("a leader does not wait for dead successors (seed %i)", async (seed) => {
+  const three = await settled(seed);
+  const { consensus } = three.leader.node!;
+  await three.until(() => consensus.raft.inner.electionElapsed === 0);
+  await three.pass(500);
+  for (const follower of three.followers) follower.kill();
+  await three.until(() => consensus.raft.inner.electionElapsed === 0);
+  expect(consensus.raft.role).toBe("leader");
+  void consensus.handOver();
+  expect(consensus.raft.transferTarget).toBe(0n);
+});

@@ -19,7 +19,6 @@ const DRAIN_TIMEOUT_MS = 2_000;
 const IDLE_TIMEOUT_MS = 250;
 /** An election that needs a second round ends within this many election timeouts. */
 const ELECTION_TIMEOUTS_MAX = 3;
-const PEER_POLL_MS = 10;
 /** etcd receives this much beyond its request limit, and responds "request is too large". */
 const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
 
@@ -103,26 +102,8 @@ export class ClientApi {
         return raft.role === "leader" ? "self" : "other";
       },
       electionMsMax: this.#electionMsMax,
-      handOver: () => this.#untilPeerResponds().then(() => consensus.handOver()),
+      handOver: () => consensus.handOver(),
     });
-  }
-
-  /**
-   * After each quorum check, a leader counts no peer as reachable until the next response. It would
-   * then find no successor, and close all connections at once.
-   */
-  async #untilPeerResponds(): Promise<void> {
-    const { clock, consensus } = this.#member;
-    const { raft } = consensus;
-    // A heartbeat interval is at most a fifth of the election timeout.
-    const endMs = clock.nowMs() + this.#electionMsMax / ELECTION_TIMEOUTS_MAX / 4;
-    const isUnknown = (): boolean => {
-      const peers = raft.progress.filter(({ id }) => id !== raft.id);
-      return peers.length > 0 && !peers.some(({ isActive }) => isActive);
-    };
-    while (isUnknown() && clock.nowMs() < endMs) {
-      await new Promise<void>((resolve) => clock.setTimer(PEER_POLL_MS, resolve));
-    }
   }
 
   async #closeIdleUntil(drained: Promise<unknown>): Promise<void> {

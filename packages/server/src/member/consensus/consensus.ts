@@ -327,9 +327,9 @@ export class Consensus {
     const { raft } = this;
     const { machine } = this.#state;
     const best = raft.progress
-      .filter(({ id, isActive }) => isActive && raft.membership.voters.includes(id))
+      .filter(({ id, isReachable }) => isReachable && raft.membership.voters.includes(id))
       .filter(({ id }) => !machine.isAlarmRaisedFor(AlarmType.CORRUPT, id))
-      .sort((a, b) => b.match - a.match)[0];
+      .sort((a, b) => b.match - a.match || Number(b.isActive) - Number(a.isActive))[0];
     // The target of a transfer in progress may be a candidate already, which a second would oppose.
     const target = raft.isOutpaced && raft.transferTarget !== 0n ? raft.transferTarget : best?.id;
     if (target !== undefined) await this.#transferLeadership(target);

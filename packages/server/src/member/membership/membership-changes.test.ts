@@ -320,7 +320,7 @@ describe("a follower", () => {
 describe("a new voter", () => {
   const progress = (told: Partial<MemberProgress>): MemberProgress => ({
     ...{ id: 3n, match: 9, next: 10, state: "replicate", isActive: true },
-    ...{ snapshotIndex: 0, takenBack: 0 },
+    ...{ snapshotIndex: 0, takenBack: 0, isReachable: true },
     ...told,
   });
   function learning(told: Partial<MemberProgress>, isLearner = false): Rig {

@@ -21,7 +21,7 @@ function asked({ isLeading = true, isHeard = (): boolean => false } = {}) {
   };
   const raft = {
     get progress() {
-      const log = { match: 0, next: 1, snapshotIndex: 0, takenBack: 0 };
+      const log = { match: 0, next: 1, snapshotIndex: 0, takenBack: 0, isReachable: true };
       return [{ id: 3n, ...log, state: "probe", isActive: isHeard() } as const];
     },
   };

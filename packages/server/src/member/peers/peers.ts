@@ -118,8 +118,8 @@ export class Peers {
   get #hasSuccessor(): boolean {
     const { progress, membership, firstIndex } = this.#raft;
     return progress.some(
-      ({ id, isActive, match }) =>
-        isActive &&
+      ({ id, isReachable, match }) =>
+        isReachable &&
         membership.voters.includes(id) &&
         match >= firstIndex - 1 &&
         !this.#state.machine.isAlarmRaisedFor(AlarmType.CORRUPT, id),
