@@ -93,7 +93,7 @@ export {
   TABLE,
 } from "./store/records.ts";
 export { errorOfRefusal, type Refusal } from "./store/refusal.ts";
-export type { StateStore } from "./store/state-store.ts";
+export type { CopiedPart, StateStore } from "./store/state-store.ts";
 export { withoutDigest } from "./store/stored-digest.ts";
 export { TurnBudget } from "./turn-budget.ts";
 export { WatchHub, type WatchHubOptions } from "./watch/watch-hub.ts";

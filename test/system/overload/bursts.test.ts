@@ -2,8 +2,7 @@
 // @module-tag needs/cores
 // @module-tag repeat/overload
 
-import { randomBytes } from "node:crypto";
-import { Auth, KV } from "@conclave/wire";
+import { Auth } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { builtRelease, isInHistory } from "../../support/built-release.ts";
 import { hasMemoryCgroups, takeExtremes } from "../../support/limited-cluster.ts";
@@ -28,7 +27,10 @@ test.skipIf(missing !== "" || !isFull).for([
   { count: 95, what: "MB of events for each of six over HTTP", send: bursts.deleteWatchedOverHttp },
   { count: 500_000, what: "Server-Sent Events of one delete", send: bursts.deleteFollowed },
   { count: 200, what: "MB of values that transactions copy", send: bursts.copyValues },
-  { count: 128, what: "MB that each of three transactions copies", send: bursts.copyInTurn },
+  // Just below the limit on copies.
+  { count: 155, what: "MB that each of three transactions copies", send: bursts.copyInTurn },
+  { count: 155, what: "MB of copies with a watcher and a follower", send: bursts.copyWatched },
+  { count: 600, what: "MB of copies in one entry, and crashes", send: bursts.copyAndCrash },
   { count: 20, what: "clients that leak watches, and another one", send: bursts.leakWatches },
 ])(
   `a member of 512 MiB serves $count $what${missing}`,
@@ -38,29 +40,6 @@ test.skipIf(missing !== "" || !isFull).for([
     await send(run, count);
   },
 );
-
-// The limit on copies refuses only what can never fit. This is just below it, and ends the member.
-test
-  .skipIf(missing !== "" || !isFull)
-  .fails(
-    `a member of 512 MiB applies or refuses a transaction that copies 155 MB${missing}`,
-    { timeout: 600_000 },
-    async () => {
-      await using run = await LimitedRun.start(512);
-      const keyAt = (at: number): Buffer => Buffer.from(`${at}`);
-      const value = randomBytes(1_250_000);
-      await run.send(KV.Put, 124, (at) => ({ key: keyAt(at), value }), 1);
-      const success = Array.from({ length: 124 }, (_, at) => ({
-        requestPut: { key: keyAt(at), ignoreValue: true },
-      }));
-      const copy = async (): Promise<void> => {
-        await run.caller.call(KV.Txn.path, KV.Txn.request.encode({ success }));
-        // This waits until the copies are stored.
-        await run.send(KV.Put, 1, () => ({ key: keyAt(0) }));
-      };
-      await run.phase("copies", copy, Number.POSITIVE_INFINITY);
-    },
-  );
 
 /** The last release that stored a whole role for each of its changes. */
 const STORES_EACH_VERSION = releaseIndex.releases.find(

@@ -1,5 +1,6 @@
 /** Bursts of writes that concern one object, and of responses that must be built as a whole. */
 import { randomBytes } from "node:crypto";
+import { readdirSync } from "node:fs";
 import {
   AlarmAction,
   Auth,
@@ -19,6 +20,7 @@ import {
   WatchResponse,
 } from "@conclave/wire";
 import { expect, onTestFinished } from "vitest";
+import { eventually } from "../../support/eventually.ts";
 import { callAll } from "./channel-caller.ts";
 import type { LimitedRun } from "./limited-run.ts";
 import {
@@ -32,6 +34,7 @@ import {
 } from "./populations.ts";
 import { RawConnection } from "./raw-connection.ts";
 import { watchOf } from "./requests.ts";
+import { addMember } from "./sweep.ts";
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 const prefixOf = (name: string) => ({ key: bytes(`${name}/`), rangeEnd: bytes(`${name}0`) });
@@ -278,16 +281,82 @@ export async function copyValues(run: LimitedRun, megabytes: number): Promise<vo
   });
 }
 
-/** Each of three transactions fits only alone. */
-export async function copyInTurn(run: LimitedRun, megabytes: number): Promise<void> {
-  const value = randomBytes(1_000_000);
-  await run.send(KV.Put, megabytes, (at) => ({ key: bytes(`${at}`), value }), 1);
-  const success = Array.from({ length: megabytes }, (_, at) => ({
-    requestPut: { key: bytes(`${at}`), ignoreValue: true },
+const COPIED_BYTES = 1_250_000;
+
+/** Writes values as fast as possible, and returns the operations that copy them all. */
+async function copiesOf(run: LimitedRun, megabytes: number): Promise<RequestOpInit[]> {
+  const [value, count] = [randomBytes(COPIED_BYTES), (megabytes * 1e6) / COPIED_BYTES];
+  await run.send(KV.Put, count, (at) => ({ key: bytes(`app/${at}`), value }), 16);
+  const fourAt = (first: number) =>
+    [0, 1, 2, 3].map((at) => ({
+      requestPut: { key: bytes(`app/${first + at}`), ignoreValue: true, prevKv: true },
+    }));
+  return Array.from({ length: count / 4 }, (_, at) => ({
+    requestTxn: { success: fourAt(4 * at) },
   }));
-  await run.phase("copies", () => run.send(KV.Txn, 3, () => ({ success })), ONE_LARGE_WRITE);
+}
+
+async function copierOf(run: LimitedRun, megabytes: number): Promise<() => Promise<void>> {
+  const success = await copiesOf(run, megabytes);
+  return () => run.send(KV.Txn, 1, () => ({ success })).then(() => untilStored(run));
+}
+
+/** A member applies nothing while it stores a large write. A slow disk can exceed its timeout. */
+const untilStored = (run: LimitedRun): Promise<void> =>
+  eventually(() => run.send(KV.Put, 1, () => ({ key: bytes("after") })), PATIENT.timeout);
+
+export async function copyInTurn(run: LimitedRun, megabytes: number): Promise<void> {
+  const copy = await copierOf(run, megabytes);
+  for (const nth of [1, 2, 3]) await run.phase(`copy ${nth}`, copy, ONE_LARGE_WRITE);
   await run.member.terminate();
   await run.phase("start", () => run.member.restart());
+}
+
+export async function copyWatched(run: LimitedRun, megabytes: number): Promise<void> {
+  await addMember(run);
+  const copy = await copierOf(run, megabytes);
+  let received = 0;
+  const onData = (_id: number, { length }: Buffer): void => {
+    received += length;
+  };
+  const connection = await RawConnection.open(run.member.settings.clientPort, { onData });
+  onTestFinished(() => connection[Symbol.dispose]());
+  const create = WatchRequest.encode({ createRequest: prefixOf("app") });
+  connection.sendMessages(connection.open(Watch.Watch.path), create);
+  await expect.poll(() => received, PATIENT).toBeGreaterThan(0);
+  for (const nth of [1, 2]) {
+    const read = () => expect.poll(() => received, PATIENT).toBeGreaterThan(nth * megabytes * 1e6);
+    await run.phase(`copy ${nth}`, () => copy().then(read), ONE_LARGE_WRITE);
+  }
+}
+
+/**
+ * The limit on copies misses these, because they depend on a write that is still in progress. The
+ * member is killed twice: before it has logged them for its state, and while it stores them.
+ */
+export async function copyAndCrash(run: LimitedRun, megabytes: number): Promise<void> {
+  const { member } = run;
+  const success = await copiesOf(run, megabytes);
+  const compare = [{ key: bytes("go"), target: CompareTarget.VERSION, version: 1 }];
+  const txns = [{ success: [{ requestPut: { key: bytes("go") } }] }, { compare, success }];
+  const killAt = async (file: RegExp): Promise<void> => {
+    const files = () => readdirSync(member.settings.dataDir, { recursive: true }).join("\n");
+    await expect.poll(files, { ...PATIENT, interval: 5 }).toMatch(file);
+    await member.kill();
+    member.start();
+  };
+  const copy = async (): Promise<void> => {
+    const sent = run.send(KV.Txn, 2, (at) => txns[at]!).catch(() => {});
+    await killAt(/\d{7}\.log\.tmp$/m);
+    await killAt(/\d{7}\.log$/m);
+    await sent;
+    await untilStored(run);
+  };
+  await run.phase("copies", copy, ONE_LARGE_WRITE);
+  const body = JSON.stringify({ key: btoa("app/"), range_end: btoa("app0"), keys_only: true });
+  const response = await fetch(`http://${member.endpoint}/v3/kv/range`, { method: "POST", body });
+  const { kvs } = (await response.json()) as { kvs: { version: string }[] };
+  expect(kvs.map(({ version }) => version)).toEqual(Array(4 * success.length).fill("2"));
 }
 
 /** Clients leak watches until they are refused. Another one then adds a few dozen. */

@@ -88,7 +88,7 @@ async function readView({ endpoint }: MemberProcess, view: string): Promise<void
   throw new Error(`the page ${view} has ended`);
 }
 
-async function addMember(run: LimitedRun): Promise<void> {
+export async function addMember(run: LimitedRun): Promise<void> {
   // A small log would be sent instead of a snapshot.
   await run.send(KV.Put, 200, () => ({ key: Buffer.from("log"), value: Buffer.alloc(10_000) }), 1);
   const added = await run.cluster.add("m2");

@@ -19,19 +19,51 @@ export const NEVER_COMPACTED = -1;
  */
 const WRITE_CACHED_BYTES_MAX = 16 * 1024;
 
+/** A smaller value takes less memory than a reference to its earlier record. Bytes. */
+const REFERENCED_BYTES_MIN = 512;
+
 /** A change to one key, as reported to watchers. */
 export interface Change {
   readonly key: ByteString;
   readonly revision: number;
   /** The new record's slot in the {@link RevisionTable}. Valid until it is compacted. */
   readonly slot: number;
-  /** The encoded pair after the change. For a delete, only the key and mod revision. */
+  /**
+   * The encoded pair after the change. For a delete, only the key and mod revision. Access may read
+   * it from the store, so it is valid only as long as the slot.
+   */
   readonly pair: Uint8Array;
+  readonly pairBytes: number;
   readonly isDelete: boolean;
   /** A put of a key that did not exist. */
   readonly isCreate: boolean;
   /** Whether the key is on a lease before the change, or after it. */
   readonly isLeased: boolean;
+}
+
+/** A put that kept its value. A transaction can have more of them than would fit into memory. */
+class CopyChange implements Change {
+  readonly key: ByteString;
+  readonly revision: number;
+  readonly slot: number;
+  readonly pairBytes: number;
+  readonly isDelete = false;
+  readonly isCreate = false;
+  readonly isLeased: boolean;
+  readonly #mvcc: MvccStore;
+
+  constructor(mvcc: MvccStore, key: ByteString, slot: number, isLeased: boolean) {
+    this.#mvcc = mvcc;
+    this.key = key;
+    this.revision = mvcc.index.revisions.main(slot);
+    this.slot = slot;
+    this.pairBytes = mvcc.pairBytesAt(slot);
+    this.isLeased = isLeased;
+  }
+
+  get pair(): Uint8Array {
+    return this.#mvcc.storedPairAt(this.slot);
+  }
 }
 
 /** Tracks which keys are attached to which leases. */
@@ -151,6 +183,40 @@ export class MvccStore {
     this.counts.putBytes += key.length + valueEnd - valueStart;
   }
 
+  /** Like {@link put}, with the value that the key has. Requires: `newest` is its live slot. */
+  putAgain(key: ByteString, newest: number, lease: bigint): void {
+    assert(this.#isWriting, "a put outside a write");
+    const { index } = this;
+    const { revisions } = index;
+    const source = this.#cache.get(newest) ?? this.storedPairAt(newest);
+    const { valueStart, valueEnd } = this.#view.read(source);
+    const main = this.#revision + 1;
+    const sub = this.#changes.length;
+    const create = revisions.create(newest);
+    const version = revisions.version(newest) + 1;
+    const pair = encodeKeyValue(key, create, main, version, source, valueStart, valueEnd, lease);
+    const bytes = REVISION_KEY_BYTES + pair.length;
+    const slot = index.add(key, newest, main, sub, create, version, bytes);
+    if (this.#maybeStoreCopy(slot, pair, newest, valueStart)) {
+      const isLeased = this.#account(key, sub, slot, pair, bytes, lease);
+      this.#changes.push(new CopyChange(this, key, slot, isLeased));
+    } else this.#write(key, main, sub, slot, pair, bytes, false, false, lease);
+    this.counts.puts += 1;
+    this.counts.putBytes += key.length + valueEnd - valueStart;
+  }
+
+  #maybeStoreCopy(slot: number, pair: Uint8Array, source: number, sourceStart: number): boolean {
+    const { valueStart: start, valueEnd: end } = this.#view.read(pair);
+    if (end - start < REFERENCED_BYTES_MIN) return false;
+    const part = { start, end, sourceKey: this.#recordKeyOf(source), sourceStart };
+    return this.#store.maybePutCopy?.(this.#recordKeyOf(slot), pair, part) ?? false;
+  }
+
+  #recordKeyOf(slot: number): ByteString {
+    const { revisions } = this.index;
+    return revisionKey(revisions.main(slot), revisions.sub(slot));
+  }
+
   /** Deletes a key if it exists. @returns whether it did. */
   delete(key: ByteString): boolean {
     assert(this.#isWriting, "a delete outside a write");
@@ -174,15 +240,21 @@ export class MvccStore {
       return this.#changes[length - 1]!.pair;
     const cached = this.#cache.get(slot);
     if (cached !== null) return cached;
+    const pair = this.storedPairAt(slot);
+    this.#cache.set(slot, pair);
+    return pair;
+  }
+
+  /** Like {@link pairAt}, but bypasses the cache. */
+  storedPairAt(slot: number): Uint8Array {
     const { revisions } = this.index;
-    const pair = this.#store.get(revisionKey(revisions.main(slot), revisions.sub(slot)));
+    const pair = this.#store.get(this.#recordKeyOf(slot));
     assert(pair !== undefined, "an indexed revision is missing from the store");
     const isAsWritten = hashOfBytes(pair, revisions.sub(slot)) === revisions.hash(slot);
     assert(
       isAsWritten,
       "a record read from the store does not match its hash: the disk is corrupted",
     );
-    this.#cache.set(slot, pair);
     return pair;
   }
 
@@ -222,7 +294,7 @@ export class MvccStore {
   /** Removes the record at a slot that was unlinked from its key's chain. */
   removeRecord(slot: number): void {
     const { revisions } = this.index;
-    this.#store.delete(revisionKey(revisions.main(slot), revisions.sub(slot)));
+    this.#store.delete(this.#recordKeyOf(slot));
     this.#sizeBytes -= revisions.bytes(slot);
     this.#digest.remove(revisions.hash(slot));
     this.#cache.drop(slot);
@@ -276,14 +348,27 @@ export class MvccStore {
   ): void {
     this.#store.put(revisionKey(revision, sub), pair);
     if (pair.length <= WRITE_CACHED_BYTES_MAX) this.#cache.set(slot, pair);
-    this.#addToDigest(slot, hashOfBytes(pair, sub));
-    this.#sizeBytes += bytes;
-    if (this.usage.isTracking) this.usage.onWrite(key, slot);
-    const isLeased = this.leases.attach(key, lease);
-    const change = { key, revision, slot, pair, isDelete, isCreate, isLeased };
+    const isLeased = this.#account(key, sub, slot, pair, bytes, lease);
+    const pairBytes = pair.length;
+    const change = { key, revision, slot, pair, pairBytes, isDelete, isCreate, isLeased };
     // Most writes change one key, and pushing to an empty array would allocate room for 17.
     if (sub === 0) this.#changes = [change];
     else this.#changes.push(change);
+  }
+
+  /** Counts a new record. @returns whether its key had or now has a lease */
+  #account(
+    key: ByteString,
+    sub: number,
+    slot: number,
+    pair: Uint8Array,
+    bytes: number,
+    lease: bigint,
+  ): boolean {
+    this.#addToDigest(slot, hashOfBytes(pair, sub));
+    this.#sizeBytes += bytes;
+    if (this.usage.isTracking) this.usage.onWrite(key, slot);
+    return this.leases.attach(key, lease);
   }
 
   /** The pair contains its key and revision, so only the sub-revision is needed as the hash's seed. */

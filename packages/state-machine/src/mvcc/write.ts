@@ -2,7 +2,6 @@ import type { ByteString } from "@conclave/base";
 import { type DeleteRangeRequestView, EMPTY_BYTES, type PutRequestView } from "@conclave/wire";
 import type { Refusal } from "../store/refusal.ts";
 import { visitRange } from "./key-range.ts";
-import { KeyValueView } from "./key-value.ts";
 import { keyOf, rangeOf } from "./request-keys.ts";
 import { NO_SLOT } from "./revision.ts";
 import type { MvccStore } from "./store.ts";
@@ -10,8 +9,6 @@ import type { MvccStore } from "./store.ts";
 export interface LeaseLookup {
   has(id: bigint): boolean;
 }
-
-const view = new KeyValueView();
 
 /** Refuses a put with a lease that does not exist. */
 export function checkLease(leases: LeaseLookup, { lease }: PutRequestView): Refusal | null {
@@ -32,11 +29,11 @@ export function putPair(store: MvccStore, request: PutRequestView): void {
   const slot = needsSlot ? store.index.liveAt(key, store.readRevision) : NO_SLOT;
   let lease = request.lease;
   if (request.ignoreLease) lease = slot === NO_SLOT ? 0n : store.leases.leaseOf(key);
-  if (request.ignoreValue) {
-    // If an earlier operation of the same transaction deleted the key, the kept value is empty.
-    const value = slot === NO_SLOT ? EMPTY_BYTES : view.read(store.pairAt(slot)).value();
-    store.put(key, value, 0, value.length, lease);
-  } else store.put(key, request.source, request.valueStart, request.valueEnd, lease);
+  if (!request.ignoreValue) {
+    store.put(key, request.source, request.valueStart, request.valueEnd, lease);
+  } else if (slot !== NO_SLOT) store.putAgain(key, slot, lease);
+  // If an earlier operation of the same transaction deleted the key, the kept value is empty.
+  else store.put(key, EMPTY_BYTES, 0, 0, lease);
 }
 
 /** Deletes within a write, in key order. @returns the number of keys deleted */

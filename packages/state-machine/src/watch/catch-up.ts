@@ -134,7 +134,7 @@ export class HistoryReader {
     const main = revisions.main(slot);
     const wantsPrev = watcher.wantsPrevKv && revisions.create(slot) !== main;
     const prevSlot = wantsPrev ? this.#mvcc.slotBefore(slot, main) : NO_SLOT;
-    events.add(this.#mvcc.pairAt(slot), isDelete, prevSlot);
+    events.add(new StoredEvent(this.#mvcc, slot, isDelete), prevSlot);
   }
 
   #readPlanned(watcher: Watcher, workMax: number): CatchUpBatch | null {
@@ -224,4 +224,23 @@ export class HistoryReader {
 
 function isFull(events: EventBatch, count = events.count): boolean {
   return count >= CATCH_UP_EVENTS_MAX || events.sizeBytes >= CATCH_UP_BYTES_MAX;
+}
+
+/** Its pair is read only if its batch is sent, which may first have to wait for memory. */
+class StoredEvent {
+  readonly pairBytes: number;
+  readonly isDelete: boolean;
+  readonly #mvcc: MvccStore;
+  readonly #slot: number;
+
+  constructor(mvcc: MvccStore, slot: number, isDelete: boolean) {
+    this.#mvcc = mvcc;
+    this.#slot = slot;
+    this.pairBytes = mvcc.pairBytesAt(slot);
+    this.isDelete = isDelete;
+  }
+
+  get pair(): Uint8Array {
+    return this.#mvcc.pairAt(this.#slot);
+  }
 }

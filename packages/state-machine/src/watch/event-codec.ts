@@ -2,7 +2,7 @@ import { assert } from "@conclave/base";
 import { WatchResponse } from "@conclave/wire";
 import { HeaderEncoder, type HeaderFacts } from "../header-encoder.ts";
 import { NO_SLOT } from "../mvcc/revision.ts";
-import type { MvccStore } from "../mvcc/store.ts";
+import type { Change, MvccStore } from "../mvcc/store.ts";
 import { varintSize, writeVarint, writeVarint64 } from "../protobuf.ts";
 
 /** Tags of mvccpb.Event. */
@@ -35,13 +35,16 @@ export interface WatchNotice {
 /** Maximum size of a response excluding its events: a 44-byte header, the id and the fragment flag. */
 const HEAD_BYTES_MAX = 64;
 
+type EventSource = Pick<Change, "pair" | "pairBytes" | "isDelete">;
+
 /**
- * The events of one response. They are encoded once, however many watchers receive them. Previous pairs are read only by
- * {@link bytes}, so the size is known before they are loaded; call it in the turn in which the events were added.
+ * The events of one response. They are encoded once, however many watchers receive them. Pairs are
+ * read only by {@link bytes}, so the size is known before they are loaded; call it in the turn in
+ * which the events were added.
  */
 export class EventBatch {
   readonly #mvcc: MvccStore;
-  readonly #pairs: Uint8Array[] = [];
+  readonly #events: EventSource[] = [];
   /** The size of each event, without its tag and length. Negative for a delete. */
   readonly #sizes: number[] = [];
   /** Null until an event in the batch has a previous pair. */
@@ -59,18 +62,19 @@ export class EventBatch {
   }
 
   get count(): number {
-    return this.#pairs.length;
+    return this.#events.length;
   }
 
   /** Requires: {@link bytes} has not been read yet. */
-  add(pair: Uint8Array, isDelete: boolean, prevSlot: number): void {
-    let size = fieldSize(pair.length);
+  add(event: EventSource, prevSlot: number): void {
+    const { pairBytes, isDelete } = event;
+    let size = fieldSize(pairBytes);
     if (isDelete) size += 2;
     if (prevSlot !== NO_SLOT) {
       size += fieldSize(this.#mvcc.pairBytesAt(prevSlot));
-      this.#prevSlots ??= this.#pairs.map(() => NO_SLOT);
+      this.#prevSlots ??= this.#events.map(() => NO_SLOT);
     }
-    this.#pairs.push(pair);
+    this.#events.push(event);
     this.#sizes.push(isDelete ? -size : size);
     this.#prevSlots?.push(prevSlot);
     this.sizeBytes += fieldSize(size);
@@ -115,7 +119,7 @@ export class EventBatch {
       target[at + 1] = TYPE_DELETE;
       at += 2;
     }
-    at = writeBytes(target, at, TAG_KV, this.#pairs[event]!);
+    at = writeBytes(target, at, TAG_KV, this.#events[event]!.pair);
     const prevSlot = this.#prevSlots?.[event] ?? NO_SLOT;
     if (prevSlot === NO_SLOT) return at;
     return writeBytes(target, at, TAG_PREV_KV, this.#mvcc.pairAt(prevSlot));

@@ -68,7 +68,7 @@ export class HeldChanges {
 /** The approximate encoded size of the events for these changes. */
 export function eventBytesOf(changes: readonly Change[]): number {
   let bytes = 0;
-  for (const { pair } of changes) bytes += pair.length + EVENT_OVERHEAD_BYTES;
+  for (const { pairBytes } of changes) bytes += pairBytes + EVENT_OVERHEAD_BYTES;
   return bytes;
 }
 

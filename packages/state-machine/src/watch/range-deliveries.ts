@@ -42,7 +42,7 @@ export class RangeDeliveries {
       if (change.revision < from || !watcher.wants(change.isDelete)) continue;
       const wantsPrev = watcher.wantsPrevKv && !change.isCreate;
       const prevSlot = wantsPrev ? this.#mvcc.slotBefore(change.slot, change.revision) : NO_SLOT;
-      batch.add(change.pair, change.isDelete, prevSlot);
+      batch.add(change, prevSlot);
     }
     return batch.count > 0 ? batch : null;
   }

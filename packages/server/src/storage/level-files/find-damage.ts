@@ -1,7 +1,16 @@
 import type { Disk } from "../disk/disk.ts";
 import { errorCode } from "../disk/errors.ts";
-import { type LiveFiles, liveFiles, readLogInPlace, readLogRecords } from "./formats.ts";
+import {
+  BLOCK_BYTES,
+  type LiveFiles,
+  liveFiles,
+  readLogInPlace,
+  readLogRecords,
+} from "./formats.ts";
 import { findTableDamage } from "./table-file.ts";
+
+/** How much of a large log is checked at once. A multiple of its blocks. */
+export const LOG_WINDOW_BYTES = 16 * 1024 * 1024;
 
 /** The location of damage in a database. */
 export interface LevelDamage {
@@ -83,10 +92,42 @@ async function findInLogs(
   for (const name of names) {
     const number = numberOf(name, "log");
     if (number === null || number < logNumber) continue;
-    const { damage } = readLogInPlace(await readWhole(disk, directory, name));
-    if (damage !== null) return { file: name, offset: damage.offset };
+    const { bytes, start, from } = await readLogTail(disk, `${directory}/${name}`);
+    const { damage } = readLogInPlace(bytes, from);
+    if (damage !== null) return { file: name, offset: start + damage.offset };
   }
   return null;
+}
+
+/** The end of a log. All records before it are intact, and none is larger than a window. */
+interface LogTail {
+  readonly bytes: Buffer;
+  /** The offset of `bytes` in the file, which begins a block. */
+  readonly start: number;
+  /** The offset of the first record in `bytes`. */
+  readonly from: number;
+}
+
+/** A log of small records can be larger than the memory (redo-log.ts), so it is read in windows. */
+export async function readLogTail(disk: Disk, path: string): Promise<LogTail> {
+  const file = await disk.open(path, { create: false });
+  const read = async (start: number, length: number): Promise<Buffer> => {
+    const bytes = await file.read(start, length);
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  };
+  try {
+    const sizeBytes = await file.size();
+    let [start, from] = [0, 0];
+    while (sizeBytes - start > LOG_WINDOW_BYTES) {
+      const { end } = readLogInPlace(await read(start, LOG_WINDOW_BYTES), from);
+      if (end === from) break;
+      from = end % BLOCK_BYTES;
+      start += end - from;
+    }
+    return { bytes: await read(start, sizeBytes - start), start, from };
+  } finally {
+    await file.close();
+  }
 }
 
 /** Reads the next table while it checks one. */

@@ -47,9 +47,9 @@ export function readLogRecords(
   return readRecords(bytes, lastWrite, from, until, (parts) => Buffer.concat(parts));
 }
 
-/** Reads a whole log of batches without further memory, by joining each record inside `bytes`. */
-export function readLogInPlace(bytes: Buffer): LogRecords {
-  return readRecords(bytes, "garbled", 0, bytes.length, (parts) => {
+/** Reads a log of batches without further memory, by joining each record inside `bytes`. */
+export function readLogInPlace(bytes: Buffer, from = 0): LogRecords {
+  return readRecords(bytes, "garbled", from, bytes.length, (parts) => {
     const start = parts[0]!.byteOffset - bytes.byteOffset;
     let end = start;
     for (const part of parts) end += part.copy(bytes, end);
@@ -96,10 +96,10 @@ function readRecords(
   return result(null);
 }
 
-/** Encodes a log file. Requires: no record is empty. */
-export function encodeLog(records: readonly Buffer[]): Buffer {
+/** Encodes a log file, or its continuation at `offset`. Requires: no record is empty. */
+export function encodeLog(records: readonly Buffer[], offset = 0): Buffer {
   const fragments: Buffer[] = [];
-  let blockLeft = BLOCK_BYTES;
+  let blockLeft = BLOCK_BYTES - (offset % BLOCK_BYTES);
   for (const record of records) {
     for (let at = 0, isFirst = true; at < record.length; isFirst = false) {
       if (blockLeft < HEADER_BYTES) {

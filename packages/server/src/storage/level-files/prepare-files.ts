@@ -1,8 +1,9 @@
 import type { Disk } from "../disk/disk.ts";
 import { findLiveFiles, numberOf } from "./find-damage.ts";
-import { isUnfinishedLog, shrinkLog } from "./shrink-log.ts";
+import { shrinkLog } from "./shrink-log.ts";
 import { rewriteSplitRecords } from "./split-records.ts";
 import { isHeldTable } from "./table-holds.ts";
+import { isUnfinishedLog } from "./write-log.ts";
 
 /**
  * Prepares a closed, undamaged database for opening. It removes the links that a reader held at a crash, and the orphaned tables of a

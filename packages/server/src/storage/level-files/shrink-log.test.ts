@@ -2,7 +2,7 @@
 // @module-tag needs/node
 // @module-tag slow
 
-import { readdir, stat, truncate, writeFile } from "node:fs/promises";
+import { readdir, readFile, stat, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Level } from "level";
 import { expect, test } from "vitest";
@@ -13,7 +13,7 @@ import { levelDatabases } from "../state/level-database.ts";
 import { temporaryDirectory } from "../testing/directory-run.ts";
 import { BLOCK_BYTES, encodeLog, readLogInPlace } from "./formats.ts";
 import { prepareFiles } from "./prepare-files.ts";
-import { SAVED_BYTES_MIN } from "./shrink-log.ts";
+import { BATCH_BYTES_MAX, SAVED_BYTES_MIN } from "./shrink-log.ts";
 
 const VALUE_BYTES = 100_000;
 const VERSIONS = Math.ceil(SAVED_BYTES_MIN / VALUE_BYTES) + 10;
@@ -22,13 +22,13 @@ const OPTIONS = { writeBufferSize: 64 << 20 };
 const valueAt = (at: number): string => `${at}`.padEnd(VALUE_BYTES, ".");
 
 /** A log with small batches, and then one that writes these keys many times. */
-async function databaseWith(keyAt: (version: number) => string) {
+async function databaseWith(keyAt: (version: number) => string, versions = VERSIONS) {
   const path = await temporaryDirectory();
   const level = new Level(path, OPTIONS);
   await level.put("first", FIRST);
   await level.put("gone", "old");
   const batch = level.batch();
-  for (let at = 0; at < VERSIONS; at += 1) batch.put(keyAt(at), valueAt(at)).put("small", `${at}`);
+  for (let at = 0; at < versions; at += 1) batch.put(keyAt(at), valueAt(at)).put("small", `${at}`);
   await batch.put("gone", valueAt(0)).put("gone", valueAt(1)).del("gone").write();
   await level.close();
   const log = join(path, (await readdir(path)).find((name) => name.endsWith(".log"))!);
@@ -76,6 +76,24 @@ test("a large batch of different records stays as it is", async () => {
   const { sizeOfLog, prepare } = await databaseWith((at) => `key${at}`);
   const before = await sizeOfLog();
   expect(await prepare()).toBe(before);
+});
+
+test("a batch that is too large to replay is divided, and checked in windows", async () => {
+  const count = Math.ceil(BATCH_BYTES_MAX / VALUE_BYTES);
+  const { path, log, prepare, read } = await databaseWith((at) => `key${at}`, count);
+  await prepare();
+  const sizes = readLogInPlace(await readFile(log)).records.map(({ length }) => length);
+  expect(Math.max(...sizes)).toBeLessThan(BATCH_BYTES_MAX / 4);
+
+  const bytes = await readFile(log);
+  for (const offset of [100 * BLOCK_BYTES, 600 * BLOCK_BYTES]) {
+    await writeFile(log, Buffer.from(bytes).fill("damage", offset + 100, offset + 106));
+    expect(await levelDatabases.findDamage(path)).toMatchObject({ offset });
+  }
+  await writeFile(log, bytes);
+  const keys = Array.from({ length: count }, (_, at) => [`key${at}`, valueAt(at)]);
+  const others = { first: FIRST, small: `${count - 1}` };
+  expect(await read()).toEqual({ ...Object.fromEntries(keys), ...others });
 });
 
 test("if the disk has no room for the new log, the old one stays, and nothing else", async () => {

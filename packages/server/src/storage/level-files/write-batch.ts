@@ -5,6 +5,9 @@ const HEADER_BYTES = 12;
 const DELETION = 0;
 const VALUE = 1;
 
+/** A write that is too large for one batch is divided into batches of about this size. Bytes. */
+export const PIECE_BYTES = 4 * 1024 * 1024;
+
 export interface BatchChange {
   readonly key: Buffer;
   /** Null for a deletion. */
@@ -46,6 +49,25 @@ export function dropReplacedValues(record: Buffer): Buffer {
   return record.subarray(0, length);
 }
 
+/** Divides a batch into small ones with the same changes and sequence numbers. */
+export function* splitBatch(record: Buffer): Generator<Buffer> {
+  const pieces: { readonly start: number; end: number; count: number }[] = [];
+  visitChanges(record, (_largeKey, start, end) => {
+    const last = pieces.at(-1);
+    if (last === undefined || start - last.start >= PIECE_BYTES) {
+      pieces.push({ start, end, count: 1 });
+    } else {
+      last.end = end;
+      last.count += 1;
+    }
+  });
+  let sequence = Number(record.readBigUInt64LE(0));
+  for (const { start, end, count } of pieces) {
+    yield Buffer.concat([headerOf(sequence, count), record.subarray(start, end)]);
+    sequence += count;
+  }
+}
+
 /** `largeKey` is null unless the change has a large value. */
 function visitChanges(
   record: Buffer,
@@ -63,21 +85,25 @@ function visitChanges(
   }
 }
 
-export function encodeBatch({ sequence, changes }: WriteBatch): Buffer {
+function headerOf(sequence: number, count: number): Buffer {
   const header = Buffer.alloc(HEADER_BYTES);
   header.writeBigUInt64LE(BigInt(sequence), 0);
-  header.writeUInt32LE(changes.length, 8);
-  const parts = changes.flatMap(({ key, value }) =>
-    value === null
-      ? [Buffer.of(DELETION), withLength(key)]
-      : [Buffer.of(VALUE), withLength(key), withLength(value)],
-  );
-  return Buffer.concat([header, ...parts]);
+  header.writeUInt32LE(count, 8);
+  return header;
 }
 
-function withLength(bytes: Buffer): Buffer {
+export function encodeBatch({ sequence, changes }: WriteBatch): Buffer {
+  const parts = changes.flatMap(({ key, value }) =>
+    value === null
+      ? [Buffer.of(DELETION), lengthOf(key), key]
+      : [Buffer.of(VALUE), lengthOf(key), key, lengthOf(value), value],
+  );
+  return Buffer.concat([headerOf(sequence, changes.length), ...parts]);
+}
+
+function lengthOf(bytes: Buffer): Buffer {
   const varint: number[] = [];
   let rest = bytes.length;
   for (; rest >= 0x80; rest >>>= 7) varint.push((rest & 0x7f) | 0x80);
-  return Buffer.concat([Buffer.of(...varint, rest), bytes]);
+  return Buffer.of(...varint, rest);
 }

@@ -12,7 +12,9 @@ import { ManifestFollower } from "../level-files/manifest-follower.ts";
 import { prepareFiles } from "../level-files/prepare-files.ts";
 import { readLogs } from "../level-files/read-logs.ts";
 import { tablesOf } from "../level-files/read-tables.ts";
+import { writeRedoLog } from "../level-files/redo-log.ts";
 import { isHeldTable, TableHolds } from "../level-files/table-holds.ts";
+import { type BatchChange, PIECE_BYTES } from "../level-files/write-batch.ts";
 import { type HeldRecords, type KeyRange, recordsInFiles } from "./held-records.ts";
 import { loadLevel } from "./load-level.ts";
 
@@ -24,10 +26,19 @@ export interface LevelBatch {
   close(): Promise<void>;
 }
 
+/** A null value is a deletion. */
+export type RecordChange = readonly [key: string, value: Uint8Array | null];
+
 /** What the store needs of LevelDB. */
 export interface LevelDatabase {
   getSync(key: string): Uint8Array | undefined;
   batch(): LevelBatch;
+  /**
+   * A batch that begins with the `first` changes, and has only a few of them in memory at a time. It
+   * is atomic across a crash, but reads see its parts. Absent if that would save no memory.
+   * @param first called more than once during the write, and must give the same changes each time
+   */
+  piecewiseBatch?(first: () => Iterable<RecordChange>): LevelBatch;
   /** The first `count` records of a range. Requires: no concurrent writes. */
   firstRecords(range: KeyRange, count: number): Promise<[string, Uint8Array][]>;
   /** Keeps the current records readable until they are released. Requires: no writes until it has settled. */
@@ -50,6 +61,8 @@ const MIB = 1024 * 1024;
 const DIAGNOSTICS_BYTES_MAX = 4 * MIB;
 /** Free space for a new table, and for the largest merge that it can start (25 tables). */
 const FLUSH_ROOM_BYTES = 256 * MIB;
+/** Counted for each change in a piece, so that a piece of small changes is a short step. */
+const CHANGE_BYTES = 512;
 /** Sorts after every key. */
 const BEYOND_KEYS = "\xff\xff\xff";
 
@@ -126,17 +139,46 @@ class OpenLevel implements LevelDatabase {
       put: (key, value) => batch.put(key, value),
       del: (key) => batch.del(key),
       close: () => batch.close(),
-      write: (options) => {
-        assert(
-          this.#reads === 0,
-          "LevelDB must not be written while an iterator is open or a hold is being taken",
-        );
-        this.#writes += 1;
-        return batch.write(options).finally(() => {
-          this.#writes -= 1;
-        });
-      },
+      write: (options) => this.#withoutReads(() => batch.write(options)),
     };
+  }
+
+  piecewiseBatch(first: () => Iterable<RecordChange>): LevelBatch {
+    const added: RecordChange[] = [];
+    function* changes(): Generator<RecordChange> {
+      yield* first();
+      yield* added;
+    }
+    return {
+      put: (key, value) => added.push([key, value]),
+      del: (key) => added.push([key, null]),
+      close: async () => {},
+      write: () => this.#withoutReads(() => this.#writeInPieces(changes)),
+    };
+  }
+
+  async #writeInPieces(changes: () => Iterable<RecordChange>): Promise<void> {
+    const live = await this.#manifest.liveFiles();
+    const removeLog = await writeRedoLog(nodeDisk, this.#directory, live, piecesOf(changes()));
+    for (const piece of piecesOf(changes())) {
+      const operations = piece.map(({ key, value }) =>
+        value === null ? { type: "del" as const, key } : { type: "put" as const, key, value },
+      );
+      // Unlike a chained batch, an array is freed without a garbage collection.
+      await this.#level.batch(operations, { sync: true, keyEncoding: "buffer" });
+    }
+    await removeLog();
+  }
+
+  #withoutReads(write: () => Promise<void>): Promise<void> {
+    assert(
+      this.#reads === 0,
+      "LevelDB must not be written while an iterator is open or a hold is being taken",
+    );
+    this.#writes += 1;
+    return write().finally(() => {
+      this.#writes -= 1;
+    });
   }
 
   firstRecords(range: KeyRange, count: number): Promise<[string, Uint8Array][]> {
@@ -214,6 +256,21 @@ class OpenLevel implements LevelDatabase {
     await this.#level.close();
     await this.#holds.removeLinks();
   }
+}
+
+function* piecesOf(changes: Iterable<RecordChange>): Generator<BatchChange[]> {
+  let piece: BatchChange[] = [];
+  let bytes = 0;
+  for (const [key, view] of changes) {
+    const value = view && Buffer.from(view.buffer, view.byteOffset, view.length);
+    piece.push({ key: Buffer.from(key), value });
+    bytes += CHANGE_BYTES + key.length + (value?.length ?? 0);
+    if (bytes < PIECE_BYTES) continue;
+    yield piece;
+    piece = [];
+    bytes = 0;
+  }
+  if (piece.length > 0) yield piece;
 }
 
 /** LevelDB rotates this file only when it is opened. It keeps writing at its old offset, which leaves a hole that takes no space. */

@@ -1,8 +1,9 @@
 import { assert, type ByteString, type Clock, type Timer } from "@conclave/base";
 import type { LogIndex } from "@conclave/raft";
-import { META } from "@conclave/state-machine";
+import { type CopiedPart, META } from "@conclave/state-machine";
 import { diskDurations } from "../disk/disk-durations.ts";
 import { StorageFailure } from "../disk/errors.ts";
+import { CopiedRecord } from "./copied-record.ts";
 import type { HeldRecords } from "./held-records.ts";
 import { type LevelBatch, type LevelDatabase, openLevel } from "./level-database.ts";
 import { Overlay } from "./overlay.ts";
@@ -156,7 +157,27 @@ export class LevelStore implements DurableStateStore {
     const writing = this.#writing?.get(key);
     if (writing !== undefined) return writing ?? undefined;
     if (key === META.applied) return this.#durableApplied ?? undefined;
-    return this.#level.getSync(key);
+    const copy = this.#filling.copyAt(key) ?? this.#writing?.copyAt(key);
+    return copy === undefined ? this.#level.getSync(key) : this.#readCopy(copy);
+  }
+
+  #readCopy(copy: CopiedRecord): Uint8Array {
+    const source = this.get(copy.sourceKey);
+    assert(source !== undefined, "a record was deleted before its copy was written");
+    return copy.valueFrom(source);
+  }
+
+  /**
+   * Only a batch of twice the overlay's limit has copies, which ordinary load never makes. The store
+   * is full until that batch is written, and so no compaction deletes their sources.
+   */
+  maybePutCopy(key: ByteString, value: Uint8Array, part: CopiedPart): boolean {
+    if (this.#fillingBytes < 2 * this.#overlayBytesMax) return false;
+    if (this.#level.piecewiseBatch === undefined) return false;
+    this.#filling.putCopy(key, new CopiedRecord(value, part, this.#filling.copyAt(part.sourceKey)));
+    this.#openBatch(key);
+    this.#fillingBytes += key.length + value.length + RECORD_OVERHEAD_BYTES;
+    return true;
   }
 
   put(key: ByteString, value: Uint8Array): void {
@@ -286,13 +307,12 @@ export class LevelStore implements DurableStateStore {
     this.#flushTimer = null;
     const appliedIndex = this.#appliedIndex;
     const applied = this.#filling.get(META.applied) ?? this.#durableApplied;
-    const batch = this.#batch ?? this.#level.batch();
+    const batch = this.#takeBatch();
     const { lastKey, lastDeletedKey } = this.#filling;
     const sizeBytes = this.#fillingBytes;
     this.#chain.sign(batch, { appliedIndex, applied, lastKey, lastDeletedKey, sizeBytes });
     const { write } = this.#chain;
     this.#compactions.onWrite(batch, write);
-    this.#batch = null;
     this.#startedIndex = appliedIndex;
     this.#writing = this.#filling;
     this.#writingBytes = this.#fillingBytes;
@@ -311,7 +331,23 @@ export class LevelStore implements DurableStateStore {
     );
   }
 
-  /** A write is in memory three times. Another of its size may not fit beside any of those. */
+  /** `#batch` lacks the copies, so a write that has any is made from the overlay instead. */
+  #takeBatch(): LevelBatch {
+    const batch = this.#batch ?? this.#level.batch();
+    this.#batch = null;
+    if (!this.#filling.hasCopies) return batch;
+    void batch.close();
+    return this.#piecewiseBatchOf(this.#filling);
+  }
+
+  #piecewiseBatchOf(overlay: Overlay): LevelBatch {
+    const readCopy = (copy: CopiedRecord): Uint8Array => this.#readCopy(copy);
+    return this.#level.piecewiseBatch!(function* () {
+      for (const change of overlay.changes(readCopy)) if (change[0] !== META.applied) yield change;
+    });
+  }
+
+  /** A write can be in memory three times. Another of its size may not fit beside any of those. */
   async #freeWritten(applied: Uint8Array | null): Promise<void> {
     this.#writing = new Overlay();
     if (applied !== null) this.#writing.put(META.applied, applied);

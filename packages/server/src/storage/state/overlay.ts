@@ -1,3 +1,5 @@
+import type { CopiedRecord } from "./copied-record.ts";
+
 /**
  * Records that are not yet on disk, consulted before the database. Most are revision records, which are written once and in ascending key
  * order. They are kept in sorted arrays, which avoids hashing and the growth of a map.
@@ -7,6 +9,8 @@ export class Overlay {
   readonly #values: Uint8Array[] = [];
   /** All other records; null marks a deletion. They are newer than those in the arrays, and take precedence. */
   readonly #others = new Map<string, Uint8Array | null>();
+  /** Records that {@link get} does not find. Their keys are written only once. */
+  #copies: Map<string, CopiedRecord> | null = null;
   #lastKey = "";
   #lastOther = "";
   /** The greatest deleted key, or empty. */
@@ -19,7 +23,7 @@ export class Overlay {
   }
 
   get isEmpty(): boolean {
-    return this.#keys.length === 0 && this.#others.size === 0;
+    return this.#keys.length === 0 && this.#others.size === 0 && this.#copies === null;
   }
 
   /** The value written last; null: deleted, undefined: not here. */
@@ -37,6 +41,29 @@ export class Overlay {
       this.#values.push(value);
       this.#lastKey = key;
     }
+  }
+
+  copyAt(key: string): CopiedRecord | undefined {
+    return this.#copies?.get(key);
+  }
+
+  putCopy(key: string, copy: CopiedRecord): void {
+    this.#copies ??= new Map();
+    this.#copies.set(key, copy);
+    if (key > this.#lastOther) this.#lastOther = key;
+  }
+
+  get hasCopies(): boolean {
+    return this.#copies !== null;
+  }
+
+  /** All changes. Of two for the same key, the later one is newer. */
+  *changes(
+    readCopy: (copy: CopiedRecord) => Uint8Array,
+  ): Generator<readonly [string, Uint8Array | null]> {
+    for (const [at, key] of this.#keys.entries()) yield [key, this.#values[at]!];
+    for (const [key, copy] of this.#copies ?? []) yield [key, readCopy(copy)];
+    yield* this.#others;
   }
 
   delete(key: string): void {
