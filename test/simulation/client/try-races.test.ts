@@ -53,6 +53,63 @@ test("a refused try for several permits does not hide a free permit from a small
     expect(sizes.filter((_, at) => locks[at] !== null)).toEqual([3, 3, 1]);
   }));
 
+/** Tries arrive at 400 per second for 0.5 s. */
+function saturate(type: typeof Client, of: number, sectionMs: number) {
+  return simulate({ members: 1, seed: 1 }, async (sim) => {
+    const clients = await connect(sim, [type]);
+    const { kv } = sim.client();
+    const revision = async () => (await kv.getAll("api/")).revision;
+    const before = await revision();
+    let grants = 0;
+    const run = async (client: Client): Promise<void> => {
+      await using lock = await client.locks.try("api", { permits: 1, of });
+      if (lock === null) return;
+      grants += 1;
+      await sim.sleep(sectionMs);
+    };
+    const runs: Promise<void>[] = [];
+    while (runs.length < 200) {
+      runs.push(run(clients[runs.length % PROCESSES]!));
+      await sim.sleep(2.5);
+    }
+    // Tries that still repeat their race would otherwise count the idle time after the load.
+    const grantsUnderLoad = grants;
+    await Promise.all(runs);
+    return { grants, grantsUnderLoad, writes: (await revision()) - before };
+  });
+}
+
+test.for([
+  [2, 10],
+  [3, 2],
+  [10, 100],
+] as const)(
+  "a saturated semaphore of %i with sections of %i ms grants about as often as in 1.0.0, and refuses without a write",
+  async ([of, sectionMs]) => {
+    const { grants, grantsUnderLoad, writes } = await saturate(Client, of, sectionMs);
+    const released = await saturate(RELEASED, of, sectionMs);
+    expect(grantsUnderLoad).toBeGreaterThanOrEqual(0.9 * released.grantsUnderLoad);
+    expect(writes).toBeLessThanOrEqual(2 * grants);
+  },
+);
+
+test("a distant try gets a free permit although near ones win every race", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const [client, other] = [sim.client(), sim.client()];
+    const options = { permits: 1, of: 3 };
+    await client.session.open();
+    sim.delay(client, 20);
+    let held = await other.locks.acquire("api", options);
+    let isDone = false;
+    const trying = client.locks.try("api", options).finally(() => (isDone = true));
+    while (!isDone) {
+      const next = await other.locks.acquire("api", options);
+      await held.release();
+      held = next;
+    }
+    expect(await trying).not.toBeNull();
+  }));
+
 test("data below the name hides no holder from a try that has lost a race", () =>
   simulate({ members: 1 }, async (sim) => {
     const clients = await connect(sim, [Client]);
@@ -106,22 +163,19 @@ test.for([{}, { mode: "shared" }, { permits: 1, of: 2 }] as const)(
     }),
 );
 
-test("a try takes a few round trips, however many refused tries of its client still have a key", () =>
-  simulate({ members: 1, seed: 1 }, async (sim) => {
-    const [client] = await connect(sim, [Client]);
-    const timeOf = async (): Promise<number> => {
+test("a burst of one client's tries for few permits ends sooner than in 1.0.0", async () => {
+  const timeOf = (type: typeof Client) =>
+    simulate({ members: 1, seed: 1 }, async (sim) => {
+      const [client] = await connect(sim, [type]);
+      const run = async () => (await client!.locks.try("api", { permits: 1, of: 3 }))?.release();
       const sinceMs = sim.nowMs;
-      const lock = await client!.locks.try("api", { permits: 1, of: 3 });
-      const tookMs = sim.nowMs - sinceMs;
-      await lock?.release();
-      return tookMs;
-    };
-    const aloneMs = await timeOf();
-    const times: Promise<number>[] = [];
-    while (times.length < 200) {
-      times.push(timeOf(), timeOf(), timeOf(), timeOf());
-      await sim.sleep(1);
-    }
-    // Alone it takes two requests. A lost race and two deletions add three, and batches wait.
-    expect(Math.max(...(await Promise.all(times)))).toBeLessThan(5 * aloneMs);
-  }));
+      const runs: Promise<unknown>[] = [];
+      while (runs.length < 200) {
+        runs.push(run(), run(), run(), run());
+        await sim.sleep(1);
+      }
+      await Promise.all(runs);
+      return sim.nowMs - sinceMs;
+    });
+  expect(await timeOf(Client)).toBeLessThan((await timeOf(RELEASED)) / 2);
+});

@@ -1,5 +1,9 @@
-/** `try` adds conditions to the creation, so that a lock that is taken costs no key. */
+/**
+ * `try` adds conditions to the creation, so that a lock that is taken costs no key. The key of a
+ * refused `try` would look like a waiter to the others, and keep them from a permit that is free.
+ */
 
+import { type Claim, permitsOf } from "@conclave/wire";
 import { type Comparison, compare } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { op } from "../../etcd/kv/op.ts";
@@ -23,45 +27,60 @@ import { AbandonedKeys } from "./abandoned-keys.ts";
 /** How long a refusal waits for the deletion of its entry, which continues in the background. ms */
 const DELETION_WAIT_MS = 500;
 /**
- * The races that a claim for several permits may lose before it joins the queue. Count. If it is
- * refused there, its entry also blocks the smaller claims behind it, although they would fit.
+ * How often a `try` repeats the race for the last free place. Count. A distant client can lose
+ * every race, so it then creates its entry without a condition. With n places, it needs only an
+ * nth of the races, because the entry is less likely to be blocked.
  */
 const RACES_MAX = 50;
-/** Delays between those races, ms. Without jitter, simultaneous requests would keep losing. */
+/** Delays between races, ms. Without jitter, simultaneous requests would keep losing. */
 const RETRY_MIN_MS = 1;
 const RETRY_MAX_MS = 50;
 
-const racesMaxOf = (claim: Entry["claim"]): number =>
-  claim.kind === "permits" && claim.permits > 1 ? RACES_MAX : 1;
-
 /** @returns false if the lock is taken. Otherwise the entry exists, and no earlier one blocks it */
 export async function createIfFree(entry: Entry, signal: AbortSignal): Promise<boolean> {
-  const createIf = async (conditions: readonly Comparison[]): Promise<boolean | null> => {
-    const { createRevision, others } = await entry.create(signal, conditions);
+  if (entry.claim.kind === "exclusive") {
+    const { createRevision, others } = await entry.create(signal, entry.names.map(nobodyIn));
     if (createRevision > 0) return true;
-    // Otherwise other leased keys, such as registrations, or compatible claims may be the cause.
-    return others.some((key) => hasEntryKey(key) && !isAbandoned(entry, key)) ? false : null;
-  };
-  const { claim, context } = entry;
-  const isFree = claim.kind === "exclusive" ? await createIf(entry.names.map(nobodyIn)) : null;
-  if (isFree !== null) return isFree;
-  const backoff = new Backoff(context.runtime.prng, RETRY_MIN_MS, RETRY_MAX_MS);
-  for (let races = 1; ; races += 1) {
-    const stillFree = await checkQueues(entry, signal);
-    const isCreated = stillFree === null ? false : await createIf(stillFree);
+    if (isTaken(entry, others)) return false;
+  }
+  const { clock, prng } = entry.context.runtime;
+  const backoff = new Backoff(prng, RETRY_MIN_MS, RETRY_MAX_MS);
+  for (let lost = 0; ; lost += 1) {
+    const isCreated = await race(entry, lost, signal);
     if (isCreated !== null) return isCreated;
-    if (races === racesMaxOf(claim)) return await createUnlessBlocked(entry, signal);
-    await pause(context.runtime.clock, backoff.nextDelayMs(), signal);
+    await pause(clock, backoff.nextDelayMs(), signal);
   }
 }
 
 /**
- * Follows a lost race. In a busy queue, a condition would fail again and again, so the entry is
- * created without one, and deleted if an earlier entry blocks it.
+ * Reads the queues, and creates the entry unless too many others arrive meanwhile.
+ * @param lost the number of earlier races
+ * @returns null if this one is lost too, and the lock may still be free
  */
-async function createUnlessBlocked(entry: Entry, signal: AbortSignal): Promise<boolean> {
+async function race(entry: Entry, lost: number, signal: AbortSignal): Promise<boolean | null> {
+  const free = await checkQueues(entry, signal);
+  if (free === null) return false;
+  // The first race allows for no arrival, because nothing shows yet what the others claim.
+  const spare = lost === 0 ? 0 : free.spare;
+  const isLast = spare === Infinity || (lost - 1) * (spare + 1) >= RACES_MAX;
+  const { createRevision, others } = await entry.create(
+    signal,
+    isLast ? [] : free.conditions(spare),
+  );
+  if (createRevision > 0) return lost === 0 || (await keepUnlessBlocked(entry, signal));
+  return isTaken(entry, others) ? false : null;
+}
+
+/** Whether the keys that a failed creation has read prove that the claim would have to wait. */
+function isTaken(entry: Entry, keys: readonly KeyValue[]): boolean {
+  // Other leased keys, such as registrations, can fail a condition too.
+  const others = keys.filter((key) => hasEntryKey(key) && !isAbandoned(entry, key));
+  return obstacles(entry.claim, entriesIn(others)).length > 0;
+}
+
+/** Deletes the entry if the arrivals since its check have left no room for it. */
+async function keepUnlessBlocked(entry: Entry, signal: AbortSignal): Promise<boolean> {
   const { context, keys } = entry;
-  await entry.create(signal);
   if (!(await isBlocked(entry, signal))) return true;
   entry.discard();
   const deleted = context.singleton(PendingReleases).untilCleared(keys);
@@ -101,15 +120,23 @@ type NewEntry = Pick<Entry, "context" | "names" | "claim" | "keys">;
 const isAbandoned = ({ context }: NewEntry, { keyText }: KeyValue): boolean =>
   context.singleton(PendingReleases).has(keyText) || context.singleton(AbandonedKeys).has(keyText);
 
+/** Queues in which a claim would not have had to wait. */
+interface FreeQueues {
+  /** How many entries like those in the queues could be added before the claim would wait. */
+  readonly spare: number;
+  /** Conditions that fail if more entries than `arrivals` are added, and possibly sooner. */
+  conditions(arrivals: number): Comparison[];
+}
+
 /**
  * Reads the queues to see whether the claim would have to wait. If not, it deletes this client's
  * abandoned entries from them.
- * @returns null if it would; otherwise conditions that hold as long as no entry is added
+ * @returns null if it would
  */
 export async function checkQueues(
   entry: NewEntry,
   signal: AbortSignal,
-): Promise<Comparison[] | null> {
+): Promise<FreeQueues | null> {
   const { context, names, keys } = entry;
   const reads = names.map((name) => op.getAll(queuePrefix(name)));
   const { results, revision } = await context.readAll({ signal }, ...reads);
@@ -121,10 +148,26 @@ export async function checkQueues(
   const remove = ({ key }: KeyValue) =>
     context.txn().then(op.delete(key)).commitAs("idempotent", { signal });
   await Promise.all(abandoned.map(remove));
-  // An empty queue may be entered and left meanwhile. Any other must get no new key.
-  return names.map((name, at) =>
-    results[at]!.items.some(({ leaseId }) => leaseId !== 0n)
-      ? compare(queuePrefix(name)).createRevision.lt(revision + 1)
-      : nobodyIn(name),
-  );
+  // Conditions cannot count, but the entries of one name have different revisions. An empty queue
+  // may also be entered and left meanwhile.
+  const conditions = (arrivals: number) =>
+    names.map((name, at) =>
+      arrivals > 0 || results[at]!.items.some(({ leaseId }) => leaseId !== 0n)
+        ? compare(queuePrefix(name)).createRevision.lt(revision + arrivals + 1)
+        : nobodyIn(name),
+    );
+  const holders = queues.flatMap(({ ahead }) => ahead.map(({ claim }) => claim));
+  return { spare: spareBeside(holders, entry.claim), conditions };
+}
+
+function spareBeside(holders: readonly Claim[], claim: Claim): number {
+  // Only readers hold a lock beside others. Without any, the next arrival may be a writer.
+  if (claim.kind !== "permits") return holders.length > 0 ? Infinity : 0;
+  let [left, largest] = [claim.of, 0];
+  for (const permits of [claim, ...holders].map(permitsOf)) {
+    left -= permits;
+    largest = Math.max(largest, permits);
+  }
+  // A blocked claim for several permits would hide them from smaller ones, so it keeps a margin.
+  return Math.floor(left / (claim.permits > 1 ? 2 * largest : largest));
 }

@@ -40,7 +40,8 @@ export interface Created {
   /** The entries before it, if the request has read enough of them. */
   readonly view: View | null;
   /**
-   * If a condition failed for an exclusive claim, the newest keys of its queues, without values.
+   * If a condition failed, the newest keys of its queues: without values for an exclusive claim,
+   * and none for a shared one.
    */
   readonly others: readonly KeyValue[];
 }
@@ -83,7 +84,8 @@ export class EntryRequests {
     // The entry's own key shows whether an earlier request created it. The queues show a `try`
     // whether the lock is taken.
     const failure: RequestOpInit[] = [{ requestRange: { key: keys[0] } }];
-    if (conditions.length > 0 && claim.kind === "exclusive") failure.push(...success);
+    if (conditions.length > 0 && claim.kind !== "shared")
+      failure.push(...success.slice(-names.length));
     for (const key of keys) success.push({ requestPut: { key, value, lease: entry.leaseId } });
     for (const { put } of delayKeys) success.push(put.request(namespace));
     const request = { compare, success, failure };

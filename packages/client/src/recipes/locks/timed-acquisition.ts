@@ -139,9 +139,9 @@ export class TimedAcquisition extends Acquisition {
   async #createIfFree(signal: AbortSignal): Promise<TimedGrant | null> {
     const entry = { context: this.context, names: this.#names, claim: EXCLUSIVE, keys: [] };
     for (;;) {
-      const stillFree = await checkQueues(entry, signal);
-      if (stillFree === null) return null;
-      const created = await this.#createIf(stillFree);
+      const free = await checkQueues(entry, signal);
+      if (free === null) return null;
+      const created = await this.#createIf(free.conditions(0));
       if (created !== null) return created;
     }
   }
