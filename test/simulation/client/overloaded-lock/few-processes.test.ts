@@ -71,12 +71,24 @@ test("a semaphore keeps serving while half of its processes run 1.0.0", async ()
   expect(rates[0]).toBeGreaterThanOrEqual(0.8 * patient);
 });
 
-// Two distant processes find the lock free only once per round trip, whereas patient callers get an
-// event. They reach about 0.77.
-test.fails("delay in 2 processes keeps 0.8 of its patient rate at 8 ms from the member", async () => {
-  const fleet = { kind: "delay", processes: 2, distanceMs: 8, sectionMs: 10 } as const;
-  const run = { forMs: 2_000, seed: 1 };
-  const patient = await runWorkload([CURRENT], fleet, { ...run, perSecond: 260, timeouts: "none" });
-  const arrivals = { ...run, perSecond: 10 * patient, timeouts: "equal" } as const;
-  expect(await runWorkload([CURRENT], fleet, arrivals)).toBeGreaterThanOrEqual(0.8 * patient);
-});
+test.for([
+  // Last attempts alone find the lock free only once per round trip.
+  ["delay", 2, 10],
+  ["delay", 3, 10],
+  // Every process has a waiter at all times, which the last attempt of each other one must check.
+  ["semaphore", 12, 20],
+] as const)(
+  "%s in %i processes keeps 0.8 of its patient rate at %i times that load, 8 ms from the member",
+  { timeout: 600_000 },
+  async ([kind, processes, load]) => {
+    const fleet = { kind, processes, distanceMs: 8, sectionMs: 10 };
+    const run = { forMs: 2_000, seed: 1 };
+    const patient = await runWorkload([CURRENT], fleet, {
+      ...run,
+      perSecond: 260,
+      timeouts: "none",
+    });
+    const arrivals = { ...run, perSecond: load * patient, timeouts: "equal" } as const;
+    expect(await runWorkload([CURRENT], fleet, arrivals)).toBeGreaterThanOrEqual(0.8 * patient);
+  },
+);

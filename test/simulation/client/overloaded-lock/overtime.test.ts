@@ -2,7 +2,13 @@
 // @module-tag needs/cpu
 
 /** A request that gets its turn in its client just before its timeout. */
-import { Client, type ConclaveError, type LockName, type LockOptions } from "@conclave/client";
+import {
+  Client,
+  type ConclaveError,
+  type Lock,
+  type LockName,
+  type LockOptions,
+} from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
 import { releasedClient } from "../deploy-outcomes.ts";
@@ -26,6 +32,8 @@ interface Scene {
   readonly sim: Simulation;
   readonly waiter: Client;
   readonly cancel: AbortController;
+  /** The lock of the other client. */
+  readonly taken: Promise<Lock> | null;
 }
 
 interface Plot {
@@ -65,7 +73,7 @@ function play([names, options]: Kind, plot: Plot = {}) {
     await sim.sleep(TIMEOUT_MS - 2);
     void first.release();
     await sim.sleep(3);
-    const [error] = await Promise.all([ended, atTimeout?.({ sim, waiter, cancel })]);
+    const [error] = await Promise.all([ended, atTimeout?.({ sim, waiter, cancel, taken })]);
     const keyCount = await other.kv.count({ prefix: "" });
     await (await taken)?.release();
     await sim.sleep("4s"); // Too short for any lease to expire.
@@ -73,6 +81,22 @@ function play([names, options]: Kind, plot: Plot = {}) {
     return { error, hasRun, lateMs, keyCount };
   });
 }
+
+test("a lock with a delay runs no callback if its signal aborts while it waits after the timeout", async () => {
+  // Its creation has taken 80 ms, and the holder releases 60 ms after that.
+  const playWith = (isAborted: boolean) =>
+    play(KINDS["a lock with a delay"]!, {
+      isTaken: true,
+      async atTimeout({ sim, cancel, taken }) {
+        await sim.sleep(130);
+        if (isAborted) cancel.abort();
+        await sim.sleep(10);
+        await (await taken)?.release();
+      },
+    });
+  expect(await playWith(false)).toMatchObject({ error: null, hasRun: true });
+  expect(await playWith(true)).toMatchObject({ error: { code: "TIMEOUT" }, hasRun: false });
+});
 
 describe.for(Object.entries(KINDS))("%s", ([, kind]) => {
   test("is granted by a creation that answers after the timeout", async () => {

@@ -24,6 +24,7 @@ import { Entry, type LastAttempt } from "../mutex/mutex.ts";
 import { AcquisitionLimit } from "./acquisition-limit.ts";
 import type { AdmittedRequest } from "./admitted-request.ts";
 import { DIAGNOSIS_TIMEOUT_MS, isTimeout, withHolder } from "./explain-timeout.ts";
+import type { Overtime } from "./overtime.ts";
 
 /** The reasons with which an outage ends a session. */
 const OUTAGE_REASONS: ReadonlySet<LossReason> = new Set(["expired", "revoked", "stalled"]);
@@ -78,7 +79,7 @@ export class Acquisition implements Disposable {
   readonly #admitted: AdmittedRequest | undefined;
   #attempt: JointSignal | null = null;
   /** Replaces the signal of the attempt between {@link allowOvertime} and {@link endOvertime}. */
-  #overtime: JointSignal | null = null;
+  #overtime: Overtime | null = null;
   /** The revocation that {@link untilRevoked} did not wait for. */
   #revoking: Promise<void> | null = null;
 
@@ -169,6 +170,11 @@ export class Acquisition implements Disposable {
     if (this.#obstacle !== "awaited" || !this.hasTimeout || this.signal.aborted) return;
     this.#overtime = this.#own!.overtime(this.signal, session, this.#options.names);
     this.signal = this.#overtime.signal;
+  }
+
+  /** Lets the new entry wait briefly, even if its time is up. */
+  shortenOvertime(): void {
+    this.#overtime?.shorten();
   }
 
   endOvertime(): void {
@@ -307,6 +313,7 @@ export class Acquisition implements Disposable {
   [Symbol.dispose](): void {
     this.#wait.end();
     this.#admitted?.leave();
+    this.#overtime?.[Symbol.dispose]();
     this.#attempt?.[Symbol.dispose]();
     this.#own?.[Symbol.dispose]();
   }

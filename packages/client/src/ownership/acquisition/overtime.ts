@@ -4,6 +4,10 @@
  * Under overload, a request that waits behind the other tasks of its client gets its turn when less
  * than a round trip of its timeout is left. If it gave up while its entry is created, so would
  * every request after it, and the lock would stay free.
+ *
+ * An entry that leaves as soon as it exists finds a release only by its last attempt, on average
+ * half a round trip late. With `delay`, patient callers lose no such time, because an event grants
+ * their lock. Such an entry therefore also waits for a few round trips.
  */
 import type { Clock } from "@conclave/base";
 import { JointSignal } from "../../support/async/abort.ts";
@@ -14,19 +18,45 @@ const OVERTIME_MS = DIAGNOSIS_TIMEOUT_MS / 2;
 
 /** A signal that aborts with the reason of `limit`, but up to {@link OVERTIME_MS} later. */
 export class Overtime extends JointSignal {
+  readonly #clock: Clock;
+  readonly #limit: AbortSignal;
+  readonly #sinceMs: number;
+  #isUsedUp = false;
+
   /**
    * @param maybeBegin called when `limit` aborts. Returns the signals that end the overtime early,
    *   or null if there is none
    */
   constructor(clock: Clock, limit: AbortSignal, maybeBegin: () => readonly AbortSignal[] | null) {
     super();
-    const end = (): void => this.end(limit.reason);
+    this.#clock = clock;
+    this.#limit = limit;
+    this.#sinceMs = clock.nowMs();
     this.follow(limit, () => {
-      const signals = maybeBegin();
-      if (signals === null) return end();
-      const timer = clock.setTimer(OVERTIME_MS, end, true);
-      this.stopWith(() => timer.cancel());
-      for (const signal of signals) this.follow(signal, end);
+      const signals = this.#isUsedUp ? null : maybeBegin();
+      if (signals === null) return this.#useUp();
+      this.#useUpAfter(OVERTIME_MS);
+      for (const signal of signals) this.follow(signal, this.#useUp);
     });
   }
+
+  /**
+   * Called once the entry exists. It may wait for twice as long as its creation took, which lets
+   * two short sections ahead of it finish. On a slow link, the last attempt needs that time.
+   */
+  shorten(): void {
+    const waitMs = 2 * (this.#clock.nowMs() - this.#sinceMs);
+    if (waitMs > OVERTIME_MS) this.#useUp();
+    else this.#useUpAfter(waitMs);
+  }
+
+  #useUpAfter(delayMs: number): void {
+    const timer = this.#clock.setTimer(delayMs, this.#useUp, true);
+    this.stopWith(() => timer.cancel());
+  }
+
+  readonly #useUp = (): void => {
+    this.#isUsedUp = true;
+    if (this.#limit.aborted) this.end(this.#limit.reason);
+  };
 }

@@ -176,7 +176,9 @@ export class AttemptSteps {
 
   /** Records that the entry exists. @returns null unless the creation has proved its grant */
   grantAtCreation(entry: Entry): Grant | null {
-    this.#acquisition.endOvertime();
+    // Only the grant of a single name needs no read after the event: see `shortcuts.ts`.
+    if (this.#delay !== null && entry.names.length === 1) this.#acquisition.shortenOvertime();
+    else this.#acquisition.endOvertime();
     this.#tickets.forHandover?.setState("queued");
     return entry.grant(entry.view);
   }
