@@ -19,6 +19,16 @@ const bundledModule = (id: string): Promise<string> =>
     ? pageModule(id.slice(0, -PAGE.length))
     : scriptModule(id.slice(0, -SCRIPT.length));
 
+/** A script has its own copy of `verify`, which nothing enables, so these checks could never run. */
+const withoutRoutingChecks: EsbuildPlugin = {
+  name: "without-routing-checks",
+  setup({ onLoad }) {
+    onLoad({ filter: /routing[\\/]invariants\.ts$/ }, () => ({
+      contents: "export function checkInvariants() {}",
+    }));
+  },
+};
+
 async function scriptModule(path: string): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [path],
@@ -30,6 +40,7 @@ async function scriptModule(path: string): Promise<string> {
     target: "node20.15",
     alias: Object.fromEntries(sources.map(([name, file]) => [name, join(packages, file)])),
     conditions: ["module"],
+    plugins: [withoutRoutingChecks],
   });
   return `export default ${JSON.stringify(outputFiles[0]?.text)};`;
 }
