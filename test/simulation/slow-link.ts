@@ -17,12 +17,18 @@ class Bottleneck {
   #isBusy = false;
 
   /** Resolves when the chunk has passed, piece by piece, or `onPiece` returns false. */
-  async carry(clock: Clock, chunk: Buffer, onPiece: (piece: Buffer) => boolean): Promise<void> {
+  async carry(
+    clock: Clock,
+    chunk: Buffer,
+    onPiece: (piece: Buffer) => boolean,
+    onPassed = (_bytes: number): void => {},
+  ): Promise<void> {
     for (let at = 0; at < chunk.length; ) {
       const isFast = this.bytesPerSecond === Number.POSITIVE_INFINITY;
       const piece = chunk.subarray(at, isFast ? chunk.length : at + this.recordBytes);
       for (let left = isFast ? 0 : piece.length; left > 0; left -= TURN_BYTES) {
         await this.#pass(clock, Math.min(left, TURN_BYTES));
+        onPassed(Math.min(left, TURN_BYTES));
       }
       at += piece.length;
       if (!onPiece(piece)) return;
@@ -69,6 +75,8 @@ function through({ down, up }: SlowLink, clock: Clock, inner: ByteLink): ByteLin
   let receiver: LinkReceiver;
   let isClosed = false;
   let isBlocked = false;
+  let passedBytes = 0;
+  const onPassed = (bytes: number) => (passedBytes += bytes);
   let onUnblocked = (): void => {};
   const deliver = (piece: Buffer): boolean => {
     if (!isClosed) receiver.onBytes(piece);
@@ -86,12 +94,15 @@ function through({ down, up }: SlowLink, clock: Clock, inner: ByteLink): ByteLin
   return {
     peer: inner.peer,
     encrypted: false,
+    get encryptedBytes() {
+      return passedBytes;
+    },
     start(given) {
       receiver = given;
       inner.start({
         onBytes(chunk) {
           inner.pause();
-          void down.carry(clock, chunk, deliver).then(() => inner.resume());
+          void down.carry(clock, chunk, deliver, onPassed).then(() => inner.resume());
         },
         onWritten() {
           isBlocked = false;

@@ -15,8 +15,8 @@ import { isFullSuite } from "../../support/full.ts";
 import { slowLink } from "../slow-link.ts";
 
 const VALUE = "x".repeat(1_000_000);
-/** The link takes 50 s for one value. Sessions need a faster one, so their work has five. */
-const BYTES_PER_SECOND = { view: 20_000, session: 100_000 };
+/** The link takes 50 s for one value. Work that uploads such values needs a faster one. */
+const BYTES_PER_SECOND = { download: 20_000, upload: 100_000 };
 const VALUES = Array.from({ length: 5 }, () => VALUE);
 const SYNC_MS = 500;
 const LIMIT_MS = 400_000;
@@ -76,14 +76,14 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   },
 
   async "jobs are claimed"({ sim, writer, client, slowDown }) {
-    for (const value of VALUES) await writer.queue("mail").add(value);
-    slowDown("session");
+    for (const value of VALUES) await writer.queue("mail").add(value.slice(0, 500_000));
+    slowDown();
     await runAll(sim, client);
   },
 
   async "delayed jobs are moved and claimed"({ sim, writer, client, slowDown }) {
     for (const value of VALUES) await writer.queue("mail").add(value, { delay: "1s" });
-    slowDown("session");
+    slowDown("upload");
     await runAll(sim, client);
   },
 
@@ -93,8 +93,17 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     writer.queue("mail").work(() => new Promise(() => (runs += 1)), { concurrency: VALUES.length });
     await until(sim, () => runs === VALUES.length);
     sim.crash(writer);
-    slowDown("session");
+    slowDown("upload");
     await runAll(sim, client);
+  },
+
+  async "a lock's holder follows a large value"({ sim, writer, client, slowDown }) {
+    const live = await client.live("config", ({ text }) => text.length, { fallback: 0 });
+    const lock = await client.locks.acquire("doc");
+    slowDown();
+    await writer.kv.put("config", VALUE);
+    await until(sim, () => live.value === VALUE.length);
+    expect(lock.lost.aborted).toBe(false);
   },
 
   async "a stored result is read"({ writer, client, slowDown }) {
@@ -116,7 +125,7 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
 
   async "a group with many ids is created and assigned"({ sim, client, slowDown }) {
     const ids = Array.from({ length: 4_000 }, (_, at) => String(at).padEnd(250, "x"));
-    slowDown("session");
+    slowDown("upload");
     const started = new Set<string>();
     const running = client.shards("feeds", { ids }).run(
       (shard) => {
@@ -133,7 +142,7 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     const leaseId = await writer.session.open();
     const value = JSON.stringify({ mode: "shared", label: VALUE.slice(0, 50_000) });
     for (let at = 1; at <= 100; at += 1) await writer.kv.put(`doc/${at}`, value, { leaseId });
-    slowDown("session");
+    slowDown();
     await client.locks.request("doc", { mode: "shared" }, () => {});
   },
 
@@ -144,13 +153,13 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   },
 
   async "a candidate with a large value is elected"({ client, slowDown }) {
-    slowDown("session");
+    slowDown("upload");
     await client.election("planner").campaign({ value: VALUE });
   },
 
   async "a large registration is written again"({ sim, writer, client, slowDown }) {
     await client.services.register("api", { addr: "10.0.0.1:80", meta: VALUE });
-    slowDown("session");
+    slowDown("upload");
     await sim.expire(client);
     const view = await writer.services.use("api");
     expect(view.endpoints).toHaveLength(0);
@@ -179,7 +188,7 @@ describe.for(isFullSuite ? SETUPS : SETUPS.slice(0, 1))(
     test.for(Object.entries(WORK))("%s", { timeout: 120_000 }, async ([, work]) => {
       const link = slowLink((from) => from === "client 2");
       await simulate({ members, seed: 1, limit: LIMIT_MS }, async (sim) => {
-        const slowDown: Scene["slowDown"] = (need = "view") => {
+        const slowDown: Scene["slowDown"] = (need = "download") => {
           if (slow === "disk") sim.member(0).disk.troubles.slowMs = SYNC_MS;
           else
             for (const each of [link.up, link.down]) each.bytesPerSecond = BYTES_PER_SECOND[need];
@@ -195,14 +204,13 @@ describe.for(isFullSuite ? SETUPS : SETUPS.slice(0, 1))(
   },
 );
 
-// Renewals wait behind the jobs that the member has already written, so the worker's session
-// expires, and its successor claims the same jobs again.
+// A member takes its client for stalled if a single value of the response takes a minute to send.
 test.fails("large jobs are run on a link that takes 50 s for each", async () => {
   const link = slowLink((from) => from === "client 2");
   await simulate({ members: 1, seed: 1, limit: 2 * LIMIT_MS }, async (sim) => {
     const [writer, client] = [sim.client(), sim.client()];
     for (const value of VALUES) await writer.queue("mail").add(value);
-    link.down.bytesPerSecond = BYTES_PER_SECOND.view;
+    link.down.bytesPerSecond = BYTES_PER_SECOND.download;
     await runAll(sim, client);
   });
 });

@@ -25,6 +25,7 @@ import { NO_METADATA } from "../http2/header-field.ts";
 import { CLIENT_LIMITS, type ConnectionLimits } from "../http2/limits.ts";
 import { OutputBudget } from "../http2/output-budget.ts";
 import { type AtTurnEnd, eventLoopTurn } from "../http2/turn.ts";
+import { Bypasses } from "./bypass.ts";
 import {
   type CallOwner,
   type ClientCall,
@@ -34,6 +35,7 @@ import {
 import type { ClientConnection } from "./client-connection.ts";
 import { type Dial, parseTarget, socketDial, type TlsClientOptions } from "./dial.ts";
 import { FollowedName, type Resolve } from "./names.ts";
+import { hasBacklog, isDownloading } from "./routing/backlog.ts";
 import type { BackoffOptions } from "./routing/backoff.ts";
 import type { Action, Event, PathEvent } from "./routing/events.ts";
 import { MemberTable } from "./routing/member-table.ts";
@@ -93,6 +95,7 @@ export class Channel implements Caller, CallOwner {
   readonly #names = new Map<string, FollowedName>();
   readonly #context: SubchannelContext;
   readonly #table: MemberTable;
+  readonly #bypasses: Bypasses;
   /** Actions that have not been performed yet. An action can call back into the channel, and so cause more. */
   readonly #actions = new Fifo<Action>();
   #isActing = false;
@@ -129,15 +132,22 @@ export class Channel implements Caller, CallOwner {
         for (const call of this.#pending) if (isPatient(call)) return true;
         return false;
       },
+      hasBacklog: (endpoint) => {
+        const path = table.find(endpoint);
+        return path !== undefined && hasBacklog(table, path, clock.nowMs());
+      },
+      isDownloading: () => table.paths.some((path) => isDownloading(path, clock.nowMs())),
       failure: () => failureOf(table.paths),
       report: (endpoint, report) => {
         const path = table.find(endpoint);
         if (path !== undefined) this.#onPathEvent(path, report);
       },
     };
+    const { resolve, ...shared } = options;
+    this.#bypasses = new Bypasses((endpoint) => new Channel({ ...shared, endpoints: [endpoint] }));
     this.#pendingCallsMax = options.pendingCallsMax ?? 10_000;
     this.setEndpoints(options.endpoints);
-    if (options.resolve) this.#followNames(options.resolve);
+    if (resolve) this.#followNames(resolve);
   }
 
   #followNames(resolve: Resolve): void {
@@ -217,6 +227,7 @@ export class Channel implements Caller, CallOwner {
     if (action.kind === "tickAfter") {
       this.#tick?.cancel();
       this.#tick = this.#context.clock.setTimer(action.delayMs, () => {
+        for (const { link } of this.#table.paths) (link as Subchannel).connection?.pollInput();
         this.#step({ kind: "tick", waiting: [...this.#pending] });
         this.#dispatch();
       });
@@ -262,8 +273,10 @@ export class Channel implements Caller, CallOwner {
     const call = new StreamClientCall(method, options, handler, this, highWaterBytes);
     if (!this.#accept(call)) return call;
     const connection = this.#pick(call);
-    if (connection !== null) connection.openStream(call);
-    else this.#wait(call);
+    if (connection === null) this.#wait(call);
+    else if (options.avoidsBacklog && this.members.hasBacklog(connection.endpoint)) {
+      return this.#bypasses.stream(connection.endpoint, method, options, handler);
+    } else connection.openStream(call);
     return call;
   }
 
@@ -381,6 +394,7 @@ export class Channel implements Caller, CallOwner {
     if (this.#closed) return;
     this.#closed = true;
     this.#tick?.cancel();
+    this.#bypasses.close();
     for (const name of this.#names.values()) name.stop();
     for (const call of this.#pending) this.#refuse(call, Status.CANCELLED, "channel closed");
     this.defer(() => {

@@ -103,7 +103,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
   /** The connection has assigned it a stream. */
   onSent(connection: CallConnection): void {
     this.connection = connection;
-    this.endpoint = connection.endpoint;
+    if (!this.options.hidesEndpoint) this.endpoint = connection.endpoint;
     this.#sent = true;
     this.#transferMs = connection.transferMs;
     this.seenAtMs = null;

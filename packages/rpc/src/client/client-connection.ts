@@ -26,6 +26,8 @@ const TOO_MANY_PINGS = "too_many_pings";
 const PING = new Uint8Array(8);
 /** The number of methods whose encoded header prefix is cached, per connection. */
 const CACHED_METHODS_MAX = 64;
+/** The limit of `gapMs`, and the fraction of it that remains after a shorter wait. */
+const GAP = { maxMs: 2_500, decay: 7 / 8 } as const;
 
 /** Receives the state changes of a client connection. */
 export interface ClientConnectionOwner {
@@ -54,8 +56,13 @@ export class ClientConnection extends Connection implements CallConnection {
   pingedAtMs: number | null = null;
   receivingAtMs = Number.NEGATIVE_INFINITY;
   transferMs = 0;
+  gapMs = 0;
   /** Whether the last chunk has ended with an incomplete message. */
   #isInsideMessage = false;
+  /** Whether a part of a TLS record has arrived since that chunk. */
+  #isInsideRecord = false;
+  /** The link's `encryptedBytes` at `heardAtMs`. */
+  #encryptedBytes: number | undefined;
   readonly #authority: string;
   readonly #owner: ClientConnectionOwner;
   readonly #prefixes = new Map<string, MethodPrefix>();
@@ -79,6 +86,7 @@ export class ClientConnection extends Connection implements CallConnection {
     this.endpoint = endpoint;
     this.#authority = authority;
     this.#owner = owner;
+    this.#encryptedBytes = link.encryptedBytes;
     this.#heads = new HeaderCache(this.decoder, readResponseHead);
     this.writer.raw(PREFACE);
     this.writer.raw(
@@ -255,17 +263,33 @@ export class ClientConnection extends Connection implements CallConnection {
   }
 
   get isInsideFrame(): boolean {
-    return this.frames.isInsideFrame;
+    return this.#isInsideRecord || this.frames.isInsideFrame;
   }
 
   override onBytes(chunk: Buffer): void {
-    const { heardAtMs } = this;
-    const isContinued = this.isInsideFrame || this.#isInsideMessage;
-    this.#isInsideMessage = false;
-    super.onBytes(chunk);
-    if (!isContinued) return;
-    this.transferMs += this.heardAtMs - heardAtMs;
-    this.receivingAtMs = this.heardAtMs;
+    if (this.phase !== "open") return;
+    this.#onInput();
+    this.#isInsideMessage = this.#isInsideRecord = false;
+    this.read(chunk);
+  }
+
+  /** A TLS record of 16 KiB can take longer than a connection may be silent. */
+  override pollInput(): void {
+    if (this.phase !== "open" || this.link.encryptedBytes === this.#encryptedBytes) return;
+    this.#onInput();
+    this.#isInsideRecord = true;
+  }
+
+  #onInput(): void {
+    const nowMs = this.clock.nowMs();
+    if (this.isInsideFrame || this.#isInsideMessage) {
+      const waitedMs = nowMs - this.heardAtMs;
+      this.transferMs += waitedMs;
+      this.gapMs = Math.min(GAP.maxMs, Math.max(waitedMs, this.gapMs * GAP.decay));
+      this.receivingAtMs = nowMs;
+    }
+    this.heardAtMs = nowMs;
+    this.#encryptedBytes = this.link.encryptedBytes;
   }
 
   override onData(

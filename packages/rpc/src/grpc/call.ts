@@ -38,6 +38,8 @@ export interface UnaryCall {
   replyInPieces(length: number): void;
   /** The bytes must not be modified afterwards. If it returns false, wait for `onDrain`. Requires: not cancelled. */
   sendPiece(piece: Uint8Array): boolean;
+  /** The bytes of its pieces that are still queued. Absent if they cannot be counted. */
+  readonly queuedBytes?: number;
   /** Called whenever the queued pieces of a response have drained. */
   onDrain: (() => void) | null;
   /** Adds initial or trailing metadata to the response. Call before `reply` or `fail`. */
@@ -156,6 +158,13 @@ export interface CallOptions {
    * finds a new connection. This applies to `avoidEndpoint`, and to all endpoints if none is connected. Default false.
    */
   readonly isUrgent?: boolean;
+  /**
+   * @internal The stream gets a second connection if large messages are in transit on the first.
+   * Requires: it has no timeout and no signal.
+   */
+  readonly avoidsBacklog?: boolean;
+  /** @internal The call's `endpoint` stays null. */
+  readonly hidesEndpoint?: boolean;
   /** Only this endpoint, as the channel lists it, may serve the call. */
   readonly endpoint?: string;
   /** This endpoint may serve the call only if no other one is connected. */
@@ -270,7 +279,13 @@ export interface Members {
     readonly paths: readonly {
       readonly endpoint: string;
       readonly isProxied: boolean;
-      readonly link: { readonly connection: { readonly peerStreamsMax: number } | null };
+      readonly link: {
+        readonly connection: {
+          readonly peerStreamsMax: number;
+          /** How long it has waited for the rest of frames and messages, in total. ms */
+          readonly transferMs: number;
+        } | null;
+      };
     }[];
     readonly leader: { readonly path: { readonly endpoint: string } } | null;
     readonly subscription: { readonly endpoint: string } | null;
@@ -281,6 +296,10 @@ export interface Members {
   onReachability?: () => void;
   /** Whether a call that cannot be repeated waits for a connection, or for room on one. */
   hasUnsentWrites(): boolean;
+  /** Whether large messages are in transit on the connection of an endpoint. */
+  hasBacklog(endpoint: string | null): boolean;
+  /** Whether responses are arriving slowly on any connection, so that others wait behind them. */
+  isDownloading(): boolean;
   /** The endpoints that have failed, each with its cause. */
   failure(): Failure;
   report(endpoint: string | null, report: Report): void;

@@ -122,6 +122,7 @@ export abstract class Connection implements LinkReceiver {
     const connection = this;
     return {
       get heardAtMs() {
+        connection.pollInput();
         return connection.heardAtMs;
       },
       get mayPing() {
@@ -149,6 +150,9 @@ export abstract class Connection implements LinkReceiver {
     this.heardAtMs = this.clock.nowMs();
     this.read(chunk);
   }
+
+  /** Updates `heardAtMs` for input that the link has received, but cannot deliver yet. */
+  pollInput(): void {}
 
   read(chunk: Buffer): void {
     if (this.phase !== "open") return;

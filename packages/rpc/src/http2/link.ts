@@ -29,6 +29,11 @@ export interface ByteLink {
   readonly peer: PeerAddress;
   /** Whether the link uses TLS. Determines `:scheme`. */
   readonly encrypted: boolean;
+  /**
+   * With TLS, the bytes that have arrived, including those of an incomplete record, which cannot
+   * be decrypted yet. Undefined if the runtime does not tell.
+   */
+  readonly encryptedBytes?: number | undefined;
   start(receiver: LinkReceiver): void;
   /**
    * Writes the chunks in order. Returns true if the write has completed. Otherwise the chunks are in use, and no further write is allowed,
@@ -48,11 +53,16 @@ export interface ByteLink {
   watchPeerExit?(clock: Clock, onExit: () => void): void;
 }
 
+type TcpHandle = { readonly bytesRead?: number };
+type WrappedSocket = { readonly _handle?: { readonly _parent?: TcpHandle } };
+
 /** A TCP, TLS or Unix socket. The constructor adds the 'error' listener that a socket needs from the start. */
 export class SocketLink implements ByteLink {
   readonly peer: PeerAddress;
   readonly encrypted: boolean;
   readonly #socket: Socket;
+  /** The handle below TLS. Node.js has no public API for it, and other runtimes may lack it. */
+  readonly #tcp: TcpHandle | undefined;
   #error: Error | null = null;
 
   constructor(socket: Socket, peer: PeerAddress = peerOf(socket)) {
@@ -63,6 +73,11 @@ export class SocketLink implements ByteLink {
     });
     this.encrypted = isEncrypted(socket);
     this.peer = peer;
+    if (this.encrypted) this.#tcp = (socket as WrappedSocket)._handle?._parent;
+  }
+
+  get encryptedBytes(): number | undefined {
+    return this.#tcp?.bytesRead;
   }
 
   start(receiver: LinkReceiver): void {

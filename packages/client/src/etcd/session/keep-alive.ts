@@ -79,7 +79,7 @@ export class KeepAliveStream {
     transport: Transport,
     leaseId: bigint,
     listener: KeepAliveStreamListener,
-    options: Pick<StreamOptions, "avoidEndpoint" | "isUrgent">,
+    options: Pick<StreamOptions, "avoidEndpoint" | "isUrgent" | "avoidsBacklog">,
   ) {
     this.#leaseId = leaseId;
     let isFirst = true;

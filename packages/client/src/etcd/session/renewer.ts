@@ -83,7 +83,7 @@ export class Renewer implements KeepAlive {
     // A slow grant is no stall.
     this.#stalledAfterMs = Math.max(this.#stalledAfterMs, clock.nowMs() + this.#toleratedMs);
     // An open stream outlives its token, so a password change before the first renewal does not cost the session its locks.
-    if (transport.isSignedIn) this.#openStream();
+    if (transport.isSignedIn) this.#openStream(false);
   }
 
   takeUpdate(): Renewal | null {
@@ -163,11 +163,16 @@ export class Renewer implements KeepAlive {
     this.#attemptAfter(delayMs, lenientClock(this.#clock));
     if (isRepeated) this.#onUnanswered(nowMs);
     else this.#onFirstAttempt(nowMs, delayMs);
-    if (this.#mayRenew() && this.#timer !== null) {
-      const last = this.#streams.at(-1);
-      (last === undefined || (isLate && !last.isIdle) ? this.#openStream() : last).renew(nowMs);
-    }
+    if (this.#mayRenew() && this.#timer !== null) this.#streamFor(isRepeated, isLate).renew(nowMs);
     if (isLate) this.#listener.onLate();
+  }
+
+  /** Behind large messages, it leaves before it is late, because a slow link also dials slowly. */
+  #streamFor(isRepeated: boolean, isLate: boolean): KeepAliveStream {
+    const last = this.#streams.at(-1);
+    if (last === undefined) return this.#openStream(isRepeated);
+    const isStuck = isLate || (isRepeated && this.#transport.members?.hasBacklog(last.endpoint));
+    return isStuck && !last.isIdle ? this.#openStream(true) : last;
   }
 
   /**
@@ -192,10 +197,13 @@ export class Renewer implements KeepAlive {
     } else if (nowMs <= this.#stalledAfterMs) this.#stalledAfterMs = Number.POSITIVE_INFINITY;
   }
 
-  #openStream(): KeepAliveStream {
+  /** A second connection has no endpoint. It gets one stream, because its member may hang too. */
+  #openStream(isRepeated: boolean): KeepAliveStream {
+    const endpoints = this.#streams.map(({ endpoint }) => endpoint);
     const stream = new KeepAliveStream(this.#transport, this.#lease.leaseId, this, {
-      avoidEndpoint: this.#streams.at(-1)?.endpoint ?? this.#failedEndpoint,
+      avoidEndpoint: endpoints.findLast(Boolean) ?? this.#failedEndpoint,
       isUrgent: this.#clock.nowMs() >= this.#urgentFromMs,
+      avoidsBacklog: isRepeated && !endpoints.includes(null),
     });
     if (this.#streams.push(stream) > STREAMS_MAX) this.#streams.shift()?.close();
     return stream;

@@ -151,6 +151,8 @@ export interface StreamOptions {
   readonly metadata?: Readonly<Record<string, string>>;
   /** Whether to dial again, without waiting for the connection backoff. Default false. */
   readonly isUrgent?: boolean;
+  /** Whether to use a second connection if large messages occupy the first. Default false. */
+  readonly avoidsBacklog?: boolean;
   /** Ends the stream when its member stops responding, so that its owner can reopen it. Default: it stays open. */
   readonly failover?: Omit<Failover, "kind" | "probe" | "survey">;
 }
@@ -304,6 +306,11 @@ export class Transport {
   /** The table of members; undefined for a custom transport. */
   get members(): Members | undefined {
     return this.#caller.members;
+  }
+
+  /** Whether it is known that no member serves. Never true for a custom transport. */
+  get isDisconnected(): boolean {
+    return this.members?.table.reachability === "disconnected";
   }
 
   /** The endpoint of the Raft leader, if known, and the path of the latest subscription. */
@@ -634,7 +641,7 @@ export class Transport {
     handler: MessageHandler<Response>,
     { endpoint, preferredEndpoint, avoidEndpoint, failover, ...more }: StreamOptions = {},
   ): MessageStream<RequestInit> {
-    const { needsLeader = true, waitForReady = true, isUrgent, metadata } = more;
+    const { needsLeader = true, waitForReady = true, isUrgent, avoidsBacklog, metadata } = more;
     if (this.#closed) return refusedStream(handler, closedError());
     const options: MutableOptions = {
       preferredEndpoint,
@@ -644,6 +651,7 @@ export class Transport {
       ...(needsLeader && { metadata: REQUIRE_LEADER }),
       ...(avoidEndpoint && { avoidEndpoint }),
       ...(isUrgent && { isUrgent }),
+      ...(avoidsBacklog && { avoidsBacklog }),
       ...(failover && { failover: { ...this.#reroutable, ...failover } }),
     };
     if (method.path === Lease.LeaseKeepAlive.path) this.#nameProcess(options);

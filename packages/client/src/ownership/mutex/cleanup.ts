@@ -9,6 +9,7 @@ import { type DeleteResult, op } from "../../etcd/kv/op.ts";
 import type { Session } from "../../etcd/session/session.ts";
 import { untilFirst } from "../../etcd/watch/until-event.ts";
 import { pause } from "../../support/async/abort.ts";
+import { hasCode } from "../../support/errors/errors.ts";
 import {
   BACKGROUND_DELAY,
   FOREGROUND_DELAY,
@@ -150,9 +151,12 @@ export class PendingReleases {
 
   /** Retries a deletion until it succeeds or the session is lost. */
   #persist(session: KeySession, remove: () => Promise<Deleted>): Promise<Deleted> {
-    const { runtime } = this.#context;
+    const { runtime, transport } = this.#context;
     let failingSinceMs: number | undefined;
     const retryIf = (error: unknown): boolean => {
+      // On a slow link, only the response is late, and a new session would repeat the downloads.
+      const isQueued = hasCode(error, "TIMEOUT") && transport.members?.isDownloading();
+      if (isQueued) failingSinceMs = undefined;
       failingSinceMs ??= runtime.clock.nowMs();
       onReleaseFailed(session, error, runtime.clock.nowMs() - failingSinceMs);
       return true;

@@ -1,5 +1,6 @@
 /** What the table does when a call begins, has to wait for a path, or stays unanswered. */
 import type { Failover } from "../../grpc/call.ts";
+import { isDownloading } from "./backlog.ts";
 import { hastenDials, maybeRedial } from "./dialing.ts";
 import type { Step } from "./events.ts";
 import { replaceFullConnection } from "./full-connection.ts";
@@ -22,7 +23,9 @@ export function onCalled(s: Step, call: WatchedCall): void {
   // The call has failed on that endpoint before. Behind a balancer, a new connection may reach
   // another member in time for the next retry.
   const avoided = s.table.find(avoidEndpoint);
-  if (avoided !== undefined && isConnected(avoided)) maybeRedial(s, avoided, { isForced: true });
+  if (avoided === undefined || !isConnected(avoided)) return;
+  // A replacement would restart the download of a watch. The call can bypass it instead.
+  if (!isDownloading(avoided, s.nowMs)) maybeRedial(s, avoided, { isForced: true });
 }
 
 export function onWaiting(s: Step, call: WatchedCall): void {

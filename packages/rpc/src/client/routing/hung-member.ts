@@ -49,7 +49,7 @@ export function onOvertaken(s: Step, path: ConnectedPath, probe: Probe): void {
   // Only a probe that started later proves anything. If this process was blocked, the responses to
   // earlier probes arrive together, in any order.
   if (inquiry === null || probe.sentAtMs <= inquiry.roundBeganMs) return;
-  if (!isReceivingSince(path, inquiry.roundBeganMs)) inquiry.lostRounds += 1;
+  inquiry.lostRounds = isReceivingSince(path, inquiry.roundBeganMs) ? 0 : inquiry.lostRounds + 1;
   inquiry.roundBeganMs = probe.sentAtMs;
   // New calls avoid the path at once, while large requests in progress get more rounds.
   if (inquiry.lostRounds >= ROUNDS) setHealth(path, "unresponsive");

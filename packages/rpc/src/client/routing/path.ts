@@ -15,7 +15,13 @@ export interface Link {
     /** The calls that the peer allows on it at a time. Count. */
     readonly peerStreamsMax: number;
     readonly heardAtMs: number;
-    /** Whether only a part of a frame has arrived. */
+    /** When it last received a part of a frame or a message. */
+    readonly receivingAtMs: number;
+    /** How long it has waited for such parts, in total. ms */
+    readonly transferMs: number;
+    /** The longest recent wait for one. ms */
+    readonly gapMs: number;
+    /** Whether only a part of a frame or a TLS record has arrived. */
     readonly isInsideFrame: boolean;
     /** When the PING that is still unanswered was sent. */
     readonly pingedAtMs: number | null;
@@ -237,10 +243,18 @@ export function pendingProbe({ state }: ConnectedPath): Probe | undefined {
   return state.probes.find(({ sentAtMs }) => sentAtMs > state.respondedToMs);
 }
 
-/** Whether a message is still arriving. The response to a probe may be queued behind it. */
+/** A link is slow if the parts of a message arrive at least this far apart. ms */
+const SLOW_GAP_MS = 50;
+
+/**
+ * Whether a message is still arriving. The response to a probe may be queued behind it. A slow link
+ * may pause for twice as long as it has between earlier packets.
+ */
 export function isReceivingSince({ link: { connection, calls } }: Path, sinceMs: number): boolean {
-  if ((connection?.heardAtMs ?? 0) <= sinceMs) return false;
-  return connection?.isInsideFrame || calls.some(({ isReceiving }) => isReceiving);
+  if (connection === null) return false;
+  const { heardAtMs, receivingAtMs, gapMs, isInsideFrame } = connection;
+  if (gapMs >= SLOW_GAP_MS && receivingAtMs + 2 * gapMs > sinceMs) return true;
+  return heardAtMs > sinceMs && (isInsideFrame || calls.some(({ isReceiving }) => isReceiving));
 }
 
 /** Lists each path with its failure. */

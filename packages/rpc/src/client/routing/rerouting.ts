@@ -43,7 +43,7 @@ export function rerouteCalls(
   return calls;
 }
 
-const isLarge = ({ requestBytes }: WatchedCall): boolean => requestBytes > BYTES_PER_TICK;
+export const isLarge = ({ requestBytes }: WatchedCall): boolean => requestBytes > BYTES_PER_TICK;
 
 /**
  * Strands those of `calls` that cannot be rerouted. The caller of a large one is not notified,
