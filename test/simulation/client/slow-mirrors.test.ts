@@ -241,6 +241,19 @@ test("a live value starts with its fallback after the client's timeout, and then
     expect(live.value).toBe(200_000);
   }));
 
+test("a live value that waits behind a burst starts with its stored value, as in 1.0.0", () =>
+  withKeys(0, async ({ sim, writer, link }) => {
+    await writer.kv.put("config", "1");
+    link.bytesPerSecond = 100_000;
+    for (const type of [RELEASED, Client]) {
+      const [client, sinceMs] = [sim.clientOfType(type), sim.nowMs];
+      const burst = Promise.all(Array.from({ length: 8_000 }, () => client.kv.get("config")));
+      const live = await client.live("config", ({ text }) => text, { fallback: "0" });
+      expect([live.value, sim.nowMs - sinceMs > 5_000]).toEqual(["1", true]);
+      await burst;
+    }
+  }));
+
 test("a mirror that stays stale on a connected client warns once, and says why", () =>
   withKeys(1_000, async (scene) => {
     const client = scene.sim.client();
@@ -266,29 +279,93 @@ test("a mirror does not warn about a long outage, which has its own warning", ()
     expect(warnings()).toEqual([]);
   }));
 
-// A mirror counts as synced once its watch is accepted, however far behind that watch is.
-test.fails("a mirror whose watch is a minute behind warns", () =>
-  withKeys(0, async ({ sim, writer, link, warnings }) => {
-    await open(sim.client());
+test.for([
+  { events: "many small events", count: 1_000, bytes: 1_000, members: 1 },
+  { events: "large events", count: 20, bytes: 50_000, members: 1 },
+  { events: "large events", count: 20, bytes: 50_000, members: 3 },
+  { events: "one huge event", count: 1, bytes: 1_000_000, members: 1 },
+])("a mirror whose watch is a minute behind $events of $members members warns", (it) => {
+  const body = async ({ sim, writer, link, warnings }: Scene) => {
+    const mirror = await open(sim.client());
     link.bytesPerSecond = 10_000;
+    for (let at = 0; at < it.count; at += 1) await writer.kv.put("routes/0", "x".repeat(it.bytes));
+    await writer.kv.put("routes/0", "1");
+    await sim.sleep("50s");
+    const expected = [expect.stringMatching(/stale for 30 s.*lags behind.*link is too slow/)];
+    expect(warnings()).toEqual(expected);
+    expect(await secondsUntilCurrent(sim, [mirror])).toBeLessThan(100);
+    expect(warnings()).toEqual(expected);
+  };
+  return withKeys(0, body, it.members);
+});
+
+test.for([
+  { delayMs: 20_000, expected: [] },
+  { delayMs: 45_000, expected: [expect.stringMatching(/lags behind.*server responds late/)] },
+])("a mirror warns only if its events are over 30 s late: $delayMs ms", ({ delayMs, expected }) =>
+  withKeys(0, async ({ sim, warnings }) => {
+    const client = sim.client();
+    const { hub, runtime } = client.context;
+    const onEvents = hub.onEvents.bind(hub);
+    vi.spyOn(hub, "onEvents").mockImplementation((...response) => {
+      runtime.clock.setTimer(delayMs, () => onEvents(...response));
+    });
+    await open(client);
+    for (let at = 0; at < 60; at += 1) {
+      await Promise.all([client.kv.put("routes/0", "0"), sim.sleep("1s")]);
+    }
+    expect(warnings()).toEqual(expected);
+  }),
+);
+
+const GOOD_DAYS: Readonly<Record<string, (scene: Scene, client: Client) => Promise<unknown>>> = {
+  async "its keys are quiet in a busy cluster"({ sim }, client) {
+    for (let at = 0; at < 100; at += 1) {
+      await Promise.all([client.kv.put("other", ""), sim.sleep("1s")]);
+    }
+  },
+  async "a burst fills its link for 20 s"({ writer, link }) {
+    link.bytesPerSecond = 50_000;
     for (let at = 0; at < 20; at += 1) await writer.kv.put("routes/0", "x".repeat(50_000));
-    await sim.sleep("1m");
-    expect(warnings()).toEqual([expect.stringContaining("stale")]);
-  }));
+  },
+  async "its events fill most of its link"({ sim, writer, link }) {
+    link.bytesPerSecond = 60_000;
+    for (let at = 0; at < 100; at += 1) {
+      await Promise.all([writer.kv.put("routes/0", "x".repeat(50_000)), sim.sleep("1s")]);
+    }
+  },
+  async "its process is paused"({ sim, writer }, client) {
+    await client.kv.put("routes/0", "0");
+    await Promise.all([sim.pause(client, "2m"), writer.kv.put("routes/0", "2"), sim.sleep("2m")]);
+  },
+};
 
-/** Loads 200 kB through a link that takes 1.6 s for each TLS record. */
-const loadInRecords = (options: { readonly fallback?: number }) =>
-  withKeys(0, async ({ sim, writer, link }) => {
-    await writer.kv.put("config", "x".repeat(200_000));
-    Object.assign(link, { bytesPerSecond: 10_000, recordBytes: 16_384 });
-    const live = await sim.client().live("config", ({ text }) => text.length, options);
-    await sim.sleep(3 * 20_000);
-    expect(live.value).toBe(200_000);
-  });
+test.for(Object.entries(GOOD_DAYS))("a mirror does not warn if %s", ([, day]) =>
+  withKeys(0, async (scene) => {
+    const client = scene.sim.client();
+    const mirror = await open(client);
+    await scene.sim.sleep("1m");
+    await day(scene, client);
+    await scene.writer.kv.put("routes/0", "1");
+    await scene.sim.sleep("1m");
+    expect([mirror.get("routes/0"), scene.warnings()]).toEqual(["1", []]);
+  }),
+);
 
-test("a value with a fallback arrives although each TLS record takes over a second", () =>
-  loadInRecords({ fallback: 0 }));
-
-// The client sees nothing until a record is complete, and replaces the connection as silent.
-test.fails("a first load succeeds although each TLS record takes over a second", () =>
-  loadInRecords({}));
+test.for([
+  { bytesPerSecond: 10_000, members: 1 },
+  { bytesPerSecond: 10_000, members: 3 },
+  { bytesPerSecond: 5_000, members: 1 },
+  { bytesPerSecond: 5_000, members: 3 },
+])(
+  "a first load from $members members succeeds in TLS records at $bytesPerSecond bytes per second",
+  ({ bytesPerSecond, members }) => {
+    const body = async ({ sim, writer, link }: Scene) => {
+      await writer.kv.put("config", "x".repeat(200_000));
+      Object.assign(link, { bytesPerSecond, recordBytes: 16_384 });
+      expect((await sim.client().live("config", ({ text }) => text.length)).value).toBe(200_000);
+      expect(link.sentBytes).toBeLessThan(1.5 * 200_000);
+    };
+    return withKeys(0, body, members);
+  },
+);

@@ -191,14 +191,23 @@ export class Live<T> implements AsyncDisposable {
   /** @internal Resolves when a value is available. */
   async start(): Promise<void> {
     try {
-      // With a fallback, a program starts as soon on a slow link as in an outage.
-      const { activeClock, timeoutMs } = this.#transport;
-      const ready = this.#mirror.ready();
-      await (this.#fallback === null ? ready : waitAtMost(activeClock, timeoutMs, ready));
+      await (this.#fallback === null ? this.#mirror.ready() : this.#untilReadyOrTimeout());
     } catch (error) {
       if (this.#fallback === null || this.#mirror.failure !== null) throw error;
     }
     if (this.#shown === null) throw this.error ?? absentError(this.#key);
+  }
+
+  /**
+   * With a fallback, a program starts as soon on a slow link as in an outage. As for any call, the
+   * wait behind a burst of the client does not count.
+   */
+  async #untilReadyOrTimeout(): Promise<void> {
+    const { activeClock, timeoutMs, admission } = this.#transport;
+    for (let isQueued = true; isQueued; ) {
+      isQueued = admission.hasWaiters;
+      if (await waitAtMost(activeClock, timeoutMs, this.#mirror.ready())) return;
+    }
   }
 
   #onBatch({ puts, deletes, invalid }: MirrorBatch<LiveValue<T>>): void {

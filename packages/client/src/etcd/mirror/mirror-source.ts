@@ -6,7 +6,7 @@ import { isKind } from "../../support/runtime/retry.ts";
 import type { ClientContext } from "../context.ts";
 import type { KeyRange } from "../kv/keys.ts";
 import { areDifferentClusters } from "../transport/cluster-ids.ts";
-import type { WatchSpec } from "../watch/subscription.ts";
+import type { WatchSink, WatchSpec } from "../watch/subscription.ts";
 import { regressedError } from "../watch/watch-hub.ts";
 import { HistorySample } from "./history-sample.ts";
 import { type Snapshot, SnapshotReader } from "./snapshot-reader.ts";
@@ -70,6 +70,7 @@ export function followRange(
     staleness.enter(synced ? "synced" : "interrupted");
     sink.onSynced(synced);
   };
+  const watchSink = { ...sink, onSynced, onBehind: (cause: string) => staleness.onBehind(cause) };
   const step = async (): Promise<NextStep> => {
     attempts += 1;
     last = await load().catch((error: unknown) => {
@@ -80,7 +81,7 @@ export function followRange(
     });
     signal.throwIfAborted(); // The sink, or a caller that waited for the snapshot, may have stopped the source.
     const spec = { ...range, startRevision: last.revision + 1, cluster: last.cluster };
-    const error = await watchUntilError(context, spec, last.sample, signal, { ...sink, onSynced });
+    const error = await watchUntilError(context, spec, last.sample, signal, watchSink);
     staleness.onError(error);
     if (!isKind(error, "lost")) throw error;
     isRegressed = hasCode(error, "REVISION_REGRESSED");
@@ -95,7 +96,7 @@ function watchUntilError(
   spec: WatchSpec,
   sample: HistorySample,
   signal: AbortSignal,
-  sink: MirrorSourceSink,
+  sink: MirrorSourceSink & Required<Pick<WatchSink, "onBehind">>,
 ): Promise<unknown> {
   return new Promise((resolve) => {
     const end = (error: unknown) => {
@@ -128,6 +129,7 @@ function watchUntilError(
           end(error);
         }
       },
+      onBehind: sink.onBehind,
       onFailed: end,
     });
     const stopListening = onAbort(signal, () => end(signal.reason));

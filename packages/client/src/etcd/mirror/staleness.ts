@@ -1,11 +1,8 @@
 import type { Timer } from "@conclave/base";
 import { warn } from "../../support/errors/warn.ts";
 import type { ClientContext } from "../context.ts";
+import { CHECK_MS, STALE_MS } from "../watch/watch-lag.ts";
 import type { SnapshotReader } from "./snapshot-reader.ts";
-
-/** How long a mirror may be stale on a connected client. ms */
-export const STALE_MS = 30_000;
-const CHECK_MS = 5_000;
 
 type Phase = "loading" | "interrupted" | "synced";
 
@@ -40,9 +37,19 @@ export class Staleness {
     this.#error = error;
   }
 
+  onBehind(cause: string): void {
+    if (this.#phase !== "synced" || !this.#isConnected || this.#isOver) return;
+    this.#warn(`its watch lags behind, because ${cause}`);
+  }
+
   end(): void {
     this.#isOver = true;
     this.#timer?.cancel();
+  }
+
+  get #isConnected(): boolean {
+    const { state, outage } = this.#context.connection;
+    return state === "connected" && outage === null;
   }
 
   #checkLater(staleMs: number): void {
@@ -52,15 +59,16 @@ export class Staleness {
 
   #check(staleMs: number): void {
     this.#timer = null;
-    const { state, outage } = this.#context.connection;
     if (this.#phase === "synced") this.#error = null;
-    else if (state !== "connected" || outage !== null) this.#checkLater(0);
+    else if (!this.#isConnected) this.#checkLater(0);
     else if (staleMs < STALE_MS) this.#checkLater(staleMs);
-    else {
-      this.end();
-      const event = `has been stale for ${STALE_MS / 1_000} s, although its client is connected`;
-      warn("CONCLAVE_MIRROR", `${this.#name} ${event}: ${this.#why()}`);
-    }
+    else this.#warn(this.#why());
+  }
+
+  #warn(why: string): void {
+    this.end();
+    const event = `has been stale for ${STALE_MS / 1_000} s, although its client is connected`;
+    warn("CONCLAVE_MIRROR", `${this.#name} ${event}: ${why}`);
   }
 
   #why(): string {

@@ -73,6 +73,11 @@ export class Admission {
     this.#isProxyFull = isProxyFull;
   }
 
+  /** Whether calls wait for a credit. */
+  get hasWaiters(): boolean {
+    return this.#hasBurst(Number.POSITIVE_INFINITY);
+  }
+
   /** Whether calls wait for a credit, or the unfinished ones need more than `creditsMax` together. */
   #hasBurst(creditsMax: number): boolean {
     let credits = 0;

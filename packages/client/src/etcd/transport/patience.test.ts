@@ -10,10 +10,10 @@ import { PATIENCE_MAX, Patience } from "./patience.ts";
 const TIMEOUT_MS = 1_000;
 
 /** @returns a function that makes a request, and resolves with its own timeout if it had one */
-function requester() {
+function requester(isDisconnected = false) {
   const clock = new VirtualClock();
   const activeClock = new ActiveClock(clock, TIMEOUT_MS);
-  const patience = new Patience({ timeoutMs: TIMEOUT_MS, activeClock });
+  const patience = new Patience({ timeoutMs: TIMEOUT_MS, activeClock, isDisconnected });
   return async (end: ErrorCode | { readonly afterMs: number }): Promise<number | undefined> => {
     let given: number | undefined;
     const request = patience.run(undefined, async ({ timeoutMs }) => {
@@ -35,6 +35,11 @@ test("only a timeout doubles the time, and only a quick response halves it", asy
   expect(await request({ afterMs: 10 })).toBe(4_000);
   expect(await request({ afterMs: 10 })).toBe(2_000);
   expect(await request({ afterMs: 10 })).toBeUndefined();
+});
+
+test("the timeouts during an outage do not add time", async () => {
+  const request = requester(true);
+  for (let count = 0; count < 5; count += 1) expect(await request("TIMEOUT")).toBeUndefined();
 });
 
 test("the time stops growing at its limit", async () => {

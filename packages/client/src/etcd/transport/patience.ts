@@ -6,6 +6,8 @@ export const PATIENCE_MAX = 1_024;
 /** A request that takes at most this part of its timeout needs less of it. */
 const QUICK_PART = 1 / 4;
 
+type PatientTransport = Pick<Transport, "timeoutMs" | "activeClock" | "isDisconnected">;
+
 /**
  * The timeout of a request that the SDK repeats until it succeeds. With a fixed one, a link or a
  * disk that is too slow for the request would do the same work again and again.
@@ -15,10 +17,10 @@ const QUICK_PART = 1 / 4;
  * for each kind of request, because a quick one halves it again.
  */
 export class Patience {
-  readonly #transport: Pick<Transport, "timeoutMs" | "activeClock">;
+  readonly #transport: PatientTransport;
   #factor = 1;
 
-  constructor(transport: Pick<Transport, "timeoutMs" | "activeClock">) {
+  constructor(transport: PatientTransport) {
     this.#transport = transport;
   }
 
@@ -32,7 +34,7 @@ export class Patience {
     signal: AbortSignal | undefined,
     request: (limits: CallLimits) => Promise<Result>,
   ): Promise<Result> {
-    const { activeClock } = this.#transport;
+    const { activeClock, isDisconnected } = this.#transport;
     const factor = this.#factor;
     const timeoutMs = this.#transport.timeoutMs * factor;
     const startedMs = activeClock.nowMs();
@@ -43,7 +45,9 @@ export class Patience {
       if (isQuick) this.#factor = Math.max(1, factor / 2);
       return result;
     } catch (error) {
-      if (hasCode(error, "TIMEOUT")) this.#factor = Math.min(PATIENCE_MAX, factor * 2);
+      // An outage says nothing about the time that the request needs.
+      const isOutage = isDisconnected && this.#transport.isDisconnected;
+      if (hasCode(error, "TIMEOUT") && !isOutage) this.#factor = Math.min(PATIENCE_MAX, factor * 2);
       throw error;
     }
   }

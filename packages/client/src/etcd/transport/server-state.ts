@@ -5,6 +5,8 @@ import type { RestoreDetector } from "./restore-detector.ts";
 
 /** What the responses have shown about the server: its kind, its clock and its revision. */
 export class ServerState {
+  /** The revision in the latest unary response. Unlike {@link revision}, it follows a restore. */
+  lastRevision = 0;
   readonly #clock: Clock;
   readonly #restores: RestoreDetector;
   #isConclave = false;
@@ -42,6 +44,7 @@ export class ServerState {
     this.#isConclave ||= trailers.get(SERVER_TRAILER) !== undefined;
     const timeMs = Number(trailers.get(TIME_TRAILER));
     if (timeMs > 0) this.#clockOffsetMs = timeMs - this.#clock.nowMs();
-    this.#revision = Math.max(this.#revision, header?.revision ?? 0);
+    this.lastRevision = header?.revision ?? 0;
+    this.#revision = Math.max(this.#revision, this.lastRevision);
   }
 }

@@ -26,6 +26,8 @@ export interface WatchSink {
   onCreated?(storeRevision: number): void;
   /** The stream broke. The watch resumes from its cursor on the next one. */
   onInterrupted?(): void;
+  /** The watch is far behind the store. May be called repeatedly. */
+  onBehind?(cause: string): void;
   /** New events, whole revisions, in order. */
   onEvents(events: readonly WireEvent[]): void;
   /** The watch has failed. No callback follows. */

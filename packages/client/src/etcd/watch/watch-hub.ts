@@ -140,7 +140,8 @@ export class WatchHub implements WatchStreamOwner {
       preferredEndpoint: this.#preferredEndpoint,
       avoidEndpoint: this.#failedEndpoint,
     };
-    const stream = new WatchStream(this.#transport, this, route);
+    const { clock, backgroundClock = clock } = this.#runtime;
+    const stream = new WatchStream(this.#transport, this, route, backgroundClock);
     this.#progress.begin(stream);
     return stream;
   }
@@ -312,7 +313,9 @@ export class WatchHub implements WatchStreamOwner {
       return;
     }
     const fresh = subscription.cursor.accept(events);
-    if (fresh.length > 0) subscription.sink.onEvents(fresh.map(({ event }) => event));
+    if (fresh.length === 0) return;
+    if (stream.lag.isOverdue(fresh[0]!.revision)) subscription.sink.onBehind?.(stream.lag.cause);
+    subscription.sink.onEvents(fresh.map(({ event }) => event));
   }
 
   /**

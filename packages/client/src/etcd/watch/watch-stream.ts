@@ -1,4 +1,4 @@
-import { Fifo } from "@conclave/base";
+import { type Clock, Fifo } from "@conclave/base";
 import {
   type WatchRequestInit,
   type WatchResponse,
@@ -9,6 +9,7 @@ import { ConclaveError } from "../../support/errors/errors.ts";
 import type { MessageStream } from "../transport/message-stream.ts";
 import type { StreamOptions, Transport } from "../transport/transport.ts";
 import type { Subscription } from "./subscription.ts";
+import { WatchLag } from "./watch-lag.ts";
 
 /** The ID in responses that belong to no watch: a rejected create request, or a progress response. */
 const NO_WATCH_ID = -1;
@@ -34,6 +35,7 @@ export interface WatchStreamOwner {
  * and answer in any order. Watches are therefore created one at a time until the server is seen to keep our IDs.
  */
 export class WatchStream {
+  readonly lag: WatchLag;
   readonly #owner: WatchStreamOwner;
   readonly #stream: MessageStream<WatchRequestInit>;
   readonly #byId = new Map<number, Subscription>();
@@ -48,14 +50,15 @@ export class WatchStream {
   #lastId = 0;
   #keepsOurIds = false;
 
-  constructor(transport: Transport, owner: WatchStreamOwner, route: StreamOptions) {
+  constructor(transport: Transport, owner: WatchStreamOwner, route: StreamOptions, clock: Clock) {
     this.#owner = owner;
+    this.lag = new WatchLag(this, transport, clock);
     const handler = {
       onMessage: (response: WatchResponse) => this.#onResponse(response),
       onEnd: (error: ConclaveError) => this.#end(error),
       onNewToken: () => owner.onNewToken(this),
     };
-    const failover = { isSubscribed: () => !this.isEmpty, heartbeat: () => this.#heartbeat() };
+    const failover = { isSubscribed: () => !this.isEmpty, heartbeat: () => this.heartbeat() };
     this.#stream = transport.stream(WatchService.Watch, handler, { ...route, failover });
   }
 
@@ -70,6 +73,11 @@ export class WatchStream {
 
   get isEmpty(): boolean {
     return this.#byId.size === 0 && this.#waiting.size === 0;
+  }
+
+  /** Whether a create request or a heartbeat is unanswered. */
+  get isAwaited(): boolean {
+    return this.#creating.length > 0;
   }
 
   /** Whether progress requests may be sent. Proxies do not support them, and old ones end the stream. */
@@ -94,6 +102,7 @@ export class WatchStream {
   /** Cancels the stream. @returns the watches that were on it */
   close(): readonly Subscription[] {
     this.#stream.cancel();
+    this.lag.stop();
     const carried = [...this.#byId.values(), ...this.#waiting];
     this.#waiting.clear();
     for (const subscription of carried) this.#forget(subscription);
@@ -107,9 +116,9 @@ export class WatchStream {
   }
 
   /** Every version refuses a watch of an empty range, and keeps no state for it. A progress request is not always answered. */
-  #heartbeat(): void {
+  heartbeat(): void {
     const [watched] = this.#byId.values();
-    if (watched === undefined || this.#creating.length > 0) return;
+    if (watched === undefined || this.isAwaited) return;
     this.#lastId += 1;
     this.#creating.push(this.#lastId);
     // A key outside the user's permissions would add a denial to the audit log each time.
@@ -148,6 +157,7 @@ export class WatchStream {
 
   #onResponse(response: WatchResponse): void {
     const { watchId } = response;
+    this.lag.storeRevision = response.header?.revision ?? 0;
     if (response.created) {
       this.#onCreated(response);
     } else if (watchId === NO_WATCH_ID) {
@@ -163,6 +173,7 @@ export class WatchStream {
 
   #onCreated(response: WatchResponse): void {
     const ourId = this.#creating.shift();
+    this.lag.unansweredChecks = 0;
     const { watchId } = response;
     const isOurs = watchId === ourId;
     if (ourId === undefined || !(isOurs || watchId === NO_WATCH_ID || !this.#keepsOurIds)) {
