@@ -2,6 +2,7 @@ export { WHOLE_CLUSTER } from "./alarms.ts";
 export { AuthChange, encodeAuthChange, encodeSignIn, type SignIn } from "./auth/auth-change.ts";
 export { type Rights, ROOT_PERMISSION } from "./auth/rights.ts";
 export { RESOURCES, type Resource, type UserDirectory } from "./auth/user-directory.ts";
+export type { BudgetCaller } from "./budget-turns.ts";
 export {
   type ClusterIdentity,
   decodeClusterIdentity,

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from "@conclave/base";
+import { type BudgetCaller, BudgetTurns, type TurnTaker } from "./budget-turns.ts";
 
 /** How often the readers are checked while something waits. Milliseconds. */
 const POLL_MS = 100;
@@ -30,7 +31,7 @@ export interface BudgetShare {
   release(): void;
 }
 
-interface Waiter {
+interface Waiter extends TurnTaker {
   readonly bytes: number;
   /** A share that it has already, and wants to enlarge. */
   readonly share: BudgetShare | null;
@@ -38,17 +39,23 @@ interface Waiter {
 }
 
 /**
- * The memory of all responses that must be built as a whole: the events of a large revision, sorts
- * by value, long lists, and transactions with many reads. The largest one is not counted, so each
- * fits eventually, and a huge one does not stop the others. What does not fit now waits.
+ * The memory of all responses that are being built: the events of a large revision, the selections
+ * and sorts of ranges, long lists, and transactions with many reads. The largest one is not counted,
+ * so each fits eventually, and a huge one does not stop the others. What does not fit now waits.
+ * A connection with several shares may use only the first half, so that it leaves room for others.
  */
 export class ResponseBudget {
   readonly #bytesMax: number;
   readonly #clock: Clock;
   readonly #shares = new Set<BudgetShare>();
+  /** How many shares each connection has. */
+  readonly #shareCounts = new WeakMap<object, number>();
+  readonly #turns = new BudgetTurns();
   /** Oldest first. Bounded by the calls of clients, because each has at most one. */
   readonly #waiters = new Set<Waiter>();
   readonly #readers = new Map<BudgetReader, { mark: number | null; unchangedMs: number }>();
+  /** The call whose turn it is. New shares of calls leave room for it, or they could starve it. */
+  #first: Waiter | null = null;
   #bytes = 0;
   /** Null if it must be looked up again. */
   #largestBytes: number | null = 0;
@@ -66,22 +73,22 @@ export class ResponseBudget {
   }
 
   /** @returns null if there is no room now, or if it is about to be offered to those that wait */
-  maybeTake(bytes: number): BudgetShare | null {
-    return this.#wake === null ? this.#maybeTake(bytes) : null;
+  maybeTake(bytes: number, caller: BudgetCaller | null = null): BudgetShare | null {
+    return this.#wake === null ? this.#maybeTake(bytes, caller?.connection ?? null) : null;
   }
 
-  #maybeTake(bytes: number): BudgetShare | null {
-    if (!this.#fits(0, bytes)) return null;
+  #maybeTake(bytes: number, connection: object | null): BudgetShare | null {
+    if (!this.#fits(0, bytes, connection)) return null;
     const share = {
       bytes: 0,
       maybeResize: (size: number): boolean => {
-        if (size > share.bytes && !this.#fits(share.bytes, size)) return false;
-        this.#resize(share, size);
+        if (size > share.bytes && !this.#fits(share.bytes, size, connection)) return false;
+        this.#resize(share, size, connection);
         return true;
       },
-      release: (): void => this.#resize(share, 0),
+      release: (): void => this.#resize(share, 0, connection),
     };
-    this.#resize(share, bytes);
+    this.#resize(share, bytes, connection);
     return share;
   }
 
@@ -89,9 +96,15 @@ export class ResponseBudget {
    * Calls back in a later turn with a share of this size: a new one, or `share` enlarged.
    * @returns a function that ends the wait
    */
-  whenRoom(bytes: number, share: BudgetShare | null, onRoom: Waiter["onRoom"]): () => void {
-    const waiter = { bytes, share, onRoom };
+  whenRoom(
+    bytes: number,
+    share: BudgetShare | null,
+    onRoom: Waiter["onRoom"],
+    caller: BudgetCaller | null = null,
+  ): () => void {
+    const waiter = { bytes, share, onRoom, caller, ticket: this.#turns.takeTicket() };
     this.#waiters.add(waiter);
+    this.#maybeKeepRoomFor(waiter);
     this.#poll ??= this.#clock.setTimer(POLL_MS, this.#onPoll);
     return () => this.#remove(waiter);
   }
@@ -102,10 +115,31 @@ export class ResponseBudget {
     return () => void this.#readers.delete(reader);
   }
 
-  #fits(oldBytes: number, newBytes: number): boolean {
+  #fits(oldBytes: number, newBytes: number, connection: object | null): boolean {
     const total = this.#bytes - oldBytes + newBytes;
-    if (total - newBytes <= this.#bytesMax && newBytes >= this.#largest()) return true;
-    return total - this.#largest() <= this.#bytesMax;
+    const counted = total - Math.max(newBytes, this.#largest());
+    if (connection === null) return counted <= this.#bytesMax;
+    const hasOthers = this.#shareCountOf(connection) > Math.sign(oldBytes);
+    const keptBytes = oldBytes === 0 ? this.#bytesKeptFrom(connection) : 0;
+    return counted + keptBytes <= (hasOthers ? this.#bytesMax / 2 : this.#bytesMax);
+  }
+
+  /** While the first waiter's own connection has shares, only that connection must leave room. */
+  #bytesKeptFrom(connection: object): number {
+    if (this.#first === null) return 0;
+    const own = this.#first.caller!.connection;
+    if (own !== connection && this.#shareCountOf(own) > 0) return 0;
+    return Math.min(this.#first.bytes, this.#largest());
+  }
+
+  /** Keeping room is of no use to a waiter that can fit only after the largest share. */
+  #maybeKeepRoomFor(waiter: Waiter): void {
+    if (this.#first !== null || waiter.caller === null || waiter.caller.isAtRisk()) return;
+    if (Math.min(waiter.bytes, this.#largest()) <= this.#bytesMax) this.#first = waiter;
+  }
+
+  #shareCountOf(connection: object): number {
+    return this.#shareCounts.get(connection) ?? 0;
   }
 
   #largest(): number {
@@ -116,7 +150,11 @@ export class ResponseBudget {
     return largest;
   }
 
-  #resize(share: BudgetShare & { bytes: number }, bytes: number): void {
+  #resize(share: BudgetShare & { bytes: number }, bytes: number, connection: object | null): void {
+    const added = Math.sign(bytes) - Math.sign(share.bytes);
+    if (connection !== null && added !== 0) {
+      this.#shareCounts.set(connection, this.#shareCountOf(connection) + added);
+    }
     const isShrinking = bytes < share.bytes;
     if (isShrinking && share.bytes === this.#largestBytes) this.#largestBytes = null;
     if (this.#largestBytes !== null) this.#largestBytes = Math.max(this.#largestBytes, bytes);
@@ -124,11 +162,19 @@ export class ResponseBudget {
     share.bytes = bytes;
     if (bytes > 0) this.#shares.add(share);
     else this.#shares.delete(share);
-    if (isShrinking && this.#waiters.size > 0) this.#wake ??= this.#clock.setTimer(0, this.#onWake);
+    if (isShrinking) this.#offerRoom();
+  }
+
+  #offerRoom(): void {
+    if (this.#waiters.size > 0) this.#wake ??= this.#clock.setTimer(0, this.#onWake);
   }
 
   #remove(waiter: Waiter): void {
     this.#waiters.delete(waiter);
+    if (waiter === this.#first) {
+      this.#first = null;
+      this.#offerRoom();
+    }
     if (this.#waiters.size > 0) return;
     this.#poll?.cancel();
     this.#poll = null;
@@ -136,15 +182,26 @@ export class ResponseBudget {
 
   readonly #onWake = (): void => {
     this.#wake = null;
-    for (const waiter of [...this.#waiters]) {
+    this.#first = null;
+    for (const waiter of this.#turns.inOrder(this.#waiters)) {
       if (!this.#waiters.has(waiter)) continue;
-      const { bytes, share: own, onRoom } = waiter;
-      const share = own === null ? this.#maybeTake(bytes) : own.maybeResize(bytes) && own;
-      if (!share) continue;
+      const { bytes, share: own, onRoom, caller } = waiter;
+      const connection = caller?.connection ?? null;
+      const share =
+        own === null ? this.#maybeTake(bytes, connection) : own.maybeResize(bytes) && own;
+      if (!share) {
+        this.#maybeKeepRoomFor(waiter);
+        continue;
+      }
+      if (connection !== null && !this.#hasFirst(connection)) this.#turns.onServed(connection);
       this.#remove(waiter);
       onRoom(share);
     }
   };
+
+  #hasFirst(connection: object): boolean {
+    return this.#first?.caller?.connection === connection;
+  }
 
   readonly #onPoll = (): void => {
     this.#poll = this.#clock.setTimer(POLL_MS, this.#onPoll);

@@ -34,6 +34,7 @@ export type PendingBody = Pick<
   | "isVoid"
   | "sizeBytes"
   | "gatheredBytes"
+  | "selectedBytes"
   | "bufferedBytes"
   | "isEncoded"
   | "rewind"

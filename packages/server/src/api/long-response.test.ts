@@ -114,6 +114,7 @@ function fixture(keys: number, valueBytes: number, limits = LIMITS) {
     whenLoaded: (callback: () => void) => callback(),
     responseBudget: budget,
     longReads: {
+      isAtRisk: () => false,
       submit: (read: LongResponse) => submitted.push(read),
       resume: (read: LongResponse) => went.push(read),
     },

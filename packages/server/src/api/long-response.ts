@@ -1,6 +1,6 @@
 import { type ByteString, Status } from "@conclave/base";
 import type { UnaryCall } from "@conclave/rpc";
-import type { BudgetShare } from "@conclave/state-machine";
+import type { BudgetCaller, BudgetShare } from "@conclave/state-machine";
 import { type EtcdError, RangeResponse } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { ReadDescription } from "../member/requests/slow-requests.ts";
@@ -39,7 +39,7 @@ export interface LongResponseOptions {
  * Sends a large response, or one whose client is slow. Its length is known from the index, so pairs are read, encoded and sent as
  * the client receives them: a response of a gigabyte takes no more memory for values than a small one.
  */
-export class LongResponse implements LongRead {
+export class LongResponse implements LongRead, BudgetCaller {
   readonly connection: object;
   readonly deadlineMs: number;
   readonly #o: LongResponseOptions;
@@ -64,8 +64,9 @@ export class LongResponse implements LongRead {
     this.#method = rest.call.path.slice(rest.call.path.lastIndexOf("/") + 1);
     this.#user = rest.call.user;
     this.#peer = rest.call.peer;
-    // Without its share, its next step counts its memory against the limit of the long reads.
-    this.#memory = new ResponseMemory(rest.state.responseBudget, rest.share ?? null, this.#resume);
+    // Without its share, its next step counts its memory as unread output.
+    const { responseBudget } = rest.state;
+    this.#memory = new ResponseMemory(responseBudget, this, rest.share ?? null, this.#resume);
     if (unsent !== undefined) this.#hold(unsent);
   }
 
@@ -77,6 +78,10 @@ export class LongResponse implements LongRead {
 
   get awaitsMemory(): boolean {
     return this.#memory.isWaiting;
+  }
+
+  isAtRisk(): boolean {
+    return this.#o.state.longReads.isAtRisk(this);
   }
 
   get isWanted(): boolean {
@@ -135,11 +140,12 @@ export class LongResponse implements LongRead {
       this.refuse(refusal);
       return "done";
     }
-    const { bufferedBytes } = pending;
-    if (!this.#memory.maybeGrow(bufferedBytes)) return this.#waitForMemory(bufferedBytes);
+    // The rest of a write's response was reserved before it was applied.
+    const bytes = this.#o.evaluate === undefined ? pending.selectedBytes : pending.gatheredBytes;
+    if (!this.#memory.maybeGrow(bytes)) return this.#waitForMemory(bytes);
     if (!isMeasured) return "more";
-    // A transaction may sort its ranges again while it is sent.
-    if (this.#method !== "Txn") this.#memory.shrink(bufferedBytes);
+    // A transaction may select its ranges again while it is sent.
+    if (this.#method !== "Txn") this.#memory.shrink(bytes);
     if (!this.#o.call.hasRoom) return this.#waitForRoom();
     const { call, state } = this.#o;
     const header = headerField(state, revision);
@@ -155,7 +161,8 @@ export class LongResponse implements LongRead {
     const unsent = this.#o.evaluate!();
     if (unsent === null) return "done";
     this.#hold(unsent);
-    return "more";
+    const bytes = unsent.pending.gatheredBytes;
+    return this.#memory.maybeGrow(bytes) ? "more" : this.#waitForMemory(bytes);
   }
 
   #waitForRoom(): Progress {

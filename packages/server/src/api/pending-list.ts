@@ -78,6 +78,10 @@ class PendingList<Item> implements PendingBody {
     return this.bufferedBytes;
   }
 
+  get selectedBytes(): number {
+    return this.bufferedBytes;
+  }
+
   get isEncoded(): boolean {
     return this.#pieces.length === 0;
   }

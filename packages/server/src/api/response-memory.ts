@@ -1,4 +1,4 @@
-import type { BudgetShare, ResponseBudget } from "@conclave/state-machine";
+import type { BudgetCaller, BudgetShare, ResponseBudget } from "@conclave/state-machine";
 
 /** A response that buffers no more than this never waits. Bytes. */
 const UNCOUNTED_BYTES_MAX = 256 * 1024;
@@ -6,6 +6,7 @@ const UNCOUNTED_BYTES_MAX = 256 * 1024;
 /** One long response's part of the response budget: what was reserved, and what it buffers. */
 export class ResponseMemory {
   readonly #budget: ResponseBudget;
+  readonly #caller: BudgetCaller;
   #reservedBytes: number;
   readonly #onStalled: () => void;
   #share: BudgetShare | null;
@@ -15,7 +16,13 @@ export class ResponseMemory {
   #awaitsClient = false;
 
   /** @param onStalled called when it has lost its share, because its client reads nothing */
-  constructor(budget: ResponseBudget, reserved: BudgetShare | null, onStalled: () => void) {
+  constructor(
+    budget: ResponseBudget,
+    caller: BudgetCaller,
+    reserved: BudgetShare | null,
+    onStalled: () => void,
+  ) {
+    this.#caller = caller;
     this.#budget = budget;
     this.#share = reserved;
     this.#reservedBytes = reserved?.bytes ?? 0;
@@ -40,7 +47,7 @@ export class ResponseMemory {
     const bytes = this.#reservedBytes + bufferedBytes;
     if (bufferedBytes <= UNCOUNTED_BYTES_MAX || bytes <= this.bytes) return true;
     if (this.#share !== null) return this.#share.maybeResize(bytes);
-    this.#share = this.#budget.maybeTake(bytes);
+    this.#share = this.#budget.maybeTake(bytes, this.#caller);
     return this.#share !== null;
   }
 
@@ -53,11 +60,12 @@ export class ResponseMemory {
   whenRoom(bufferedBytes: number, onRoom: () => void): void {
     const bytes = this.#reservedBytes + bufferedBytes;
     this.#endWait?.();
-    this.#endWait = this.#budget.whenRoom(bytes, this.#share, (share) => {
+    const onShare = (share: BudgetShare): void => {
       this.#endWait = null;
       this.#share = share;
       onRoom();
-    });
+    };
+    this.#endWait = this.#budget.whenRoom(bytes, this.#share, onShare, this.#caller);
   }
 
   onStep(isBlocked: boolean): void {

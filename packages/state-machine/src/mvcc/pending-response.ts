@@ -142,8 +142,12 @@ export class PendingResponse {
 
   /** Approximate memory use. */
   get gatheredBytes(): number {
-    const current = this.#current ?? this.#reads[0]!.reading;
-    return this.#fixedBytes + this.#keptBytes + current.gatheredBytes;
+    return this.#fixedBytes + this.selectedBytes;
+  }
+
+  /** The part of {@link gatheredBytes} that {@link rewind} frees. */
+  get selectedBytes(): number {
+    return this.#keptBytes + (this.#current ?? this.#reads[0]!.reading).gatheredBytes;
   }
 
   /** Bytes that must be in memory together: those that are loaded to sort a range by value. */

@@ -262,6 +262,19 @@ describe("when reads expire", () => {
     expect(inTime(outcomes)).toBe(outcomes.length);
   });
 
+  test.each([1, 4, 40])("a patient response does not queue again for each window (%i)", (count) => {
+    const member = new Member();
+    const all = connectionsOf(count);
+    const flood = member.flood(4, all, { costMs: 10, timeoutMs: 250 });
+    member.run(1_000);
+    const request = { connection: all[0]!, costMs: 64, windowMs: 1, timeoutMs: NO_TIMEOUT };
+    const outcomes = member.loop(request);
+    member.run(10_000);
+    expect(outcomes.length).toBeGreaterThan(5);
+    expect(longestMs(outcomes)).toBeLessThan(1_500);
+    expect((inTime(flood) * 10) / 11_000).toBeGreaterThan(0.6);
+  });
+
   test.each([1, 16, 100])("%i connections finish reads that wait for their clients", (count) => {
     const member = new Member();
     const request = { costMs: 30, windowMs: 3, timeoutMs: 250 };

@@ -105,11 +105,6 @@ export class LongReadQueue<Read extends QueuedRead> {
     return this.running[0] ?? nextOf(this.#idle) ?? nextOf(this.#busy);
   }
 
-  /** Whether a read of the connection runs or waits. */
-  has(connection: object): boolean {
-    return this.#connections.has(connection);
-  }
-
   /** The reads that wait, roughly the newest first. */
   *waiting(): Generator<Read> {
     const queues = [...this.#connections.values()].reverse().map(({ queued }) => queued);
@@ -118,17 +113,27 @@ export class LongReadQueue<Read extends QueuedRead> {
     }
   }
 
-  /** Adds a new read, or one that has been removed because it was blocked. */
-  add(read: Read): void {
+  /**
+   * Adds a new read, or one that has been removed because it was blocked.
+   * @param isBusy whether its connection counts as busy, even if it has no other read here
+   */
+  add(read: Read, isBusy: boolean): void {
     const known = this.#connections.get(read.connection);
     const reads = known ?? new ConnectionReads<Read>();
-    const isIdle = known === undefined && !this.#withExpiry.has(read.connection);
+    const isIdle = known === undefined && !isBusy && !this.#withExpiry.has(read.connection);
     this.#connections.set(read.connection, reads);
     const lane = reads.lane ?? (isIdle ? this.#idle : this.#busy);
     this.waitingCount += 1;
     if (this.#started.has(read) && isAtRisk(read, lane.overload)) {
       reads.activeCount += 1;
       lane.resumed.push(read);
+      return;
+    }
+    // Otherwise each part of a patient response would wait until the reads before it have expired.
+    const hasSpareSlot = lane.running.size < this.#runningMax - 1;
+    if (this.#started.has(read) && lane.overload !== null && hasSpareSlot) {
+      reads.activeCount += 1;
+      this.#start(lane, read);
       return;
     }
     reads.queued.push(read);

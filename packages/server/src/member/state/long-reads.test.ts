@@ -20,6 +20,7 @@ class Read implements LongRead {
   stepsLeft: number;
   /** Blocks on its client after this many steps. */
   blocksAt = -1;
+  awaitsMemory = false;
   readonly #onStep: () => void;
 
   constructor(steps: number, onStep: () => void = () => {}) {
@@ -108,6 +109,32 @@ test("a full queue still accepts the read of a connection that has none", () => 
   for (let count = 0; count < LIMITS.pendingMax; count++) reads.submit(new Read(2));
   const quiet = new Read(2);
   quiet.connection = {};
+  reads.submit(quiet);
+  turn();
+  expect(quiet.isDone).toBe(true);
+});
+
+test.each([false, true])("blocked reads fill the queue too (for memory: %s)", (awaitsMemory) => {
+  const { reads, turn } = fixture();
+  const all = Array.from({ length: LIMITS.pendingMax + 1 }, () => new Read(2));
+  for (const read of all) {
+    reads.submit(Object.assign(read, { blocksAt: 1, awaitsMemory }));
+    turn();
+  }
+  expect(all.findIndex(({ refusal }) => refusal !== null)).toBe(LIMITS.pendingMax);
+});
+
+test("a connection whose read waits for memory takes no slot of the idle ones", () => {
+  const { reads, turn, clock } = fixture();
+  const connections = [{}, {}];
+  for (const connection of connections) {
+    reads.submit(Object.assign(new Read(2), { connection, blocksAt: 1, awaitsMemory: true }));
+  }
+  turn();
+  const slow = () => clock.advance(1);
+  for (const connection of connections)
+    reads.submit(Object.assign(new Read(99, slow), { connection }));
+  const quiet = new Read(1);
   reads.submit(quiet);
   turn();
   expect(quiet.isDone).toBe(true);

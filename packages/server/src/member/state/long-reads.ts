@@ -13,7 +13,7 @@ export interface LongRead {
   readonly connection: object;
   /** In monotonic ms, or Infinity if the read must keep its place however many others expire. */
   readonly deadlineMs: number;
-  /** Memory that it holds, except its share of the response budget. */
+  /** Memory that it holds outside the response budget, in which large selections are counted. */
   readonly gatheredBytes: number;
   /** Whether it is blocked by the response budget, and not by its client. Default false. */
   readonly awaitsMemory?: boolean;
@@ -36,8 +36,9 @@ export interface LongReadLimits {
   /** Pending reads before a connection that has one is refused with "too many requests". Count. */
   readonly pendingMax: number;
   /**
-   * Total memory of all reads. Above it, the newest reads are restarted, and then those whose clients have been stalled the longest are
-   * refused. Bytes.
+   * Total memory that cannot wait for the response budget: requests, small responses, and those that
+   * their clients do not read. Above it, the newest reads are restarted, and then those whose
+   * clients have been stalled the longest are refused. Bytes.
    */
   readonly gatheredBytesMax: number;
   /** Event loop time per turn, shared by all reads. Milliseconds. */
@@ -64,8 +65,15 @@ const STEPS_MAX = 64;
 /** Interval between checks for overdue reads. Milliseconds. */
 const CHECK_MS = 5_000;
 
+/** How many reads a connection has. */
+interface ReadCounts {
+  pending: number;
+  awaitingMemory: number;
+}
+
 class PendingRead implements QueuedRead {
   readonly read: LongRead;
+  readonly counts: ReadCounts;
   readonly connection: object;
   readonly timeoutMs: number;
   readonly beganMs: number;
@@ -74,9 +82,13 @@ class PendingRead implements QueuedRead {
   blockedMs = 0;
   /** Its share of the total, as last counted. */
   gatheredBytes = 0;
+  /** Whether it is counted in {@link ReadCounts.awaitingMemory}. */
+  awaitsMemory = false;
+  hasAwaitedMemory = false;
 
-  constructor(read: LongRead, nowMs: number) {
+  constructor(read: LongRead, counts: ReadCounts, nowMs: number) {
     this.read = read;
+    this.counts = counts;
     this.connection = read.connection;
     this.timeoutMs = read.deadlineMs - nowMs;
     this.beganMs = nowMs;
@@ -102,6 +114,9 @@ export class LongReads {
   readonly #queue: LongReadQueue<PendingRead>;
   /** Reads that are waiting for their clients, longest wait first. */
   readonly #blocked = new Map<LongRead, PendingRead>();
+  readonly #counts = new WeakMap<object, ReadCounts>();
+  /** The last read that expired after it had to wait for memory. */
+  #expiredWithoutMemory: Pick<PendingRead, "beganMs" | "timeoutMs"> | null = null;
   #next = 0;
   /** Total of all reads. */
   #gatheredBytes = 0;
@@ -141,15 +156,18 @@ export class LongReads {
     const { pendingMax, gatheredBytesMax } = this.#limits;
     // Requests and the results of writes hold memory that a restart does not free. The oldest read may have any size.
     const heldBytes = this.#gatheredBytes - (this.#queue.oldest?.gatheredBytes ?? 0);
-    const isFull = this.pending >= pendingMax && this.#queue.has(read.connection);
+    const counts = this.#counts.get(read.connection) ?? { pending: 0, awaitingMemory: 0 };
+    const isFull = this.pending >= pendingMax && counts.pending > 0;
     if (isFull || heldBytes > 1.5 * gatheredBytesMax) {
       read.refuse(EtcdErrors.tooManyRequests);
       return;
     }
-    const pending = new PendingRead(read, this.#clock.nowMs());
+    this.#counts.set(read.connection, counts);
+    counts.pending += 1;
+    const pending = new PendingRead(read, counts, this.#clock.nowMs());
     this.#count(pending);
     this.#timer ??= this.#clock.setTimer(CHECK_MS, this.#onTimer);
-    this.#queue.add(pending);
+    this.#queue.add(pending, counts.awaitingMemory > 0);
     this.wake();
   }
 
@@ -159,8 +177,21 @@ export class LongReads {
     if (pending === undefined) return;
     this.#blocked.delete(read);
     pending.blockedMs += this.#clock.nowMs() - pending.blockedSinceMs;
-    this.#queue.add(pending);
+    this.#setAwaitsMemory(pending, false);
+    this.#queue.add(pending, pending.counts.awaitingMemory > 0);
     this.wake();
+  }
+
+  /**
+   * Whether a blocked read has no longer a timeout than one that has expired after a wait for
+   * memory. As in {@link LongReadQueue}, that lasts for half a timeout after the expiry.
+   */
+  isAtRisk(read: LongRead): boolean {
+    const pending = this.#blocked.get(read);
+    if (pending === undefined || this.#expiredWithoutMemory === null) return false;
+    const { beganMs, timeoutMs } = this.#expiredWithoutMemory;
+    const isRecent = this.#clock.nowMs() < beganMs + 1.5 * timeoutMs;
+    return isRecent && pending.timeoutMs <= TIMEOUT_TOLERANCE * timeoutMs;
   }
 
   /** Schedules the next slice. Call it when the state becomes readable. */
@@ -211,6 +242,7 @@ export class LongReads {
     else {
       pending.blockedSinceMs = this.#clock.nowMs();
       this.#blocked.set(read, pending);
+      this.#setAwaitsMemory(pending, read.awaitsMemory ?? false);
     }
     this.#queue.fill(this.#clock.nowMs());
   }
@@ -220,6 +252,13 @@ export class LongReads {
     const { beganMs, timeoutMs } = pending;
     if (TIMEOUT_TOLERANCE * (this.#clock.nowMs() - beganMs) < timeoutMs) return;
     this.#queue.onExpired(pending, beganMs + timeoutMs);
+    if (pending.hasAwaitedMemory) this.#expiredWithoutMemory = { beganMs, timeoutMs };
+  }
+
+  #setAwaitsMemory(pending: PendingRead, awaitsMemory: boolean): void {
+    pending.counts.awaitingMemory += Number(awaitsMemory) - Number(pending.awaitsMemory);
+    pending.awaitsMemory = awaitsMemory;
+    pending.hasAwaitedMemory ||= awaitsMemory;
   }
 
   #count(pending: PendingRead): void {
@@ -238,6 +277,8 @@ export class LongReads {
 
   #forget(pending: PendingRead): void {
     this.#gatheredBytes -= pending.gatheredBytes;
+    pending.counts.pending -= 1;
+    this.#setAwaitsMemory(pending, false);
   }
 
   #refuse(pending: PendingRead, error: EtcdError): void {

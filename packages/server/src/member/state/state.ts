@@ -145,7 +145,7 @@ export class MemberState {
     });
     this.reclaimer = stateSpace === null ? null : this.#makeReclaimer(stateSpace);
     const { gatheredBytesMax: bytesMax } = LONG_READ_LIMITS;
-    // Twice the usual share, because selecting millions of keys may take half of the default.
+    // Twice the usual share, because an unread selection of millions of keys may take half of it.
     const gatheredBytesMax = 2 * (options.capacity?.bufferBytes(bytesMax / 2) ?? bytesMax / 2);
     this.longReads = new LongReads({
       limits: { ...LONG_READ_LIMITS, gatheredBytesMax },
