@@ -2,7 +2,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { CertificateAuthority, type KeyPair } from "../../support/certificates.ts";
 import type { MemberSettings } from "../../support/member-process.ts";
 import { type ClusterOptions, ProcessCluster } from "../../support/process-cluster.ts";
-import { LoadProcess, type LoadSettings } from "./load-process.ts";
+import { buildLoadProgram, LoadProcess, type LoadSettings } from "./load-process.ts";
 
 interface Certificates extends KeyPair {
   readonly caFile: string;
@@ -30,6 +30,7 @@ export async function productionClient(): Promise<LoadSettings> {
  * an ordinary user. Conclave and etcd get the same flags.
  */
 export async function startProduction(options: ClusterOptions): Promise<ProcessCluster> {
+  buildLoadProgram(); // A first build blocks this process, so no other cluster may be starting.
   const files = await certificates();
   const each = (member: MemberSettings) => productionSettings(member, files);
   const cluster = await ProcessCluster.start({ ...options, each });
