@@ -75,7 +75,7 @@ test.for([
   // Last attempts alone find the lock free only once per round trip.
   ["delay", 2, 10],
   ["delay", 3, 10],
-  // Every process has a waiter at all times, which the last attempt of each other one must check.
+  // Every process has a waiter at all times, more than a last attempt checks one by one.
   ["semaphore", 12, 20],
 ] as const)(
   "%s in %i processes keeps 0.8 of its patient rate at %i times that load, 8 ms from the member",

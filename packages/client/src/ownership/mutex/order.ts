@@ -84,7 +84,7 @@ export const WATCHED_MAX = 8;
 export const NEXT_MAX = 16;
 
 /** The most waiters ahead whose departure a last attempt checks one by one. Count. */
-export const LEAVING_MAX = 16;
+export const LEAVING_MAX = 8;
 
 /** Whether a claim may have to wait for more entries than can be watched individually. */
 export function isWide(claim: Claim): boolean {

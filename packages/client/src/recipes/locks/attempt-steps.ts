@@ -176,8 +176,8 @@ export class AttemptSteps {
 
   /** Records that the entry exists. @returns null unless the creation has proved its grant */
   grantAtCreation(entry: Entry): Grant | null {
-    // Only the grant of a single name needs no read after the event: see `shortcuts.ts`.
-    if (this.#delay !== null && entry.names.length === 1) this.#acquisition.shortenOvertime();
+    // For these, last attempts alone fall short of the rate of patient callers: see `overtime.ts`.
+    if (this.#delay !== null || entry.claim.kind === "permits") this.#acquisition.shortenOvertime();
     else this.#acquisition.endOvertime();
     this.#tickets.forHandover?.setState("queued");
     return entry.grant(entry.view);
