@@ -15,18 +15,18 @@ import { isFullSuite } from "../../support/full.ts";
 import { slowLink } from "../slow-link.ts";
 
 const VALUE = "x".repeat(1_000_000);
-/** The link takes 50 s for one value. Work that uploads such values needs a faster one. */
-const BYTES_PER_SECOND = { download: 20_000, upload: 100_000 };
-const VALUES = Array.from({ length: 5 }, () => VALUE);
+/** The link takes 50 s for one value. */
+const BYTES_PER_SECOND = 20_000;
+const VALUES = Array.from({ length: 5 }, () => VALUE.slice(0, 500_000));
 const SYNC_MS = 500;
-const LIMIT_MS = 400_000;
+const LIMIT_MS = 1_500_000;
 
 interface Scene {
   readonly sim: Simulation;
   /** Always has a fast link. */
   readonly writer: Client;
   readonly client: Client;
-  slowDown(need?: keyof typeof BYTES_PER_SECOND): void;
+  slowDown(): void;
 }
 
 async function until(sim: Simulation, isDone: () => boolean): Promise<void> {
@@ -76,14 +76,14 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   },
 
   async "jobs are claimed"({ sim, writer, client, slowDown }) {
-    for (const value of VALUES) await writer.queue("mail").add(value.slice(0, 500_000));
+    for (const value of VALUES) await writer.queue("mail").add(value);
     slowDown();
     await runAll(sim, client);
   },
 
   async "delayed jobs are moved and claimed"({ sim, writer, client, slowDown }) {
     for (const value of VALUES) await writer.queue("mail").add(value, { delay: "1s" });
-    slowDown("upload");
+    slowDown();
     await runAll(sim, client);
   },
 
@@ -93,7 +93,7 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     writer.queue("mail").work(() => new Promise(() => (runs += 1)), { concurrency: VALUES.length });
     await until(sim, () => runs === VALUES.length);
     sim.crash(writer);
-    slowDown("upload");
+    slowDown();
     await runAll(sim, client);
   },
 
@@ -104,6 +104,12 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     await writer.kv.put("config", VALUE);
     await until(sim, () => live.value === VALUE.length);
     expect(lock.lost.aborted).toBe(false);
+  },
+
+  async "a large result is stored"({ writer, client, slowDown }) {
+    slowDown();
+    await client.once("report", () => VALUE.slice(0, 500_000));
+    expect(await writer.once("report", () => "")).toHaveLength(500_000);
   },
 
   async "a stored result is read"({ writer, client, slowDown }) {
@@ -125,7 +131,7 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
 
   async "a group with many ids is created and assigned"({ sim, client, slowDown }) {
     const ids = Array.from({ length: 4_000 }, (_, at) => String(at).padEnd(250, "x"));
-    slowDown("upload");
+    slowDown();
     const started = new Set<string>();
     const running = client.shards("feeds", { ids }).run(
       (shard) => {
@@ -153,13 +159,13 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   },
 
   async "a candidate with a large value is elected"({ client, slowDown }) {
-    slowDown("upload");
+    slowDown();
     await client.election("planner").campaign({ value: VALUE });
   },
 
   async "a large registration is written again"({ sim, writer, client, slowDown }) {
     await client.services.register("api", { addr: "10.0.0.1:80", meta: VALUE });
-    slowDown("upload");
+    slowDown();
     await sim.expire(client);
     const view = await writer.services.use("api");
     expect(view.endpoints).toHaveLength(0);
@@ -188,10 +194,9 @@ describe.for(isFullSuite ? SETUPS : SETUPS.slice(0, 1))(
     test.for(Object.entries(WORK))("%s", { timeout: 120_000 }, async ([, work]) => {
       const link = slowLink((from) => from === "client 2");
       await simulate({ members, seed: 1, limit: LIMIT_MS }, async (sim) => {
-        const slowDown: Scene["slowDown"] = (need = "download") => {
+        const slowDown = (): void => {
           if (slow === "disk") sim.member(0).disk.troubles.slowMs = SYNC_MS;
-          else
-            for (const each of [link.up, link.down]) each.bytesPerSecond = BYTES_PER_SECOND[need];
+          else for (const each of [link.up, link.down]) each.bytesPerSecond = BYTES_PER_SECOND;
         };
         await work({
           sim,
@@ -209,8 +214,8 @@ test.fails("large jobs are run on a link that takes 50 s for each", async () => 
   const link = slowLink((from) => from === "client 2");
   await simulate({ members: 1, seed: 1, limit: 2 * LIMIT_MS }, async (sim) => {
     const [writer, client] = [sim.client(), sim.client()];
-    for (const value of VALUES) await writer.queue("mail").add(value);
-    link.down.bytesPerSecond = BYTES_PER_SECOND.download;
+    for (const _ of VALUES) await writer.queue("mail").add(VALUE);
+    link.down.bytesPerSecond = BYTES_PER_SECOND;
     await runAll(sim, client);
   });
 });

@@ -18,7 +18,7 @@ import type { ConnectionLimits } from "../http2/limits.ts";
 import type { ByteLink } from "../http2/link.ts";
 import { MESSAGE_PREFIX_BYTES } from "../http2/stream.ts";
 import type { CallConnection, ClientCall, UnaryClientCall } from "./client-call.ts";
-import type { WatchedCall } from "./routing/watched-call.ts";
+import { isSlowUpload, type WatchedCall } from "./routing/watched-call.ts";
 
 const USER_AGENT = "conclave-rpc/0.1";
 /** The GOAWAY debug data for a client that pings too often. */
@@ -367,6 +367,7 @@ export class ClientConnection extends Connection implements CallConnection {
 
   /** grpc-go and etcd penalize PINGs on connections without calls, so ping only if a call is open or waiting. */
   protected mayPing(): boolean {
+    if (this.calls.some(isSlowUpload)) return false; // The PING would wait behind it.
     return this.streams.size > 0 || this.pingedAtMs !== null;
   }
 

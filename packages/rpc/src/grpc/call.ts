@@ -163,6 +163,8 @@ export interface CallOptions {
    * Requires: it has no timeout and no signal.
    */
   readonly avoidsBacklog?: boolean;
+  /** @internal Its upload is expected to be slow, so its connection may be silent until it ends. */
+  readonly isSlowUpload?: boolean;
   /** @internal The call's `endpoint` stays null. */
   readonly hidesEndpoint?: boolean;
   /** Only this endpoint, as the channel lists it, may serve the call. */

@@ -234,6 +234,11 @@ const REQUIRE_LEADER = { hasleader: "true" } as const;
  * Each attempt of a retryable call gets this fraction of the remaining time, so that a hung member leaves time to try another.
  */
 export const ATTEMPT_PART = 1 / 2;
+/**
+ * If a request of this size has timed out recently, and another has more than the default timeout,
+ * the link is probably slow. Leaving its member for being silent would restart the upload for ever.
+ */
+const SLOW_UPLOAD = { bytesMin: 16 * 1024, recentMs: 60_000 } as const;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
 /** Services whose calls a member without a leader can only hold until they time out. */
@@ -258,6 +263,8 @@ export class Transport {
   /** The options of calls that leave an unresponsive member, and of those that wait for it. */
   readonly #reroutable: Failover;
   readonly #patient: Failover;
+  /** Until when uploads are expected to be slow: see {@link SLOW_UPLOAD}. Monotonic ms. */
+  #slowUploadsUntilMs = 0;
   #closed = false;
 
   constructor(caller: Caller, runtime: Runtime, defaults: TransportDefaults) {
@@ -531,11 +538,18 @@ export class Transport {
     this.#addMetadata(options, call, isRouted);
     if (method.path === Auth.Authenticate.path) options.isSignIn = true;
     if (limits.waitsWhileReceiving && !isWrite) options.renewTimeoutMs = renewalOf(call);
+    if (this.#isSlowUpload(call)) options.isSlowUpload = true;
     if (limits.signal) options.signal = limits.signal;
     if (status?.endpoint) options.avoidEndpoint = status.endpoint;
     if (limits.endpoint) options.endpoint = withoutCredentials(limits.endpoint);
     else options.failover = this.#failoverOf(call, isRouted);
     return options;
+  }
+
+  #isSlowUpload({ bytes, timeoutMs, activeClock }: Call): boolean {
+    if (bytes.length < SLOW_UPLOAD.bytesMin || timeoutMs <= this.timeoutMs) return false;
+    // A longer timeout that is no deadline of the caller was itself extended after a timeout.
+    return activeClock !== undefined || this.#runtime.clock.nowMs() < this.#slowUploadsUntilMs;
   }
 
   #attemptTimeoutMsOf({ effect, clock, deadlineMs }: Call): number {
@@ -599,6 +613,9 @@ export class Transport {
     if (status.cause === "unresponsive") call.reroutes = UNLIMITED;
     const methodPath = reportedMethodPathOf(call);
     const error = errorOfStatus(status, effect, methodPath, bytes.length, this.wording);
+    if (error.code === "TIMEOUT" && bytes.length >= SLOW_UPLOAD.bytesMin) {
+      this.#slowUploadsUntilMs = this.#runtime.clock.nowMs() + SLOW_UPLOAD.recentMs;
+    }
     if (!limits.endpoint) this.#onFailed(error, status);
     if (!isKind(error, "outage", "stopped")) this.admission.onAnswered();
     return limits.signal?.aborted ? endedBy(limits.signal, error.outcome) : error;

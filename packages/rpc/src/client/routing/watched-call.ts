@@ -36,6 +36,8 @@ export function isPatient(call: WatchedCall): boolean {
   return isWatched(call) && !isRepeatable(call);
 }
 
+export const isSlowUpload = ({ options }: WatchedCall): boolean => options.isSlowUpload === true;
+
 /** Whether the call is a stream on which the member may send at any time. */
 export function isSubscribed({ options }: WatchedCall): boolean {
   return options.failover?.isSubscribed?.() === true;
