@@ -1,5 +1,6 @@
-import type { CallOptions, ClientStream, ClientStreamHandler } from "../grpc/call.ts";
-import type { Channel } from "./channel.ts";
+import type { Caller, CallOptions, ClientStream, ClientStreamHandler } from "../grpc/call.ts";
+
+type Channel = Caller & { close(): void };
 
 /**
  * Second connections, for streams that must not wait behind large messages. HTTP/2 interleaves

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "@conclave/base";
 import type { Transport } from "../transport/transport.ts";
-import type { WatchStream } from "./watch-stream.ts";
+import type { Subscription } from "./subscription.ts";
 
 /** How long a view may be stale on a connected client. ms */
 export const STALE_MS = 30_000;
@@ -9,6 +9,14 @@ export const CHECK_MS = 5_000;
 const CHECKS = STALE_MS / CHECK_MS;
 /** A link is busy if it has spent this long on incomplete messages since the last check. ms */
 const BUSY_MS = CHECK_MS / 4;
+
+/** A stream, as seen by its checks. */
+interface WatchStream {
+  readonly endpoint: string | null;
+  readonly watches: readonly Subscription[];
+  readonly isAwaited: boolean;
+  heartbeat(): void;
+}
 
 /**
  * Notices that the watches of a stream are {@link STALE_MS} behind. Silence proves nothing, because
