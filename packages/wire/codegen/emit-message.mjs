@@ -329,7 +329,7 @@ export function othersOfOneof({ fields }, field) {
 
 function emitCodec({ name, fullName }) {
   return (
-    `export const ${name}: MessageCodec<${name}, ${name}Init> = messageCodec({\n` +
+    `export const ${name}: MessageCodec<${name}, ${name}Init> = /* @__PURE__ */ messageCodec({\n` +
     `  typeName: "${fullName}",\n  create: create${name},\n  size: size${name},\n` +
     `  write: write${name},\n  read: read${name},\n});`
   );

@@ -66,7 +66,7 @@ export function readUserAddOptions(reader: Reader, message: UserAddOptions = new
   return message;
 }
 
-export const UserAddOptions: MessageCodec<UserAddOptions, UserAddOptionsInit> = messageCodec({
+export const UserAddOptions: MessageCodec<UserAddOptions, UserAddOptionsInit> = /* @__PURE__ */ messageCodec({
   typeName: "authpb.UserAddOptions",
   create: createUserAddOptions,
   size: sizeUserAddOptions,
@@ -184,7 +184,7 @@ export function readUser(reader: Reader, message: User = newUser()): User {
   return message;
 }
 
-export const User: MessageCodec<User, UserInit> = messageCodec({
+export const User: MessageCodec<User, UserInit> = /* @__PURE__ */ messageCodec({
   typeName: "authpb.User",
   create: createUser,
   size: sizeUser,
@@ -277,7 +277,7 @@ export function readPermission(reader: Reader, message: Permission = newPermissi
   return message;
 }
 
-export const Permission: MessageCodec<Permission, PermissionInit> = messageCodec({
+export const Permission: MessageCodec<Permission, PermissionInit> = /* @__PURE__ */ messageCodec({
   typeName: "authpb.Permission",
   create: createPermission,
   size: sizePermission,
@@ -362,7 +362,7 @@ export function readRole(reader: Reader, message: Role = newRole()): Role {
   return message;
 }
 
-export const Role: MessageCodec<Role, RoleInit> = messageCodec({
+export const Role: MessageCodec<Role, RoleInit> = /* @__PURE__ */ messageCodec({
   typeName: "authpb.Role",
   create: createRole,
   size: sizeRole,

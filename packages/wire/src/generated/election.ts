@@ -91,7 +91,7 @@ export function readCampaignRequest(reader: Reader, message: CampaignRequest = n
   return message;
 }
 
-export const CampaignRequest: MessageCodec<CampaignRequest, CampaignRequestInit> = messageCodec({
+export const CampaignRequest: MessageCodec<CampaignRequest, CampaignRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "v3electionpb.CampaignRequest",
   create: createCampaignRequest,
   size: sizeCampaignRequest,
@@ -176,7 +176,7 @@ export function readCampaignResponse(reader: Reader, message: CampaignResponse =
   return message;
 }
 
-export const CampaignResponse: MessageCodec<CampaignResponse, CampaignResponseInit> = messageCodec({
+export const CampaignResponse: MessageCodec<CampaignResponse, CampaignResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "v3electionpb.CampaignResponse",
   create: createCampaignResponse,
   size: sizeCampaignResponse,
@@ -287,7 +287,7 @@ export function readLeaderKey(reader: Reader, message: LeaderKey = newLeaderKey(
   return message;
 }
 
-export const LeaderKey: MessageCodec<LeaderKey, LeaderKeyInit> = messageCodec({
+export const LeaderKey: MessageCodec<LeaderKey, LeaderKeyInit> = /* @__PURE__ */ messageCodec({
   typeName: "v3electionpb.LeaderKey",
   create: createLeaderKey,
   size: sizeLeaderKey,
@@ -348,7 +348,7 @@ export function readLeaderRequest(reader: Reader, message: LeaderRequest = newLe
   return message;
 }
 
-export const LeaderRequest: MessageCodec<LeaderRequest, LeaderRequestInit> = messageCodec({
+export const LeaderRequest: MessageCodec<LeaderRequest, LeaderRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "v3electionpb.LeaderRequest",
   create: createLeaderRequest,
   size: sizeLeaderRequest,
@@ -441,7 +441,7 @@ export function readLeaderResponse(reader: Reader, message: LeaderResponse = new
   return message;
 }
 
-export const LeaderResponse: MessageCodec<LeaderResponse, LeaderResponseInit> = messageCodec({
+export const LeaderResponse: MessageCodec<LeaderResponse, LeaderResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "v3electionpb.LeaderResponse",
   create: createLeaderResponse,
   size: sizeLeaderResponse,
@@ -506,7 +506,7 @@ export function readResignRequest(reader: Reader, message: ResignRequest = newRe
   return message;
 }
 
-export const ResignRequest: MessageCodec<ResignRequest, ResignRequestInit> = messageCodec({
+export const ResignRequest: MessageCodec<ResignRequest, ResignRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "v3electionpb.ResignRequest",
   create: createResignRequest,
   size: sizeResignRequest,
@@ -571,7 +571,7 @@ export function readResignResponse(reader: Reader, message: ResignResponse = new
   return message;
 }
 
-export const ResignResponse: MessageCodec<ResignResponse, ResignResponseInit> = messageCodec({
+export const ResignResponse: MessageCodec<ResignResponse, ResignResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "v3electionpb.ResignResponse",
   create: createResignResponse,
   size: sizeResignResponse,
@@ -652,7 +652,7 @@ export function readProclaimRequest(reader: Reader, message: ProclaimRequest = n
   return message;
 }
 
-export const ProclaimRequest: MessageCodec<ProclaimRequest, ProclaimRequestInit> = messageCodec({
+export const ProclaimRequest: MessageCodec<ProclaimRequest, ProclaimRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "v3electionpb.ProclaimRequest",
   create: createProclaimRequest,
   size: sizeProclaimRequest,
@@ -717,7 +717,7 @@ export function readProclaimResponse(reader: Reader, message: ProclaimResponse =
   return message;
 }
 
-export const ProclaimResponse: MessageCodec<ProclaimResponse, ProclaimResponseInit> = messageCodec({
+export const ProclaimResponse: MessageCodec<ProclaimResponse, ProclaimResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "v3electionpb.ProclaimResponse",
   create: createProclaimResponse,
   size: sizeProclaimResponse,

@@ -67,7 +67,7 @@ export function readHealthCheckRequest(reader: Reader, message: HealthCheckReque
   return message;
 }
 
-export const HealthCheckRequest: MessageCodec<HealthCheckRequest, HealthCheckRequestInit> = messageCodec({
+export const HealthCheckRequest: MessageCodec<HealthCheckRequest, HealthCheckRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "grpc.health.v1.HealthCheckRequest",
   create: createHealthCheckRequest,
   size: sizeHealthCheckRequest,
@@ -128,7 +128,7 @@ export function readHealthCheckResponse(reader: Reader, message: HealthCheckResp
   return message;
 }
 
-export const HealthCheckResponse: MessageCodec<HealthCheckResponse, HealthCheckResponseInit> = messageCodec({
+export const HealthCheckResponse: MessageCodec<HealthCheckResponse, HealthCheckResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "grpc.health.v1.HealthCheckResponse",
   create: createHealthCheckResponse,
   size: sizeHealthCheckResponse,

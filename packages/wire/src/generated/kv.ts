@@ -148,7 +148,7 @@ export function readKeyValue(reader: Reader, message: KeyValue = newKeyValue()):
   return message;
 }
 
-export const KeyValue: MessageCodec<KeyValue, KeyValueInit> = messageCodec({
+export const KeyValue: MessageCodec<KeyValue, KeyValueInit> = /* @__PURE__ */ messageCodec({
   typeName: "mvccpb.KeyValue",
   create: createKeyValue,
   size: sizeKeyValue,
@@ -267,7 +267,7 @@ export function readEvent(reader: Reader, message: Event = newEvent()): Event {
   return message;
 }
 
-export const Event: MessageCodec<Event, EventInit> = messageCodec({
+export const Event: MessageCodec<Event, EventInit> = /* @__PURE__ */ messageCodec({
   typeName: "mvccpb.Event",
   create: createEvent,
   size: sizeEvent,

@@ -92,7 +92,7 @@ export function readStoredLease(reader: Reader, message: StoredLease = newStored
   return message;
 }
 
-export const StoredLease: MessageCodec<StoredLease, StoredLeaseInit> = messageCodec({
+export const StoredLease: MessageCodec<StoredLease, StoredLeaseInit> = /* @__PURE__ */ messageCodec({
   typeName: "leasepb.StoredLease",
   create: createStoredLease,
   size: sizeStoredLease,

@@ -107,7 +107,7 @@ export function readUserResources(reader: Reader, message: UserResources = newUs
   return message;
 }
 
-export const UserResources: MessageCodec<UserResources, UserResourcesInit> = messageCodec({
+export const UserResources: MessageCodec<UserResources, UserResourcesInit> = /* @__PURE__ */ messageCodec({
   typeName: "conclavepb.UserResources",
   create: createUserResources,
   size: sizeUserResources,
@@ -189,7 +189,7 @@ export function readSetLimitsRequest(reader: Reader, message: SetLimitsRequest =
   return message;
 }
 
-export const SetLimitsRequest: MessageCodec<SetLimitsRequest, SetLimitsRequestInit> = messageCodec({
+export const SetLimitsRequest: MessageCodec<SetLimitsRequest, SetLimitsRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "conclavepb.SetLimitsRequest",
   create: createSetLimitsRequest,
   size: sizeSetLimitsRequest,
@@ -254,7 +254,7 @@ export function readSetLimitsResponse(reader: Reader, message: SetLimitsResponse
   return message;
 }
 
-export const SetLimitsResponse: MessageCodec<SetLimitsResponse, SetLimitsResponseInit> = messageCodec({
+export const SetLimitsResponse: MessageCodec<SetLimitsResponse, SetLimitsResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "conclavepb.SetLimitsResponse",
   create: createSetLimitsResponse,
   size: sizeSetLimitsResponse,
@@ -315,7 +315,7 @@ export function readGetLimitsRequest(reader: Reader, message: GetLimitsRequest =
   return message;
 }
 
-export const GetLimitsRequest: MessageCodec<GetLimitsRequest, GetLimitsRequestInit> = messageCodec({
+export const GetLimitsRequest: MessageCodec<GetLimitsRequest, GetLimitsRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "conclavepb.GetLimitsRequest",
   create: createGetLimitsRequest,
   size: sizeGetLimitsRequest,
@@ -439,7 +439,7 @@ export function readGetLimitsResponse(reader: Reader, message: GetLimitsResponse
   return message;
 }
 
-export const GetLimitsResponse: MessageCodec<GetLimitsResponse, GetLimitsResponseInit> = messageCodec({
+export const GetLimitsResponse: MessageCodec<GetLimitsResponse, GetLimitsResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "conclavepb.GetLimitsResponse",
   create: createGetLimitsResponse,
   size: sizeGetLimitsResponse,

@@ -75,7 +75,7 @@ export function readLockRequest(reader: Reader, message: LockRequest = newLockRe
   return message;
 }
 
-export const LockRequest: MessageCodec<LockRequest, LockRequestInit> = messageCodec({
+export const LockRequest: MessageCodec<LockRequest, LockRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "v3lockpb.LockRequest",
   create: createLockRequest,
   size: sizeLockRequest,
@@ -157,7 +157,7 @@ export function readLockResponse(reader: Reader, message: LockResponse = newLock
   return message;
 }
 
-export const LockResponse: MessageCodec<LockResponse, LockResponseInit> = messageCodec({
+export const LockResponse: MessageCodec<LockResponse, LockResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "v3lockpb.LockResponse",
   create: createLockResponse,
   size: sizeLockResponse,
@@ -218,7 +218,7 @@ export function readUnlockRequest(reader: Reader, message: UnlockRequest = newUn
   return message;
 }
 
-export const UnlockRequest: MessageCodec<UnlockRequest, UnlockRequestInit> = messageCodec({
+export const UnlockRequest: MessageCodec<UnlockRequest, UnlockRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "v3lockpb.UnlockRequest",
   create: createUnlockRequest,
   size: sizeUnlockRequest,
@@ -283,7 +283,7 @@ export function readUnlockResponse(reader: Reader, message: UnlockResponse = new
   return message;
 }
 
-export const UnlockResponse: MessageCodec<UnlockResponse, UnlockResponseInit> = messageCodec({
+export const UnlockResponse: MessageCodec<UnlockResponse, UnlockResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "v3lockpb.UnlockResponse",
   create: createUnlockResponse,
   size: sizeUnlockResponse,

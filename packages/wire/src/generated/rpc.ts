@@ -194,7 +194,7 @@ export function readResponseHeader(reader: Reader, message: ResponseHeader = new
   return message;
 }
 
-export const ResponseHeader: MessageCodec<ResponseHeader, ResponseHeaderInit> = messageCodec({
+export const ResponseHeader: MessageCodec<ResponseHeader, ResponseHeaderInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.ResponseHeader",
   create: createResponseHeader,
   size: sizeResponseHeader,
@@ -451,7 +451,7 @@ export function readRangeRequest(reader: Reader, message: RangeRequest = newRang
   return message;
 }
 
-export const RangeRequest: MessageCodec<RangeRequest, RangeRequestInit> = messageCodec({
+export const RangeRequest: MessageCodec<RangeRequest, RangeRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.RangeRequest",
   create: createRangeRequest,
   size: sizeRangeRequest,
@@ -582,7 +582,7 @@ export function readRangeResponse(reader: Reader, message: RangeResponse = newRa
   return message;
 }
 
-export const RangeResponse: MessageCodec<RangeResponse, RangeResponseInit> = messageCodec({
+export const RangeResponse: MessageCodec<RangeResponse, RangeResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.RangeResponse",
   create: createRangeResponse,
   size: sizeRangeResponse,
@@ -656,7 +656,7 @@ export function readRangeStreamResponse(reader: Reader, message: RangeStreamResp
   return message;
 }
 
-export const RangeStreamResponse: MessageCodec<RangeStreamResponse, RangeStreamResponseInit> = messageCodec({
+export const RangeStreamResponse: MessageCodec<RangeStreamResponse, RangeStreamResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.RangeStreamResponse",
   create: createRangeStreamResponse,
   size: sizeRangeStreamResponse,
@@ -801,7 +801,7 @@ export function readPutRequest(reader: Reader, message: PutRequest = newPutReque
   return message;
 }
 
-export const PutRequest: MessageCodec<PutRequest, PutRequestInit> = messageCodec({
+export const PutRequest: MessageCodec<PutRequest, PutRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.PutRequest",
   create: createPutRequest,
   size: sizePutRequest,
@@ -894,7 +894,7 @@ export function readPutResponse(reader: Reader, message: PutResponse = newPutRes
   return message;
 }
 
-export const PutResponse: MessageCodec<PutResponse, PutResponseInit> = messageCodec({
+export const PutResponse: MessageCodec<PutResponse, PutResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.PutResponse",
   create: createPutResponse,
   size: sizePutResponse,
@@ -987,7 +987,7 @@ export function readDeleteRangeRequest(reader: Reader, message: DeleteRangeReque
   return message;
 }
 
-export const DeleteRangeRequest: MessageCodec<DeleteRangeRequest, DeleteRangeRequestInit> = messageCodec({
+export const DeleteRangeRequest: MessageCodec<DeleteRangeRequest, DeleteRangeRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.DeleteRangeRequest",
   create: createDeleteRangeRequest,
   size: sizeDeleteRangeRequest,
@@ -1100,7 +1100,7 @@ export function readDeleteRangeResponse(reader: Reader, message: DeleteRangeResp
   return message;
 }
 
-export const DeleteRangeResponse: MessageCodec<DeleteRangeResponse, DeleteRangeResponseInit> = messageCodec({
+export const DeleteRangeResponse: MessageCodec<DeleteRangeResponse, DeleteRangeResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.DeleteRangeResponse",
   create: createDeleteRangeResponse,
   size: sizeDeleteRangeResponse,
@@ -1242,7 +1242,7 @@ export function readRequestOp(reader: Reader, message: RequestOp = newRequestOp(
   return message;
 }
 
-export const RequestOp: MessageCodec<RequestOp, RequestOpInit> = messageCodec({
+export const RequestOp: MessageCodec<RequestOp, RequestOpInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.RequestOp",
   create: createRequestOp,
   size: sizeRequestOp,
@@ -1392,7 +1392,7 @@ export function readResponseOp(reader: Reader, message: ResponseOp = newResponse
   return message;
 }
 
-export const ResponseOp: MessageCodec<ResponseOp, ResponseOpInit> = messageCodec({
+export const ResponseOp: MessageCodec<ResponseOp, ResponseOpInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.ResponseOp",
   create: createResponseOp,
   size: sizeResponseOp,
@@ -1608,7 +1608,7 @@ export function readCompare(reader: Reader, message: Compare = newCompare()): Co
   return message;
 }
 
-export const Compare: MessageCodec<Compare, CompareInit> = messageCodec({
+export const Compare: MessageCodec<Compare, CompareInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.Compare",
   create: createCompare,
   size: sizeCompare,
@@ -1726,7 +1726,7 @@ export function readTxnRequest(reader: Reader, message: TxnRequest = newTxnReque
   return message;
 }
 
-export const TxnRequest: MessageCodec<TxnRequest, TxnRequestInit> = messageCodec({
+export const TxnRequest: MessageCodec<TxnRequest, TxnRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.TxnRequest",
   create: createTxnRequest,
   size: sizeTxnRequest,
@@ -1840,7 +1840,7 @@ export function readTxnResponse(reader: Reader, message: TxnResponse = newTxnRes
   return message;
 }
 
-export const TxnResponse: MessageCodec<TxnResponse, TxnResponseInit> = messageCodec({
+export const TxnResponse: MessageCodec<TxnResponse, TxnResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.TxnResponse",
   create: createTxnResponse,
   size: sizeTxnResponse,
@@ -1919,7 +1919,7 @@ export function readCompactionRequest(reader: Reader, message: CompactionRequest
   return message;
 }
 
-export const CompactionRequest: MessageCodec<CompactionRequest, CompactionRequestInit> = messageCodec({
+export const CompactionRequest: MessageCodec<CompactionRequest, CompactionRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.CompactionRequest",
   create: createCompactionRequest,
   size: sizeCompactionRequest,
@@ -1984,7 +1984,7 @@ export function readCompactionResponse(reader: Reader, message: CompactionRespon
   return message;
 }
 
-export const CompactionResponse: MessageCodec<CompactionResponse, CompactionResponseInit> = messageCodec({
+export const CompactionResponse: MessageCodec<CompactionResponse, CompactionResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.CompactionResponse",
   create: createCompactionResponse,
   size: sizeCompactionResponse,
@@ -2021,7 +2021,7 @@ export function readHashRequest(reader: Reader, message: HashRequest = newHashRe
   return message;
 }
 
-export const HashRequest: MessageCodec<HashRequest, HashRequestInit> = messageCodec({
+export const HashRequest: MessageCodec<HashRequest, HashRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.HashRequest",
   create: createHashRequest,
   size: sizeHashRequest,
@@ -2103,7 +2103,7 @@ export function readHashResponse(reader: Reader, message: HashResponse = newHash
   return message;
 }
 
-export const HashResponse: MessageCodec<HashResponse, HashResponseInit> = messageCodec({
+export const HashResponse: MessageCodec<HashResponse, HashResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.HashResponse",
   create: createHashResponse,
   size: sizeHashResponse,
@@ -2165,7 +2165,7 @@ export function readHashKVRequest(reader: Reader, message: HashKVRequest = newHa
   return message;
 }
 
-export const HashKVRequest: MessageCodec<HashKVRequest, HashKVRequestInit> = messageCodec({
+export const HashKVRequest: MessageCodec<HashKVRequest, HashKVRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.HashKVRequest",
   create: createHashKVRequest,
   size: sizeHashKVRequest,
@@ -2280,7 +2280,7 @@ export function readHashKVResponse(reader: Reader, message: HashKVResponse = new
   return message;
 }
 
-export const HashKVResponse: MessageCodec<HashKVResponse, HashKVResponseInit> = messageCodec({
+export const HashKVResponse: MessageCodec<HashKVResponse, HashKVResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.HashKVResponse",
   create: createHashKVResponse,
   size: sizeHashKVResponse,
@@ -2346,7 +2346,7 @@ export function readSnapshotRequest(reader: Reader, message: SnapshotRequest = n
   return message;
 }
 
-export const SnapshotRequest: MessageCodec<SnapshotRequest, SnapshotRequestInit> = messageCodec({
+export const SnapshotRequest: MessageCodec<SnapshotRequest, SnapshotRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.SnapshotRequest",
   create: createSnapshotRequest,
   size: sizeSnapshotRequest,
@@ -2490,7 +2490,7 @@ export function readBackupEnd(reader: Reader, message: BackupEnd = newBackupEnd(
   return message;
 }
 
-export const BackupEnd: MessageCodec<BackupEnd, BackupEndInit> = messageCodec({
+export const BackupEnd: MessageCodec<BackupEnd, BackupEndInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.BackupEnd",
   create: createBackupEnd,
   size: sizeBackupEnd,
@@ -2622,7 +2622,7 @@ export function readSnapshotResponse(reader: Reader, message: SnapshotResponse =
   return message;
 }
 
-export const SnapshotResponse: MessageCodec<SnapshotResponse, SnapshotResponseInit> = messageCodec({
+export const SnapshotResponse: MessageCodec<SnapshotResponse, SnapshotResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.SnapshotResponse",
   create: createSnapshotResponse,
   size: sizeSnapshotResponse,
@@ -2737,7 +2737,7 @@ export function readWatchRequest(reader: Reader, message: WatchRequest = newWatc
   return message;
 }
 
-export const WatchRequest: MessageCodec<WatchRequest, WatchRequestInit> = messageCodec({
+export const WatchRequest: MessageCodec<WatchRequest, WatchRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.WatchRequest",
   create: createWatchRequest,
   size: sizeWatchRequest,
@@ -2924,7 +2924,7 @@ export function readWatchCreateRequest(reader: Reader, message: WatchCreateReque
   return message;
 }
 
-export const WatchCreateRequest: MessageCodec<WatchCreateRequest, WatchCreateRequestInit> = messageCodec({
+export const WatchCreateRequest: MessageCodec<WatchCreateRequest, WatchCreateRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.WatchCreateRequest",
   create: createWatchCreateRequest,
   size: sizeWatchCreateRequest,
@@ -2985,7 +2985,7 @@ export function readWatchCancelRequest(reader: Reader, message: WatchCancelReque
   return message;
 }
 
-export const WatchCancelRequest: MessageCodec<WatchCancelRequest, WatchCancelRequestInit> = messageCodec({
+export const WatchCancelRequest: MessageCodec<WatchCancelRequest, WatchCancelRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.WatchCancelRequest",
   create: createWatchCancelRequest,
   size: sizeWatchCancelRequest,
@@ -3023,7 +3023,7 @@ export function readWatchProgressRequest(reader: Reader, message: WatchProgressR
   return message;
 }
 
-export const WatchProgressRequest: MessageCodec<WatchProgressRequest, WatchProgressRequestInit> = messageCodec({
+export const WatchProgressRequest: MessageCodec<WatchProgressRequest, WatchProgressRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.WatchProgressRequest",
   create: createWatchProgressRequest,
   size: sizeWatchProgressRequest,
@@ -3218,7 +3218,7 @@ export function readWatchResponse(reader: Reader, message: WatchResponse = newWa
   return message;
 }
 
-export const WatchResponse: MessageCodec<WatchResponse, WatchResponseInit> = messageCodec({
+export const WatchResponse: MessageCodec<WatchResponse, WatchResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.WatchResponse",
   create: createWatchResponse,
   size: sizeWatchResponse,
@@ -3297,7 +3297,7 @@ export function readLeaseGrantRequest(reader: Reader, message: LeaseGrantRequest
   return message;
 }
 
-export const LeaseGrantRequest: MessageCodec<LeaseGrantRequest, LeaseGrantRequestInit> = messageCodec({
+export const LeaseGrantRequest: MessageCodec<LeaseGrantRequest, LeaseGrantRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseGrantRequest",
   create: createLeaseGrantRequest,
   size: sizeLeaseGrantRequest,
@@ -3411,7 +3411,7 @@ export function readLeaseGrantResponse(reader: Reader, message: LeaseGrantRespon
   return message;
 }
 
-export const LeaseGrantResponse: MessageCodec<LeaseGrantResponse, LeaseGrantResponseInit> = messageCodec({
+export const LeaseGrantResponse: MessageCodec<LeaseGrantResponse, LeaseGrantResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseGrantResponse",
   create: createLeaseGrantResponse,
   size: sizeLeaseGrantResponse,
@@ -3472,7 +3472,7 @@ export function readLeaseRevokeRequest(reader: Reader, message: LeaseRevokeReque
   return message;
 }
 
-export const LeaseRevokeRequest: MessageCodec<LeaseRevokeRequest, LeaseRevokeRequestInit> = messageCodec({
+export const LeaseRevokeRequest: MessageCodec<LeaseRevokeRequest, LeaseRevokeRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseRevokeRequest",
   create: createLeaseRevokeRequest,
   size: sizeLeaseRevokeRequest,
@@ -3537,7 +3537,7 @@ export function readLeaseRevokeResponse(reader: Reader, message: LeaseRevokeResp
   return message;
 }
 
-export const LeaseRevokeResponse: MessageCodec<LeaseRevokeResponse, LeaseRevokeResponseInit> = messageCodec({
+export const LeaseRevokeResponse: MessageCodec<LeaseRevokeResponse, LeaseRevokeResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseRevokeResponse",
   create: createLeaseRevokeResponse,
   size: sizeLeaseRevokeResponse,
@@ -3615,7 +3615,7 @@ export function readLeaseCheckpoint(reader: Reader, message: LeaseCheckpoint = n
   return message;
 }
 
-export const LeaseCheckpoint: MessageCodec<LeaseCheckpoint, LeaseCheckpointInit> = messageCodec({
+export const LeaseCheckpoint: MessageCodec<LeaseCheckpoint, LeaseCheckpointInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseCheckpoint",
   create: createLeaseCheckpoint,
   size: sizeLeaseCheckpoint,
@@ -3684,7 +3684,7 @@ export function readLeaseCheckpointRequest(reader: Reader, message: LeaseCheckpo
   return message;
 }
 
-export const LeaseCheckpointRequest: MessageCodec<LeaseCheckpointRequest, LeaseCheckpointRequestInit> = messageCodec({
+export const LeaseCheckpointRequest: MessageCodec<LeaseCheckpointRequest, LeaseCheckpointRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseCheckpointRequest",
   create: createLeaseCheckpointRequest,
   size: sizeLeaseCheckpointRequest,
@@ -3749,7 +3749,7 @@ export function readLeaseCheckpointResponse(reader: Reader, message: LeaseCheckp
   return message;
 }
 
-export const LeaseCheckpointResponse: MessageCodec<LeaseCheckpointResponse, LeaseCheckpointResponseInit> = messageCodec({
+export const LeaseCheckpointResponse: MessageCodec<LeaseCheckpointResponse, LeaseCheckpointResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseCheckpointResponse",
   create: createLeaseCheckpointResponse,
   size: sizeLeaseCheckpointResponse,
@@ -3810,7 +3810,7 @@ export function readLeaseKeepAliveRequest(reader: Reader, message: LeaseKeepAliv
   return message;
 }
 
-export const LeaseKeepAliveRequest: MessageCodec<LeaseKeepAliveRequest, LeaseKeepAliveRequestInit> = messageCodec({
+export const LeaseKeepAliveRequest: MessageCodec<LeaseKeepAliveRequest, LeaseKeepAliveRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseKeepAliveRequest",
   create: createLeaseKeepAliveRequest,
   size: sizeLeaseKeepAliveRequest,
@@ -3908,7 +3908,7 @@ export function readLeaseKeepAliveResponse(reader: Reader, message: LeaseKeepAli
   return message;
 }
 
-export const LeaseKeepAliveResponse: MessageCodec<LeaseKeepAliveResponse, LeaseKeepAliveResponseInit> = messageCodec({
+export const LeaseKeepAliveResponse: MessageCodec<LeaseKeepAliveResponse, LeaseKeepAliveResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseKeepAliveResponse",
   create: createLeaseKeepAliveResponse,
   size: sizeLeaseKeepAliveResponse,
@@ -3986,7 +3986,7 @@ export function readLeaseTimeToLiveRequest(reader: Reader, message: LeaseTimeToL
   return message;
 }
 
-export const LeaseTimeToLiveRequest: MessageCodec<LeaseTimeToLiveRequest, LeaseTimeToLiveRequestInit> = messageCodec({
+export const LeaseTimeToLiveRequest: MessageCodec<LeaseTimeToLiveRequest, LeaseTimeToLiveRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseTimeToLiveRequest",
   create: createLeaseTimeToLiveRequest,
   size: sizeLeaseTimeToLiveRequest,
@@ -4120,7 +4120,7 @@ export function readLeaseTimeToLiveResponse(reader: Reader, message: LeaseTimeTo
   return message;
 }
 
-export const LeaseTimeToLiveResponse: MessageCodec<LeaseTimeToLiveResponse, LeaseTimeToLiveResponseInit> = messageCodec({
+export const LeaseTimeToLiveResponse: MessageCodec<LeaseTimeToLiveResponse, LeaseTimeToLiveResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseTimeToLiveResponse",
   create: createLeaseTimeToLiveResponse,
   size: sizeLeaseTimeToLiveResponse,
@@ -4157,7 +4157,7 @@ export function readLeaseLeasesRequest(reader: Reader, message: LeaseLeasesReque
   return message;
 }
 
-export const LeaseLeasesRequest: MessageCodec<LeaseLeasesRequest, LeaseLeasesRequestInit> = messageCodec({
+export const LeaseLeasesRequest: MessageCodec<LeaseLeasesRequest, LeaseLeasesRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseLeasesRequest",
   create: createLeaseLeasesRequest,
   size: sizeLeaseLeasesRequest,
@@ -4218,7 +4218,7 @@ export function readLeaseStatus(reader: Reader, message: LeaseStatus = newLeaseS
   return message;
 }
 
-export const LeaseStatus: MessageCodec<LeaseStatus, LeaseStatusInit> = messageCodec({
+export const LeaseStatus: MessageCodec<LeaseStatus, LeaseStatusInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseStatus",
   create: createLeaseStatus,
   size: sizeLeaseStatus,
@@ -4307,7 +4307,7 @@ export function readLeaseLeasesResponse(reader: Reader, message: LeaseLeasesResp
   return message;
 }
 
-export const LeaseLeasesResponse: MessageCodec<LeaseLeasesResponse, LeaseLeasesResponseInit> = messageCodec({
+export const LeaseLeasesResponse: MessageCodec<LeaseLeasesResponse, LeaseLeasesResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.LeaseLeasesResponse",
   create: createLeaseLeasesResponse,
   size: sizeLeaseLeasesResponse,
@@ -4442,7 +4442,7 @@ export function readMember(reader: Reader, message: Member = newMember()): Membe
   return message;
 }
 
-export const Member: MessageCodec<Member, MemberInit> = messageCodec({
+export const Member: MessageCodec<Member, MemberInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.Member",
   create: createMember,
   size: sizeMember,
@@ -4523,7 +4523,7 @@ export function readMemberAddRequest(reader: Reader, message: MemberAddRequest =
   return message;
 }
 
-export const MemberAddRequest: MessageCodec<MemberAddRequest, MemberAddRequestInit> = messageCodec({
+export const MemberAddRequest: MessageCodec<MemberAddRequest, MemberAddRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.MemberAddRequest",
   create: createMemberAddRequest,
   size: sizeMemberAddRequest,
@@ -4633,7 +4633,7 @@ export function readMemberAddResponse(reader: Reader, message: MemberAddResponse
   return message;
 }
 
-export const MemberAddResponse: MessageCodec<MemberAddResponse, MemberAddResponseInit> = messageCodec({
+export const MemberAddResponse: MessageCodec<MemberAddResponse, MemberAddResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.MemberAddResponse",
   create: createMemberAddResponse,
   size: sizeMemberAddResponse,
@@ -4694,7 +4694,7 @@ export function readMemberRemoveRequest(reader: Reader, message: MemberRemoveReq
   return message;
 }
 
-export const MemberRemoveRequest: MessageCodec<MemberRemoveRequest, MemberRemoveRequestInit> = messageCodec({
+export const MemberRemoveRequest: MessageCodec<MemberRemoveRequest, MemberRemoveRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.MemberRemoveRequest",
   create: createMemberRemoveRequest,
   size: sizeMemberRemoveRequest,
@@ -4783,7 +4783,7 @@ export function readMemberRemoveResponse(reader: Reader, message: MemberRemoveRe
   return message;
 }
 
-export const MemberRemoveResponse: MessageCodec<MemberRemoveResponse, MemberRemoveResponseInit> = messageCodec({
+export const MemberRemoveResponse: MessageCodec<MemberRemoveResponse, MemberRemoveResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.MemberRemoveResponse",
   create: createMemberRemoveResponse,
   size: sizeMemberRemoveResponse,
@@ -4864,7 +4864,7 @@ export function readMemberUpdateRequest(reader: Reader, message: MemberUpdateReq
   return message;
 }
 
-export const MemberUpdateRequest: MessageCodec<MemberUpdateRequest, MemberUpdateRequestInit> = messageCodec({
+export const MemberUpdateRequest: MessageCodec<MemberUpdateRequest, MemberUpdateRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.MemberUpdateRequest",
   create: createMemberUpdateRequest,
   size: sizeMemberUpdateRequest,
@@ -4953,7 +4953,7 @@ export function readMemberUpdateResponse(reader: Reader, message: MemberUpdateRe
   return message;
 }
 
-export const MemberUpdateResponse: MessageCodec<MemberUpdateResponse, MemberUpdateResponseInit> = messageCodec({
+export const MemberUpdateResponse: MessageCodec<MemberUpdateResponse, MemberUpdateResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.MemberUpdateResponse",
   create: createMemberUpdateResponse,
   size: sizeMemberUpdateResponse,
@@ -5014,7 +5014,7 @@ export function readMemberListRequest(reader: Reader, message: MemberListRequest
   return message;
 }
 
-export const MemberListRequest: MessageCodec<MemberListRequest, MemberListRequestInit> = messageCodec({
+export const MemberListRequest: MessageCodec<MemberListRequest, MemberListRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.MemberListRequest",
   create: createMemberListRequest,
   size: sizeMemberListRequest,
@@ -5103,7 +5103,7 @@ export function readMemberListResponse(reader: Reader, message: MemberListRespon
   return message;
 }
 
-export const MemberListResponse: MessageCodec<MemberListResponse, MemberListResponseInit> = messageCodec({
+export const MemberListResponse: MessageCodec<MemberListResponse, MemberListResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.MemberListResponse",
   create: createMemberListResponse,
   size: sizeMemberListResponse,
@@ -5164,7 +5164,7 @@ export function readMemberPromoteRequest(reader: Reader, message: MemberPromoteR
   return message;
 }
 
-export const MemberPromoteRequest: MessageCodec<MemberPromoteRequest, MemberPromoteRequestInit> = messageCodec({
+export const MemberPromoteRequest: MessageCodec<MemberPromoteRequest, MemberPromoteRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.MemberPromoteRequest",
   create: createMemberPromoteRequest,
   size: sizeMemberPromoteRequest,
@@ -5253,7 +5253,7 @@ export function readMemberPromoteResponse(reader: Reader, message: MemberPromote
   return message;
 }
 
-export const MemberPromoteResponse: MessageCodec<MemberPromoteResponse, MemberPromoteResponseInit> = messageCodec({
+export const MemberPromoteResponse: MessageCodec<MemberPromoteResponse, MemberPromoteResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.MemberPromoteResponse",
   create: createMemberPromoteResponse,
   size: sizeMemberPromoteResponse,
@@ -5290,7 +5290,7 @@ export function readDefragmentRequest(reader: Reader, message: DefragmentRequest
   return message;
 }
 
-export const DefragmentRequest: MessageCodec<DefragmentRequest, DefragmentRequestInit> = messageCodec({
+export const DefragmentRequest: MessageCodec<DefragmentRequest, DefragmentRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.DefragmentRequest",
   create: createDefragmentRequest,
   size: sizeDefragmentRequest,
@@ -5355,7 +5355,7 @@ export function readDefragmentResponse(reader: Reader, message: DefragmentRespon
   return message;
 }
 
-export const DefragmentResponse: MessageCodec<DefragmentResponse, DefragmentResponseInit> = messageCodec({
+export const DefragmentResponse: MessageCodec<DefragmentResponse, DefragmentResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.DefragmentResponse",
   create: createDefragmentResponse,
   size: sizeDefragmentResponse,
@@ -5417,7 +5417,7 @@ export function readMoveLeaderRequest(reader: Reader, message: MoveLeaderRequest
   return message;
 }
 
-export const MoveLeaderRequest: MessageCodec<MoveLeaderRequest, MoveLeaderRequestInit> = messageCodec({
+export const MoveLeaderRequest: MessageCodec<MoveLeaderRequest, MoveLeaderRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.MoveLeaderRequest",
   create: createMoveLeaderRequest,
   size: sizeMoveLeaderRequest,
@@ -5482,7 +5482,7 @@ export function readMoveLeaderResponse(reader: Reader, message: MoveLeaderRespon
   return message;
 }
 
-export const MoveLeaderResponse: MessageCodec<MoveLeaderResponse, MoveLeaderResponseInit> = messageCodec({
+export const MoveLeaderResponse: MessageCodec<MoveLeaderResponse, MoveLeaderResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.MoveLeaderResponse",
   create: createMoveLeaderResponse,
   size: sizeMoveLeaderResponse,
@@ -5576,7 +5576,7 @@ export function readAlarmRequest(reader: Reader, message: AlarmRequest = newAlar
   return message;
 }
 
-export const AlarmRequest: MessageCodec<AlarmRequest, AlarmRequestInit> = messageCodec({
+export const AlarmRequest: MessageCodec<AlarmRequest, AlarmRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AlarmRequest",
   create: createAlarmRequest,
   size: sizeAlarmRequest,
@@ -5653,7 +5653,7 @@ export function readAlarmMember(reader: Reader, message: AlarmMember = newAlarmM
   return message;
 }
 
-export const AlarmMember: MessageCodec<AlarmMember, AlarmMemberInit> = messageCodec({
+export const AlarmMember: MessageCodec<AlarmMember, AlarmMemberInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AlarmMember",
   create: createAlarmMember,
   size: sizeAlarmMember,
@@ -5742,7 +5742,7 @@ export function readAlarmResponse(reader: Reader, message: AlarmResponse = newAl
   return message;
 }
 
-export const AlarmResponse: MessageCodec<AlarmResponse, AlarmResponseInit> = messageCodec({
+export const AlarmResponse: MessageCodec<AlarmResponse, AlarmResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AlarmResponse",
   create: createAlarmResponse,
   size: sizeAlarmResponse,
@@ -5820,7 +5820,7 @@ export function readDowngradeRequest(reader: Reader, message: DowngradeRequest =
   return message;
 }
 
-export const DowngradeRequest: MessageCodec<DowngradeRequest, DowngradeRequestInit> = messageCodec({
+export const DowngradeRequest: MessageCodec<DowngradeRequest, DowngradeRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.DowngradeRequest",
   create: createDowngradeRequest,
   size: sizeDowngradeRequest,
@@ -5902,7 +5902,7 @@ export function readDowngradeResponse(reader: Reader, message: DowngradeResponse
   return message;
 }
 
-export const DowngradeResponse: MessageCodec<DowngradeResponse, DowngradeResponseInit> = messageCodec({
+export const DowngradeResponse: MessageCodec<DowngradeResponse, DowngradeResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.DowngradeResponse",
   create: createDowngradeResponse,
   size: sizeDowngradeResponse,
@@ -5964,7 +5964,7 @@ export function readDowngradeVersionTestRequest(reader: Reader, message: Downgra
   return message;
 }
 
-export const DowngradeVersionTestRequest: MessageCodec<DowngradeVersionTestRequest, DowngradeVersionTestRequestInit> = messageCodec({
+export const DowngradeVersionTestRequest: MessageCodec<DowngradeVersionTestRequest, DowngradeVersionTestRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.DowngradeVersionTestRequest",
   create: createDowngradeVersionTestRequest,
   size: sizeDowngradeVersionTestRequest,
@@ -6001,7 +6001,7 @@ export function readStatusRequest(reader: Reader, message: StatusRequest = newSt
   return message;
 }
 
-export const StatusRequest: MessageCodec<StatusRequest, StatusRequestInit> = messageCodec({
+export const StatusRequest: MessageCodec<StatusRequest, StatusRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.StatusRequest",
   create: createStatusRequest,
   size: sizeStatusRequest,
@@ -6269,7 +6269,7 @@ export function readStatusResponse(reader: Reader, message: StatusResponse = new
   return message;
 }
 
-export const StatusResponse: MessageCodec<StatusResponse, StatusResponseInit> = messageCodec({
+export const StatusResponse: MessageCodec<StatusResponse, StatusResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.StatusResponse",
   create: createStatusResponse,
   size: sizeStatusResponse,
@@ -6346,7 +6346,7 @@ export function readDowngradeInfo(reader: Reader, message: DowngradeInfo = newDo
   return message;
 }
 
-export const DowngradeInfo: MessageCodec<DowngradeInfo, DowngradeInfoInit> = messageCodec({
+export const DowngradeInfo: MessageCodec<DowngradeInfo, DowngradeInfoInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.DowngradeInfo",
   create: createDowngradeInfo,
   size: sizeDowngradeInfo,
@@ -6383,7 +6383,7 @@ export function readAuthEnableRequest(reader: Reader, message: AuthEnableRequest
   return message;
 }
 
-export const AuthEnableRequest: MessageCodec<AuthEnableRequest, AuthEnableRequestInit> = messageCodec({
+export const AuthEnableRequest: MessageCodec<AuthEnableRequest, AuthEnableRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthEnableRequest",
   create: createAuthEnableRequest,
   size: sizeAuthEnableRequest,
@@ -6448,7 +6448,7 @@ export function readAuthEnableResponse(reader: Reader, message: AuthEnableRespon
   return message;
 }
 
-export const AuthEnableResponse: MessageCodec<AuthEnableResponse, AuthEnableResponseInit> = messageCodec({
+export const AuthEnableResponse: MessageCodec<AuthEnableResponse, AuthEnableResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthEnableResponse",
   create: createAuthEnableResponse,
   size: sizeAuthEnableResponse,
@@ -6485,7 +6485,7 @@ export function readAuthDisableRequest(reader: Reader, message: AuthDisableReque
   return message;
 }
 
-export const AuthDisableRequest: MessageCodec<AuthDisableRequest, AuthDisableRequestInit> = messageCodec({
+export const AuthDisableRequest: MessageCodec<AuthDisableRequest, AuthDisableRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthDisableRequest",
   create: createAuthDisableRequest,
   size: sizeAuthDisableRequest,
@@ -6550,7 +6550,7 @@ export function readAuthDisableResponse(reader: Reader, message: AuthDisableResp
   return message;
 }
 
-export const AuthDisableResponse: MessageCodec<AuthDisableResponse, AuthDisableResponseInit> = messageCodec({
+export const AuthDisableResponse: MessageCodec<AuthDisableResponse, AuthDisableResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthDisableResponse",
   create: createAuthDisableResponse,
   size: sizeAuthDisableResponse,
@@ -6587,7 +6587,7 @@ export function readAuthStatusRequest(reader: Reader, message: AuthStatusRequest
   return message;
 }
 
-export const AuthStatusRequest: MessageCodec<AuthStatusRequest, AuthStatusRequestInit> = messageCodec({
+export const AuthStatusRequest: MessageCodec<AuthStatusRequest, AuthStatusRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthStatusRequest",
   create: createAuthStatusRequest,
   size: sizeAuthStatusRequest,
@@ -6685,7 +6685,7 @@ export function readAuthStatusResponse(reader: Reader, message: AuthStatusRespon
   return message;
 }
 
-export const AuthStatusResponse: MessageCodec<AuthStatusResponse, AuthStatusResponseInit> = messageCodec({
+export const AuthStatusResponse: MessageCodec<AuthStatusResponse, AuthStatusResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthStatusResponse",
   create: createAuthStatusResponse,
   size: sizeAuthStatusResponse,
@@ -6762,7 +6762,7 @@ export function readAuthenticateRequest(reader: Reader, message: AuthenticateReq
   return message;
 }
 
-export const AuthenticateRequest: MessageCodec<AuthenticateRequest, AuthenticateRequestInit> = messageCodec({
+export const AuthenticateRequest: MessageCodec<AuthenticateRequest, AuthenticateRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthenticateRequest",
   create: createAuthenticateRequest,
   size: sizeAuthenticateRequest,
@@ -6843,7 +6843,7 @@ export function readAuthenticateResponse(reader: Reader, message: AuthenticateRe
   return message;
 }
 
-export const AuthenticateResponse: MessageCodec<AuthenticateResponse, AuthenticateResponseInit> = messageCodec({
+export const AuthenticateResponse: MessageCodec<AuthenticateResponse, AuthenticateResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthenticateResponse",
   create: createAuthenticateResponse,
   size: sizeAuthenticateResponse,
@@ -6956,7 +6956,7 @@ export function readAuthUserAddRequest(reader: Reader, message: AuthUserAddReque
   return message;
 }
 
-export const AuthUserAddRequest: MessageCodec<AuthUserAddRequest, AuthUserAddRequestInit> = messageCodec({
+export const AuthUserAddRequest: MessageCodec<AuthUserAddRequest, AuthUserAddRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserAddRequest",
   create: createAuthUserAddRequest,
   size: sizeAuthUserAddRequest,
@@ -7021,7 +7021,7 @@ export function readAuthUserAddResponse(reader: Reader, message: AuthUserAddResp
   return message;
 }
 
-export const AuthUserAddResponse: MessageCodec<AuthUserAddResponse, AuthUserAddResponseInit> = messageCodec({
+export const AuthUserAddResponse: MessageCodec<AuthUserAddResponse, AuthUserAddResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserAddResponse",
   create: createAuthUserAddResponse,
   size: sizeAuthUserAddResponse,
@@ -7082,7 +7082,7 @@ export function readAuthUserGetRequest(reader: Reader, message: AuthUserGetReque
   return message;
 }
 
-export const AuthUserGetRequest: MessageCodec<AuthUserGetRequest, AuthUserGetRequestInit> = messageCodec({
+export const AuthUserGetRequest: MessageCodec<AuthUserGetRequest, AuthUserGetRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserGetRequest",
   create: createAuthUserGetRequest,
   size: sizeAuthUserGetRequest,
@@ -7167,7 +7167,7 @@ export function readAuthUserGetResponse(reader: Reader, message: AuthUserGetResp
   return message;
 }
 
-export const AuthUserGetResponse: MessageCodec<AuthUserGetResponse, AuthUserGetResponseInit> = messageCodec({
+export const AuthUserGetResponse: MessageCodec<AuthUserGetResponse, AuthUserGetResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserGetResponse",
   create: createAuthUserGetResponse,
   size: sizeAuthUserGetResponse,
@@ -7204,7 +7204,7 @@ export function readAuthUserListRequest(reader: Reader, message: AuthUserListReq
   return message;
 }
 
-export const AuthUserListRequest: MessageCodec<AuthUserListRequest, AuthUserListRequestInit> = messageCodec({
+export const AuthUserListRequest: MessageCodec<AuthUserListRequest, AuthUserListRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserListRequest",
   create: createAuthUserListRequest,
   size: sizeAuthUserListRequest,
@@ -7289,7 +7289,7 @@ export function readAuthUserListResponse(reader: Reader, message: AuthUserListRe
   return message;
 }
 
-export const AuthUserListResponse: MessageCodec<AuthUserListResponse, AuthUserListResponseInit> = messageCodec({
+export const AuthUserListResponse: MessageCodec<AuthUserListResponse, AuthUserListResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserListResponse",
   create: createAuthUserListResponse,
   size: sizeAuthUserListResponse,
@@ -7350,7 +7350,7 @@ export function readAuthUserDeleteRequest(reader: Reader, message: AuthUserDelet
   return message;
 }
 
-export const AuthUserDeleteRequest: MessageCodec<AuthUserDeleteRequest, AuthUserDeleteRequestInit> = messageCodec({
+export const AuthUserDeleteRequest: MessageCodec<AuthUserDeleteRequest, AuthUserDeleteRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserDeleteRequest",
   create: createAuthUserDeleteRequest,
   size: sizeAuthUserDeleteRequest,
@@ -7415,7 +7415,7 @@ export function readAuthUserDeleteResponse(reader: Reader, message: AuthUserDele
   return message;
 }
 
-export const AuthUserDeleteResponse: MessageCodec<AuthUserDeleteResponse, AuthUserDeleteResponseInit> = messageCodec({
+export const AuthUserDeleteResponse: MessageCodec<AuthUserDeleteResponse, AuthUserDeleteResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserDeleteResponse",
   create: createAuthUserDeleteResponse,
   size: sizeAuthUserDeleteResponse,
@@ -7508,7 +7508,7 @@ export function readAuthUserChangePasswordRequest(reader: Reader, message: AuthU
   return message;
 }
 
-export const AuthUserChangePasswordRequest: MessageCodec<AuthUserChangePasswordRequest, AuthUserChangePasswordRequestInit> = messageCodec({
+export const AuthUserChangePasswordRequest: MessageCodec<AuthUserChangePasswordRequest, AuthUserChangePasswordRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserChangePasswordRequest",
   create: createAuthUserChangePasswordRequest,
   size: sizeAuthUserChangePasswordRequest,
@@ -7573,7 +7573,7 @@ export function readAuthUserChangePasswordResponse(reader: Reader, message: Auth
   return message;
 }
 
-export const AuthUserChangePasswordResponse: MessageCodec<AuthUserChangePasswordResponse, AuthUserChangePasswordResponseInit> = messageCodec({
+export const AuthUserChangePasswordResponse: MessageCodec<AuthUserChangePasswordResponse, AuthUserChangePasswordResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserChangePasswordResponse",
   create: createAuthUserChangePasswordResponse,
   size: sizeAuthUserChangePasswordResponse,
@@ -7650,7 +7650,7 @@ export function readAuthUserGrantRoleRequest(reader: Reader, message: AuthUserGr
   return message;
 }
 
-export const AuthUserGrantRoleRequest: MessageCodec<AuthUserGrantRoleRequest, AuthUserGrantRoleRequestInit> = messageCodec({
+export const AuthUserGrantRoleRequest: MessageCodec<AuthUserGrantRoleRequest, AuthUserGrantRoleRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserGrantRoleRequest",
   create: createAuthUserGrantRoleRequest,
   size: sizeAuthUserGrantRoleRequest,
@@ -7715,7 +7715,7 @@ export function readAuthUserGrantRoleResponse(reader: Reader, message: AuthUserG
   return message;
 }
 
-export const AuthUserGrantRoleResponse: MessageCodec<AuthUserGrantRoleResponse, AuthUserGrantRoleResponseInit> = messageCodec({
+export const AuthUserGrantRoleResponse: MessageCodec<AuthUserGrantRoleResponse, AuthUserGrantRoleResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserGrantRoleResponse",
   create: createAuthUserGrantRoleResponse,
   size: sizeAuthUserGrantRoleResponse,
@@ -7792,7 +7792,7 @@ export function readAuthUserRevokeRoleRequest(reader: Reader, message: AuthUserR
   return message;
 }
 
-export const AuthUserRevokeRoleRequest: MessageCodec<AuthUserRevokeRoleRequest, AuthUserRevokeRoleRequestInit> = messageCodec({
+export const AuthUserRevokeRoleRequest: MessageCodec<AuthUserRevokeRoleRequest, AuthUserRevokeRoleRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserRevokeRoleRequest",
   create: createAuthUserRevokeRoleRequest,
   size: sizeAuthUserRevokeRoleRequest,
@@ -7857,7 +7857,7 @@ export function readAuthUserRevokeRoleResponse(reader: Reader, message: AuthUser
   return message;
 }
 
-export const AuthUserRevokeRoleResponse: MessageCodec<AuthUserRevokeRoleResponse, AuthUserRevokeRoleResponseInit> = messageCodec({
+export const AuthUserRevokeRoleResponse: MessageCodec<AuthUserRevokeRoleResponse, AuthUserRevokeRoleResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthUserRevokeRoleResponse",
   create: createAuthUserRevokeRoleResponse,
   size: sizeAuthUserRevokeRoleResponse,
@@ -7918,7 +7918,7 @@ export function readAuthRoleAddRequest(reader: Reader, message: AuthRoleAddReque
   return message;
 }
 
-export const AuthRoleAddRequest: MessageCodec<AuthRoleAddRequest, AuthRoleAddRequestInit> = messageCodec({
+export const AuthRoleAddRequest: MessageCodec<AuthRoleAddRequest, AuthRoleAddRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthRoleAddRequest",
   create: createAuthRoleAddRequest,
   size: sizeAuthRoleAddRequest,
@@ -7983,7 +7983,7 @@ export function readAuthRoleAddResponse(reader: Reader, message: AuthRoleAddResp
   return message;
 }
 
-export const AuthRoleAddResponse: MessageCodec<AuthRoleAddResponse, AuthRoleAddResponseInit> = messageCodec({
+export const AuthRoleAddResponse: MessageCodec<AuthRoleAddResponse, AuthRoleAddResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthRoleAddResponse",
   create: createAuthRoleAddResponse,
   size: sizeAuthRoleAddResponse,
@@ -8044,7 +8044,7 @@ export function readAuthRoleGetRequest(reader: Reader, message: AuthRoleGetReque
   return message;
 }
 
-export const AuthRoleGetRequest: MessageCodec<AuthRoleGetRequest, AuthRoleGetRequestInit> = messageCodec({
+export const AuthRoleGetRequest: MessageCodec<AuthRoleGetRequest, AuthRoleGetRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthRoleGetRequest",
   create: createAuthRoleGetRequest,
   size: sizeAuthRoleGetRequest,
@@ -8133,7 +8133,7 @@ export function readAuthRoleGetResponse(reader: Reader, message: AuthRoleGetResp
   return message;
 }
 
-export const AuthRoleGetResponse: MessageCodec<AuthRoleGetResponse, AuthRoleGetResponseInit> = messageCodec({
+export const AuthRoleGetResponse: MessageCodec<AuthRoleGetResponse, AuthRoleGetResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthRoleGetResponse",
   create: createAuthRoleGetResponse,
   size: sizeAuthRoleGetResponse,
@@ -8170,7 +8170,7 @@ export function readAuthRoleListRequest(reader: Reader, message: AuthRoleListReq
   return message;
 }
 
-export const AuthRoleListRequest: MessageCodec<AuthRoleListRequest, AuthRoleListRequestInit> = messageCodec({
+export const AuthRoleListRequest: MessageCodec<AuthRoleListRequest, AuthRoleListRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthRoleListRequest",
   create: createAuthRoleListRequest,
   size: sizeAuthRoleListRequest,
@@ -8255,7 +8255,7 @@ export function readAuthRoleListResponse(reader: Reader, message: AuthRoleListRe
   return message;
 }
 
-export const AuthRoleListResponse: MessageCodec<AuthRoleListResponse, AuthRoleListResponseInit> = messageCodec({
+export const AuthRoleListResponse: MessageCodec<AuthRoleListResponse, AuthRoleListResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthRoleListResponse",
   create: createAuthRoleListResponse,
   size: sizeAuthRoleListResponse,
@@ -8316,7 +8316,7 @@ export function readAuthRoleDeleteRequest(reader: Reader, message: AuthRoleDelet
   return message;
 }
 
-export const AuthRoleDeleteRequest: MessageCodec<AuthRoleDeleteRequest, AuthRoleDeleteRequestInit> = messageCodec({
+export const AuthRoleDeleteRequest: MessageCodec<AuthRoleDeleteRequest, AuthRoleDeleteRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthRoleDeleteRequest",
   create: createAuthRoleDeleteRequest,
   size: sizeAuthRoleDeleteRequest,
@@ -8381,7 +8381,7 @@ export function readAuthRoleDeleteResponse(reader: Reader, message: AuthRoleDele
   return message;
 }
 
-export const AuthRoleDeleteResponse: MessageCodec<AuthRoleDeleteResponse, AuthRoleDeleteResponseInit> = messageCodec({
+export const AuthRoleDeleteResponse: MessageCodec<AuthRoleDeleteResponse, AuthRoleDeleteResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthRoleDeleteResponse",
   create: createAuthRoleDeleteResponse,
   size: sizeAuthRoleDeleteResponse,
@@ -8462,7 +8462,7 @@ export function readAuthRoleGrantPermissionRequest(reader: Reader, message: Auth
   return message;
 }
 
-export const AuthRoleGrantPermissionRequest: MessageCodec<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionRequestInit> = messageCodec({
+export const AuthRoleGrantPermissionRequest: MessageCodec<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthRoleGrantPermissionRequest",
   create: createAuthRoleGrantPermissionRequest,
   size: sizeAuthRoleGrantPermissionRequest,
@@ -8527,7 +8527,7 @@ export function readAuthRoleGrantPermissionResponse(reader: Reader, message: Aut
   return message;
 }
 
-export const AuthRoleGrantPermissionResponse: MessageCodec<AuthRoleGrantPermissionResponse, AuthRoleGrantPermissionResponseInit> = messageCodec({
+export const AuthRoleGrantPermissionResponse: MessageCodec<AuthRoleGrantPermissionResponse, AuthRoleGrantPermissionResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthRoleGrantPermissionResponse",
   create: createAuthRoleGrantPermissionResponse,
   size: sizeAuthRoleGrantPermissionResponse,
@@ -8620,7 +8620,7 @@ export function readAuthRoleRevokePermissionRequest(reader: Reader, message: Aut
   return message;
 }
 
-export const AuthRoleRevokePermissionRequest: MessageCodec<AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionRequestInit> = messageCodec({
+export const AuthRoleRevokePermissionRequest: MessageCodec<AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionRequestInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthRoleRevokePermissionRequest",
   create: createAuthRoleRevokePermissionRequest,
   size: sizeAuthRoleRevokePermissionRequest,
@@ -8685,7 +8685,7 @@ export function readAuthRoleRevokePermissionResponse(reader: Reader, message: Au
   return message;
 }
 
-export const AuthRoleRevokePermissionResponse: MessageCodec<AuthRoleRevokePermissionResponse, AuthRoleRevokePermissionResponseInit> = messageCodec({
+export const AuthRoleRevokePermissionResponse: MessageCodec<AuthRoleRevokePermissionResponse, AuthRoleRevokePermissionResponseInit> = /* @__PURE__ */ messageCodec({
   typeName: "etcdserverpb.AuthRoleRevokePermissionResponse",
   create: createAuthRoleRevokePermissionResponse,
   size: sizeAuthRoleRevokePermissionResponse,

@@ -9,7 +9,6 @@ import {
   withoutCredentials,
 } from "@conclave/rpc";
 import {
-  Auth,
   KV,
   Lease,
   type MethodDescriptor,
@@ -240,6 +239,9 @@ export const ATTEMPT_PART = 1 / 2;
  */
 const SLOW_UPLOAD = { bytesMin: 16 * 1024, recentMs: 60_000 } as const;
 const UNLIMITED = Number.POSITIVE_INFINITY;
+
+/** Spelled out, so that the keep-alive worker's script needs no codec of the Auth service. */
+const SIGN_IN_PATH = "/etcdserverpb.Auth/Authenticate";
 
 /** Services whose calls a member without a leader can only hold until they time out. */
 const NEEDS_LEADER = /^\/etcdserverpb\.(KV|Lease)\//;
@@ -536,7 +538,7 @@ export class Transport {
     const isRouted = !limits.endpoint && NEEDS_LEADER.test(method.path);
     if (isRouted) options.destination = destinationOf(request as RangeRequestInit);
     this.#addMetadata(options, call, isRouted);
-    if (method.path === Auth.Authenticate.path) options.isSignIn = true;
+    if (method.path === SIGN_IN_PATH) options.isSignIn = true;
     if (limits.waitsWhileReceiving && !isWrite) options.renewTimeoutMs = renewalOf(call);
     if (this.#isSlowUpload(call)) options.isSlowUpload = true;
     if (limits.signal) options.signal = limits.signal;
@@ -563,7 +565,7 @@ export class Transport {
     // an election it waits at the server, and is served as soon as there is one.
     const mayWait = status?.endpoint && !this.#isProxied;
     // A sign-in also needs a leader, and would otherwise time out without a cause.
-    const isFirstSignIn = method.path === Auth.Authenticate.path && status === null;
+    const isFirstSignIn = method.path === SIGN_IN_PATH && status === null;
     const needsLeader = isFirstSignIn || (isRouted && !mayWait);
     if (this.#canReroute && needsLeader) options.metadata = REQUIRE_LEADER;
     if (limits.metadata) options.metadata = { ...options.metadata, ...limits.metadata };
