@@ -10,17 +10,25 @@ const VALUE_MAX = 80;
 /** Maximum number of entries on a lease that are searched for its process. */
 const SEARCHED_MAX = 8;
 
-/** The process behind an entry. The SDK's locks name it, and for its candidates the members know it. */
+/** By lease. */
+export type ProcessLookups = Map<bigint, Promise<LeaseProcess | null>>;
+
+/**
+ * The process behind an entry. The SDK's locks name it, and for its candidates the members know it.
+ * @param lookups shared by the entries of a listing, because each lookup may list a lease's keys
+ */
 export async function processOf(
   client: Client,
   { owner, key, leaseId }: QueuedLock,
+  lookups: ProcessLookups = new Map(),
 ): Promise<LeaseProcess | null> {
   if (owner?.host != null && owner.pid !== null) return { host: owner.host, pid: owner.pid };
   if (!isSdkCandidate(key)) return null;
-  return (
+  const lookUp = async () =>
     (await processOfLease(client.context.transport, leaseId)) ??
-    processOfOtherEntry(client, leaseId)
-  );
+    processOfOtherEntry(client, leaseId);
+  if (!lookups.has(leaseId)) lookups.set(leaseId, lookUp());
+  return lookups.get(leaseId)!;
 }
 
 /** The process that a lock on the same lease names, for servers that do not know it themselves. */

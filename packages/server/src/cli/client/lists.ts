@@ -26,7 +26,7 @@ import type { ProcessHost } from "../../process/process-host.ts";
 import { tableLines, UsageError } from "../usage.ts";
 import { commandAbout } from "./advice.ts";
 import { collect } from "./collect.ts";
-import { processOf } from "./holders.ts";
+import { type ProcessLookups, processOf } from "./holders.ts";
 import type { ArgumentsOf } from "./usage.ts";
 
 /** Lists the instances of one service, or of all services in the namespace. */
@@ -220,9 +220,12 @@ const LOOKUPS_MAX = 200;
 
 async function processesOf(client: Client, holders: readonly QueuedLock[]) {
   const processes = new Map<QueuedLock, LeaseProcess | null>();
+  const lookups: ProcessLookups = new Map();
   for (let from = 0; from < holders.length; from += LOOKUPS_MAX) {
     const some = holders.slice(from, from + LOOKUPS_MAX);
-    await Promise.all(some.map(async (each) => processes.set(each, await processOf(client, each))));
+    await Promise.all(
+      some.map(async (each) => processes.set(each, await processOf(client, each, lookups))),
+    );
   }
   return processes;
 }
