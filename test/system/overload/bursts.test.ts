@@ -22,6 +22,8 @@ test.skipIf(missing !== "" || !isFull).for([
   { count: 20_000, what: "changes of one key", send: bursts.changeOneKey },
   { count: 20_000, what: "changes of one lease", send: bursts.changeOneLease },
   { count: 5_000, what: "requests for one lock or election", send: bursts.joinOneQueue },
+  { count: 100_000, what: "sign-ins of one user", send: bursts.signIn },
+  { count: 1_000, what: "changes of the membership", send: bursts.changeMembers },
   { count: 20, what: "transactions of 74,088 reads", send: bursts.sendManyReads },
   { count: 250, what: "MB of events for each of two watchers", send: bursts.deleteWatched },
   { count: 95, what: "MB of events for each of six over HTTP", send: bursts.deleteWatchedOverHttp },

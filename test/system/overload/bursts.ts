@@ -4,6 +4,7 @@ import { readdirSync } from "node:fs";
 import {
   AlarmAction,
   Auth,
+  Cluster,
   CompareTarget,
   Election,
   KV,
@@ -21,6 +22,7 @@ import {
 } from "@conclave/wire";
 import { expect, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { freePorts } from "../../support/free-ports.ts";
 import { callAll } from "./channel-caller.ts";
 import type { LimitedRun } from "./limited-run.ts";
 import {
@@ -357,6 +359,49 @@ export async function copyAndCrash(run: LimitedRun, megabytes: number): Promise<
   const response = await fetch(`http://${member.endpoint}/v3/kv/range`, { method: "POST", body });
   const { kvs } = (await response.json()) as { kvs: { version: string }[] };
   expect(kvs.map(({ version }) => version)).toEqual(Array(4 * success.length).fill("2"));
+}
+
+/** Each sign-in gets a token of its own. Wrong passwords, which are never cached, are refused. */
+export async function signIn(run: LimitedRun, count: number): Promise<void> {
+  const root = { name: "root", password: "secret" };
+  await run.send(Auth.UserAdd, 1, () => root);
+  await run.send(Auth.RoleAdd, 1, () => ({ name: "root" }));
+  await run.send(Auth.UserGrantRole, 1, () => ({ user: "root", role: "root" }));
+  await run.send(Auth.AuthEnable, 1, () => ({}));
+  await run.send(Auth.Authenticate, 1, () => root);
+  await run.phase("sign-ins", () => run.send(Auth.Authenticate, count, () => root, 5_000));
+  await run.member.terminate();
+  await run.phase("start", () => run.member.restart());
+  const { path, request } = Auth.Authenticate;
+  const mistype = (at: number) =>
+    run.caller.call(path, request.encode({ ...root, password: `${at}` }));
+  await run.phase("wrong passwords", async () => {
+    const ends = await Promise.all(Array.from({ length: count / 1_000 }, (_, at) => mistype(at)));
+    expect(ends.filter(({ status }) => status === 0)).toEqual([]);
+  });
+}
+
+/** Learners are added and removed in turn. Of simultaneous changes, some may be refused. */
+export async function changeMembers(run: LimitedRun, count: number): Promise<void> {
+  const peerURLs = (await freePorts(1)).map((port) => `http://127.0.0.1:${port}`);
+  const post = async (route: string, request: object) => {
+    const asked = { method: "POST", body: JSON.stringify(request) };
+    const response = await fetch(`http://${run.member.endpoint}/v3/cluster/member/${route}`, asked);
+    expect(response.status, route).toBe(200);
+    return (await response.json()) as { member: { ID: string }; members: unknown[] };
+  };
+  await run.phase("in turn", async () => {
+    for (let changes = 0; changes < count; changes += 2) {
+      await post("remove", (await post("add", { peerURLs, isLearner: true })).member);
+    }
+  });
+  const { path, request } = Cluster.MemberAdd;
+  const add = () => run.caller.call(path, request.encode({ peerURLs, isLearner: true }));
+  await run.phase("at once", async () => {
+    const ends = await Promise.all(Array.from({ length: count }, add));
+    expect(ends.filter(({ status }) => status === 0)).toHaveLength(1);
+  });
+  expect((await post("list", {})).members).toHaveLength(2);
 }
 
 /** Clients leak watches until they are refused. Another one then adds a few dozen. */

@@ -32,6 +32,10 @@ export interface Population {
   readonly listings: readonly Listing[];
   /** Pages of the console that show it, beyond the lists that need no name. */
   readonly views?: readonly string[];
+  /** Further pages, each with a text which proves that the console has understood the keys. */
+  readonly shown?: Readonly<Record<string, string>>;
+  /** Commands that list it, each with a part of its output. */
+  readonly printed?: Readonly<Record<string, string>>;
 }
 
 const IN_FLIGHT = 1_000;
@@ -58,7 +62,7 @@ function listing<Init>(method: Method<Init>, route: string, request: NoInfer<Ini
   return { path: method.path, body: method.request.encode(request), route, json };
 }
 
-const ALL_KEYS = listing(KV.Range, "kv/range", { key: bytes("\0"), rangeEnd: bytes("\0") });
+export const ALL_KEYS = listing(KV.Range, "kv/range", { key: bytes("\0"), rangeEnd: bytes("\0") });
 const ALL_LEASES = listing(Lease.LeaseLeases, "lease/leases", {});
 
 export function putAll(
@@ -67,10 +71,15 @@ export function putAll(
   putAt: (at: number) => PutRequestInit,
 ): Promise<void> {
   const success = (txn: number) =>
-    Array.from({ length: PUTS_PER_TXN }, (_, at) => ({
+    Array.from({ length: Math.min(PUTS_PER_TXN, count - txn * PUTS_PER_TXN) }, (_, at) => ({
       requestPut: putAt(txn * PUTS_PER_TXN + at),
     }));
-  return run.send(KV.Txn, count / PUTS_PER_TXN, (txn) => ({ success: success(txn) }), 16);
+  return run.send(
+    KV.Txn,
+    Math.ceil(count / PUTS_PER_TXN),
+    (txn) => ({ success: success(txn) }),
+    16,
+  );
 }
 
 export const grantAll = (run: LimitedRun, count: number, TTL = HOUR): Promise<void> =>
@@ -148,6 +157,7 @@ export const POPULATIONS: readonly Population[] = [
     fill: leased((at, lease) => `lock-${at}/${lease}`),
     listings: [ALL_KEYS, ALL_LEASES],
     views: ["queues&kind=lock", "queues&kind=lock&q=lock-9"],
+    printed: { locks: "lock-99999" },
   },
   {
     name: "candidates of one election",
@@ -170,6 +180,7 @@ export const POPULATIONS: readonly Population[] = [
     ),
     listings: [ALL_KEYS],
     views: ["instances&name=service-1"],
+    printed: { services: "host-99999:80" },
   },
   {
     name: "users, each with a role and limits",

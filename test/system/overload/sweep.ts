@@ -1,8 +1,11 @@
 /** Puts a member that holds very many of something through everything that touches all of them. */
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { Cluster, KV } from "@conclave/wire";
 import { expect } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import type { MemberProcess } from "../../support/member-process.ts";
+import { conclaveServer } from "../../support/tools.ts";
 import { LimitedRun } from "./limited-run.ts";
 import type { Population } from "./populations.ts";
 
@@ -16,7 +19,7 @@ const VIEWS = [
 
 /** @param divisor makes the population smaller */
 export async function sweep(population: Population, divisor: number): Promise<void> {
-  const { memoryMiB, listings, views = [] } = population;
+  const { memoryMiB, listings, views = [], shown = {}, printed = {} } = population;
   await using run = await LimitedRun.start(memoryMiB, ["--snapshot-count=100"]);
   const { member, cluster } = run;
   const each = <T>(work: () => Promise<T>) => Promise.all(Array.from({ length: READERS }, work));
@@ -32,6 +35,14 @@ export async function sweep(population: Population, divisor: number): Promise<vo
   await run.phase("metrics", () => readAll(member, "/metrics"));
   await run.phase("console", async () => {
     for (const view of [...VIEWS, ...views]) await readView(member, view);
+    for (const [view, text] of Object.entries(shown)) {
+      expect(await readView(member, view), view).toContain(text);
+    }
+  });
+  await run.phase("command line", async () => {
+    for (const [command, text] of Object.entries(printed)) {
+      expect((await outputOf(member, command)).includes(text), command).toBe(true);
+    }
   });
   await run.phase("backup", () => readAll(member, "/v3/maintenance/snapshot", "{}"));
   await run.phase("snapshot to a new member", () => addMember(run));
@@ -73,8 +84,14 @@ async function idOf({ endpoint }: MemberProcess): Promise<string> {
   return ((await response.json()) as { header: { member_id: string } }).header.member_id;
 }
 
-/** Follows a page until the member has read everything for it. */
-async function readView({ endpoint }: MemberProcess, view: string): Promise<void> {
+async function outputOf({ endpoint }: MemberProcess, command: string): Promise<string> {
+  const words = [conclaveServer.path, ...command.split(" "), `--endpoints=${endpoint}`];
+  const options = { maxBuffer: Number.POSITIVE_INFINITY };
+  return (await promisify(execFile)(process.execPath, words, options)).stdout;
+}
+
+/** Follows a page until the member has read everything for it. @returns its last update */
+async function readView({ endpoint }: MemberProcess, view: string): Promise<string> {
   const response = await fetch(`http://${endpoint}/ui/api/live?view=${view}`);
   expect(response.status, view).toBe(200);
   let text = "";
@@ -82,7 +99,7 @@ async function readView({ endpoint }: MemberProcess, view: string): Promise<void
     text += chunk;
     if (!chunk.endsWith("\n\n")) continue;
     const update = text.split("\n\n").findLast((event) => event.includes('"view":'));
-    if (update !== undefined && !update.includes('"state":"reading"')) return;
+    if (update !== undefined && !update.includes('"state":"reading"')) return update;
     text = "";
   }
   throw new Error(`the page ${view} has ended`);
