@@ -209,8 +209,7 @@ describe.for(isFullSuite ? SETUPS : SETUPS.slice(0, 1))(
   },
 );
 
-// A member takes its client for stalled if a single value of the response takes a minute to send.
-test.fails("large jobs are run on a link that takes 50 s for each", async () => {
+test("large jobs are run on a link that takes 50 s for each", async () => {
   const link = slowLink((from) => from === "client 2");
   await simulate({ members: 1, seed: 1, limit: 2 * LIMIT_MS }, async (sim) => {
     const [writer, client] = [sim.client(), sim.client()];

@@ -54,6 +54,9 @@ export class LongResponse implements LongRead, BudgetCaller {
   #isSending = false;
   /** Size of the last piece, which may still be queued for the client. */
   #pieceBytes = 0;
+  /** What was queued for the client after the last piece, or at `#progressedAtMs`. Bytes. */
+  #queuedBytes = 0;
+  #progressedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: LongResponseOptions) {
     const { unsent, ...rest } = options;
@@ -86,6 +89,16 @@ export class LongResponse implements LongRead, BudgetCaller {
 
   get isWanted(): boolean {
     return !this.#o.call.cancelled;
+  }
+
+  /** A piece holds whole values, so a slow link can need more time for it than a stall may last. */
+  progressedAtMs(nowMs: number): number {
+    const { queuedBytes = 0 } = this.#o.call;
+    if (queuedBytes <= this.#queuedBytes - PIECE_BYTES) {
+      this.#queuedBytes = queuedBytes;
+      this.#progressedAtMs = nowMs;
+    }
+    return this.#progressedAtMs;
   }
 
   refuse(error: EtcdError): void {
@@ -212,6 +225,7 @@ export class LongResponse implements LongRead, BudgetCaller {
     this.#pieceBytes = piece.length;
     const isWritable = this.#o.call.sendPiece(piece);
     if (pending.isEncoded) return "done";
+    this.#queuedBytes = this.#o.call.queuedBytes ?? 0;
     return isWritable ? "more" : "blocked";
   }
 }

@@ -21,6 +21,8 @@ export interface LongRead {
   readonly isWanted: boolean;
   /** Runs for about as long as scanning `work` keys takes. A "blocked" read calls {@link LongReads.resume} later. */
   step(work: number): Progress;
+  /** When its client was last seen to take a part of the queued response. Monotonic ms. */
+  progressedAtMs?(nowMs: number): number;
   /** Frees the collected results and starts over at the next step. No effect once it has started responding. */
   restart(): void;
   /** Stops protecting its revision from compaction, so the next step may fail. */
@@ -311,7 +313,9 @@ export class LongReads {
     const { blockedMsMax, heldMsMax } = this.#limits;
     for (const pending of this.#blocked.values()) {
       if (nowMs - pending.blockedSinceMs < blockedMsMax) break;
-      if (!pending.read.awaitsMemory) this.#refuseBlocked(pending, EtcdErrors.timeout);
+      if (pending.read.awaitsMemory) continue;
+      const stalledMs = nowMs - (pending.read.progressedAtMs?.(nowMs) ?? pending.blockedSinceMs);
+      if (stalledMs >= blockedMsMax) this.#refuseBlocked(pending, EtcdErrors.timeout);
     }
     const all = [...this.#queue.running, ...this.#queue.waiting(), ...this.#blocked.values()];
     for (const { read, beganMs } of all) {
