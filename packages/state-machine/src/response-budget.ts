@@ -40,9 +40,9 @@ interface Waiter extends TurnTaker {
 
 /**
  * The memory of all responses that are being built: the events of a large revision, the selections
- * and sorts of ranges, long lists, and transactions with many reads. The largest one is not counted,
- * so each fits eventually, and a huge one does not stop the others. What does not fit now waits.
- * A connection with several shares may use only the first half, so that it leaves room for others.
+ * and sorts of ranges, long lists, and transactions with many reads. The largest one is not
+ * counted, so each fits eventually, and a huge one does not stop the others. What does not fit now
+ * waits. A connection with several shares may use only the first half, to leave room for others.
  */
 export class ResponseBudget {
   readonly #bytesMax: number;

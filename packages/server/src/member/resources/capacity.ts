@@ -120,8 +120,8 @@ export class Capacity {
   }
 
   /**
-   * The most that one write may copy. Releases up to 1.0.0 have it in memory three times, so a larger
-   * one would end such a member of the same cluster.
+   * The most that one write may copy. Releases up to 1.0.0 have it in memory three times, so a
+   * larger one would end such a member of the same cluster.
    */
   get storedBytesMax(): number {
     return Math.floor(Math.max(this.memoryBytes - BASE_BYTES, this.memoryBytes / 2) / 3);

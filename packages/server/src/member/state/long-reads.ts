@@ -38,8 +38,8 @@ export interface LongReadLimits {
   /** Pending reads before a connection that has one is refused with "too many requests". Count. */
   readonly pendingMax: number;
   /**
-   * Total memory that cannot wait for the response budget: requests, small responses, and those that
-   * their clients do not read. Above it, the newest reads are restarted, and then those whose
+   * Total memory that cannot wait for the response budget: requests, small responses, and those
+   * that their clients do not read. Above it, the newest reads are restarted, and then those whose
    * clients have been stalled the longest are refused. Bytes.
    */
   readonly gatheredBytesMax: number;

@@ -111,7 +111,7 @@ test("copied values take no memory while they wait for their write", async () =>
   await store.close();
 });
 
-test("after a crash during a piecewise write, plain LevelDB finds all of it or nothing", async () => {
+test("after a crash in a piecewise write, plain LevelDB finds all of it or nothing", async () => {
   const [directory, images] = [await temporaryDirectory(), await temporaryDirectory()];
   // Without a flush, no file changes while an image is copied.
   const sizes = { writeBufferSize: 1 << 26, blockSize: 4096, maxFileSize: 1 << 26 };

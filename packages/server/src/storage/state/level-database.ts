@@ -34,8 +34,8 @@ export interface LevelDatabase {
   getSync(key: string): Uint8Array | undefined;
   batch(): LevelBatch;
   /**
-   * A batch that begins with the `first` changes, and has only a few of them in memory at a time. It
-   * is atomic across a crash, but reads see its parts. Absent if that would save no memory.
+   * A batch that begins with the `first` changes, and has only a few of them in memory at a time.
+   * It is atomic across a crash, but reads see its parts. Absent if that would save no memory.
    * @param first called more than once during the write, and must give the same changes each time
    */
   piecewiseBatch?(first: () => Iterable<RecordChange>): LevelBatch;

@@ -168,8 +168,8 @@ export class LevelStore implements DurableStateStore {
   }
 
   /**
-   * Only a batch of twice the overlay's limit has copies, which ordinary load never makes. The store
-   * is full until that batch is written, and so no compaction deletes their sources.
+   * Only a batch of twice the overlay's limit has copies, which ordinary load never makes. The
+   * store is full until that batch is written, and so no compaction deletes their sources.
    */
   maybePutCopy(key: ByteString, value: Uint8Array, part: CopiedPart): boolean {
     if (this.#fillingBytes < 2 * this.#overlayBytesMax) return false;
