@@ -53,6 +53,19 @@ test("a refused try for several permits does not hide a free permit from a small
     expect(sizes.filter((_, at) => locks[at] !== null)).toEqual([3, 3, 1]);
   }));
 
+test("a try that loses its race to a request with another total is told so, as in 1.0.0", () =>
+  simulate({ members: 1 }, async (sim) => {
+    const clients = await connect(sim, [Client, Client, RELEASED, RELEASED]);
+    for (const at of [0, 2]) {
+      const results = await Promise.allSettled(
+        [1, 2].map((of) => clients[at + of - 1]!.locks.try(`api-${at}`, { permits: of, of })),
+      );
+      expect(results.filter(({ status }) => status === "rejected")).toMatchObject([
+        { reason: { code: "FAILED_PRECONDITION" } },
+      ]);
+    }
+  }));
+
 /** Tries arrive at 400 per second for 0.5 s. */
 function saturate(type: typeof Client, of: number, sectionMs: number) {
   return simulate({ members: 1, seed: 1 }, async (sim) => {

@@ -16,6 +16,7 @@ import { queueOf } from "../mutex/entry-requests.ts";
 import type { Entry } from "../mutex/mutex.ts";
 import {
   assertAgreement,
+  disagreement,
   entriesIn,
   hasEntryKey,
   obstacles,
@@ -75,7 +76,9 @@ async function race(entry: Entry, lost: number, signal: AbortSignal): Promise<bo
 function isTaken(entry: Entry, keys: readonly KeyValue[]): boolean {
   // Other leased keys, such as registrations, can fail a condition too.
   const others = keys.filter((key) => hasEntryKey(key) && !isAbandoned(entry, key));
-  return obstacles(entry.claim, entriesIn(others)).length > 0;
+  const ahead = entriesIn(others);
+  // A conflict of claims is an error, and takes a read of the whole queue to confirm.
+  return disagreement(entry.claim, ahead) === null && obstacles(entry.claim, ahead).length > 0;
 }
 
 /** Deletes the entry if the arrivals since its check have left no room for it. */
