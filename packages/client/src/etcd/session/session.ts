@@ -96,11 +96,8 @@ export class Session implements AsyncDisposable {
   #phase: Phase = { kind: "idle" };
   #binding: Binding | null = null;
   readonly #companions = new Set<bigint>();
-
-  /** Whether the program has read {@link signal}, or got the error of {@link assert}. @internal */
-  isLossSeen = false;
-  /** What {@link close} awaits before it revokes the lease. Requires: it never rejects. @internal */
-  beforeRevoke: ((timeoutMs: number) => Promise<void>) | null = null;
+  #isLossSeen = false;
+  #beforeRevoke: ((timeoutMs: number) => Promise<void>) | null = null;
 
   /** @internal */
   constructor(parts: SessionParts, options: ResolvedSessionOptions) {
@@ -148,7 +145,7 @@ export class Session implements AsyncDisposable {
 
   /** Aborts with a {@link SessionLostError} when the session is lost. */
   get signal(): AbortSignal {
-    this.isLossSeen = true;
+    this.#isLossSeen = true;
     return this.#lost.signal;
   }
 
@@ -216,8 +213,13 @@ export class Session implements AsyncDisposable {
    * ```
    */
   assert(): void {
-    if (this.state === "lost") this.isLossSeen = true;
+    if (this.state === "lost") this.#isLossSeen = true;
     if (this.#phase.kind === "lost") throw this.#phase.error;
+  }
+
+  /** Whether the program has read {@link signal}, or got the error of {@link assert}. @internal */
+  get isLossSeen(): boolean {
+    return this.#isLossSeen;
   }
 
   /** {@link assert} for the SDK's own use, whose error the program may never get. @internal */
@@ -293,8 +295,8 @@ export class Session implements AsyncDisposable {
     this.#lose(reason);
     // With fast failover, the server is already deleting the keys.
     const isIntact = phase.kind === "live" && !this.#options.fastFailover;
-    if (isIntact && this.beforeRevoke !== null) {
-      const revoking = this.#revokeAfter(this.beforeRevoke, phase.leaseId);
+    if (isIntact && this.#beforeRevoke !== null) {
+      const revoking = this.#revokeAfter(this.#beforeRevoke, phase.leaseId);
       this.#parts.finishBeforeClose(revoking); // The client may be closing too.
       return await revoking;
     }
@@ -304,6 +306,11 @@ export class Session implements AsyncDisposable {
     } catch {
       // The lease expires.
     }
+  }
+
+  /** Sets what {@link close} awaits before it revokes. Requires: it never rejects. @internal */
+  beforeRevoke(check: (timeoutMs: number) => Promise<void>): void {
+    this.#beforeRevoke = check;
   }
 
   /** Both steps together take no longer than a revocation alone may. Never rejects. */

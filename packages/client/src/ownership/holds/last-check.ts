@@ -30,7 +30,7 @@ export class LastChecks {
     const checks = this.#checks.get(entry.session) ?? [];
     checks.push({ entry, onGone });
     this.#checks.set(entry.session, checks);
-    entry.session.beforeRevoke = (timeoutMs) => this.#run(checks, timeoutMs);
+    entry.session.beforeRevoke((timeoutMs) => this.#run(checks, timeoutMs));
   }
 
   /** Never rejects. */

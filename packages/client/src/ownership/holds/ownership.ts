@@ -37,18 +37,13 @@ export abstract class Ownership {
   abstract readonly kv: GuardedKv;
   /** A condition for your own transactions that is true while the ownership lasts. */
   abstract readonly guard: Comparison;
-  /**
-   * Whether a loss needs no warning: the program has read a signal or was told of the loss, or the
-   * SDK holds this for its own purposes.
-   * @internal
-   */
-  isLossSeen = false;
   protected readonly session: Session;
   /** Whether the owner has read the fence or anything that reveals a loss. @internal */
   protected isObserved = false;
   readonly #stopped = new OwnershipSignal(() => this.session.checkDeadline());
   readonly #over = new OwnershipSignal(() => this.session.checkDeadline());
   #hasEnded = false;
+  #isLossSeen = false;
 
   /** @internal */
   constructor(session: Session) {
@@ -138,6 +133,20 @@ export abstract class Ownership {
   /** Resolves when {@link signal} aborts. Never rejects. */
   until(): Promise<void> {
     return new Promise((resolve) => void onAbort(this.signal, () => resolve()));
+  }
+
+  /**
+   * Whether a loss needs no warning: the program has read a signal or was told of the loss, or the
+   * SDK holds this for its own purposes. An accessor, because the program may freeze this object.
+   * @internal
+   */
+  get isLossSeen(): boolean {
+    return this.#isLossSeen;
+  }
+
+  /** @internal */
+  set isLossSeen(isSeen: boolean) {
+    this.#isLossSeen = isSeen;
   }
 
   /** Why it was lost, or null. @internal */
