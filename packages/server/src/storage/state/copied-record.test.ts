@@ -9,7 +9,7 @@ import { type ByteString, systemClock } from "@conclave/base";
 import { CommandBatch, CommandKind, StateMachine } from "@conclave/state-machine";
 import { LeaseGrantRequest, RangeRequest, type RequestOpInit, TxnRequest } from "@conclave/wire";
 import { Level } from "level";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { collectGarbage } from "../disk/collect-garbage.ts";
 import { temporaryDirectory } from "../testing/directory-run.ts";
 import { levelDatabases, openLevel, type RecordChange } from "./level-database.ts";
@@ -28,11 +28,12 @@ const forEachKey = (operation: (key: Buffer, at: number) => RequestOpInit) =>
     TxnRequest.encode({ success: VALUES.map((_, at) => operation(keyAt(at), at)) }),
   ] as const;
 
-function openStore(directory: string): Promise<LevelStore> {
+function openStore(directory: string, hugeWriteBytes?: number): Promise<LevelStore> {
   const onFatal = (error: Error): never => {
     throw error;
   };
-  return LevelStore.open(directory, { clock: systemClock(), onFatal, overlayBytesMax: 100_000 });
+  const sizes = { overlayBytesMax: 100_000, hugeWriteBytes };
+  return LevelStore.open(directory, { clock: systemClock(), onFatal, ...sizes });
 }
 
 /** Writes values, and then one entry that copies each of them three times, and changes some. */
@@ -108,6 +109,17 @@ test("copied values take no memory while they wait for their write", async () =>
   await applyCopies(store);
   await collectGarbage();
   expect(process.memoryUsage().arrayBuffers - before).toBeLessThan((KEYS * VALUE_BYTES) / 2);
+  await store.close();
+});
+
+test.each([
+  { hugeWriteBytes: 4 * KEYS * VALUE_BYTES, isPiecewise: true },
+  { hugeWriteBytes: 8 * KEYS * VALUE_BYTES, isPiecewise: false },
+])("copies are written in pieces only if memory is short: %o", async (expected) => {
+  const store = await openStore(await temporaryDirectory(), expected.hugeWriteBytes);
+  const maybePutCopy = vi.spyOn(store, "maybePutCopy");
+  await applyCopies(store);
+  expect(maybePutCopy.mock.results.some(({ value }) => value)).toBe(expected.isPiecewise);
   await store.close();
 });
 

@@ -22,7 +22,10 @@ export interface LevelStoreOptions {
   readonly flushAfterMs?: number;
   /** Threshold for {@link DurableStateStore.isOverlayFull}. Bytes. Default 16 MiB; more does not improve throughput. */
   readonly overlayBytesMax?: number;
-  /** The store stays full after a write of this size, until its memory is free. Default: none. */
+  /**
+   * The store stays full after a write of this size, until its memory is free. It keeps copied
+   * values in memory up to half of it. Default: none.
+   */
   readonly hugeWriteBytes?: number | undefined;
   /** Opens the database. Tests override it to inject faults. */
   readonly openDatabase?: (directory: string) => Promise<LevelDatabase>;
@@ -61,6 +64,8 @@ export class LevelStore implements DurableStateStore {
   readonly #flushAfterMs: number;
   readonly #overlayBytesMax: number;
   readonly #hugeWriteBytes: number;
+  /** From this size on, a write keeps references instead of copied values, and takes longer. */
+  readonly #referencingBytes: number;
 
   /** The LevelDB batch being filled, and its overlay for reads. Both contain sealed and unsealed writes. */
   #batch: LevelBatch | null = null;
@@ -105,6 +110,7 @@ export class LevelStore implements DurableStateStore {
     this.#flushAfterMs = options.flushAfterMs ?? 1_000;
     this.#overlayBytesMax = options.overlayBytesMax ?? 16 * MIB;
     this.#hugeWriteBytes = options.hugeWriteBytes ?? Number.POSITIVE_INFINITY;
+    this.#referencingBytes = Math.max(2 * this.#overlayBytesMax, (options.hugeWriteBytes ?? 0) / 2);
     this.#appliedIndex = chain.appliedIndex;
     this.#startedIndex = chain.appliedIndex;
     this.#durableIndex = chain.appliedIndex;
@@ -168,11 +174,11 @@ export class LevelStore implements DurableStateStore {
   }
 
   /**
-   * Only a batch of twice the overlay's limit has copies, which ordinary load never makes. The
+   * Only a batch far above the overlay's limit has copies, which ordinary load never makes. The
    * store is full until that batch is written, and so no compaction deletes their sources.
    */
   maybePutCopy(key: ByteString, value: Uint8Array, part: CopiedPart): boolean {
-    if (this.#fillingBytes < 2 * this.#overlayBytesMax) return false;
+    if (this.#fillingBytes < this.#referencingBytes) return false;
     if (this.#level.piecewiseBatch === undefined) return false;
     this.#filling.putCopy(key, new CopiedRecord(value, part, this.#filling.copyAt(part.sourceKey)));
     this.#openBatch(key);
