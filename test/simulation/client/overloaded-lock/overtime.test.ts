@@ -87,7 +87,8 @@ test("a lock with a delay runs no callback if its signal aborts while it waits a
   const playWith = (isAborted: boolean) =>
     play(KINDS["a lock with a delay"]!, {
       isTaken: true,
-      async atTimeout({ sim, cancel, taken }) {
+      async atTimeout({ sim, waiter, cancel, taken }) {
+        void waiter.locks.request("stock", () => {}); // Without a backlog, it would not wait.
         await sim.sleep(130);
         if (isAborted) cancel.abort();
         await sim.sleep(10);
@@ -99,6 +100,17 @@ test("a lock with a delay runs no callback if its signal aborts while it waits a
 });
 
 describe.for(Object.entries(KINDS))("%s", ([, kind]) => {
+  test("is not granted by a release after its creation, if no other task waits", async () => {
+    const { error } = await play(kind, {
+      isTaken: true,
+      async atTimeout({ sim, taken }) {
+        await sim.sleep(105); // The last attempt has reached the member, also with a new lease.
+        await (await taken)?.release();
+      },
+    });
+    expect(error).toMatchObject({ code: "TIMEOUT" });
+  });
+
   test("is granted by a creation that answers after the timeout", async () => {
     const { error, hasRun, lateMs } = await play(kind);
     expect([error, hasRun]).toEqual([null, true]);

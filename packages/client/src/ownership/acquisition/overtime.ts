@@ -6,8 +6,9 @@
  * every request after it, and the lock would stay free.
  *
  * An entry that leaves as soon as it exists finds a release only by its last attempt, on average
- * half a round trip late, and its client writes twice per round trip. An entry with `delay` or for
- * permits therefore also waits for a few round trips, in which an event can grant it.
+ * half a round trip late, and its client writes twice per round trip. If further tasks wait behind
+ * it, an entry with `delay` or for permits therefore also waits for a few round trips, in which an
+ * event can grant it.
  */
 import type { Clock } from "@conclave/base";
 import { JointSignal } from "../../support/async/abort.ts";

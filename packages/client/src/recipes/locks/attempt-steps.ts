@@ -176,11 +176,17 @@ export class AttemptSteps {
 
   /** Records that the entry exists. @returns null unless the creation has proved its grant */
   grantAtCreation(entry: Entry): Grant | null {
-    // For these, last attempts alone fall short of the rate of patient callers: see `overtime.ts`.
-    if (this.#delay !== null || entry.claim.kind === "permits") this.#acquisition.shortenOvertime();
+    if (this.#mayWaitInOvertime) this.#acquisition.shortenOvertime();
     else this.#acquisition.endOvertime();
     this.#tickets.forHandover?.setState("queued");
     return entry.grant(entry.view);
+  }
+
+  /** Whether last attempts alone would serve this client's backlog slowly: see `overtime.ts`. */
+  get #mayWaitInOvertime(): boolean {
+    const { claim, names } = this.#options;
+    if (this.#delay === null && claim.kind !== "permits") return false;
+    return names.some((name) => this.#context.singleton(LocalQueues).hasWaiters(name));
   }
 
   /** @throws DeadlockError; the errors of {@link Entry.untilGranted} */
