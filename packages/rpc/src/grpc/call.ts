@@ -163,7 +163,7 @@ export interface CallOptions {
    * Requires: it has no timeout and no signal.
    */
   readonly avoidsBacklog?: boolean;
-  /** @internal Its upload is expected to be slow, so its connection may be silent until it ends. */
+  /** @internal Its upload is expected to be slow, so it stays on a silent connection. */
   readonly isSlowUpload?: boolean;
   /** @internal The call's `endpoint` stays null. */
   readonly hidesEndpoint?: boolean;

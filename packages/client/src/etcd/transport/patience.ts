@@ -6,7 +6,10 @@ export const PATIENCE_MAX = 1_024;
 /** A request that takes at most this part of its timeout needs less of it. */
 const QUICK_PART = 1 / 4;
 
-type PatientTransport = Pick<Transport, "timeoutMs" | "activeClock" | "isDisconnected">;
+type PatientTransport = Pick<
+  Transport,
+  "timeoutMs" | "activeClock" | "isDisconnected" | "extendedTimeoutsMs"
+>;
 
 /**
  * The timeout of a request that the SDK repeats until it succeeds. With a fixed one, a link or a
@@ -34,11 +37,12 @@ export class Patience {
     signal: AbortSignal | undefined,
     request: (limits: CallLimits) => Promise<Result>,
   ): Promise<Result> {
-    const { activeClock, isDisconnected } = this.#transport;
+    const { activeClock, isDisconnected, extendedTimeoutsMs } = this.#transport;
     const factor = this.#factor;
     const timeoutMs = this.#transport.timeoutMs * factor;
     const startedMs = activeClock.nowMs();
     const longer = factor > 1 && { timeoutMs, activeClock };
+    if (longer) extendedTimeoutsMs.push(timeoutMs);
     try {
       const result = await request({ signal, waitsWhileReceiving: true, ...longer });
       const isQuick = activeClock.nowMs() - startedMs <= timeoutMs * QUICK_PART;
@@ -49,6 +53,8 @@ export class Patience {
       const isOutage = isDisconnected && this.#transport.isDisconnected;
       if (hasCode(error, "TIMEOUT") && !isOutage) this.#factor = Math.min(PATIENCE_MAX, factor * 2);
       throw error;
+    } finally {
+      if (longer) extendedTimeoutsMs.splice(extendedTimeoutsMs.indexOf(timeoutMs), 1);
     }
   }
 }

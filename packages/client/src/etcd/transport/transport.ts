@@ -234,10 +234,10 @@ const REQUIRE_LEADER = { hasleader: "true" } as const;
  */
 export const ATTEMPT_PART = 1 / 2;
 /**
- * If a request of this size has timed out recently, and another has more than the default timeout,
- * the link is probably slow. Leaving its member for being silent would restart the upload for ever.
+ * A request of this size that the SDK repeats with more time is probably on a slow link. Leaving
+ * its connection for being silent would restart the upload for ever.
  */
-const SLOW_UPLOAD = { bytesMin: 16 * 1024, recentMs: 60_000 } as const;
+const SLOW_UPLOAD_BYTES_MIN = 16 * 1024;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
 /** Spelled out, so that the keep-alive worker's script needs no codec of the Auth service. */
@@ -248,6 +248,8 @@ const NEEDS_LEADER = /^\/etcdserverpb\.(KV|Lease)\//;
 
 /** Typed calls on a {@link Caller}: encodes, decodes, limits, retries, and turns statuses into errors. */
 export class Transport {
+  /** The timeout of each request in progress that `Patience` has given more than the default. */
+  readonly extendedTimeoutsMs: number[] = [];
   /** Its probe is a nested transaction: that goes through the log, changes nothing and needs no permission. */
   readonly restores: RestoreDetector = new RestoreDetector(
     async () =>
@@ -265,8 +267,6 @@ export class Transport {
   /** The options of calls that leave an unresponsive member, and of those that wait for it. */
   readonly #reroutable: Failover;
   readonly #patient: Failover;
-  /** Until when uploads are expected to be slow: see {@link SLOW_UPLOAD}. Monotonic ms. */
-  #slowUploadsUntilMs = 0;
   #closed = false;
 
   constructor(caller: Caller, runtime: Runtime, defaults: TransportDefaults) {
@@ -548,10 +548,8 @@ export class Transport {
     return options;
   }
 
-  #isSlowUpload({ bytes, timeoutMs, activeClock }: Call): boolean {
-    if (bytes.length < SLOW_UPLOAD.bytesMin || timeoutMs <= this.timeoutMs) return false;
-    // A longer timeout that is no deadline of the caller was itself extended after a timeout.
-    return activeClock !== undefined || this.#runtime.clock.nowMs() < this.#slowUploadsUntilMs;
+  #isSlowUpload({ bytes, timeoutMs }: Call): boolean {
+    return bytes.length >= SLOW_UPLOAD_BYTES_MIN && this.extendedTimeoutsMs.includes(timeoutMs);
   }
 
   #attemptTimeoutMsOf({ effect, clock, deadlineMs }: Call): number {
@@ -615,9 +613,6 @@ export class Transport {
     if (status.cause === "unresponsive") call.reroutes = UNLIMITED;
     const methodPath = reportedMethodPathOf(call);
     const error = errorOfStatus(status, effect, methodPath, bytes.length, this.wording);
-    if (error.code === "TIMEOUT" && bytes.length >= SLOW_UPLOAD.bytesMin) {
-      this.#slowUploadsUntilMs = this.#runtime.clock.nowMs() + SLOW_UPLOAD.recentMs;
-    }
     if (!limits.endpoint) this.#onFailed(error, status);
     if (!isKind(error, "outage", "stopped")) this.admission.onAnswered();
     return limits.signal?.aborted ? endedBy(limits.signal, error.outcome) : error;

@@ -2,7 +2,7 @@
 import { assert } from "@conclave/base";
 import type { Failure } from "../../grpc/call.ts";
 import { LONG_AGO, NEVER } from "./time.ts";
-import { isSlowUpload, type WatchedCall } from "./watched-call.ts";
+import type { WatchedCall } from "./watched-call.ts";
 
 /** The connections of a path, as the table sees them. */
 export interface Link {
@@ -248,12 +248,10 @@ const SLOW_GAP_MS = 50;
 
 /**
  * Whether a message is still arriving. The response to a probe may be queued behind it. A slow link
- * may pause for twice as long as it has between earlier packets. The progress of a slow upload
- * cannot be seen, so it is assumed.
+ * may pause for twice as long as it has between earlier packets.
  */
 export function isReceivingSince({ link: { connection, calls } }: Path, sinceMs: number): boolean {
   if (connection === null) return false;
-  if (connection.calls.some(isSlowUpload)) return true;
   const { heardAtMs, receivingAtMs, gapMs, isInsideFrame } = connection;
   if (gapMs >= SLOW_GAP_MS && receivingAtMs + 2 * gapMs > sinceMs) return true;
   return heardAtMs > sinceMs && (isInsideFrame || calls.some(({ isReceiving }) => isReceiving));

@@ -26,9 +26,12 @@ export function isWatched({ options }: WatchedCall): boolean {
   return options.failover !== undefined;
 }
 
-/** Whether the caller can safely send the call again, although it may have been applied. */
+/**
+ * Whether the caller can safely send the call again, although it may have been applied. A slow
+ * upload would never finish that way.
+ */
 export function isRepeatable({ options }: WatchedCall): boolean {
-  return options.failover?.kind === "repeatable";
+  return options.failover?.kind === "repeatable" && !options.isSlowUpload;
 }
 
 /** Whether the call waits for its member until it times out, because it must not be repeated. */
