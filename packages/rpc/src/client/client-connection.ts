@@ -61,6 +61,8 @@ export class ClientConnection extends Connection implements CallConnection {
   #isInsideMessage = false;
   /** Whether a part of a TLS record has arrived since that chunk. */
   #isInsideRecord = false;
+  /** Whether a timer has run since `heardAtMs`. Otherwise this process may have been blocked. */
+  #wasPolled = false;
   /** The link's `encryptedBytes` at `heardAtMs`. */
   #encryptedBytes: number | undefined;
   readonly #authority: string;
@@ -275,6 +277,7 @@ export class ClientConnection extends Connection implements CallConnection {
 
   /** A TLS record of 16 KiB can take longer than a connection may be silent. */
   override pollInput(): void {
+    this.#wasPolled = true;
     if (this.phase !== "open" || this.link.encryptedBytes === this.#encryptedBytes) return;
     this.#onInput();
     this.#isInsideRecord = true;
@@ -285,10 +288,12 @@ export class ClientConnection extends Connection implements CallConnection {
     if (this.isInsideFrame || this.#isInsideMessage) {
       const waitedMs = nowMs - this.heardAtMs;
       this.transferMs += waitedMs;
-      this.gapMs = Math.min(GAP.maxMs, Math.max(waitedMs, this.gapMs * GAP.decay));
+      const gapMs = this.#wasPolled ? Math.min(GAP.maxMs, waitedMs) : 0;
+      this.gapMs = Math.max(gapMs, this.gapMs * GAP.decay);
       this.receivingAtMs = nowMs;
     }
     this.heardAtMs = nowMs;
+    this.#wasPolled = false;
     this.#encryptedBytes = this.link.encryptedBytes;
   }
 
