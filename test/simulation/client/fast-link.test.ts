@@ -33,3 +33,24 @@ test("after a large write has timed out, another keeps no call on a hung member"
     await write;
     expect(sim.nowMs - sinceMs).toBeLessThan(11_000);
   }));
+
+test("renewals return from their second connection once the first is free", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    await sim.ready();
+    const leader = sim.leader!;
+    const follower = (leader + 1) % 3;
+    let dials = 0;
+    const client = sim.clientBehind({ choose: () => (dials++ === 0 ? leader : follower) });
+    const lock = await client.locks.acquire("lock");
+    // The first renewal is due in this pause.
+    await sim.sleep("3200ms");
+    sim.member(leader).pause(700);
+    await client.kv.put("large", VALUE);
+    expect(dials).toBe(2);
+    await sim.sleep("10s");
+    const delivered = vi.spyOn(sim.network, "delivered");
+    await sim.sleep("10s");
+    const receivers = delivered.mock.calls.flatMap(([from, to]) => (from === "client 1" ? to : []));
+    expect(new Set(receivers)).toEqual(new Set([sim.member(leader).name]));
+    expect(lock.lost.aborted).toBe(false);
+  }));

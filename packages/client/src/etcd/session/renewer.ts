@@ -171,8 +171,19 @@ export class Renewer implements KeepAlive {
   #streamFor(isRepeated: boolean, isLate: boolean): KeepAliveStream {
     const last = this.#streams.at(-1);
     if (last === undefined) return this.#openStream(isRepeated);
-    const isStuck = isLate || (isRepeated && this.#transport.members?.hasBacklog(last.endpoint));
-    return isStuck && !last.isIdle ? this.#openStream(true) : last;
+    if (!isRepeated) return this.#mayReturnFrom(last) ? this.#openStream(false) : last;
+    const idle = this.#streams.findLast(({ isIdle }) => isIdle);
+    const isStuck = isLate || this.#transport.members?.hasBacklog(last.endpoint);
+    return idle ?? (isStuck ? this.#openStream(true) : last);
+  }
+
+  /**
+   * Nothing probes the member of a second connection, so its hang is noticed late. That stream
+   * stays open until another one has responded, because it outlives its token.
+   */
+  #mayReturnFrom({ endpoint }: KeepAliveStream): boolean {
+    const { members, endpoints } = this.#transport;
+    return endpoint === null && members !== undefined && !endpoints.some(members.hasBacklog);
   }
 
   /**
