@@ -144,6 +144,27 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     await until(sim, () => started.size === 10);
   },
 
+  async "a shard is released behind downloads"({ sim, writer, client, slowDown }) {
+    const live = await client.live("config", ({ text }) => text.length, { fallback: 0 });
+    const lock = await client.locks.acquire("doc");
+    let runs = 0;
+    const stop = new AbortController();
+    const running = client.shards("feeds", { ids: ["a"] }).run(
+      (shard) => {
+        runs += 1;
+        return shard.until();
+      },
+      { signal: stop.signal },
+    );
+    running.catch(() => {}); // It ends with the signal.
+    await until(sim, () => runs === 1);
+    slowDown();
+    for (const value of [...VALUES, VALUE]) await writer.kv.put("config", value, { timeout: "1m" });
+    stop.abort();
+    await until(sim, () => live.value === VALUE.length);
+    expect(lock.lost.aborted).toBe(false);
+  },
+
   async "a reader joins a long queue"({ writer, client, slowDown }) {
     const leaseId = await writer.session.open();
     const value = JSON.stringify({ mode: "shared", label: VALUE.slice(0, 50_000) });

@@ -73,6 +73,11 @@ export function onReleaseFailed(session: KeySession, error: unknown, failingForM
   if (failingForMs >= limitMs) session.stopRenewing(error);
 }
 
+/** On a slow link, only the response is late, and a new session would repeat the downloads. */
+export function isBehindDownloads({ transport }: ClientContext, error: unknown): boolean {
+  return hasCode(error, "TIMEOUT") && transport.members?.isDownloading() === true;
+}
+
 /**
  * Deletes keys in the background, until that succeeds or their session is lost. If it keeps
  * failing, the session is given up.
@@ -151,12 +156,10 @@ export class PendingReleases {
 
   /** Retries a deletion until it succeeds or the session is lost. */
   #persist(session: KeySession, remove: () => Promise<Deleted>): Promise<Deleted> {
-    const { runtime, transport } = this.#context;
+    const { runtime } = this.#context;
     let failingSinceMs: number | undefined;
     const retryIf = (error: unknown): boolean => {
-      // On a slow link, only the response is late, and a new session would repeat the downloads.
-      const isQueued = hasCode(error, "TIMEOUT") && transport.members?.isDownloading();
-      if (isQueued) failingSinceMs = undefined;
+      if (isBehindDownloads(this.#context, error)) failingSinceMs = undefined;
       failingSinceMs ??= runtime.clock.nowMs();
       onReleaseFailed(session, error, runtime.clock.nowMs() - failingSinceMs);
       return true;

@@ -4,7 +4,7 @@ import type { ClientContext } from "../../../etcd/context.ts";
 import { textOf } from "../../../etcd/kv/keys.ts";
 import { untilEvent } from "../../../etcd/watch/until-event.ts";
 import { type NextStep, supervise } from "../../../lifecycle/supervisor.ts";
-import { onReleaseFailed } from "../../../ownership/mutex/cleanup.ts";
+import { isBehindDownloads, onReleaseFailed } from "../../../ownership/mutex/cleanup.ts";
 import { JointSignal, onAbort } from "../../../support/async/abort.ts";
 import { ChangeFlag } from "../../../support/async/change-flag.ts";
 import { type LossReason, SessionLostError } from "../../../support/errors/errors.ts";
@@ -393,6 +393,7 @@ export class Claims {
       await this.#ownerKeys.release(ids, before);
     } catch (error) {
       const nowMs = this.#context.runtime.clock.nowMs();
+      if (isBehindDownloads(this.#context, error)) this.#failingSinceMs = null;
       this.#failingSinceMs ??= nowMs;
       onReleaseFailed(this.#worker.session, error, nowMs - this.#failingSinceMs);
       throw error;
