@@ -11,6 +11,7 @@ import { LeaseGrantRequest, RangeRequest, type RequestOpInit, TxnRequest } from 
 import { Level } from "level";
 import { expect, test, vi } from "vitest";
 import { collectGarbage } from "../disk/collect-garbage.ts";
+import { diskSpaceOf } from "../disk/node-disk.ts";
 import { temporaryDirectory } from "../testing/directory-run.ts";
 import { levelDatabases, openLevel, type RecordChange } from "./level-database.ts";
 import { LevelStore } from "./level-store.ts";
@@ -141,7 +142,7 @@ test("after a crash in a piecewise write, plain LevelDB finds all of it or nothi
       if (at % 20 === 10) crash();
       yield [`\xe9${at}`, value];
     }
-  });
+  }, KEYS * VALUE_BYTES);
   batch.del("old");
   await batch.write({ sync: true });
   await write(["old", Buffer.from("again")]);
@@ -161,4 +162,26 @@ test("after a crash in a piecewise write, plain LevelDB finds all of it or nothi
     await plain.close();
   }
   expect(found).toEqual(["0 old", "0 old", "40 undefined", "40 undefined", "40 again"]);
+});
+
+test("a piecewise write makes no extra log if the disk has no room for it", async () => {
+  const directory = await temporaryDirectory();
+  const level = await openLevel(directory);
+  const { availableBytes } = await diskSpaceOf(directory);
+  const names = new Set<string>();
+  const batch = level.piecewiseBatch!(function* () {
+    for (const [at, value] of VALUES.entries()) {
+      for (const name of readdirSync(directory)) names.add(name);
+      yield [`\xe9${at}`, value];
+    }
+  }, availableBytes / 2);
+  batch.del("\xe90");
+  await batch.write({ sync: true });
+  expect([...names].filter((name) => name.includes(".log"))).toHaveLength(1);
+  const stored = VALUES.map((_, at) => level.getSync(`\xe9${at}`));
+  expect(stored.map((value) => value && hashOf(value))).toEqual([
+    undefined,
+    ...VALUES.slice(1).map(hashOf),
+  ]);
+  await level.close();
 });

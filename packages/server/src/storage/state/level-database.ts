@@ -1,5 +1,6 @@
 import type { Stats } from "node:fs";
 import { readdir, rename, rm, stat, truncate } from "node:fs/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { assert } from "@conclave/base";
 import type { Level } from "level";
 import { collectGarbage } from "../disk/collect-garbage.ts";
@@ -36,9 +37,11 @@ export interface LevelDatabase {
   /**
    * A batch that begins with the `first` changes, and has only a few of them in memory at a time.
    * It is atomic across a crash, but reads see its parts. Absent if that would save no memory.
+   * It needs more disk space than an ordinary batch, and is written as one if that is lacking.
    * @param first called more than once during the write, and must give the same changes each time
+   * @param sizeBytes the approximate size of the changes
    */
-  piecewiseBatch?(first: () => Iterable<RecordChange>): LevelBatch;
+  piecewiseBatch?(first: () => Iterable<RecordChange>, sizeBytes: number): LevelBatch;
   /** The first `count` records of a range. Requires: no concurrent writes. */
   firstRecords(range: KeyRange, count: number): Promise<[string, Uint8Array][]>;
   /** Keeps the current records readable until they are released. Requires: no writes until it has settled. */
@@ -61,6 +64,8 @@ const MIB = 1024 * 1024;
 const DIAGNOSTICS_BYTES_MAX = 4 * MIB;
 /** Free space for a new table, and for the largest merge that it can start (25 tables). */
 const FLUSH_ROOM_BYTES = 256 * MIB;
+/** Free space for the pieces that are in both a log and a table. */
+const PIECES_ROOM_BYTES = 8 * PIECE_BYTES;
 /** Counted for each change in a piece, so that a piece of small changes is a short step. */
 const CHANGE_BYTES = 512;
 /** Sorts after every key. */
@@ -143,7 +148,7 @@ class OpenLevel implements LevelDatabase {
     };
   }
 
-  piecewiseBatch(first: () => Iterable<RecordChange>): LevelBatch {
+  piecewiseBatch(first: () => Iterable<RecordChange>, sizeBytes: number): LevelBatch {
     const added: RecordChange[] = [];
     function* changes(): Generator<RecordChange> {
       yield* first();
@@ -153,8 +158,27 @@ class OpenLevel implements LevelDatabase {
       put: (key, value) => added.push([key, value]),
       del: (key) => added.push([key, null]),
       close: async () => {},
-      write: () => this.#withoutReads(() => this.#writeInPieces(changes)),
+      write: () => this.#withoutReads(() => this.#writeLarge(changes, sizeBytes)),
     };
+  }
+
+  /** Pieces need room for the extra log, for their tables, and for those of a start after a crash. */
+  async #writeLarge(changes: () => Iterable<RecordChange>, sizeBytes: number): Promise<void> {
+    const space = await diskSpaceOf(this.#directory).catch(() => null);
+    const isShort = space !== null && space.availableBytes < 3 * sizeBytes + PIECES_ROOM_BYTES;
+    return isShort ? this.#writeAtOnce(changes()) : this.#writeInPieces(changes);
+  }
+
+  async #writeAtOnce(changes: Iterable<RecordChange>): Promise<void> {
+    const batch = this.#level.batch();
+    for (const piece of piecesOf(changes)) {
+      for (const { key, value } of piece) {
+        if (value === null) batch.del(key.toString());
+        else batch.put(key.toString(), value);
+      }
+      await nextTurn();
+    }
+    await batch.write({ sync: true });
   }
 
   async #writeInPieces(changes: () => Iterable<RecordChange>): Promise<void> {

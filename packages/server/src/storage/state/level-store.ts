@@ -343,14 +343,14 @@ export class LevelStore implements DurableStateStore {
     this.#batch = null;
     if (!this.#filling.hasCopies) return batch;
     void batch.close();
-    return this.#piecewiseBatchOf(this.#filling);
+    return this.#piecewiseBatchOf(this.#filling, this.#fillingBytes);
   }
 
-  #piecewiseBatchOf(overlay: Overlay): LevelBatch {
+  #piecewiseBatchOf(overlay: Overlay, sizeBytes: number): LevelBatch {
     const readCopy = (copy: CopiedRecord): Uint8Array => this.#readCopy(copy);
     return this.#level.piecewiseBatch!(function* () {
       for (const change of overlay.changes(readCopy)) if (change[0] !== META.applied) yield change;
-    });
+    }, sizeBytes);
   }
 
   /** A write can be in memory three times. Another of its size may not fit beside any of those. */
