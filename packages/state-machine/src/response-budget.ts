@@ -31,6 +31,12 @@ export interface BudgetShare {
   release(): void;
 }
 
+/** The memory of the process. */
+interface ProcessMemory {
+  /** @returns whether it can take this much more */
+  maybeMakeRoom(bytes: number): boolean;
+}
+
 interface Waiter extends TurnTaker {
   readonly bytes: number;
   /** A share that it has already, and wants to enlarge. */
@@ -47,6 +53,7 @@ interface Waiter extends TurnTaker {
 export class ResponseBudget {
   readonly #bytesMax: number;
   readonly #clock: Clock;
+  readonly #memory: ProcessMemory | undefined;
   readonly #shares = new Set<BudgetShare>();
   /** How many shares each connection has. */
   readonly #shareCounts = new WeakMap<object, number>();
@@ -62,7 +69,9 @@ export class ResponseBudget {
   #poll: Timer | null = null;
   #wake: Timer | null = null;
 
-  constructor(bytesMax: number, clock: Clock) {
+  /** @param memory default: no limit */
+  constructor(bytesMax: number, clock: Clock, memory?: ProcessMemory) {
+    this.#memory = memory;
     this.#bytesMax = bytesMax;
     this.#clock = clock;
   }
@@ -70,6 +79,15 @@ export class ResponseBudget {
   /** The sum of all shares. */
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /**
+   * Whether the process has the memory for a share that exceeds the whole budget. No other share of
+   * that size exists beside it, so waiting would not help.
+   * @param newBytes the part of it that is not in memory yet
+   */
+  canAllocate({ bytes }: Pick<BudgetShare, "bytes">, newBytes: number): boolean {
+    return bytes <= this.#bytesMax || (this.#memory?.maybeMakeRoom(newBytes) ?? true);
   }
 
   /** @returns null if there is no room now, or if it is about to be offered to those that wait */

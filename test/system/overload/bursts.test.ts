@@ -9,6 +9,7 @@ import { hasMemoryCgroups, takeExtremes } from "../../support/limited-cluster.ts
 import { releaseIndex } from "../../support/releases.mjs";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
 import * as bursts from "./bursts.ts";
+import * as large from "./large-responses.ts";
 import { LimitedRun } from "./limited-run.ts";
 import { addLargeRole } from "./populations.ts";
 import { isFull } from "./sizes.ts";
@@ -24,15 +25,16 @@ test.skipIf(missing !== "" || !isFull).for([
   { count: 5_000, what: "requests for one lock or election", send: bursts.joinOneQueue },
   { count: 100_000, what: "sign-ins of one user", send: bursts.signIn },
   { count: 1_000, what: "changes of the membership", send: bursts.changeMembers },
-  { count: 20, what: "transactions of 74,088 reads", send: bursts.sendManyReads },
-  { count: 250, what: "MB of events for each of two watchers", send: bursts.deleteWatched },
-  { count: 95, what: "MB of events for each of six over HTTP", send: bursts.deleteWatchedOverHttp },
-  { count: 500_000, what: "Server-Sent Events of one delete", send: bursts.deleteFollowed },
-  { count: 200, what: "MB of values that transactions copy", send: bursts.copyValues },
+  { count: 20, what: "transactions of 74,088 reads", send: large.sendManyReads },
+  { count: 250, what: "MB of events for each of two watchers", send: large.deleteWatched },
+  { count: 95, what: "MB of events for each of six over HTTP", send: large.deleteWatchedOverHttp },
+  { count: 500_000, what: "Server-Sent Events of one delete", send: large.deleteFollowed },
+  { count: 380, what: "MB in a sort and in events, by refusing", send: large.exceedFreeMemory },
+  { count: 200, what: "MB of values that transactions copy", send: large.copyValues },
   // Just below the limit on copies.
-  { count: 155, what: "MB that each of three transactions copies", send: bursts.copyInTurn },
-  { count: 155, what: "MB of copies with a watcher and a follower", send: bursts.copyWatched },
-  { count: 600, what: "MB of copies in one entry, and crashes", send: bursts.copyAndCrash },
+  { count: 155, what: "MB that each of three transactions copies", send: large.copyInTurn },
+  { count: 155, what: "MB of copies with a watcher and a follower", send: large.copyWatched },
+  { count: 600, what: "MB of copies in one entry, and crashes", send: large.copyAndCrash },
   { count: 20, what: "clients that leak watches, and another one", send: bursts.leakWatches },
 ])(
   `a member of 512 MiB serves $count $what${missing}`,

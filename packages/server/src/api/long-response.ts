@@ -8,7 +8,12 @@ import type { LongRead, Progress } from "../member/state/long-reads.ts";
 import type { MemberState } from "../member/state/state.ts";
 import { failWith, type PendingBody, type Unsent } from "./answers.ts";
 import { ResponseMemory } from "./response-memory.ts";
-import { responseTooLarge, type SizeLimits, sortTooLarge } from "./size-limits.ts";
+import {
+  responseTooLarge,
+  type SizeLimits,
+  sortExceedsMemory,
+  sortTooLarge,
+} from "./size-limits.ts";
 
 /** Minimum size of a piece: one HTTP/2 frame. Bytes. */
 const PIECE_BYTES = 16 * 1024;
@@ -200,7 +205,9 @@ export class LongResponse implements LongRead, BudgetCaller {
     const { responseBytesMax, bufferBytesMax } = this.#o.limits;
     const length = HEADER_BYTES_MAX + sizeBytes;
     if (length > responseBytesMax) return responseTooLarge(length, responseBytesMax);
-    return bufferedBytes > bufferBytesMax ? sortTooLarge(bufferBytesMax) : null;
+    if (bufferedBytes > bufferBytesMax) return sortTooLarge(bufferBytesMax);
+    const { responseBudget } = this.#o.state;
+    return responseBudget.canAllocate({ bytes: bufferedBytes }, 0) ? null : sortExceedsMemory;
   }
 
   #isReadable(pending: PendingBody): boolean {

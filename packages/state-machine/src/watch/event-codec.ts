@@ -35,6 +35,9 @@ export interface WatchNotice {
 /** Maximum size of a response excluding its events: a 44-byte header, the id and the fragment flag. */
 const HEAD_BYTES_MAX = 64;
 
+/** How much is encoded between two checks of the memory. */
+const STEP_BYTES = 1024 * 1024;
+
 type EventSource = Pick<Change, "pair" | "pairBytes" | "isDelete">;
 
 /**
@@ -82,13 +85,29 @@ export class EventBatch {
 
   /** All events, encoded as the `events` fields of a WatchResponse. The result is shared, and must not be modified. */
   get bytes(): Uint8Array {
-    if (this.#encoded !== null) return this.#encoded;
+    if (this.#encoded === null) this.maybeEncode(null);
+    return this.#encoded!;
+  }
+
+  /**
+   * A large buffer takes memory only as it is filled, and reading the pairs takes more.
+   * @param mayContinue asked before each further {@link STEP_BYTES}
+   * @returns false if it has declined
+   */
+  maybeEncode(mayContinue: (() => boolean) | null): boolean {
+    if (this.#encoded !== null) return true;
     const target = Buffer.allocUnsafe(this.sizeBytes);
     let at = 0;
-    for (let event = 0; event < this.count; event += 1) at = this.#write(target, at, event);
+    for (let event = 0, askedAt = 0; event < this.count; event += 1) {
+      if (at - askedAt >= STEP_BYTES) {
+        if (mayContinue?.() === false) return false;
+        askedAt = at;
+      }
+      at = this.#write(target, at, event);
+    }
     assert(at === this.sizeBytes, "encoded events differ from their computed size");
     this.#encoded = target;
-    return target;
+    return true;
   }
 
   /** Splits {@link bytes} between events, so that only a piece with a single event can reach `bytesMax`. */

@@ -10,20 +10,23 @@ import { bytes, Member } from "../testing/member.ts";
 import { COUNTED_BYTES_MIN } from "./large-events.ts";
 
 /** A member with four large values below `a/b/`, whose deletion exceeds its budget. */
-function fixture(budgetBytes = COUNTED_BYTES_MIN) {
+function fixture(budgetBytes = COUNTED_BYTES_MIN, maybeMakeRoom = (_bytes: number) => true) {
   const clock = new VirtualClock();
-  const budget = new ResponseBudget(budgetBytes, clock);
+  const budget = new ResponseBudget(budgetBytes, clock, { maybeMakeRoom });
   const member = new Member({ watch: { memory: budget } });
   for (const at of [1, 2, 3, 4]) member.put(`a/b/${at}`, "v".repeat(COUNTED_BYTES_MIN));
   const { watchHub } = member.machine;
   const watch = (prefix: string, convertsMessages = false) => {
     /** The number of events in each response. */
     const received: number[] = [];
+    const reasons: string[] = [];
     const sink = {
       convertsMessages,
       queuedBytes: 0,
       send(head: Uint8Array, events: Uint8Array): boolean {
-        const { length } = WatchResponse.decode(Buffer.concat([head, events])).events;
+        const response = WatchResponse.decode(Buffer.concat([head, events]));
+        const { length } = response.events;
+        if (response.canceled) reasons.push(response.cancelReason);
         if (length > 0) received.push(length);
         if (events.length > COUNTED_BYTES_MIN) sink.queuedBytes += events.length;
         return sink.queuedBytes === 0;
@@ -40,7 +43,7 @@ function fixture(budgetBytes = COUNTED_BYTES_MIN) {
       sink.queuedBytes = leftBytes;
       stream.onDrain();
     };
-    return { stream, sink, received, add, read };
+    return { stream, sink, received, reasons, add, read };
   };
   const run = (ms = 0): void => {
     while (watchHub.catchUp(1_000));
@@ -146,4 +149,19 @@ test("a watcher that always has more large events takes turns with one that wait
   waiting.read();
   run();
   expect(served.received).toEqual([4, 1]);
+});
+
+test.each([
+  { when: "before they are encoded", fits: (bytes: number) => bytes === 0 },
+  { when: "while they are encoded", fits: (bytes: number) => bytes > 0 },
+])("events that exceed the free memory $when cancel only their watcher", ({ fits }) => {
+  const { member, budget, watch, run } = fixture(COUNTED_BYTES_MIN, fits);
+  member.put("a/b/5", "v".repeat(COUNTED_BYTES_MIN));
+  const client = watch("a");
+  client.add("other");
+  member.delete("a/b/", "a/b0");
+  run();
+  member.put("other/key");
+  expect(client.reasons).toEqual([expect.stringMatching(/free memory.*--max-buffer-bytes/)]);
+  expect([client.received, budget.bytes]).toEqual([[1], 0]);
 });

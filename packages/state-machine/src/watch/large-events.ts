@@ -6,6 +6,8 @@ import type { Watcher, WatcherStream } from "./watch-stream.ts";
 export const COUNTED_BYTES_MIN = 256 * 1024;
 /** Events that wait for their client as JSON take up to this many times their size. */
 const CONVERTED_FACTOR = 2;
+/** What large values take during that conversion: their base64 text, and some garbage. */
+const BASE64_FACTOR = 1.5;
 
 /** Room that is reserved holds no memory yet, so it can be given up whatever its size. */
 const NO_SHARE = { bytes: 0 };
@@ -29,6 +31,9 @@ interface QueuedEvents {
   hasDrained: boolean;
 }
 
+/** Events wait for room in the budget, and are too large if the process lacks the memory even then. */
+export type SendResult = "sent" | "waits" | "too-large";
+
 /** Counts large batches of events against the budget, from their encoding until they are read. */
 export class LargeEvents {
   readonly #budget: ResponseBudget;
@@ -44,26 +49,38 @@ export class LargeEvents {
     this.#onRoom = onRoom;
   }
 
-  /** Calls `send` if the events fit into the budget now. @returns whether it did */
-  maybeSend(watcher: Watcher, events: EventBatch, send: () => void): boolean {
+  /** Calls `send` if the events fit into the budget now. */
+  maybeSend(watcher: Watcher, events: EventBatch, send: () => void): SendResult {
     const { stream } = watcher;
     const shared = stream.convertsMessages ? undefined : this.#encoded.get(events);
     const held = shared?.users ? shared : this.#maybeHold(watcher, events);
-    if (held === null) return false;
+    if (typeof held === "string") return held;
     held.users += 1;
     send();
     if (stream.isWritable || stream.isClosed) letGo(held);
     else this.#onQueued(stream, held);
-    return true;
+    return "sent";
   }
 
-  #maybeHold(watcher: Watcher, events: EventBatch): HeldEvents | null {
+  #maybeHold(watcher: Watcher, events: EventBatch): HeldEvents | Exclude<SendResult, "sent"> {
     const { stream } = watcher;
     const share = this.#maybeTake(watcher, bytesOf(stream, events));
-    if (share === null) return null;
+    if (share === null) return "waits";
+    if (!this.#maybeEncode(stream, events, share)) {
+      share.release();
+      return "too-large";
+    }
     const held = { share, users: 0 };
     if (!stream.convertsMessages) this.#encoded.set(events, held);
     return held;
+  }
+
+  /** @returns whether the process has the memory for the events, and for their conversion */
+  #maybeEncode(stream: WatcherStream, events: EventBatch, share: BudgetShare): boolean {
+    const fits = (newBytes: number): boolean => this.#budget.canAllocate(share, newBytes);
+    if (!events.isEncoded && !fits(events.sizeBytes)) return false;
+    if (!events.maybeEncode(() => fits(0))) return false;
+    return !stream.convertsMessages || fits(BASE64_FACTOR * events.sizeBytes);
   }
 
   #maybeTake(watcher: Watcher, bytes: number): BudgetShare | null {

@@ -7,7 +7,7 @@ import { HistoryReader, SHARED_BYTES_MAX } from "./catch-up.ts";
 import { type EventBatch, WatchResponseEncoder } from "./event-codec.ts";
 import { eventBytesOf, HeldChanges } from "./held-changes.ts";
 import { IntervalIndex } from "./interval-index.ts";
-import { COUNTED_BYTES_MIN, LargeEvents } from "./large-events.ts";
+import { COUNTED_BYTES_MIN, LargeEvents, type SendResult } from "./large-events.ts";
 import { RangeDeliveries } from "./range-deliveries.ts";
 import { CHANGES_MAX, RecentChanges } from "./recent-changes.ts";
 import type { Watcher, WatcherStream } from "./watch-stream.ts";
@@ -336,7 +336,7 @@ export class WatchHub implements WatchRegistry {
       if (events === null) continue;
       const mayBeSent =
         (stream.isWritable || hadRoom?.has(stream)) && this.#maybeAfford(stream, events);
-      if (mayBeSent && this.#maybeSend(watcher, deliveries.lastRevision, events)) {
+      if (mayBeSent && this.#maybeSend(watcher, deliveries.lastRevision, events) === "sent") {
         hadRoom?.add(stream);
       } else this.#fallBehind(watcher, deliveries.firstRevisionFor(watcher));
     }
@@ -359,17 +359,21 @@ export class WatchHub implements WatchRegistry {
     return this.#responseBytesMax / (convertsMessages ? CONVERSION_FACTOR : 1);
   }
 
-  /** @returns false if the events have to wait for memory */
-  #maybeSend(watcher: Watcher, revision: number, events: EventBatch): boolean {
+  #maybeSend(watcher: Watcher, revision: number, events: EventBatch): SendResult {
     if (events.sizeBytes > COUNTED_BYTES_MIN && this.#large !== null) {
       return this.#maybeSendLarge(this.#large, watcher, revision, events);
     }
     this.#send(watcher, revision, events);
-    return true;
+    return "sent";
   }
 
   /** A method of its own, because its closure would cost every small batch an allocation. */
-  #maybeSendLarge(large: LargeEvents, to: Watcher, revision: number, events: EventBatch): boolean {
+  #maybeSendLarge(
+    large: LargeEvents,
+    to: Watcher,
+    revision: number,
+    events: EventBatch,
+  ): SendResult {
     return large.maybeSend(to, events, () => this.#send(to, revision, events));
   }
 
@@ -441,23 +445,22 @@ export class WatchHub implements WatchRegistry {
       this.#history.work += Math.floor(events.sizeBytes / BYTES_PER_WORK);
     const bytesMax = this.#bytesMaxFor(watcher.stream);
     if (events.sizeBytes > bytesMax) {
-      const reason = tooLargeReason(events.sizeBytes, bytesMax);
-      watcher.stream.cancelWithReason(watcher, reason);
-      watcher.stream.onCaughtUp();
+      cancelTooLarge(watcher, `--max-buffer-bytes allows (${events.sizeBytes} vs. ${bytesMax})`);
       return false;
     }
     // The reader does not cache a batch of this size, so it is sent now to every watcher that waits for it.
     const others = events.sizeBytes > SHARED_BYTES_MAX ? this.#waitingWith(watcher) : [];
-    const mustWait = events.count > 0 && !this.#maybeSend(watcher, throughRevision, events);
+    const result = events.count > 0 ? this.#maybeSend(watcher, throughRevision, events) : "sent";
     this.#large?.endClaim(watcher);
-    if (mustWait) {
-      this.#waitForMemory(watcher, events);
-      return false;
+    if (result === "waits") this.#waitForMemory(watcher, events);
+    else if (result === "too-large") {
+      cancelTooLarge(watcher, `${FREE_MEMORY} (${events.sizeBytes} bytes)`);
     }
+    if (result !== "sent") return false;
     watcher.cursor = throughRevision + 1;
     for (const other of others) {
       if (!other.stream.isWritable || other.stream.isClosed) continue;
-      if (!this.#maybeSend(other, throughRevision, events)) continue;
+      if (this.#maybeSend(other, throughRevision, events) !== "sent") continue;
       other.cursor = watcher.cursor;
       this.#dropPlan(other);
       this.#large?.endClaim(other);
@@ -505,10 +508,13 @@ function isFree(stream: WatcherStream, events: EventBatch): boolean {
   return events.isEncoded && !stream.convertsMessages;
 }
 
-function tooLargeReason(bytes: number, bytesMax: number): string {
-  const sizes = `(${bytes} vs. ${bytesMax})`;
+const FREE_MEMORY = "the member's free memory, which also limits --max-buffer-bytes";
+
+function cancelTooLarge(watcher: Watcher, limit: string): void {
   // The SDK, like etcd, expects the code in grpc-go's format.
-  return `rpc error: code = InvalidArgument desc = etcdserver: the events of one revision are larger than --max-buffer-bytes allows ${sizes}; watch without prev_kv, or read the keys again`;
+  const reason = `rpc error: code = InvalidArgument desc = etcdserver: the events of one revision are larger than ${limit}; watch without prev_kv, or read the keys again`;
+  watcher.stream.cancelWithReason(watcher, reason);
+  watcher.stream.onCaughtUp();
 }
 
 function isWatcherGroup(first: Watcher): boolean {

@@ -3,6 +3,8 @@ import { assert } from "@conclave/base";
 import { clientFields, type Requester } from "../../observe/client-fields.ts";
 import type { HostResources } from "../../observe/host-resources.ts";
 import type { Logger } from "../../observe/logger.ts";
+import { collectBuffers } from "../../storage/disk/collect-garbage.ts";
+import { FreeMemory } from "./free-memory.ts";
 
 const KIB = 1024;
 
@@ -67,6 +69,7 @@ export const UNLIMITED_HOST: HostResources = {
 /** Divides the open files and the memory of the process among the things that clients can make grow. */
 export class Capacity {
   readonly memoryBytes: number;
+  readonly freeMemory: FreeMemory;
   /** The limit that the open files impose. */
   readonly connectionsMax: number;
   readonly refusals: Record<ClientResource, number> = {
@@ -92,6 +95,7 @@ export class Capacity {
     this.#clock = clock;
     this.#logger = logger;
     this.memoryBytes = memoryBytes;
+    this.freeMemory = new FreeMemory(host, clock, collectBuffers);
     this.connectionsMax = openFilesMax - Math.min(RESERVED_FILES, Math.floor(openFilesMax / 2));
   }
 

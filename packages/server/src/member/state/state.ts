@@ -110,7 +110,7 @@ export class MemberState {
     this.store = store;
     this.defer = defer;
     const responseBytesMax = options.capacity?.responseBytes ?? Number.POSITIVE_INFINITY;
-    this.responseBudget = new ResponseBudget(responseBytesMax, clock);
+    this.responseBudget = new ResponseBudget(responseBytesMax, clock, options.capacity?.freeMemory);
     this.machine = new StateMachine({
       store,
       // The minimum is enforced before a grant is proposed, so that members may have different election timeouts.

@@ -9,12 +9,17 @@ import { runInNewContext } from "node:vm";
 export async function collectGarbage(): Promise<void> {
   // The caller's own frames may still refer to the garbage.
   await nextTurn();
+  collectBuffers();
+  // Native objects are finalized after the turn of the collection.
+  await nextTurn();
+}
+
+/** Frees unreachable buffers before it returns. */
+export function collectBuffers(): void {
   const gc = globalThis.gc ?? hiddenGc();
   gc?.();
   // Buffers are freed in the background, which the next collection waits for.
   gc?.();
-  // Native objects are finalized after the turn of the collection.
-  await nextTurn();
 }
 
 /** @returns undefined on a runtime that does not offer it */
