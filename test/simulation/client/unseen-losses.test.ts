@@ -450,3 +450,13 @@ test.each([300, 5_000])(
     });
   },
 );
+
+test("a second close of a session waits for the first one's check and revocation", () =>
+  simulate({ members: 1 }, async (sim) => {
+    const client = sim.client();
+    const session = client.session.fork();
+    await client.locks.acquire("stock", { session });
+    void session.close();
+    await session.close();
+    expect(await client.locks.try("stock")).not.toBeNull();
+  }));

@@ -98,6 +98,8 @@ export class Session implements AsyncDisposable {
   readonly #companions = new Set<bigint>();
   #isLossSeen = false;
   #beforeRevoke: ((timeoutMs: number) => Promise<void>) | null = null;
+  /** That check and the revocation. A later request must not overtake them after any `close`. */
+  #revoking: Promise<void> | null = null;
 
   /** @internal */
   constructor(parts: SessionParts, options: ResolvedSessionOptions) {
@@ -296,10 +298,10 @@ export class Session implements AsyncDisposable {
     // With fast failover, the server is already deleting the keys.
     const isIntact = phase.kind === "live" && !this.#options.fastFailover;
     if (isIntact && this.#beforeRevoke !== null) {
-      const revoking = this.#revokeAfter(this.#beforeRevoke, phase.leaseId);
-      this.#parts.finishBeforeClose(revoking); // The client may be closing too.
-      return await revoking;
+      this.#revoking = this.#revokeAfter(this.#beforeRevoke, phase.leaseId);
+      this.#parts.finishBeforeClose(this.#revoking); // The client may be closing too.
     }
+    if (this.#revoking !== null) return await this.#revoking;
     try {
       if (phase.kind === "live") await revokeLease(this.#parts.transport, phase.leaseId);
       if (phase.kind === "opening") await phase.granted; // Revokes the new lease, because the session is now lost.
