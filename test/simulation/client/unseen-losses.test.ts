@@ -458,5 +458,5 @@ test("a second close of a session waits for the first one's check and revocation
     await client.locks.acquire("stock", { session });
     void session.close();
     await session.close();
-    expect(await client.locks.try("stock")).not.toBeNull();
+    expect(await client.kv.count("stock/")).toBe(0);
   }));
