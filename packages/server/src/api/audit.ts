@@ -272,6 +272,9 @@ class AuditedCall extends Audited<UnaryCall> implements UnaryCall {
   get hasRoom(): boolean {
     return this.call.hasRoom;
   }
+  get queuedBytes(): number {
+    return this.call.queuedBytes ?? 0;
+  }
   whenRoom(callback: () => void): void {
     this.call.whenRoom(callback);
   }

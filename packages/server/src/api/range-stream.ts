@@ -60,6 +60,10 @@ class StreamedCall implements UnaryCall {
     return this.#stream.user;
   }
 
+  get queuedBytes(): number {
+    return this.#stream.queuedBytes;
+  }
+
   reply(rangeResponse: Uint8Array): void {
     this.#stream.send(RangeStreamResponse.encode({ rangeResponse }));
     this.#stream.end(Status.OK);
