@@ -115,6 +115,7 @@ function fixture(keys: number, valueBytes: number, limits = LIMITS) {
     responseBudget: budget,
     longReads: {
       isAtRisk: () => false,
+      hasRoomFor: () => false,
       submit: (read: LongResponse) => submitted.push(read),
       resume: (read: LongResponse) => went.push(read),
     },

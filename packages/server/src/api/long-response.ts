@@ -163,7 +163,7 @@ export class LongResponse implements LongRead, BudgetCaller {
     if (!this.#memory.maybeGrow(bytes)) return this.#waitForMemory(bytes);
     if (!isMeasured) return "more";
     // A transaction may select its ranges again while it is sent.
-    if (this.#method !== "Txn") this.#memory.shrink(bytes);
+    if (this.#method !== "Txn") this.#shrinkTo(bytes, pending);
     if (!this.#o.call.hasRoom) return this.#waitForRoom();
     const { call, state } = this.#o;
     const header = headerField(state, revision);
@@ -172,6 +172,12 @@ export class LongResponse implements LongRead, BudgetCaller {
     call.replyInPieces(header.length + pending.sizeBytes);
     this.#isSending = true;
     return this.#send(pending, Buffer.concat([header, pending.encodeNext(PIECE_BYTES, work)]));
+  }
+
+  /** If it can, a finished selection counts as unread output, so a slow client delays nobody. */
+  #shrinkTo(bytes: number, { bufferedBytes }: PendingBody): void {
+    const isOutput = bufferedBytes === 0 && this.#o.state.longReads.hasRoomFor(bytes);
+    this.#memory.shrink(isOutput ? 0 : bytes);
   }
 
   #evaluate(): Progress {

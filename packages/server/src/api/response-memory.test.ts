@@ -7,7 +7,7 @@ import type { UnaryCall } from "@conclave/rpc";
 import { ResponseBudget } from "@conclave/state-machine";
 import { KV } from "@conclave/wire";
 import { expect, test } from "vitest";
-import { LongReads } from "../member/state/long-reads.ts";
+import { LONG_READ_LIMITS, LongReads } from "../member/state/long-reads.ts";
 import type { MemberState } from "../member/state/state.ts";
 import type { PendingBody } from "./answers.ts";
 import { LongResponse } from "./long-response.ts";
@@ -67,17 +67,23 @@ class Member {
   peakBytes = 0;
   #sendingBytes = 0;
   readonly #turns: (() => void)[] = [];
-  readonly #state = {
-    header: () => ({}),
-    machine: { compactRevision: 0 },
-    sweeper: { hold: () => () => {} },
-    responseBudget: this.budget,
-    longReads: new LongReads({
-      clock: this.clock,
-      defer: (callback) => this.#turns.push(callback),
-      isReadable: () => true,
-    }),
-  } as unknown as MemberState;
+  readonly #state: MemberState;
+
+  /** @param gatheredBytesMax by default too small for any selection that the budget counts */
+  constructor(gatheredBytesMax = MB / 2) {
+    this.#state = {
+      header: () => ({}),
+      machine: { compactRevision: 0 },
+      sweeper: { hold: () => () => {} },
+      responseBudget: this.budget,
+      longReads: new LongReads({
+        limits: { ...LONG_READ_LIMITS, gatheredBytesMax },
+        clock: this.clock,
+        defer: (callback) => this.#turns.push(callback),
+        isReadable: () => true,
+      }),
+    } as unknown as MemberState;
+  }
 
   /** @param onEnd gets the time that it took, or Infinity if it failed */
   send({ peer, bytes, readMs, timeoutMs = Infinity }: Request, onEnd: (ms: number) => void): void {
@@ -171,6 +177,31 @@ test("a quiet client does not wait for the memory that a busy one wants", () => 
   member.run(10_000);
   expect(quiet.length).toBeGreaterThan(100);
   expect(Math.max(...quiet)).toBeLessThan(100);
+});
+
+test("a quiet client does not wait for slow ones whose selections fit as unread output", () => {
+  const member = new Member(2 * BUDGET_BYTES);
+  const times: number[] = [];
+  for (const peer of peersOf(16)) {
+    member.send({ peer, bytes: 2 * MB, readMs: 30_000 }, (tookMs) => times.push(tookMs));
+  }
+  member.run(1_000);
+  const quiet = member.loop({ peer: {}, bytes: MB, readMs: 10 });
+  member.run(31_000);
+  expect(quiet.length).toBeGreaterThan(100);
+  expect(Math.max(...quiet)).toBeLessThan(100);
+  expect(times.filter(Number.isFinite).length).toBe(16);
+});
+
+test("slow readers beyond the room for unread output wait, and none is refused", () => {
+  const member = new Member(2 * BUDGET_BYTES);
+  const times: number[] = [];
+  for (const peer of peersOf(100)) {
+    member.send({ peer, bytes: 2 * MB, readMs: 2_000 }, (tookMs) => times.push(tookMs));
+  }
+  member.run(30_000);
+  expect(member.peakBytes).toBeLessThanOrEqual(3 * BUDGET_BYTES);
+  expect([times.filter(Number.isFinite).length, member.budget.bytes]).toEqual([100, 0]);
 });
 
 test("connections take turns for memory, however many reads each has", () => {

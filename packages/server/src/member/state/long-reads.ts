@@ -60,6 +60,8 @@ export const LONG_READ_LIMITS: LongReadLimits = {
   heldMsMax: 10 * 60_000,
 };
 
+/** Finished selections may fill this part of `gatheredBytesMax`. The rest is for what cannot wait. */
+const SELECTIONS_PART = 3 / 4;
 /** Work per step, after which the clock is checked and the next read runs: a fraction of a millisecond. */
 const STEP_WORK = 1_000;
 /** Steps in one slice, however slowly the clock moves. Count. */
@@ -152,6 +154,11 @@ export class LongReads {
   /** Whether a new read should gather nothing before its turn. */
   get isFull(): boolean {
     return this.#gatheredBytes > this.#limits.gatheredBytesMax;
+  }
+
+  /** Whether a response of this size can leave the response budget without causing a refusal. */
+  hasRoomFor(bytes: number): boolean {
+    return this.#gatheredBytes + bytes <= SELECTIONS_PART * this.#limits.gatheredBytesMax;
   }
 
   submit(read: LongRead): void {
