@@ -60,7 +60,7 @@ export const LONG_READ_LIMITS: LongReadLimits = {
   heldMsMax: 10 * 60_000,
 };
 
-/** Finished selections may fill this part of `gatheredBytesMax`. The rest is for what cannot wait. */
+/** Finished selections may fill this part of `gatheredBytesMax`. The rest is for new reads. */
 const SELECTIONS_PART = 3 / 4;
 /** Work per step, after which the clock is checked and the next read runs: a fraction of a millisecond. */
 const STEP_WORK = 1_000;

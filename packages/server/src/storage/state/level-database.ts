@@ -162,7 +162,7 @@ class OpenLevel implements LevelDatabase {
     };
   }
 
-  /** Pieces need room for the extra log, for their tables, and for those of a start after a crash. */
+  /** Pieces need room for the extra log, their tables, and those of a start after a crash. */
   async #writeLarge(changes: () => Iterable<RecordChange>, sizeBytes: number): Promise<void> {
     const space = await diskSpaceOf(this.#directory).catch(() => null);
     const isShort = space !== null && space.availableBytes < 3 * sizeBytes + PIECES_ROOM_BYTES;
