@@ -204,14 +204,17 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
 };
 
 const SETUPS = [
-  { slow: "link", members: 1 },
-  { slow: "link", members: 3 },
-  { slow: "disk", members: 1 },
-];
+  { slow: "link", members: 1, timeout: "5s" },
+  { slow: "link", members: 3, timeout: "5s" },
+  { slow: "disk", members: 1, timeout: "5s" },
+  // A silent connection is then closed before a request times out.
+  { slow: "link", members: 1, timeout: "30s" },
+  { slow: "link", members: 3, timeout: "30s" },
+] as const;
 
 describe.for(isFullSuite ? SETUPS : SETUPS.slice(0, 1))(
-  "with a slow $slow and $members members",
-  ({ slow, members }) => {
+  "with a slow $slow, $members members and a timeout of $timeout",
+  ({ slow, members, timeout }) => {
     test.for(Object.entries(WORK))("%s", { timeout: 120_000 }, async ([, work]) => {
       const link = slowLink((from) => from === "client 2");
       await simulate({ members, seed: 1, limit: LIMIT_MS }, async (sim) => {
@@ -222,7 +225,7 @@ describe.for(isFullSuite ? SETUPS : SETUPS.slice(0, 1))(
         await work({
           sim,
           writer: sim.client(),
-          client: sim.client(),
+          client: sim.client({ timeout }),
           slowDown,
         });
       });

@@ -1,10 +1,16 @@
 import { hasCode } from "../../support/errors/errors.ts";
+import { isUncertain } from "../../support/runtime/retry.ts";
 import type { CallLimits, Transport } from "./transport.ts";
 
 /** The longest timeout, as a multiple of the client's. */
 export const PATIENCE_MAX = 1_024;
 /** A request that takes at most this part of its timeout needs less of it. */
 const QUICK_PART = 1 / 4;
+/**
+ * A write that loses its connection after this long counts as timed out. With a long timeout, the
+ * keepalive ends a slow upload first, because its PING waits behind it. ms
+ */
+const CUT_OFF_MS = 5_000;
 
 type PatientTransport = Pick<
   Transport,
@@ -51,7 +57,9 @@ export class Patience {
     } catch (error) {
       // An outage says nothing about the time that the request needs.
       const isOutage = isDisconnected && this.#transport.isDisconnected;
-      if (hasCode(error, "TIMEOUT") && !isOutage) this.#factor = Math.min(PATIENCE_MAX, factor * 2);
+      const isCutOff = isUncertain(error) && activeClock.nowMs() - startedMs >= CUT_OFF_MS;
+      const needsMore = hasCode(error, "TIMEOUT") || isCutOff;
+      if (needsMore && !isOutage) this.#factor = Math.min(PATIENCE_MAX, factor * 2);
       throw error;
     } finally {
       if (longer) extendedTimeoutsMs.splice(extendedTimeoutsMs.indexOf(timeoutMs), 1);
