@@ -35,6 +35,7 @@ export interface BudgetShare {
 interface ProcessMemory {
   /** @returns whether it can take this much more */
   maybeMakeRoom(bytes: number): boolean;
+  collectGarbage(): void;
 }
 
 interface Waiter extends TurnTaker {
@@ -88,6 +89,11 @@ export class ResponseBudget {
    */
   canAllocate({ bytes }: Pick<BudgetShare, "bytes">, newBytes: number): boolean {
     return bytes <= this.#bytesMax || (this.#memory?.maybeMakeRoom(newBytes) ?? true);
+  }
+
+  /** Frees a response that has filled the memory, before others are built in the same turn. */
+  onAbandoned(): void {
+    this.#memory?.collectGarbage();
   }
 
   /** @returns null if there is no room now, or if it is about to be offered to those that wait */

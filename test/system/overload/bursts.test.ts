@@ -30,6 +30,7 @@ test.skipIf(missing !== "" || !isFull).for([
   { count: 95, what: "MB of events for each of six over HTTP", send: large.deleteWatchedOverHttp },
   { count: 500_000, what: "Server-Sent Events of one delete", send: large.deleteFollowed },
   { count: 380, what: "MB in a sort and in events, by refusing", send: large.exceedFreeMemory },
+  { count: 280, what: "MB of events in the memory that a sort left", send: large.deleteSorted },
   { count: 200, what: "MB of values that transactions copy", send: large.copyValues },
   // Just below the limit on copies.
   { count: 155, what: "MB that each of three transactions copies", send: large.copyInTurn },

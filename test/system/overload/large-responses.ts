@@ -248,3 +248,22 @@ export async function exceedFreeMemory(run: LimitedRun, megabytes: number): Prom
   const deleting = () => run.send(KV.DeleteRange, 1, () => range).then(cancelled);
   await run.phase("delete", deleting, ONE_LARGE_WRITE);
 }
+
+/** The allocator keeps the memory of the sort, so it counts as used until the events reuse it. */
+export async function deleteSorted(run: LimitedRun, megabytes: number): Promise<void> {
+  const [value, range] = [randomBytes(1_000_000), prefixOf("app")];
+  await run.send(KV.Put, megabytes, (at) => ({ key: bytes(`app/${at}`), value }), 1);
+  const sort = { ...range, sortTarget: SortTarget.VALUE, sortOrder: 1, limit: 1 };
+  await run.send(KV.Range, 1, () => sort);
+  let received = 0;
+  const onData = (_id: number, { length }: Buffer): void => {
+    received += length;
+  };
+  using connection = await RawConnection.open(run.member.settings.clientPort, { onData });
+  const create = WatchRequest.encode({ createRequest: { ...range, prevKv: true } });
+  connection.sendMessages(connection.open(Watch.Watch.path), create);
+  await expect.poll(() => received, PATIENT).toBeGreaterThan(0);
+  const read = () => expect.poll(() => received, PATIENT).toBeGreaterThan(megabytes * 1e6);
+  const deleting = () => run.send(KV.DeleteRange, 1, () => range).then(read);
+  await run.phase("delete", deleting, ONE_LARGE_WRITE);
+}

@@ -4,7 +4,7 @@
 
 import { VirtualClock } from "@conclave/base";
 import { WatchCreateRequest, WatchResponse } from "@conclave/wire";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { OVERSIZED_STALLED_MS, ResponseBudget, STALLED_MS } from "../response-budget.ts";
 import { bytes, Member } from "../testing/member.ts";
 import { COUNTED_BYTES_MIN } from "./large-events.ts";
@@ -12,7 +12,8 @@ import { COUNTED_BYTES_MIN } from "./large-events.ts";
 /** A member with four large values below `a/b/`, whose deletion exceeds its budget. */
 function fixture(budgetBytes = COUNTED_BYTES_MIN, maybeMakeRoom = (_bytes: number) => true) {
   const clock = new VirtualClock();
-  const budget = new ResponseBudget(budgetBytes, clock, { maybeMakeRoom });
+  const memory = { maybeMakeRoom, collectGarbage: vi.fn() };
+  const budget = new ResponseBudget(budgetBytes, clock, memory);
   const member = new Member({ watch: { memory: budget } });
   for (const at of [1, 2, 3, 4]) member.put(`a/b/${at}`, "v".repeat(COUNTED_BYTES_MIN));
   const { watchHub } = member.machine;
@@ -59,7 +60,7 @@ function fixture(budgetBytes = COUNTED_BYTES_MIN, maybeMakeRoom = (_bytes: numbe
     expect([served!.received, waiting!.received]).toEqual([[4], []]);
     return { served: served!, waiting: waiting! };
   };
-  return { member, budget, watch, run, deleteWatched };
+  return { member, memory, budget, watch, run, deleteWatched };
 }
 
 test.each([
@@ -151,11 +152,8 @@ test("a watcher that always has more large events takes turns with one that wait
   expect(served.received).toEqual([4, 1]);
 });
 
-test.each([
-  { when: "before they are encoded", fits: (bytes: number) => bytes === 0 },
-  { when: "while they are encoded", fits: (bytes: number) => bytes > 0 },
-])("events that exceed the free memory $when cancel only their watcher", ({ fits }) => {
-  const { member, budget, watch, run } = fixture(COUNTED_BYTES_MIN, fits);
+test("events that exceed the free memory cancel only their watcher", () => {
+  const { member, budget, watch, run } = fixture(COUNTED_BYTES_MIN, () => false);
   member.put("a/b/5", "v".repeat(COUNTED_BYTES_MIN));
   const client = watch("a");
   client.add("other");
@@ -164,4 +162,23 @@ test.each([
   member.put("other/key");
   expect(client.reasons).toEqual([expect.stringMatching(/free memory.*--max-buffer-bytes/)]);
   expect([client.received, budget.bytes]).toEqual([[1], 0]);
+});
+
+test("events are sent if they reuse memory that the process has kept", () => {
+  const { member, watch, run } = fixture(COUNTED_BYTES_MIN, (bytes) => bytes === 0);
+  member.put("a/b/5", "v".repeat(COUNTED_BYTES_MIN));
+  const client = watch("a");
+  member.delete("a/b/", "a/b0");
+  run();
+  expect([client.received, client.reasons]).toEqual([[5], []]);
+});
+
+test("events that do not fit fill the memory only once, however many watch them", () => {
+  const { member, memory, watch, run } = fixture(COUNTED_BYTES_MIN, () => false);
+  member.put("a/b/5", "v".repeat(COUNTED_BYTES_MIN));
+  const clients = ["a", "a", "a/b"].map((prefix) => watch(prefix));
+  member.delete("a/b/", "a/b0");
+  run();
+  expect(clients.map(({ reasons }) => reasons.length)).toEqual([1, 1, 1]);
+  expect(memory.collectGarbage).toHaveBeenCalledOnce();
 });

@@ -42,6 +42,8 @@ export class LargeEvents {
   readonly #queued = new Map<WatcherStream, QueuedEvents>();
   /** For each watcher that waits, or has got its share and not used it yet: gives that up. */
   readonly #claims = new Map<Watcher, Claim>();
+  /** The size of the smallest events whose encoding has run out of memory. */
+  #failedBytes = Number.POSITIVE_INFINITY;
 
   /** @param onRoom called when a stream no longer waits */
   constructor(budget: ResponseBudget, onRoom: (stream: WatcherStream) => void) {
@@ -78,8 +80,15 @@ export class LargeEvents {
   /** @returns whether the process has the memory for the events, and for their conversion */
   #maybeEncode(stream: WatcherStream, events: EventBatch, share: BudgetShare): boolean {
     const fits = (newBytes: number): boolean => this.#budget.canAllocate(share, newBytes);
-    if (!events.isEncoded && !fits(events.sizeBytes)) return false;
-    if (!events.maybeEncode(() => fits(0))) return false;
+    // Events can reuse freed memory that still counts as used, so only an attempt shows whether
+    // they fit. An attempt that fails is slow, and must not be repeated for each watcher.
+    const hasFailed = !events.isEncoded && events.sizeBytes >= this.#failedBytes;
+    if (hasFailed && !fits(events.sizeBytes)) return false;
+    if (!events.maybeEncode(() => fits(0))) {
+      this.#failedBytes = Math.min(this.#failedBytes, events.sizeBytes);
+      this.#budget.onAbandoned();
+      return false;
+    }
     return !stream.convertsMessages || fits(BASE64_FACTOR * events.sizeBytes);
   }
 

@@ -11,9 +11,9 @@ const COLLECTION_PAUSE_MS = 1_000;
 
 /** Decides whether a very large response fits beside what the process has now. */
 export class FreeMemory {
+  readonly collectGarbage: () => void;
   readonly #host: Pick<HostResources, "memoryBytes" | "usedBytes">;
   readonly #clock: Clock;
-  readonly #collectGarbage: () => void;
   #collectsFromMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -23,18 +23,18 @@ export class FreeMemory {
   ) {
     this.#host = host;
     this.#clock = clock;
-    this.#collectGarbage = collectGarbage;
+    this.collectGarbage = collectGarbage;
   }
 
   /** Collects garbage before it says no, because that may hold the previous large response. */
   maybeMakeRoom(bytes: number): boolean {
     if (this.#fits(bytes)) return true;
     if (this.#clock.nowMs() < this.#collectsFromMs) return false;
-    this.#collectGarbage();
+    this.collectGarbage();
     if (this.#fits(bytes)) return true;
     this.#collectsFromMs = this.#clock.nowMs() + COLLECTION_PAUSE_MS;
     // The caller abandons its response, which may have filled the memory.
-    this.#clock.setTimer(0, this.#collectGarbage);
+    this.#clock.setTimer(0, this.collectGarbage);
     return false;
   }
 
