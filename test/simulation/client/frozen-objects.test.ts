@@ -1,4 +1,5 @@
 // @module-tag locks
+// @module-tag needs/cpu
 
 /** A program that freezes its options deeply also freezes the session or the lock in them. */
 import { Client } from "@conclave/client";

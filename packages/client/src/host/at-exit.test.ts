@@ -1,3 +1,6 @@
+// @module-tag shutdown
+// @module-tag needs/node
+
 import { expect, test, vi } from "vitest";
 
 test("copies of the SDK share one listener, which exists only while it is needed", async () => {

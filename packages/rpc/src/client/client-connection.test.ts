@@ -1,4 +1,5 @@
 // @module-tag network
+// @module-tag needs/node
 
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";

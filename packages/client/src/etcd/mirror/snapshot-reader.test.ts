@@ -34,7 +34,8 @@ function readerOf(...responses: Response[]) {
     return { header, kvs, more: response.more };
   };
   const activeClock = new ActiveClock(new VirtualClock(), 5_000);
-  const transport = { call, activeClock, timeoutMs: 5_000 } as unknown as Transport;
+  const parts = { call, activeClock, timeoutMs: 5_000, extendedTimeoutsMs: [] };
+  const transport = parts as unknown as Transport;
   const reader = new SnapshotReader(transport, {
     key: Buffer.from("a"),
     rangeEnd: Buffer.from("z"),
