@@ -1,5 +1,6 @@
 // @module-tag shutdown
-// @module-tag needs/node
+// @module-tag needs/isolation
+// @module-tag ci
 
 import { expect, test, vi } from "vitest";
 
