@@ -182,3 +182,15 @@ test("events that do not fit fill the memory only once, however many watch them"
   expect(clients.map(({ reasons }) => reasons.length)).toEqual([1, 1, 1]);
   expect(memory.collectGarbage).toHaveBeenCalledOnce();
 });
+
+test("many small events need more memory as JSON than a few large ones", () => {
+  const { member, watch, run } = fixture(COUNTED_BYTES_MIN, (bytes) => bytes < 2_000_000);
+  for (let at = 0; at < 10_000; at += 1) member.put(`small/${at}`);
+  const [large, small] = [watch("a", true), watch("small", true)];
+  member.delete("small/", "small0");
+  member.delete("a/b/", "a/b0");
+  run();
+  large.read();
+  run();
+  expect([large.received, small.received, small.reasons.length]).toEqual([[4], [], 1]);
+});

@@ -8,6 +8,8 @@ export const COUNTED_BYTES_MIN = 256 * 1024;
 const CONVERTED_FACTOR = 2;
 /** What large values take during that conversion: their base64 text, and some garbage. */
 const BASE64_FACTOR = 1.5;
+/** What each event adds to that: the names of its fields, and a copy of the growing text. Bytes. */
+const CONVERTED_EVENT_BYTES = 200;
 
 /** Room that is reserved holds no memory yet, so it can be given up whatever its size. */
 const NO_SHARE = { bytes: 0 };
@@ -89,7 +91,8 @@ export class LargeEvents {
       this.#budget.onAbandoned();
       return false;
     }
-    return !stream.convertsMessages || fits(BASE64_FACTOR * events.sizeBytes);
+    if (!stream.convertsMessages) return true;
+    return fits(BASE64_FACTOR * events.sizeBytes + CONVERTED_EVENT_BYTES * events.count);
   }
 
   #maybeTake(watcher: Watcher, bytes: number): BudgetShare | null {
