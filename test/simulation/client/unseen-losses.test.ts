@@ -460,3 +460,16 @@ test("a second close of a session waits for the first one's check and revocation
     await session.close();
     expect(await client.kv.count("stock/")).toBe(0);
   }));
+
+test("a close from a listener of the closing session also waits for the revocation", () =>
+  simulate({ members: 1 }, async (sim) => {
+    const client = sim.client();
+    const session = client.session.fork();
+    await client.locks.acquire("stock", { session });
+    const closed = new Promise((resolve) => {
+      session.signal.addEventListener("abort", () => resolve(session.close()));
+    });
+    void session.close();
+    await closed;
+    expect(await client.kv.count("stock/")).toBe(0);
+  }));

@@ -301,6 +301,8 @@ export class Session implements AsyncDisposable {
       this.#revoking = this.#revokeAfter(this.#beforeRevoke, phase.leaseId);
       this.#parts.finishBeforeClose(this.#revoking); // The client may be closing too.
     }
+    // A listener can call this before the first close has begun its revocation.
+    if (phase.kind === "lost") await Promise.resolve();
     if (this.#revoking !== null) return await this.#revoking;
     try {
       if (phase.kind === "live") await revokeLease(this.#parts.transport, phase.leaseId);
