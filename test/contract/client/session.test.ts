@@ -37,6 +37,17 @@ describeEachServer(
       for (const id of leases) expect(await quiet.leases.timeToLive(id)).not.toBeNull();
     });
 
+    test("a try does not overtake a close that nobody awaits", async () => {
+      const { session, locks } = await clients.connect();
+      for (const name of ["a", "b", "c"]) {
+        const fork = session.fork();
+        await locks.acquire(name, { session: fork });
+        void fork.close();
+        await Promise.resolve(); // Within the same step, this client still has the lock.
+        expect(await locks.try(name)).not.toBeNull();
+      }
+    });
+
     test("no shard starts after another one has blocked the process beyond the TTL", async () => {
       const client = await clients.connect(SHORT);
       const stop = new AbortController();

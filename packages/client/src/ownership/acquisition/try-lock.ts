@@ -8,8 +8,9 @@ import { type Comparison, compare } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { op } from "../../etcd/kv/op.ts";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
-import { pause } from "../../support/async/abort.ts";
+import { orAborted, pause } from "../../support/async/abort.ts";
 import { Backoff } from "../../support/runtime/retry.ts";
+import { LastChecks } from "../holds/last-check.ts";
 import { PendingReleases } from "../mutex/cleanup.ts";
 import { nobodyIn } from "../mutex/entry.ts";
 import { queueOf } from "../mutex/entry-requests.ts";
@@ -39,12 +40,16 @@ const RETRY_MAX_MS = 50;
 
 /** @returns false if the lock is taken. Otherwise the entry exists, and no earlier one blocks it */
 export async function createIfFree(entry: Entry, signal: AbortSignal): Promise<boolean> {
+  const { clock, prng } = entry.context.runtime;
+  const revocations = entry.context.singleton(LastChecks).revocationsOf(entry.names);
+  if (revocations !== null) {
+    await orAborted(waitAtMost(clock, DELETION_WAIT_MS, Promise.all(revocations)), signal);
+  }
   if (entry.claim.kind === "exclusive") {
     const { createRevision, others } = await entry.create(signal, entry.names.map(nobodyIn));
     if (createRevision > 0) return true;
     if (isTaken(entry, others)) return false;
   }
-  const { clock, prng } = entry.context.runtime;
   const backoff = new Backoff(prng, RETRY_MIN_MS, RETRY_MAX_MS);
   for (let lost = 0; ; lost += 1) {
     const isCreated = await race(entry, lost, signal);

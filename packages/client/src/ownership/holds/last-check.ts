@@ -19,6 +19,8 @@ interface Check {
 export class LastChecks {
   readonly #context: ClientContext;
   readonly #checks = new WeakMap<Session, Check[]>();
+  /** The revocations that a check has delayed, by the names of their holds. */
+  readonly #revocations = new Map<string, Promise<void>>();
 
   constructor(context: ClientContext) {
     this.#context = context;
@@ -30,7 +32,24 @@ export class LastChecks {
     const checks = this.#checks.get(entry.session) ?? [];
     checks.push({ entry, onGone });
     this.#checks.set(entry.session, checks);
-    entry.session.beforeRevoke((timeoutMs) => this.#run(checks, timeoutMs));
+    entry.session.beforeRevoke((timeoutMs) => {
+      this.#remember(entry.session.close(), checks);
+      return this.#run(checks, timeoutMs);
+    });
+  }
+
+  /** The delayed revocations that will free these names. A later `try` must not overtake them. */
+  revocationsOf(names: readonly string[]): readonly Promise<void>[] | null {
+    if (this.#revocations.size === 0) return null;
+    return names.flatMap((name) => this.#revocations.get(name) ?? []);
+  }
+
+  #remember(revocation: Promise<void>, checks: readonly Check[]): void {
+    const names = checks.flatMap(({ entry }) => entry.names);
+    for (const name of names) this.#revocations.set(name, revocation);
+    void revocation.then(() => {
+      for (const name of names) this.#revocations.delete(name);
+    });
   }
 
   /** Never rejects. */
