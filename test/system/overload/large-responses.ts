@@ -4,6 +4,7 @@ import { readdirSync } from "node:fs";
 import {
   CompareTarget,
   KV,
+  Lease,
   RangeRequest,
   type RequestOpInit,
   SortTarget,
@@ -15,7 +16,7 @@ import { expect, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { callAll } from "./channel-caller.ts";
 import type { LimitedRun } from "./limited-run.ts";
-import { putAll } from "./populations.ts";
+import { grantAll, leaseAt, putAll } from "./populations.ts";
 import { RawConnection } from "./raw-connection.ts";
 import { addMember } from "./sweep.ts";
 
@@ -266,4 +267,38 @@ export async function deleteSorted(run: LimitedRun, megabytes: number): Promise<
   const read = () => expect.poll(() => received, PATIENT).toBeGreaterThan(megabytes * 1e6);
   const deleting = () => run.send(KV.DeleteRange, 1, () => range).then(read);
   await run.phase("delete", deleting, ONE_LARGE_WRITE);
+}
+
+/** A delete that can never fit is refused. One just below that limit is applied, with a watcher. */
+export async function deleteManyKeys(run: LimitedRun, count: number): Promise<void> {
+  const range = prefixOf("app");
+  await putAll(run, count, (at) => ({ key: bytes(`app/${at}`), value: bytes("value") }));
+  await putAll(run, count / 4, (at) => ({ key: bytes(`more/${at}`) }));
+  const all = { key: bytes("\0"), rangeEnd: bytes("\0") };
+  await expect(run.send(KV.DeleteRange, 1, () => all)).rejects.toThrow("member's memory");
+  const inTxn = { success: [{ requestDeleteRange: all }] };
+  await expect(run.send(KV.Txn, 1, () => inTxn)).rejects.toThrow("member's memory");
+  await run.send(KV.Txn, 1, () => ({ failure: inTxn.success }));
+  await run.send(KV.DeleteRange, 1, () => prefixOf("more"));
+  let received = 0;
+  const onData = (_id: number, { length }: Buffer): void => {
+    received += length;
+  };
+  using connection = await RawConnection.open(run.member.settings.clientPort, { onData });
+  const create = WatchRequest.encode({ createRequest: range });
+  connection.sendMessages(connection.open(Watch.Watch.path), create);
+  await expect.poll(() => received, PATIENT).toBeGreaterThan(0);
+  const read = () => expect.poll(() => received, PATIENT).toBeGreaterThan(15 * count);
+  const deleting = () => run.send(KV.DeleteRange, 1, () => range).then(read);
+  await run.phase("delete", () => deleting().then(() => untilStored(run)), ONE_LARGE_WRITE);
+  await run.member.kill();
+  await run.phase("start", () => run.member.restart(), ONE_LARGE_WRITE);
+}
+
+/** The end of a lease cannot be refused. */
+export async function revokeManyKeys(run: LimitedRun, count: number): Promise<void> {
+  await grantAll(run, 1);
+  await putAll(run, count, (at) => ({ key: bytes(`app/${at}`), lease: leaseAt(0) }));
+  const revoke = () => run.send(Lease.LeaseRevoke, 1, () => ({ ID: leaseAt(0) }));
+  await run.phase("revoke", () => revoke().then(() => untilStored(run)), ONE_LARGE_WRITE);
 }

@@ -52,6 +52,7 @@ export function registerServices(
     whenLoaded: (callback) => member.state.whenLoaded(callback),
     costMax: limits.requestKeysMax,
     copiedBytesMax: member.capacity.storedBytesMax,
+    deletedKeysMax: (keyCount) => member.capacity.deletedKeysMax(keyCount),
     defer,
   });
   const { callers, passwords, signIn } = authenticationOf(config, member, host, catchUp.done);

@@ -51,6 +51,13 @@ export function copiesTooMuch(bytes: number, bytesMax: number): EtcdError {
   };
 }
 
+export function deletesTooMuch(keys: number, keysMax: number): EtcdError {
+  return {
+    code: Status.INVALID_ARGUMENT,
+    message: `etcdserver: the request deletes more keys than this member's memory allows (${keys} vs. ${keysMax}), whatever --max-request-keys is: split it into smaller ranges`,
+  };
+}
+
 /** The key with which the SDK's queue remembers the id of a finished job. */
 const FINISHED_JOB_ID = /conclave\.queue\/[^/]+\/id\//;
 

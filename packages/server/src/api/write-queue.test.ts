@@ -30,6 +30,7 @@ function fixture(denial: string | null = null) {
     whenLoaded: (callback) => callback(),
     costMax: 50_000,
     copiedBytesMax: Number.POSITIVE_INFINITY,
+    deletedKeysMax: () => Number.POSITIVE_INFINITY,
     defer: (callback) => deferred.push(callback),
   });
   const submit = (cost: number, rangeEnd = new Uint8Array(1)) => {
@@ -81,6 +82,7 @@ test("a member that is loading a snapshot counts the keys of a range once it has
     whenLoaded: (callback) => loaded.push(callback),
     costMax: 2,
     copiedBytesMax: Number.POSITIVE_INFINITY,
+    deletedKeysMax: () => Number.POSITIVE_INFINITY,
     defer: () => {},
   });
   machine.reset();

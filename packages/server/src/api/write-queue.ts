@@ -9,6 +9,7 @@ import {
 } from "@conclave/state-machine";
 import {
   DeleteRangeRequestView,
+  type EtcdError,
   LeaseRevokeRequest,
   PutRequestView,
   TxnRequestView,
@@ -16,7 +17,7 @@ import {
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Consensus } from "../member/consensus/consensus.ts";
 import type { ProposalWaiter } from "../member/requests/proposer.ts";
-import { copiesTooMuch, tooManyKeys } from "./size-limits.ts";
+import { copiesTooMuch, deletesTooMuch, tooManyKeys } from "./size-limits.ts";
 
 /** A request up to this cost never waits: a log entry full of them is applied in a fraction of a second. See RequestCosts. */
 export const CHEAP_COST_MAX = 32;
@@ -33,6 +34,8 @@ interface WriteType<Request> {
   costOf(costs: RequestCosts, request: Request, limit: number): number;
   /** The stored bytes that it copies, if they can be more than one value. */
   copiedBytesOf?(costs: RequestCosts, request: Request): number;
+  /** The keys that it deletes, if it may be refused for them. May be 0 up to `keysMax`. */
+  deletedKeysOf?(costs: RequestCosts, request: Request, keysMax: number): number;
   /** Whether the user has the rights to the keys that the cost depends on. */
   isAllowed(rights: Rights, request: Request): boolean;
 }
@@ -48,6 +51,7 @@ export const DELETE_RANGE: WriteType<DeleteRangeRequestView> = {
   kind: CommandKind.DELETE_RANGE,
   codec: DeleteRangeRequestView,
   costOf: (costs, request) => costs.ofDelete(request),
+  deletedKeysOf: (costs, request) => costs.ofDelete(request),
   isAllowed: (rights, request) => rights.mayDelete(request),
 };
 
@@ -56,6 +60,7 @@ export const TXN: WriteType<TxnRequestView> = {
   codec: TxnRequestView,
   costOf: (costs, request, limit) => costs.ofTxn(request, limit),
   copiedBytesOf: (costs, request) => costs.copiedBytesOf(request),
+  deletedKeysOf: (costs, request, keysMax) => costs.deletedKeysOf(request, keysMax),
   isAllowed: (rights, request) => rights.mayRunTxn(request, () => []),
 };
 
@@ -84,6 +89,8 @@ export interface WriteQueueOptions {
   readonly costMax: number;
   /** A write that copies more could never be applied. */
   readonly copiedBytesMax: number;
+  /** The same for a write that deletes more, in a store of this many keys. */
+  readonly deletedKeysMax: (keyCount: number) => number;
   readonly defer: (callback: () => void) => void;
 }
 
@@ -151,7 +158,7 @@ export class WriteQueue {
   }
 
   #proposeCostly({ type, call, body, waiter }: WaitingWrite): void {
-    const { machine, consensus, costMax, copiedBytesMax, defer } = this.#o;
+    const { machine, consensus, costMax, defer } = this.#o;
     const request = type.codec.decode(body);
     // Without a limit, it is enough to know whether other writes must wait.
     const countedMax = costMax === Infinity ? IN_PROGRESS_COST_MAX : costMax;
@@ -175,15 +182,22 @@ export class WriteQueue {
         waiter.onRefused(error);
       },
     };
-    const copiedBytes = cost > costMax ? 0 : (type.copiedBytesOf?.(machine.costs, request) ?? 0);
-    if (cost <= costMax && copiedBytes <= copiedBytesMax) {
+    const refusal = cost > costMax ? tooManyKeys(costMax) : this.#refusalForMemory(type, request);
+    if (refusal === null) {
       consensus.propose(type.kind, body, releasing);
       return;
     }
     // The refusal would reveal how many keys another user's range has.
     const denied = machine.users.refusal(call.user, (rights) => type.isAllowed(rights, request));
-    const refusal =
-      cost > costMax ? tooManyKeys(costMax) : copiesTooMuch(copiedBytes, copiedBytesMax);
     releasing.onRefused(denied === null ? refusal : errorOfRefusal(denied));
+  }
+
+  #refusalForMemory(type: WriteType<unknown>, request: unknown): EtcdError | null {
+    const { machine, copiedBytesMax } = this.#o;
+    const copiedBytes = type.copiedBytesOf?.(machine.costs, request) ?? 0;
+    if (copiedBytes > copiedBytesMax) return copiesTooMuch(copiedBytes, copiedBytesMax);
+    const deletedKeysMax = this.#o.deletedKeysMax(machine.costs.keyCount);
+    const deletedKeys = type.deletedKeysOf?.(machine.costs, request, deletedKeysMax) ?? 0;
+    return deletedKeys > deletedKeysMax ? deletesTooMuch(deletedKeys, deletedKeysMax) : null;
   }
 }

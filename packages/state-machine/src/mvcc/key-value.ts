@@ -61,14 +61,17 @@ export function encodeKeyValue(
 /** Encodes a delete as in its watch event: only the key and mod revision. A missing create revision marks a tombstone. */
 export function encodeTombstone(key: ByteString, modRevision: number): Uint8Array {
   const keyLength = key.length;
-  const size = 2 + varintSize(keyLength) + keyLength + varintSize(modRevision);
-  const target = Buffer.allocUnsafe(size);
+  const target = Buffer.allocUnsafe(tombstoneBytes(key, modRevision));
   target[0] = TAG_KEY;
   let at = writeVarint(target, 1, keyLength);
   at += latin1Write.call(target, key, at, keyLength);
   target[at] = TAG_MOD_REVISION;
   writeVarint(target, at + 1, modRevision);
   return target;
+}
+
+export function tombstoneBytes({ length }: ByteString, modRevision: number): number {
+  return 2 + varintSize(length) + length + varintSize(modRevision);
 }
 
 /** A fast check that the pair at `start` is not a tombstone: a short key followed by a create revision. False is inconclusive. */

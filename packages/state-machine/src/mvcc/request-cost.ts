@@ -1,3 +1,4 @@
+import type { ByteString } from "@conclave/base";
 import {
   CompareTarget,
   type CompareView,
@@ -34,6 +35,11 @@ export class RequestCosts {
     this.#lessor = lessor;
   }
 
+  /** The keys in the store. */
+  get keyCount(): number {
+    return this.#store.index.countLive("" as ByteString, null);
+  }
+
   /** Counts the more expensive branch. Once the cost exceeds `limit`, the result is only a lower bound. */
   ofTxn(request: TxnRequestView, limit: number): number {
     let cost = 0;
@@ -53,11 +59,24 @@ export class RequestCosts {
    * The stored bytes that a transaction's puts with `ignore_value` would copy if it ran now.
    * Requires: the state is loaded.
    */
-  copiedBytesOf({ compare, success, failure }: TxnRequestView): number {
-    const ofOperation = ({ requestPut, requestTxn }: RequestOpView): number => {
-      if (requestTxn !== null) return this.copiedBytesOf(requestTxn);
-      return requestPut === null ? 0 : this.#copiedByPut(requestPut);
-    };
+  copiedBytesOf(request: TxnRequestView): number {
+    return this.#sumOf(request, ({ requestPut: put }) => (put ? this.#copiedByPut(put) : 0));
+  }
+
+  /**
+   * The keys that a transaction would delete if it ran now, or 0 if the store has no more than
+   * `keysMax`. Overlapping ranges count twice. Requires: the state is loaded.
+   */
+  deletedKeysOf(request: TxnRequestView, keysMax: number): number {
+    if (this.keyCount <= keysMax) return 0;
+    return this.#sumOf(request, ({ requestDeleteRange: it }) => (it ? this.ofDelete(it) : 0));
+  }
+
+  /** Adds up the operations in the branches that would be taken. */
+  #sumOf(request: TxnRequestView, ofPlain: (operation: RequestOpView) => number): number {
+    const { compare, success, failure } = request;
+    const ofOperation = (operation: RequestOpView): number =>
+      operation.requestTxn ? this.#sumOf(operation.requestTxn, ofPlain) : ofPlain(operation);
     const ofBranch = (branch: readonly RequestOpView[]): number =>
       branch.reduce((sum, operation) => sum + ofOperation(operation), 0);
     const [ifTrue, ifFalse] = [ofBranch(success), ofBranch(failure)];

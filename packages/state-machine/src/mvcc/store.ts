@@ -3,7 +3,7 @@ import { hashOfBytes, type StateDigest } from "../store/digest.ts";
 import { REVISION_KEY_BYTES, revisionKey } from "../store/records.ts";
 import type { StateStore } from "../store/state-store.ts";
 import { KeyIndex } from "./key-index.ts";
-import { encodeKeyValue, encodeTombstone, KeyValueView } from "./key-value.ts";
+import { encodeKeyValue, encodeTombstone, KeyValueView, tombstoneBytes } from "./key-value.ts";
 import { NO_SLOT } from "./revision.ts";
 import { StorageUsage } from "./usage.ts";
 import { ValueCache } from "./value-cache.ts";
@@ -21,6 +21,9 @@ const WRITE_CACHED_BYTES_MAX = 16 * 1024;
 
 /** A smaller value takes less memory than a reference to its earlier record. Bytes. */
 const REFERENCED_BYTES_MIN = 512;
+
+/** From this many changes on, a write neither keeps nor caches its tombstones. */
+const LARGE_WRITE_CHANGES = 10_000;
 
 /** A change to one key, as reported to watchers. */
 export interface Change {
@@ -63,6 +66,37 @@ class CopyChange implements Change {
 
   get pair(): Uint8Array {
     return this.#mvcc.storedPairAt(this.slot);
+  }
+}
+
+/** A deletion in a large write. It has few fields, because there can be millions. */
+class DeleteChange implements Change {
+  readonly key: ByteString;
+  readonly revision: number;
+  readonly slot: number;
+  readonly isLeased: boolean;
+
+  constructor(key: ByteString, revision: number, slot: number, isLeased: boolean) {
+    this.key = key;
+    this.revision = revision;
+    this.slot = slot;
+    this.isLeased = isLeased;
+  }
+
+  get pair(): Uint8Array {
+    return encodeTombstone(this.key, this.revision);
+  }
+
+  get pairBytes(): number {
+    return tombstoneBytes(this.key, this.revision);
+  }
+
+  get isDelete(): boolean {
+    return true;
+  }
+
+  get isCreate(): boolean {
+    return false;
   }
 }
 
@@ -228,7 +262,12 @@ export class MvccStore {
     const pair = encodeTombstone(key, main);
     const bytes = REVISION_KEY_BYTES + pair.length;
     const slot = index.add(key, newest, main, sub, 0, 0, bytes);
-    this.#write(key, main, sub, slot, pair, bytes, true, false, 0n);
+    if (sub < LARGE_WRITE_CHANGES) this.#write(key, main, sub, slot, pair, bytes, true, false, 0n);
+    else {
+      this.#store.put(revisionKey(main, sub), pair);
+      const isLeased = this.#account(key, sub, slot, pair, bytes, 0n);
+      this.#changes.push(new DeleteChange(key, main, slot, isLeased));
+    }
     this.counts.deletes += 1;
     return true;
   }

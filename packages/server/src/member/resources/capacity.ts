@@ -49,6 +49,11 @@ const ORDINARY_MAX = 1_000;
 /** The least that a member takes besides the large values that it is applying. */
 const BASE_BYTES = 64 * KIB * KIB;
 
+/** The least heap that releases up to 1.0.0 need for each key of a write that deletes many. */
+const DELETED_KEY_BYTES = 248;
+/** The least heap that a key takes in the index. */
+const INDEXED_KEY_BYTES = 40;
+
 /** With enough memory, see {@link Capacity.responseBytes}. */
 const RESPONSE_BYTES_MAX = 512 * KIB * KIB;
 
@@ -129,6 +134,14 @@ export class Capacity {
    */
   get storedBytesMax(): number {
     return Math.floor(Math.max(this.memoryBytes - BASE_BYTES, this.memoryBytes / 2) / 3);
+  }
+
+  /** The most keys that one write may delete. More would end a member of 1.0.0 in any case. */
+  deletedKeysMax(keyCount: number): number {
+    const heapBytes = Math.min(this.#host.heapBytesMax, this.memoryBytes);
+    // A store that is almost too large must still be able to delete.
+    const freeBytes = Math.max(heapBytes - keyCount * INDEXED_KEY_BYTES, heapBytes / 2);
+    return Math.floor(freeBytes / DELETED_KEY_BYTES);
   }
 
   /** How many units of a resource are allowed even if memory is short. */

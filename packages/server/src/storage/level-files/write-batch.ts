@@ -4,6 +4,8 @@ import { VarintReader } from "./formats.ts";
 const HEADER_BYTES = 12;
 const DELETION = 0;
 const VALUE = 1;
+/** A change's type, and the lengths of its key and value. */
+const FRAMING_BYTES_MAX = 11;
 
 /** A write that is too large for one batch is divided into batches of about this size. Bytes. */
 export const PIECE_BYTES = 4 * 1024 * 1024;
@@ -93,17 +95,24 @@ function headerOf(sequence: number, count: number): Buffer {
 }
 
 export function encodeBatch({ sequence, changes }: WriteBatch): Buffer {
-  const parts = changes.flatMap(({ key, value }) =>
-    value === null
-      ? [Buffer.of(DELETION), lengthOf(key), key]
-      : [Buffer.of(VALUE), lengthOf(key), key, lengthOf(value), value],
-  );
-  return Buffer.concat([headerOf(sequence, changes.length), ...parts]);
+  const bytesMax = changes.reduce((sum, change) => sum + FRAMING_BYTES_MAX + sizeOf(change), 0);
+  const target = Buffer.allocUnsafe(HEADER_BYTES + bytesMax);
+  let at = headerOf(sequence, changes.length).copy(target);
+  for (const { key, value } of changes) {
+    target[at] = value === null ? DELETION : VALUE;
+    at = writeWithLength(target, at + 1, key);
+    if (value !== null) at = writeWithLength(target, at, value);
+  }
+  return target.subarray(0, at);
 }
 
-function lengthOf(bytes: Buffer): Buffer {
-  const varint: number[] = [];
-  let rest = bytes.length;
-  for (; rest >= 0x80; rest >>>= 7) varint.push((rest & 0x7f) | 0x80);
-  return Buffer.of(...varint, rest);
+export const sizeOf = ({ key, value }: BatchChange): number => key.length + (value?.length ?? 0);
+
+/** @returns the end offset */
+function writeWithLength(target: Buffer, start: number, bytes: Buffer): number {
+  let [at, rest] = [start, bytes.length];
+  for (; rest >= 0x80; rest >>>= 7, at += 1) target[at] = (rest & 0x7f) | 0x80;
+  target[at] = rest;
+  target.set(bytes, at + 1);
+  return at + 1 + bytes.length;
 }

@@ -15,7 +15,7 @@ import { readLogs } from "../level-files/read-logs.ts";
 import { tablesOf } from "../level-files/read-tables.ts";
 import { writeRedoLog } from "../level-files/redo-log.ts";
 import { isHeldTable, TableHolds } from "../level-files/table-holds.ts";
-import { type BatchChange, PIECE_BYTES } from "../level-files/write-batch.ts";
+import { type BatchChange, PIECE_BYTES, sizeOf } from "../level-files/write-batch.ts";
 import { type HeldRecords, type KeyRange, recordsInFiles } from "./held-records.ts";
 import { loadLevel } from "./load-level.ts";
 
@@ -68,6 +68,8 @@ const FLUSH_ROOM_BYTES = 256 * MIB;
 const PIECES_ROOM_BYTES = 8 * PIECE_BYTES;
 /** Counted for each change in a piece, so that a piece of small changes is a short step. */
 const CHANGE_BYTES = 512;
+/** A piece with no more keys and values than this may stay in memory after its write. */
+const CHAINED_BYTES_MAX = MIB;
 /** Sorts after every key. */
 const BEYOND_KEYS = "\xff\xff\xff";
 
@@ -172,10 +174,7 @@ class OpenLevel implements LevelDatabase {
   async #writeAtOnce(changes: Iterable<RecordChange>): Promise<void> {
     const batch = this.#level.batch();
     for (const piece of piecesOf(changes)) {
-      for (const { key, value } of piece) {
-        if (value === null) batch.del(key.toString());
-        else batch.put(key.toString(), value);
-      }
+      addTo(batch, piece);
       await nextTurn();
     }
     await batch.write({ sync: true });
@@ -184,14 +183,21 @@ class OpenLevel implements LevelDatabase {
   async #writeInPieces(changes: () => Iterable<RecordChange>): Promise<void> {
     const live = await this.#manifest.liveFiles();
     const removeLog = await writeRedoLog(nodeDisk, this.#directory, live, piecesOf(changes()));
-    for (const piece of piecesOf(changes())) {
-      const operations = piece.map(({ key, value }) =>
-        value === null ? { type: "del" as const, key } : { type: "put" as const, key, value },
-      );
-      // Unlike a chained batch, an array is freed without a garbage collection.
-      await this.#level.batch(operations, { sync: true, keyEncoding: "buffer" });
-    }
+    for (const piece of piecesOf(changes())) await this.#writePiece(piece);
     await removeLog();
+  }
+
+  /** A chained batch is much faster for each change, but only a garbage collection frees it. */
+  #writePiece(piece: readonly BatchChange[]): Promise<void> {
+    if (piece.reduce((sum, change) => sum + sizeOf(change), 0) <= CHAINED_BYTES_MAX) {
+      const batch = this.#level.batch();
+      addTo(batch, piece);
+      return batch.write({ sync: true });
+    }
+    const operations = piece.map(({ key, value }) =>
+      value === null ? { type: "del" as const, key } : { type: "put" as const, key, value },
+    );
+    return this.#level.batch(operations, { sync: true, keyEncoding: "buffer" });
   }
 
   #withoutReads(write: () => Promise<void>): Promise<void> {
@@ -279,6 +285,13 @@ class OpenLevel implements LevelDatabase {
   async close(): Promise<void> {
     await this.#level.close();
     await this.#holds.removeLinks();
+  }
+}
+
+function addTo(batch: Pick<LevelBatch, "put" | "del">, piece: readonly BatchChange[]): void {
+  for (const { key, value } of piece) {
+    if (value === null) batch.del(key.toString());
+    else batch.put(key.toString(), value);
   }
 }
 

@@ -64,8 +64,8 @@ export class LevelStore implements DurableStateStore {
   readonly #flushAfterMs: number;
   readonly #overlayBytesMax: number;
   readonly #hugeWriteBytes: number;
-  /** From this size on, a write keeps references instead of copied values, and takes longer. */
-  readonly #referencingBytes: number;
+  /** From this size on, a write packs small records and refers to copied values, and takes longer. */
+  readonly #condensingBytes: number;
 
   /** The LevelDB batch being filled, and its overlay for reads. Both contain sealed and unsealed writes. */
   #batch: LevelBatch | null = null;
@@ -110,7 +110,7 @@ export class LevelStore implements DurableStateStore {
     this.#flushAfterMs = options.flushAfterMs ?? 1_000;
     this.#overlayBytesMax = options.overlayBytesMax ?? 16 * MIB;
     this.#hugeWriteBytes = options.hugeWriteBytes ?? Number.POSITIVE_INFINITY;
-    this.#referencingBytes = Math.max(2 * this.#overlayBytesMax, (options.hugeWriteBytes ?? 0) / 2);
+    this.#condensingBytes = Math.max(2 * this.#overlayBytesMax, (options.hugeWriteBytes ?? 0) / 2);
     this.#appliedIndex = chain.appliedIndex;
     this.#startedIndex = chain.appliedIndex;
     this.#durableIndex = chain.appliedIndex;
@@ -178,8 +178,7 @@ export class LevelStore implements DurableStateStore {
    * store is full until that batch is written, and so no compaction deletes their sources.
    */
   maybePutCopy(key: ByteString, value: Uint8Array, part: CopiedPart): boolean {
-    if (this.#fillingBytes < this.#referencingBytes) return false;
-    if (this.#level.piecewiseBatch === undefined) return false;
+    if (!this.#isCondensing) return false;
     this.#filling.putCopy(key, new CopiedRecord(value, part, this.#filling.copyAt(part.sourceKey)));
     this.#openBatch(key);
     this.#fillingBytes += key.length + value.length + RECORD_OVERHEAD_BYTES;
@@ -187,13 +186,17 @@ export class LevelStore implements DurableStateStore {
   }
 
   put(key: ByteString, value: Uint8Array): void {
-    this.#filling.put(key, value);
     if (key === META.applied) {
+      this.#filling.put(key, value);
       // Updated by every entry, and only the last value matters, so it is stored in the write's trace.
       this.#hasUnsealed = true;
       return;
     }
-    this.#openBatch(key).put(key, value);
+    const batch = this.#openBatch(key);
+    if (!this.#isCondensing || !this.#filling.maybePack(key, value)) {
+      this.#filling.put(key, value);
+      batch.put(key, value);
+    }
     this.#fillingBytes += key.length + value.length + RECORD_OVERHEAD_BYTES;
   }
 
@@ -290,6 +293,10 @@ export class LevelStore implements DurableStateStore {
     return this.#batch;
   }
 
+  get #isCondensing(): boolean {
+    return this.#fillingBytes >= this.#condensingBytes && this.#level.piecewiseBatch !== undefined;
+  }
+
   get #hasSealedWork(): boolean {
     return !this.#filling.isEmpty || this.#appliedIndex > this.#startedIndex;
   }
@@ -337,11 +344,11 @@ export class LevelStore implements DurableStateStore {
     );
   }
 
-  /** `#batch` lacks the copies, so a write that has any is made from the overlay instead. */
+  /** `#batch` lacks copies and packed records, so a write with any is made from the overlay. */
   #takeBatch(): LevelBatch {
     const batch = this.#batch ?? this.#level.batch();
     this.#batch = null;
-    if (!this.#filling.hasCopies) return batch;
+    if (!this.#filling.isCondensed) return batch;
     void batch.close();
     return this.#piecewiseBatchOf(this.#filling, this.#fillingBytes);
   }

@@ -1,4 +1,5 @@
 import type { CopiedRecord } from "./copied-record.ts";
+import { PACKED_BYTES_MAX, PackedRecords } from "./packed-records.ts";
 
 /**
  * Records that are not yet on disk, consulted before the database. Most are revision records, which are written once and in ascending key
@@ -11,6 +12,8 @@ export class Overlay {
   readonly #others = new Map<string, Uint8Array | null>();
   /** Records that {@link get} does not find. Their keys are written only once. */
   #copies: Map<string, CopiedRecord> | null = null;
+  /** No key is both here and in the arrays. */
+  #packed: PackedRecords | null = null;
   #lastKey = "";
   #lastOther = "";
   /** The greatest deleted key, or empty. */
@@ -23,15 +26,16 @@ export class Overlay {
   }
 
   get isEmpty(): boolean {
-    return this.#keys.length === 0 && this.#others.size === 0 && this.#copies === null;
+    return this.#keys.length === 0 && this.#others.size === 0 && !this.isCondensed;
   }
 
   /** The value written last; null: deleted, undefined: not here. */
   get(key: string): Uint8Array | null | undefined {
     const other = this.#others.get(key);
-    if (other !== undefined || key > this.#lastKey) return other;
+    if (other !== undefined) return other;
+    if (key > this.#lastKey) return this.#packed?.get(key);
     const at = this.#placeOf(key);
-    return this.#keys[at] === key ? this.#values[at] : undefined;
+    return this.#keys[at] === key ? this.#values[at] : this.#packed?.get(key);
   }
 
   put(key: string, value: Uint8Array): void {
@@ -53,8 +57,18 @@ export class Overlay {
     if (key > this.#lastOther) this.#lastOther = key;
   }
 
-  get hasCopies(): boolean {
-    return this.#copies !== null;
+  /** Like {@link put}, with less memory and slower reads. It declines most but revision records. */
+  maybePack(key: string, value: Uint8Array): boolean {
+    if (key <= this.lastKey || key.length + value.length > PACKED_BYTES_MAX) return false;
+    this.#packed ??= new PackedRecords();
+    this.#packed.push(key, value);
+    this.#lastOther = key;
+    return true;
+  }
+
+  /** Whether it has copies or packed records. */
+  get isCondensed(): boolean {
+    return this.#copies !== null || this.#packed !== null;
   }
 
   /** All changes. Of two for the same key, the later one is newer. */
@@ -63,6 +77,7 @@ export class Overlay {
   ): Generator<readonly [string, Uint8Array | null]> {
     for (const [at, key] of this.#keys.entries()) yield [key, this.#values[at]!];
     for (const [key, copy] of this.#copies ?? []) yield [key, readCopy(copy)];
+    yield* this.#packed ?? [];
     yield* this.#others;
   }
 

@@ -1,0 +1,57 @@
+// @module-tag storage
+// @module-tag needs/node
+// @module-tag slow
+
+import { type ByteString, systemClock } from "@conclave/base";
+import { expect, test, vi } from "vitest";
+import { temporaryDirectory } from "../testing/directory-run.ts";
+import { LevelStore } from "./level-store.ts";
+import { PACKED_BYTES_MAX, PackedRecords } from "./packed-records.ts";
+
+const RECORDS = 20_000;
+
+const keyAt = (at: number) => `k\xe9${1_000_000 + at}` as ByteString;
+/** Empty values, and some that are too large to be packed. */
+const valueAt = (at: number) => Buffer.alloc(at % 1_000 === 7 ? PACKED_BYTES_MAX : at % 300, at);
+
+function openStore(directory: string): Promise<LevelStore> {
+  const onFatal = (error: Error): never => {
+    throw error;
+  };
+  return LevelStore.open(directory, { clock: systemClock(), onFatal, overlayBytesMax: 10_000 });
+}
+
+test("the records of a very large write are readable before, during and after it", async () => {
+  const push = vi.spyOn(PackedRecords.prototype, "push");
+  const directory = await temporaryDirectory();
+  const store = await openStore(directory);
+  const expected = new Map<ByteString, Buffer | undefined>();
+  const write = (key: ByteString, value?: Buffer): void => {
+    if (value === undefined) store.delete(key);
+    else store.put(key, value);
+    expected.set(key, value);
+  };
+  const differences = (from: LevelStore) =>
+    [...expected].filter(([key, value]) => {
+      const found = from.get(key);
+      return found === undefined ? value !== undefined : !value?.equals(found);
+    });
+  for (let at = 0; at < RECORDS; at += 1) {
+    write(keyAt(at), valueAt(at));
+    if (at % 500 === 1) write(keyAt(at - 1));
+    if (at % 500 === 2) write(keyAt(at), valueAt(at + 1));
+    if (at % 500 === 3) write(`c${at}` as ByteString, valueAt(at));
+  }
+  expected.set(keyAt(RECORDS), undefined);
+  expect(push.mock.calls.length).toBeGreaterThan(0.9 * RECORDS);
+  push.mockRestore();
+  expect(differences(store)).toEqual([]);
+  store.seal(1);
+  const written = store.sync();
+  expect(differences(store)).toEqual([]);
+  await written;
+  await store.close();
+  const reopened = await openStore(directory);
+  expect([reopened.appliedIndex, differences(reopened)]).toEqual([1, []]);
+  await reopened.close();
+});
