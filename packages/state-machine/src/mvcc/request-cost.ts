@@ -9,7 +9,7 @@ import {
 } from "@conclave/wire";
 import type { Lessor } from "../lessor.ts";
 import { compareHolds } from "./compare.ts";
-import { visitRange } from "./key-range.ts";
+import { type KeyRange, visitRange } from "./key-range.ts";
 import { keyOf, rangeOf } from "./request-keys.ts";
 import { NO_SLOT } from "./revision.ts";
 import type { MvccStore } from "./store.ts";
@@ -64,12 +64,32 @@ export class RequestCosts {
   }
 
   /**
-   * The keys that a transaction would delete if it ran now, or 0 if the store has no more than
-   * `keysMax`. Overlapping ranges count twice. Requires: the state is loaded.
+   * The keys in the ranges that a transaction would delete if it ran now. May be 0 if they are no
+   * more than `keysMax`. Requires: the state is loaded.
    */
   deletedKeysOf(request: TxnRequestView, keysMax: number): number {
     if (this.keyCount <= keysMax) return 0;
-    return this.#sumOf(request, ({ requestDeleteRange: it }) => (it ? this.ofDelete(it) : 0));
+    const ofPlain = ({ requestDeleteRange: it }: RequestOpView) => (it ? this.ofDelete(it) : 0);
+    if (this.#sumOf(request, ofPlain) <= keysMax) return 0;
+    const ranges = this.#deletedRangesOf(request).filter(({ isSingle }) => !isSingle);
+    let [keys, from] = [0, "" as ByteString];
+    // Ranges may overlap, and a key is deleted only once.
+    for (const { key, end } of ranges.sort((a, b) => (a.key < b.key ? -1 : 1))) {
+      if (key > from) from = key;
+      if (end !== null && end <= from) continue;
+      keys += this.#store.index.countLive(from, end);
+      if (end === null) break;
+      from = end;
+    }
+    return keys;
+  }
+
+  #deletedRangesOf({ compare, success, failure }: TxnRequestView): KeyRange[] {
+    const branch = compare.every((it) => compareHolds(this.#store, it)) ? success : failure;
+    return branch.flatMap(({ requestDeleteRange, requestTxn }) => {
+      if (requestTxn !== null) return this.#deletedRangesOf(requestTxn);
+      return requestDeleteRange === null ? [] : [rangeOf(requestDeleteRange)];
+    });
   }
 
   /** Adds up the operations in the branches that would be taken. */
