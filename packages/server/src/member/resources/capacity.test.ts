@@ -111,3 +111,10 @@ test("the memory of an application does not count against a member that is embed
   });
   expect(allowed).toEqual([false, true]);
 });
+
+test("a delete that a member of 1.0.0 with 1 GiB survives is allowed", () => {
+  const host = { ...UNLIMITED_HOST, memoryBytes: 1024 * MIB, heapBytesMax: 524 * MIB };
+  const capacity = new Capacity(host, new VirtualClock(), silentLogger);
+  expect(capacity.deletedKeysMax(2_000_000)).toBeGreaterThan(1_892_959);
+  expect(capacity.deletedKeysMax(2_200_000)).toBeLessThan(2_200_000);
+});

@@ -50,7 +50,7 @@ const ORDINARY_MAX = 1_000;
 const BASE_BYTES = 64 * KIB * KIB;
 
 /** The least heap that releases up to 1.0.0 need for each key of a write that deletes many. */
-const DELETED_KEY_BYTES = 248;
+const DELETED_KEY_BYTES = 220;
 /** The least heap that a key takes in the index. */
 const INDEXED_KEY_BYTES = 40;
 
