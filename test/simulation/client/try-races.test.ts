@@ -53,7 +53,7 @@ test("a refused try for several permits does not hide a free permit from a small
     expect(sizes.filter((_, at) => locks[at] !== null)).toEqual([3, 3, 1]);
   }));
 
-test("a try that loses its race to a request with another total is told so, as in 1.0.0", () =>
+test("a try that loses its race to a request with another total is rejected, as in 1.0.0", () =>
   simulate({ members: 1 }, async (sim) => {
     const clients = await connect(sim, [Client, Client, RELEASED, RELEASED]);
     for (const at of [0, 2]) {
