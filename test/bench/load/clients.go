@@ -7,6 +7,7 @@ import (
 
 	"go.etcd.io/etcd/clientv3"
 	"go.etcd.io/etcd/pkg/transport"
+	"google.golang.org/grpc"
 )
 
 // openClients spreads the load evenly: either the clients are divided among the members, or each
@@ -29,6 +30,12 @@ func openClient(s settings, endpoints []string) *clientv3.Client {
 		DialTimeout: 30 * time.Second,
 		Username:    s.user,
 		Password:    s.password,
+	}
+	if s.windowBytes > 0 {
+		config.DialOptions = []grpc.DialOption{
+			grpc.WithInitialWindowSize(s.windowBytes),
+			grpc.WithInitialConnWindowSize(s.windowBytes),
+		}
 	}
 	if s.caFile != "" {
 		tls, err := transport.TLSInfo{TrustedCAFile: s.caFile}.ClientConfig()

@@ -32,6 +32,7 @@ type settings struct {
 	caFile      string
 	user        string
 	password    string
+	windowBytes int32 // of HTTP/2 flow control; 0 lets gRPC adapt it
 }
 
 var workloads = map[string]func(settings){

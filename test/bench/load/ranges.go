@@ -10,6 +10,11 @@ import (
 
 const servicePrefix = "catalog/"
 
+// pageWindowBytes is the largest window that gRPC chooses itself. It is fixed, because grpc-go
+// before 1.49 can announce a larger window and enforce the old one on a call that is just starting.
+// A large response then fails with "unexpected EOF" (https://github.com/grpc/grpc-go/issues/5358).
+const pageWindowBytes = 16 << 20
+
 // cursor is a caller's position in a paginated read.
 type cursor struct {
 	next     int
@@ -19,6 +24,7 @@ type cursor struct {
 // pages reads existing keys as Kubernetes lists objects: in pages of `count` keys, all at the
 // revision of the first page. The number of keys must be a multiple of `count`.
 func pages(s settings) {
+	s.windowBytes = pageWindowBytes
 	clients := openClients(s)
 	cursors := make([]cursor, s.callers)
 	for caller := range cursors {
