@@ -12,7 +12,7 @@ import type { ServerConfig } from "../config/options.ts";
 import { isEncrypted } from "../config/values.ts";
 import { withPort } from "../listeners/listener.ts";
 import { drawIdentityId } from "../member/readiness/identity-number.ts";
-import type { HostResources } from "../observe/host-resources.ts";
+import { type HostResources, hostResources } from "../observe/host-resources.ts";
 import type { Logger } from "../observe/logger.ts";
 import { markForced } from "../offline/force-new-cluster.ts";
 import { peerChannels } from "../peer/peer-channels.ts";
@@ -31,6 +31,8 @@ import type { OpenParts } from "./stop-member.ts";
 
 /** Ordinary load never makes a write of this size, so it never causes a garbage collection. */
 const HUGE_WRITE_BYTES_MIN = 32 * 1024 * 1024;
+/** A large write is stored in pieces if one batch would fill more than this part of the memory. */
+const ONE_BATCH_PART = 3 / 4;
 
 /** What the steps of a start share. */
 export interface Startup {
@@ -92,12 +94,15 @@ async function openDisk(startup: Startup, options: StorageOptions): Promise<Memb
   }
   const { path, walPath } = config.storage;
   const prepared = await prepareDisk(path, logger);
+  // Also for an embedded member, whose batch must fit beside the application.
+  const { usedBytes } = hostResources();
   const opening = openStorage(path, {
     ...options,
     ...prepared?.storage,
     ...(walPath !== null && { placeLog: (at) => placeLog(at, walPath) }),
     thread: startDiskThread(resources, logger),
     hugeWriteBytes: Math.max(HUGE_WRITE_BYTES_MIN, resources.memoryBytes / 8),
+    hasMemoryFor: (bytes) => usedBytes() + bytes <= ONE_BATCH_PART * resources.memoryBytes,
   });
   parts.storage = await failure.race(opening);
   const held = await HeldDirectory.open(join(path, MEMBER));

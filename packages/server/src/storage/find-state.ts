@@ -117,6 +117,7 @@ export async function openState(path: string, options: StorageOptions): Promise<
       clock,
       onFatal,
       hugeWriteBytes,
+      hasMemoryFor: options.hasMemoryFor,
       openDatabase: databases.open,
     });
     // LevelDB syncs file contents, but not every directory entry: neither its own directory nor CURRENT.

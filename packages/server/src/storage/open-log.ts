@@ -43,6 +43,8 @@ export interface StorageOptions {
   readonly stateDamage?: StateCorruption | undefined;
   /** @internal The memory of a state write of this size is freed before the next one begins. */
   readonly hugeWriteBytes?: number;
+  /** @internal Whether the process may take this many more bytes for a large state write. */
+  readonly hasMemoryFor?: (bytes: number) => boolean;
   /** Receives a one-line description of each repair. */
   readonly onRepair?: (message: string) => void;
   /** The disk for everything except LevelDB. Default: the real file system. */

@@ -14,7 +14,7 @@ import { collectGarbage } from "../disk/collect-garbage.ts";
 import { diskSpaceOf } from "../disk/node-disk.ts";
 import { temporaryDirectory } from "../testing/directory-run.ts";
 import { levelDatabases, openLevel, type RecordChange } from "./level-database.ts";
-import { LevelStore } from "./level-store.ts";
+import { LevelStore, type LevelStoreOptions } from "./level-store.ts";
 import type { DurableStateStore } from "./state-store.ts";
 import { VolatileStore } from "./volatile-store.ts";
 
@@ -29,11 +29,14 @@ const forEachKey = (operation: (key: Buffer, at: number) => RequestOpInit) =>
     TxnRequest.encode({ success: VALUES.map((_, at) => operation(keyAt(at), at)) }),
   ] as const;
 
-function openStore(directory: string, hugeWriteBytes?: number): Promise<LevelStore> {
+function openStore(
+  directory: string,
+  memory: Partial<LevelStoreOptions> = {},
+): Promise<LevelStore> {
   const onFatal = (error: Error): never => {
     throw error;
   };
-  const sizes = { overlayBytesMax: 100_000, hugeWriteBytes };
+  const sizes = { overlayBytesMax: 100_000, ...memory };
   return LevelStore.open(directory, { clock: systemClock(), onFatal, ...sizes });
 }
 
@@ -84,12 +87,15 @@ async function recordsOf(store: DurableStateStore): Promise<[ByteString, string]
   return records;
 }
 
-test("copied values read the same before, during and after their write", async () => {
+test.each([
+  { how: "in pieces", hasMemory: false },
+  { how: "as one batch", hasMemory: true },
+])("copied values read the same before, during and after a write $how", async ({ hasMemory }) => {
   const reference = new VolatileStore();
   const history = historyOf(await applyCopies(reference));
   reference.seal(2);
   const directory = await temporaryDirectory();
-  const store = await openStore(directory);
+  const store = await openStore(directory, { hasMemoryFor: () => hasMemory });
   const machine = await applyCopies(store);
   expect(historyOf(machine)).toEqual(history);
   const records = await recordsOf(reference);
@@ -114,13 +120,14 @@ test("copied values take no memory while they wait for their write", async () =>
 });
 
 test.each([
-  { hugeWriteBytes: 4 * KEYS * VALUE_BYTES, isPiecewise: true },
-  { hugeWriteBytes: 8 * KEYS * VALUE_BYTES, isPiecewise: false },
-])("copies are written in pieces only if memory is short: %o", async (expected) => {
-  const store = await openStore(await temporaryDirectory(), expected.hugeWriteBytes);
+  { hugeWriteBytes: 4 * KEYS * VALUE_BYTES, hasReferences: true },
+  { hugeWriteBytes: 8 * KEYS * VALUE_BYTES, hasReferences: false },
+])("copies are kept as references only if memory is short: %o", async (expected) => {
+  const { hugeWriteBytes } = expected;
+  const store = await openStore(await temporaryDirectory(), { hugeWriteBytes });
   const maybePutCopy = vi.spyOn(store, "maybePutCopy");
   await applyCopies(store);
-  expect(maybePutCopy.mock.results.some(({ value }) => value)).toBe(expected.isPiecewise);
+  expect(maybePutCopy.mock.results.some(({ value }) => value)).toBe(expected.hasReferences);
   await store.close();
 });
 

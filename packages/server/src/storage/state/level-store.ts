@@ -27,6 +27,8 @@ export interface LevelStoreOptions {
    * values in memory up to half of it. Default: none.
    */
   readonly hugeWriteBytes?: number | undefined;
+  /** Whether the process may take this many more bytes for a large write. Default: never. */
+  readonly hasMemoryFor?: ((bytes: number) => boolean) | undefined;
   /** Opens the database. Tests override it to inject faults. */
   readonly openDatabase?: (directory: string) => Promise<LevelDatabase>;
 }
@@ -34,6 +36,8 @@ export interface LevelStoreOptions {
 const MIB = 1024 * 1024;
 /** Approximate memory per overlay record, in addition to its key and value. Bytes. */
 const RECORD_OVERHEAD_BYTES = 96;
+/** The same for each of LevelDB's two copies of a write, its batch and its table in memory. */
+const LEVEL_OVERHEAD_BYTES = 20;
 
 /** How often the size of LevelDB's diagnostic log is checked. This many writes add about 100 KiB to it. */
 const WRITES_PER_TRIM = 1_000;
@@ -64,8 +68,9 @@ export class LevelStore implements DurableStateStore {
   readonly #flushAfterMs: number;
   readonly #overlayBytesMax: number;
   readonly #hugeWriteBytes: number;
-  /** From this size on, a write packs small records and refers to copied values, and takes longer. */
+  /** From this size on, a write packs small records and refers to copied values. */
   readonly #condensingBytes: number;
+  readonly #hasMemoryFor: (bytes: number) => boolean;
 
   /** The LevelDB batch being filled, and its overlay for reads. Both contain sealed and unsealed writes. */
   #batch: LevelBatch | null = null;
@@ -111,6 +116,7 @@ export class LevelStore implements DurableStateStore {
     this.#overlayBytesMax = options.overlayBytesMax ?? 16 * MIB;
     this.#hugeWriteBytes = options.hugeWriteBytes ?? Number.POSITIVE_INFINITY;
     this.#condensingBytes = Math.max(2 * this.#overlayBytesMax, (options.hugeWriteBytes ?? 0) / 2);
+    this.#hasMemoryFor = options.hasMemoryFor ?? (() => false);
     this.#appliedIndex = chain.appliedIndex;
     this.#startedIndex = chain.appliedIndex;
     this.#durableIndex = chain.appliedIndex;
@@ -344,13 +350,21 @@ export class LevelStore implements DurableStateStore {
     );
   }
 
-  /** `#batch` lacks copies and packed records, so a write with any is made from the overlay. */
+  /** `#batch` lacks copies and packed records. Pieces need less memory, but are much slower. */
   #takeBatch(): LevelBatch {
     const batch = this.#batch ?? this.#level.batch();
     this.#batch = null;
-    if (!this.#filling.isCondensed) return batch;
+    const overlay = this.#filling;
+    if (!overlay.isCondensed) return batch;
+    const savedBytes = overlay.count * (RECORD_OVERHEAD_BYTES - LEVEL_OVERHEAD_BYTES);
+    if (this.#hasMemoryFor(2 * (this.#fillingBytes - savedBytes))) {
+      for (const [key, value] of overlay.condensed((copy) => this.#readCopy(copy))) {
+        batch.put(key, value);
+      }
+      return batch;
+    }
     void batch.close();
-    return this.#piecewiseBatchOf(this.#filling, this.#fillingBytes);
+    return this.#piecewiseBatchOf(overlay, this.#fillingBytes);
   }
 
   #piecewiseBatchOf(overlay: Overlay, sizeBytes: number): LevelBatch {

@@ -71,13 +71,28 @@ export class Overlay {
     return this.#copies !== null || this.#packed !== null;
   }
 
+  /** The number of records, including deletions. */
+  get count(): number {
+    const condensed = (this.#copies?.size ?? 0) + (this.#packed?.count ?? 0);
+    return this.#keys.length + this.#others.size + condensed;
+  }
+
+  /** The copies and packed records that no later change has replaced. */
+  *condensed(
+    readCopy: (copy: CopiedRecord) => Uint8Array,
+  ): Generator<readonly [string, Uint8Array]> {
+    for (const [key, copy] of this.#copies ?? []) {
+      if (!this.#others.has(key)) yield [key, readCopy(copy)];
+    }
+    for (const record of this.#packed ?? []) if (!this.#others.has(record[0])) yield record;
+  }
+
   /** All changes. Of two for the same key, the later one is newer. */
   *changes(
     readCopy: (copy: CopiedRecord) => Uint8Array,
   ): Generator<readonly [string, Uint8Array | null]> {
     for (const [at, key] of this.#keys.entries()) yield [key, this.#values[at]!];
-    for (const [key, copy] of this.#copies ?? []) yield [key, readCopy(copy)];
-    yield* this.#packed ?? [];
+    yield* this.condensed(readCopy);
     yield* this.#others;
   }
 

@@ -6,6 +6,7 @@ import { type ByteString, systemClock } from "@conclave/base";
 import { expect, test, vi } from "vitest";
 import { temporaryDirectory } from "../testing/directory-run.ts";
 import { LevelStore } from "./level-store.ts";
+import { Overlay } from "./overlay.ts";
 import { PACKED_BYTES_MAX, PackedRecords } from "./packed-records.ts";
 
 const RECORDS = 20_000;
@@ -14,17 +15,22 @@ const keyAt = (at: number) => `k\xe9${1_000_000 + at}` as ByteString;
 /** Empty values, and some that are too large to be packed. */
 const valueAt = (at: number) => Buffer.alloc(at % 1_000 === 7 ? PACKED_BYTES_MAX : at % 300, at);
 
-function openStore(directory: string): Promise<LevelStore> {
+function openStore(directory: string, hasMemory = false): Promise<LevelStore> {
   const onFatal = (error: Error): never => {
     throw error;
   };
-  return LevelStore.open(directory, { clock: systemClock(), onFatal, overlayBytesMax: 10_000 });
+  const memory = { overlayBytesMax: 10_000, hasMemoryFor: () => hasMemory };
+  return LevelStore.open(directory, { clock: systemClock(), onFatal, ...memory });
 }
 
-test("the records of a very large write are readable before, during and after it", async () => {
+test.each([
+  { how: "in pieces", hasMemory: false },
+  { how: "as one batch", hasMemory: true },
+])("packed records read the same before, during and after a write $how", async ({ hasMemory }) => {
+  const piecewise = vi.spyOn(Overlay.prototype, "changes");
   const push = vi.spyOn(PackedRecords.prototype, "push");
   const directory = await temporaryDirectory();
-  const store = await openStore(directory);
+  const store = await openStore(directory, hasMemory);
   const expected = new Map<ByteString, Buffer | undefined>();
   const write = (key: ByteString, value?: Buffer): void => {
     if (value === undefined) store.delete(key);
@@ -50,6 +56,8 @@ test("the records of a very large write are readable before, during and after it
   const written = store.sync();
   expect(differences(store)).toEqual([]);
   await written;
+  expect(piecewise.mock.calls.length === 0).toBe(hasMemory);
+  piecewise.mockRestore();
   await store.close();
   const reopened = await openStore(directory);
   expect([reopened.appliedIndex, differences(reopened)]).toEqual([1, []]);

@@ -14,6 +14,10 @@ export class PackedRecords {
   readonly #starts: number[] = [];
   #end = 0;
 
+  get count(): number {
+    return this.#starts.length;
+  }
+
   /** Requires: the key is the greatest so far, and has one byte per character. */
   push(key: string, value: Uint8Array): void {
     const sizeBytes = HEADER_BYTES + key.length + value.length;
