@@ -304,7 +304,7 @@ export class CommandExecutor {
   #endLease(id: bigint, cause: WriteCause): void {
     const { mvcc, lessor } = this.#state;
     mvcc.beginWrite();
-    for (const key of lessor.keysOf(id)) mvcc.delete(key);
+    lessor.deleteKeys(id, (key) => mvcc.delete(key));
     this.#endWrite(cause);
     lessor.remove(id);
   }

@@ -1,11 +1,14 @@
 // @module-tag leases
 // @module-tag needs/node
 
+import type { ByteString } from "@conclave/base";
 import { AlarmAction, AlarmRequest, AlarmType, Member as MemberMessage } from "@conclave/wire";
 import { describe, expect, test } from "vitest";
 import { WHOLE_CLUSTER } from "./alarms.ts";
 import { CommandKind } from "./command.ts";
-import { LEASE_TTL_SECONDS_MAX } from "./lessor.ts";
+import { LEASE_TTL_SECONDS_MAX, Lessor, NO_LEASE } from "./lessor.ts";
+import { StateDigest } from "./store/digest.ts";
+import { MemoryStateStore } from "./store/memory-state-store.ts";
 import { Member } from "./testing/member.ts";
 
 const refused = (refusal: string) => ({ kind: "refused", refusal });
@@ -55,6 +58,20 @@ describe("attachment", () => {
     member.put("a", "", { lease: 2n });
     member.delete("a");
     expect(keysOf(member, 2n)).toEqual([]);
+  });
+
+  test("the keys of an ending lease are detached before the first is deleted", () => {
+    const lessor = new Lessor(new MemoryStateStore(), 1, new StateDigest());
+    const [a, b, c] = ["a", "b", "c"] as [ByteString, ByteString, ByteString];
+    for (const id of [1n, 2n]) lessor.grant(id, 10);
+    for (const key of [b, a]) lessor.attach(key, 1n);
+    lessor.attach(c, 2n);
+    const seen: unknown[] = [];
+    lessor.deleteKeys(1n, (key) => {
+      seen.push({ key, attached: lessor.attachedCount, hadLease: lessor.attach(key, NO_LEASE) });
+    });
+    expect(seen).toEqual([a, b].map((key) => ({ key, attached: 1, hadLease: true })));
+    expect([lessor.attach(a, NO_LEASE), lessor.leaseOf(c)]).toEqual([false, 2n]);
   });
 
   test("a put with an unknown lease writes nothing", () => {

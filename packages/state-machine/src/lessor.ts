@@ -89,6 +89,8 @@ export class Lessor implements LeaseAttachments {
   readonly grantedSeconds = new Histogram(exponentialBounds(1, 2, 24));
   readonly checkpoints = new LeaseCheckpoints();
   #observer: LeaseObserver | null = null;
+  /** During {@link deleteKeys}, whose keys had a lease but are already detached. */
+  #isDeletingKeys = false;
   onEnd: ((end: LeaseEnd) => void) | null = null;
 
   constructor(store: StateStore, ttlSecondsMin: number, digest: StateDigest) {
@@ -198,6 +200,19 @@ export class Lessor implements LeaseAttachments {
     else this.#countByOwner.set(owner, count);
   }
 
+  /**
+   * Calls `deleteKey` for each key of a lease, in byte order. It detaches them all first, because
+   * the heap may not hold both their attachments and their deletions.
+   */
+  deleteKeys(id: bigint, deleteKey: (key: ByteString) => void): void {
+    const keys = this.keysOf(id);
+    this.#leases.get(id)!.keys = null;
+    for (const key of keys) this.#leaseOfKey.delete(key);
+    this.#isDeletingKeys = true;
+    for (const key of keys) deleteKey(key);
+    this.#isDeletingKeys = false;
+  }
+
   /** Requires: no keys are attached to the lease. */
   remove(id: bigint): void {
     const lease = this.#leases.get(id);
@@ -217,6 +232,7 @@ export class Lessor implements LeaseAttachments {
    * unknown lease is refused earlier.
    */
   attach(key: ByteString, id: bigint): boolean {
+    if (this.#isDeletingKeys) return true;
     if (id === NO_LEASE && this.#leaseOfKey.size === 0) return false;
     const before = this.#leaseOfKey.get(key);
     if (before?.id === id) return true;
