@@ -192,3 +192,21 @@ test("a burst of one client's tries for few permits ends sooner than in 1.0.0", 
     });
   expect(await timeOf(Client)).toBeLessThan((await timeOf(RELEASED)) / 2);
 });
+
+test("a try waits for every closing session that shares the lock", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const client = sim.client();
+    sim.delay(client, "10ms");
+    for (let gapMs = 5; gapMs <= 45; gapMs += 10) {
+      const name = `prices-${gapMs}`;
+      const [first, second] = [client.session.fork(), client.session.fork()];
+      await client.locks.acquire(name, { mode: "shared", session: first });
+      await client.locks.acquire(name, { mode: "shared", session: second });
+      const closing = first.close();
+      await sim.sleep(gapMs);
+      void second.close();
+      await closing;
+      await sim.sleep(1);
+      expect(await client.locks.try(name), `${gapMs} ms apart`).not.toBeNull();
+    }
+  }));

@@ -20,7 +20,7 @@ export class LastChecks {
   readonly #context: ClientContext;
   readonly #checks = new WeakMap<Session, Check[]>();
   /** The revocations that a check has delayed, by the names of their holds. */
-  readonly #revocations = new Map<string, Promise<void>>();
+  readonly #revocations = new Map<string, Set<Promise<void>>>();
 
   constructor(context: ClientContext) {
     this.#context = context;
@@ -41,14 +41,20 @@ export class LastChecks {
   /** The delayed revocations that will free these names. A later `try` must not overtake them. */
   revocationsOf(names: readonly string[]): readonly Promise<void>[] | null {
     if (this.#revocations.size === 0) return null;
-    return names.flatMap((name) => this.#revocations.get(name) ?? []);
+    return names.flatMap((name) => [...(this.#revocations.get(name) ?? [])]);
   }
 
   #remember(revocation: Promise<void>, checks: readonly Check[]): void {
-    const names = checks.flatMap(({ entry }) => entry.names);
-    for (const name of names) this.#revocations.set(name, revocation);
+    const names = new Set(checks.flatMap(({ entry }) => entry.names));
+    for (const name of names) {
+      this.#revocations.set(name, (this.#revocations.get(name) ?? new Set()).add(revocation));
+    }
     void revocation.then(() => {
-      for (const name of names) this.#revocations.delete(name);
+      for (const name of names) {
+        const pending = this.#revocations.get(name)!;
+        pending.delete(revocation);
+        if (pending.size === 0) this.#revocations.delete(name);
+      }
     });
   }
 
