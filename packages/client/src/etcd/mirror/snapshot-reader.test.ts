@@ -34,7 +34,7 @@ function readerOf(...responses: Response[]) {
     return { header, kvs, more: response.more };
   };
   const activeClock = new ActiveClock(new VirtualClock(), 5_000);
-  const parts = { call, activeClock, timeoutMs: 5_000, extendedTimeoutsMs: [] };
+  const parts = { call, activeClock, timeoutMs: 5_000 };
   const transport = parts as unknown as Transport;
   const reader = new SnapshotReader(transport, {
     key: Buffer.from("a"),

@@ -13,12 +13,7 @@ const TIMEOUT_MS = 1_000;
 function requester(isDisconnected = false) {
   const clock = new VirtualClock();
   const activeClock = new ActiveClock(clock, TIMEOUT_MS);
-  const patience = new Patience({
-    timeoutMs: TIMEOUT_MS,
-    activeClock,
-    isDisconnected,
-    extendedTimeoutsMs: [],
-  });
+  const patience = new Patience({ timeoutMs: TIMEOUT_MS, activeClock, isDisconnected });
   return async (end: ErrorCode | { readonly afterMs: number }): Promise<number | undefined> => {
     let given: number | undefined;
     const request = patience.run(undefined, async ({ timeoutMs }) => {

@@ -12,10 +12,7 @@ const QUICK_PART = 1 / 4;
  */
 const CUT_OFF_MS = 5_000;
 
-type PatientTransport = Pick<
-  Transport,
-  "timeoutMs" | "activeClock" | "isDisconnected" | "extendedTimeoutsMs"
->;
+type PatientTransport = Pick<Transport, "timeoutMs" | "activeClock" | "isDisconnected">;
 
 /**
  * The timeout of a request that the SDK repeats until it succeeds. With a fixed one, a link or a
@@ -43,12 +40,11 @@ export class Patience {
     signal: AbortSignal | undefined,
     request: (limits: CallLimits) => Promise<Result>,
   ): Promise<Result> {
-    const { activeClock, isDisconnected, extendedTimeoutsMs } = this.#transport;
+    const { activeClock, isDisconnected } = this.#transport;
     const factor = this.#factor;
     const timeoutMs = this.#transport.timeoutMs * factor;
     const startedMs = activeClock.nowMs();
-    const longer = factor > 1 && { timeoutMs, activeClock };
-    if (longer) extendedTimeoutsMs.push(timeoutMs);
+    const longer = factor > 1 && { timeoutMs, activeClock, isRepeated: true };
     try {
       const result = await request({ signal, waitsWhileReceiving: true, ...longer });
       const isQuick = activeClock.nowMs() - startedMs <= timeoutMs * QUICK_PART;
@@ -61,8 +57,6 @@ export class Patience {
       const needsMore = hasCode(error, "TIMEOUT") || isCutOff;
       if (needsMore && !isOutage) this.#factor = Math.min(PATIENCE_MAX, factor * 2);
       throw error;
-    } finally {
-      if (longer) extendedTimeoutsMs.splice(extendedTimeoutsMs.indexOf(timeoutMs), 1);
     }
   }
 }

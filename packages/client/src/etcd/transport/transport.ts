@@ -102,6 +102,11 @@ export interface CallLimits extends CallBounds {
    * transport cannot see that. Default false.
    */
   readonly waitsWhileReceiving?: boolean;
+  /**
+   * Whether the SDK repeats the request with more time after a timeout. A large one then stays on a
+   * connection that is silent during its upload. Default false.
+   */
+  readonly isRepeated?: boolean | undefined;
   /** Only this endpoint may serve it. Default: any. */
   readonly endpoint?: string | undefined;
   /**
@@ -192,6 +197,9 @@ const reportedMethodPathOf = ({ method, limits }: Call): string => limits.report
 const destinationOf = ({ serializable }: RangeRequestInit): "near" | "leader" =>
   serializable ? "near" : "leader";
 
+const isSlowUpload = ({ bytes, limits }: Call): boolean =>
+  limits.isRepeated === true && bytes.length >= SLOW_UPLOAD_BYTES_MIN;
+
 function strand(call: Call): void {
   if (call.phase !== "running") return;
   call.phase = "stranded";
@@ -248,8 +256,6 @@ const NEEDS_LEADER = /^\/etcdserverpb\.(KV|Lease)\//;
 
 /** Typed calls on a {@link Caller}: encodes, decodes, limits, retries, and turns statuses into errors. */
 export class Transport {
-  /** The timeout of each request in progress that `Patience` has given more than the default. */
-  readonly extendedTimeoutsMs: number[] = [];
   /** Its probe is a nested transaction: that goes through the log, changes nothing and needs no permission. */
   readonly restores: RestoreDetector = new RestoreDetector(
     async () =>
@@ -540,16 +546,12 @@ export class Transport {
     this.#addMetadata(options, call, isRouted);
     if (method.path === SIGN_IN_PATH) options.isSignIn = true;
     if (limits.waitsWhileReceiving && !isWrite) options.renewTimeoutMs = renewalOf(call);
-    if (this.#isSlowUpload(call)) options.isSlowUpload = true;
+    if (isSlowUpload(call)) options.isSlowUpload = true;
     if (limits.signal) options.signal = limits.signal;
     if (status?.endpoint) options.avoidEndpoint = status.endpoint;
     if (limits.endpoint) options.endpoint = withoutCredentials(limits.endpoint);
     else options.failover = this.#failoverOf(call, isRouted);
     return options;
-  }
-
-  #isSlowUpload({ bytes, timeoutMs }: Call): boolean {
-    return bytes.length >= SLOW_UPLOAD_BYTES_MIN && this.extendedTimeoutsMs.includes(timeoutMs);
   }
 
   #attemptTimeoutMsOf({ effect, clock, deadlineMs }: Call): number {

@@ -92,8 +92,8 @@ export class StoredRun {
         .if(compare({ key }).modRevision.eq(this.modRevision), ...conditions)
         .then(op.put(key, text, { leaseId: lease?.leaseId ?? 0n }), ...ops)
         .else(op.get(key));
-      const done = await patience.run(undefined, ({ timeoutMs }) =>
-        txn.commit({ timeout: timeoutMs }),
+      const done = await patience.run(undefined, ({ timeoutMs, isRepeated }) =>
+        txn.commitAs("once", { timeoutMs, isRepeated, mayBeGuarded: true }),
       );
       this.#update(done.succeeded ? null : done.results[0], done.revision);
       if (!done.succeeded) return attempts > 1 && sentTexts.has(this.pair?.text);

@@ -71,7 +71,7 @@ export class EntryRequests {
     entry: StoredEntry,
     conditions: readonly Comparison[],
     signal: AbortSignal,
-    timeoutMs?: number,
+    extendedTimeoutMs?: number,
   ): Promise<TxnResponse> {
     const { namespace } = this.#context;
     const { names, claim, delayKeys } = entry;
@@ -90,9 +90,9 @@ export class EntryRequests {
     for (const { put } of delayKeys) success.push(put.request(namespace));
     const request = { compare, success, failure };
     const isSmall = keys.length + delayKeys.length === 1 && value.length <= BATCHED_VALUE_BYTES_MAX;
-    return isSmall && timeoutMs === undefined
+    return isSmall && extendedTimeoutMs === undefined
       ? this.#creations.send(request, queuePrefix(names[0]!), signal)
-      : this.#creations.sendAlone(request, signal, timeoutMs);
+      : this.#creations.sendAlone(request, signal, extendedTimeoutMs);
   }
 
   /** Interprets the response to {@link create}. @throws ConclaveError PROTOCOL */

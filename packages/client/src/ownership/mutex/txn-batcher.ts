@@ -62,11 +62,12 @@ export class TxnBatcher {
   sendAlone(
     request: TxnRequestInit,
     signal: AbortSignal | undefined,
-    timeoutMs?: number,
+    extendedTimeoutMs?: number,
   ): Promise<TxnResponse> {
     const limits = {
       signal,
-      timeoutMs,
+      timeoutMs: extendedTimeoutMs,
+      isRepeated: extendedTimeoutMs !== undefined,
       isReroutable: true,
       hasPriority: this.#hasPriority,
     };

@@ -21,6 +21,7 @@ export interface StoredConfig {
 
 /**
  * Reads the config of a group, after creating the group if it does not exist.
+ * @param isRepeated whether the timeout was extended after an earlier call had timed out
  * @throws ConclaveError FAILED_PRECONDITION if it does not exist and `declared` is empty
  */
 export async function openGroup(
@@ -28,6 +29,7 @@ export async function openGroup(
   keys: ShardKeys,
   { count, ids }: Loose<ShardsOptions>,
   options: Loose<CallOptions>,
+  isRepeated = false,
 ): Promise<StoredConfig> {
   for (;;) {
     const pair = await store.kv.get(keys.config, options);
@@ -40,7 +42,7 @@ export async function openGroup(
       .txn()
       .if(compare({ key: keys.config }).absent())
       .then(op.put(keys.config, JSON.stringify({ count: count ?? null })), list)
-      .commitAs("idempotent", limitsOf(options));
+      .commitAs("idempotent", { ...limitsOf(options), isRepeated });
   }
 }
 

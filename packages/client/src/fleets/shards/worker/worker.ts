@@ -2,12 +2,12 @@ import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../../etcd/context.ts";
 import { PatientReads } from "../../../etcd/kv/patient-reads.ts";
 import { Patience } from "../../../etcd/transport/patience.ts";
+import type { CallLimits } from "../../../etcd/transport/transport.ts";
 import { isCausedBy } from "../../../lifecycle/callback-errors.ts";
 import { warnIfLazy } from "../../../lifecycle/lazy-results.ts";
 import { ErrorReporter, supervise } from "../../../lifecycle/supervisor.ts";
 import { Election } from "../../../recipes/elections/election.ts";
 import type { Term } from "../../../recipes/elections/term.ts";
-import type { CallBounds } from "../../../support/arguments/limits.ts";
 import { JointSignal } from "../../../support/async/abort.ts";
 import { isKind } from "../../../support/runtime/retry.ts";
 import { drawNonce, originOf } from "../../../support/runtime/runtime.ts";
@@ -62,8 +62,8 @@ export async function runWorker(
     error === conflict || (!hasStarted && isKind(error, "denied", "invalid"));
   // The list of ids can be large.
   const [patience, reads] = [new Patience(context.transport), new PatientReads(context)];
-  const open = ({ timeoutMs }: CallBounds) =>
-    openGroup(context, keys, declared, { signal, timeout: timeoutMs });
+  const open = ({ timeoutMs, isRepeated }: CallLimits) =>
+    openGroup(context, keys, declared, { signal, timeout: timeoutMs }, isRepeated);
   await supervise(context, { signal, reporter: worker.reporter, isFatal }, async () => {
     const config = await patience.run(signal, open).catch((error: unknown) => {
       const isMissing = (declared.count ?? declared.ids) === undefined && isKind(error, "refused");
