@@ -32,7 +32,7 @@ export function sortTooLarge(bytesMax: number): EtcdError {
 export const sortExceedsMemory: EtcdError = {
   code: Status.RESOURCE_EXHAUSTED,
   message:
-    "etcdserver: the range to sort by value is larger than the member's free memory, which also limits --max-buffer-bytes: read a smaller range, or sort in the client",
+    "etcdserver: the list, or the range to sort by value, is larger than the member's free memory, which also limits --max-buffer-bytes: give the member more memory, or for a sort, read a smaller range or sort in the client",
 };
 
 // INVALID_ARGUMENT, like etcd's "too many operations in txn request", tells every client that nothing was applied.
