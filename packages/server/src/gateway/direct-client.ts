@@ -5,6 +5,7 @@ import {
   KV,
   type MethodDescriptor,
   type RangeRequestInit,
+  Reader,
   Watch,
   type WatchCreateRequestInit,
   WatchRequest,
@@ -97,7 +98,17 @@ export function openWatch(open: OpenCall, watcher: Watcher): OpenWatch {
       return watcher.writable;
     },
     onMessage(message, rest = NOTHING) {
-      return watcher.onResponse(WatchResponse.decode(Buffer.concat([message, rest])));
+      const decode = (events: Uint8Array) => WatchResponse.decode(Buffer.concat([message, events]));
+      const reader = new Reader(rest);
+      let from = 0;
+      for (let count = 1; reader.position < rest.length; count += 1) {
+        reader.tag();
+        reader.passBytes();
+        if (count % DECODED_EVENTS_MAX !== 0 || reader.position === rest.length) continue;
+        watcher.onResponse({ ...decode(rest.subarray(from, reader.position)), fragment: true });
+        from = reader.position;
+      }
+      return watcher.onResponse(decode(rest.subarray(from)));
     },
     onPiece: () => true,
     onEnd: (code, text) => watcher.onEnd(new CallFailed(code, text)),
@@ -113,6 +124,8 @@ export function openWatch(open: OpenCall, watcher: Watcher): OpenWatch {
 }
 
 const NOTHING = new Uint8Array(0);
+/** More events are passed on as fragments, because decoded ones take many times their size. */
+const DECODED_EVENTS_MAX = 2_048;
 
 /** The error of a rejected watch. Its cancel reason is formatted like a grpc-go error. */
 export function refusalOf({ cancelReason }: WatchResponse): CallFailed {

@@ -18,3 +18,14 @@ test.each([
   const whole = `{"result":${jsonOfBytes(type, Buffer.concat([head, events]))}}\n`;
   expect(resultLine(type, head, events).equals(Buffer.from(whole))).toBe(true);
 });
+
+test("small events between large ones give the same line", () => {
+  const eventsOf = (count: number, valueBytes: number) =>
+    Array(count).fill({ kv: { key: Buffer.from("k"), value: Buffer.alloc(valueBytes, 1) } });
+  const head = WatchResponse.encode({ header: { revision: 7 } });
+  const mixed = [...eventsOf(1, 100_000), ...eventsOf(200_000, 0), ...eventsOf(2, 900_000)];
+  const events = WatchResponse.encode({ events: mixed });
+  const type = jsonType("WatchResponse");
+  const whole = `{"result":${jsonOfBytes(type, Buffer.concat([head, events]))}}\n`;
+  expect(resultLine(type, head, events).equals(Buffer.from(whole))).toBe(true);
+});

@@ -5,6 +5,11 @@ import { joined } from "./exchange.ts";
 export const PIECE_BYTES = 1024 * 1024;
 /** Most of a large message is usually values, which base64 makes a third longer. */
 const EXPECTED_FACTOR = 1.4;
+/** The text of more small events than this would survive into the heap's old generation. Bytes. */
+const SMALL_PIECE_BYTES = 32 * 1024;
+/** Room for the field names of small events. A buffer takes memory only as it is filled. */
+const NAMES_FACTOR = 5;
+const NAMES_BYTES_MAX = 256 * 1024 * 1024;
 
 /**
  * One message of a stream as a line of JSON. As one string, the events of a large revision would
@@ -15,7 +20,12 @@ export function resultLine(type: JsonType, message: Uint8Array, rest?: Uint8Arra
   if (rest === undefined || rest.length <= PIECE_BYTES) {
     return Buffer.from(`{"result":${jsonOfBytes(type, joined(message, rest))}}\n`);
   }
-  let line = Buffer.allocUnsafe(Math.ceil(EXPECTED_FACTOR * rest.length));
+  const json = new PiecewiseJson(type);
+  const head = `{"result":${json.push(message)}`;
+  const first = json.push(rest.subarray(0, SMALL_PIECE_BYTES));
+  let areSmall = first.length > EXPECTED_FACTOR * SMALL_PIECE_BYTES;
+  const namesBytes = areSmall ? Math.min(NAMES_FACTOR * rest.length, NAMES_BYTES_MAX) : 0;
+  let line = Buffer.allocUnsafe(Math.ceil(EXPECTED_FACTOR * rest.length) + namesBytes);
   let length = 0;
   const add = (text: string): void => {
     const end = length + Buffer.byteLength(text);
@@ -26,10 +36,13 @@ export function resultLine(type: JsonType, message: Uint8Array, rest?: Uint8Arra
     }
     length += line.write(text, length);
   };
-  const json = new PiecewiseJson(type);
-  add(`{"result":${json.push(message)}`);
-  for (let at = 0; at < rest.length; at += PIECE_BYTES) {
-    add(json.push(rest.subarray(at, at + PIECE_BYTES)));
+  add(head + first);
+  for (let at = SMALL_PIECE_BYTES; at < rest.length; ) {
+    const piece = rest.subarray(at, at + (areSmall ? SMALL_PIECE_BYTES : PIECE_BYTES));
+    const text = json.push(piece);
+    add(text);
+    areSmall = text.length > EXPECTED_FACTOR * piece.length;
+    at += piece.length;
   }
   add(`${json.end()}}\n`);
   return line.subarray(0, length);
