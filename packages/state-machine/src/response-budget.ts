@@ -35,6 +35,8 @@ export interface BudgetShare {
 interface ProcessMemory {
   /** @returns whether it can take this much more */
   maybeMakeRoom(bytes: number): boolean;
+  /** The same, without a garbage collection. */
+  hasFree(bytes: number): boolean;
   collectGarbage(): void;
 }
 
@@ -87,13 +89,33 @@ export class ResponseBudget {
    * that size exists beside it, so waiting would not help.
    * @param newBytes the part of it that is not in memory yet
    */
-  canAllocate({ bytes }: Pick<BudgetShare, "bytes">, newBytes: number): boolean {
-    return bytes <= this.#bytesMax || (this.#memory?.maybeMakeRoom(newBytes) ?? true);
+  canAllocate(share: Pick<BudgetShare, "bytes">, newBytes: number): boolean {
+    return !this.isOversized(share) || this.maybeMakeRoom(newBytes);
+  }
+
+  /** Whether a share exceeds the whole budget. */
+  isOversized({ bytes }: Pick<BudgetShare, "bytes">): boolean {
+    return bytes > this.#bytesMax;
+  }
+
+  /** @returns whether the process can take this much more, if need be after a garbage collection */
+  maybeMakeRoom(bytes: number): boolean {
+    return this.#memory?.maybeMakeRoom(bytes) ?? true;
+  }
+
+  /** Whether the process can take this much more without a garbage collection. */
+  hasFree(bytes: number): boolean {
+    return this.#memory?.hasFree(bytes) ?? true;
   }
 
   /** Frees a response that has filled the memory, before others are built in the same turn. */
   onAbandoned(): void {
     this.#memory?.collectGarbage();
+  }
+
+  /** Frees the garbage of the current turn, once that has ended. */
+  collectGarbageSoon(): void {
+    this.#clock.setTimer(0, () => this.#memory?.collectGarbage());
   }
 
   /** @returns null if there is no room now, or if it is about to be offered to those that wait */
@@ -236,7 +258,7 @@ export class ResponseBudget {
     }
     // One at a time, because its share may be enough.
     for (const [reader, { unchangedMs }] of this.#readers) {
-      const isOversized = reader.share.bytes > this.#bytesMax;
+      const isOversized = this.isOversized(reader.share);
       if (unchangedMs < (isOversized ? OVERSIZED_STALLED_MS : STALLED_MS)) continue;
       this.#readers.delete(reader);
       reader.evict(isOversized);

@@ -48,6 +48,19 @@ test.skipIf(missing !== "" || !isFull).for([
   },
 );
 
+test.skipIf(missing !== "" || !isFull).for([
+  { memoryMiB: 256, count: 400_000, protocol: "gRPC" },
+  { memoryMiB: 256, count: 400_000, protocol: "HTTP" },
+  { memoryMiB: 512, count: 880_000, protocol: "HTTP" },
+])(
+  `a member of $memoryMiB MiB sends $count previous values of one delete over $protocol${missing}`,
+  { timeout: 600_000 },
+  async ({ memoryMiB, count, protocol }) => {
+    await using run = await LimitedRun.start(memoryMiB);
+    await large.deleteManyWatched(run, count, protocol === "HTTP");
+  },
+);
+
 /** The last release that stored a whole role for each of its changes. */
 const STORES_EACH_VERSION = releaseIndex.releases.find(
   ({ version }) => version === "1.0.0",

@@ -295,6 +295,49 @@ export async function deleteManyKeys(run: LimitedRun, count: number): Promise<vo
   await run.phase("start", () => run.member.restart(), ONE_LARGE_WRITE);
 }
 
+/** Watches `app/` with previous values. Resolves once the watch exists. */
+async function watchPrevious(run: LimitedRun, isHttp: boolean, startRevision: number) {
+  const seen = { bytes: 0 };
+  const onData = (_id: number, { length }: Uint8Array): void => {
+    seen.bytes += length;
+  };
+  if (isHttp) {
+    const range = { key: btoa("app/"), range_end: btoa("app0") };
+    const create_request = { ...range, prev_kv: true, start_revision: startRevision };
+    const asked = { method: "POST", body: JSON.stringify({ create_request }) };
+    const { body } = await fetch(`http://${run.member.endpoint}/v3/watch`, asked);
+    // The response ends with the member.
+    body!.pipeTo(new WritableStream({ write: (chunk) => onData(0, chunk) })).catch(() => {});
+  } else {
+    const connection = await RawConnection.open(run.member.settings.clientPort, { onData });
+    onTestFinished(() => connection[Symbol.dispose]());
+    const createRequest = { ...prefixOf("app"), prevKv: true, startRevision };
+    connection.sendMessages(
+      connection.open(Watch.Watch.path),
+      WatchRequest.encode({ createRequest }),
+    );
+  }
+  await expect.poll(() => seen.bytes, PATIENT).toBeGreaterThan(0);
+  return seen;
+}
+
+/** One watcher sees the delete live. Others catch up, starting while the write is being stored. */
+export async function deleteManyWatched(run: LimitedRun, count: number, isHttp: boolean) {
+  await putAll(run, count, (at) => ({ key: bytes(`app/${at}`), value: bytes("v") }));
+  const revision = count / 100 + 2;
+  const watchers = [await watchPrevious(run, isHttp, 0)];
+  const deleteAndRead = async (): Promise<void> => {
+    await run.send(KV.DeleteRange, 1, () => prefixOf("app"));
+    for (const _ of [1, 2]) watchers.push(await watchPrevious(run, isHttp, revision));
+    const least = () => Math.min(...watchers.map((seen) => seen.bytes));
+    const expected = (isHttp ? 170 : 40) * count;
+    await expect.poll(() => !run.member.running || least() > expected, PATIENT).toBe(true);
+    expect(least()).toBeGreaterThan(expected);
+    await untilStored(run);
+  };
+  await run.phase("delete", deleteAndRead, ONE_LARGE_WRITE);
+}
+
 /** The end of a lease cannot be refused. */
 export async function revokeManyKeys(run: LimitedRun, count: number): Promise<void> {
   await grantAll(run, 1);

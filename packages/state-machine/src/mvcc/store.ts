@@ -284,6 +284,11 @@ export class MvccStore {
     return pair;
   }
 
+  /** Like {@link pairAt}, but adds nothing to the cache. */
+  peekPairAt(slot: number): Uint8Array {
+    return this.#cache.get(slot) ?? this.storedPairAt(slot);
+  }
+
   /** Like {@link pairAt}, but bypasses the cache. */
   storedPairAt(slot: number): Uint8Array {
     const { revisions } = this.index;

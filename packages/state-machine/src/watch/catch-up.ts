@@ -134,7 +134,7 @@ export class HistoryReader {
     const main = revisions.main(slot);
     const wantsPrev = watcher.wantsPrevKv && revisions.create(slot) !== main;
     const prevSlot = wantsPrev ? this.#mvcc.slotBefore(slot, main) : NO_SLOT;
-    events.add(new StoredEvent(this.#mvcc, slot, isDelete), prevSlot);
+    events.addStored(slot, isDelete, prevSlot);
   }
 
   #readPlanned(watcher: Watcher, workMax: number): CatchUpBatch | null {
@@ -160,7 +160,8 @@ export class HistoryReader {
     const { revisions } = index;
     let nextKey: ByteString | null = null;
     index.visitAll(plan.nextKey!, watcher.end, (key, newest) => {
-      if (this.work > workMax) {
+      // The plan of a very large revision is finished at once, so that only one is in memory.
+      if (this.work > workMax && plan.slotsMax === 2 * PLAN_SLOTS_MAX) {
         nextKey = key;
         return false;
       }
@@ -222,25 +223,11 @@ export class HistoryReader {
   }
 }
 
-function isFull(events: EventBatch, count = events.count): boolean {
-  return count >= CATCH_UP_EVENTS_MAX || events.sizeBytes >= CATCH_UP_BYTES_MAX;
+/** A plan that needs no lookup. Requires: `slots` are in order, and all belong to `revision`. */
+export function planOf(revision: number, slots: number[]): CatchUpPlan {
+  return { lastRevision: revision, nextKey: null, slots, slotsMax: slots.length, sent: 0 };
 }
 
-/** Its pair is read only if its batch is sent, which may first have to wait for memory. */
-class StoredEvent {
-  readonly pairBytes: number;
-  readonly isDelete: boolean;
-  readonly #mvcc: MvccStore;
-  readonly #slot: number;
-
-  constructor(mvcc: MvccStore, slot: number, isDelete: boolean) {
-    this.#mvcc = mvcc;
-    this.#slot = slot;
-    this.pairBytes = mvcc.pairBytesAt(slot);
-    this.isDelete = isDelete;
-  }
-
-  get pair(): Uint8Array {
-    return this.#mvcc.pairAt(this.#slot);
-  }
+function isFull(events: EventBatch, count = events.count): boolean {
+  return count >= CATCH_UP_EVENTS_MAX || events.sizeBytes >= CATCH_UP_BYTES_MAX;
 }

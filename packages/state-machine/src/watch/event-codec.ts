@@ -1,5 +1,5 @@
 import { assert } from "@conclave/base";
-import { WatchResponse } from "@conclave/wire";
+import { Reader, WatchResponse } from "@conclave/wire";
 import { HeaderEncoder, type HeaderFacts } from "../header-encoder.ts";
 import { NO_SLOT } from "../mvcc/revision.ts";
 import type { Change, MvccStore } from "../mvcc/store.ts";
@@ -37,6 +37,10 @@ const HEAD_BYTES_MAX = 64;
 
 /** How much is encoded between two checks of the memory. */
 const STEP_BYTES = 1024 * 1024;
+const STEP_EVENTS = 8_192;
+
+/** More events than this in one batch take more memory for their number than for their size. */
+export const MANY_EVENTS = 16_384;
 
 type EventSource = Pick<Change, "pair" | "pairBytes" | "isDelete">;
 
@@ -47,14 +51,15 @@ type EventSource = Pick<Change, "pair" | "pairBytes" | "isDelete">;
  */
 export class EventBatch {
   readonly #mvcc: MvccStore;
-  readonly #events: EventSource[] = [];
-  /** The size of each event, without its tag and length. Negative for a delete. */
-  readonly #sizes: number[] = [];
+  /** A number is the slot of a stored event. An object for each would take several times as much. */
+  readonly #events: (EventSource | number)[] = [];
   /** Null until an event in the batch has a previous pair. */
   #prevSlots: number[] | null = null;
   #encoded: Uint8Array | null = null;
   /** The encoded size of the events in a response. */
   sizeBytes = 0;
+  /** The number of events that have a previous pair. */
+  prevCount = 0;
 
   constructor(mvcc: MvccStore) {
     this.#mvcc = mvcc;
@@ -70,17 +75,28 @@ export class EventBatch {
 
   /** Requires: {@link bytes} has not been read yet. */
   add(event: EventSource, prevSlot: number): void {
-    const { pairBytes, isDelete } = event;
-    let size = fieldSize(pairBytes);
-    if (isDelete) size += 2;
+    this.#add(event, event.pairBytes, event.isDelete, prevSlot);
+  }
+
+  /** Like {@link add}, for the change that is stored at a slot. */
+  addStored(slot: number, isDelete: boolean, prevSlot: number): void {
+    this.#add(slot, this.#mvcc.pairBytesAt(slot), isDelete, prevSlot);
+  }
+
+  #add(event: EventSource | number, pairBytes: number, isDelete: boolean, prevSlot: number): void {
     if (prevSlot !== NO_SLOT) {
-      size += fieldSize(this.#mvcc.pairBytesAt(prevSlot));
       this.#prevSlots ??= this.#events.map(() => NO_SLOT);
+      this.prevCount += 1;
     }
     this.#events.push(event);
-    this.#sizes.push(isDelete ? -size : size);
     this.#prevSlots?.push(prevSlot);
-    this.sizeBytes += fieldSize(size);
+    this.sizeBytes += fieldSize(this.#sizeOf(pairBytes, isDelete, prevSlot));
+  }
+
+  /** The size of an event, without its tag and length. */
+  #sizeOf(pairBytes: number, isDelete: boolean, prevSlot: number): number {
+    const size = fieldSize(pairBytes) + (isDelete ? 2 : 0);
+    return prevSlot === NO_SLOT ? size : size + fieldSize(this.#mvcc.pairBytesAt(prevSlot));
   }
 
   /** All events, encoded as the `events` fields of a WatchResponse. The result is shared, and must not be modified. */
@@ -91,7 +107,7 @@ export class EventBatch {
 
   /**
    * A large buffer takes memory only as it is filled, and reading the pairs takes more.
-   * @param mayContinue asked before each further {@link STEP_BYTES}
+   * @param mayContinue asked before each further {@link STEP_BYTES} or {@link STEP_EVENTS}
    * @returns false if it has declined
    */
   maybeEncode(mayContinue: (() => boolean) | null): boolean {
@@ -99,7 +115,7 @@ export class EventBatch {
     const target = Buffer.allocUnsafe(this.sizeBytes);
     let at = 0;
     for (let event = 0, askedAt = 0; event < this.count; event += 1) {
-      if (at - askedAt >= STEP_BYTES) {
+      if (at - askedAt >= STEP_BYTES || (event + 1) % STEP_EVENTS === 0) {
         if (mayContinue?.() === false) return false;
         askedAt = at;
       }
@@ -112,17 +128,19 @@ export class EventBatch {
 
   /** Splits {@link bytes} between events, so that only a piece with a single event can reach `bytesMax`. */
   split(bytesMax: number): Uint8Array[] {
-    const { bytes, count } = this;
+    const { bytes } = this;
+    if (bytes.length < bytesMax) return [bytes];
+    const reader = new Reader(bytes);
     const pieces: Uint8Array[] = [];
     let from = 0;
     let to = 0;
-    for (let event = 0; event < count; event += 1) {
-      const size = fieldSize(Math.abs(this.#sizes[event]!));
-      if (to > from && to + size - from >= bytesMax) {
+    for (; to < bytes.length; to = reader.position) {
+      reader.tag();
+      reader.passBytes();
+      if (to > from && reader.position - from >= bytesMax) {
         pieces.push(bytes.subarray(from, to));
         from = to;
       }
-      to += size;
     }
     pieces.push(bytes.subarray(from, to));
     return pieces;
@@ -130,18 +148,26 @@ export class EventBatch {
 
   /** Writes one event. @returns the end offset */
   #write(target: Buffer, start: number, event: number): number {
-    const size = this.#sizes[event]!;
+    const source = this.#events[event]!;
+    const isStored = typeof source === "number";
+    const pair = isStored ? this.#pairAt(source) : source.pair;
+    const isDelete = isStored ? this.#mvcc.index.revisions.isTombstone(source) : source.isDelete;
+    const prevSlot = this.#prevSlots?.[event] ?? NO_SLOT;
     target[start] = TAG_EVENTS;
-    let at = writeVarint(target, start + 1, Math.abs(size));
-    if (size < 0) {
+    let at = writeVarint(target, start + 1, this.#sizeOf(pair.length, isDelete, prevSlot));
+    if (isDelete) {
       target[at] = TAG_TYPE;
       target[at + 1] = TYPE_DELETE;
       at += 2;
     }
-    at = writeBytes(target, at, TAG_KV, this.#events[event]!.pair);
-    const prevSlot = this.#prevSlots?.[event] ?? NO_SLOT;
+    at = writeBytes(target, at, TAG_KV, pair);
     if (prevSlot === NO_SLOT) return at;
-    return writeBytes(target, at, TAG_PREV_KV, this.#mvcc.pairAt(prevSlot));
+    return writeBytes(target, at, TAG_PREV_KV, this.#pairAt(prevSlot));
+  }
+
+  /** Very many pairs would fill the cache, and evict everything else. */
+  #pairAt(slot: number): Uint8Array {
+    return this.count > MANY_EVENTS ? this.#mvcc.peekPairAt(slot) : this.#mvcc.pairAt(slot);
   }
 }
 

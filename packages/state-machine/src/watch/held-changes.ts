@@ -34,7 +34,7 @@ export class HeldChanges {
   /** @returns false, without adding anything, if the changes do not fit */
   maybeAdd({ key, end, isSingle }: KeyRange, changes: readonly Change[]): boolean {
     const bytes = this.#bytes + eventBytesOf(changes);
-    const previousBytes = this.#previousBytes + this.#previousBytesOf(changes);
+    const previousBytes = this.#previousBytes + previousBytesOf(this.#mvcc, changes);
     if (bytes > HELD_BYTES_MAX || previousBytes > HELD_PREVIOUS_BYTES_MAX) return false;
     this.#bytes = bytes;
     this.#previousBytes = previousBytes;
@@ -53,16 +53,17 @@ export class HeldChanges {
     this.#previousBytes = 0;
     return all;
   }
+}
 
-  #previousBytesOf(changes: readonly Change[]): number {
-    const { revisions } = this.#mvcc.index;
-    let bytes = 0;
-    for (const { slot, revision } of changes) {
-      const previous = revisions.atRevision(slot, revision - 1);
-      if (previous !== NO_SLOT) bytes += this.#mvcc.pairBytesAt(previous);
-    }
-    return bytes;
+/** The size of the pairs that these changes replaced. */
+export function previousBytesOf(mvcc: MvccStore, changes: readonly Change[]): number {
+  const { revisions } = mvcc.index;
+  let bytes = 0;
+  for (const { slot, revision } of changes) {
+    const previous = revisions.atRevision(slot, revision - 1);
+    if (previous !== NO_SLOT) bytes += mvcc.pairBytesAt(previous);
   }
+  return bytes;
 }
 
 /** The approximate encoded size of the events for these changes. */

@@ -7,12 +7,13 @@ import { WatchCreateRequest, WatchResponse } from "@conclave/wire";
 import { expect, test, vi } from "vitest";
 import { OVERSIZED_STALLED_MS, ResponseBudget, STALLED_MS } from "../response-budget.ts";
 import { bytes, Member } from "../testing/member.ts";
+import { MANY_EVENTS } from "./event-codec.ts";
 import { COUNTED_BYTES_MIN } from "./large-events.ts";
 
 /** A member with four large values below `a/b/`, whose deletion exceeds its budget. */
 function fixture(budgetBytes = COUNTED_BYTES_MIN, maybeMakeRoom = (_bytes: number) => true) {
   const clock = new VirtualClock();
-  const memory = { maybeMakeRoom, collectGarbage: vi.fn() };
+  const memory = { maybeMakeRoom, hasFree: vi.fn(() => true), collectGarbage: vi.fn() };
   const budget = new ResponseBudget(budgetBytes, clock, memory);
   const member = new Member({ watch: { memory: budget } });
   for (const at of [1, 2, 3, 4]) member.put(`a/b/${at}`, "v".repeat(COUNTED_BYTES_MIN));
@@ -21,6 +22,7 @@ function fixture(budgetBytes = COUNTED_BYTES_MIN, maybeMakeRoom = (_bytes: numbe
     /** The number of events in each response. */
     const received: number[] = [];
     const reasons: string[] = [];
+    const previous: string[] = [];
     const sink = {
       convertsMessages,
       queuedBytes: 0,
@@ -28,6 +30,9 @@ function fixture(budgetBytes = COUNTED_BYTES_MIN, maybeMakeRoom = (_bytes: numbe
         const response = WatchResponse.decode(Buffer.concat([head, events]));
         const { length } = response.events;
         if (response.canceled) reasons.push(response.cancelReason);
+        for (const { prevKv } of response.events) {
+          if (prevKv !== null) previous.push(Buffer.from(prevKv.key).toString());
+        }
         if (length > 0) received.push(length);
         if (events.length > COUNTED_BYTES_MIN) sink.queuedBytes += events.length;
         return sink.queuedBytes === 0;
@@ -44,7 +49,7 @@ function fixture(budgetBytes = COUNTED_BYTES_MIN, maybeMakeRoom = (_bytes: numbe
       sink.queuedBytes = leftBytes;
       stream.onDrain();
     };
-    return { stream, sink, received, reasons, add, read };
+    return { stream, sink, received, reasons, previous, add, read };
   };
   const run = (ms = 0): void => {
     while (watchHub.catchUp(1_000));
@@ -193,4 +198,58 @@ test("many small events need more memory as JSON than a few large ones", () => {
   large.read();
   run();
   expect([large.received, small.received, small.reasons.length]).toEqual([[4], [], 1]);
+});
+
+/** A member that has no memory for the events of deleting `many/` beside that write. */
+function shortFixture(...options: Parameters<typeof fixture>) {
+  const all = fixture(...options);
+  const keys = Array.from({ length: MANY_EVENTS + 1 }, (_, at) => `many/${at}`);
+  keys.push("many/few/1");
+  for (const key of keys) all.member.put(key);
+  all.memory.hasFree.mockReturnValue(false);
+  return { ...all, keys: keys.sort() };
+}
+
+test("only the watchers of very many events wait for a write that fills the memory", () => {
+  const { member, watch, run, keys } = shortFixture();
+  const few = watch("many/few");
+  const clients = Array.from({ length: 3 }, () => watch("many"));
+  member.delete("many/", "many0");
+  member.put("many/few/1");
+  expect([few.received, clients[0]!.received]).toEqual([[1, 1], []]);
+  run();
+  for (const client of clients) client.read();
+  run();
+  for (const { received, previous } of clients) {
+    expect([received, previous]).toEqual([[keys.length, 1], keys]);
+  }
+});
+
+test("events that wait for their write are sent before a compaction, with previous values", () => {
+  const { member, watch, keys } = shortFixture();
+  const client = watch("many");
+  member.delete("many/", "many0");
+  member.compact(member.machine.revision);
+  expect([client.previous, client.reasons]).toEqual([keys, []]);
+});
+
+test("many events within the budget wait for other responses, and are refused only alone", () => {
+  let fits = false;
+  const { member, budget, watch, run, keys } = shortFixture(100_000_000, () => fits);
+  const other = budget.maybeTake(1)!;
+  const client = watch("many");
+  member.delete("many/", "many0");
+  run();
+  expect([client.received, client.reasons]).toEqual([[], []]);
+  fits = true;
+  other.release();
+  run();
+  expect(client.received).toEqual([keys.length]);
+  client.read();
+  fits = false;
+  const range = { key: bytes("many/"), rangeEnd: bytes("many0") };
+  const startRevision = member.machine.revision;
+  client.stream.create(WatchCreateRequest.create({ ...range, startRevision }));
+  run();
+  expect(client.reasons).toEqual([expect.stringContaining("--max-buffer-bytes")]);
 });

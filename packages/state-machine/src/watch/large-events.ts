@@ -1,5 +1,5 @@
 import type { BudgetShare, ResponseBudget } from "../response-budget.ts";
-import type { EventBatch } from "./event-codec.ts";
+import { type EventBatch, MANY_EVENTS } from "./event-codec.ts";
 import type { Watcher, WatcherStream } from "./watch-stream.ts";
 
 /** Smaller batches never wait. A stream queues at most one of them. Bytes. */
@@ -8,8 +8,8 @@ export const COUNTED_BYTES_MIN = 256 * 1024;
 const CONVERTED_FACTOR = 2;
 /** What large values take during that conversion: their base64 text, and some garbage. */
 const BASE64_FACTOR = 1.5;
-/** What each event adds to that: the names of its fields, and a copy of the growing text. Bytes. */
-const CONVERTED_EVENT_BYTES = 200;
+/** What each pair adds to that: the names of its fields, and more garbage. Bytes. */
+const CONVERTED_PAIR_BYTES = 90;
 
 /** Room that is reserved holds no memory yet, so it can be given up whatever its size. */
 const NO_SHARE = { bytes: 0 };
@@ -71,8 +71,10 @@ export class LargeEvents {
     const share = this.#maybeTake(watcher, bytesOf(stream, events));
     if (share === null) return "waits";
     if (!this.#maybeEncode(stream, events, share)) {
+      const mayWait = !this.#budget.isOversized(share) && this.#budget.bytes > share.bytes;
       share.release();
-      return "too-large";
+      // Smaller events may fit after the other responses.
+      return mayWait ? "waits" : "too-large";
     }
     const held = { share, users: 0 };
     if (!stream.convertsMessages) this.#encoded.set(events, held);
@@ -81,7 +83,8 @@ export class LargeEvents {
 
   /** @returns whether the process has the memory for the events, and for their conversion */
   #maybeEncode(stream: WatcherStream, events: EventBatch, share: BudgetShare): boolean {
-    const fits = (newBytes: number): boolean => this.#budget.canAllocate(share, newBytes);
+    const isMeasured = events.count > MANY_EVENTS || this.#budget.isOversized(share);
+    const fits = (newBytes: number): boolean => !isMeasured || this.#budget.maybeMakeRoom(newBytes);
     // Events can reuse freed memory that still counts as used, so only an attempt shows whether
     // they fit. An attempt that fails is slow, and must not be repeated for each watcher.
     const hasFailed = !events.isEncoded && events.sizeBytes >= this.#failedBytes;
@@ -92,7 +95,8 @@ export class LargeEvents {
       return false;
     }
     if (!stream.convertsMessages) return true;
-    return fits(BASE64_FACTOR * events.sizeBytes + CONVERTED_EVENT_BYTES * events.count);
+    const pairs = events.count + events.prevCount;
+    return fits(BASE64_FACTOR * events.sizeBytes + CONVERTED_PAIR_BYTES * pairs);
   }
 
   #maybeTake(watcher: Watcher, bytes: number): BudgetShare | null {

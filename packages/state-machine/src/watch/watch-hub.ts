@@ -3,11 +3,12 @@ import type { HeaderFacts } from "../header-encoder.ts";
 import type { Change, MvccStore } from "../mvcc/store.ts";
 import type { ResponseBudget } from "../response-budget.ts";
 import type { TurnBudget } from "../turn-budget.ts";
-import { HistoryReader, SHARED_BYTES_MAX } from "./catch-up.ts";
-import { type EventBatch, WatchResponseEncoder } from "./event-codec.ts";
-import { eventBytesOf, HeldChanges } from "./held-changes.ts";
+import { HistoryReader, planOf, SHARED_BYTES_MAX } from "./catch-up.ts";
+import { type EventBatch, MANY_EVENTS, WatchResponseEncoder } from "./event-codec.ts";
+import { eventBytesOf, HeldChanges, previousBytesOf } from "./held-changes.ts";
 import { IntervalIndex } from "./interval-index.ts";
 import { COUNTED_BYTES_MIN, LargeEvents, type SendResult } from "./large-events.ts";
+import { matchesOf } from "./matches.ts";
 import { RangeDeliveries } from "./range-deliveries.ts";
 import { CHANGES_MAX, RecentChanges } from "./recent-changes.ts";
 import type { Watcher, WatcherStream } from "./watch-stream.ts";
@@ -30,6 +31,8 @@ const MATCHES_MAX = 1_000_000;
 const BYTES_PER_WORK = 1024;
 /** Converting events to JSON takes about this many times their size in memory. */
 const CONVERSION_FACTOR = 4;
+/** What each change of a very large write may yet take to be sent and stored. Bytes. */
+const CHANGE_BYTES = 400;
 
 export interface WatchHubOptions {
   /** Supplies the fields of response headers. Default: zeros. */
@@ -68,11 +71,14 @@ export class WatchHub implements WatchRegistry {
   readonly #ready = new Fifo<WatcherStream>();
   /** Watchers with a plan, the oldest plan first. */
   readonly #planned = new Set<Watcher>();
+  /** Watchers that fell behind for lack of memory. Their plans share one list for each range. */
+  readonly #deferred = new Set<Watcher>();
   readonly #onCatchUpNeeded: () => void;
   readonly #onGroupNotified: (watchers: number) => boolean;
   readonly #fragmentBytesMax: number;
   readonly #responseBytesMax: number;
   readonly #budget: TurnBudget | null;
+  readonly #memory: ResponseBudget | null;
   readonly #large: LargeEvents | null;
   /** Changes that are published but not sent yet, by the first watcher of each affected range. */
   readonly #touched = new Map<Watcher, Change[]>();
@@ -105,6 +111,7 @@ export class WatchHub implements WatchRegistry {
       stream.isQueued = false;
       this.#enqueue(stream);
     };
+    this.#memory = options.memory ?? null;
     this.#large = options.memory ? new LargeEvents(options.memory, onRoom) : null;
   }
 
@@ -146,12 +153,19 @@ export class WatchHub implements WatchRegistry {
 
   /** Collects the changes of one revision for the synced watchers. {@link sendPublished} sends them. */
   publish(changes: readonly Change[]): void {
+    const isShort = changes.length > MANY_EVENTS && !this.#hasMemoryFor(changes);
+    // The changes are garbage after this turn, and storing the write needs their memory.
+    if (isShort) this.#memory?.collectGarbageSoon();
     if (this.#watcherCount === 0) {
       this.#publishUnwatched(changes);
       return;
     }
     this.#unwatchedChanges = 0;
     const bytes = eventBytesOf(changes);
+    if (isShort) {
+      this.#defer(changes, bytes);
+      return;
+    }
     const isFull = this.#pendingBytes > 0 && this.#pendingBytes + bytes > RESPONSE_BYTES_MAX;
     if (isFull) this.sendPublished();
     for (const change of changes) {
@@ -166,6 +180,39 @@ export class WatchHub implements WatchRegistry {
     }
     if (this.#matches > MATCHES_MAX) this.#postpone(changes[0]!.revision);
     else if (this.#touched.size > 0) this.#pendingBytes += bytes;
+  }
+
+  /** Whether the events of a write fit beside it. It is in memory until it is stored. */
+  #hasMemoryFor(changes: readonly Change[]): boolean {
+    const eventBytes = eventBytesOf(changes) + previousBytesOf(this.#mvcc, changes);
+    const bytes = CHANGE_BYTES * changes.length + CONVERSION_FACTOR * eventBytes;
+    return this.#memory?.hasFree(bytes) ?? true;
+  }
+
+  /** Publishes a revision, but lets the watchers of ranges with many changes catch up later. */
+  #defer(changes: readonly Change[], bytes: number): void {
+    this.flush();
+    const { revision } = changes[0]!;
+    for (const change of changes) this.#recent.add(change);
+    const matches = matchesOf(this.#index, changes, MATCHES_MAX);
+    if (matches === null) this.#allFallBehind(revision);
+    for (const [first, places] of matches ?? []) {
+      if (places.length <= MANY_EVENTS) {
+        const touching = Array.from(places, (at) => changes[at]!);
+        this.#touched.set(first, touching);
+        this.#pendingBytes = bytes;
+        continue;
+      }
+      const slots = places;
+      for (let at = 0; at < slots.length; at += 1) slots[at] = changes[places[at]!]!.slot;
+      for (let watcher: Watcher | null = first; watcher !== null; watcher = watcher.nextOfRange) {
+        if (watcher.isLagging || watcher.stream.isClosed) continue;
+        if (Math.max(watcher.startRevision, watcher.cursor) > revision) continue;
+        watcher.plan = planOf(revision, slots);
+        this.#deferred.add(watcher);
+        this.#fallBehind(watcher, revision);
+      }
+    }
   }
 
   /** Sends what precedes `revision`, and lets every watcher catch up from there. */
@@ -220,6 +267,9 @@ export class WatchHub implements WatchRegistry {
   beforeCompaction(): void {
     this.sendPublished();
     this.#deliverHeld(new Set());
+    for (const watcher of this.#deferred) {
+      if (watcher.stream.isWritable) this.#advance(watcher, 0);
+    }
   }
 
   /** Ends the hold that `onGroupNotified` requested. */
@@ -270,7 +320,7 @@ export class WatchHub implements WatchRegistry {
     // Sending a response can close a connection. The other watchers of the range must still receive the published changes.
     if (this.#touched.has(watcher)) this.sendPublished();
     this.#index.remove(watcher);
-    this.#planned.delete(watcher);
+    this.#dropPlan(watcher);
     this.#large?.endClaim(watcher);
     this.#watcherCount -= 1;
   }
@@ -290,8 +340,7 @@ export class WatchHub implements WatchRegistry {
     this.flush();
     const { revision } = this;
     this.#allFallBehind(revision + 1);
-    for (const watcher of this.#planned) watcher.plan = null;
-    this.#planned.clear();
+    for (const watcher of [...this.#planned, ...this.#deferred]) this.#dropPlan(watcher);
     this.#revisionBeforeReset = revision;
   }
 
@@ -478,6 +527,7 @@ export class WatchHub implements WatchRegistry {
   #dropPlan(watcher: Watcher): void {
     watcher.plan = null;
     this.#planned.delete(watcher);
+    this.#deferred.delete(watcher);
   }
 
   /** The other lagging watchers that need the same events next, and can share their encoding. */
@@ -493,7 +543,7 @@ export class WatchHub implements WatchRegistry {
 
   #limitPlans(watcher: Watcher): void {
     if (watcher.plan === null) {
-      this.#planned.delete(watcher);
+      this.#dropPlan(watcher);
       return;
     }
     this.#planned.add(watcher);

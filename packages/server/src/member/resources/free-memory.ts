@@ -28,17 +28,17 @@ export class FreeMemory {
 
   /** Collects garbage before it says no, because that may hold the previous large response. */
   maybeMakeRoom(bytes: number): boolean {
-    if (this.#fits(bytes)) return true;
+    if (this.hasFree(bytes)) return true;
     if (this.#clock.nowMs() < this.#collectsFromMs) return false;
     this.collectGarbage();
-    if (this.#fits(bytes)) return true;
+    if (this.hasFree(bytes)) return true;
     this.#collectsFromMs = this.#clock.nowMs() + COLLECTION_PAUSE_MS;
     // The caller abandons its response, which may have filled the memory.
     this.#clock.setTimer(0, this.collectGarbage);
     return false;
   }
 
-  #fits(bytes: number): boolean {
+  hasFree(bytes: number): boolean {
     const { memoryBytes } = this.#host;
     const spareBytes = Math.min(SPARE_PART * memoryBytes, SPARE_BYTES_MAX);
     return this.#host.usedBytes() + bytes + spareBytes <= memoryBytes;

@@ -23,6 +23,11 @@ import { StateLoading } from "./state-loading.ts";
 import { verifiedSnapshot } from "./verified-snapshot.ts";
 import { WatchThrottle } from "./watch-throttle.ts";
 
+/** Only a very large write makes the store's overlay exceed its limit this far. */
+const LARGE_WRITE_BYTES = 24 * 1024 * 1024;
+/** Storing a write of small keys and sending its events can take this many times its size. */
+const LARGE_WRITE_FACTOR = 4;
+
 /** Size of the store's metadata. Included so that no store reports a size of 0. */
 const BOOKKEEPING_BYTES = 64;
 
@@ -387,10 +392,21 @@ export class MemberState {
   #catchUp(): void {
     if (this.#isCatchingUp) return;
     this.#isCatchingUp = true;
-    this.#o.defer(() => {
+    const slice = (): void => {
       this.#isCatchingUp = false;
       if (this.#isStopped) return;
       if (this.machine.watchHub.catchUp(CATCH_UP_BUDGET)) this.#catchUp();
+    };
+    this.#o.defer(() => {
+      if (!this.#isStopped && this.#isWriteFillingMemory) this.store.whenBelowLimit(slice);
+      else slice();
     });
+  }
+
+  /** Whether the events of a very large write may not fit beside it until it is stored. */
+  get #isWriteFillingMemory(): boolean {
+    const { overlayBytes } = this.store;
+    if (overlayBytes < LARGE_WRITE_BYTES) return false;
+    return !this.responseBudget.hasFree(LARGE_WRITE_FACTOR * overlayBytes);
   }
 }
