@@ -45,6 +45,7 @@ interface Waiter extends TurnTaker {
   /** A share that it has already, and wants to enlarge. */
   readonly share: BudgetShare | null;
   readonly onRoom: (share: BudgetShare) => void;
+  readonly belowBytes: number;
 }
 
 /**
@@ -140,6 +141,7 @@ export class ResponseBudget {
 
   /**
    * Calls back in a later turn with a share of this size: a new one, or `share` enlarged.
+   * @param belowBytes it also waits until the sum of all shares is less than this
    * @returns a function that ends the wait
    */
   whenRoom(
@@ -147,8 +149,9 @@ export class ResponseBudget {
     share: BudgetShare | null,
     onRoom: Waiter["onRoom"],
     caller: BudgetCaller | null = null,
+    belowBytes: number = Number.POSITIVE_INFINITY,
   ): () => void {
-    const waiter = { bytes, share, onRoom, caller, ticket: this.#turns.takeTicket() };
+    const waiter = { bytes, share, onRoom, caller, belowBytes, ticket: this.#turns.takeTicket() };
     this.#waiters.add(waiter);
     this.#maybeKeepRoomFor(waiter);
     this.#poll ??= this.#clock.setTimer(POLL_MS, this.#onPoll);
@@ -230,7 +233,7 @@ export class ResponseBudget {
     this.#wake = null;
     this.#first = null;
     for (const waiter of this.#turns.inOrder(this.#waiters)) {
-      if (!this.#waiters.has(waiter)) continue;
+      if (!this.#waiters.has(waiter) || this.#bytes >= waiter.belowBytes) continue;
       const { bytes, share: own, onRoom, caller } = waiter;
       const connection = caller?.connection ?? null;
       const share =

@@ -3,7 +3,7 @@
 // @module-tag needs/node
 
 import { VirtualClock } from "@conclave/base";
-import { WatchCreateRequest, WatchResponse } from "@conclave/wire";
+import { FilterType, WatchCreateRequest, WatchResponse } from "@conclave/wire";
 import { expect, test, vi } from "vitest";
 import { OVERSIZED_STALLED_MS, ResponseBudget, STALLED_MS } from "../response-budget.ts";
 import { bytes, Member } from "../testing/member.ts";
@@ -65,7 +65,7 @@ function fixture(budgetBytes = COUNTED_BYTES_MIN, maybeMakeRoom = (_bytes: numbe
     expect([served!.received, waiting!.received]).toEqual([[4], []]);
     return { served: served!, waiting: waiting! };
   };
-  return { member, memory, budget, watch, run, deleteWatched };
+  return { member, memory, budget, clock, watch, run, deleteWatched };
 }
 
 test.each([
@@ -252,4 +252,67 @@ test("many events within the budget wait for other responses, and are refused on
   client.stream.create(WatchCreateRequest.create({ ...range, startRevision }));
   run();
   expect(client.reasons).toEqual([expect.stringContaining("--max-buffer-bytes")]);
+});
+
+test("events that lack room before a compaction wait for it without repeated attempts", () => {
+  const { member, budget, watch, run, keys } = shortFixture();
+  const other = budget.maybeTake(100_000_000)!;
+  const client = watch("many");
+  member.delete("many/", "many0");
+  member.compact(member.machine.revision);
+  const { watchHub } = member.machine;
+  for (let step = 0; step < 100 && watchHub.needsCatchUp; step += 1) watchHub.catchUp(1_000);
+  expect([watchHub.needsCatchUp, client.received]).toEqual([false, []]);
+  other.release();
+  run();
+  expect([client.received, client.reasons]).toEqual([[keys.length], []]);
+});
+
+test("watchers whose events do not fit alone do not wait for each other's reserved room", () => {
+  const { member, budget, clock, watch, run } = shortFixture(100_000_000, () => false);
+  const other = budget.maybeTake(1)!;
+  const clients = Array.from({ length: 3 }, () => watch("many"));
+  member.delete("many/", "many0");
+  run();
+  other.release();
+  // Timers run between the steps, as they do in a server.
+  for (let step = 0; step < 200; step += 1) {
+    clock.advance(1);
+    member.machine.watchHub.catchUp(1_000);
+  }
+  expect(clients.map(({ reasons }) => reasons.length)).toEqual([1, 1, 1]);
+});
+
+test("watchers whose events do not fit try again only after another response has ended", () => {
+  const maybeMakeRoom = vi.fn(() => false);
+  const { member, budget, watch, run, keys } = shortFixture(100_000_000, maybeMakeRoom);
+  const other = budget.maybeTake(1)!;
+  const clients = [watch("many"), watch("many")];
+  member.delete("many/", "many0");
+  run();
+  maybeMakeRoom.mockClear();
+  for (let step = 0; step < 10; step += 1) run(1);
+  expect(maybeMakeRoom).not.toHaveBeenCalled();
+  maybeMakeRoom.mockReturnValue(true);
+  other.release();
+  run();
+  expect(clients.map(({ received }) => received)).toEqual([[keys.length], [keys.length]]);
+});
+
+test("watchers that wait for a write keep their filters and start revisions", () => {
+  const { member, watch, run, keys } = shortFixture();
+  const range = { key: bytes("many/"), rangeEnd: bytes("many0") };
+  const startRevision = member.machine.revision + 2;
+  const requests = [{ filters: [FilterType.NODELETE] }, { filters: [FilterType.NOPUT] }];
+  const clients = [...requests, { startRevision }].map((request) => {
+    const client = watch("unused");
+    client.stream.create(WatchCreateRequest.create({ ...range, ...request }));
+    return client;
+  });
+  member.delete("many/", "many0");
+  member.put("many/1");
+  run();
+  for (const client of clients) client.read();
+  run();
+  expect(clients.map(({ received }) => received)).toEqual([[1], [keys.length], [1]]);
 });

@@ -46,6 +46,8 @@ export class LargeEvents {
   readonly #claims = new Map<Watcher, Claim>();
   /** The size of the smallest events whose encoding has run out of memory. */
   #failedBytes = Number.POSITIVE_INFINITY;
+  /** What other responses held, if the last attempt ran out of memory. Bytes. */
+  #othersBytes = Number.POSITIVE_INFINITY;
 
   /** @param onRoom called when a stream no longer waits */
   constructor(budget: ResponseBudget, onRoom: (stream: WatcherStream) => void) {
@@ -68,13 +70,16 @@ export class LargeEvents {
 
   #maybeHold(watcher: Watcher, events: EventBatch): HeldEvents | Exclude<SendResult, "sent"> {
     const { stream } = watcher;
+    this.#othersBytes = Number.POSITIVE_INFINITY;
     const share = this.#maybeTake(watcher, bytesOf(stream, events));
     if (share === null) return "waits";
     if (!this.#maybeEncode(stream, events, share)) {
-      const mayWait = !this.#budget.isOversized(share) && this.#budget.bytes > share.bytes;
+      const isOversized = this.#budget.isOversized(share);
       share.release();
-      // Smaller events may fit after the other responses.
-      return mayWait ? "waits" : "too-large";
+      // Smaller events may fit after the other responses. Reserved room has no memory to free.
+      this.#othersBytes = this.#budget.bytes;
+      for (const claim of this.#claims.values()) this.#othersBytes -= claim.share?.bytes ?? 0;
+      return !isOversized && this.#othersBytes > 0 ? "waits" : "too-large";
     }
     const held = { share, users: 0 };
     if (!stream.convertsMessages) this.#encoded.set(events, held);
@@ -108,10 +113,13 @@ export class LargeEvents {
     return share;
   }
 
-  /** Waits until the events fit, and keeps their room until they are sent, or {@link endClaim}. */
+  /**
+   * Waits until the events fit, and keeps their room until they are sent, or {@link endClaim}.
+   * Requires: the last call of {@link maybeSend} was for these events, and returned "waits".
+   */
   claim(watcher: Watcher, events: EventBatch): void {
     const { stream } = watcher;
-    const endWait = this.#budget.whenRoom(bytesOf(stream, events), null, (share) => {
+    const onRoom = (share: BudgetShare): void => {
       // Its other watchers may have filled the stream meanwhile.
       const endSupervision = this.#budget.supervise({
         share: NO_SHARE,
@@ -125,7 +133,9 @@ export class LargeEvents {
       const claim: Claim = { share, end };
       this.#claims.set(watcher, claim);
       this.#onRoom(stream);
-    });
+    };
+    const bytes = bytesOf(stream, events);
+    const endWait = this.#budget.whenRoom(bytes, null, onRoom, null, this.#othersBytes);
     const end = (): void => {
       endWait();
       this.#onRoom(stream);

@@ -268,7 +268,7 @@ export class WatchHub implements WatchRegistry {
     this.sendPublished();
     this.#deliverHeld(new Set());
     for (const watcher of this.#deferred) {
-      if (watcher.stream.isWritable) this.#advance(watcher, 0);
+      if (watcher.stream.isWritable) this.#advance(watcher, 0, true);
     }
   }
 
@@ -458,8 +458,12 @@ export class WatchHub implements WatchRegistry {
     if (this.#ready.length === 1) this.#onCatchUpNeeded();
   }
 
-  /** One catch-up step for a lagging watcher. @returns the work done */
-  #advance(watcher: Watcher, workMax: number): number {
+  /**
+   * One catch-up step for a lagging watcher.
+   * @param isEarly whether its stream is still queued. Events that lack memory are then left for its turn
+   * @returns the work done
+   */
+  #advance(watcher: Watcher, workMax: number, isEarly = false): number {
     const { stream } = watcher;
     const { revision, compactRevision } = this.#mvcc;
     if (watcher.cursor <= revision && watcher.cursor < compactRevision) {
@@ -467,7 +471,7 @@ export class WatchHub implements WatchRegistry {
       stream.onCaughtUp();
       return 1;
     }
-    if (watcher.cursor <= revision && !this.#sendHistory(watcher, workMax)) {
+    if (watcher.cursor <= revision && !this.#sendHistory(watcher, workMax, isEarly)) {
       return this.#history.work;
     }
     stream.lagging.delete(watcher);
@@ -484,7 +488,7 @@ export class WatchHub implements WatchRegistry {
    * resume after it.
    * @returns false if the lookup is incomplete, or the watcher was cancelled or waits for memory
    */
-  #sendHistory(watcher: Watcher, workMax: number): boolean {
+  #sendHistory(watcher: Watcher, workMax: number, isEarly: boolean): boolean {
     const batch = this.#history.read(watcher, workMax);
     this.#limitPlans(watcher);
     if (batch === null) return false;
@@ -500,6 +504,7 @@ export class WatchHub implements WatchRegistry {
     // The reader does not cache a batch of this size, so it is sent now to every watcher that waits for it.
     const others = events.sizeBytes > SHARED_BYTES_MAX ? this.#waitingWith(watcher) : [];
     const result = events.count > 0 ? this.#maybeSend(watcher, throughRevision, events) : "sent";
+    if (isEarly && result !== "sent") return false;
     this.#large?.endClaim(watcher);
     if (result === "waits") this.#waitForMemory(watcher, events);
     else if (result === "too-large") {
