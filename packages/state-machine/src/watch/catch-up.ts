@@ -159,14 +159,17 @@ export class HistoryReader {
     const { index } = this.#mvcc;
     const { revisions } = index;
     let nextKey: ByteString | null = null;
+    let unchanged = 0;
     index.visitAll(plan.nextKey!, watcher.end, (key, newest) => {
-      // The plan of a very large revision is finished at once, so that only one is in memory.
-      if (this.work > workMax && plan.slotsMax === 2 * PLAN_SLOTS_MAX) {
+      // The keys of a very large revision are collected at once, so that few plans are in memory.
+      const isVeryLarge = plan.slotsMax > 2 * PLAN_SLOTS_MAX;
+      if ((isVeryLarge ? unchanged : this.work) > workMax) {
         nextKey = key;
         return false;
       }
       this.work += 1;
       let slot = revisions.atRevision(newest, plan.lastRevision);
+      if (slot === NO_SLOT || revisions.main(slot) < watcher.cursor) unchanged += 1;
       for (; slot !== NO_SLOT && revisions.main(slot) >= watcher.cursor; ) {
         plan.slots.push(slot);
         slot = revisions.older(slot);

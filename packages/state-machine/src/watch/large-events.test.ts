@@ -316,3 +316,20 @@ test("watchers that wait for a write keep their filters and start revisions", ()
   run();
   expect(clients.map(({ received }) => received)).toEqual([[1], [keys.length], [1]]);
 });
+
+test("the unchanged keys after a very large revision are searched in steps", () => {
+  const { member, watch } = fixture();
+  for (let at = 0; at < 40_000; at += 1) member.put(`many/a/${at}`);
+  for (let at = 0; at < 20_000; at += 1) member.put(`many/z/${at}`);
+  member.delete("many/a/", "many/a0");
+  const { revision: startRevision, watchHub } = member.machine;
+  const client = watch("unused");
+  const range = { key: bytes("many/"), rangeEnd: bytes("many0") };
+  client.stream.create(WatchCreateRequest.create({ ...range, startRevision }));
+  let steps = 1;
+  while (watchHub.catchUp(1_000)) steps += 1;
+  expect(client.received).toEqual([40_000]);
+  // 33 steps show that the revision is very large, and its other keys take one more.
+  expect(steps).toBeGreaterThan(50);
+  expect(steps).toBeLessThan(56);
+});
