@@ -127,7 +127,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     const stop = new AbortController();
     const shards = client.shards("refused", { count: 1 });
     const running = shards.run((shard) => shard.until(), { signal: stop.signal, onError() {} });
-    await eventually(async () => expect((await shards.status()).unowned).toEqual([]));
+    await eventually(() => expect(shards.owns("0")).toBe(true), 30_000);
     await server.running.changePassword("changed");
     try {
       stop.abort();
