@@ -120,6 +120,19 @@ test.each(testSeeds(1, 1))(
   60_000,
 );
 
+test("a caller that loses its session while it requests the lock continues", async () => {
+  await simulate({ members: 1, seed: 1 }, async (sim) => {
+    const client = sim.client();
+    for (let delayMs = 0; delayMs < 12; delayMs += 1) {
+      await client.session.open();
+      const call = client.once(`job-${delayMs}`, () => "done").catch((error: unknown) => error);
+      await sim.sleep(delayMs);
+      await sim.pause(client, "20s");
+      expect(await call).toBe("done");
+    }
+  });
+});
+
 test("a record lasts for the keep of its writer, with an allowance for a clock that is ahead", async () => {
   await simulate({ members: 1, seed: 1 }, async (sim) => {
     const [writer, reader] = [sim.client(), sim.client()];

@@ -6,6 +6,7 @@ import { revokeKeptLease } from "../../etcd/session/kept-lease.ts";
 import { isFromCallback } from "../../lifecycle/callback-errors.ts";
 import { FailureLog } from "../../lifecycle/failure-log.ts";
 import { runAsSection } from "../../lifecycle/work-context.ts";
+import { isSessionExpiry } from "../../ownership/acquisition/acquisition.ts";
 import { Locks } from "../../recipes/locks/locks.ts";
 import type { Lock } from "../../recipes/locks/options.ts";
 import { must, type Rules } from "../../support/arguments/arguments.ts";
@@ -19,7 +20,7 @@ import {
 import { inDoubt } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { warn } from "../../support/errors/warn.ts";
-import { retry } from "../../support/runtime/retry.ts";
+import { isOutage, retry } from "../../support/runtime/retry.ts";
 import {
   acquireRunLock,
   CRASHES_MAX,
@@ -131,7 +132,8 @@ async function runOrWait<Result>(
   while (!isSettled()) {
     // If the record has changed since it was read, the attempt's first write finds that out.
     const tryLock = () => new Locks(context).try(keys.lock, { signal, label: name });
-    const free = forRuns(await retry(runtime, { signal }, tryLock));
+    const retryIf = (error: unknown) => isOutage(error) || isSessionExpiry(error);
+    const free = forRuns(await retry(runtime, { signal, retryIf }, tryLock));
     await using lock = free ?? (await waitForRunner(context, name, run, signal));
     if (free === null) await run.read(signal);
     if (lock === null || isSettled()) continue;

@@ -29,6 +29,10 @@ import type { Overtime } from "./overtime.ts";
 /** The reasons with which an outage ends a session. */
 const OUTAGE_REASONS: ReadonlySet<LossReason> = new Set(["expired", "revoked", "stalled"]);
 
+/** Whether a session was lost in a way that allows another attempt with a new one. */
+export const isSessionExpiry = (error: unknown): boolean =>
+  error instanceof SessionLostError && OUTAGE_REASONS.has(error.reason);
+
 /** The time that the cluster gets to answer a request with `timeout: 0`. ms */
 const ANSWER_TIMEOUT_MS = 1_000;
 
@@ -295,7 +299,7 @@ export class Acquisition implements Disposable {
    * had none.
    */
   #maybeRestart(error: unknown): boolean {
-    const isExpired = error instanceof SessionLostError && OUTAGE_REASONS.has(error.reason);
+    const isExpired = isSessionExpiry(error);
     // The attempts of an immediate request are those of a `try`, which report an outage.
     const isUnreachable = this.isImmediate && isOutage(error) && !isTimeout(error);
     if (!isUnreachable && (!isExpired || typeof this.#options.session === "object")) return false;
