@@ -9,6 +9,8 @@ import { ChangingCluster } from "./changing-cluster.ts";
 /** The number of actions in a run, and the maximum virtual time between two of them. */
 const ACTS = 150;
 const BETWEEN_MS_MAX = 1_500;
+/** A run continues up to this many actions while its faults have prevented every change. */
+const ACTS_MAX = 600;
 /** Virtual time allowed for recovery after the faults end. */
 const HEALED_WITHIN_MS = 60_000;
 
@@ -21,7 +23,8 @@ describe("membership changes under load and faults", () => {
       const prng = seededPrng(seed);
       const changing = new ChangingCluster(seed, prng);
       await changing.pass(7_000);
-      for (let act = 0; act < ACTS; act += 1) {
+      const hasChanged = () => [...changing.answers.keys()].some((key) => key.endsWith("changed"));
+      for (let act = 0; act < (hasChanged() ? ACTS : ACTS_MAX); act += 1) {
         changing.act();
         await changing.pass(nextBelow(prng, BETWEEN_MS_MAX));
       }
@@ -35,8 +38,7 @@ describe("membership changes under load and faults", () => {
       expect(changing.problem).toBeNull();
       expect(changing.lost()).toEqual([]);
       // A run without a membership change would prove nothing.
-      const changed = [...changing.answers].filter(([name]) => name.endsWith("changed"));
-      expect(changed.reduce((sum, [, count]) => sum + count, 0)).toBeGreaterThan(0);
+      expect(hasChanged()).toBe(true);
     },
     120_000,
   );
