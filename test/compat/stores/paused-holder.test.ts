@@ -113,7 +113,8 @@ for (const store of STORES) {
           console.log(Math.round(((await s3.headObject(object)).ObjectLockRetainUntilDate - Date.now()) / 86_400_000));`;
         const env = { PATH: process.env.PATH, ...running.env, BUCKET: "locked" };
         const args = ["--input-type=module", "-e", script];
-        const { stdout, stderr } = await runCommand(node24.path, args, { env });
+        const options = { env, timeoutMs: PATIENCE_MS };
+        const { stdout, stderr } = await runCommand(node24.path, args, options);
         expect(stdout, stderr).toBe("2\n");
       });
 
