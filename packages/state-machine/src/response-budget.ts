@@ -45,7 +45,8 @@ interface Waiter extends TurnTaker {
   /** A share that it has already, and wants to enlarge. */
   readonly share: BudgetShare | null;
   readonly onRoom: (share: BudgetShare) => void;
-  readonly belowBytes: number;
+  belowBytes: number;
+  waitedMs: number;
 }
 
 /**
@@ -141,7 +142,8 @@ export class ResponseBudget {
 
   /**
    * Calls back in a later turn with a share of this size: a new one, or `share` enlarged.
-   * @param belowBytes it also waits until the sum of all shares is less than this
+   * @param belowBytes it also waits until the sum of all shares is less than this, but for at most
+   * {@link STALLED_MS}, because responses that overlap may never let the sum fall
    * @returns a function that ends the wait
    */
   whenRoom(
@@ -151,7 +153,8 @@ export class ResponseBudget {
     caller: BudgetCaller | null = null,
     belowBytes: number = Number.POSITIVE_INFINITY,
   ): () => void {
-    const waiter = { bytes, share, onRoom, caller, belowBytes, ticket: this.#turns.takeTicket() };
+    const ticket = this.#turns.takeTicket();
+    const waiter = { bytes, share, onRoom, caller, belowBytes, waitedMs: 0, ticket };
     this.#waiters.add(waiter);
     this.#maybeKeepRoomFor(waiter);
     this.#poll ??= this.#clock.setTimer(POLL_MS, this.#onPoll);
@@ -254,6 +257,12 @@ export class ResponseBudget {
 
   readonly #onPoll = (): void => {
     this.#poll = this.#clock.setTimer(POLL_MS, this.#onPoll);
+    for (const waiter of this.#waiters) {
+      waiter.waitedMs += POLL_MS;
+      if (waiter.waitedMs < STALLED_MS || waiter.belowBytes === Number.POSITIVE_INFINITY) continue;
+      waiter.belowBytes = Number.POSITIVE_INFINITY;
+      this.#offerRoom();
+    }
     for (const [reader, seen] of this.#readers) {
       const mark = reader.poll();
       seen.unchangedMs = mark !== null && mark === seen.mark ? seen.unchangedMs + POLL_MS : 0;

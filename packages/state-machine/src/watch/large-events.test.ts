@@ -333,3 +333,20 @@ test("the unchanged keys after a very large revision are searched in steps", () 
   expect(steps).toBeGreaterThan(50);
   expect(steps).toBeLessThan(56);
 });
+
+test("a watcher whose events did not fit is served although other responses keep overlapping", () => {
+  const maybeMakeRoom = vi.fn(() => false);
+  const { member, budget, watch, run, keys } = shortFixture(100_000_000, maybeMakeRoom);
+  let other = budget.maybeTake(300_000)!;
+  const client = watch("many");
+  member.delete("many/", "many0");
+  run();
+  maybeMakeRoom.mockReturnValue(true);
+  for (let ms = 0; ms <= STALLED_MS; ms += 1_000) {
+    const next = budget.maybeTake(300_000)!;
+    other.release();
+    other = next;
+    run(1_000);
+  }
+  expect(client.received).toEqual([keys.length]);
+});
