@@ -7,6 +7,7 @@ import { describe, expect, test, vi } from "vitest";
 import { Member, memberWithHistory } from "../testing/member.ts";
 import { CATCH_UP_BYTES_MAX } from "./catch-up.ts";
 import { EventBatch } from "./event-codec.ts";
+import { PLANS_MAX } from "./kept-plans.ts";
 
 /** Clears the recent changes, so that history must be read from the index. */
 function forgetRecent(member: Member): Member {
@@ -111,6 +112,42 @@ describe("history", () => {
     stream.create("k", "l", { startRevision: 2 });
     const revisions = stream.take().flatMap(({ events }) => events.map((e) => e.kv!.modRevision));
     expect(revisions).toEqual([2, 3, 4, 5, 6]);
+  });
+
+  /** Opens streams whose watchers each need a lookup of about ten steps of 100 keys. */
+  function withLongLookups(streamCount: number, watchersPerStream = 1) {
+    const member = new Member();
+    for (let at = 0; at < 1_100; at += 1) member.put(`k${at}`);
+    member.put("other");
+    const hub = forgetRecent(member).machine.watchHub;
+    const streams = Array.from({ length: streamCount }, () => member.openStream());
+    for (const stream of streams) {
+      for (let at = 0; at < watchersPerStream; at += 1) {
+        stream.create("k", "l", { startRevision: 2 });
+      }
+    }
+    const run = (stepsMax: number): void => {
+      for (let step = 0; step < stepsMax && hub.catchUp(100); step += 1);
+    };
+    return { member, hub, run };
+  }
+
+  test.each([
+    [PLANS_MAX + 1, 1],
+    [1, PLANS_MAX + 6],
+    [PLANS_MAX + 6, 2],
+    [10 * PLANS_MAX, 1],
+  ])("reaches %i streams with %i watchers each, in linear time", (streams, watchers) => {
+    const { hub, run } = withLongLookups(streams, watchers);
+    run(60 * streams * watchers);
+    expect([hub.laggingCount, hub.eventsSent]).toEqual([0, 1_100 * streams * watchers]);
+  });
+
+  test("of a small range does not wait for the long lookups of others", () => {
+    const { member, hub, run } = withLongLookups(2 * PLANS_MAX);
+    member.openStream().create("o", "p", { startRevision: 2 });
+    run(2 * PLANS_MAX + 1);
+    expect(hub.eventsSent).toBe(1);
   });
 
   test("the caller is notified once when catch-up is needed", () => {

@@ -7,6 +7,7 @@ import { HistoryReader, planOf, SHARED_BYTES_MAX } from "./catch-up.ts";
 import { type EventBatch, MANY_EVENTS, WatchResponseEncoder } from "./event-codec.ts";
 import { eventBytesOf, HeldChanges, previousBytesOf } from "./held-changes.ts";
 import { IntervalIndex } from "./interval-index.ts";
+import { KeptPlans } from "./kept-plans.ts";
 import { COUNTED_BYTES_MIN, LargeEvents, type SendResult } from "./large-events.ts";
 import { matchesOf } from "./matches.ts";
 import { RangeDeliveries } from "./range-deliveries.ts";
@@ -21,8 +22,8 @@ const RESPONSE_BYTES_MAX = 15 * 1024;
 assert(RESPONSE_BYTES_MAX < 16 * 1024, "a combined response must fit one HTTP/2 frame");
 /** Minimum number of watchers of one range that form a watcher group, whose changes may be batched. */
 export const GROUP_WATCHERS_MIN = 128;
-/** Number of lagging watchers whose catch-up plans are kept. The others repeat their lookup. */
-const PLANS_MAX = 64;
+/** The catch-up work of finding that a watcher must wait for the lookups of others. */
+const WAITING_WORK = 8;
 /** A response up to this size is sent even if the turn's budget is used up. */
 const SMALL_RESPONSE_BYTES = 16 * 1024;
 /** Maximum number of (change, watched range) matches collected at once. Beyond it, all watchers catch up in steps. */
@@ -69,8 +70,7 @@ export class WatchHub implements WatchRegistry {
   readonly #streams = new Set<WatcherStream>();
   /** Writable streams that have lagging watchers. */
   readonly #ready = new Fifo<WatcherStream>();
-  /** Watchers with a plan, the oldest plan first. */
-  readonly #planned = new Set<Watcher>();
+  readonly #plans = new KeptPlans();
   /** Watchers that fell behind for lack of memory. Their plans share one list for each range. */
   readonly #deferred = new Set<Watcher>();
   readonly #onCatchUpNeeded: () => void;
@@ -340,7 +340,7 @@ export class WatchHub implements WatchRegistry {
     this.flush();
     const { revision } = this;
     this.#allFallBehind(revision + 1);
-    for (const watcher of [...this.#planned, ...this.#deferred]) this.#dropPlan(watcher);
+    for (const watcher of [...this.#plans.watchers, ...this.#deferred]) this.#dropPlan(watcher);
     this.#revisionBeforeReset = revision;
   }
 
@@ -471,6 +471,7 @@ export class WatchHub implements WatchRegistry {
       stream.onCaughtUp();
       return 1;
     }
+    if (this.#plans.mustWait(watcher)) return WAITING_WORK;
     if (watcher.cursor <= revision && !this.#sendHistory(watcher, workMax, isEarly)) {
       return this.#history.work;
     }
@@ -490,7 +491,8 @@ export class WatchHub implements WatchRegistry {
    */
   #sendHistory(watcher: Watcher, workMax: number, isEarly: boolean): boolean {
     const batch = this.#history.read(watcher, workMax);
-    this.#limitPlans(watcher);
+    if (watcher.plan === null) this.#dropPlan(watcher);
+    else this.#plans.add(watcher);
     if (batch === null) return false;
     const { events, throughRevision } = batch;
     assert(throughRevision >= watcher.cursor, "catch-up must make progress");
@@ -531,7 +533,7 @@ export class WatchHub implements WatchRegistry {
 
   #dropPlan(watcher: Watcher): void {
     watcher.plan = null;
-    this.#planned.delete(watcher);
+    this.#plans.delete(watcher);
     this.#deferred.delete(watcher);
   }
 
@@ -544,17 +546,6 @@ export class WatchHub implements WatchRegistry {
         others.push(other);
     }
     return others;
-  }
-
-  #limitPlans(watcher: Watcher): void {
-    if (watcher.plan === null) {
-      this.#dropPlan(watcher);
-      return;
-    }
-    this.#planned.add(watcher);
-    if (this.#planned.size <= PLANS_MAX) return;
-    const [oldest] = this.#planned;
-    this.#dropPlan(oldest!);
   }
 }
 
