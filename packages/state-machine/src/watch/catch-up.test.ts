@@ -143,6 +143,41 @@ describe("history", () => {
     expect([hub.laggingCount, hub.eventsSent]).toEqual([0, 1_100 * streams * watchers]);
   });
 
+  test("is looked up once for each stream, however many responses it takes", () => {
+    const member = new Member();
+    for (let at = 0; at < 5_000; at += 1) member.put(`k${at}`);
+    const hub = forgetRecent(member).machine.watchHub;
+    const streamCount = PLANS_MAX + 16;
+    for (let at = 0; at < streamCount; at += 1) {
+      member.openStream().create("k", "l", { startRevision: 2 });
+    }
+    let steps = 0;
+    while (hub.catchUp(500)) steps += 1;
+    expect(hub.eventsSent).toBe(5_000 * streamCount);
+    // Ten steps for the lookup, and five for the responses.
+    expect(steps).toBeLessThan(20 * streamCount);
+  });
+
+  test("reaches streams that other watchers fill again and again", () => {
+    const { member, hub, run } = withLongLookups(0);
+    const streams = Array.from({ length: PLANS_MAX + 16 }, () => member.openStream(1));
+    for (const stream of streams) {
+      stream.create("k", "l", { startRevision: 1_101 });
+      stream.create("other");
+      stream.drain();
+    }
+    for (let round = 0; round < 100; round += 1) {
+      member.put("other");
+      // The streams drain at different times, so some are full while others take their steps.
+      for (const [at, stream] of streams.entries()) {
+        stream.drain();
+        if (at % 10 === 9) run(10);
+      }
+      streams.reverse();
+    }
+    expect(hub.laggingCount).toBe(0);
+  });
+
   test("of a small range does not wait for the long lookups of others", () => {
     const { member, hub, run } = withLongLookups(2 * PLANS_MAX);
     member.openStream().create("o", "p", { startRevision: 2 });

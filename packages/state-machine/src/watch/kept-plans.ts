@@ -4,7 +4,7 @@ import type { Watcher } from "./watch-stream.ts";
 export const PLANS_MAX = 64;
 
 /**
- * Limits the memory of catch-up plans. A lookup that is under way keeps its plan. Streams take
+ * Limits the memory of catch-up plans. A plan that is in use is kept. Streams take
  * turns, so otherwise each plan could be dropped just before its next step, and none would finish.
  */
 export class KeptPlans {
@@ -20,7 +20,7 @@ export class KeptPlans {
   /** Whether the next step of a watcher would be in vain, because its plan could not be kept. */
   mustWait(watcher: Watcher): boolean {
     if (!this.#waiting.has(watcher) || this.#kept.size < PLANS_MAX) return false;
-    return this.#oldestIdle() === null;
+    return this.#newestIdle() === null;
   }
 
   /** Keeps the plan of a watcher. At the limit, it drops an idle plan, or else this one. */
@@ -28,7 +28,7 @@ export class KeptPlans {
     this.#waiting.delete(watcher);
     this.#kept.add(watcher);
     if (this.#kept.size <= PLANS_MAX) return;
-    const dropped = this.#oldestIdle() ?? watcher;
+    const dropped = this.#newestIdle() ?? watcher;
     this.#kept.delete(dropped);
     if (dropped.plan!.nextKey !== null) this.#waiting.add(dropped);
     dropped.plan = null;
@@ -39,11 +39,16 @@ export class KeptPlans {
     this.#waiting.delete(watcher);
   }
 
-  /** The oldest plan that has already yielded events, or whose client does not read. */
-  #oldestIdle(): Watcher | null {
+  /**
+   * A plan that its stream will not use in its next turn. The newest is chosen, so that the older
+   * lookups finish even if all streams are full now and then.
+   */
+  #newestIdle(): Watcher | null {
+    let newest: Watcher | null = null;
     for (const watcher of this.#kept) {
-      if (watcher.plan!.nextKey === null || !watcher.stream.isWritable) return watcher;
+      const [next] = watcher.stream.lagging;
+      if (next !== watcher || !watcher.stream.isWritable) newest = watcher;
     }
-    return null;
+    return newest;
   }
 }
