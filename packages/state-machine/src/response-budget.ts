@@ -46,7 +46,6 @@ interface Waiter extends TurnTaker {
   readonly share: BudgetShare | null;
   readonly onRoom: (share: BudgetShare) => void;
   belowBytes: number;
-  waitedMs: number;
 }
 
 /**
@@ -72,6 +71,8 @@ export class ResponseBudget {
   /** Null if it must be looked up again. */
   #largestBytes: number | null = 0;
   #poll: Timer | null = null;
+  /** The total time during which something has waited. */
+  #polledMs = 0;
   #wake: Timer | null = null;
 
   /** @param memory default: no limit */
@@ -142,8 +143,8 @@ export class ResponseBudget {
 
   /**
    * Calls back in a later turn with a share of this size: a new one, or `share` enlarged.
-   * @param belowBytes it also waits until the sum of all shares is less than this, but for at most
-   * {@link STALLED_MS}, because responses that overlap may never let the sum fall
+   * @param belowBytes it also waits until the sum of all shares is less than this, or until
+   * `#retryWaiters` ends that wait
    * @returns a function that ends the wait
    */
   whenRoom(
@@ -153,8 +154,7 @@ export class ResponseBudget {
     caller: BudgetCaller | null = null,
     belowBytes: number = Number.POSITIVE_INFINITY,
   ): () => void {
-    const ticket = this.#turns.takeTicket();
-    const waiter = { bytes, share, onRoom, caller, belowBytes, waitedMs: 0, ticket };
+    const waiter = { bytes, share, onRoom, caller, belowBytes, ticket: this.#turns.takeTicket() };
     this.#waiters.add(waiter);
     this.#maybeKeepRoomFor(waiter);
     this.#poll ??= this.#clock.setTimer(POLL_MS, this.#onPoll);
@@ -255,14 +255,23 @@ export class ResponseBudget {
     return this.#first?.caller?.connection === connection;
   }
 
-  readonly #onPoll = (): void => {
-    this.#poll = this.#clock.setTimer(POLL_MS, this.#onPoll);
-    for (const waiter of this.#waiters) {
-      waiter.waitedMs += POLL_MS;
-      if (waiter.waitedMs < STALLED_MS || waiter.belowBytes === Number.POSITIVE_INFINITY) continue;
+  /**
+   * Responses that overlap may never let the sum fall below `belowBytes`. An attempt that fails is
+   * slow, so only the oldest waiter tries again while the memory still seems to be short.
+   */
+  #retryWaiters(): void {
+    const waiters = [...this.#waiters].filter(({ belowBytes }) => Number.isFinite(belowBytes));
+    for (const waiter of waiters) {
+      if (waiter !== waiters[0] && !this.hasFree(waiter.bytes)) continue;
       waiter.belowBytes = Number.POSITIVE_INFINITY;
       this.#offerRoom();
     }
+  }
+
+  readonly #onPoll = (): void => {
+    this.#poll = this.#clock.setTimer(POLL_MS, this.#onPoll);
+    this.#polledMs += POLL_MS;
+    if (this.#polledMs % STALLED_MS === 0) this.#retryWaiters();
     for (const [reader, seen] of this.#readers) {
       const mark = reader.poll();
       seen.unchangedMs = mark !== null && mark === seen.mark ? seen.unchangedMs + POLL_MS : 0;

@@ -350,3 +350,18 @@ test("a watcher whose events did not fit is served although other responses keep
   }
   expect(client.received).toEqual([keys.length]);
 });
+
+test("while memory stays short, one waiting watcher at a time tries again", () => {
+  const { member, memory, budget, watch, run, keys } = shortFixture(100_000_000, () => false);
+  budget.maybeTake(300_000);
+  const clients = Array.from({ length: 10 }, () => watch("many"));
+  member.delete("many/", "many0");
+  run();
+  const waits = vi.spyOn(budget, "whenRoom");
+  run(3 * STALLED_MS);
+  expect(waits).toHaveBeenCalledTimes(3);
+  memory.hasFree.mockReturnValue(true);
+  vi.spyOn(budget, "maybeMakeRoom").mockReturnValue(true);
+  run(STALLED_MS);
+  for (const client of clients) expect(client.received).toEqual([keys.length]);
+});
