@@ -154,6 +154,19 @@ describe("with a path to each member", () => {
     expect(pick(table, table.find("a")!.link.calls[0]!, 0)?.endpoint).toBe(endpoint);
   });
 
+  test("the retry of a sign-in leaves its member even for one that seemed unresponsive", () => {
+    const script = new Script({ a: [0], b: [2] });
+    const { table } = script;
+    script.call("a", "repeatable");
+    script.run(2_000);
+    expect(script.states).toBe("unresponsive ready: connected");
+    script.call("b", "repeatable", { isSignIn: true, avoidEndpoint: "b" });
+    for (const { link } of table.paths) {
+      Object.assign(link, { connection: { hasRoomFor: () => true } });
+    }
+    expect(pick(table, table.find("b")!.link.calls[0]!, 0)?.endpoint).toBe("a");
+  });
+
   test("a repeatable call is rerouted after three probes that another member answers first", () => {
     const script = new Script({ a: [0], b: [2] });
     script.call("a", "repeatable");
