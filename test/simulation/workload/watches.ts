@@ -118,7 +118,8 @@ interface WatchLife {
 }
 
 /**
- * W6: a watch is refused only for its range, or for a rejected or missing token.
+ * W6: a watch is refused only for its range, or for a token that is missing, rejected, or so new
+ * that the member must ask its leader, and gets no answer.
  * @param requested the watches of the stream, because a refusal does not name its watch
  */
 function checkRefusal(
@@ -128,7 +129,7 @@ function checkRefusal(
   hasToken: boolean,
 ): void {
   const isUnknown = hasToken
-    ? isTokenRejection(reason)
+    ? isTokenRejection(reason) || reason.startsWith("rpc error: code = Unavailable ")
     : reason.endsWith(EtcdErrors.userEmpty.message);
   const isForbidden =
     reason.endsWith(EtcdErrors.permissionDenied.message) &&
