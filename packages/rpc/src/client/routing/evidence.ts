@@ -118,7 +118,7 @@ function onProbeAnswered(s: Step, path: ConnectedPath, probe: Probe, result: Pro
   identifyMember(s, path, result.answer?.memberId ?? 0n);
   if (result.answer) noticeElection(s, path, result.answer.raftTerm);
   rerouteOvertakenCalls(s, path, probe);
-  for (const other of others) onOvertaken(s, other, probe);
+  for (const other of others) onOvertaken(s, other, probe, result.answer === undefined);
 }
 
 /**

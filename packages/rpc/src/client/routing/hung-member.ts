@@ -43,8 +43,11 @@ export function tickForInquiry(s: Step, { state: { inquiry } }: ConnectedPath): 
   tickWithin(s, Math.max(TICK_MS, inquiry.sinceMs + patienceMsOf(s.table) - s.nowMs));
 }
 
-/** Another path has answered `probe`. */
-export function onOvertaken(s: Step, path: ConnectedPath, probe: Probe): void {
+/**
+ * Another path has answered `probe`.
+ * @param isRefusal whether the answer was an error, which a member without a majority can give too
+ */
+export function onOvertaken(s: Step, path: ConnectedPath, probe: Probe, isRefusal: boolean): void {
   const { inquiry } = path.state;
   // Only a probe that started later proves anything. If this process was blocked, the responses to
   // earlier probes arrive together, in any order.
@@ -52,8 +55,15 @@ export function onOvertaken(s: Step, path: ConnectedPath, probe: Probe): void {
   inquiry.lostRounds = isReceivingSince(path, inquiry.roundBeganMs) ? 0 : inquiry.lostRounds + 1;
   inquiry.roundBeganMs = probe.sentAtMs;
   // New calls avoid the path at once, while large requests in progress get more rounds.
-  if (inquiry.lostRounds >= ROUNDS) setHealth(path, "unresponsive");
+  if (inquiry.lostRounds >= ROUNDS) setUnresponsive(path, isRefusal);
   if (inquiry.lostRounds >= ROUNDS + uploadTicks(path)) leaveMember(s, path, inquiry);
+}
+
+function setUnresponsive(path: ConnectedPath, isRefusal: boolean): void {
+  const { state } = path;
+  const hasLostToAnswers = state.health === "unresponsive" && !state.hasLostToRefusals;
+  state.hasLostToRefusals = isRefusal && !hasLostToAnswers;
+  setHealth(path, "unresponsive");
 }
 
 /** The connection stays open, so that a later probe can show that the member has recovered. */

@@ -80,6 +80,8 @@ interface Connected {
   readonly kind: "connected";
   readonly sinceMs: number;
   readonly health: Health;
+  /** While it is unresponsive: whether the members that were faster only refused their probes. */
+  hasLostToRefusals: boolean;
   /** The possible successors of the connection. Bounded as in {@link Connecting}. */
   dials: readonly PendingDial[];
   /** While the member cannot serve: when the connection may be replaced. */
@@ -226,6 +228,7 @@ export function newConnection(
     probes: [],
     respondedToMs: LONG_AGO,
     inquiry: null,
+    hasLostToRefusals: false,
   };
 }
 

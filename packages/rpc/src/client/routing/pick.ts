@@ -41,8 +41,8 @@ function rankOf({ leader }: MemberTable, path: ConnectedPath, { options }: Watch
   // A member that is cut off rejects an expired token as promptly as any other. So probes cannot
   // tell which members serve until a sign-in has succeeded, and its retries try them all.
   const triesAll = options.isSignIn === true && options.avoidEndpoint !== undefined;
-  if (triesAll && path.endpoint === options.avoidEndpoint) return RANKS.unresponsive + 1;
-  const health = triesAll && path.state.health === "doubted" ? "ready" : path.state.health;
+  const isKnownToHang = path.state.health === "unresponsive" && !path.state.hasLostToRefusals;
+  const health = triesAll && !isKnownToHang ? "ready" : path.state.health;
   const rank = health === "doubted" && path === leader?.path ? RANKS.doubtedLeader : RANKS[health];
   return path.endpoint === options.avoidEndpoint ? rank + 1 : rank;
 }

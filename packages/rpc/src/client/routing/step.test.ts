@@ -22,6 +22,7 @@ class Script {
   readonly members: Record<string, number[]>;
   answersPings = true;
   acceptsDials = true;
+  refusesProbes = false;
   raftTerm = 1;
   #log: string[] = [];
   #nowMs = -1_000;
@@ -131,7 +132,7 @@ class Script {
     const members = this.members[endpoint]!;
     members.push(members.shift()!);
     const answer = { memberId: BigInt(members.at(-1)!), raftTerm: this.raftTerm };
-    const result = { isHealthy: true, intervalMs: 0, answer };
+    const result = { isHealthy: true, intervalMs: 0, ...(!this.refusesProbes && { answer }) };
     if (answer.memberId !== 0n) soon({ kind: "probed", probe: action.probe, result });
   }
 }
@@ -154,8 +155,12 @@ describe("with a path to each member", () => {
     expect(pick(table, table.find("a")!.link.calls[0]!, 0)?.endpoint).toBe(endpoint);
   });
 
-  test("the retry of a sign-in leaves its member even for one that seemed unresponsive", () => {
+  test.each([
+    { refusesProbes: true, endpoint: "a" },
+    { refusesProbes: false, endpoint: "b" },
+  ])("a sign-in tries a member that was slower only than refusals: %o", (each) => {
     const script = new Script({ a: [0], b: [2] });
+    script.refusesProbes = each.refusesProbes;
     const { table } = script;
     script.call("a", "repeatable");
     script.run(2_000);
@@ -164,7 +169,7 @@ describe("with a path to each member", () => {
     for (const { link } of table.paths) {
       Object.assign(link, { connection: { hasRoomFor: () => true } });
     }
-    expect(pick(table, table.find("b")!.link.calls[0]!, 0)?.endpoint).toBe("a");
+    expect(pick(table, table.find("b")!.link.calls[0]!, 0)?.endpoint).toBe(each.endpoint);
   });
 
   test("a repeatable call is rerouted after three probes that another member answers first", () => {
