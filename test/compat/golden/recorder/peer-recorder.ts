@@ -99,7 +99,8 @@ export class PeerRecorder implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const session of this.#sessions) session.destroy();
-    await once(this.#server.close(), "close");
+    this.#server.close();
+    await once(this.#server, "close");
   }
 }
 
