@@ -1,0 +1,25 @@
+import type * as client from "@conclave/client";
+import type * as fencing from "@conclave/client/fencing";
+import type * as grpc_js from "@conclave/client/grpc-js";
+import type * as shutdown from "@conclave/client/shutdown";
+import type * as web_locks from "@conclave/client/web-locks";
+import type * as node_cron from "@conclave/client/node-cron";
+import type * as rate_limit from "@conclave/client/rate-limit";
+import type * as redlock from "@conclave/client/redlock";
+import type * as opentelemetry from "@conclave/client/opentelemetry";
+import type * as prometheus from "@conclave/client/prometheus";
+import type * as nestjs from "@conclave/client/nestjs";
+import type * as server from "@conclave/server";
+import type * as testing from "@conclave/testing";
+import type * as cluster from "@conclave/testing/cluster";
+
+export interface TraceOptions {
+    readonly tracer?: import("@opentelemetry/api").Tracer;
+}
+export declare const traceConclave: {
+    traceConclave: (options?: client.Loose<opentelemetry.TraceOptions>) => () => void;
+}["traceConclave"];
+export declare const traceJobs: {
+    traceJobs: <T>(queueName: string, handler: (job: client.Job<T>) => unknown, options?: client.Loose<opentelemetry.TraceOptions>) => (job: client.Job<T>) => Promise<unknown>;
+}["traceJobs"];
+export {};
