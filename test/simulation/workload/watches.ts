@@ -129,7 +129,7 @@ function checkRefusal(
   hasToken: boolean,
 ): void {
   const isUnknown = hasToken
-    ? isTokenRejection(reason) || reason.startsWith("rpc error: code = Unavailable ")
+    ? isTokenRejection(reason) || reason.endsWith(EtcdErrors.timeout.message)
     : reason.endsWith(EtcdErrors.userEmpty.message);
   const isForbidden =
     reason.endsWith(EtcdErrors.permissionDenied.message) &&
