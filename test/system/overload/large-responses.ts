@@ -229,14 +229,8 @@ export async function exceedFreeMemory(run: LimitedRun, megabytes: number): Prom
   const [value, range] = [randomBytes(1_000_000), prefixOf("app")];
   await run.send(KV.Put, megabytes, (at) => ({ key: bytes(`app/${at}`), value }), 1);
   await putAll(run, 500_000, (at) => ({ key: bytes(`${at}`.padEnd(100, "-")) }));
-  const sort = (rangeEnd: Buffer) => () => ({
-    ...{ key: range.key, rangeEnd },
-    ...{ sortTarget: SortTarget.VALUE, sortOrder: 1, limit: 1 },
-  });
-  await run.phase("sorts", async () => {
-    await expect(run.send(KV.Range, 1, sort(range.rangeEnd))).rejects.toThrow("free memory");
-    await run.send(KV.Range, 1, sort(bytes("app/2")));
-  });
+  const sort = { ...range, sortTarget: SortTarget.VALUE, sortOrder: 1, keysOnly: true };
+  await run.phase("sorts", () => run.send(KV.Range, 4, () => sort));
   let last = "";
   const onData = (_id: number, payload: Buffer): void => {
     last = payload.toString("latin1");
@@ -250,7 +244,7 @@ export async function exceedFreeMemory(run: LimitedRun, megabytes: number): Prom
   await run.phase("delete", deleting, ONE_LARGE_WRITE);
 }
 
-/** The allocator keeps the memory of the sort, so it counts as used until the events reuse it. */
+/** The allocator would keep the memory of a sort that loads all values, and the events need it. */
 export async function deleteSorted(run: LimitedRun, megabytes: number): Promise<void> {
   const [value, range] = [randomBytes(1_000_000), prefixOf("app")];
   await run.send(KV.Put, megabytes, (at) => ({ key: bytes(`app/${at}`), value }), 1);

@@ -36,6 +36,7 @@ export type PendingBody = Pick<
   | "gatheredBytes"
   | "selectedBytes"
   | "bufferedBytes"
+  | "sortBytes"
   | "isEncoded"
   | "rewind"
   | "measure"

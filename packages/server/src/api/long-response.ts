@@ -207,11 +207,11 @@ export class LongResponse implements LongRead, BudgetCaller {
     this.#release = this.#o.state.sweeper.hold(unsent.pending.oldestRevision);
   }
 
-  #checkSize({ sizeBytes, bufferedBytes }: PendingBody): EtcdError | null {
+  #checkSize({ sizeBytes, bufferedBytes, sortBytes }: PendingBody): EtcdError | null {
     const { responseBytesMax, bufferBytesMax } = this.#o.limits;
     const length = HEADER_BYTES_MAX + sizeBytes;
     if (length > responseBytesMax) return responseTooLarge(length, responseBytesMax);
-    if (bufferedBytes > bufferBytesMax) return sortTooLarge(bufferBytesMax);
+    if (sortBytes > bufferBytesMax) return sortTooLarge(bufferBytesMax);
     const { responseBudget } = this.#o.state;
     return responseBudget.canAllocate({ bytes: bufferedBytes }, 0) ? null : sortExceedsMemory;
   }

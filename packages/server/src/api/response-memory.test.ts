@@ -24,6 +24,7 @@ class Selection implements PendingBody {
   readonly isVoid = false;
   readonly sizeBytes = 2;
   readonly bufferedBytes = 0;
+  readonly sortBytes = 0;
   selectedBytes = 0;
   readonly #finalBytes: number;
   readonly #clock: VirtualClock;
