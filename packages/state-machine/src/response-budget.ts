@@ -38,6 +38,8 @@ interface ProcessMemory {
   /** The same, without a garbage collection. */
   hasFree(bytes: number): boolean;
   collectGarbage(): void;
+  /** A collection would now free much more than the last one. */
+  onMuchGarbage(): void;
 }
 
 interface Waiter extends TurnTaker {
@@ -114,6 +116,11 @@ export class ResponseBudget {
   /** Frees a response that has filled the memory, before others are built in the same turn. */
   onAbandoned(): void {
     this.#memory?.collectGarbage();
+  }
+
+  /** Call it before the share is released. The next response may need the memory of this one. */
+  onSent(share: BudgetShare): void {
+    if (this.isOversized(share)) this.#memory?.onMuchGarbage();
   }
 
   /** Frees the garbage of the current turn, once that has ended. */

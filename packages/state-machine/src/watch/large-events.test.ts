@@ -13,7 +13,12 @@ import { COUNTED_BYTES_MIN } from "./large-events.ts";
 /** A member with four large values below `a/b/`, whose deletion exceeds its budget. */
 function fixture(budgetBytes = COUNTED_BYTES_MIN, maybeMakeRoom = (_bytes: number) => true) {
   const clock = new VirtualClock();
-  const memory = { maybeMakeRoom, hasFree: vi.fn(() => true), collectGarbage: vi.fn() };
+  const memory = {
+    maybeMakeRoom,
+    hasFree: vi.fn(() => true),
+    collectGarbage: vi.fn(),
+    onMuchGarbage: vi.fn(),
+  };
   const budget = new ResponseBudget(budgetBytes, clock, memory);
   const member = new Member({ watch: { memory: budget } });
   for (const at of [1, 2, 3, 4]) member.put(`a/b/${at}`, "v".repeat(COUNTED_BYTES_MIN));
@@ -167,6 +172,34 @@ test("events that exceed the free memory cancel only their watcher", () => {
   member.put("other/key");
   expect(client.reasons).toEqual([expect.stringMatching(/free memory.*--max-buffer-bytes/)]);
   expect([client.received, budget.bytes]).toEqual([[1], 0]);
+});
+
+test.each([
+  { why: "wait if other responses hold the memory", mayFit: true, received: [5], cancelled: 0 },
+  { why: "are refused at once if that is not enough", mayFit: false, received: [], cancelled: 1 },
+])("events that exceed the budget $why", ({ mayFit, received, cancelled }) => {
+  const { member, memory, budget, watch, run } = fixture(
+    COUNTED_BYTES_MIN,
+    () => other.bytes === 0,
+  );
+  const other = budget.maybeTake(COUNTED_BYTES_MIN)!;
+  memory.hasFree.mockReturnValue(mayFit);
+  member.put("a/b/5", "v".repeat(COUNTED_BYTES_MIN));
+  const client = watch("a");
+  member.delete("a/b/", "a/b0");
+  run();
+  expect([client.received, client.reasons.length]).toEqual([[], cancelled]);
+  other.release();
+  run();
+  expect([client.received, client.reasons.length]).toEqual([received, cancelled]);
+});
+
+test("events that were read may be collected for the next ones", () => {
+  const { memory, deleteWatched } = fixture();
+  const { served } = deleteWatched();
+  expect(memory.onMuchGarbage).not.toHaveBeenCalled();
+  served.read();
+  expect(memory.onMuchGarbage).toHaveBeenCalledOnce();
 });
 
 test("events are sent if they reuse memory that the process has kept", () => {

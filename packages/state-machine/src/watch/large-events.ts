@@ -63,7 +63,7 @@ export class LargeEvents {
     if (typeof held === "string") return held;
     held.users += 1;
     send();
-    if (stream.isWritable || stream.isClosed) letGo(held);
+    if (stream.isWritable || stream.isClosed) this.#letGo(held);
     else this.#onQueued(stream, held);
     return "sent";
   }
@@ -76,10 +76,12 @@ export class LargeEvents {
     if (!this.#maybeEncode(stream, events, share)) {
       const isOversized = this.#budget.isOversized(share);
       share.release();
-      // Smaller events may fit after the other responses. Reserved room has no memory to free.
+      // They may fit after the other responses. Reserved room has no memory to free.
       this.#othersBytes = this.#budget.bytes;
       for (const claim of this.#claims.values()) this.#othersBytes -= claim.share?.bytes ?? 0;
-      return !isOversized && this.#othersBytes > 0 ? "waits" : "too-large";
+      if (this.#othersBytes === 0) return "too-large";
+      const mayFit = !isOversized || this.#budget.hasFree(events.sizeBytes - this.#othersBytes);
+      return mayFit ? "waits" : "too-large";
     }
     const held = { share, users: 0 };
     if (!stream.convertsMessages) this.#encoded.set(events, held);
@@ -163,7 +165,7 @@ export class LargeEvents {
     if (queued === undefined) return;
     this.#queued.delete(stream);
     queued.endSupervision();
-    letGo(queued.held);
+    this.#letGo(queued.held);
   }
 
   #onQueued(stream: WatcherStream, held: HeldEvents): void {
@@ -184,11 +186,13 @@ export class LargeEvents {
     const queued: QueuedEvents = { held, endSupervision, hasDrained: false };
     this.#queued.set(stream, queued);
   }
-}
 
-function letGo(held: HeldEvents): void {
-  held.users -= 1;
-  if (held.users === 0) held.share.release();
+  #letGo(held: HeldEvents): void {
+    held.users -= 1;
+    if (held.users > 0) return;
+    this.#budget.onSent(held.share);
+    held.share.release();
+  }
 }
 
 function bytesOf({ convertsMessages }: WatcherStream, { sizeBytes }: EventBatch): number {

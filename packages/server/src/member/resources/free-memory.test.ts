@@ -35,3 +35,11 @@ test("many refusals cause two collections per second", () => {
   }
   expect(process.collections).toBe(4);
 });
+
+test("a refusal does not keep the next response from collecting one that was sent", () => {
+  const { memory, process } = inContainer(100, 0);
+  expect(memory.maybeMakeRoom(450 * MIB)).toBe(false);
+  process.garbageMiB = 250;
+  memory.onMuchGarbage();
+  expect(memory.maybeMakeRoom(250 * MIB)).toBe(true);
+});

@@ -38,6 +38,11 @@ export class FreeMemory {
     return false;
   }
 
+  /** Ends the pause, because a collection is now worth its time. */
+  onMuchGarbage(): void {
+    this.#collectsFromMs = Number.NEGATIVE_INFINITY;
+  }
+
   hasFree(bytes: number): boolean {
     const { memoryBytes } = this.#host;
     const spareBytes = Math.min(SPARE_PART * memoryBytes, SPARE_BYTES_MAX);
