@@ -22,9 +22,9 @@ import { decodeClusterIdentity } from "./cluster-identity.ts";
 import { CommandKind, type CommandReader, decodeLeaseExpire } from "./command.ts";
 import { leaseCheckpointOf } from "./lease-checkpoints.ts";
 import type { MembershipCommand } from "./member-directory.ts";
+import type { Changes } from "./mvcc/changes.ts";
 import type { PendingResponse } from "./mvcc/pending-response.ts";
 import type { ResponseReader } from "./mvcc/response-reader.ts";
-import type { Change } from "./mvcc/store.ts";
 import { TxnEvaluation } from "./mvcc/txn.ts";
 import { checkIgnored, checkLease, deleteRange, putPair } from "./mvcc/write.ts";
 import type { WriteCause } from "./observers.ts";
@@ -61,7 +61,7 @@ export class CommandExecutor {
   readonly #state: ReplicatedState;
   readonly #reader: ResponseReader;
   /** Called with the changes of each write. */
-  readonly #onChanges: (changes: readonly Change[], cause: WriteCause) => void;
+  readonly #onChanges: (changes: Changes, cause: WriteCause) => void;
   readonly #keysOfLease: KeysOfLease = (lease) => this.#state.lessor.attachedTo(lease);
   /** Reused, because a put is answered before the next command runs. */
   readonly #putResult: {
@@ -79,7 +79,7 @@ export class CommandExecutor {
   constructor(
     state: ReplicatedState,
     reader: ResponseReader,
-    onChanges: (changes: readonly Change[], cause: WriteCause) => void,
+    onChanges: (changes: Changes, cause: WriteCause) => void,
   ) {
     this.#state = state;
     this.#reader = reader;
@@ -304,7 +304,7 @@ export class CommandExecutor {
   #endLease(id: bigint, cause: WriteCause): void {
     const { mvcc, lessor } = this.#state;
     mvcc.beginWrite();
-    lessor.deleteKeys(id, (key) => mvcc.delete(key));
+    lessor.deleteKeys(id, (keys) => mvcc.deleteAll(keys));
     this.#endWrite(cause);
     lessor.remove(id);
   }

@@ -25,6 +25,7 @@ export { encodeLeaseCheckpoint, RENEWED } from "./lease-checkpoints.ts";
 export { LeaseExpiry } from "./lease-expiry.ts";
 export { LEASE_TTL_SECONDS_MAX, type LeaseEnd, type LeaseObserver } from "./lessor.ts";
 export type { ClusterMember, Founder, MembershipCommand } from "./member-directory.ts";
+export type { Change } from "./mvcc/changes.ts";
 export { KeyValueHash } from "./mvcc/compaction.ts";
 export { type KeyRange, keyRangeOf, rangeContains } from "./mvcc/key-range.ts";
 export {
@@ -36,7 +37,6 @@ export {
 export { deferredBytesOf, PendingResponse } from "./mvcc/pending-response.ts";
 export { type RangeAnswer, RangeReading } from "./mvcc/range-reading.ts";
 export type { RequestCosts } from "./mvcc/request-cost.ts";
-export type { Change } from "./mvcc/store.ts";
 export {
   checkDeleteRangeRequest,
   checkPutRequest,
@@ -94,7 +94,7 @@ export {
   TABLE,
 } from "./store/records.ts";
 export { errorOfRefusal, type Refusal } from "./store/refusal.ts";
-export type { CopiedPart, StateStore } from "./store/state-store.ts";
+export type { CopiedPart, RecordSeries, StateStore } from "./store/state-store.ts";
 export { withoutDigest } from "./store/stored-digest.ts";
 export { TurnBudget } from "./turn-budget.ts";
 export { WatchHub, type WatchHubOptions } from "./watch/watch-hub.ts";

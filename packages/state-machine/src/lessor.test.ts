@@ -67,8 +67,10 @@ describe("attachment", () => {
     for (const key of [b, a]) lessor.attach(key, 1n);
     lessor.attach(c, 2n);
     const seen: unknown[] = [];
-    lessor.deleteKeys(1n, (key) => {
-      seen.push({ key, attached: lessor.attachedCount, hadLease: lessor.attach(key, NO_LEASE) });
+    lessor.deleteKeys(1n, (keys) => {
+      for (const key of keys) {
+        seen.push({ key, attached: lessor.attachedCount, hadLease: lessor.attach(key, NO_LEASE) });
+      }
     });
     expect(seen).toEqual([a, b].map((key) => ({ key, attached: 1, hadLease: true })));
     expect([lessor.attach(a, NO_LEASE), lessor.leaseOf(c)]).toEqual([false, 2n]);

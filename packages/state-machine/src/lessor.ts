@@ -21,6 +21,10 @@ export const NO_LEASE = 0n;
 
 const NO_OWNER = "" as ByteString;
 const TTL_BYTES = 8;
+/** The attachments of this many keys take enough memory to be worth a garbage collection. */
+const MANY_KEYS = 100_000;
+/** What the deletion of a key takes, including its revision and some garbage. */
+const DELETION_BYTES = 100;
 
 /** The keys on a lease. */
 class AttachedKeys extends Set<ByteString> implements KeysOnLease {
@@ -46,6 +50,18 @@ class Lease {
     this.id = id;
     this.ttlSeconds = ttlSeconds;
     this.owner = owner;
+  }
+
+  /** The list is allocated at once, because a growing one leaves twice its size as garbage. */
+  takeKeys(): ByteString[] {
+    const keys = new Array<ByteString>(this.keys?.size ?? 0);
+    let at = 0;
+    for (const key of this.keys ?? []) {
+      keys[at] = key;
+      at += 1;
+    }
+    this.keys = null;
+    return keys;
   }
 
   record(): Uint8Array {
@@ -80,6 +96,7 @@ export class Lessor implements LeaseAttachments {
   readonly #ttlSecondsMin: number;
   readonly #store: StateStore;
   readonly #digest: StateDigest;
+  readonly #makeRoom: ((bytes: number) => void) | undefined;
   readonly #leases = new Map<bigint, Lease>();
   readonly #leaseOfKey = new Map<ByteString, Lease>();
   readonly #countByOwner = new Map<ByteString, number>();
@@ -93,7 +110,13 @@ export class Lessor implements LeaseAttachments {
   #isDeletingKeys = false;
   onEnd: ((end: LeaseEnd) => void) | null = null;
 
-  constructor(store: StateStore, ttlSecondsMin: number, digest: StateDigest) {
+  constructor(
+    store: StateStore,
+    ttlSecondsMin: number,
+    digest: StateDigest,
+    makeRoom?: (bytes: number) => void,
+  ) {
+    this.#makeRoom = makeRoom;
     this.#store = store;
     this.#digest = digest;
     this.#ttlSecondsMin = ttlSecondsMin;
@@ -201,16 +224,22 @@ export class Lessor implements LeaseAttachments {
   }
 
   /**
-   * Calls `deleteKey` for each key of a lease, in byte order. It detaches them all first, because
-   * the heap may not hold both their attachments and their deletions.
+   * Calls `deleteAll` with the keys of a lease, in byte order. It detaches them first, because the
+   * memory may not hold both their attachments and their deletions.
    */
-  deleteKeys(id: bigint, deleteKey: (key: ByteString) => void): void {
-    const keys = this.keysOf(id);
-    this.#leases.get(id)!.keys = null;
+  deleteKeys(id: bigint, deleteAll: (keys: readonly ByteString[]) => void): void {
+    const keys = this.#leases.get(id)!.takeKeys();
+    this.#makeRoomFor(keys);
+    // The map allocates smaller tables as it shrinks.
     for (const key of keys) this.#leaseOfKey.delete(key);
+    this.#makeRoomFor(keys);
     this.#isDeletingKeys = true;
-    for (const key of keys) deleteKey(key);
+    deleteAll(keys.sort());
     this.#isDeletingKeys = false;
+  }
+
+  #makeRoomFor({ length }: readonly ByteString[]): void {
+    if (length >= MANY_KEYS) this.#makeRoom?.(length * DELETION_BYTES);
   }
 
   /** Requires: no keys are attached to the lease. */

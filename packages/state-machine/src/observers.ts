@@ -1,5 +1,5 @@
 import type { TxnRequest } from "@conclave/wire";
-import type { Change } from "./mvcc/store.ts";
+import type { Change } from "./mvcc/changes.ts";
 import type { CommandResult } from "./result.ts";
 
 export interface ApplyObserver {

@@ -32,6 +32,8 @@ export interface ReplicatedStateOptions {
   readonly valueCacheBytesMax?: number;
   /** The initial members. Must be the same on all members. Default: none. */
   readonly founders?: readonly Founder[];
+  /** Collects garbage unless this many bytes are free. Default: does nothing. */
+  readonly makeRoom?: (bytes: number) => void;
 }
 
 /** The state that is computed from the log. */
@@ -52,6 +54,7 @@ export function createState(options: ReplicatedStateOptions, digest: StateDigest
     store,
     options.leaseTtlSecondsMin ?? LEASE_TTL_SECONDS_MIN_DEFAULT,
     digest,
+    options.makeRoom,
   );
   const cacheBytesMax = options.valueCacheBytesMax ?? VALUE_CACHE_BYTES_MAX_DEFAULT;
   const mvcc = new MvccStore(store, lessor, cacheBytesMax, digest);

@@ -16,13 +16,14 @@ import { CommandExecutor } from "./command-executor.ts";
 import { type Footprint, footprintOf } from "./footprint.ts";
 import type { LeaseEnd, LeaseObserver, Lessor } from "./lessor.ts";
 import type { ClusterMember, MembershipCommand } from "./member-directory.ts";
+import type { Changes } from "./mvcc/changes.ts";
 import { CompactionSweep, KeyValueHash } from "./mvcc/compaction.ts";
 import { checkReadRevision, keyRangeOf } from "./mvcc/key-range.ts";
 import { type RangeAnswer, RangeReading } from "./mvcc/range-reading.ts";
 import { RequestCosts } from "./mvcc/request-cost.ts";
 import { REQUEST_WORK_MAX, ResponseReader } from "./mvcc/response-reader.ts";
 import { NO_SLOT } from "./mvcc/revision.ts";
-import { type Change, type MvccStore, NEVER_COMPACTED } from "./mvcc/store.ts";
+import { type MvccStore, NEVER_COMPACTED } from "./mvcc/store.ts";
 import { TxnEvaluation } from "./mvcc/txn.ts";
 import { isTxnReadOnly } from "./mvcc/txn-check.ts";
 import type { StorageUsage } from "./mvcc/usage.ts";
@@ -122,7 +123,7 @@ export class StateMachine {
     );
   }
 
-  #publish(changes: readonly Change[], cause: WriteCause): void {
+  #publish(changes: Changes, cause: WriteCause): void {
     this.watchHub.publish(changes);
     for (const observer of this.#keyObservers) {
       for (const change of changes) observer.onChange(change, cause);

@@ -123,7 +123,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/state-machine/src/command-executor.ts",
-        find: "lessor.deleteKeys(id, (key) => mvcc.delete(key));\n    this.#endWrite(cause);",
+        find: "lessor.deleteKeys(id, (keys) => mvcc.deleteAll(keys));\n    this.#endWrite(cause);",
         replace:
           "for (const key of lessor.keysOf(id).slice(1)) mvcc.delete(key);\n    for (const key of lessor.keysOf(id)) lessor.attach(key, 0n);\n    this.#endWrite(cause);",
       },

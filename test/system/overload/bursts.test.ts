@@ -32,7 +32,7 @@ test.skipIf(missing !== "" || !isFull).for([
   { count: 380, what: "MB in sorts, and refuses such events", send: large.exceedFreeMemory },
   { count: 280, what: "MB of events after a sort of them", send: large.deleteSorted },
   { count: 880_000, what: "keys in one delete", send: large.deleteManyKeys },
-  { count: 1_200_000, what: "keys of one revoked lease", send: large.revokeManyKeys },
+  { count: 1_800_000, what: "keys of one revoked lease", send: large.revokeManyKeys },
   { count: 200, what: "MB of values that transactions copy", send: large.copyValues },
   // Just below the limit on copies.
   { count: 155, what: "MB that each of three transactions copies", send: large.copyInTurn },

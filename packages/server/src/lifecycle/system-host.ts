@@ -17,7 +17,9 @@ import type { Logger } from "../observe/logger.ts";
 import { markForced } from "../offline/force-new-cluster.ts";
 import { peerChannels } from "../peer/peer-channels.ts";
 import { MEMBER } from "../storage/data-directory.ts";
+import { collectBuffers } from "../storage/disk/collect-garbage.ts";
 import type { StateCorruption } from "../storage/disk/errors.ts";
+import { garbageLimiter } from "../storage/disk/limit-garbage.ts";
 import { diskSpaceOf, nodeDisk } from "../storage/disk/node-disk.ts";
 import { DiskAlarmMark } from "../storage/disk-alarm-mark.ts";
 import { HeldDirectory } from "../storage/held-directory.ts";
@@ -103,6 +105,7 @@ async function openDisk(startup: Startup, options: StorageOptions): Promise<Memb
     thread: startDiskThread(resources, logger),
     hugeWriteBytes: Math.max(HUGE_WRITE_BYTES_MIN, resources.memoryBytes / 8),
     hasMemoryFor: (bytes) => usedBytes() + bytes <= ONE_BATCH_PART * resources.memoryBytes,
+    limitGarbage: garbageLimiter(resources.memoryBytes, resources.usedBytes, collectBuffers),
   });
   parts.storage = await failure.race(opening);
   const held = await HeldDirectory.open(join(path, MEMBER));

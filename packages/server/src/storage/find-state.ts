@@ -118,6 +118,7 @@ export async function openState(path: string, options: StorageOptions): Promise<
       onFatal,
       hugeWriteBytes,
       hasMemoryFor: options.hasMemoryFor,
+      limitGarbage: options.limitGarbage,
       openDatabase: databases.open,
     });
     // LevelDB syncs file contents, but not every directory entry: neither its own directory nor CURRENT.

@@ -45,6 +45,8 @@ export interface StorageOptions {
   readonly hugeWriteBytes?: number;
   /** @internal Whether the process may take this many more bytes for a large state write. */
   readonly hasMemoryFor?: (bytes: number) => boolean;
+  /** @internal Gets the bytes of garbage that a state write in pieces has made. */
+  readonly limitGarbage?: (garbageBytes: number) => void;
   /** Receives a one-line description of each repair. */
   readonly onRepair?: (message: string) => void;
   /** The disk for everything except LevelDB. Default: the real file system. */

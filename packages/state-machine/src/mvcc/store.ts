@@ -1,9 +1,10 @@
 import { assert, type ByteString } from "@conclave/base";
 import { hashOfBytes, type StateDigest } from "../store/digest.ts";
 import { REVISION_KEY_BYTES, revisionKey } from "../store/records.ts";
-import type { StateStore } from "../store/state-store.ts";
+import type { RecordSeries, StateStore } from "../store/state-store.ts";
+import { type Change, type Changes, DeleteChange, DeletedKeys, JoinedChanges } from "./changes.ts";
 import { KeyIndex } from "./key-index.ts";
-import { encodeKeyValue, encodeTombstone, KeyValueView, tombstoneBytes } from "./key-value.ts";
+import { encodeKeyValue, encodeTombstone, KeyValueView } from "./key-value.ts";
 import { NO_SLOT } from "./revision.ts";
 import { StorageUsage } from "./usage.ts";
 import { ValueCache } from "./value-cache.ts";
@@ -23,26 +24,7 @@ const WRITE_CACHED_BYTES_MAX = 16 * 1024;
 const REFERENCED_BYTES_MIN = 512;
 
 /** From this many changes on, a write neither keeps nor caches its tombstones. */
-const LARGE_WRITE_CHANGES = 10_000;
-
-/** A change to one key, as reported to watchers. */
-export interface Change {
-  readonly key: ByteString;
-  readonly revision: number;
-  /** The new record's slot in the {@link RevisionTable}. Valid until it is compacted. */
-  readonly slot: number;
-  /**
-   * The encoded pair after the change. For a delete, only the key and mod revision. Access may read
-   * it from the store, so it is valid only as long as the slot.
-   */
-  readonly pair: Uint8Array;
-  readonly pairBytes: number;
-  readonly isDelete: boolean;
-  /** A put of a key that did not exist. */
-  readonly isCreate: boolean;
-  /** Whether the key is on a lease before the change, or after it. */
-  readonly isLeased: boolean;
-}
+export const LARGE_WRITE_CHANGES = 10_000;
 
 /** A put that kept its value. A transaction can have more of them than would fit into memory. */
 class CopyChange implements Change {
@@ -66,37 +48,6 @@ class CopyChange implements Change {
 
   get pair(): Uint8Array {
     return this.#mvcc.storedPairAt(this.slot);
-  }
-}
-
-/** A deletion in a large write. It has few fields, because there can be millions. */
-class DeleteChange implements Change {
-  readonly key: ByteString;
-  readonly revision: number;
-  readonly slot: number;
-  readonly isLeased: boolean;
-
-  constructor(key: ByteString, revision: number, slot: number, isLeased: boolean) {
-    this.key = key;
-    this.revision = revision;
-    this.slot = slot;
-    this.isLeased = isLeased;
-  }
-
-  get pair(): Uint8Array {
-    return encodeTombstone(this.key, this.revision);
-  }
-
-  get pairBytes(): number {
-    return tombstoneBytes(this.key, this.revision);
-  }
-
-  get isDelete(): boolean {
-    return true;
-  }
-
-  get isCreate(): boolean {
-    return false;
   }
 }
 
@@ -125,6 +76,9 @@ export class MvccStore {
   #sizeBytes = 0;
   #isWriting = false;
   #epoch = 0;
+  /** The changes of the current write, up to its last deletion of very many keys. */
+  #earlierChanges: JoinedChanges | null = null;
+  /** Its further changes. */
   #changes: Change[] = [];
   /** Totals since the process started. */
   readonly counts = { ranges: 0, puts: 0, putBytes: 0, deletes: 0, txns: 0 };
@@ -148,7 +102,7 @@ export class MvccStore {
 
   /** The revision that reads see. Inside a write that has made changes, that is the new revision. */
   get readRevision(): number {
-    return this.#changes.length > 0 ? this.#revision + 1 : this.#revision;
+    return this.hasChanges ? this.#revision + 1 : this.#revision;
   }
 
   /** Reads below it are refused. {@link NEVER_COMPACTED} until the first compaction. */
@@ -168,12 +122,12 @@ export class MvccStore {
 
   /** Whether the current write has made changes. */
   get hasChanges(): boolean {
-    return this.#changes.length > 0;
+    return this.#changes.length > 0 || this.#earlierChanges !== null;
   }
 
   /** Number of changes that the current write has made. */
   get changeCount(): number {
-    return this.#changes.length;
+    return this.#changes.length + (this.#earlierChanges?.length ?? 0);
   }
 
   beginWrite(): void {
@@ -181,10 +135,12 @@ export class MvccStore {
     this.#isWriting = true;
   }
 
-  /** Ends a write and returns its changes, in order. If there are any, the revision is incremented. The caller owns the array. */
-  endWrite(): readonly Change[] {
+  /** Ends a write and returns its changes, in order. If there are any, the revision is incremented. The caller owns them. */
+  endWrite(): Changes {
     assert(this.#isWriting, "endWrite without beginWrite");
-    const changes = this.#changes;
+    this.#earlierChanges?.add(this.#changes);
+    const changes = this.#earlierChanges ?? this.#changes;
+    this.#earlierChanges = null;
     this.#isWriting = false;
     if (changes.length === 0) return changes;
     this.#changes = [];
@@ -204,7 +160,7 @@ export class MvccStore {
     const { index } = this;
     const { revisions } = index;
     const main = this.#revision + 1;
-    const sub = this.#changes.length;
+    const sub = this.changeCount;
     const newest = index.newest(key);
     const isCreate = newest === NO_SLOT || revisions.isTombstone(newest);
     const create = isCreate ? main : revisions.create(newest);
@@ -225,7 +181,7 @@ export class MvccStore {
     const source = this.#cache.get(newest) ?? this.storedPairAt(newest);
     const { valueStart, valueEnd } = this.#view.read(source);
     const main = this.#revision + 1;
-    const sub = this.#changes.length;
+    const sub = this.changeCount;
     const create = revisions.create(newest);
     const version = revisions.version(newest) + 1;
     const pair = encodeKeyValue(key, create, main, version, source, valueStart, valueEnd, lease);
@@ -258,7 +214,7 @@ export class MvccStore {
     const newest = index.newest(key);
     if (newest === NO_SLOT || index.revisions.isTombstone(newest)) return false;
     const main = this.#revision + 1;
-    const sub = this.#changes.length;
+    const sub = this.changeCount;
     const pair = encodeTombstone(key, main);
     const bytes = REVISION_KEY_BYTES + pair.length;
     const slot = index.add(key, newest, main, sub, 0, 0, bytes);
@@ -270,6 +226,47 @@ export class MvccStore {
     }
     this.counts.deletes += 1;
     return true;
+  }
+
+  /** Deletes keys in the given order. Requires: they exist, and the array is not modified later. */
+  deleteAll(keys: readonly ByteString[]): void {
+    if (keys.length < LARGE_WRITE_CHANGES) for (const key of keys) this.delete(key);
+    else this.#deleteMany(keys);
+  }
+
+  /** Needs little memory beyond the new revisions, because the end of a lease cannot be refused. */
+  #deleteMany(keys: readonly ByteString[]): void {
+    assert(this.#isWriting, "a delete outside a write");
+    const { index } = this;
+    const [main, firstSub, sizeBefore] = [this.#revision + 1, this.changeCount, this.#sizeBytes];
+    const deleted = new DeletedKeys(keys, main);
+    for (let at = 0; at < keys.length; at += 1) {
+      const key = keys[at]!;
+      const newest = index.newest(key);
+      assert(newest !== NO_SLOT && !index.revisions.isTombstone(newest), "a key must exist");
+      const pair = encodeTombstone(key, main);
+      const bytes = REVISION_KEY_BYTES + pair.length;
+      const slot = index.add(key, newest, main, firstSub + at, 0, 0, bytes);
+      deleted.set(at, slot, this.#account(key, firstSub + at, slot, pair, bytes, 0n));
+    }
+    this.#putSeries({
+      count: keys.length,
+      sizeBytes: this.#sizeBytes - sizeBefore,
+      keyAt: (at) => revisionKey(main, firstSub + at),
+      valueAt: (at) => encodeTombstone(keys[at]!, main),
+    });
+    this.#earlierChanges ??= new JoinedChanges();
+    this.#earlierChanges.add(this.#changes);
+    this.#earlierChanges.add(deleted);
+    this.#changes = [];
+    this.counts.deletes += keys.length;
+  }
+
+  #putSeries(series: RecordSeries): void {
+    if (this.#store.maybePutSeries?.(series)) return;
+    for (let at = 0; at < series.count; at += 1) {
+      this.#store.put(series.keyAt(at), series.valueAt(at));
+    }
   }
 
   /** The encoded pair stored at a slot. */

@@ -45,6 +45,6 @@ export function deleteRange(store: MvccStore, request: DeleteRangeRequestView): 
     keys.push(key);
     return true;
   });
-  for (const key of keys) store.delete(key);
+  store.deleteAll(keys);
   return keys.length;
 }

@@ -17,7 +17,22 @@ export interface StateStore {
    * @returns false if it has stored nothing, because keeping the value is better
    */
   maybePutCopy?(key: ByteString, value: Uint8Array, part: CopiedPart): boolean;
+  /**
+   * Like `put` for each of many new keys. The store may then compute the records again instead of
+   * keeping them in memory. Absent if it never does so.
+   * @returns false if it has stored nothing, because keeping the records is better
+   */
+  maybePutSeries?(series: RecordSeries): boolean;
   delete(key: ByteString): void;
+}
+
+/** At least one record, in ascending key order. A position always gives the same record. */
+export interface RecordSeries {
+  readonly count: number;
+  /** Of all keys and values. */
+  readonly sizeBytes: number;
+  keyAt(position: number): ByteString;
+  valueAt(position: number): Uint8Array;
 }
 
 /** `[start, end)` of a value equals the bytes from `sourceStart` on in the record `sourceKey`. */

@@ -1,8 +1,9 @@
 import { assert } from "@conclave/base";
 import { Reader, WatchResponse } from "@conclave/wire";
 import { HeaderEncoder, type HeaderFacts } from "../header-encoder.ts";
+import type { Change } from "../mvcc/changes.ts";
 import { NO_SLOT } from "../mvcc/revision.ts";
-import type { Change, MvccStore } from "../mvcc/store.ts";
+import type { MvccStore } from "../mvcc/store.ts";
 import { varintSize, writeVarint, writeVarint64 } from "../protobuf.ts";
 
 /** Tags of mvccpb.Event. */

@@ -1,6 +1,7 @@
+import type { Change, Changes } from "../mvcc/changes.ts";
 import type { KeyRange } from "../mvcc/key-range.ts";
 import { NO_SLOT } from "../mvcc/revision.ts";
-import type { Change, MvccStore } from "../mvcc/store.ts";
+import type { MvccStore } from "../mvcc/store.ts";
 
 /** Total size of the held changes of all ranges. Changes beyond it are sent immediately. */
 export const HELD_BYTES_MAX = 256 * 1024;
@@ -56,7 +57,7 @@ export class HeldChanges {
 }
 
 /** The size of the pairs that these changes replaced. */
-export function previousBytesOf(mvcc: MvccStore, changes: readonly Change[]): number {
+export function previousBytesOf(mvcc: MvccStore, changes: Changes): number {
   const { revisions } = mvcc.index;
   let bytes = 0;
   for (const { slot, revision } of changes) {
@@ -67,7 +68,7 @@ export function previousBytesOf(mvcc: MvccStore, changes: readonly Change[]): nu
 }
 
 /** The approximate encoded size of the events for these changes. */
-export function eventBytesOf(changes: readonly Change[]): number {
+export function eventBytesOf(changes: Changes): number {
   let bytes = 0;
   for (const { pairBytes } of changes) bytes += pairBytes + EVENT_OVERHEAD_BYTES;
   return bytes;

@@ -1,4 +1,4 @@
-import type { Change } from "../mvcc/store.ts";
+import type { Changes } from "../mvcc/changes.ts";
 import type { IntervalIndex } from "./interval-index.ts";
 import type { Watcher } from "./watch-stream.ts";
 
@@ -9,7 +9,7 @@ import type { Watcher } from "./watch-stream.ts";
  */
 export function matchesOf(
   index: IntervalIndex,
-  changes: readonly Change[],
+  changes: Changes,
   matchesMax: number,
 ): Map<Watcher, number[]> | null {
   const counts = new Map<Watcher, number>();
@@ -31,6 +31,6 @@ export function matchesOf(
     places[places.length - left] = at;
     counts.set(first, left - 1);
   };
-  for (; at < changes.length; at += 1) index.visit(changes[at]!.key, add);
+  for (; at < changes.length; at += 1) index.visit(changes.at(at)!.key, add);
   return matches;
 }

@@ -1,5 +1,6 @@
+import type { Change } from "../mvcc/changes.ts";
 import { NO_SLOT } from "../mvcc/revision.ts";
-import type { Change, MvccStore } from "../mvcc/store.ts";
+import type { MvccStore } from "../mvcc/store.ts";
 import { EventBatch } from "./event-codec.ts";
 import { EVENT_FORMS, type Watcher } from "./watch-stream.ts";
 

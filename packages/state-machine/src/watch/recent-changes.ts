@@ -1,5 +1,5 @@
 import type { ByteString } from "@conclave/base";
-import type { Change } from "../mvcc/store.ts";
+import type { Change } from "../mvcc/changes.ts";
 
 /** Number of changes kept for watchers that fall slightly behind. A power of two. */
 export const CHANGES_MAX = 1 << 14;

@@ -1,6 +1,7 @@
 import { assert, Fifo } from "@conclave/base";
 import type { HeaderFacts } from "../header-encoder.ts";
-import type { Change, MvccStore } from "../mvcc/store.ts";
+import type { Change, Changes } from "../mvcc/changes.ts";
+import type { MvccStore } from "../mvcc/store.ts";
 import type { ResponseBudget } from "../response-budget.ts";
 import type { TurnBudget } from "../turn-budget.ts";
 import { HistoryReader, planOf, SHARED_BYTES_MAX } from "./catch-up.ts";
@@ -152,7 +153,7 @@ export class WatchHub implements WatchRegistry {
   }
 
   /** Collects the changes of one revision for the synced watchers. {@link sendPublished} sends them. */
-  publish(changes: readonly Change[]): void {
+  publish(changes: Changes): void {
     const isShort = changes.length > MANY_EVENTS && !this.#hasMemoryFor(changes);
     // The changes are garbage after this turn, and storing the write needs their memory.
     if (isShort) this.#memory?.collectGarbageSoon();
@@ -178,33 +179,33 @@ export class WatchHub implements WatchRegistry {
         else touching.push(change);
       });
     }
-    if (this.#matches > MATCHES_MAX) this.#postpone(changes[0]!.revision);
+    if (this.#matches > MATCHES_MAX) this.#postpone(changes.at(0)!.revision);
     else if (this.#touched.size > 0) this.#pendingBytes += bytes;
   }
 
   /** Whether the events of a write fit beside it. It is in memory until it is stored. */
-  #hasMemoryFor(changes: readonly Change[]): boolean {
+  #hasMemoryFor(changes: Changes): boolean {
     const eventBytes = eventBytesOf(changes) + previousBytesOf(this.#mvcc, changes);
     const bytes = CHANGE_BYTES * changes.length + CONVERSION_FACTOR * eventBytes;
     return this.#memory?.hasFree(bytes) ?? true;
   }
 
   /** Publishes a revision, but lets the watchers of ranges with many changes catch up later. */
-  #defer(changes: readonly Change[], bytes: number): void {
+  #defer(changes: Changes, bytes: number): void {
     this.flush();
-    const { revision } = changes[0]!;
+    const { revision } = changes.at(0)!;
     for (const change of changes) this.#recent.add(change);
     const matches = matchesOf(this.#index, changes, MATCHES_MAX);
     if (matches === null) this.#allFallBehind(revision);
     for (const [first, places] of matches ?? []) {
       if (places.length <= MANY_EVENTS) {
-        const touching = Array.from(places, (at) => changes[at]!);
+        const touching = Array.from(places, (at) => changes.at(at)!);
         this.#touched.set(first, touching);
         this.#pendingBytes = bytes;
         continue;
       }
       const slots = places;
-      for (let at = 0; at < slots.length; at += 1) slots[at] = changes[places[at]!]!.slot;
+      for (let at = 0; at < slots.length; at += 1) slots[at] = changes.at(places[at]!)!.slot;
       for (let watcher: Watcher | null = first; watcher !== null; watcher = watcher.nextOfRange) {
         if (watcher.isLagging || watcher.stream.isClosed) continue;
         if (Math.max(watcher.startRevision, watcher.cursor) > revision) continue;
@@ -236,11 +237,11 @@ export class WatchHub implements WatchRegistry {
   }
 
   /** Keeps recent changes for a while, because disconnected watchers may return. After that, nothing is kept. */
-  #publishUnwatched(changes: readonly Change[]): void {
+  #publishUnwatched(changes: Changes): void {
     this.#unwatchedChanges += changes.length;
     if (this.#unwatchedChanges <= CHANGES_MAX) {
       for (const change of changes) this.#recent.add(change);
-    } else if (changes.length > 0) this.#recent.pass(changes[0]!.revision);
+    } else if (changes.length > 0) this.#recent.pass(changes.at(0)!.revision);
   }
 
   /**

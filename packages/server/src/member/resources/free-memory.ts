@@ -38,6 +38,11 @@ export class FreeMemory {
     return false;
   }
 
+  /** For work that cannot be refused, and so must not be subject to the pause. */
+  makeRoom(bytes: number): void {
+    if (!this.hasFree(bytes)) this.collectGarbage();
+  }
+
   /** Ends the pause, because a collection is now worth its time. */
   onMuchGarbage(): void {
     this.#collectsFromMs = Number.NEGATIVE_INFINITY;

@@ -122,6 +122,7 @@ export class MemberState {
       leaseTtlSecondsMin: 1,
       ...(valueCacheBytesMax === undefined ? {} : { valueCacheBytesMax }),
       founders,
+      makeRoom: (bytes) => options.capacity?.freeMemory.makeRoom(bytes),
       readBudget: new TurnBudget(READ_BUDGET, defer),
       watch: {
         budget: new TurnBudget(WATCH_BUDGET_BYTES, defer),

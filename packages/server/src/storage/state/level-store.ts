@@ -1,6 +1,6 @@
 import { assert, type ByteString, type Clock, type Timer } from "@conclave/base";
 import type { LogIndex } from "@conclave/raft";
-import { type CopiedPart, META } from "@conclave/state-machine";
+import { type CopiedPart, META, type RecordSeries } from "@conclave/state-machine";
 import { diskDurations } from "../disk/disk-durations.ts";
 import { StorageFailure } from "../disk/errors.ts";
 import { CopiedRecord } from "./copied-record.ts";
@@ -29,6 +29,8 @@ export interface LevelStoreOptions {
   readonly hugeWriteBytes?: number | undefined;
   /** Whether the process may take this many more bytes for a large write. Default: never. */
   readonly hasMemoryFor?: ((bytes: number) => boolean) | undefined;
+  /** Gets the bytes of garbage that a write in pieces has made. Default: does nothing. */
+  readonly limitGarbage?: ((garbageBytes: number) => void) | undefined;
   /** Opens the database. Tests override it to inject faults. */
   readonly openDatabase?: (directory: string) => Promise<LevelDatabase>;
 }
@@ -38,6 +40,10 @@ const MIB = 1024 * 1024;
 const RECORD_OVERHEAD_BYTES = 96;
 /** The same for each of LevelDB's two copies of a write, its batch and its table in memory. */
 const LEVEL_OVERHEAD_BYTES = 20;
+
+/** The garbage of passing one small record to LevelDB or to the extra log, in a piece. */
+const CHANGE_GARBAGE_BYTES = 400;
+const CHANGES_PER_CHECK = 4_096;
 
 /** How often the size of LevelDB's diagnostic log is checked. This many writes add about 100 KiB to it. */
 const WRITES_PER_TRIM = 1_000;
@@ -71,6 +77,7 @@ export class LevelStore implements DurableStateStore {
   /** From this size on, a write packs small records and refers to copied values. */
   readonly #condensingBytes: number;
   readonly #hasMemoryFor: (bytes: number) => boolean;
+  readonly #limitGarbage: (garbageBytes: number) => void;
 
   /** The LevelDB batch being filled, and its overlay for reads. Both contain sealed and unsealed writes. */
   #batch: LevelBatch | null = null;
@@ -117,6 +124,7 @@ export class LevelStore implements DurableStateStore {
     this.#hugeWriteBytes = options.hugeWriteBytes ?? Number.POSITIVE_INFINITY;
     this.#condensingBytes = Math.max(2 * this.#overlayBytesMax, (options.hugeWriteBytes ?? 0) / 2);
     this.#hasMemoryFor = options.hasMemoryFor ?? (() => false);
+    this.#limitGarbage = options.limitGarbage ?? (() => {});
     this.#appliedIndex = chain.appliedIndex;
     this.#startedIndex = chain.appliedIndex;
     this.#durableIndex = chain.appliedIndex;
@@ -184,10 +192,18 @@ export class LevelStore implements DurableStateStore {
    * store is full until that batch is written, and so no compaction deletes their sources.
    */
   maybePutCopy(key: ByteString, value: Uint8Array, part: CopiedPart): boolean {
-    if (!this.#isCondensing) return false;
+    if (!this.#isCondensingAfter(0)) return false;
     this.#filling.putCopy(key, new CopiedRecord(value, part, this.#filling.copyAt(part.sourceKey)));
     this.#openBatch(key);
     this.#fillingBytes += key.length + value.length + RECORD_OVERHEAD_BYTES;
+    return true;
+  }
+
+  maybePutSeries(series: RecordSeries): boolean {
+    const bytes = series.sizeBytes + series.count * RECORD_OVERHEAD_BYTES;
+    if (!this.#isCondensingAfter(bytes) || !this.#filling.maybePutSeries(series)) return false;
+    this.#openBatch(series.keyAt(0));
+    this.#fillingBytes += bytes;
     return true;
   }
 
@@ -199,7 +215,7 @@ export class LevelStore implements DurableStateStore {
       return;
     }
     const batch = this.#openBatch(key);
-    if (!this.#isCondensing || !this.#filling.maybePack(key, value)) {
+    if (!this.#isCondensingAfter(0) || !this.#filling.maybePack(key, value)) {
       this.#filling.put(key, value);
       batch.put(key, value);
     }
@@ -299,8 +315,9 @@ export class LevelStore implements DurableStateStore {
     return this.#batch;
   }
 
-  get #isCondensing(): boolean {
-    return this.#fillingBytes >= this.#condensingBytes && this.#level.piecewiseBatch !== undefined;
+  #isCondensingAfter(addedBytes: number): boolean {
+    const isLarge = this.#fillingBytes + addedBytes >= this.#condensingBytes;
+    return isLarge && this.#level.piecewiseBatch !== undefined;
   }
 
   get #hasSealedWork(): boolean {
@@ -350,7 +367,7 @@ export class LevelStore implements DurableStateStore {
     );
   }
 
-  /** `#batch` lacks copies and packed records. Pieces need less memory, but are much slower. */
+  /** `#batch` lacks copies, series and packed records. Pieces need less memory, but are much slower. */
   #takeBatch(): LevelBatch {
     const batch = this.#batch ?? this.#level.batch();
     this.#batch = null;
@@ -369,8 +386,14 @@ export class LevelStore implements DurableStateStore {
 
   #piecewiseBatchOf(overlay: Overlay, sizeBytes: number): LevelBatch {
     const readCopy = (copy: CopiedRecord): Uint8Array => this.#readCopy(copy);
+    const limitGarbage = this.#limitGarbage;
     return this.#level.piecewiseBatch!(function* () {
-      for (const change of overlay.changes(readCopy)) if (change[0] !== META.applied) yield change;
+      let count = 0;
+      for (const change of overlay.changes(readCopy)) {
+        if (change[0] !== META.applied) yield change;
+        count += 1;
+        if (count % CHANGES_PER_CHECK === 0) limitGarbage(CHANGES_PER_CHECK * CHANGE_GARBAGE_BYTES);
+      }
     }, sizeBytes);
   }
 

@@ -1,3 +1,4 @@
+import type { RecordSeries } from "@conclave/state-machine";
 import type { CopiedRecord } from "./copied-record.ts";
 import { PACKED_BYTES_MAX, PackedRecords } from "./packed-records.ts";
 
@@ -14,6 +15,8 @@ export class Overlay {
   #copies: Map<string, CopiedRecord> | null = null;
   /** No key is both here and in the arrays. */
   #packed: PackedRecords | null = null;
+  /** Nor here and in those. Ascending. Few, because each has thousands of records. */
+  readonly #series: RecordSeries[] = [];
   #lastKey = "";
   #lastOther = "";
   /** The greatest deleted key, or empty. */
@@ -33,9 +36,15 @@ export class Overlay {
   get(key: string): Uint8Array | null | undefined {
     const other = this.#others.get(key);
     if (other !== undefined) return other;
-    if (key > this.#lastKey) return this.#packed?.get(key);
+    if (key > this.#lastKey) return this.#getCondensed(key);
     const at = this.#placeOf(key);
-    return this.#keys[at] === key ? this.#values[at] : this.#packed?.get(key);
+    return this.#keys[at] === key ? this.#values[at] : this.#getCondensed(key);
+  }
+
+  #getCondensed(key: string): Uint8Array | undefined {
+    if (this.#series.length === 0) return this.#packed?.get(key);
+    const series = this.#series.findLast((each) => each.keyAt(0) <= key);
+    return (series && valueIn(series, key)) ?? this.#packed?.get(key);
   }
 
   put(key: string, value: Uint8Array): void {
@@ -66,18 +75,27 @@ export class Overlay {
     return true;
   }
 
-  /** Whether it has copies or packed records. */
+  /** Like {@link maybePack}, for records that take no memory. */
+  maybePutSeries(series: RecordSeries): boolean {
+    if (series.keyAt(0) <= this.lastKey) return false;
+    this.#series.push(series);
+    this.#lastOther = series.keyAt(series.count - 1);
+    return true;
+  }
+
+  /** Whether it has copies, series or packed records. */
   get isCondensed(): boolean {
-    return this.#copies !== null || this.#packed !== null;
+    return this.#copies !== null || this.#packed !== null || this.#series.length > 0;
   }
 
   /** The number of records, including deletions. */
   get count(): number {
-    const condensed = (this.#copies?.size ?? 0) + (this.#packed?.count ?? 0);
+    let condensed = (this.#copies?.size ?? 0) + (this.#packed?.count ?? 0);
+    for (const { count } of this.#series) condensed += count;
     return this.#keys.length + this.#others.size + condensed;
   }
 
-  /** The copies and packed records that no later change has replaced. */
+  /** The copies, series and packed records that no later change has replaced. */
   *condensed(
     readCopy: (copy: CopiedRecord) => Uint8Array,
   ): Generator<readonly [string, Uint8Array]> {
@@ -85,6 +103,12 @@ export class Overlay {
       if (!this.#others.has(key)) yield [key, readCopy(copy)];
     }
     for (const record of this.#packed ?? []) if (!this.#others.has(record[0])) yield record;
+    for (const series of this.#series) {
+      for (let at = 0; at < series.count; at += 1) {
+        const key = series.keyAt(at);
+        if (!this.#others.has(key)) yield [key, series.valueAt(at)];
+      }
+    }
   }
 
   /** All changes. Of two for the same key, the later one is newer. */
@@ -117,4 +141,17 @@ export class Overlay {
     }
     return low;
   }
+}
+
+function valueIn(series: RecordSeries, key: string): Uint8Array | undefined {
+  let low = 0;
+  let high = series.count;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const found = series.keyAt(middle);
+    if (found === key) return series.valueAt(middle);
+    if (found < key) low = middle + 1;
+    else high = middle;
+  }
+  return undefined;
 }

@@ -1,6 +1,6 @@
 import type { ByteString, Histogram } from "@conclave/base";
 import type { LogIndex } from "@conclave/raft";
-import type { CopiedPart, StateStore } from "@conclave/state-machine";
+import type { CopiedPart, RecordSeries, StateStore } from "@conclave/state-machine";
 import type { RecordVisitor } from "../level-files/read-tables.ts";
 import type { HeldFiles } from "./held-records.ts";
 
@@ -121,6 +121,9 @@ export class SwitchableStore implements DurableStateStore {
   }
   maybePutCopy(key: ByteString, value: Uint8Array, part: CopiedPart): boolean {
     return this.#store.maybePutCopy?.(key, value, part) ?? false;
+  }
+  maybePutSeries(series: RecordSeries): boolean {
+    return this.#store.maybePutSeries?.(series) ?? false;
   }
   delete(key: ByteString): void {
     this.#store.delete(key);
