@@ -39,7 +39,7 @@ test.each([
   { how: "in pieces", hasMemory: false },
   { how: "as one batch", hasMemory: true },
 ])(
-  "packed records and series read the same before, during and after a write $how",
+  "condensed records read the same before, during and after a write $how",
   async ({ hasMemory }) => {
     const piecewise = vi.spyOn(Overlay.prototype, "changes");
     const push = vi.spyOn(PackedRecords.prototype, "push");
@@ -63,11 +63,10 @@ test.each([
       for (let at = 0; at < series.count; at += 1)
         expected.set(series.keyAt(at), series.valueAt(at));
       write(series.keyAt(1));
-      write(series.keyAt(2), valueAt(first));
+      write(series.keyAt(2), valueAt(first + 9));
     };
-    writeSeries(-SERIES_RECORDS);
     for (let at = 0; at < RECORDS; at += 1) {
-      if (at === RECORDS / 2) {
+      if (at % (RECORDS / 2) === 0) {
         writeSeries(at);
         at += SERIES_RECORDS;
       }
