@@ -148,10 +148,10 @@ export async function copyValues(run: LimitedRun, megabytes: number): Promise<vo
 
 const COPIED_BYTES = 1_250_000;
 
-/** Writes values as fast as possible, and returns the operations that copy them all. */
+/** Writes values within the guaranteed 10 MiB at a time, and returns the operations that copy them. */
 async function copiesOf(run: LimitedRun, megabytes: number): Promise<RequestOpInit[]> {
   const [value, count] = [randomBytes(COPIED_BYTES), (megabytes * 1e6) / COPIED_BYTES];
-  await run.send(KV.Put, count, (at) => ({ key: bytes(`app/${at}`), value }), 16);
+  await run.send(KV.Put, count, (at) => ({ key: bytes(`app/${at}`), value }), 8);
   const fourAt = (first: number) =>
     [0, 1, 2, 3].map((at) => ({
       requestPut: { key: bytes(`app/${first + at}`), ignoreValue: true, prevKv: true },
