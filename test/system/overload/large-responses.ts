@@ -24,6 +24,8 @@ const bytes = (text: string): Buffer => Buffer.from(text);
 const prefixOf = (name: string) => ({ key: bytes(`${name}/`), rangeEnd: bytes(`${name}0`) });
 /** The pause of one very large write is documented, and has no limit. */
 const ONE_LARGE_WRITE = Number.POSITIVE_INFINITY;
+/** More than the creation and the cancellation of a watch take. */
+const NOTICES_BYTES_MAX = 2_000;
 const PATIENT = { timeout: 120_000 };
 
 /** Transactions that count as writes, each of 42 × 42 × 42 reads, or of 128. */
@@ -88,13 +90,13 @@ export async function deleteWatched(run: LimitedRun, megabytes: number): Promise
 }
 
 /** The same over HTTP, where each watcher needs its own copy of the events, as JSON. */
-export async function deleteWatchedOverHttp(run: LimitedRun, megabytes: number): Promise<void> {
+export async function deleteWatchedOverHttp(run: LimitedRun, megabytes: number, watchers = 6): Promise<void> {
   const value = randomBytes(1_000_000);
   await run.send(KV.Put, megabytes, (at) => ({ key: bytes(`app/${at}`), value }), 1);
   const create_request = { key: btoa("app/"), range_end: btoa("app0"), prev_kv: true };
   const asked = { method: "POST", body: JSON.stringify({ create_request }) };
   const watch = () => fetch(`http://${run.member.endpoint}/v3/watch`, asked);
-  const responses = await Promise.all(Array.from({ length: 6 }, watch));
+  const responses = await Promise.all(Array.from({ length: watchers }, watch));
   const readEvents = async ({ body }: Response): Promise<void> => {
     let left = (4 / 3) * megabytes * 1e6;
     for await (const { length } of body!) {
@@ -291,9 +293,11 @@ export async function deleteManyKeys(run: LimitedRun, count: number): Promise<vo
 
 /** Watches `app/` with previous values. Resolves once the watch exists. */
 async function watchPrevious(run: LimitedRun, isHttp: boolean, startRevision: number) {
-  const seen = { bytes: 0 };
-  const onData = (_id: number, { length }: Uint8Array): void => {
-    seen.bytes += length;
+  const seen = { bytes: 0, refusal: "" };
+  const onData = (_id: number, payload: Uint8Array): void => {
+    seen.bytes += payload.length;
+    const text = seen.bytes < NOTICES_BYTES_MAX ? Buffer.from(payload).toString("latin1") : "";
+    if (text.includes("rpc error")) seen.refusal = text;
   };
   if (isHttp) {
     const range = { key: btoa("app/"), range_end: btoa("app0") };
@@ -325,7 +329,10 @@ export async function deleteManyWatched(run: LimitedRun, count: number, isHttp: 
     for (const _ of [1, 2]) watchers.push(await watchPrevious(run, isHttp, revision));
     const least = () => Math.min(...watchers.map((seen) => seen.bytes));
     const expected = (isHttp ? 170 : 40) * count;
-    await expect.poll(() => !run.member.running || least() > expected, PATIENT).toBe(true);
+    const refusals = () => watchers.map(({ refusal }) => refusal).join("");
+    const isOver = () => !run.member.running || refusals() !== "" || least() > expected;
+    await expect.poll(isOver, PATIENT).toBe(true);
+    expect(refusals()).toBe("");
     expect(least()).toBeGreaterThan(expected);
     await untilStored(run);
   };

@@ -1,4 +1,5 @@
 import { type JsonType, jsonOfBytes, PiecewiseJson } from "@conclave/wire/json";
+import type { LimitGarbage } from "../storage/disk/limit-garbage.ts";
 import { joined } from "./exchange.ts";
 
 /** A larger message is converted in pieces of this size. Bytes. */
@@ -10,13 +11,20 @@ const SMALL_PIECE_BYTES = 32 * 1024;
 /** Room for the field names of small events. A buffer takes memory only as it is filled. */
 const NAMES_FACTOR = 5;
 const NAMES_BYTES_MAX = 256 * 1024 * 1024;
+/** What a piece leaves behind: its text, the parts of that, and copies of its bytes. */
+const GARBAGE_FACTOR = 4;
 
 /**
  * One message of a stream as a line of JSON. As one string, the events of a large revision would
  * take more than five times their size.
  * @param rest the end of the message
  */
-export function resultLine(type: JsonType, message: Uint8Array, rest?: Uint8Array): Buffer {
+export function resultLine(
+  type: JsonType,
+  message: Uint8Array,
+  rest?: Uint8Array,
+  limitGarbage?: LimitGarbage,
+): Buffer {
   if (rest === undefined || rest.length <= PIECE_BYTES) {
     return Buffer.from(`{"result":${jsonOfBytes(type, joined(message, rest))}}\n`);
   }
@@ -43,6 +51,8 @@ export function resultLine(type: JsonType, message: Uint8Array, rest?: Uint8Arra
     add(text);
     areSmall = text.length > EXPECTED_FACTOR * piece.length;
     at += piece.length;
+    const comingBytes = ((rest.length - at) * length) / at;
+    limitGarbage?.(GARBAGE_FACTOR * text.length, comingBytes);
   }
   add(`${json.end()}}\n`);
   return line.subarray(0, length);

@@ -1,6 +1,7 @@
 import { Status, type StatusCode } from "@conclave/base";
 import type { BodyReader, DirectCall, DirectCaller } from "@conclave/rpc";
 import { ValueSplitter } from "@conclave/wire/json";
+import type { LimitGarbage } from "../storage/disk/limit-garbage.ts";
 import {
   CallFailed,
   headersOfError,
@@ -22,6 +23,7 @@ const TRUNCATED = invalidArgument("the body ends within a JSON object");
 export class StreamExchange implements BodyReader, DirectCaller {
   writable = true;
   readonly #o: ExchangeOptions;
+  readonly #limitGarbage: LimitGarbage | undefined;
   readonly #values: ValueSplitter;
   readonly #call: DirectCall;
   #requests = 0;
@@ -30,8 +32,9 @@ export class StreamExchange implements BodyReader, DirectCaller {
   #isBegun = false;
   #isOver = false;
 
-  constructor(options: ExchangeOptions) {
+  constructor(options: ExchangeOptions, limitGarbage?: LimitGarbage) {
     this.#o = options;
+    this.#limitGarbage = limitGarbage;
     this.#values = new ValueSplitter(options.jsonBytesMax);
     const { request } = options;
     this.#call = options.call(this);
@@ -100,7 +103,8 @@ export class StreamExchange implements BodyReader, DirectCaller {
 
   onMessage(message: Uint8Array, rest?: Uint8Array): boolean {
     this.#begin(200);
-    this.writable = this.#o.request.write(resultLine(this.#o.route.response, message, rest));
+    const line = resultLine(this.#o.route.response, message, rest, this.#limitGarbage);
+    this.writable = this.#o.request.write(line);
     return this.writable;
   }
 

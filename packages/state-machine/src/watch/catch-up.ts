@@ -17,6 +17,9 @@ export const SHARED_BYTES_MAX = 2 * CATCH_UP_BYTES_MAX;
 /** Revisions per plan. Doubled while the plan is being built, and exceeded only to complete a revision. */
 const PLAN_SLOTS_MAX = 16_384;
 
+/** What sorting a very large plan, or making a batch of it, takes for each event. Bytes. */
+const PLANNED_EVENT_BYTES = 64;
+
 /** A transaction can delete a key, put it and delete it again, because open-ended deletes escape the overlap check. */
 const CHANGES_PER_KEY_AND_REVISION_MAX = 3;
 
@@ -45,12 +48,15 @@ interface SharedBatch extends CatchUpBatch {
 export class HistoryReader {
   readonly #mvcc: MvccStore;
   readonly #recent: RecentChanges;
+  readonly #makeRoom: (bytes: number) => void;
   /** The most recent batches, because many watchers of one range tend to fall behind together. */
   #shared: SharedBatch[] = [];
   /** Work done by the last call: keys and changes visited, and events reused. */
   work = 0;
 
-  constructor(mvcc: MvccStore, recent: RecentChanges) {
+  /** @param makeRoom collects garbage unless this many bytes are free */
+  constructor(mvcc: MvccStore, recent: RecentChanges, makeRoom: (bytes: number) => void) {
+    this.#makeRoom = makeRoom;
     this.#mvcc = mvcc;
     this.#recent = recent;
   }
@@ -148,6 +154,7 @@ export class HistoryReader {
     const { plan } = watcher;
     if (plan.nextKey !== null) this.#lookUp(watcher, plan, workMax);
     if (plan.nextKey !== null) return null;
+    this.#makeRoomFor(plan.slots);
     const { batch, taken } = this.#batchOf(watcher, plan.slots, plan.sent, plan.lastRevision);
     plan.sent += taken;
     if (plan.sent === plan.slots.length) watcher.plan = null;
@@ -192,7 +199,13 @@ export class HistoryReader {
     plan.lastRevision = Math.min(plan.lastRevision, cut - 1);
   }
 
+  /** The lists of a very large revision leave several times their size as garbage. */
+  #makeRoomFor({ length }: readonly number[]): void {
+    if (length > 4 * PLAN_SLOTS_MAX) this.#makeRoom(length * PLANNED_EVENT_BYTES);
+  }
+
   #sort(slots: number[]): void {
+    this.#makeRoomFor(slots);
     const { revisions } = this.#mvcc.index;
     slots.sort(
       (a, b) => revisions.main(a) - revisions.main(b) || revisions.sub(a) - revisions.sub(b),

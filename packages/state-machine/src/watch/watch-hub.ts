@@ -49,6 +49,8 @@ export interface WatchHubOptions {
   readonly budget?: TurnBudget;
   /** Memory for large batches of events. Watchers wait for room in it. Default: no limit. */
   readonly memory?: ResponseBudget;
+  /** Collects garbage unless this many bytes are free. Default: does nothing. */
+  readonly makeRoom?: (bytes: number) => void;
   /** A watcher is cancelled if its events of one revision exceed this size. Default: no limit. */
   readonly responseBytesMax?: number;
 }
@@ -102,7 +104,7 @@ export class WatchHub implements WatchRegistry {
     this.#mvcc = mvcc;
     this.encoder = new WatchResponseEncoder(options.header ?? (() => NO_HEADER));
     this.#held = new HeldChanges(mvcc);
-    this.#history = new HistoryReader(mvcc, this.#recent);
+    this.#history = new HistoryReader(mvcc, this.#recent, options.makeRoom ?? (() => {}));
     this.#onCatchUpNeeded = options.onCatchUpNeeded ?? (() => {});
     this.#onGroupNotified = options.onGroupNotified ?? (() => false);
     this.#fragmentBytesMax = options.fragmentBytesMax ?? FRAGMENT_BYTES_MAX;

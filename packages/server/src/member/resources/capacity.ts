@@ -3,7 +3,7 @@ import { assert } from "@conclave/base";
 import { clientFields, type Requester } from "../../observe/client-fields.ts";
 import type { HostResources } from "../../observe/host-resources.ts";
 import type { Logger } from "../../observe/logger.ts";
-import { collectBuffers } from "../../storage/disk/collect-garbage.ts";
+import { collectBuffers, shrinkHeap } from "../../storage/disk/collect-garbage.ts";
 import { FreeMemory } from "./free-memory.ts";
 
 const KIB = 1024;
@@ -100,7 +100,7 @@ export class Capacity {
     this.#clock = clock;
     this.#logger = logger;
     this.memoryBytes = memoryBytes;
-    this.freeMemory = new FreeMemory(host, clock, collectBuffers);
+    this.freeMemory = new FreeMemory(host, clock, collectBuffers, shrinkHeap);
     this.connectionsMax = openFilesMax - Math.min(RESERVED_FILES, Math.floor(openFilesMax / 2));
   }
 

@@ -7,15 +7,21 @@ import { FreeMemory } from "./free-memory.ts";
 
 const MIB = 1024 * 1024;
 
-function inContainer(liveMiB: number, garbageMiB: number) {
+function inContainer(liveMiB: number, garbageMiB: number, keptMiB = 0) {
   const clock = new VirtualClock();
-  const process = { garbageMiB, collections: 0 };
-  const host = { memoryBytes: 512 * MIB, usedBytes: () => (liveMiB + process.garbageMiB) * MIB };
+  const process = { garbageMiB, keptMiB, collections: 0 };
+  const host = {
+    memoryBytes: 512 * MIB,
+    usedBytes: () => (liveMiB + process.garbageMiB + process.keptMiB) * MIB,
+  };
   const collect = (): void => {
     process.garbageMiB = 0;
     process.collections += 1;
   };
-  return { memory: new FreeMemory(host, clock, collect), clock, process };
+  const shrinkHeap = (): void => {
+    process.keptMiB = 0;
+  };
+  return { memory: new FreeMemory(host, clock, collect, shrinkHeap), clock, process };
 }
 
 test.each([
@@ -42,4 +48,10 @@ test("a refusal does not keep the next response from collecting one that was sen
   process.garbageMiB = 250;
   memory.onMuchGarbage();
   expect(memory.maybeMakeRoom(250 * MIB)).toBe(true);
+});
+
+test("the heap's free pages are given up only if a collection is not enough", () => {
+  const { memory, process } = inContainer(100, 250, 50);
+  expect([memory.maybeMakeRoom(250 * MIB), process.keptMiB]).toEqual([true, 50]);
+  expect([memory.maybeMakeRoom(380 * MIB), process.keptMiB]).toEqual([true, 0]);
 });

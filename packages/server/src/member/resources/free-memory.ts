@@ -1,5 +1,6 @@
 import type { Clock } from "@conclave/base";
 import type { HostResources } from "../../observe/host-resources.ts";
+import { garbageLimiter, type LimitGarbage } from "../../storage/disk/limit-garbage.ts";
 
 const MIB = 1024 * 1024;
 
@@ -12,6 +13,8 @@ const COLLECTION_PAUSE_MS = 1_000;
 /** Decides whether a very large response fits beside what the process has now. */
 export class FreeMemory {
   readonly collectGarbage: () => void;
+  readonly limitGarbage: LimitGarbage;
+  readonly #shrinkHeap: () => void;
   readonly #host: Pick<HostResources, "memoryBytes" | "usedBytes">;
   readonly #clock: Clock;
   #collectsFromMs = Number.NEGATIVE_INFINITY;
@@ -20,17 +23,20 @@ export class FreeMemory {
     host: Pick<HostResources, "memoryBytes" | "usedBytes">,
     clock: Clock,
     collectGarbage: () => void,
+    shrinkHeap: () => void,
   ) {
     this.#host = host;
     this.#clock = clock;
     this.collectGarbage = collectGarbage;
+    this.limitGarbage = garbageLimiter(host.memoryBytes, () => host.usedBytes(), collectGarbage);
+    this.#shrinkHeap = shrinkHeap;
   }
 
   /** Collects garbage before it says no, because that may hold the previous large response. */
   maybeMakeRoom(bytes: number): boolean {
     if (this.hasFree(bytes)) return true;
     if (this.#clock.nowMs() < this.#collectsFromMs) return false;
-    this.collectGarbage();
+    this.makeRoom(bytes);
     if (this.hasFree(bytes)) return true;
     this.#collectsFromMs = this.#clock.nowMs() + COLLECTION_PAUSE_MS;
     // The caller abandons its response, which may have filled the memory.
@@ -40,7 +46,9 @@ export class FreeMemory {
 
   /** For work that cannot be refused, and so must not be subject to the pause. */
   makeRoom(bytes: number): void {
-    if (!this.hasFree(bytes)) this.collectGarbage();
+    if (this.hasFree(bytes)) return;
+    this.collectGarbage();
+    if (!this.hasFree(bytes)) this.#shrinkHeap();
   }
 
   /** Ends the pause, because a collection is now worth its time. */

@@ -116,17 +116,19 @@ export class MemberState {
     this.defer = defer;
     const responseBytesMax = options.capacity?.responseBytes ?? Number.POSITIVE_INFINITY;
     this.responseBudget = new ResponseBudget(responseBytesMax, clock, options.capacity?.freeMemory);
+    const makeRoom = (bytes: number): void => options.capacity?.freeMemory.makeRoom(bytes);
     this.machine = new StateMachine({
       store,
       // The minimum is enforced before a grant is proposed, so that members may have different election timeouts.
       leaseTtlSecondsMin: 1,
       ...(valueCacheBytesMax === undefined ? {} : { valueCacheBytesMax }),
       founders,
-      makeRoom: (bytes) => options.capacity?.freeMemory.makeRoom(bytes),
+      makeRoom,
       readBudget: new TurnBudget(READ_BUDGET, defer),
       watch: {
         budget: new TurnBudget(WATCH_BUDGET_BYTES, defer),
         memory: this.responseBudget,
+        makeRoom,
         responseBytesMax: options.watchResponseBytesMax ?? Number.POSITIVE_INFINITY,
         header: () => this.header(0),
         onCatchUpNeeded: () => this.#catchUp(),

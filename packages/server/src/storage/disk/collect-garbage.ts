@@ -22,13 +22,22 @@ export function collectBuffers(): void {
   gc?.();
 }
 
+/**
+ * Also returns the heap's free pages to the system, of which Node 24 and later keep tens of
+ * megabytes. This is several times slower than {@link collectBuffers}.
+ */
+export function shrinkHeap(): void {
+  const gc = globalThis.gc ?? hiddenGc();
+  gc?.({ type: "major", execution: "sync", flavor: "last-resort" });
+}
+
 /** @returns undefined on a runtime that does not offer it */
-function hiddenGc(): (() => void) | undefined {
+function hiddenGc(): typeof globalThis.gc {
   // V8 would abort the process, which for an embedded member is the application.
   if (process.execArgv.some((flag) => /^--freeze.flags.after.init/.test(flag))) return undefined;
   try {
     setFlagsFromString("--expose-gc");
-    const gc: (() => void) | undefined = runInNewContext("globalThis.gc");
+    const gc: typeof globalThis.gc = runInNewContext("globalThis.gc");
     setFlagsFromString("--no-expose-gc");
     return gc;
   } catch {

@@ -3,21 +3,24 @@ const SPARE_PART = 1 / 32;
 /** Less garbage than this is not worth a collection. */
 const GARBAGE_PART_MIN = 1 / 64;
 
+/** @param comingBytes what the work has yet to take for its result */
+export type LimitGarbage = (garbageBytes: number, comingBytes?: number) => void;
+
 /**
- * Returns a function to which long work reports its garbage, in bytes. It collects that before it
- * takes half of the memory that was free. V8 paces its collections only by the size of its own heap.
+ * Returns a function to which long work reports its garbage. It collects that before it takes half
+ * of the memory that was free. V8 paces its collections only by the size of its own heap.
  */
 export function garbageLimiter(
   memoryBytes: number,
   usedBytes: () => number,
   collect: () => void,
-): (garbageBytes: number) => void {
+): LimitGarbage {
   let totalBytes = 0;
-  return (garbageBytes) => {
+  return (garbageBytes, comingBytes = 0) => {
     totalBytes += garbageBytes;
     if (totalBytes < GARBAGE_PART_MIN * memoryBytes) return;
     // The process may keep the memory of collected garbage, so only the reports show its amount.
-    if (totalBytes < (1 - SPARE_PART) * memoryBytes - usedBytes()) return;
+    if (totalBytes < (1 - SPARE_PART) * memoryBytes - usedBytes() - comingBytes) return;
     collect();
     totalBytes = 0;
   };
