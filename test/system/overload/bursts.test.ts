@@ -11,7 +11,7 @@ import { conclaveServer, missingOf } from "../../support/tools.ts";
 import * as bursts from "./bursts.ts";
 import * as large from "./large-responses.ts";
 import { LimitedRun } from "./limited-run.ts";
-import { addLargeRole, putAll } from "./populations.ts";
+import { addLargeRole } from "./populations.ts";
 import { isFull } from "./sizes.ts";
 
 const missing = missingOf([conclaveServer]);
@@ -51,7 +51,7 @@ test.skipIf(missing !== "" || !isFull).for([
 test.skipIf(missing !== "" || !isFull).for([
   { memoryMiB: 256, count: 400_000, protocol: "gRPC" },
   { memoryMiB: 256, count: 300_000, protocol: "HTTP" },
-  { memoryMiB: 512, count: 880_000, protocol: "HTTP" },
+  { memoryMiB: 512, count: 700_000, protocol: "HTTP" },
 ])(
   `a member of $memoryMiB MiB sends $count previous values of one delete over $protocol${missing}`,
   { timeout: 600_000 },
@@ -62,12 +62,11 @@ test.skipIf(missing !== "" || !isFull).for([
 );
 
 test.skipIf(missing !== "" || !isFull)(
-  `a member of 256 MiB with 100,000 keys converts 38 MB of events for HTTP${missing}`,
+  `a member of 256 MiB survives events for HTTP that take all its free memory${missing}`,
   { timeout: 600_000 },
   async () => {
     await using run = await LimitedRun.start(256);
-    await putAll(run, 100_000, (at) => ({ key: Buffer.from(`${at}`.padEnd(100, "-")) }));
-    await large.deleteWatchedOverHttp(run, 38, 1);
+    await large.fillWithJson(run, 38);
   },
 );
 

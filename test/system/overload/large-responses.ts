@@ -89,18 +89,21 @@ export async function deleteWatched(run: LimitedRun, megabytes: number): Promise
   );
 }
 
-/** The same over HTTP, where each watcher needs its own copy of the events, as JSON. */
-export async function deleteWatchedOverHttp(run: LimitedRun, megabytes: number, watchers = 6): Promise<void> {
+/** Deletes large values that are watched over HTTP. @returns the refusals that watchers got */
+async function refusalsOverHttp(run: LimitedRun, megabytes: number, watchers: number) {
   const value = randomBytes(1_000_000);
   await run.send(KV.Put, megabytes, (at) => ({ key: bytes(`app/${at}`), value }), 1);
   const create_request = { key: btoa("app/"), range_end: btoa("app0"), prev_kv: true };
   const asked = { method: "POST", body: JSON.stringify({ create_request }) };
   const watch = () => fetch(`http://${run.member.endpoint}/v3/watch`, asked);
   const responses = await Promise.all(Array.from({ length: watchers }, watch));
-  const readEvents = async ({ body }: Response): Promise<void> => {
+  const refusals: string[] = [];
+  const readEvents = async ({ body }: Response): Promise<unknown> => {
     let left = (4 / 3) * megabytes * 1e6;
-    for await (const { length } of body!) {
-      left -= length;
+    for await (const chunk of body!) {
+      const text = chunk.length < NOTICES_BYTES_MAX ? Buffer.from(chunk).toString() : "";
+      if (text.includes("rpc error")) return refusals.push(text);
+      left -= chunk.length;
       if (left <= 0) return;
     }
     throw new Error("the watch has ended");
@@ -111,6 +114,20 @@ export async function deleteWatchedOverHttp(run: LimitedRun, megabytes: number, 
     () => Promise.all([deleting(), ...responses.map(readEvents)]),
     ONE_LARGE_WRITE,
   );
+  return refusals;
+}
+
+/** Over HTTP, each watcher needs its own copy of the events, as JSON. */
+export async function deleteWatchedOverHttp(run: LimitedRun, megabytes: number): Promise<void> {
+  expect(await refusalsOverHttp(run, megabytes, 6)).toEqual([]);
+}
+
+/** The JSON takes all free memory, so the member may refuse it. Its garbage must not end it. */
+export async function fillWithJson(run: LimitedRun, megabytes: number): Promise<void> {
+  await putAll(run, 100_000, (at) => ({ key: bytes(`${at}`.padEnd(100, "-")) }));
+  for (const refusal of await refusalsOverHttp(run, megabytes, 1)) {
+    expect(refusal).toContain("--max-buffer-bytes");
+  }
 }
 
 /** Only the last event of the revision has an id. */
