@@ -23,8 +23,8 @@ const NO_OWNER = "" as ByteString;
 const TTL_BYTES = 8;
 /** The attachments of this many keys take enough memory to be worth a garbage collection. */
 const MANY_KEYS = 100_000;
-/** What the deletion of a key takes, including its revision and some garbage. */
-const DELETION_BYTES = 100;
+/** What each stage of a lease's end takes for a key. A map allocates new tables as it shrinks. */
+const KEY_BYTES = { listed: 8, detached: 60, deleted: 100 } as const;
 
 /** The keys on a lease. */
 class AttachedKeys extends Set<ByteString> implements KeysOnLease {
@@ -228,18 +228,19 @@ export class Lessor implements LeaseAttachments {
    * memory may not hold both their attachments and their deletions.
    */
   deleteKeys(id: bigint, deleteAll: (keys: readonly ByteString[]) => void): void {
+    const count = this.keyCountOf(id);
+    this.#makeRoomFor(count, KEY_BYTES.listed);
     const keys = this.#leases.get(id)!.takeKeys();
-    this.#makeRoomFor(keys);
-    // The map allocates smaller tables as it shrinks.
+    this.#makeRoomFor(count, KEY_BYTES.detached);
     for (const key of keys) this.#leaseOfKey.delete(key);
-    this.#makeRoomFor(keys);
+    this.#makeRoomFor(count, KEY_BYTES.deleted);
     this.#isDeletingKeys = true;
     deleteAll(keys.sort());
     this.#isDeletingKeys = false;
   }
 
-  #makeRoomFor({ length }: readonly ByteString[]): void {
-    if (length >= MANY_KEYS) this.#makeRoom?.(length * DELETION_BYTES);
+  #makeRoomFor(keyCount: number, keyBytes: number): void {
+    if (keyCount >= MANY_KEYS) this.#makeRoom?.(keyCount * keyBytes);
   }
 
   /** Requires: no keys are attached to the lease. */

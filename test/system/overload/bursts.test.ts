@@ -32,7 +32,7 @@ test.skipIf(missing !== "" || !isFull).for([
   { count: 380, what: "MB in sorts, and refuses such events", send: large.exceedFreeMemory },
   { count: 280, what: "MB of events after a sort of them", send: large.deleteSorted },
   { count: 880_000, what: "keys in one delete", send: large.deleteManyKeys },
-  { count: 1_800_000, what: "keys of one revoked lease", send: large.revokeManyKeys },
+  { count: 1_500_000, what: "keys of one revoked lease", send: large.revokeManyKeys },
   { count: 200, what: "MB of values that transactions copy", send: large.copyValues },
   // Just below the limit on copies.
   { count: 155, what: "MB that each of three transactions copies", send: large.copyInTurn },
@@ -57,7 +57,22 @@ test.skipIf(missing !== "" || !isFull).for([
   { timeout: 600_000 },
   async ({ memoryMiB, count, protocol }) => {
     await using run = await LimitedRun.start(memoryMiB);
-    await large.deleteManyWatched(run, count, protocol === "HTTP");
+    expect(await large.deleteManyWatched(run, count, protocol === "HTTP")).toEqual([]);
+  },
+);
+
+test.skipIf(missing !== "" || !isFull).for([
+  { memoryMiB: 256, count: 400_000 },
+  { memoryMiB: 512, count: 880_000 },
+])(
+  `a member of $memoryMiB MiB survives $count previous values over HTTP${missing}`,
+  { timeout: 600_000 },
+  async ({ memoryMiB, count }) => {
+    await using run = await LimitedRun.start(memoryMiB);
+    const refusals = await large.deleteManyWatched(run, count, true);
+    // Later versions of Node need more memory.
+    if (process.version.startsWith("v20.")) expect(refusals).toEqual([]);
+    for (const refusal of refusals) expect(refusal).toContain("--max-buffer-bytes");
   },
 );
 

@@ -336,7 +336,10 @@ async function watchPrevious(run: LimitedRun, isHttp: boolean, startRevision: nu
   return seen;
 }
 
-/** One watcher sees the delete live. Others catch up, starting while the write is being stored. */
+/**
+ * One watcher sees the delete live. Others catch up, starting while the write is being stored.
+ * @returns the refusals that watchers got instead of the events
+ */
 export async function deleteManyWatched(run: LimitedRun, count: number, isHttp: boolean) {
   await putAll(run, count, (at) => ({ key: bytes(`app/${at}`), value: bytes("v") }));
   const revision = count / 100 + 2;
@@ -344,16 +347,14 @@ export async function deleteManyWatched(run: LimitedRun, count: number, isHttp: 
   const deleteAndRead = async (): Promise<void> => {
     await run.send(KV.DeleteRange, 1, () => prefixOf("app"));
     for (const _ of [1, 2]) watchers.push(await watchPrevious(run, isHttp, revision));
-    const least = () => Math.min(...watchers.map((seen) => seen.bytes));
     const expected = (isHttp ? 170 : 40) * count;
-    const refusals = () => watchers.map(({ refusal }) => refusal).join("");
-    const isOver = () => !run.member.running || refusals() !== "" || least() > expected;
-    await expect.poll(isOver, PATIENT).toBe(true);
-    expect(refusals()).toBe("");
-    expect(least()).toBeGreaterThan(expected);
+    const areAnswered = () => watchers.every((seen) => seen.refusal || seen.bytes > expected);
+    await expect.poll(() => !run.member.running || areAnswered(), PATIENT).toBe(true);
+    expect(run.member.running).toBe(true);
     await untilStored(run);
   };
   await run.phase("delete", deleteAndRead, ONE_LARGE_WRITE);
+  return watchers.map(({ refusal }) => refusal).filter((refusal) => refusal !== "");
 }
 
 /** The end of a lease cannot be refused. */

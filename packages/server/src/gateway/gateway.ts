@@ -41,8 +41,8 @@ export interface GatewayOptions {
   readonly origins: readonly string[];
   /** The last revision that a restore or a recovery took over; 0 if there was none. */
   readonly inheritedRevision: () => number;
-  /** Gets the garbage of converting a large message. Default: does nothing. */
-  readonly limitGarbage?: LimitGarbage;
+  /** Called for each large message that is converted. Default: its garbage is not limited. */
+  readonly newGarbageLimiter?: () => LimitGarbage;
   /**
    * Loads the handler of `/discovery/prometheus`, which needs the formats of the SDK. It has a
    * report of its own, and must guard its calls with that.
@@ -158,7 +158,7 @@ export class Gateway {
       budget: this.#o.server.inputBudget,
       call: (caller) => open(route.path, caller),
     };
-    if (route.answers === "many") new StreamExchange(options, this.#o.limitGarbage);
+    if (route.answers === "many") new StreamExchange(options, this.#o.newGarbageLimiter);
     else new UnaryExchange(options);
   }
 

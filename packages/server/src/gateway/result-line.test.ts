@@ -29,3 +29,15 @@ test("small events between large ones give the same line", () => {
   const whole = `{"result":${jsonOfBytes(type, Buffer.concat([head, events]))}}\n`;
   expect(resultLine(type, head, events).equals(Buffer.from(whole))).toBe(true);
 });
+
+test("a conversion in pieces reports its garbage, and how much of the line is still to come", () => {
+  const kv = { key: Buffer.from("k"), value: Buffer.alloc(10_000) };
+  const events = WatchResponse.encode({ events: Array(1_000).fill({ kv }) });
+  const reports: { garbageBytes: number; comingBytes: number }[] = [];
+  const { length } = resultLine(jsonType("WatchResponse"), new Uint8Array(), events, () => {
+    return (garbageBytes, comingBytes = Number.NaN) => reports.push({ garbageBytes, comingBytes });
+  });
+  expect(reports.reduce((sum, { garbageBytes }) => sum + garbageBytes, 0)).toBeGreaterThan(length);
+  expect(reports[1]!.comingBytes / length).toBeGreaterThan(0.7);
+  expect(reports.at(-1)!.comingBytes).toBe(0);
+});

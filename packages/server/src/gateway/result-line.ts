@@ -23,7 +23,7 @@ export function resultLine(
   type: JsonType,
   message: Uint8Array,
   rest?: Uint8Array,
-  limitGarbage?: LimitGarbage,
+  newGarbageLimiter?: () => LimitGarbage,
 ): Buffer {
   if (rest === undefined || rest.length <= PIECE_BYTES) {
     return Buffer.from(`{"result":${jsonOfBytes(type, joined(message, rest))}}\n`);
@@ -45,13 +45,14 @@ export function resultLine(
     length += line.write(text, length);
   };
   add(head + first);
+  const limitGarbage = newGarbageLimiter?.();
   for (let at = SMALL_PIECE_BYTES; at < rest.length; ) {
     const piece = rest.subarray(at, at + (areSmall ? SMALL_PIECE_BYTES : PIECE_BYTES));
     const text = json.push(piece);
     add(text);
     areSmall = text.length > EXPECTED_FACTOR * piece.length;
     at += piece.length;
-    const comingBytes = ((rest.length - at) * length) / at;
+    const comingBytes = ((rest.length - at) * text.length) / piece.length;
     limitGarbage?.(GARBAGE_FACTOR * text.length, comingBytes);
   }
   add(`${json.end()}}\n`);

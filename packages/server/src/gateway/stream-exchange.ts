@@ -23,7 +23,7 @@ const TRUNCATED = invalidArgument("the body ends within a JSON object");
 export class StreamExchange implements BodyReader, DirectCaller {
   writable = true;
   readonly #o: ExchangeOptions;
-  readonly #limitGarbage: LimitGarbage | undefined;
+  readonly #newGarbageLimiter: (() => LimitGarbage) | undefined;
   readonly #values: ValueSplitter;
   readonly #call: DirectCall;
   #requests = 0;
@@ -32,9 +32,9 @@ export class StreamExchange implements BodyReader, DirectCaller {
   #isBegun = false;
   #isOver = false;
 
-  constructor(options: ExchangeOptions, limitGarbage?: LimitGarbage) {
+  constructor(options: ExchangeOptions, newGarbageLimiter?: () => LimitGarbage) {
     this.#o = options;
-    this.#limitGarbage = limitGarbage;
+    this.#newGarbageLimiter = newGarbageLimiter;
     this.#values = new ValueSplitter(options.jsonBytesMax);
     const { request } = options;
     this.#call = options.call(this);
@@ -103,7 +103,7 @@ export class StreamExchange implements BodyReader, DirectCaller {
 
   onMessage(message: Uint8Array, rest?: Uint8Array): boolean {
     this.#begin(200);
-    const line = resultLine(this.#o.route.response, message, rest, this.#limitGarbage);
+    const line = resultLine(this.#o.route.response, message, rest, this.#newGarbageLimiter);
     this.writable = this.#o.request.write(line);
     return this.writable;
   }

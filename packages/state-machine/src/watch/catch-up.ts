@@ -17,7 +17,9 @@ export const SHARED_BYTES_MAX = 2 * CATCH_UP_BYTES_MAX;
 /** Revisions per plan. Doubled while the plan is being built, and exceeded only to complete a revision. */
 const PLAN_SLOTS_MAX = 16_384;
 
-/** What sorting a very large plan, or making a batch of it, takes for each event. Bytes. */
+/** A smaller plan leaves too little garbage to be worth a collection. */
+const HUGE_PLAN_SLOTS = 500_000;
+/** What sorting a huge plan, or making a batch of it, takes for each event. Bytes. */
 const PLANNED_EVENT_BYTES = 64;
 
 /** A transaction can delete a key, put it and delete it again, because open-ended deletes escape the overlap check. */
@@ -154,7 +156,6 @@ export class HistoryReader {
     const { plan } = watcher;
     if (plan.nextKey !== null) this.#lookUp(watcher, plan, workMax);
     if (plan.nextKey !== null) return null;
-    this.#makeRoomFor(plan.slots);
     const { batch, taken } = this.#batchOf(watcher, plan.slots, plan.sent, plan.lastRevision);
     plan.sent += taken;
     if (plan.sent === plan.slots.length) watcher.plan = null;
@@ -185,7 +186,9 @@ export class HistoryReader {
       return true;
     });
     plan.nextKey = nextKey;
-    if (nextKey === null) this.#sort(plan.slots);
+    if (nextKey !== null) return;
+    this.#sort(plan.slots);
+    this.#makeRoomFor(plan.slots);
   }
 
   /** Keeps the older half, in whole revisions, so that a plan stays small however much was missed. */
@@ -201,7 +204,7 @@ export class HistoryReader {
 
   /** The lists of a very large revision leave several times their size as garbage. */
   #makeRoomFor({ length }: readonly number[]): void {
-    if (length > 4 * PLAN_SLOTS_MAX) this.#makeRoom(length * PLANNED_EVENT_BYTES);
+    if (length >= HUGE_PLAN_SLOTS) this.#makeRoom(length * PLANNED_EVENT_BYTES);
   }
 
   #sort(slots: number[]): void {

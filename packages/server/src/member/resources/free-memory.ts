@@ -13,7 +13,6 @@ const COLLECTION_PAUSE_MS = 1_000;
 /** Decides whether a very large response fits beside what the process has now. */
 export class FreeMemory {
   readonly collectGarbage: () => void;
-  readonly limitGarbage: LimitGarbage;
   readonly #shrinkHeap: () => void;
   readonly #host: Pick<HostResources, "memoryBytes" | "usedBytes">;
   readonly #clock: Clock;
@@ -28,7 +27,6 @@ export class FreeMemory {
     this.#host = host;
     this.#clock = clock;
     this.collectGarbage = collectGarbage;
-    this.limitGarbage = garbageLimiter(host.memoryBytes, () => host.usedBytes(), collectGarbage);
     this.#shrinkHeap = shrinkHeap;
   }
 
@@ -49,6 +47,12 @@ export class FreeMemory {
     if (this.hasFree(bytes)) return;
     this.collectGarbage();
     if (!this.hasFree(bytes)) this.#shrinkHeap();
+  }
+
+  /** For one piece of work that makes much garbage in a single step. */
+  newGarbageLimiter(): LimitGarbage {
+    const host = this.#host;
+    return garbageLimiter(host.memoryBytes, () => host.usedBytes(), this.collectGarbage);
   }
 
   /** Ends the pause, because a collection is now worth its time. */

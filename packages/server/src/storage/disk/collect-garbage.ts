@@ -24,7 +24,7 @@ export function collectBuffers(): void {
 
 /**
  * Also returns the heap's free pages to the system, of which Node 24 and later keep tens of
- * megabytes. This is several times slower than {@link collectBuffers}.
+ * megabytes. It moves objects, so use it only if {@link collectBuffers} has freed too little.
  */
 export function shrinkHeap(): void {
   const gc = globalThis.gc ?? hiddenGc();
