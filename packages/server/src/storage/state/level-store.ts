@@ -40,6 +40,8 @@ const MIB = 1024 * 1024;
 const RECORD_OVERHEAD_BYTES = 96;
 /** The same for each of LevelDB's two copies of a write, its batch and its table in memory. */
 const LEVEL_OVERHEAD_BYTES = 20;
+/** The allocator keeps the memory of a batch, so the events of its records must fit beside it. */
+const EVENT_BYTES = 200;
 
 /** The garbage of passing one small record to LevelDB or to the extra log, in a piece. */
 const CHANGE_GARBAGE_BYTES = 400;
@@ -374,7 +376,8 @@ export class LevelStore implements DurableStateStore {
     const overlay = this.#filling;
     if (!overlay.isCondensed) return batch;
     const savedBytes = overlay.count * (RECORD_OVERHEAD_BYTES - LEVEL_OVERHEAD_BYTES);
-    if (this.#hasMemoryFor(2 * (this.#fillingBytes - savedBytes))) {
+    const batchBytes = 2 * (this.#fillingBytes - savedBytes);
+    if (this.#hasMemoryFor(batchBytes + overlay.count * EVENT_BYTES)) {
       for (const [key, value] of overlay.condensed((copy) => this.#readCopy(copy))) {
         batch.put(key, value);
       }
