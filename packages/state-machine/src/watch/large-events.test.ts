@@ -194,6 +194,17 @@ test.each([
   expect([client.received, client.reasons.length]).toEqual([received, cancelled]);
 });
 
+test("events whose JSON cannot fit do not wait for other responses", () => {
+  const fits = (bytes: number): boolean => bytes <= 4.5 * COUNTED_BYTES_MIN;
+  const { member, memory, budget, watch, run } = fixture(COUNTED_BYTES_MIN, fits);
+  memory.hasFree.mockImplementation(fits as () => boolean);
+  budget.maybeTake(1);
+  const client = watch("a", true);
+  member.delete("a/b/", "a/b0");
+  run();
+  expect(client.reasons).toEqual([expect.stringContaining("--max-buffer-bytes")]);
+});
+
 test("events that were read may be collected for the next ones", () => {
   const { memory, deleteWatched } = fixture();
   const { served } = deleteWatched();

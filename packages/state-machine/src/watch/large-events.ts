@@ -80,7 +80,9 @@ export class LargeEvents {
       this.#othersBytes = this.#budget.bytes;
       for (const claim of this.#claims.values()) this.#othersBytes -= claim.share?.bytes ?? 0;
       if (this.#othersBytes === 0) return "too-large";
-      const mayFit = !isOversized || this.#budget.hasFree(events.sizeBytes - this.#othersBytes);
+      const newBytes =
+        (events.isEncoded ? 0 : events.sizeBytes) + conversionBytesOf(stream, events);
+      const mayFit = !isOversized || this.#budget.hasFree(newBytes - this.#othersBytes);
       return mayFit ? "waits" : "too-large";
     }
     const held = { share, users: 0 };
@@ -101,9 +103,7 @@ export class LargeEvents {
       this.#budget.onAbandoned();
       return false;
     }
-    if (!stream.convertsMessages) return true;
-    const pairs = events.count + events.prevCount;
-    return fits(BASE64_FACTOR * events.sizeBytes + CONVERTED_PAIR_BYTES * pairs);
+    return !stream.convertsMessages || fits(conversionBytesOf(stream, events));
   }
 
   #maybeTake(watcher: Watcher, bytes: number): BudgetShare | null {
@@ -193,6 +193,11 @@ export class LargeEvents {
     this.#budget.onSent(held.share);
     held.share.release();
   }
+}
+
+function conversionBytesOf({ convertsMessages }: WatcherStream, events: EventBatch): number {
+  const pairs = events.count + events.prevCount;
+  return convertsMessages ? BASE64_FACTOR * events.sizeBytes + CONVERTED_PAIR_BYTES * pairs : 0;
 }
 
 function bytesOf({ convertsMessages }: WatcherStream, { sizeBytes }: EventBatch): number {
