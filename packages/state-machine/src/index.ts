@@ -98,4 +98,9 @@ export type { CopiedPart, RecordSeries, StateStore } from "./store/state-store.t
 export { withoutDigest } from "./store/stored-digest.ts";
 export { TurnBudget } from "./turn-budget.ts";
 export { WatchHub, type WatchHubOptions } from "./watch/watch-hub.ts";
-export { keyRangeOfWatch, type WatchSink, WatchStream } from "./watch/watch-stream.ts";
+export {
+  keyRangeOfWatch,
+  type PieceSink,
+  type WatchSink,
+  WatchStream,
+} from "./watch/watch-stream.ts";

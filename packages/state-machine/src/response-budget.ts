@@ -38,8 +38,6 @@ interface ProcessMemory {
   /** The same, without a garbage collection. */
   hasFree(bytes: number): boolean;
   collectGarbage(): void;
-  /** A collection would now free much more than the last one. */
-  onMuchGarbage(): void;
 }
 
 interface Waiter extends TurnTaker {
@@ -47,7 +45,6 @@ interface Waiter extends TurnTaker {
   /** A share that it has already, and wants to enlarge. */
   readonly share: BudgetShare | null;
   readonly onRoom: (share: BudgetShare) => void;
-  belowBytes: number;
 }
 
 /**
@@ -57,7 +54,7 @@ interface Waiter extends TurnTaker {
  * waits. A connection with several shares may use only the first half, to leave room for others.
  */
 export class ResponseBudget {
-  readonly #bytesMax: number;
+  readonly bytesMax: number;
   readonly #clock: Clock;
   readonly #memory: ProcessMemory | undefined;
   readonly #shares = new Set<BudgetShare>();
@@ -73,20 +70,22 @@ export class ResponseBudget {
   /** Null if it must be looked up again. */
   #largestBytes: number | null = 0;
   #poll: Timer | null = null;
-  /** The total time during which something has waited. */
-  #polledMs = 0;
   #wake: Timer | null = null;
 
   /** @param memory default: no limit */
   constructor(bytesMax: number, clock: Clock, memory?: ProcessMemory) {
     this.#memory = memory;
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
     this.#clock = clock;
   }
 
   /** The sum of all shares. */
   get bytes(): number {
     return this.#bytes;
+  }
+
+  get hasWaiters(): boolean {
+    return this.#waiters.size > 0;
   }
 
   /**
@@ -100,7 +99,7 @@ export class ResponseBudget {
 
   /** Whether a share exceeds the whole budget. */
   isOversized({ bytes }: Pick<BudgetShare, "bytes">): boolean {
-    return bytes > this.#bytesMax;
+    return bytes > this.bytesMax;
   }
 
   /** @returns whether the process can take this much more, if need be after a garbage collection */
@@ -111,16 +110,6 @@ export class ResponseBudget {
   /** Whether the process can take this much more without a garbage collection. */
   hasFree(bytes: number): boolean {
     return this.#memory?.hasFree(bytes) ?? true;
-  }
-
-  /** Frees a response that has filled the memory, before others are built in the same turn. */
-  onAbandoned(): void {
-    this.#memory?.collectGarbage();
-  }
-
-  /** Call it before the share is released. The next response may need the memory of this one. */
-  onSent(share: BudgetShare): void {
-    if (this.isOversized(share)) this.#memory?.onMuchGarbage();
   }
 
   /** Frees the garbage of the current turn, once that has ended. */
@@ -150,8 +139,6 @@ export class ResponseBudget {
 
   /**
    * Calls back in a later turn with a share of this size: a new one, or `share` enlarged.
-   * @param belowBytes it also waits until the sum of all shares is less than this, or until
-   * `#retryWaiters` ends that wait
    * @returns a function that ends the wait
    */
   whenRoom(
@@ -159,9 +146,8 @@ export class ResponseBudget {
     share: BudgetShare | null,
     onRoom: Waiter["onRoom"],
     caller: BudgetCaller | null = null,
-    belowBytes: number = Number.POSITIVE_INFINITY,
   ): () => void {
-    const waiter = { bytes, share, onRoom, caller, belowBytes, ticket: this.#turns.takeTicket() };
+    const waiter = { bytes, share, onRoom, caller, ticket: this.#turns.takeTicket() };
     this.#waiters.add(waiter);
     this.#maybeKeepRoomFor(waiter);
     this.#poll ??= this.#clock.setTimer(POLL_MS, this.#onPoll);
@@ -177,10 +163,10 @@ export class ResponseBudget {
   #fits(oldBytes: number, newBytes: number, connection: object | null): boolean {
     const total = this.#bytes - oldBytes + newBytes;
     const counted = total - Math.max(newBytes, this.#largest());
-    if (connection === null) return counted <= this.#bytesMax;
+    if (connection === null) return counted <= this.bytesMax;
     const hasOthers = this.#shareCountOf(connection) > Math.sign(oldBytes);
     const keptBytes = oldBytes === 0 ? this.#bytesKeptFrom(connection) : 0;
-    return counted + keptBytes <= (hasOthers ? this.#bytesMax / 2 : this.#bytesMax);
+    return counted + keptBytes <= (hasOthers ? this.bytesMax / 2 : this.bytesMax);
   }
 
   /** While the first waiter's own connection has shares, only that connection must leave room. */
@@ -194,7 +180,7 @@ export class ResponseBudget {
   /** Keeping room is of no use to a waiter that can fit only after the largest share. */
   #maybeKeepRoomFor(waiter: Waiter): void {
     if (this.#first !== null || waiter.caller === null || waiter.caller.isAtRisk()) return;
-    if (Math.min(waiter.bytes, this.#largest()) <= this.#bytesMax) this.#first = waiter;
+    if (Math.min(waiter.bytes, this.#largest()) <= this.bytesMax) this.#first = waiter;
   }
 
   #shareCountOf(connection: object): number {
@@ -243,7 +229,7 @@ export class ResponseBudget {
     this.#wake = null;
     this.#first = null;
     for (const waiter of this.#turns.inOrder(this.#waiters)) {
-      if (!this.#waiters.has(waiter) || this.#bytes >= waiter.belowBytes) continue;
+      if (!this.#waiters.has(waiter)) continue;
       const { bytes, share: own, onRoom, caller } = waiter;
       const connection = caller?.connection ?? null;
       const share =
@@ -262,23 +248,8 @@ export class ResponseBudget {
     return this.#first?.caller?.connection === connection;
   }
 
-  /**
-   * Responses that overlap may never let the sum fall below `belowBytes`. An attempt that fails is
-   * slow, so only the oldest waiter tries again while the memory still seems to be short.
-   */
-  #retryWaiters(): void {
-    const waiters = [...this.#waiters].filter(({ belowBytes }) => Number.isFinite(belowBytes));
-    for (const waiter of waiters) {
-      if (waiter !== waiters[0] && !this.hasFree(waiter.bytes)) continue;
-      waiter.belowBytes = Number.POSITIVE_INFINITY;
-      this.#offerRoom();
-    }
-  }
-
   readonly #onPoll = (): void => {
     this.#poll = this.#clock.setTimer(POLL_MS, this.#onPoll);
-    this.#polledMs += POLL_MS;
-    if (this.#polledMs % STALLED_MS === 0) this.#retryWaiters();
     for (const [reader, seen] of this.#readers) {
       const mark = reader.poll();
       seen.unchangedMs = mark !== null && mark === seen.mark ? seen.unchangedMs + POLL_MS : 0;

@@ -29,8 +29,7 @@ test.skipIf(missing !== "" || !isFull).for([
   { count: 250, what: "MB of events for each of two watchers", send: large.deleteWatched },
   { count: 95, what: "MB of events for each of six over HTTP", send: large.deleteWatchedOverHttp },
   { count: 500_000, what: "Server-Sent Events of one delete", send: large.deleteFollowed },
-  { count: 380, what: "MB in sorts, and refuses such events", send: large.exceedFreeMemory },
-  { count: 280, what: "MB of events after a sort of them", send: large.deleteSorted },
+  { count: 380, what: "MB in sorts and events beside many keys", send: large.exceedFreeMemory },
   { count: 880_000, what: "keys in one delete", send: large.deleteManyKeys },
   { count: 1_500_000, what: "keys of one revoked lease", send: large.revokeManyKeys },
   { count: 200, what: "MB of values that transactions copy", send: large.copyValues },
@@ -50,38 +49,24 @@ test.skipIf(missing !== "" || !isFull).for([
 
 test.skipIf(missing !== "" || !isFull).for([
   { memoryMiB: 256, count: 400_000, protocol: "gRPC" },
-  { memoryMiB: 256, count: 300_000, protocol: "HTTP" },
-  { memoryMiB: 512, count: 700_000, protocol: "HTTP" },
+  { memoryMiB: 256, count: 400_000, protocol: "HTTP" },
+  { memoryMiB: 512, count: 880_000, protocol: "gRPC" },
+  { memoryMiB: 512, count: 880_000, protocol: "HTTP" },
 ])(
   `a member of $memoryMiB MiB sends $count previous values of one delete over $protocol${missing}`,
   { timeout: 600_000 },
   async ({ memoryMiB, count, protocol }) => {
     await using run = await LimitedRun.start(memoryMiB);
-    expect(await large.deleteManyWatched(run, count, protocol === "HTTP")).toEqual([]);
-  },
-);
-
-test.skipIf(missing !== "" || !isFull).for([
-  { memoryMiB: 256, count: 400_000 },
-  { memoryMiB: 512, count: 880_000 },
-])(
-  `a member of $memoryMiB MiB survives $count previous values over HTTP${missing}`,
-  { timeout: 600_000 },
-  async ({ memoryMiB, count }) => {
-    await using run = await LimitedRun.start(memoryMiB);
-    const refusals = await large.deleteManyWatched(run, count, true);
-    // Later versions of Node need more memory.
-    if (process.version.startsWith("v20.")) expect(refusals).toEqual([]);
-    for (const refusal of refusals) expect(refusal).toContain("--max-buffer-bytes");
+    await large.deleteManyWatched(run, count, protocol === "HTTP");
   },
 );
 
 test.skipIf(missing !== "" || !isFull)(
-  `a member of 256 MiB survives events for HTTP that take all its free memory${missing}`,
+  `a member of 256 MiB sends events whose JSON exceeds its free memory${missing}`,
   { timeout: 600_000 },
   async () => {
     await using run = await LimitedRun.start(256);
-    await large.fillWithJson(run, 38);
+    await large.exceedFreeMemoryAsJson(run, 48);
   },
 );
 

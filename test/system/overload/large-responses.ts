@@ -89,20 +89,19 @@ export async function deleteWatched(run: LimitedRun, megabytes: number): Promise
   );
 }
 
-/** Deletes large values that are watched over HTTP. @returns the refusals that watchers got */
-async function refusalsOverHttp(run: LimitedRun, megabytes: number, watchers: number) {
+/** Over HTTP, the events are converted for each watcher. */
+export async function deleteWatchedOverHttp(run: LimitedRun, megabytes: number): Promise<void> {
   const value = randomBytes(1_000_000);
   await run.send(KV.Put, megabytes, (at) => ({ key: bytes(`app/${at}`), value }), 1);
   const create_request = { key: btoa("app/"), range_end: btoa("app0"), prev_kv: true };
   const asked = { method: "POST", body: JSON.stringify({ create_request }) };
   const watch = () => fetch(`http://${run.member.endpoint}/v3/watch`, asked);
-  const responses = await Promise.all(Array.from({ length: watchers }, watch));
-  const refusals: string[] = [];
-  const readEvents = async ({ body }: Response): Promise<unknown> => {
+  const responses = await Promise.all(Array.from({ length: 6 }, watch));
+  const readEvents = async ({ body }: Response): Promise<void> => {
     let left = (4 / 3) * megabytes * 1e6;
     for await (const chunk of body!) {
       const text = chunk.length < NOTICES_BYTES_MAX ? Buffer.from(chunk).toString() : "";
-      if (text.includes("rpc error")) return refusals.push(text);
+      expect(text).not.toContain("rpc error");
       left -= chunk.length;
       if (left <= 0) return;
     }
@@ -114,20 +113,12 @@ async function refusalsOverHttp(run: LimitedRun, megabytes: number, watchers: nu
     () => Promise.all([deleting(), ...responses.map(readEvents)]),
     ONE_LARGE_WRITE,
   );
-  return refusals;
 }
 
-/** Over HTTP, each watcher needs its own copy of the events, as JSON. */
-export async function deleteWatchedOverHttp(run: LimitedRun, megabytes: number): Promise<void> {
-  expect(await refusalsOverHttp(run, megabytes, 6)).toEqual([]);
-}
-
-/** The JSON takes all free memory, so the member may refuse it. Its garbage must not end it. */
-export async function fillWithJson(run: LimitedRun, megabytes: number): Promise<void> {
-  await putAll(run, 100_000, (at) => ({ key: bytes(`${at}`.padEnd(100, "-")) }));
-  for (const refusal of await refusalsOverHttp(run, megabytes, 1)) {
-    expect(refusal).toContain("--max-buffer-bytes");
-  }
+/** The events are just below the limit for HTTP. */
+export async function exceedFreeMemoryAsJson(run: LimitedRun, megabytes: number): Promise<void> {
+  await putAll(run, 200_000, (at) => ({ key: bytes(`${at}`.padEnd(100, "-")) }));
+  await deleteWatchedOverHttp(run, megabytes);
 }
 
 /** Only the last event of the revision has an id. */
@@ -243,43 +234,24 @@ export async function copyAndCrash(run: LimitedRun, megabytes: number): Promise<
   expect(kvs.map(({ version }) => version)).toEqual(Array(4 * success.length).fill("2"));
 }
 
-/** With many keys in its index, the member has less memory left than `--max-buffer-bytes`. */
+/** With many keys in its index, the member has less memory left than the values take. */
 export async function exceedFreeMemory(run: LimitedRun, megabytes: number): Promise<void> {
   const [value, range] = [randomBytes(1_000_000), prefixOf("app")];
   await run.send(KV.Put, megabytes, (at) => ({ key: bytes(`app/${at}`), value }), 1);
   await putAll(run, 500_000, (at) => ({ key: bytes(`${at}`.padEnd(100, "-")) }));
   const sort = { ...range, sortTarget: SortTarget.VALUE, sortOrder: 1, keysOnly: true };
   await run.phase("sorts", () => run.send(KV.Range, 4, () => sort));
-  let last = "";
-  const onData = (_id: number, payload: Buffer): void => {
-    last = payload.toString("latin1");
-  };
-  using connection = await RawConnection.open(run.member.settings.clientPort, { onData });
-  const create = WatchRequest.encode({ createRequest: { ...range, prevKv: true } });
-  connection.sendMessages(connection.open(Watch.Watch.path), create);
-  await expect.poll(() => last, PATIENT).not.toBe("");
-  const cancelled = () => expect.poll(() => last, PATIENT).toContain("--max-buffer-bytes");
-  const deleting = () => run.send(KV.DeleteRange, 1, () => range).then(cancelled);
-  await run.phase("delete", deleting, ONE_LARGE_WRITE);
+  await deleteAndReceive(run, megabytes);
 }
 
-/** The allocator would keep the memory of a sort that loads all values, and the events need it. */
-export async function deleteSorted(run: LimitedRun, megabytes: number): Promise<void> {
-  const [value, range] = [randomBytes(1_000_000), prefixOf("app")];
-  await run.send(KV.Put, megabytes, (at) => ({ key: bytes(`app/${at}`), value }), 1);
-  const sort = { ...range, sortTarget: SortTarget.VALUE, sortOrder: 1, limit: 1 };
-  await run.send(KV.Range, 1, () => sort);
-  let received = 0;
-  const onData = (_id: number, { length }: Buffer): void => {
-    received += length;
+/** Deletes `app/`, and waits until a watcher has received the previous values. */
+async function deleteAndReceive(run: LimitedRun, megabytes: number): Promise<void> {
+  const seen = await watchPrevious(run, false, 0);
+  const deleteAndRead = async (): Promise<void> => {
+    await run.send(KV.DeleteRange, 1, () => prefixOf("app"));
+    await untilReceived(run, [seen], megabytes * 1e6);
   };
-  using connection = await RawConnection.open(run.member.settings.clientPort, { onData });
-  const create = WatchRequest.encode({ createRequest: { ...range, prevKv: true } });
-  connection.sendMessages(connection.open(Watch.Watch.path), create);
-  await expect.poll(() => received, PATIENT).toBeGreaterThan(0);
-  const read = () => expect.poll(() => received, PATIENT).toBeGreaterThan(megabytes * 1e6);
-  const deleting = () => run.send(KV.DeleteRange, 1, () => range).then(read);
-  await run.phase("delete", deleting, ONE_LARGE_WRITE);
+  await run.phase("delete", deleteAndRead);
 }
 
 /** A delete that can never fit is refused. One just below that limit is applied, with a watcher. */
@@ -336,25 +308,30 @@ async function watchPrevious(run: LimitedRun, isHttp: boolean, startRevision: nu
   return seen;
 }
 
-/**
- * One watcher sees the delete live. Others catch up, starting while the write is being stored.
- * @returns the refusals that watchers got instead of the events
- */
+type Seen = Awaited<ReturnType<typeof watchPrevious>>;
+
+async function untilReceived(run: LimitedRun, watchers: Seen[], bytesMin: number): Promise<void> {
+  const areAnswered = () => watchers.every((seen) => seen.refusal || seen.bytes > bytesMin);
+  await expect.poll(() => !run.member.running || areAnswered(), PATIENT).toBe(true);
+  expect(run.member.running).toBe(true);
+  expect(watchers.map(({ refusal }) => refusal).join("")).toBe("");
+}
+
+/** One watcher sees the delete live. Two catch up while it is being stored, and one afterwards. */
 export async function deleteManyWatched(run: LimitedRun, count: number, isHttp: boolean) {
   await putAll(run, count, (at) => ({ key: bytes(`app/${at}`), value: bytes("v") }));
-  const revision = count / 100 + 2;
+  const [revision, bytesMin] = [count / 100 + 2, (isHttp ? 170 : 40) * count];
   const watchers = [await watchPrevious(run, isHttp, 0)];
   const deleteAndRead = async (): Promise<void> => {
     await run.send(KV.DeleteRange, 1, () => prefixOf("app"));
     for (const _ of [1, 2]) watchers.push(await watchPrevious(run, isHttp, revision));
-    const expected = (isHttp ? 170 : 40) * count;
-    const areAnswered = () => watchers.every((seen) => seen.refusal || seen.bytes > expected);
-    await expect.poll(() => !run.member.running || areAnswered(), PATIENT).toBe(true);
-    expect(run.member.running).toBe(true);
+    await untilReceived(run, watchers, bytesMin);
     await untilStored(run);
   };
   await run.phase("delete", deleteAndRead, ONE_LARGE_WRITE);
-  return watchers.map(({ refusal }) => refusal).filter((refusal) => refusal !== "");
+  const catchUp = async () =>
+    untilReceived(run, [await watchPrevious(run, isHttp, revision)], bytesMin);
+  await run.phase("catch-up", catchUp);
 }
 
 /** The end of a lease cannot be refused. */

@@ -23,8 +23,8 @@ export interface DirectCaller {
    * @returns false if the caller's buffer is full, in which case it calls {@link DirectCall.drained} later
    */
   onMessage(message: Uint8Array, rest?: Uint8Array): boolean;
-  /** Like `onMessage`, for part of a unary response. */
-  onPiece(piece: Uint8Array): boolean;
+  /** Like `onMessage`, for part of a message. */
+  onPiece(piece: Uint8Array, isLast: boolean): boolean;
   onEnd(code: StatusCode, message: string): void;
   /** Whether `onMessage` would return true. */
   readonly writable: boolean;
@@ -190,7 +190,7 @@ class DirectUnary extends Direct implements UnaryCall, DirectCall {
     assert(!this.isOver, "cannot send a piece after the call has ended");
     assert(piece.length <= this.#octetsLeft, "a piece exceeds the announced response length");
     this.#octetsLeft -= piece.length;
-    const isWritable = this.caller.onPiece(piece);
+    const isWritable = this.caller.onPiece(piece, this.#octetsLeft === 0);
     if (this.#octetsLeft === 0 && this.finish(Status.OK)) this.caller.onEnd(Status.OK, "");
     return isWritable;
   }
@@ -208,6 +208,7 @@ class DirectStream extends Direct implements ServerStream, DirectCall {
   readonly queuedBytes = 0;
   readonly convertsMessages = true;
   readonly #handler: ServerStreamHandler;
+  #octetsLeft = 0;
 
   constructor(
     core: ServerCore,
@@ -223,6 +224,19 @@ class DirectStream extends Direct implements ServerStream, DirectCall {
     if (this.isOver) return false;
     this.counts.onSent(message.length + (rest?.length ?? 0));
     return this.caller.onMessage(message, rest);
+  }
+
+  beginMessage(length: number): void {
+    if (this.isOver) return;
+    this.counts.onSent(length);
+    this.#octetsLeft = length;
+  }
+
+  sendPiece(piece: Uint8Array): boolean {
+    if (this.isOver) return false;
+    assert(piece.length <= this.#octetsLeft, "a piece exceeds the announced message length");
+    this.#octetsLeft -= piece.length;
+    return this.caller.onPiece(piece, this.#octetsLeft === 0);
   }
 
   get writable(): boolean {

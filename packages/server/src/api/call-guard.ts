@@ -221,6 +221,12 @@ class GuardedStream implements ServerStream {
   send(message: Uint8Array, rest?: Uint8Array): boolean {
     return this.#stream.send(message, rest);
   }
+  beginMessage(length: number): void {
+    this.#stream.beginMessage(length);
+  }
+  sendPiece(piece: Uint8Array): boolean {
+    return this.#stream.sendPiece(piece);
+  }
   end(code: StatusCode, message?: string): void {
     this.#onEnd();
     this.#stream.end(code, message);

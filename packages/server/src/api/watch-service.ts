@@ -3,6 +3,7 @@ import type { ServerStream, ServerStreamHandler } from "@conclave/rpc";
 import {
   errorOfRefusal,
   keyRangeOfWatch,
+  type PieceSink,
   type Rights,
   type WatchStream,
 } from "@conclave/state-machine";
@@ -51,7 +52,7 @@ export function registerWatchService(
   });
 }
 
-class WatchCall implements ServerStreamHandler {
+class WatchCall implements ServerStreamHandler, PieceSink {
   readonly #stream: ServerStream;
   readonly #watches: WatchStream;
   readonly #member: Member;
@@ -65,7 +66,7 @@ class WatchCall implements ServerStreamHandler {
     this.#member = member;
     this.#callers = callers;
     this.#onEnd = onEnd;
-    this.#watches = member.state.machine.watchHub.openStream(stream);
+    this.#watches = member.state.machine.watchHub.openStream(stream, this);
   }
 
   onMessage(message: Uint8Array): void {
@@ -192,7 +193,25 @@ class WatchCall implements ServerStreamHandler {
 
   onDrain(): void {
     this.#watches.onDrain();
-    if (this.#watches.isWritable) this.#stream.resume();
+    if (this.#watches.isWritable) this.onWritable();
+  }
+
+  onWritable(): void {
+    this.#stream.resume();
+  }
+
+  beginMessage(head: Uint8Array, eventBytes: number): void {
+    this.#stream.beginMessage(head.length + eventBytes);
+    this.#stream.sendPiece(head);
+  }
+
+  sendPiece(piece: Uint8Array): boolean {
+    return this.#stream.sendPiece(piece);
+  }
+
+  abort(reason: string): void {
+    this.onCancel();
+    this.#stream.end(Status.UNAVAILABLE, `etcdserver: ${reason}`);
   }
 }
 

@@ -93,24 +93,22 @@ export interface OpenWatch {
 }
 
 export function openWatch(open: OpenCall, watcher: Watcher): OpenWatch {
+  /** The fields before the events of a response that arrives in pieces. */
+  let head: Uint8Array | null = null;
   const call = open(Watch.Watch.path, {
     get writable() {
       return watcher.writable;
     },
-    onMessage(message, rest = NOTHING) {
-      const decode = (events: Uint8Array) => WatchResponse.decode(Buffer.concat([message, events]));
-      const reader = new Reader(rest);
-      let from = 0;
-      for (let count = 1; reader.position < rest.length; count += 1) {
-        reader.tag();
-        reader.passBytes();
-        if (count % DECODED_EVENTS_MAX !== 0 || reader.position === rest.length) continue;
-        watcher.onResponse({ ...decode(rest.subarray(from, reader.position)), fragment: true });
-        from = reader.position;
+    onMessage: (message, rest = NOTHING) => passEvents(watcher, message, rest, true),
+    onPiece(piece, isLast) {
+      if (head === null) {
+        head = Uint8Array.from(piece);
+        return watcher.writable;
       }
-      return watcher.onResponse(decode(rest.subarray(from)));
+      const isWritable = passEvents(watcher, head, piece, isLast);
+      if (isLast) head = null;
+      return isWritable;
     },
-    onPiece: () => true,
     onEnd: (code, text) => watcher.onEnd(new CallFailed(code, text)),
     pause() {},
     resume() {},
@@ -126,6 +124,29 @@ export function openWatch(open: OpenCall, watcher: Watcher): OpenWatch {
 const NOTHING = new Uint8Array(0);
 /** More events are passed on as fragments, because decoded ones take many times their size. */
 const DECODED_EVENTS_MAX = 2_048;
+
+/** @param isLast false if further events of the same response follow */
+function passEvents(
+  watcher: Watcher,
+  head: Uint8Array,
+  events: Uint8Array,
+  isLast: boolean,
+): boolean {
+  const pass = (part: Uint8Array, isFragment: boolean): boolean => {
+    const response = WatchResponse.decode(Buffer.concat([head, part]));
+    return watcher.onResponse(isFragment ? { ...response, fragment: true } : response);
+  };
+  const reader = new Reader(events);
+  let from = 0;
+  for (let count = 1; reader.position < events.length; count += 1) {
+    reader.tag();
+    reader.passBytes();
+    if (count % DECODED_EVENTS_MAX !== 0 || reader.position === events.length) continue;
+    pass(events.subarray(from, reader.position), true);
+    from = reader.position;
+  }
+  return pass(events.subarray(from), !isLast);
+}
 
 /** The error of a rejected watch. Its cancel reason is formatted like a grpc-go error. */
 export function refusalOf({ cancelReason }: WatchResponse): CallFailed {

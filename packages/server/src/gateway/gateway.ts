@@ -4,7 +4,6 @@ import { callDirectly, parseTimeoutMs, type RpcServer, type WebRequest } from "@
 import { type GuardedRequest, INTERNAL_ERROR } from "../http/guarded-request.ts";
 import { HostCheck } from "../http/http-service.ts";
 import type { OpenCall } from "../reporting/guard-calls.ts";
-import type { LimitGarbage } from "../storage/disk/limit-garbage.ts";
 import { CallMetadata } from "./call-metadata.ts";
 import {
   CallFailed,
@@ -41,8 +40,6 @@ export interface GatewayOptions {
   readonly origins: readonly string[];
   /** The last revision that a restore or a recovery took over; 0 if there was none. */
   readonly inheritedRevision: () => number;
-  /** Called for each large message that is converted. Default: its garbage is not limited. */
-  readonly newGarbageLimiter?: () => LimitGarbage;
   /**
    * Loads the handler of `/discovery/prometheus`, which needs the formats of the SDK. It has a
    * report of its own, and must guard its calls with that.
@@ -158,7 +155,7 @@ export class Gateway {
       budget: this.#o.server.inputBudget,
       call: (caller) => open(route.path, caller),
     };
-    if (route.answers === "many") new StreamExchange(options, this.#o.newGarbageLimiter);
+    if (route.answers === "many") new StreamExchange(options);
     else new UnaryExchange(options);
   }
 

@@ -1,7 +1,6 @@
 import { Status, type StatusCode } from "@conclave/base";
 import type { BodyReader, DirectCall, DirectCaller } from "@conclave/rpc";
-import { ValueSplitter } from "@conclave/wire/json";
-import type { LimitGarbage } from "../storage/disk/limit-garbage.ts";
+import { jsonOfBytes, PiecewiseJson, ValueSplitter } from "@conclave/wire/json";
 import {
   CallFailed,
   headersOfError,
@@ -10,20 +9,18 @@ import {
   streamErrorText,
   UNBUFFERED,
 } from "./errors.ts";
-import { type ExchangeOptions, messageOf, tooLarge } from "./exchange.ts";
-import { resultLine } from "./result-line.ts";
+import { type ExchangeOptions, joined, messageOf, tooLarge } from "./exchange.ts";
 
 const NO_OBJECT = invalidArgument("the body must contain only JSON objects");
 const TRUNCATED = invalidArgument("the body ends within a JSON object");
 
 /**
  * A streaming call: one or more JSON objects in, and one line per response out. An error before the first response sets the HTTP status. A
- * later error is sent as the last line.
+ * later error is sent as the last line, or aborts the response if a line is incomplete.
  */
 export class StreamExchange implements BodyReader, DirectCaller {
   writable = true;
   readonly #o: ExchangeOptions;
-  readonly #newGarbageLimiter: (() => LimitGarbage) | undefined;
   readonly #values: ValueSplitter;
   readonly #call: DirectCall;
   #requests = 0;
@@ -31,10 +28,11 @@ export class StreamExchange implements BodyReader, DirectCaller {
   #trailingError: CallFailed | null = null;
   #isBegun = false;
   #isOver = false;
+  /** Converts a response that arrives in pieces. Null between responses. */
+  #pieces: PiecewiseJson | null = null;
 
-  constructor(options: ExchangeOptions, newGarbageLimiter?: () => LimitGarbage) {
+  constructor(options: ExchangeOptions) {
     this.#o = options;
-    this.#newGarbageLimiter = newGarbageLimiter;
     this.#values = new ValueSplitter(options.jsonBytesMax);
     const { request } = options;
     this.#call = options.call(this);
@@ -103,14 +101,20 @@ export class StreamExchange implements BodyReader, DirectCaller {
 
   onMessage(message: Uint8Array, rest?: Uint8Array): boolean {
     this.#begin(200);
-    const line = resultLine(this.#o.route.response, message, rest, this.#newGarbageLimiter);
-    this.writable = this.#o.request.write(line);
+    const line = `{"result":${jsonOfBytes(this.#o.route.response, joined(message, rest))}}\n`;
+    this.writable = this.#o.request.write(Buffer.from(line));
     return this.writable;
   }
 
-  /** Only unary responses are sent in pieces. */
-  onPiece(): boolean {
-    return true;
+  onPiece(piece: Uint8Array, isLast: boolean): boolean {
+    this.#begin(200);
+    const opening = this.#pieces === null ? '{"result":' : "";
+    this.#pieces ??= new PiecewiseJson(this.#o.route.response);
+    const text = this.#pieces.push(piece);
+    const closing = isLast ? `${this.#pieces.end()}}\n` : "";
+    if (isLast) this.#pieces = null;
+    this.writable = this.#o.request.write(Buffer.from(opening + text + closing));
+    return this.writable;
   }
 
   onEnd(code: StatusCode, message: string): void {
@@ -119,6 +123,10 @@ export class StreamExchange implements BodyReader, DirectCaller {
     if (code === Status.OK && this.#trailingError !== null)
       ({ code, message } = this.#trailingError);
     const { request } = this.#o;
+    if (this.#pieces !== null) {
+      request.abort();
+      return;
+    }
     this.#begin(httpStatusOf(code), code);
     if (code !== Status.OK) request.write(Buffer.from(streamErrorText(code, message)));
     request.end();

@@ -106,11 +106,13 @@ async function watchOnce(text: TextRequest, key: Buffer, after: number): Promise
   let end = () => {};
   try {
     return await new Promise((resolve, reject) => {
+      const pairs: KeyValue[] = [];
       const watch = openWatch(text.open, {
         writable: true,
         onResponse(response) {
+          for (const { kv } of response.events) pairs.push(kv!);
+          if (response.fragment) return true;
           // A transaction can both put and delete the key, and the next wait starts after it.
-          const pairs = response.events.map(({ kv }) => kv!);
           const change = pairs.findLast((kv) => kv.modRevision === pairs[0]!.modRevision);
           if (response.created && response.header!.revision < after) {
             checkReached(text, key, after).catch(reject);

@@ -110,7 +110,6 @@ export class ClientListeners {
       origins,
       // Until a cluster has its identity, any key may be a restored one.
       inheritedRevision: () => member.state.machine.identity?.parentRevision ?? Infinity,
-      newGarbageLimiter: () => capacity.freeMemory.newGarbageLimiter(),
       // A member loads the SDK only if it is needed.
       loadDiscovery: async () => {
         const { answerPrometheus } = await import("../discovery/prometheus.ts");

@@ -74,8 +74,8 @@ class GuardedCaller implements DirectCaller {
     return this.#report.call(() => this.#caller.onMessage(message, rest)) ?? false;
   }
 
-  onPiece(piece: Uint8Array): boolean {
-    return this.#report.call(() => this.#caller.onPiece(piece)) ?? false;
+  onPiece(piece: Uint8Array, isLast: boolean): boolean {
+    return this.#report.call(() => this.#caller.onPiece(piece, isLast)) ?? false;
   }
 
   onEnd(code: StatusCode, message: string): void {

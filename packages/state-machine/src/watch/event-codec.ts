@@ -36,19 +36,19 @@ export interface WatchNotice {
 /** Maximum size of a response excluding its events: a 44-byte header, the id and the fragment flag. */
 const HEAD_BYTES_MAX = 64;
 
-/** How much is encoded between two checks of the memory. */
-const STEP_BYTES = 1024 * 1024;
-const STEP_EVENTS = 8_192;
+/** What a batch takes for each event: in its lists, and for a change that it refers to. Bytes. */
+const LISTED_BYTES = 16;
+const CHANGE_BYTES = 64;
 
 /** More events than this in one batch take more memory for their number than for their size. */
 export const MANY_EVENTS = 16_384;
 
-type EventSource = Pick<Change, "pair" | "pairBytes" | "isDelete">;
+type EventSource = Pick<Change, "pair" | "pairBytes" | "isDelete" | "slot">;
 
 /**
  * The events of one response. They are encoded once, however many watchers receive them. Pairs are
- * read only by {@link bytes}, so the size is known before they are loaded; call it in the turn in
- * which the events were added.
+ * read only when they are encoded, so the size is known before. Encode them in the turn in which
+ * they were added, or keep the compaction sweep from passing {@link oldestRevision}.
  */
 export class EventBatch {
   readonly #mvcc: MvccStore;
@@ -57,6 +57,8 @@ export class EventBatch {
   /** Null until an event in the batch has a previous pair. */
   #prevSlots: number[] | null = null;
   #encoded: Uint8Array | null = null;
+  #largestBytes: number | null = null;
+  #isStreamed = false;
   /** The encoded size of the events in a response. */
   sizeBytes = 0;
   /** The number of events that have a previous pair. */
@@ -70,8 +72,36 @@ export class EventBatch {
     return this.#encoded !== null;
   }
 
+  /** Whether it is being sent in pieces, which further watchers can share. */
+  get isStreamed(): boolean {
+    return this.#isStreamed;
+  }
+
   get count(): number {
     return this.#events.length;
+  }
+
+  /** The memory that it takes without its encoding. */
+  get memoryBytes(): number {
+    return this.count * (LISTED_BYTES + (typeof this.#events[0] === "number" ? 0 : CHANGE_BYTES));
+  }
+
+  /** The encoded size of the largest event. */
+  get largestBytes(): number {
+    this.#largestBytes ??= this.#events.reduce<number>(
+      (largest, _, event) => Math.max(largest, this.#sizeAt(event)),
+      0,
+    );
+    return this.#largestBytes;
+  }
+
+  /** The oldest revision that encoding reads. Requires: it is not empty, and was made in this turn. */
+  get oldestRevision(): number {
+    const first = this.#events[0]!;
+    const revision = this.#mvcc.index.revisions.main(
+      typeof first === "number" ? first : first.slot,
+    );
+    return this.prevCount === 0 ? revision : Math.max(revision - 1, this.#mvcc.compactRevision);
   }
 
   /** Requires: {@link bytes} has not been read yet. */
@@ -100,51 +130,61 @@ export class EventBatch {
     return prevSlot === NO_SLOT ? size : size + fieldSize(this.#mvcc.pairBytesAt(prevSlot));
   }
 
+  /** The size of an event in a response. */
+  #sizeAt(event: number): number {
+    const source = this.#events[event]!;
+    const isStored = typeof source === "number";
+    const pairBytes = isStored ? this.#mvcc.pairBytesAt(source) : source.pairBytes;
+    const isDelete = isStored ? this.#mvcc.index.revisions.isTombstone(source) : source.isDelete;
+    return fieldSize(this.#sizeOf(pairBytes, isDelete, this.#prevSlots?.[event] ?? NO_SLOT));
+  }
+
+  /** Lets go of the pairs of puts. They are read from the store instead. */
+  beginStreaming(): void {
+    this.#isStreamed = true;
+    this.#events.forEach((source, event) => {
+      if (typeof source !== "number" && !source.isDelete) this.#events[event] = source.slot;
+    });
+  }
+
   /** All events, encoded as the `events` fields of a WatchResponse. The result is shared, and must not be modified. */
   get bytes(): Uint8Array {
-    if (this.#encoded === null) this.maybeEncode(null);
-    return this.#encoded!;
+    this.#encoded ??= this.#encode(0, this.count, this.sizeBytes);
+    return this.#encoded;
   }
 
-  /**
-   * A large buffer takes memory only as it is filled, and reading the pairs takes more.
-   * @param mayContinue asked before each further {@link STEP_BYTES} or {@link STEP_EVENTS}
-   * @returns false if it has declined
-   */
-  maybeEncode(mayContinue: (() => boolean) | null): boolean {
-    if (this.#encoded !== null) return true;
-    const target = Buffer.allocUnsafe(this.sizeBytes);
+  /** Encodes events from `first` on, until they have `bytesMin` or there are no more. */
+  encodeFrom(first: number, bytesMin: number): { bytes: Uint8Array; next: number } {
+    let [next, sizeBytes] = [first, 0];
+    for (; next < this.count && sizeBytes < bytesMin; next += 1) sizeBytes += this.#sizeAt(next);
+    return { bytes: this.#encode(first, next, sizeBytes), next };
+  }
+
+  #encode(first: number, end: number, sizeBytes: number): Uint8Array {
+    const target = Buffer.allocUnsafe(sizeBytes);
     let at = 0;
-    for (let event = 0, askedAt = 0; event < this.count; event += 1) {
-      if (at - askedAt >= STEP_BYTES || (event + 1) % STEP_EVENTS === 0) {
-        if (mayContinue?.() === false) return false;
-        askedAt = at;
-      }
-      at = this.#write(target, at, event);
-    }
-    assert(at === this.sizeBytes, "encoded events differ from their computed size");
-    this.#encoded = target;
-    return true;
+    for (let event = first; event < end; event += 1) at = this.#write(target, at, event);
+    assert(at === sizeBytes, "encoded events differ from their computed size");
+    return target;
   }
 
-  /** Splits {@link bytes} between events, so that only a piece with a single event can reach `bytesMax`. */
-  split(bytesMax: number): Uint8Array[] {
-    const { bytes } = this;
-    if (bytes.length < bytesMax) return [bytes];
-    const reader = new Reader(bytes);
-    const pieces: Uint8Array[] = [];
-    let from = 0;
-    let to = 0;
-    for (; to < bytes.length; to = reader.position) {
-      reader.tag();
-      reader.passBytes();
-      if (to > from && reader.position - from >= bytesMax) {
-        pieces.push(bytes.subarray(from, to));
-        from = to;
+  /** Divides the events into fragments, so that only one with a single event can reach `bytesMax`. */
+  fragmentSizes(bytesMax: number): number[] {
+    if (this.sizeBytes < bytesMax) return [this.sizeBytes];
+    const sizes: number[] = [];
+    // Encoded events may outlive their records.
+    const reader = this.#encoded && new Reader(this.#encoded);
+    let size = 0;
+    for (let event = 0; event < this.count; event += 1) {
+      const eventBytes = reader === null ? this.#sizeAt(event) : passField(reader);
+      if (size > 0 && size + eventBytes >= bytesMax) {
+        sizes.push(size);
+        size = 0;
       }
+      size += eventBytes;
     }
-    pieces.push(bytes.subarray(from, to));
-    return pieces;
+    sizes.push(size);
+    return sizes;
   }
 
   /** Writes one event. @returns the end offset */
@@ -168,8 +208,17 @@ export class EventBatch {
 
   /** Very many pairs would fill the cache, and evict everything else. */
   #pairAt(slot: number): Uint8Array {
-    return this.count > MANY_EVENTS ? this.#mvcc.peekPairAt(slot) : this.#mvcc.pairAt(slot);
+    const areMany = this.#isStreamed || this.count > MANY_EVENTS;
+    return areMany ? this.#mvcc.peekPairAt(slot) : this.#mvcc.pairAt(slot);
   }
+}
+
+/** @returns the size of the field */
+function passField(reader: Reader): number {
+  const start = reader.position;
+  reader.tag();
+  reader.passBytes();
+  return reader.position - start;
 }
 
 /** Bytes of a field with a tag of one byte. */

@@ -5,22 +5,17 @@
 import { VirtualClock } from "@conclave/base";
 import { FilterType, WatchCreateRequest, WatchResponse } from "@conclave/wire";
 import { expect, test, vi } from "vitest";
-import { OVERSIZED_STALLED_MS, ResponseBudget, STALLED_MS } from "../response-budget.ts";
+import { ResponseBudget, STALLED_MS } from "../response-budget.ts";
 import { bytes, Member } from "../testing/member.ts";
 import { MANY_EVENTS } from "./event-codec.ts";
 import { COUNTED_BYTES_MIN } from "./large-events.ts";
 
 /** A member with four large values below `a/b/`, whose deletion exceeds its budget. */
-function fixture(budgetBytes = COUNTED_BYTES_MIN, maybeMakeRoom = (_bytes: number) => true) {
+function fixture(budgetBytes = COUNTED_BYTES_MIN) {
   const clock = new VirtualClock();
-  const memory = {
-    maybeMakeRoom,
-    hasFree: vi.fn(() => true),
-    collectGarbage: vi.fn(),
-    onMuchGarbage: vi.fn(),
-  };
+  const memory = { maybeMakeRoom: () => true, hasFree: vi.fn(() => true), collectGarbage() {} };
   const budget = new ResponseBudget(budgetBytes, clock, memory);
-  const member = new Member({ watch: { memory: budget } });
+  const member = new Member({ watch: { memory: { budget, clock, holdHistory: () => () => {} } } });
   for (const at of [1, 2, 3, 4]) member.put(`a/b/${at}`, "v".repeat(COUNTED_BYTES_MIN));
   const { watchHub } = member.machine;
   const watch = (prefix: string, convertsMessages = false) => {
@@ -42,7 +37,6 @@ function fixture(budgetBytes = COUNTED_BYTES_MIN, maybeMakeRoom = (_bytes: numbe
         if (events.length > COUNTED_BYTES_MIN) sink.queuedBytes += events.length;
         return sink.queuedBytes === 0;
       },
-      dropConnection: () => stream.close(),
     };
     const stream = watchHub.openStream(sink);
     const add = (name: string): void => {
@@ -70,7 +64,7 @@ function fixture(budgetBytes = COUNTED_BYTES_MIN, maybeMakeRoom = (_bytes: numbe
     expect([served!.received, waiting!.received]).toEqual([[4], []]);
     return { served: served!, waiting: waiting! };
   };
-  return { member, memory, budget, clock, watch, run, deleteWatched };
+  return { member, memory, budget, watch, run, deleteWatched };
 }
 
 test.each([
@@ -117,18 +111,6 @@ test("small events do not wait, even on a stream that has a waiting watcher", ()
   expect(waiting.received).toEqual([1]);
 });
 
-test("a client that does not read its events loses its connection, and a slow one keeps it", () => {
-  const { run, deleteWatched } = fixture();
-  const { served, waiting } = deleteWatched();
-  for (let step = 0; step < 10; step += 1) {
-    served.sink.queuedBytes -= 1;
-    run(OVERSIZED_STALLED_MS - 1_000);
-  }
-  expect([served.stream.isClosed, waiting.received]).toEqual([false, []]);
-  run(2_000);
-  expect([served.stream.isClosed, waiting.received]).toEqual([true, [4]]);
-});
-
 test("a watcher that is cancelled while it waits takes nothing, and delays no other", () => {
   const { member, budget, run, deleteWatched } = fixture();
   const { served, waiting } = deleteWatched();
@@ -162,91 +144,9 @@ test("a watcher that always has more large events takes turns with one that wait
   expect(served.received).toEqual([4, 1]);
 });
 
-test("events that exceed the free memory cancel only their watcher", () => {
-  const { member, budget, watch, run } = fixture(COUNTED_BYTES_MIN, () => false);
-  member.put("a/b/5", "v".repeat(COUNTED_BYTES_MIN));
-  const client = watch("a");
-  client.add("other");
-  member.delete("a/b/", "a/b0");
-  run();
-  member.put("other/key");
-  expect(client.reasons).toEqual([expect.stringMatching(/free memory.*--max-buffer-bytes/)]);
-  expect([client.received, budget.bytes]).toEqual([[1], 0]);
-});
-
-test.each([
-  { why: "wait if other responses hold the memory", mayFit: true, received: [5], cancelled: 0 },
-  { why: "are refused at once if that is not enough", mayFit: false, received: [], cancelled: 1 },
-])("events that exceed the budget $why", ({ mayFit, received, cancelled }) => {
-  const { member, memory, budget, watch, run } = fixture(
-    COUNTED_BYTES_MIN,
-    () => other.bytes === 0,
-  );
-  const other = budget.maybeTake(COUNTED_BYTES_MIN)!;
-  memory.hasFree.mockReturnValue(mayFit);
-  member.put("a/b/5", "v".repeat(COUNTED_BYTES_MIN));
-  const client = watch("a");
-  member.delete("a/b/", "a/b0");
-  run();
-  expect([client.received, client.reasons.length]).toEqual([[], cancelled]);
-  other.release();
-  run();
-  expect([client.received, client.reasons.length]).toEqual([received, cancelled]);
-});
-
-test("events whose JSON cannot fit do not wait for other responses", () => {
-  const fits = (bytes: number): boolean => bytes <= 4.5 * COUNTED_BYTES_MIN;
-  const { member, memory, budget, watch, run } = fixture(COUNTED_BYTES_MIN, fits);
-  memory.hasFree.mockImplementation(fits as () => boolean);
-  budget.maybeTake(1);
-  const client = watch("a", true);
-  member.delete("a/b/", "a/b0");
-  run();
-  expect(client.reasons).toEqual([expect.stringContaining("--max-buffer-bytes")]);
-});
-
-test("events that were read may be collected for the next ones", () => {
-  const { memory, deleteWatched } = fixture();
-  const { served } = deleteWatched();
-  expect(memory.onMuchGarbage).not.toHaveBeenCalled();
-  served.read();
-  expect(memory.onMuchGarbage).toHaveBeenCalledOnce();
-});
-
-test("events are sent if they reuse memory that the process has kept", () => {
-  const { member, watch, run } = fixture(COUNTED_BYTES_MIN, (bytes) => bytes === 0);
-  member.put("a/b/5", "v".repeat(COUNTED_BYTES_MIN));
-  const client = watch("a");
-  member.delete("a/b/", "a/b0");
-  run();
-  expect([client.received, client.reasons]).toEqual([[5], []]);
-});
-
-test("events that do not fit fill the memory only once, however many watch them", () => {
-  const { member, memory, watch, run } = fixture(COUNTED_BYTES_MIN, () => false);
-  member.put("a/b/5", "v".repeat(COUNTED_BYTES_MIN));
-  const clients = ["a", "a", "a/b"].map((prefix) => watch(prefix));
-  member.delete("a/b/", "a/b0");
-  run();
-  expect(clients.map(({ reasons }) => reasons.length)).toEqual([1, 1, 1]);
-  expect(memory.collectGarbage).toHaveBeenCalledOnce();
-});
-
-test("many small events need more memory as JSON than a few large ones", () => {
-  const { member, watch, run } = fixture(COUNTED_BYTES_MIN, (bytes) => bytes < 2_000_000);
-  for (let at = 0; at < 10_000; at += 1) member.put(`small/${at}`);
-  const [large, small] = [watch("a", true), watch("small", true)];
-  member.delete("small/", "small0");
-  member.delete("a/b/", "a/b0");
-  run();
-  large.read();
-  run();
-  expect([large.received, small.received, small.reasons.length]).toEqual([[4], [], 1]);
-});
-
 /** A member that has no memory for the events of deleting `many/` beside that write. */
-function shortFixture(...options: Parameters<typeof fixture>) {
-  const all = fixture(...options);
+function shortFixture() {
+  const all = fixture();
   const keys = Array.from({ length: MANY_EVENTS + 1 }, (_, at) => `many/${at}`);
   keys.push("many/few/1");
   for (const key of keys) all.member.put(key);
@@ -277,27 +177,6 @@ test("events that wait for their write are sent before a compaction, with previo
   expect([client.previous, client.reasons]).toEqual([keys, []]);
 });
 
-test("many events within the budget wait for other responses, and are refused only alone", () => {
-  let fits = false;
-  const { member, budget, watch, run, keys } = shortFixture(100_000_000, () => fits);
-  const other = budget.maybeTake(1)!;
-  const client = watch("many");
-  member.delete("many/", "many0");
-  run();
-  expect([client.received, client.reasons]).toEqual([[], []]);
-  fits = true;
-  other.release();
-  run();
-  expect(client.received).toEqual([keys.length]);
-  client.read();
-  fits = false;
-  const range = { key: bytes("many/"), rangeEnd: bytes("many0") };
-  const startRevision = member.machine.revision;
-  client.stream.create(WatchCreateRequest.create({ ...range, startRevision }));
-  run();
-  expect(client.reasons).toEqual([expect.stringContaining("--max-buffer-bytes")]);
-});
-
 test("events that lack room before a compaction wait for it without repeated attempts", () => {
   const { member, budget, watch, run, keys } = shortFixture();
   const other = budget.maybeTake(100_000_000)!;
@@ -310,37 +189,6 @@ test("events that lack room before a compaction wait for it without repeated att
   other.release();
   run();
   expect([client.received, client.reasons]).toEqual([[keys.length], []]);
-});
-
-test("watchers whose events do not fit alone do not wait for each other's reserved room", () => {
-  const { member, budget, clock, watch, run } = shortFixture(100_000_000, () => false);
-  const other = budget.maybeTake(1)!;
-  const clients = Array.from({ length: 3 }, () => watch("many"));
-  member.delete("many/", "many0");
-  run();
-  other.release();
-  // Timers run between the steps, as they do in a server.
-  for (let step = 0; step < 200; step += 1) {
-    clock.advance(1);
-    member.machine.watchHub.catchUp(1_000);
-  }
-  expect(clients.map(({ reasons }) => reasons.length)).toEqual([1, 1, 1]);
-});
-
-test("watchers whose events do not fit try again only after another response has ended", () => {
-  const maybeMakeRoom = vi.fn(() => false);
-  const { member, budget, watch, run, keys } = shortFixture(100_000_000, maybeMakeRoom);
-  const other = budget.maybeTake(1)!;
-  const clients = [watch("many"), watch("many")];
-  member.delete("many/", "many0");
-  run();
-  maybeMakeRoom.mockClear();
-  for (let step = 0; step < 10; step += 1) run(1);
-  expect(maybeMakeRoom).not.toHaveBeenCalled();
-  maybeMakeRoom.mockReturnValue(true);
-  other.release();
-  run();
-  expect(clients.map(({ received }) => received)).toEqual([[keys.length], [keys.length]]);
 });
 
 test("watchers that wait for a write keep their filters and start revisions", () => {
@@ -376,36 +224,4 @@ test("the unchanged keys after a very large revision are searched in steps", () 
   // 33 steps show that the revision is very large, and its other keys take one more.
   expect(steps).toBeGreaterThan(50);
   expect(steps).toBeLessThan(56);
-});
-
-test("a watcher whose events did not fit is served although other responses keep overlapping", () => {
-  const maybeMakeRoom = vi.fn(() => false);
-  const { member, budget, watch, run, keys } = shortFixture(100_000_000, maybeMakeRoom);
-  let other = budget.maybeTake(300_000)!;
-  const client = watch("many");
-  member.delete("many/", "many0");
-  run();
-  maybeMakeRoom.mockReturnValue(true);
-  for (let ms = 0; ms <= STALLED_MS; ms += 1_000) {
-    const next = budget.maybeTake(300_000)!;
-    other.release();
-    other = next;
-    run(1_000);
-  }
-  expect(client.received).toEqual([keys.length]);
-});
-
-test("while memory stays short, one waiting watcher at a time tries again", () => {
-  const { member, memory, budget, watch, run, keys } = shortFixture(100_000_000, () => false);
-  budget.maybeTake(300_000);
-  const clients = Array.from({ length: 10 }, () => watch("many"));
-  member.delete("many/", "many0");
-  run();
-  const waits = vi.spyOn(budget, "whenRoom");
-  run(3 * STALLED_MS);
-  expect(waits).toHaveBeenCalledTimes(3);
-  memory.hasFree.mockReturnValue(true);
-  vi.spyOn(budget, "maybeMakeRoom").mockReturnValue(true);
-  run(STALLED_MS);
-  for (const client of clients) expect(client.received).toEqual([keys.length]);
 });

@@ -1,15 +1,17 @@
-import type { BudgetShare, ResponseBudget } from "../response-budget.ts";
-import { type EventBatch, MANY_EVENTS } from "./event-codec.ts";
+import type { BudgetReader, BudgetShare, ResponseBudget } from "../response-budget.ts";
+import { PIECE_BYTES_MIN } from "./event-chunks.ts";
+import type { EventBatch } from "./event-codec.ts";
 import type { Watcher, WatcherStream } from "./watch-stream.ts";
 
 /** Smaller batches never wait. A stream queues at most one of them. Bytes. */
 export const COUNTED_BYTES_MIN = 256 * 1024;
+/** A batch with more bytes or pairs is streamed, because encoding it would take too long a step. */
+export const WHOLE_BYTES_MAX = 16 * 1024 * 1024;
+export const WHOLE_PAIRS_MAX = 65_536;
+/** Converting events to JSON takes about this many times their size in memory. */
+export const CONVERSION_FACTOR = 4;
 /** Events that wait for their client as JSON take up to this many times their size. */
 const CONVERTED_FACTOR = 2;
-/** What large values take during that conversion: their base64 text, and some garbage. */
-const BASE64_FACTOR = 1.5;
-/** What each pair adds to that: the names of its fields, and more garbage. Bytes. */
-const CONVERTED_PAIR_BYTES = 90;
 
 /** Room that is reserved holds no memory yet, so it can be given up whatever its size. */
 const NO_SHARE = { bytes: 0 };
@@ -17,6 +19,8 @@ const NO_SHARE = { bytes: 0 };
 /** The memory of encoded events, and how many streams or senders still need it. */
 interface HeldEvents {
   readonly share: BudgetShare;
+  /** The part of the share that a transfer needs even while its client does not read. */
+  readonly listBytes: number;
   users: number;
 }
 
@@ -33,9 +37,6 @@ interface QueuedEvents {
   hasDrained: boolean;
 }
 
-/** Events wait for room in the budget, and are too large if the process lacks the memory even then. */
-export type SendResult = "sent" | "waits" | "too-large";
-
 /** Counts large batches of events against the budget, from their encoding until they are read. */
 export class LargeEvents {
   readonly #budget: ResponseBudget;
@@ -44,10 +45,6 @@ export class LargeEvents {
   readonly #queued = new Map<WatcherStream, QueuedEvents>();
   /** For each watcher that waits, or has got its share and not used it yet: gives that up. */
   readonly #claims = new Map<Watcher, Claim>();
-  /** The size of the smallest events whose encoding has run out of memory. */
-  #failedBytes = Number.POSITIVE_INFINITY;
-  /** What other responses held, if the last attempt ran out of memory. Bytes. */
-  #othersBytes = Number.POSITIVE_INFINITY;
 
   /** @param onRoom called when a stream no longer waits */
   constructor(budget: ResponseBudget, onRoom: (stream: WatcherStream) => void) {
@@ -55,55 +52,38 @@ export class LargeEvents {
     this.#onRoom = onRoom;
   }
 
-  /** Calls `send` if the events fit into the budget now. */
-  maybeSend(watcher: Watcher, events: EventBatch, send: () => void): SendResult {
+  /** Calls `send` if the events fit into the budget now. @returns whether they did */
+  maybeSend(watcher: Watcher, events: EventBatch, send: (isStreamed: boolean) => void): boolean {
     const { stream } = watcher;
+    const isStreamed = this.#mustStream(stream, events);
     const shared = stream.convertsMessages ? undefined : this.#encoded.get(events);
-    const held = shared?.users ? shared : this.#maybeHold(watcher, events);
-    if (typeof held === "string") return held;
+    const held = shared?.users ? shared : this.#maybeHold(watcher, events, isStreamed);
+    if (held === null) return false;
     held.users += 1;
-    send();
+    send(isStreamed);
     if (stream.isWritable || stream.isClosed) this.#letGo(held);
     else this.#onQueued(stream, held);
-    return "sent";
+    return true;
   }
 
-  #maybeHold(watcher: Watcher, events: EventBatch): HeldEvents | Exclude<SendResult, "sent"> {
+  #mustStream(stream: WatcherStream, events: EventBatch): boolean {
+    if (stream.pieceSink === null) return false;
+    if (events.isStreamed) return true;
+    if (events.isEncoded && !stream.convertsMessages) return false;
+    const factor = stream.convertsMessages ? CONVERSION_FACTOR : 1;
+    const bytes = factor * events.sizeBytes;
+    if (bytes > WHOLE_BYTES_MAX) return true;
+    if (factor * (events.count + events.prevCount) > WHOLE_PAIRS_MAX) return true;
+    return this.#budget.isOversized({ bytes }) || !this.#budget.hasFree(bytes);
+  }
+
+  #maybeHold(watcher: Watcher, events: EventBatch, isStreamed: boolean): HeldEvents | null {
     const { stream } = watcher;
-    this.#othersBytes = Number.POSITIVE_INFINITY;
-    const share = this.#maybeTake(watcher, bytesOf(stream, events));
-    if (share === null) return "waits";
-    if (!this.#maybeEncode(stream, events, share)) {
-      const isOversized = this.#budget.isOversized(share);
-      share.release();
-      // They may fit after the other responses. Reserved room has no memory to free.
-      this.#othersBytes = this.#budget.bytes;
-      for (const claim of this.#claims.values()) this.#othersBytes -= claim.share?.bytes ?? 0;
-      if (this.#othersBytes === 0) return "too-large";
-      const newBytes =
-        (events.isEncoded ? 0 : events.sizeBytes) + conversionBytesOf(stream, events);
-      const mayFit = !isOversized || this.#budget.hasFree(newBytes - this.#othersBytes);
-      return mayFit ? "waits" : "too-large";
-    }
-    const held = { share, users: 0 };
+    const share = this.#maybeTake(watcher, bytesOf(stream, events, isStreamed));
+    if (share === null) return null;
+    const held = { share, listBytes: events.memoryBytes, users: 0 };
     if (!stream.convertsMessages) this.#encoded.set(events, held);
     return held;
-  }
-
-  /** @returns whether the process has the memory for the events, and for their conversion */
-  #maybeEncode(stream: WatcherStream, events: EventBatch, share: BudgetShare): boolean {
-    const isMeasured = events.count > MANY_EVENTS || this.#budget.isOversized(share);
-    const fits = (newBytes: number): boolean => !isMeasured || this.#budget.maybeMakeRoom(newBytes);
-    // Events can reuse freed memory that still counts as used, so only an attempt shows whether
-    // they fit. An attempt that fails is slow, and must not be repeated for each watcher.
-    const hasFailed = !events.isEncoded && events.sizeBytes >= this.#failedBytes;
-    if (hasFailed && !fits(events.sizeBytes)) return false;
-    if (!events.maybeEncode(() => fits(0))) {
-      this.#failedBytes = Math.min(this.#failedBytes, events.sizeBytes);
-      this.#budget.onAbandoned();
-      return false;
-    }
-    return !stream.convertsMessages || fits(conversionBytesOf(stream, events));
   }
 
   #maybeTake(watcher: Watcher, bytes: number): BudgetShare | null {
@@ -115,10 +95,7 @@ export class LargeEvents {
     return share;
   }
 
-  /**
-   * Waits until the events fit, and keeps their room until they are sent, or {@link endClaim}.
-   * Requires: the last call of {@link maybeSend} was for these events, and returned "waits".
-   */
+  /** Waits until the events fit, and keeps their room until they are sent, or {@link endClaim}. */
   claim(watcher: Watcher, events: EventBatch): void {
     const { stream } = watcher;
     const onRoom = (share: BudgetShare): void => {
@@ -136,8 +113,8 @@ export class LargeEvents {
       this.#claims.set(watcher, claim);
       this.#onRoom(stream);
     };
-    const bytes = bytesOf(stream, events);
-    const endWait = this.#budget.whenRoom(bytes, null, onRoom, null, this.#othersBytes);
+    const bytes = bytesOf(stream, events, this.#mustStream(stream, events));
+    const endWait = this.#budget.whenRoom(bytes, null, onRoom);
     const end = (): void => {
       endWait();
       this.#onRoom(stream);
@@ -170,36 +147,34 @@ export class LargeEvents {
 
   #onQueued(stream: WatcherStream, held: HeldEvents): void {
     this.forget(stream);
-    const endSupervision = this.#budget.supervise({
-      share: held.share,
+    const { share, listBytes } = held;
+    const reader: BudgetReader = {
+      share,
       poll: () => {
         if (queued.hasDrained && stream.queuedBytes === 0) this.forget(stream);
-        return stream.queuedBytes;
+        return stream.hasTransfer && share.bytes <= listBytes ? null : stream.queuedBytes;
       },
-      evict: (isOversized) => {
-        // An HTTP response shows no progress. Its connection is closed if unread output piles up.
-        if (isOversized && !stream.convertsMessages)
-          stream.dropConnection("the client does not read its events");
-        this.forget(stream);
+      // What is queued then counts as unread output. A stalled transfer has a time limit instead.
+      evict: () => {
+        if (!stream.hasTransfer) return this.forget(stream);
+        share.maybeResize(listBytes);
+        this.#budget.supervise(reader);
       },
-    });
+    };
+    const endSupervision = this.#budget.supervise(reader);
     const queued: QueuedEvents = { held, endSupervision, hasDrained: false };
     this.#queued.set(stream, queued);
   }
 
   #letGo(held: HeldEvents): void {
     held.users -= 1;
-    if (held.users > 0) return;
-    this.#budget.onSent(held.share);
-    held.share.release();
+    if (held.users === 0) held.share.release();
   }
 }
 
-function conversionBytesOf({ convertsMessages }: WatcherStream, events: EventBatch): number {
-  const pairs = events.count + events.prevCount;
-  return convertsMessages ? BASE64_FACTOR * events.sizeBytes + CONVERTED_PAIR_BYTES * pairs : 0;
-}
-
-function bytesOf({ convertsMessages }: WatcherStream, { sizeBytes }: EventBatch): number {
-  return convertsMessages ? CONVERTED_FACTOR * sizeBytes : sizeBytes;
+/** Streamed events are converted one chunk at a time. */
+function bytesOf(stream: WatcherStream, events: EventBatch, isStreamed: boolean): number {
+  if (!isStreamed) return (stream.convertsMessages ? CONVERTED_FACTOR : 1) * events.sizeBytes;
+  const chunkBytes = stream.convertsMessages ? PIECE_BYTES_MIN + events.largestBytes : 0;
+  return events.memoryBytes + CONVERTED_FACTOR * chunkBytes;
 }

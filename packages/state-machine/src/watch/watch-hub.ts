@@ -5,15 +5,17 @@ import type { MvccStore } from "../mvcc/store.ts";
 import type { ResponseBudget } from "../response-budget.ts";
 import type { TurnBudget } from "../turn-budget.ts";
 import { HistoryReader, planOf, SHARED_BYTES_MAX } from "./catch-up.ts";
+import { BYTES_PER_WORK } from "./event-chunks.ts";
 import { type EventBatch, MANY_EVENTS, WatchResponseEncoder } from "./event-codec.ts";
 import { eventBytesOf, HeldChanges, previousBytesOf } from "./held-changes.ts";
 import { IntervalIndex } from "./interval-index.ts";
 import { KeptPlans } from "./kept-plans.ts";
-import { COUNTED_BYTES_MIN, LargeEvents, type SendResult } from "./large-events.ts";
+import { CONVERSION_FACTOR, COUNTED_BYTES_MIN, LargeEvents } from "./large-events.ts";
 import { matchesOf } from "./matches.ts";
 import { RangeDeliveries } from "./range-deliveries.ts";
 import { CHANGES_MAX, RecentChanges } from "./recent-changes.ts";
-import type { Watcher, WatcherStream } from "./watch-stream.ts";
+import { StreamedEvents, type StreamingOptions } from "./streamed-events.ts";
+import type { PieceSink, Watcher, WatcherStream } from "./watch-stream.ts";
 import { type WatchRegistry, type WatchSink, WatchStream } from "./watch-stream.ts";
 
 /** Responses of this size are split for a watcher that accepts fragments. */
@@ -29,10 +31,8 @@ const WAITING_WORK = 8;
 const SMALL_RESPONSE_BYTES = 16 * 1024;
 /** Maximum number of (change, watched range) matches collected at once. Beyond it, all watchers catch up in steps. */
 const MATCHES_MAX = 1_000_000;
-/** Bytes of events that count as one unit of catch-up work. */
-const BYTES_PER_WORK = 1024;
-/** Converting events to JSON takes about this many times their size in memory. */
-const CONVERSION_FACTOR = 4;
+/** The length of a gRPC message has 32 bits, and includes the fields before the events. */
+const MESSAGE_BYTES_MAX = 2 ** 32 - 1024;
 /** What each change of a very large write may yet take to be sent and stored. Bytes. */
 const CHANGE_BYTES = 400;
 
@@ -47,8 +47,8 @@ export interface WatchHubOptions {
   readonly fragmentBytesMax?: number;
   /** Bytes of events that are encoded in one turn. Once it is used up, the remaining watchers catch up later. Default: no limit. */
   readonly budget?: TurnBudget;
-  /** Memory for large batches of events. Watchers wait for room in it. Default: no limit. */
-  readonly memory?: ResponseBudget;
+  /** Watchers of large batches wait for room in its budget. Default: no limit, and no streaming. */
+  readonly memory?: StreamingOptions;
   /** Collects garbage unless this many bytes are free. Default: does nothing. */
   readonly makeRoom?: (bytes: number) => void;
   /** A watcher is cancelled if its events of one revision exceed this size. Default: no limit. */
@@ -83,6 +83,7 @@ export class WatchHub implements WatchRegistry {
   readonly #budget: TurnBudget | null;
   readonly #memory: ResponseBudget | null;
   readonly #large: LargeEvents | null;
+  readonly #streamed: StreamedEvents | null;
   /** Changes that are published but not sent yet, by the first watcher of each affected range. */
   readonly #touched = new Map<Watcher, Change[]>();
   /** The approximate size of those changes. */
@@ -114,8 +115,10 @@ export class WatchHub implements WatchRegistry {
       stream.isQueued = false;
       this.#enqueue(stream);
     };
-    this.#memory = options.memory ?? null;
-    this.#large = options.memory ? new LargeEvents(options.memory, onRoom) : null;
+    const { memory } = options;
+    this.#memory = memory?.budget ?? null;
+    this.#large = memory ? new LargeEvents(memory.budget, onRoom) : null;
+    this.#streamed = memory ? new StreamedEvents(mvcc, memory, this.#onCatchUpNeeded) : null;
   }
 
   get revision(): number {
@@ -139,11 +142,12 @@ export class WatchHub implements WatchRegistry {
 
   /** Whether {@link catchUp} has work to do. */
   get needsCatchUp(): boolean {
-    return this.#ready.length > 0;
+    return this.#ready.length > 0 || this.#streamed?.hasWork === true;
   }
 
-  openStream(sink: WatchSink): WatchStream {
-    const stream = new WatchStream(this, sink);
+  /** @param pieceSink default: every response is encoded at once, whatever its size */
+  openStream(sink: WatchSink, pieceSink: PieceSink | null = null): WatchStream {
+    const stream = new WatchStream(this, sink, pieceSink);
     this.#streams.add(stream);
     return stream;
   }
@@ -288,17 +292,18 @@ export class WatchHub implements WatchRegistry {
   catchUp(budget: number): boolean {
     if (this.#revisionBeforeReset !== null) return false;
     assert(this.#touched.size === 0, "published changes must be sent before catching up");
+    this.#streamed?.run(budget);
     let left = budget;
     while (left > 0) {
       const stream = this.#ready.shift();
-      if (stream === undefined) return false;
+      if (stream === undefined) break;
       stream.isQueued = false;
       const [watcher] = stream.lagging;
       if (watcher === undefined || !stream.isWritable) continue;
       left -= this.#advance(watcher, left);
       this.#enqueue(stream);
     }
-    return this.#ready.length > 0;
+    return this.needsCatchUp;
   }
 
   /** Called by a stream when a watcher starts. */
@@ -341,6 +346,7 @@ export class WatchHub implements WatchRegistry {
   /** Called before a snapshot replaces the state. Every watcher becomes lagging at its current position (etcd #15271). */
   beforeReset(): void {
     this.flush();
+    this.#streamed?.beforeReset();
     const { revision } = this;
     this.#allFallBehind(revision + 1);
     for (const watcher of [...this.#plans.watchers, ...this.#deferred]) this.#dropPlan(watcher);
@@ -354,7 +360,7 @@ export class WatchHub implements WatchRegistry {
     this.#history.reset();
     for (const stream of this.#streams) this.#enqueue(stream);
     // Streams that were queued during the load still need a catch-up.
-    if (this.#ready.length > 0) this.#onCatchUpNeeded();
+    if (this.needsCatchUp) this.#onCatchUpNeeded();
   }
 
   /** @returns whether the changes were held */
@@ -387,8 +393,8 @@ export class WatchHub implements WatchRegistry {
       const events = deliveries.eventsFor(watcher);
       if (events === null) continue;
       const mayBeSent =
-        (stream.isWritable || hadRoom?.has(stream)) && this.#maybeAfford(stream, events);
-      if (mayBeSent && this.#maybeSend(watcher, deliveries.lastRevision, events) === "sent") {
+        (stream.isWritable || hadRoom?.has(stream)) && this.#maybeAfford(watcher, events);
+      if (mayBeSent && this.#maybeSend(watcher, deliveries.lastRevision, events)) {
         hadRoom?.add(stream);
       } else this.#fallBehind(watcher, deliveries.firstRevisionFor(watcher));
     }
@@ -399,34 +405,36 @@ export class WatchHub implements WatchRegistry {
    * Charges the encoding of events to the budget. The last batch may exceed it, because a revision is encoded in one step in any turn.
    * @returns false if they have to wait for a later turn
    */
-  #maybeAfford(stream: WatcherStream, events: EventBatch): boolean {
+  #maybeAfford(watcher: Watcher, events: EventBatch): boolean {
     const { sizeBytes } = events;
-    if (sizeBytes <= SMALL_RESPONSE_BYTES || isFree(stream, events)) return true;
-    if (sizeBytes > this.#bytesMaxFor(stream) || (this.#budget?.left ?? 1) <= 0) return false;
+    if (sizeBytes <= SMALL_RESPONSE_BYTES) return true;
+    if (sizeBytes > this.#bytesMaxFor(watcher)) return false;
+    if (isFree(watcher.stream, events)) return true;
+    if ((this.#budget?.left ?? 1) <= 0) return false;
     this.#budget?.spend(sizeBytes);
     return true;
   }
 
-  #bytesMaxFor({ convertsMessages }: WatcherStream): number {
-    return this.#responseBytesMax / (convertsMessages ? CONVERSION_FACTOR : 1);
+  #bytesMaxFor({ stream, wantsFragments }: Watcher): number {
+    if (stream.convertsMessages) return this.#responseBytesMax / CONVERSION_FACTOR;
+    return Math.min(this.#responseBytesMax, wantsFragments ? Infinity : MESSAGE_BYTES_MAX);
   }
 
-  #maybeSend(watcher: Watcher, revision: number, events: EventBatch): SendResult {
+  /** @returns false if the events have to wait for memory */
+  #maybeSend(watcher: Watcher, revision: number, events: EventBatch): boolean {
     if (events.sizeBytes > COUNTED_BYTES_MIN && this.#large !== null) {
       return this.#maybeSendLarge(this.#large, watcher, revision, events);
     }
     this.#send(watcher, revision, events);
-    return "sent";
+    return true;
   }
 
   /** A method of its own, because its closure would cost every small batch an allocation. */
-  #maybeSendLarge(
-    large: LargeEvents,
-    to: Watcher,
-    revision: number,
-    events: EventBatch,
-  ): SendResult {
-    return large.maybeSend(to, events, () => this.#send(to, revision, events));
+  #maybeSendLarge(large: LargeEvents, to: Watcher, revision: number, events: EventBatch): boolean {
+    return large.maybeSend(to, events, (isStreamed) => {
+      if (isStreamed) this.#stream(to, revision, events);
+      else this.#send(to, revision, events);
+    });
   }
 
   /** Sends all fragments immediately, even if the stream becomes full. */
@@ -434,16 +442,38 @@ export class WatchHub implements WatchRegistry {
     watcher.wasBusy = true;
     this.eventsSent += events.count;
     const { encoder } = this;
-    if (!watcher.wantsFragments) {
-      watcher.stream.send(encoder.head(watcher.id, revision), events.bytes);
-      return;
+    const { bytes } = events;
+    const sizes = watcher.wantsFragments
+      ? events.fragmentSizes(this.#fragmentBytesFor(watcher, revision))
+      : null;
+    let start = 0;
+    for (let at = 0; sizes !== null && at < sizes.length - 1; at += 1) {
+      const fragment = bytes.subarray(start, start + sizes[at]!);
+      watcher.stream.send(encoder.head(watcher.id, revision, true), fragment);
+      start += fragment.length;
     }
-    const headBytes = encoder.head(watcher.id, revision, true).length;
-    const pieces = events.split(this.#fragmentBytesMax - headBytes);
-    const last = pieces.length - 1;
-    pieces.forEach((piece, at) => {
-      watcher.stream.send(encoder.head(watcher.id, revision, at < last), piece);
+    watcher.stream.send(
+      encoder.head(watcher.id, revision),
+      start > 0 ? bytes.subarray(start) : bytes,
+    );
+  }
+
+  #stream(watcher: Watcher, revision: number, events: EventBatch): void {
+    watcher.wasBusy = true;
+    this.eventsSent += events.count;
+    const bytesMax = watcher.wantsFragments
+      ? this.#fragmentBytesFor(watcher, revision)
+      : Number.POSITIVE_INFINITY;
+    this.#streamed!.start(watcher.stream, events, {
+      bytesMax,
+      lastHead: Buffer.from(this.encoder.head(watcher.id, revision)),
+      fragmentHead: Buffer.from(this.encoder.head(watcher.id, revision, true)),
     });
+  }
+
+  /** The limit on the events of one fragment. */
+  #fragmentBytesFor({ id }: Watcher, revision: number): number {
+    return this.#fragmentBytesMax - this.encoder.head(id, revision, true).length;
   }
 
   #fallBehind(watcher: Watcher, cursor: number): void {
@@ -501,25 +531,25 @@ export class WatchHub implements WatchRegistry {
     assert(throughRevision >= watcher.cursor, "catch-up must make progress");
     if (!isFree(watcher.stream, events))
       this.#history.work += Math.floor(events.sizeBytes / BYTES_PER_WORK);
-    const bytesMax = this.#bytesMaxFor(watcher.stream);
+    const bytesMax = this.#bytesMaxFor(watcher);
     if (events.sizeBytes > bytesMax) {
-      cancelTooLarge(watcher, `--max-buffer-bytes allows (${events.sizeBytes} vs. ${bytesMax})`);
+      cancelTooLarge(watcher, events.sizeBytes, bytesMax);
       return false;
     }
     // The reader does not cache a batch of this size, so it is sent now to every watcher that waits for it.
     const others = events.sizeBytes > SHARED_BYTES_MAX ? this.#waitingWith(watcher) : [];
-    const result = events.count > 0 ? this.#maybeSend(watcher, throughRevision, events) : "sent";
-    if (isEarly && result !== "sent") return false;
+    const isSent = events.count === 0 || this.#maybeSend(watcher, throughRevision, events);
+    if (isEarly && !isSent) return false;
     this.#large?.endClaim(watcher);
-    if (result === "waits") this.#waitForMemory(watcher, events);
-    else if (result === "too-large") {
-      cancelTooLarge(watcher, `${FREE_MEMORY} (${events.sizeBytes} bytes)`);
+    if (!isSent) {
+      this.#waitForMemory(watcher, events);
+      return false;
     }
-    if (result !== "sent") return false;
     watcher.cursor = throughRevision + 1;
     for (const other of others) {
       if (!other.stream.isWritable || other.stream.isClosed) continue;
-      if (this.#maybeSend(other, throughRevision, events) !== "sent") continue;
+      if (events.sizeBytes > this.#bytesMaxFor(other)) continue;
+      if (!this.#maybeSend(other, throughRevision, events)) continue;
       other.cursor = watcher.cursor;
       this.#dropPlan(other);
       this.#large?.endClaim(other);
@@ -554,14 +584,12 @@ export class WatchHub implements WatchRegistry {
 
 /** Whether sending the events takes no further memory. */
 function isFree(stream: WatcherStream, events: EventBatch): boolean {
-  return events.isEncoded && !stream.convertsMessages;
+  return (events.isEncoded || events.isStreamed) && !stream.convertsMessages;
 }
 
-const FREE_MEMORY = "the member's free memory, which also limits --max-buffer-bytes";
-
-function cancelTooLarge(watcher: Watcher, limit: string): void {
+function cancelTooLarge(watcher: Watcher, sizeBytes: number, bytesMax: number): void {
   // The SDK, like etcd, expects the code in grpc-go's format.
-  const reason = `rpc error: code = InvalidArgument desc = etcdserver: the events of one revision are larger than ${limit}; watch without prev_kv, or read the keys again`;
+  const reason = `rpc error: code = InvalidArgument desc = etcdserver: the events of one revision are larger than --max-buffer-bytes allows (${sizeBytes} vs. ${bytesMax}); watch without prev_kv, or read the keys again`;
   watcher.stream.cancelWithReason(watcher, reason);
   watcher.stream.onCaughtUp();
 }

@@ -16,7 +16,11 @@ export interface WatcherStream {
   readonly isClosed: boolean;
   /** See {@link WatchSink}. */
   readonly convertsMessages: boolean;
+  /** Bytes that the client has yet to read, including those of a transfer. */
   readonly queuedBytes: number;
+  /** Null if all responses must be sent whole. */
+  readonly pieceSink: PieceSink | null;
+  readonly hasTransfer: boolean;
   /** The lagging watchers, in FIFO order. Maintained by the hub. */
   readonly lagging: Set<Watcher>;
   /** Whether it is in the hub's queue, or waits for memory. Maintained by the hub. */
@@ -24,7 +28,10 @@ export interface WatcherStream {
   watchers(): IterableIterator<Watcher>;
   /** Sends a response. `head` may be reused once this returns. */
   send(head: Uint8Array, events: Uint8Array): void;
-  dropConnection(reason: string): void;
+  /** The stream is not writable until {@link endTransfer}. */
+  beginTransfer(transfer: Transfer): void;
+  /** @param later the responses that have waited for the transfer */
+  endTransfer(isSinkWritable: boolean, later: readonly EncodedResponse[]): void;
   notifyProgress(): void;
   /** Cancels a watcher whose position was compacted. */
   cancelCompacted(watcher: Watcher, compactRevision: number): void;
@@ -32,6 +39,18 @@ export interface WatcherStream {
   cancelWithReason(watcher: Watcher, cancelReason: string): void;
   /** Called when a watcher has caught up. */
   onCaughtUp(): void;
+}
+
+export type EncodedResponse = readonly [head: Uint8Array, events: Uint8Array];
+
+/** Events that a stream sends over many turns. */
+export interface Transfer {
+  readonly unsentBytes: number;
+  /** Like {@link WatcherStream.send}, for a response that has to follow the events. */
+  sendLater(head: Uint8Array, events: Uint8Array): void;
+  onDrain(): void;
+  /** Stops sending. */
+  end(): void;
 }
 
 /** The history of a range, collected in key order over one or more steps, and then sent in revision order. */
@@ -163,8 +182,18 @@ export interface WatchSink {
   send(head: Uint8Array, events: Uint8Array): boolean;
   /** Bytes that the client has yet to read, if that is known. */
   readonly queuedBytes?: number;
-  /** Discards the queued responses of a client that keeps others waiting. */
-  dropConnection?(reason: string): void;
+}
+
+/** The same destination, for a response that is too large to encode at once. */
+export interface PieceSink {
+  /** Starts a response. {@link sendPiece} supplies its events, and nothing else is sent meanwhile. */
+  beginMessage(head: Uint8Array, eventBytes: number): void;
+  /** A sink that converts messages gets whole events. @returns like {@link WatchSink.send} */
+  sendPiece(piece: Uint8Array): boolean;
+  /** Called if the stream is writable after the last piece, without a call of `onDrain`. */
+  onWritable(): void;
+  /** The response cannot be completed. Must close the stream, and tell the client to resume. */
+  abort(reason: string): void;
 }
 
 /** A stream's view of its hub. */
@@ -196,13 +225,16 @@ export class WatchStream implements WatcherStream {
   #isWritable = true;
   #isClosed = false;
   #isProgressPending = false;
+  #transfer: Transfer | null = null;
 
+  readonly pieceSink: PieceSink | null;
   readonly lagging = new Set<Watcher>();
   isQueued = false;
 
-  constructor(hub: WatchRegistry, sink: WatchSink) {
+  constructor(hub: WatchRegistry, sink: WatchSink, pieceSink: PieceSink | null) {
     this.#hub = hub;
     this.#sink = sink;
+    this.pieceSink = pieceSink;
   }
 
   /** False while the sink's buffer is full. The caller must then stop reading requests. */
@@ -215,11 +247,11 @@ export class WatchStream implements WatcherStream {
   }
 
   get queuedBytes(): number {
-    return this.#sink.queuedBytes ?? 0;
+    return (this.#sink.queuedBytes ?? 0) + (this.#transfer?.unsentBytes ?? 0);
   }
 
-  dropConnection(reason: string): void {
-    this.#sink.dropConnection?.(reason);
+  get hasTransfer(): boolean {
+    return this.#transfer !== null;
   }
 
   get isClosed(): boolean {
@@ -314,6 +346,10 @@ export class WatchStream implements WatcherStream {
   /** Called when the sink is writable again. Missed events are then read from the store. */
   onDrain(): void {
     if (this.#isClosed || this.#isWritable) return;
+    if (this.#transfer !== null) {
+      this.#transfer.onDrain();
+      return;
+    }
     this.#isWritable = true;
     this.#hub.onStreamReady(this);
     this.#maybeSendProgress();
@@ -323,6 +359,8 @@ export class WatchStream implements WatcherStream {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#transfer?.end();
+    this.#transfer = null;
     for (const watcher of this.#watchers.values()) this.#hub.remove(watcher);
     this.#watchers.clear();
     this.lagging.clear();
@@ -335,7 +373,24 @@ export class WatchStream implements WatcherStream {
 
   send(head: Uint8Array, events: Uint8Array): void {
     assert(!this.#isClosed, "a response on a closed stream");
-    if (!this.#sink.send(head, events)) this.#isWritable = false;
+    if (this.#transfer !== null) this.#transfer.sendLater(head, events);
+    else if (!this.#sink.send(head, events)) this.#isWritable = false;
+  }
+
+  beginTransfer(transfer: Transfer): void {
+    assert(this.#transfer === null, "a stream has one transfer at a time");
+    this.#transfer = transfer;
+    this.#isWritable = false;
+  }
+
+  endTransfer(isSinkWritable: boolean, later: readonly EncodedResponse[]): void {
+    this.#transfer = null;
+    let isWritable = isSinkWritable;
+    for (const [head, events] of later)
+      isWritable = !this.#isClosed && this.#sink.send(head, events);
+    if (!isWritable) return;
+    this.onDrain();
+    if (this.#isWritable) this.pieceSink!.onWritable();
   }
 
   onCaughtUp(): void {

@@ -42,14 +42,6 @@ test("many refusals cause two collections per second", () => {
   expect(process.collections).toBe(4);
 });
 
-test("a refusal does not keep the next response from collecting one that was sent", () => {
-  const { memory, process } = inContainer(100, 0);
-  expect(memory.maybeMakeRoom(450 * MIB)).toBe(false);
-  process.garbageMiB = 250;
-  memory.onMuchGarbage();
-  expect(memory.maybeMakeRoom(250 * MIB)).toBe(true);
-});
-
 test("the heap's free pages are given up only if a collection is not enough", () => {
   const { memory, process } = inContainer(100, 250, 50);
   expect([memory.maybeMakeRoom(250 * MIB), process.keptMiB]).toEqual([true, 50]);

@@ -1,6 +1,5 @@
 import type { Clock } from "@conclave/base";
 import type { HostResources } from "../../observe/host-resources.ts";
-import { garbageLimiter, type LimitGarbage } from "../../storage/disk/limit-garbage.ts";
 
 const MIB = 1024 * 1024;
 
@@ -47,17 +46,6 @@ export class FreeMemory {
     if (this.hasFree(bytes)) return;
     this.collectGarbage();
     if (!this.hasFree(bytes)) this.#shrinkHeap();
-  }
-
-  /** For one piece of work that makes much garbage in a single step. */
-  newGarbageLimiter(): LimitGarbage {
-    const host = this.#host;
-    return garbageLimiter(host.memoryBytes, () => host.usedBytes(), this.collectGarbage);
-  }
-
-  /** Ends the pause, because a collection is now worth its time. */
-  onMuchGarbage(): void {
-    this.#collectsFromMs = Number.NEGATIVE_INFINITY;
   }
 
   hasFree(bytes: number): boolean {

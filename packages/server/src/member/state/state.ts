@@ -127,7 +127,11 @@ export class MemberState {
       readBudget: new TurnBudget(READ_BUDGET, defer),
       watch: {
         budget: new TurnBudget(WATCH_BUDGET_BYTES, defer),
-        memory: this.responseBudget,
+        memory: {
+          budget: this.responseBudget,
+          clock,
+          holdHistory: (revision) => this.sweeper.hold(revision),
+        },
         makeRoom,
         responseBytesMax: options.watchResponseBytesMax ?? Number.POSITIVE_INFINITY,
         header: () => this.header(0),

@@ -1,7 +1,7 @@
 // @module-tag storage
 // @module-tag needs/node
 
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { garbageLimiter } from "./limit-garbage.ts";
 
 test.each([
@@ -23,13 +23,4 @@ test.each([
     onGarbage(1);
   }
   expect(seen).toEqual({ collections, peak });
-});
-
-test("garbage leaves room for the rest of the result", () => {
-  const collect = vi.fn();
-  const onGarbage = garbageLimiter(512, () => 100, collect);
-  onGarbage(10, 380);
-  expect(collect).not.toHaveBeenCalled();
-  onGarbage(10, 380);
-  expect(collect).toHaveBeenCalledOnce();
 });

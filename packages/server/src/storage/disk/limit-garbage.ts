@@ -3,8 +3,7 @@ const SPARE_PART = 1 / 32;
 /** Less garbage than this is not worth a collection. */
 const GARBAGE_PART_MIN = 1 / 64;
 
-/** @param comingBytes what the work has yet to take for its result */
-export type LimitGarbage = (garbageBytes: number, comingBytes?: number) => void;
+export type LimitGarbage = (garbageBytes: number) => void;
 
 /**
  * Returns a function to which long work reports its garbage. It collects that before it takes half
@@ -16,11 +15,11 @@ export function garbageLimiter(
   collect: () => void,
 ): LimitGarbage {
   let totalBytes = 0;
-  return (garbageBytes, comingBytes = 0) => {
+  return (garbageBytes) => {
     totalBytes += garbageBytes;
     if (totalBytes < GARBAGE_PART_MIN * memoryBytes) return;
     // The process may keep the memory of collected garbage, so only the reports show its amount.
-    if (totalBytes < (1 - SPARE_PART) * memoryBytes - usedBytes() - comingBytes) return;
+    if (totalBytes < (1 - SPARE_PART) * memoryBytes - usedBytes()) return;
     collect();
     totalBytes = 0;
   };
