@@ -38,6 +38,8 @@ interface ProcessMemory {
   /** The same, without a garbage collection. */
   hasFree(bytes: number): boolean;
   collectGarbage(): void;
+  /** Long work reports the buffers that it has dropped. They are collected if memory is short. */
+  onGarbage(bytes: number): void;
 }
 
 interface Waiter extends TurnTaker {
@@ -94,7 +96,7 @@ export class ResponseBudget {
    * @param newBytes the part of it that is not in memory yet
    */
   canAllocate(share: Pick<BudgetShare, "bytes">, newBytes: number): boolean {
-    return !this.isOversized(share) || this.maybeMakeRoom(newBytes);
+    return !this.isOversized(share) || (this.#memory?.maybeMakeRoom(newBytes) ?? true);
   }
 
   /** Whether a share exceeds the whole budget. */
@@ -102,14 +104,14 @@ export class ResponseBudget {
     return bytes > this.bytesMax;
   }
 
-  /** @returns whether the process can take this much more, if need be after a garbage collection */
-  maybeMakeRoom(bytes: number): boolean {
-    return this.#memory?.maybeMakeRoom(bytes) ?? true;
-  }
-
   /** Whether the process can take this much more without a garbage collection. */
   hasFree(bytes: number): boolean {
     return this.#memory?.hasFree(bytes) ?? true;
+  }
+
+  /** See {@link ProcessMemory.onGarbage}. */
+  onGarbage(bytes: number): void {
+    this.#memory?.onGarbage(bytes);
   }
 
   /** Frees the garbage of the current turn, once that has ended. */

@@ -6,8 +6,10 @@ import type { EventBatch } from "./event-codec.ts";
 export const PIECE_BYTES_MIN = 64 * 1024;
 /** Bytes of events that count as one unit of catch-up work. */
 export const BYTES_PER_WORK = 1024;
+/** Encoding copies the pairs this many times: in the store, from it, into a chunk and into pieces. */
+const GARBAGE_FACTOR = 4;
 
-/** Whole, encoded events. They are in separate buffers, so that a queued piece retains no others. */
+/** Whole, encoded events. */
 export class Chunk {
   readonly sizeBytes: number;
   /** The catch-up work of encoding it. */
@@ -17,10 +19,11 @@ export class Chunk {
   readonly #pieces: Uint8Array[] = [];
   readonly #pieceBytes: number;
 
-  constructor(bytes: Uint8Array, eventCount: number) {
+  /** @param isSplit whether to copy it into pieces, so that a queued one retains no others */
+  constructor(bytes: Uint8Array, eventCount: number, isSplit: boolean) {
     this.sizeBytes = bytes.length;
     this.work = eventCount + bytes.length / BYTES_PER_WORK;
-    const count = Math.max(1, Math.floor(bytes.length / PIECE_BYTES_MIN));
+    const count = isSplit ? Math.max(1, Math.floor(bytes.length / PIECE_BYTES_MIN)) : 1;
     this.#pieceBytes = Math.ceil(bytes.length / count);
     for (let at = 0; at < bytes.length; at += this.#pieceBytes) {
       this.#pieces.push(count > 1 ? Buffer.from(bytes.subarray(at, at + this.#pieceBytes)) : bytes);
@@ -35,7 +38,8 @@ export class Chunk {
   }
 
   slice(start: number, end: number): Uint8Array {
-    return Buffer.concat(this.#pieces).subarray(start, end);
+    const bytes = this.#pieces.length > 1 ? Buffer.concat(this.#pieces) : this.#pieces[0]!;
+    return bytes.subarray(start, end);
   }
 }
 
@@ -68,6 +72,14 @@ export class ChunkCache {
 /** A stream's position in a batch. */
 export interface ChunkReader {
   readonly chunkIndex: number;
+  readonly stream: { readonly convertsMessages: boolean };
+}
+
+/** What all batches share. */
+export interface ChunkContext {
+  readonly cache: ChunkCache;
+  readonly budget: ResponseBudget;
+  readonly holdHistory: (revision: number) => () => void;
 }
 
 /**
@@ -82,6 +94,7 @@ export class EventChunks {
   /** Whether it is in the queue of work. Maintained by `StreamedEvents`. */
   isQueued = false;
   readonly #cache: ChunkCache;
+  readonly #budget: ResponseBudget;
   readonly #chunks = new Map<number, Chunk>();
   /** For each chunk that has been reached: its first event, and its offset in the batch. */
   readonly #starts = [{ event: 0, offset: 0 }];
@@ -92,12 +105,13 @@ export class EventChunks {
   /** Set if all remaining chunks stay in memory. Those from `nextIndex` on are not encoded yet. */
   #kept: { readonly share: BudgetShare; nextIndex: number } | null = null;
 
-  constructor(events: EventBatch, cache: ChunkCache, hold: (revision: number) => () => void) {
+  constructor(events: EventBatch, { cache, budget, holdHistory }: ChunkContext) {
     events.beginStreaming();
     this.events = events;
     this.oldestRevision = events.oldestRevision;
     this.#cache = cache;
-    this.#releaseHistory = hold(this.oldestRevision);
+    this.#budget = budget;
+    this.#releaseHistory = holdHistory(this.oldestRevision);
   }
 
   get needsStore(): boolean {
@@ -134,8 +148,9 @@ export class EventChunks {
   }
 
   /** Starts to keep the remaining chunks, if the budget and the process have room for them. */
-  maybeKeep(budget: ResponseBudget): void {
+  maybeKeep(): void {
     if (this.#kept !== null) return;
+    const budget = this.#budget;
     let nextIndex = this.#starts.length - 1;
     for (const { chunkIndex } of this.readers) nextIndex = Math.min(nextIndex, chunkIndex);
     const bytes = this.events.sizeBytes - this.#starts[nextIndex]!.offset;
@@ -171,7 +186,9 @@ export class EventChunks {
     const { event, offset } = this.#starts[index]!;
     const { bytes, next } = this.events.encodeFrom(event, PIECE_BYTES_MIN);
     this.#starts[index + 1] = { event: next, offset: offset + bytes.length };
-    const chunk = new Chunk(bytes, next - event);
+    const isSplit = [...this.readers].some(({ stream }) => !stream.convertsMessages);
+    const chunk = new Chunk(bytes, next - event, isSplit);
+    this.#budget.onGarbage(GARBAGE_FACTOR * bytes.length);
     chunk.readersLeft = this.readers.size;
     if (this.#kept === null) this.#cache.add(chunk, () => this.#forget(index));
     this.#chunks.set(index, chunk);

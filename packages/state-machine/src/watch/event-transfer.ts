@@ -13,6 +13,8 @@ export interface TransferPlan {
 export interface TransferOwner {
   /** Called when {@link EventTransfer.hasWork} may have become true. */
   onReady(transfer: EventTransfer): void;
+  /** Called after a stream that converts messages has received this much. */
+  onConverted(bytes: number): void;
   /** Called after a response was added to {@link EventTransfer.later}. */
   onResponseHeld(transfer: EventTransfer): void;
   /** Called once, when nothing more will be sent. */
@@ -80,8 +82,9 @@ export class EventTransfer implements Transfer, ChunkReader {
       this.#offset = 0;
     }
     if (this.unsentBytes === 0 && this.#state !== "ended") this.#complete();
-    const sentWork = (unsentBytes - this.unsentBytes) / BYTES_PER_WORK;
-    return 1 + (wasEncoded && !isWhole ? sentWork : chunk.work);
+    const sentBytes = unsentBytes - this.unsentBytes;
+    if (isWhole) this.#owner.onConverted(sentBytes);
+    return 1 + (wasEncoded && !isWhole ? sentBytes / BYTES_PER_WORK : chunk.work);
   }
 
   #beginResponse(): void {

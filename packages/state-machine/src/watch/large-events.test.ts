@@ -13,7 +13,12 @@ import { COUNTED_BYTES_MIN } from "./large-events.ts";
 /** A member with four large values below `a/b/`, whose deletion exceeds its budget. */
 function fixture(budgetBytes = COUNTED_BYTES_MIN) {
   const clock = new VirtualClock();
-  const memory = { maybeMakeRoom: () => true, hasFree: vi.fn(() => true), collectGarbage() {} };
+  const memory = {
+    maybeMakeRoom: () => true,
+    hasFree: vi.fn(() => true),
+    collectGarbage() {},
+    onGarbage() {},
+  };
   const budget = new ResponseBudget(budgetBytes, clock, memory);
   const member = new Member({ watch: { memory: { budget, clock, holdHistory: () => () => {} } } });
   for (const at of [1, 2, 3, 4]) member.put(`a/b/${at}`, "v".repeat(COUNTED_BYTES_MIN));

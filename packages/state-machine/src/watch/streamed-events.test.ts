@@ -76,7 +76,12 @@ class Client implements WatchSink, PieceSink {
 /** A member with ten large values below `a/`. It is short of memory, so it streams their events. */
 function fixture(budgetBytes = SMALL_BUDGET) {
   const clock = new VirtualClock();
-  const memory = { maybeMakeRoom: () => true, hasFree: vi.fn(() => false), collectGarbage() {} };
+  const memory = {
+    maybeMakeRoom: () => true,
+    hasFree: vi.fn(() => false),
+    collectGarbage() {},
+    onGarbage() {},
+  };
   const budget = new ResponseBudget(budgetBytes, clock, memory);
   const holds = new Set<{ revision: number }>();
   const holdHistory = (revision: number) => {

@@ -1,7 +1,7 @@
 import { type Clock, Fifo, type Timer } from "@conclave/base";
 import type { MvccStore } from "../mvcc/store.ts";
 import { OVERSIZED_STALLED_MS, type ResponseBudget } from "../response-budget.ts";
-import { ChunkCache, EventChunks } from "./event-chunks.ts";
+import { ChunkCache, type ChunkContext, EventChunks } from "./event-chunks.ts";
 import type { EventBatch } from "./event-codec.ts";
 import { EventTransfer, type TransferOwner, type TransferPlan } from "./event-transfer.ts";
 import type { WatcherStream } from "./watch-stream.ts";
@@ -11,8 +11,8 @@ const MIB = 1024 * 1024;
 /** The chunk cache takes this part of the response budget, in addition to it, up to a maximum. */
 const CACHE_PART = 1 / 4;
 const CACHE_BYTES_MAX = 64 * MIB;
-/** The garbage that a slice of work may leave. Bytes. */
-const SLICE_GARBAGE_BYTES = 8 * MIB;
+/** A conversion to JSON leaves a copy of the events, their base64 text twice, and its bytes. */
+const CONVERSION_GARBAGE_FACTOR = 5;
 /** Interval between checks of the transfers. Milliseconds. */
 export const CHECK_MS = 1_000;
 /** How long a slow client may delay the compaction sweep. Milliseconds. */
@@ -47,9 +47,9 @@ interface Delays {
 export class StreamedEvents implements TransferOwner {
   readonly #mvcc: MvccStore;
   readonly #budget: ResponseBudget;
-  readonly #o: StreamingOptions;
+  readonly #clock: Clock;
   readonly #onWork: () => void;
-  readonly #cache: ChunkCache;
+  readonly #context: ChunkContext;
   readonly #batches = new Map<EventBatch, EventChunks>();
   /** At most one for each stream. */
   readonly #transfers = new Map<EventTransfer, Delays>();
@@ -61,9 +61,10 @@ export class StreamedEvents implements TransferOwner {
   constructor(mvcc: MvccStore, options: StreamingOptions, onWork: () => void) {
     this.#mvcc = mvcc;
     this.#budget = options.budget;
-    this.#o = options;
+    this.#clock = options.clock;
     this.#onWork = onWork;
-    this.#cache = new ChunkCache(Math.min(CACHE_PART * this.#budget.bytesMax, CACHE_BYTES_MAX));
+    const cache = new ChunkCache(Math.min(CACHE_PART * this.#budget.bytesMax, CACHE_BYTES_MAX));
+    this.#context = { ...options, cache };
   }
 
   get hasWork(): boolean {
@@ -72,21 +73,18 @@ export class StreamedEvents implements TransferOwner {
 
   /** Requires: the batch was made in this turn, and the stream has a piece sink and no transfer. */
   start(stream: WatcherStream, events: EventBatch, plan: TransferPlan): void {
-    const chunks =
-      this.#batches.get(events) ?? new EventChunks(events, this.#cache, this.#o.holdHistory);
+    const chunks = this.#batches.get(events) ?? new EventChunks(events, this.#context);
     this.#batches.set(events, chunks);
     const transfer = new EventTransfer(stream, chunks, plan, this);
     chunks.readers.add(transfer);
     this.#transfers.set(transfer, { queuedBytes: 0, stalledMs: 0, sweepMs: 0 });
     stream.beginTransfer(transfer);
-    this.#timer ??= this.#o.clock.setTimer(CHECK_MS, this.#onTimer);
+    this.#timer ??= this.#clock.setTimer(CHECK_MS, this.#onTimer);
     this.onReady(transfer);
   }
 
   /** Does about `workMax` of catch-up work. The streams take turns, so they stay close together. */
   run(workMax: number): void {
-    // V8 frees buffers only after it has allocated about 64 MB of them.
-    if (this.hasWork) this.#budget.maybeMakeRoom(SLICE_GARBAGE_BYTES);
     for (let left = workMax; left > 0 && this.hasWork; ) {
       const next = this.#ready.shift()!;
       if (next.hasWork) left -= next.step();
@@ -107,6 +105,10 @@ export class StreamedEvents implements TransferOwner {
     next.isQueued = true;
     this.#ready.push(next);
     this.#onWork();
+  }
+
+  onConverted(bytes: number): void {
+    this.#budget.onGarbage(CONVERSION_GARBAGE_FACTOR * bytes);
   }
 
   onResponseHeld(transfer: EventTransfer): void {
@@ -134,7 +136,7 @@ export class StreamedEvents implements TransferOwner {
   #abort(transfer: EventTransfer, cause: string): void {
     const { stream } = transfer;
     transfer.end();
-    this.#o.clock.setTimer(0, () => {
+    this.#clock.setTimer(0, () => {
       if (stream.isClosed) return;
       stream.pieceSink!.abort(`the events of a large revision were interrupted: ${cause}`);
     });
@@ -145,10 +147,10 @@ export class StreamedEvents implements TransferOwner {
   }
 
   readonly #onTimer = (): void => {
-    this.#timer = this.#o.clock.setTimer(CHECK_MS, this.#onTimer);
+    this.#timer = this.#clock.setTimer(CHECK_MS, this.#onTimer);
     for (const chunks of this.#batches.values()) {
       if (!this.#delaysSweep(chunks)) continue;
-      chunks.maybeKeep(this.#budget);
+      chunks.maybeKeep();
       this.onReady(chunks);
     }
     for (const [transfer, delays] of this.#transfers) this.#check(transfer, delays);

@@ -47,3 +47,12 @@ test("the heap's free pages are given up only if a collection is not enough", ()
   expect([memory.maybeMakeRoom(250 * MIB), process.keptMiB]).toEqual([true, 50]);
   expect([memory.maybeMakeRoom(380 * MIB), process.keptMiB]).toEqual([true, 0]);
 });
+
+test.each([
+  { liveMiB: 100, collections: 0 },
+  { liveMiB: 476, collections: 50 },
+])("beside $liveMiB MiB, 1,000 MiB of garbage are collected $collections times", (expected) => {
+  const { memory, process } = inContainer(expected.liveMiB, 0);
+  for (let step = 0; step < 1_000; step += 1) memory.onGarbage(MIB);
+  expect(process.collections).toBe(expected.collections);
+});

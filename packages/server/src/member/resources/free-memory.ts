@@ -1,11 +1,14 @@
 import type { Clock } from "@conclave/base";
 import type { HostResources } from "../../observe/host-resources.ts";
+import { garbageLimiter, type LimitGarbage } from "../../storage/disk/limit-garbage.ts";
 
 const MIB = 1024 * 1024;
 
 /** What stays free for the next step of the response, and for the kernel's buffers. */
 const SPARE_PART = 1 / 32;
 const SPARE_BYTES_MAX = 16 * MIB;
+/** V8 collects buffers by itself before they take this much. */
+const UNCOLLECTED_BYTES_MAX = 128 * MIB;
 /** After a collection that has freed too little, requests cause none for this long. ms */
 const COLLECTION_PAUSE_MS = 1_000;
 
@@ -13,6 +16,7 @@ const COLLECTION_PAUSE_MS = 1_000;
 export class FreeMemory {
   readonly collectGarbage: () => void;
   readonly #shrinkHeap: () => void;
+  readonly #limitGarbage: LimitGarbage;
   readonly #host: Pick<HostResources, "memoryBytes" | "usedBytes">;
   readonly #clock: Clock;
   #collectsFromMs = Number.NEGATIVE_INFINITY;
@@ -27,6 +31,7 @@ export class FreeMemory {
     this.#clock = clock;
     this.collectGarbage = collectGarbage;
     this.#shrinkHeap = shrinkHeap;
+    this.#limitGarbage = garbageLimiter(host.memoryBytes, () => host.usedBytes(), collectGarbage);
   }
 
   /** Collects garbage before it says no, because that may hold the previous large response. */
@@ -46,6 +51,11 @@ export class FreeMemory {
     if (this.hasFree(bytes)) return;
     this.collectGarbage();
     if (!this.hasFree(bytes)) this.#shrinkHeap();
+  }
+
+  /** Long work reports the buffers that it has dropped. */
+  onGarbage(bytes: number): void {
+    if (!this.hasFree(UNCOLLECTED_BYTES_MAX)) this.#limitGarbage(bytes);
   }
 
   hasFree(bytes: number): boolean {
