@@ -15,7 +15,7 @@ import {
 import { expect, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { callAll } from "./channel-caller.ts";
-import type { LimitedRun } from "./limited-run.ts";
+import { type LimitedRun, STEP_MS_MAX } from "./limited-run.ts";
 import { grantAll, leaseAt, putAll } from "./populations.ts";
 import { RawConnection } from "./raw-connection.ts";
 import { addMember } from "./sweep.ts";
@@ -331,7 +331,8 @@ export async function deleteManyWatched(run: LimitedRun, count: number, isHttp: 
   await run.phase("delete", deleteAndRead, ONE_LARGE_WRITE);
   const catchUp = async () =>
     untilReceived(run, [await watchPrevious(run, isHttp, revision)], bytesMin);
-  await run.phase("catch-up", catchUp);
+  // Finding the events takes one step, of half a second for a million.
+  await run.phase("catch-up", catchUp, 2 * STEP_MS_MAX);
 }
 
 /** The end of a lease cannot be refused. */
