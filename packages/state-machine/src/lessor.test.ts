@@ -78,7 +78,7 @@ describe("attachment", () => {
 
   test.each([
     { count: 1_000, attached: [] },
-    { count: 100_000, attached: [100_000, 100_000, 0] },
+    { count: 100_000, attached: [100_000, 100_000] },
   ])("a lease with $count keys asks for room at each stage if it is large", (expected) => {
     const attached: number[] = [];
     const makeRoom = (): void => void attached.push(lessor.attachedCount);

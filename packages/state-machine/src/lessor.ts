@@ -8,7 +8,7 @@ import {
 } from "@conclave/base";
 import type { KeysOnLease } from "./auth/rights.ts";
 import { LeaseCheckpoints } from "./lease-checkpoints.ts";
-import type { LeaseAttachments } from "./mvcc/store.ts";
+import { type LeaseAttachments, MANY_KEYS } from "./mvcc/store.ts";
 import { hashOfRecord, type StateDigest } from "./store/digest.ts";
 import { countAt, encodeCounts, idAt, leaseKey, TABLE } from "./store/records.ts";
 import type { Outcome } from "./store/refusal.ts";
@@ -21,10 +21,8 @@ export const NO_LEASE = 0n;
 
 const NO_OWNER = "" as ByteString;
 const TTL_BYTES = 8;
-/** The attachments of this many keys take enough memory to be worth a garbage collection. */
-const MANY_KEYS = 100_000;
 /** What each stage of a lease's end takes for a key. A map allocates new tables as it shrinks. */
-const KEY_BYTES = { listed: 8, detached: 60, deleted: 100 } as const;
+const KEY_BYTES = { listed: 8, detached: 60 } as const;
 
 /** The keys on a lease. */
 class AttachedKeys extends Set<ByteString> implements KeysOnLease {
@@ -233,7 +231,6 @@ export class Lessor implements LeaseAttachments {
     const keys = this.#leases.get(id)!.takeKeys();
     this.#makeRoomFor(count, KEY_BYTES.detached);
     for (const key of keys) this.#leaseOfKey.delete(key);
-    this.#makeRoomFor(count, KEY_BYTES.deleted);
     this.#isDeletingKeys = true;
     deleteAll(keys.sort());
     this.#isDeletingKeys = false;

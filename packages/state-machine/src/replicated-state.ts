@@ -57,7 +57,7 @@ export function createState(options: ReplicatedStateOptions, digest: StateDigest
     options.makeRoom,
   );
   const cacheBytesMax = options.valueCacheBytesMax ?? VALUE_CACHE_BYTES_MAX_DEFAULT;
-  const mvcc = new MvccStore(store, lessor, cacheBytesMax, digest);
+  const mvcc = new MvccStore(store, lessor, cacheBytesMax, digest, options.makeRoom);
   return {
     store,
     mvcc,

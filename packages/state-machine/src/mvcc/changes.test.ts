@@ -3,7 +3,7 @@
 
 import { expect, test, vi } from "vitest";
 import { bytes, Member } from "../testing/member.ts";
-import { LARGE_WRITE_CHANGES, MvccStore } from "./store.ts";
+import { LARGE_WRITE_CHANGES, MANY_KEYS, MvccStore } from "./store.ts";
 
 const rangeOf = (name: string) => ({ key: bytes(`${name}/`), rangeEnd: bytes(`${name}0`) });
 
@@ -50,4 +50,14 @@ test("deleting very many keys together has the same outcome as deleting each", (
   });
   expect(together).toEqual(outcomeOfDeletes());
   expect([together.changes.length, together.keyCount]).toEqual([3 * LARGE_WRITE_CHANGES + 3, 1]);
+});
+
+test("a delete of very many keys asks for room before it changes them", () => {
+  const revisionCounts: number[] = [];
+  const member = new Member({ makeRoom: () => revisionCounts.push(member.machine.revisionCount) });
+  for (let first = 0; first < MANY_KEYS; first += 1_000) {
+    member.putTogether(Array.from({ length: 1_000 }, (_, at) => [`k${first + at}`, ""] as const));
+  }
+  member.delete("k", "l");
+  expect(revisionCounts).toEqual([MANY_KEYS]);
 });

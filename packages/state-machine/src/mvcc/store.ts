@@ -25,6 +25,10 @@ const REFERENCED_BYTES_MIN = 512;
 
 /** From this many changes on, a write neither keeps nor caches its tombstones. */
 export const LARGE_WRITE_CHANGES = 10_000;
+/** The deletion of this many keys takes enough memory to be worth a garbage collection. */
+export const MANY_KEYS = 100_000;
+/** What the deletion of a key takes until it is stored, including its garbage. */
+const DELETION_BYTES = 160;
 
 /** A put that kept its value. A transaction can have more of them than would fit into memory. */
 class CopyChange implements Change {
@@ -70,6 +74,7 @@ export class MvccStore {
   readonly #store: StateStore;
   readonly #cache: ValueCache;
   readonly #digest: StateDigest;
+  readonly #makeRoom: ((bytes: number) => void) | undefined;
   readonly #view = new KeyValueView();
   #revision = FIRST_REVISION;
   #compactRevision = NEVER_COMPACTED;
@@ -88,7 +93,9 @@ export class MvccStore {
     leases: LeaseAttachments,
     cacheBytesMax: number,
     digest: StateDigest,
+    makeRoom?: (bytes: number) => void,
   ) {
+    this.#makeRoom = makeRoom;
     this.#store = store;
     this.#digest = digest;
     this.leases = leases;
@@ -237,6 +244,7 @@ export class MvccStore {
   /** Needs little memory beyond the new revisions, because the end of a lease cannot be refused. */
   #deleteMany(keys: readonly ByteString[]): void {
     assert(this.#isWriting, "a delete outside a write");
+    if (keys.length >= MANY_KEYS) this.#makeRoom?.(keys.length * DELETION_BYTES);
     const { index } = this;
     const [main, firstSub, sizeBefore] = [this.#revision + 1, this.changeCount, this.#sizeBytes];
     const deleted = new DeletedKeys(keys, main);
