@@ -86,22 +86,23 @@ export class ResponseBudget {
     return this.#bytes;
   }
 
-  get hasWaiters(): boolean {
-    return this.#waiters.size > 0;
-  }
-
   /**
    * Whether the process has the memory for a share that exceeds the whole budget. No other share of
    * that size exists beside it, so waiting would not help.
    * @param newBytes the part of it that is not in memory yet
    */
   canAllocate(share: Pick<BudgetShare, "bytes">, newBytes: number): boolean {
-    return !this.isOversized(share) || (this.#memory?.maybeMakeRoom(newBytes) ?? true);
+    return !this.isOversized(share) || this.maybeMakeRoom(newBytes);
   }
 
   /** Whether a share exceeds the whole budget. */
   isOversized({ bytes }: Pick<BudgetShare, "bytes">): boolean {
     return bytes > this.bytesMax;
+  }
+
+  /** @returns whether the process can take this much more, if need be after a garbage collection */
+  maybeMakeRoom(bytes: number): boolean {
+    return this.#memory?.maybeMakeRoom(bytes) ?? true;
   }
 
   /** Whether the process can take this much more without a garbage collection. */

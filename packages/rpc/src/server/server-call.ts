@@ -353,6 +353,8 @@ export class StreamServerCall extends ServerCall implements ServerStream {
   end(code: StatusCode, message = ""): void {
     if (this.#over) return;
     this.#over = true;
+    // A partial message is useless to the client.
+    if (this.#octetsLeft > 0) this.connection!.dropQueue(this);
     this.endWith(code, message);
   }
 

@@ -1,79 +1,13 @@
-import { assert } from "@conclave/base";
-import type { BudgetShare, ResponseBudget } from "../response-budget.ts";
+import type { ResponseBudget } from "../response-budget.ts";
+import type { ChunkCache } from "./chunk-cache.ts";
 import type { EventBatch } from "./event-codec.ts";
 
-/** A buffer of this size counts once as unread output, however many streams have queued it. */
-export const PIECE_BYTES_MIN = 64 * 1024;
+/** A chunk holds whole events. From this size on, it counts once as unread output for all streams. */
+export const CHUNK_BYTES_MIN = 64 * 1024;
 /** Bytes of events that count as one unit of catch-up work. */
 export const BYTES_PER_WORK = 1024;
-/** Encoding copies the pairs this many times: in the store, from it, into a chunk and into pieces. */
-const GARBAGE_FACTOR = 4;
-
-/** Whole, encoded events. */
-export class Chunk {
-  readonly sizeBytes: number;
-  /** The catch-up work of encoding it. */
-  readonly work: number;
-  /** The readers that may still need it. */
-  readersLeft = 0;
-  readonly #pieces: Uint8Array[] = [];
-  readonly #pieceBytes: number;
-
-  /** @param isSplit whether to copy it into pieces, so that a queued one retains no others */
-  constructor(bytes: Uint8Array, eventCount: number, isSplit: boolean) {
-    this.sizeBytes = bytes.length;
-    this.work = eventCount + bytes.length / BYTES_PER_WORK;
-    const count = isSplit ? Math.max(1, Math.floor(bytes.length / PIECE_BYTES_MIN)) : 1;
-    this.#pieceBytes = Math.ceil(bytes.length / count);
-    for (let at = 0; at < bytes.length; at += this.#pieceBytes) {
-      this.#pieces.push(count > 1 ? Buffer.from(bytes.subarray(at, at + this.#pieceBytes)) : bytes);
-    }
-  }
-
-  /** The first part of `[start, end)` that needs no copy. */
-  pieceAt(start: number, end: number): Uint8Array {
-    const offset = start % this.#pieceBytes;
-    const piece = this.#pieces[Math.floor(start / this.#pieceBytes)]!;
-    return piece.subarray(offset, offset + end - start);
-  }
-
-  slice(start: number, end: number): Uint8Array {
-    const bytes = this.#pieces.length > 1 ? Buffer.concat(this.#pieces) : this.#pieces[0]!;
-    return bytes.subarray(start, end);
-  }
-}
-
-/** The most recent chunks of all batches. Readers that are close together share their encoding. */
-export class ChunkCache {
-  readonly #bytesMax: number;
-  /** Oldest first, each with a function that makes its batch forget it. */
-  readonly #chunks = new Map<Chunk, () => void>();
-  #bytes = 0;
-
-  constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
-  }
-
-  /** The newest chunk stays, whatever its size. */
-  add(chunk: Chunk, evict: () => void): void {
-    for (const evictOlder of this.#chunks.values()) {
-      if (this.#bytes + chunk.sizeBytes <= this.#bytesMax) break;
-      evictOlder();
-    }
-    this.#chunks.set(chunk, evict);
-    this.#bytes += chunk.sizeBytes;
-  }
-
-  delete(chunk: Chunk): void {
-    if (this.#chunks.delete(chunk)) this.#bytes -= chunk.sizeBytes;
-  }
-}
-
-/** A stream's position in a batch. */
-export interface ChunkReader {
-  readonly chunkIndex: number;
-  readonly stream: { readonly convertsMessages: boolean };
-}
+/** Encoding copies the pairs this many times: in the store, from it, and into a chunk. */
+const GARBAGE_FACTOR = 3;
 
 /** What all batches share. */
 export interface ChunkContext {
@@ -82,121 +16,149 @@ export interface ChunkContext {
   readonly holdHistory: (revision: number) => () => void;
 }
 
+/** The one buffer for all chunks from some offset on. The system gets it back as a whole. */
+interface KeptChunks {
+  readonly buffer: Buffer;
+  readonly offset: number;
+  /** The first chunk that is not in it yet. */
+  nextIndex: number;
+}
+
 /**
- * Encodes a batch chunk by chunk, as its readers ask for it. A chunk that has left the cache is
- * read from the store again, so the batch protects its revisions from the compaction sweep. To end
- * that early, it can keep all remaining chunks in memory instead.
+ * Encodes a batch chunk by chunk. At first, it reads a chunk when a reader asks for it, and again
+ * if it has left the cache. After {@link keepFrom}, it reads ahead and keeps the result. While it
+ * needs the store, it protects its revisions from the compaction sweep.
  */
 export class EventChunks {
-  readonly events: EventBatch;
+  readonly sizeBytes: number;
   readonly oldestRevision: number;
-  readonly readers = new Set<ChunkReader>();
-  /** Whether it is in the queue of work. Maintained by `StreamedEvents`. */
-  isQueued = false;
-  readonly #cache: ChunkCache;
-  readonly #budget: ResponseBudget;
-  readonly #chunks = new Map<number, Chunk>();
+  readonly #context: ChunkContext;
+  /** Null once the store is not needed any more. */
+  #source: { events: EventBatch; readonly releaseHistory: () => void } | null;
+  readonly #cached = new Map<number, { readonly bytes: Uint8Array; readersLeft: number }>();
   /** For each chunk that has been reached: its first event, and its offset in the batch. */
   readonly #starts = [{ event: 0, offset: 0 }];
   /** By the limit, which depends on the watch ID. */
   readonly #fragmentSizes = new Map<number, readonly number[]>();
-  /** Null once the store is not needed any more. */
-  #releaseHistory: (() => void) | null;
-  /** Set if all remaining chunks stay in memory. Those from `nextIndex` on are not encoded yet. */
-  #kept: { readonly share: BudgetShare; nextIndex: number } | null = null;
+  #kept: KeptChunks | null = null;
 
-  constructor(events: EventBatch, { cache, budget, holdHistory }: ChunkContext) {
-    events.beginStreaming();
-    this.events = events;
+  /** Requires: the batch was made in this turn. */
+  constructor(events: EventBatch, context: ChunkContext) {
+    this.sizeBytes = events.sizeBytes;
     this.oldestRevision = events.oldestRevision;
-    this.#cache = cache;
-    this.#budget = budget;
-    this.#releaseHistory = holdHistory(this.oldestRevision);
+    this.#context = context;
+    this.#source = { events, releaseHistory: context.holdHistory(this.oldestRevision) };
   }
 
   get needsStore(): boolean {
-    return this.#releaseHistory !== null;
+    return this.#source !== null;
   }
 
-  /** Whether {@link step} has chunks to encode. */
-  get hasWork(): boolean {
-    return this.#kept !== null && this.needsStore;
+  get isKept(): boolean {
+    return this.#kept !== null;
+  }
+
+  /** The offset up to which the kept chunks are encoded. Requires: {@link isKept}. */
+  get keptEnd(): number {
+    return this.offsetOf(this.#kept!.nextIndex);
+  }
+
+  /** Without the cache. */
+  get memoryBytes(): number {
+    return (this.#source?.events.listBytes ?? 0) + (this.#kept?.buffer.length ?? 0);
+  }
+
+  /** Requires: the previous chunk has been encoded. */
+  offsetOf(index: number): number {
+    return this.#starts[index]!.offset;
   }
 
   /** See {@link EventBatch.fragmentSizes}. Requires: {@link needsStore}. */
   fragmentSizes(bytesMax: number): readonly number[] {
-    const sizes = this.#fragmentSizes.get(bytesMax) ?? this.events.fragmentSizes(bytesMax);
+    const sizes = this.#fragmentSizes.get(bytesMax) ?? this.#source!.events.fragmentSizes(bytesMax);
     this.#fragmentSizes.set(bytesMax, sizes);
     return sizes;
   }
 
-  has(index: number): boolean {
-    return this.#chunks.has(index);
+  /** The catch-up work of encoding a chunk, or of converting it. Requires: it has been encoded. */
+  workOf(index: number): number {
+    const [start, end] = [this.#starts[index]!, this.#starts[index + 1]!];
+    return end.event - start.event + (end.offset - start.offset) / BYTES_PER_WORK;
   }
 
-  /** Requires: the previous chunk has been read at least once. */
-  at(index: number): Chunk {
-    return this.#chunks.get(index) ?? this.#encode(index);
+  isCached(index: number): boolean {
+    return this.#cached.has(index);
   }
 
-  /** A reader has sent all of a chunk. */
-  onSent(index: number): void {
-    const chunk = this.#chunks.get(index);
-    if (chunk === undefined || this.#kept !== null) return;
+  /**
+   * Returns a chunk to one of `readers` readers. Requires: the previous one has been taken, and if
+   * chunks are kept, this one begins before {@link keptEnd}.
+   */
+  take(index: number, readers: number): Uint8Array {
+    if (this.#kept !== null) return this.keptBytes(this.offsetOf(index), this.offsetOf(index + 1));
+    let chunk = this.#cached.get(index);
+    if (chunk === undefined) {
+      chunk = { bytes: this.#encode(index, null), readersLeft: readers };
+      this.#context.cache.add(chunk.bytes, () => this.#forget(index));
+      this.#cached.set(index, chunk);
+    }
     chunk.readersLeft -= 1;
     if (chunk.readersLeft === 0) this.#forget(index);
+    return chunk.bytes;
   }
 
-  /** Starts to keep the remaining chunks, if the budget and the process have room for them. */
-  maybeKeep(): void {
-    if (this.#kept !== null) return;
-    const budget = this.#budget;
-    let nextIndex = this.#starts.length - 1;
-    for (const { chunkIndex } of this.readers) nextIndex = Math.min(nextIndex, chunkIndex);
-    const bytes = this.events.sizeBytes - this.#starts[nextIndex]!.offset;
-    if (budget.isOversized({ bytes }) || !budget.hasFree(bytes)) return;
-    const share = budget.maybeTake(bytes);
-    if (share === null) return;
-    for (const chunk of this.#chunks.values()) this.#cache.delete(chunk);
-    this.#kept = { share, nextIndex };
+  /** Requires: `[start, end)` is kept, and encoded. */
+  keptBytes(start: number, end: number): Uint8Array {
+    const { buffer, offset } = this.#kept!;
+    return buffer.subarray(start - offset, end - offset);
   }
 
-  /** Encodes the next chunk to keep. Requires: {@link hasWork}. @returns the work done */
-  step(): number {
+  /** Keeps the chunks from this one on. {@link readAhead} encodes them. Requires: not {@link isKept}. */
+  keepFrom(nextIndex: number): void {
+    const offset = this.offsetOf(nextIndex);
+    this.#kept = { buffer: Buffer.allocUnsafeSlow(this.sizeBytes - offset), offset, nextIndex };
+    this.#forgetAll();
+  }
+
+  /** For a batch that may last: lets go of the write's changes, which are larger than their slots. */
+  dropChanges(): void {
+    this.#source!.events = this.#source!.events.asStored();
+  }
+
+  /** Encodes one more chunk. Requires: {@link isKept} and {@link needsStore}. @returns the work done */
+  readAhead(): number {
     const kept = this.#kept!;
-    const { work } = this.at(kept.nextIndex);
+    this.#encode(kept.nextIndex, kept.buffer.subarray(this.keptEnd - kept.offset));
     kept.nextIndex += 1;
-    if (this.#starts[kept.nextIndex]!.event === this.events.count) this.#release();
-    return work;
+    if (this.keptEnd === this.sizeBytes) this.#releaseStore();
+    return this.workOf(kept.nextIndex - 1);
   }
 
   close(): void {
-    for (const index of this.#chunks.keys()) this.#forget(index);
-    this.#kept?.share.release();
-    this.#release();
+    this.#forgetAll();
+    this.#releaseStore();
+    this.#kept = null;
   }
 
-  #release(): void {
-    this.#releaseHistory?.();
-    this.#releaseHistory = null;
-  }
-
-  #encode(index: number): Chunk {
-    assert(this.needsStore, "events must not be read after their history was released");
+  #encode(index: number, target: Buffer | null): Uint8Array {
     const { event, offset } = this.#starts[index]!;
-    const { bytes, next } = this.events.encodeFrom(event, PIECE_BYTES_MIN);
+    const { bytes, next } = this.#source!.events.encodeFrom(event, CHUNK_BYTES_MIN, target);
     this.#starts[index + 1] = { event: next, offset: offset + bytes.length };
-    const isSplit = [...this.readers].some(({ stream }) => !stream.convertsMessages);
-    const chunk = new Chunk(bytes, next - event, isSplit);
-    this.#budget.onGarbage(GARBAGE_FACTOR * bytes.length);
-    chunk.readersLeft = this.readers.size;
-    if (this.#kept === null) this.#cache.add(chunk, () => this.#forget(index));
-    this.#chunks.set(index, chunk);
-    return chunk;
+    this.#context.budget.onGarbage(GARBAGE_FACTOR * bytes.length);
+    return bytes;
+  }
+
+  #releaseStore(): void {
+    this.#source?.releaseHistory();
+    this.#source = null;
+  }
+
+  #forgetAll(): void {
+    for (const index of this.#cached.keys()) this.#forget(index);
   }
 
   #forget(index: number): void {
-    this.#cache.delete(this.#chunks.get(index)!);
-    this.#chunks.delete(index);
+    this.#context.cache.delete(this.#cached.get(index)!.bytes);
+    this.#cached.delete(index);
   }
 }

@@ -36,9 +36,8 @@ export interface WatchNotice {
 /** Maximum size of a response excluding its events: a 44-byte header, the id and the fragment flag. */
 const HEAD_BYTES_MAX = 64;
 
-/** What a batch takes for each event: in its lists, and for a change that it refers to. Bytes. */
+/** What the lists of a batch take for each event. Bytes. */
 const LISTED_BYTES = 16;
-const CHANGE_BYTES = 64;
 
 /** More events than this in one batch take more memory for their number than for their size. */
 export const MANY_EVENTS = 16_384;
@@ -53,7 +52,7 @@ type EventSource = Pick<Change, "pair" | "pairBytes" | "isDelete" | "slot">;
 export class EventBatch {
   readonly #mvcc: MvccStore;
   /** A number is the slot of a stored event. An object for each would take several times as much. */
-  readonly #events: (EventSource | number)[] = [];
+  #events: (EventSource | number)[] = [];
   /** Null until an event in the batch has a previous pair. */
   #prevSlots: number[] | null = null;
   #encoded: Uint8Array | null = null;
@@ -72,7 +71,7 @@ export class EventBatch {
     return this.#encoded !== null;
   }
 
-  /** Whether it is being sent in pieces, which further watchers can share. */
+  /** Whether a copy is being sent in pieces, which further watchers can share. */
   get isStreamed(): boolean {
     return this.#isStreamed;
   }
@@ -81,9 +80,9 @@ export class EventBatch {
     return this.#events.length;
   }
 
-  /** The memory that it takes without its encoding. */
-  get memoryBytes(): number {
-    return this.count * (LISTED_BYTES + (typeof this.#events[0] === "number" ? 0 : CHANGE_BYTES));
+  /** The memory that it takes if its events are {@link asStored}, and not encoded. */
+  get listBytes(): number {
+    return this.count * LISTED_BYTES;
   }
 
   /** The encoded size of the largest event. */
@@ -97,10 +96,7 @@ export class EventBatch {
 
   /** The oldest revision that encoding reads. Requires: it is not empty, and was made in this turn. */
   get oldestRevision(): number {
-    const first = this.#events[0]!;
-    const revision = this.#mvcc.index.revisions.main(
-      typeof first === "number" ? first : first.slot,
-    );
+    const revision = this.#mvcc.index.revisions.main(slotOf(this.#events[0]!));
     return this.prevCount === 0 ? revision : Math.max(revision - 1, this.#mvcc.compactRevision);
   }
 
@@ -139,32 +135,52 @@ export class EventBatch {
     return fieldSize(this.#sizeOf(pairBytes, isDelete, this.#prevSlots?.[event] ?? NO_SLOT));
   }
 
-  /** Lets go of the pairs of puts. They are read from the store instead. */
-  beginStreaming(): void {
+  /** A copy to send in pieces, which does not retain {@link bytes}. Requires: it is complete. */
+  forStreaming(): EventBatch {
     this.#isStreamed = true;
-    this.#events.forEach((source, event) => {
-      if (typeof source !== "number" && !source.isDelete) this.#events[event] = source.slot;
-    });
+    return this.#copyWith(this.#events);
+  }
+
+  /** A copy that reads all pairs from the store. */
+  asStored(): EventBatch {
+    return this.#copyWith(this.#events.map((source) => slotOf(source)));
+  }
+
+  #copyWith(events: (EventSource | number)[]): EventBatch {
+    const copy = new EventBatch(this.#mvcc);
+    copy.#events = events;
+    copy.#prevSlots = this.#prevSlots;
+    copy.#isStreamed = this.#isStreamed;
+    copy.sizeBytes = this.sizeBytes;
+    copy.prevCount = this.prevCount;
+    return copy;
   }
 
   /** All events, encoded as the `events` fields of a WatchResponse. The result is shared, and must not be modified. */
   get bytes(): Uint8Array {
-    this.#encoded ??= this.#encode(0, this.count, this.sizeBytes);
+    this.#encoded ??= this.#encode(0, this.count, Buffer.allocUnsafe(this.sizeBytes));
     return this.#encoded;
   }
 
-  /** Encodes events from `first` on, until they have `bytesMin` or there are no more. */
-  encodeFrom(first: number, bytesMin: number): { bytes: Uint8Array; next: number } {
+  /**
+   * Encodes events from `first` on, until they have `bytesMin` or there are no more.
+   * @param room where to write them. Null for a new buffer
+   */
+  encodeFrom(
+    first: number,
+    bytesMin: number,
+    room: Buffer | null,
+  ): { bytes: Uint8Array; next: number } {
     let [next, sizeBytes] = [first, 0];
     for (; next < this.count && sizeBytes < bytesMin; next += 1) sizeBytes += this.#sizeAt(next);
-    return { bytes: this.#encode(first, next, sizeBytes), next };
+    const target = room?.subarray(0, sizeBytes) ?? Buffer.allocUnsafe(sizeBytes);
+    return { bytes: this.#encode(first, next, target), next };
   }
 
-  #encode(first: number, end: number, sizeBytes: number): Uint8Array {
-    const target = Buffer.allocUnsafe(sizeBytes);
+  #encode(first: number, end: number, target: Buffer): Uint8Array {
     let at = 0;
     for (let event = first; event < end; event += 1) at = this.#write(target, at, event);
-    assert(at === sizeBytes, "encoded events differ from their computed size");
+    assert(at === target.length, "encoded events differ from their computed size");
     return target;
   }
 
@@ -211,6 +227,10 @@ export class EventBatch {
     const areMany = this.#isStreamed || this.count > MANY_EVENTS;
     return areMany ? this.#mvcc.peekPairAt(slot) : this.#mvcc.pairAt(slot);
   }
+}
+
+function slotOf(source: EventSource | number): number {
+  return typeof source === "number" ? source : source.slot;
 }
 
 /** @returns the size of the field */

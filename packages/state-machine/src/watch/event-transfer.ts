@@ -1,5 +1,10 @@
-import { BYTES_PER_WORK, type ChunkReader, type EventChunks } from "./event-chunks.ts";
+import { BYTES_PER_WORK, type EventChunks } from "./event-chunks.ts";
 import type { EncodedResponse, PieceSink, Transfer, WatcherStream } from "./watch-stream.ts";
+
+/** Kept events are queued in pieces of up to twice this size, because each piece takes an object. */
+const KEPT_PIECE_BYTES = 2 * 1024 * 1024;
+/** The work of queueing such a piece, of which the connection copies only the start. */
+const KEPT_PIECE_WORK = 64;
 
 /** The responses that carry a batch to one watcher: several if it accepts fragments. */
 export interface TransferPlan {
@@ -8,6 +13,12 @@ export interface TransferPlan {
   /** What precedes the events in the last response, and in the earlier ones. */
   readonly lastHead: Uint8Array;
   readonly fragmentHead: Uint8Array;
+}
+
+/** A batch, and the transfers that have not sent all of it yet. */
+export interface TransferSource {
+  readonly chunks: EventChunks;
+  readonly transfers: Set<EventTransfer>;
 }
 
 export interface TransferOwner {
@@ -21,14 +32,17 @@ export interface TransferOwner {
   onEnd(transfer: EventTransfer): void;
 }
 
-/** Sends one batch to one stream, piece by piece, no faster than the client reads. */
-export class EventTransfer implements Transfer, ChunkReader {
+/**
+ * Sends one batch to one stream, a chunk at a time, and no faster than the client reads. If the
+ * chunks are kept and not converted, queueing them takes no memory, so it does not wait for the client.
+ */
+export class EventTransfer implements Transfer {
   readonly stream: WatcherStream;
-  readonly chunks: EventChunks;
+  readonly source: TransferSource;
   /** The stream's other responses, which must not interrupt the events. */
   readonly later: EncodedResponse[] = [];
+  /** The next chunk. Valid only while it waits for the client between chunks. */
   chunkIndex = 0;
-  unsentBytes: number;
   /** Whether it is in the queue of work. Maintained by its owner. */
   isQueued = false;
   readonly #sink: PieceSink;
@@ -36,9 +50,9 @@ export class EventTransfer implements Transfer, ChunkReader {
   /** The size of the events in each response. */
   readonly #sizes: readonly number[];
   readonly #owner: TransferOwner;
-  #state: "ready" | "blocked" | "ended" = "ready";
-  /** What has been sent of the current chunk. Bytes. */
-  #offset = 0;
+  #isSinkWritable = true;
+  #isEnded = false;
+  #sentBytes = 0;
   #begunResponses = 0;
   /** What the current response still lacks. Bytes. */
   #leftBytes = 0;
@@ -46,45 +60,79 @@ export class EventTransfer implements Transfer, ChunkReader {
   /** Requires: the stream has a piece sink. */
   constructor(
     stream: WatcherStream,
-    chunks: EventChunks,
+    source: TransferSource,
     plan: TransferPlan,
     owner: TransferOwner,
   ) {
     this.stream = stream;
-    this.chunks = chunks;
-    this.unsentBytes = chunks.events.sizeBytes;
+    this.source = source;
     this.#sink = stream.pieceSink!;
     this.#plan = plan;
-    this.#sizes = chunks.fragmentSizes(plan.bytesMax);
+    this.#sizes = source.chunks.fragmentSizes(plan.bytesMax);
     this.#owner = owner;
   }
 
-  get hasWork(): boolean {
-    return this.#state === "ready";
+  get unsentBytes(): number {
+    return this.source.chunks.sizeBytes - this.#sentBytes;
   }
 
-  /** Sends what the sink accepts of one chunk. Requires: {@link hasWork}. @returns the work done */
+  get awaitsClient(): boolean {
+    return !this.#isSinkWritable && this.#isPaced;
+  }
+
+  get hasWork(): boolean {
+    if (this.#isEnded || this.awaitsClient) return false;
+    const { chunks } = this.source;
+    if (!chunks.isKept) return true;
+    return this.#sentBytes + (this.#isPaced ? 1 : this.#keptPieceBytes) <= chunks.keptEnd;
+  }
+
+  get #isPaced(): boolean {
+    return this.stream.convertsMessages || !this.source.chunks.isKept;
+  }
+
+  get #keptPieceBytes(): number {
+    const leftBytes = this.#leftBytes || this.#sizes[this.#begunResponses]!;
+    return leftBytes < 2 * KEPT_PIECE_BYTES ? leftBytes : KEPT_PIECE_BYTES;
+  }
+
+  /** Requires: {@link hasWork}. @returns the work done */
   step(): number {
-    const { chunks, chunkIndex, unsentBytes } = this;
-    const wasEncoded = chunks.has(chunkIndex);
-    const chunk = chunks.at(chunkIndex);
-    if (this.#leftBytes === 0) this.#beginResponse();
-    const end = Math.min(chunk.sizeBytes, this.#offset + this.#leftBytes);
-    // A conversion needs whole events.
-    const isWhole = this.stream.convertsMessages;
+    if (this.#isPaced) return this.#sendChunk();
+    const start = this.#sentBytes;
+    this.#send(this.source.chunks.keptBytes(start, start + this.#keptPieceBytes));
+    return KEPT_PIECE_WORK;
+  }
+
+  #sendChunk(): number {
+    const { chunks, transfers } = this.source;
+    const { chunkIndex, stream } = this;
+    const isCopy = chunks.isCached(chunkIndex) && !stream.convertsMessages;
+    const chunk = chunks.take(chunkIndex, transfers.size);
+    this.chunkIndex += 1;
+    this.#send(chunk);
+    if (stream.convertsMessages) this.#owner.onConverted(chunk.length);
+    return isCopy ? chunk.length / BYTES_PER_WORK : chunks.workOf(chunkIndex);
+  }
+
+  /** The bytes may belong to several responses. */
+  #send(bytes: Uint8Array): void {
     // Sending can close the connection, which ends the transfer.
-    while (this.hasWork && this.#offset < end) {
-      this.#send(isWhole ? chunk.slice(this.#offset, end) : chunk.pieceAt(this.#offset, end));
+    for (let at = 0; at < bytes.length && !this.#isEnded; ) {
+      if (this.#leftBytes === 0) {
+        this.#beginResponse();
+        continue;
+      }
+      const piece = bytes.subarray(at, at + this.#leftBytes);
+      at += piece.length;
+      this.#leftBytes -= piece.length;
+      this.#sentBytes += piece.length;
+      this.#isSinkWritable = this.#sink.sendPiece(piece);
     }
-    if (this.#offset === chunk.sizeBytes) {
-      chunks.onSent(chunkIndex);
-      this.chunkIndex += 1;
-      this.#offset = 0;
-    }
-    if (this.unsentBytes === 0 && this.#state !== "ended") this.#complete();
-    const sentBytes = unsentBytes - this.unsentBytes;
-    if (isWhole) this.#owner.onConverted(sentBytes);
-    return 1 + (wasEncoded && !isWhole ? sentBytes / BYTES_PER_WORK : chunk.work);
+    if (this.#isEnded || this.unsentBytes > 0) return;
+    const later = [...this.later];
+    this.end();
+    this.stream.endTransfer(this.#isSinkWritable, later);
   }
 
   #beginResponse(): void {
@@ -95,35 +143,20 @@ export class EventTransfer implements Transfer, ChunkReader {
     this.#sink.beginMessage(head, this.#leftBytes);
   }
 
-  #send(piece: Uint8Array): void {
-    this.#offset += piece.length;
-    this.#leftBytes -= piece.length;
-    this.unsentBytes -= piece.length;
-    if (!this.#sink.sendPiece(piece) && this.hasWork) this.#state = "blocked";
-  }
-
-  #complete(): void {
-    const isSinkWritable = this.hasWork;
-    const later = [...this.later];
-    this.end();
-    this.stream.endTransfer(isSinkWritable, later);
-  }
-
   sendLater(head: Uint8Array, events: Uint8Array): void {
-    if (this.#state === "ended") return;
+    if (this.#isEnded) return;
     this.later.push([events.length > 0 ? Buffer.from(head) : head, events]);
     this.#owner.onResponseHeld(this);
   }
 
   onDrain(): void {
-    if (this.#state !== "blocked") return;
-    this.#state = "ready";
+    this.#isSinkWritable = true;
     this.#owner.onReady(this);
   }
 
   end(): void {
-    if (this.#state === "ended") return;
-    this.#state = "ended";
+    if (this.#isEnded) return;
+    this.#isEnded = true;
     this.#owner.onEnd(this);
     this.later.length = 0;
   }

@@ -7,13 +7,14 @@ import { WatchCreateRequest, type WatchCreateRequestInit, WatchResponse } from "
 import { assert, expect, test, vi } from "vitest";
 import { OVERSIZED_STALLED_MS, ResponseBudget, STALLED_MS } from "../response-budget.ts";
 import { bytes, Member } from "../testing/member.ts";
-import { PIECE_BYTES_MIN } from "./event-chunks.ts";
 import { WHOLE_PAIRS_MAX } from "./large-events.ts";
 import { CHECK_MS, HELD_RESPONSES_MAX, SWEEP_DELAY_MS_MAX } from "./streamed-events.ts";
+import { GROUP_WATCHERS_MIN } from "./watch-hub.ts";
 import type { PieceSink, WatchSink, WatchStream } from "./watch-stream.ts";
 
 const VALUE_BYTES = 300_000;
-const [SMALL_BUDGET, LARGE_BUDGET] = [4 * VALUE_BYTES, 1_000 * VALUE_BYTES];
+/** Less than ten values, and enough for the chunks of four streams beside the largest share. */
+const BUDGET_BYTES = 9 * VALUE_BYTES;
 
 /** Its buffer is full after each piece, until it reads. */
 class Client implements WatchSink, PieceSink {
@@ -24,6 +25,7 @@ class Client implements WatchSink, PieceSink {
   readonly pieces: Uint8Array[] = [];
   readonly onWritable = vi.fn();
   isFast = false;
+  queuedBytes = 0;
   abortReason = "";
   #leftBytes = 0;
 
@@ -46,6 +48,11 @@ class Client implements WatchSink, PieceSink {
     });
   }
 
+  read(): void {
+    this.queuedBytes = 0;
+    this.stream.onDrain();
+  }
+
   send(head: Uint8Array, events: Uint8Array): boolean {
     expect(this.#leftBytes).toBe(0);
     this.responses.push(Buffer.concat([head, events]));
@@ -60,11 +67,15 @@ class Client implements WatchSink, PieceSink {
 
   sendPiece(piece: Uint8Array): boolean {
     if (this.convertsMessages) assert(WatchResponse.decode(piece).events.length > 0);
-    else assert(piece.buffer.byteLength <= 2 * PIECE_BYTES_MIN);
     this.pieces.push(piece);
     this.#leftBytes -= piece.length;
     if (this.#leftBytes === 0) this.responses.push(Buffer.concat(this.pieces.splice(0)));
+    if (!this.isFast) this.queuedBytes += piece.length;
     return this.isFast;
+  }
+
+  dropConnection(reason: string): void {
+    this.abort(reason);
   }
 
   abort(reason: string): void {
@@ -73,15 +84,11 @@ class Client implements WatchSink, PieceSink {
   }
 }
 
-/** A member with ten large values below `a/`. It is short of memory, so it streams their events. */
-function fixture(budgetBytes = SMALL_BUDGET) {
+/** A member with ten large values below `a/`. It lacks the memory to keep their events. */
+function fixture(budgetBytes = BUDGET_BYTES) {
   const clock = new VirtualClock();
-  const memory = {
-    maybeMakeRoom: () => true,
-    hasFree: vi.fn(() => false),
-    collectGarbage() {},
-    onGarbage() {},
-  };
+  const hasFree = vi.fn((_bytes: number) => false);
+  const memory = { maybeMakeRoom: hasFree, hasFree, collectGarbage() {}, onGarbage() {} };
   const budget = new ResponseBudget(budgetBytes, clock, memory);
   const holds = new Set<{ revision: number }>();
   const holdHistory = (revision: number) => {
@@ -91,7 +98,11 @@ function fixture(budgetBytes = SMALL_BUDGET) {
   };
   const member = new Member({
     valueCacheBytesMax: 1_024,
-    watch: { memory: { budget, clock, holdHistory }, fragmentBytesMax: 2.5 * VALUE_BYTES },
+    watch: {
+      memory: { budget, clock, holdHistory },
+      fragmentBytesMax: 2.5 * VALUE_BYTES,
+      onGroupNotified: () => true,
+    },
   });
   for (let at = 0; at < 10; at += 1) member.put(`a/${at}`, `${at}`.repeat(VALUE_BYTES));
   const { machine } = member;
@@ -106,7 +117,7 @@ function fixture(budgetBytes = SMALL_BUDGET) {
   const readAll = (...clients: Client[]): void => {
     for (const client of clients) {
       client.isFast = true;
-      client.stream.onDrain();
+      client.read();
     }
     run();
   };
@@ -123,19 +134,28 @@ function fixture(budgetBytes = SMALL_BUDGET) {
   return { member, memory, budget, holds, run, open, readAll, begin, compact, expectIdle };
 }
 
-test.each([
-  { converts: false, fragment: false },
-  { converts: false, fragment: true },
-  { converts: true, fragment: false },
-  { converts: true, fragment: true },
-])("streamed responses equal whole ones: %o", ({ converts, fragment }) => {
-  const { member, open, readAll, expectIdle } = fixture();
+/** @returns a function that counts the large values that were read from the store since */
+function countValueReads({ store }: Member): () => number {
+  const { mock } = vi.spyOn(store, "get");
+  return () => mock.results.filter(({ value }) => value.length > VALUE_BYTES).length;
+}
+
+const BOTH = [false, true];
+
+test.each(
+  BOTH.flatMap((converts) =>
+    BOTH.flatMap((fragment) => BOTH.map((keeps) => ({ converts, fragment, keeps }))),
+  ),
+)("streamed responses equal whole ones: %o", ({ converts, fragment, keeps }) => {
+  const { member, memory, run, open, readAll, expectIdle } = fixture();
+  memory.hasFree.mockReturnValue(keeps);
   for (let at = 0; at < 5_000; at += 1) member.put(`a/5/${at}`, "v".repeat(at % 200));
   const request = { fragment, watchId: 300 };
   const [whole, live] = [open(false, false).watch(request), open(converts).watch(request)];
   member.delete("a/", "a0");
   const late = open(converts).watch({ ...request, startRevision: member.machine.revision });
   readAll(live, late);
+  run(CHECK_MS);
   expect(whole.story).toHaveLength(fragment ? 6 : 1);
   for (const { responses } of [live, late]) {
     expect(Buffer.concat(responses.slice(1)).equals(Buffer.concat(whole.responses.slice(1)))).toBe(
@@ -147,7 +167,7 @@ test.each([
 });
 
 test("events that fit are sent at once, and very many in bounded steps", () => {
-  const { member, memory, open } = fixture(LARGE_BUDGET);
+  const { member, memory, open } = fixture(100 * BUDGET_BYTES);
   memory.hasFree.mockReturnValue(true);
   const client = open().watch();
   member.delete("a/", "a0");
@@ -166,15 +186,86 @@ test("events that fit are sent at once, and very many in bounded steps", () => {
 
 test("values are read only as the client receives them, and once for all watchers of a range", () => {
   const { member, run, open, readAll, expectIdle } = fixture();
-  const clients = Array.from({ length: 50 }, () => open().watch());
-  using get = vi.spyOn(member.store, "get");
+  const clients = Array.from({ length: 4 }, () => open().watch());
+  const valueReads = countValueReads(member);
   member.delete("a/", "a0");
   run();
-  expect(get).toHaveBeenCalledTimes(1);
+  expect(valueReads()).toBe(1);
   expect(new Set(clients.map(({ pieces }) => pieces[1]!.buffer)).size).toBe(1);
   readAll(...clients);
-  expect(get).toHaveBeenCalledTimes(10);
+  expect(valueReads()).toBe(10);
   for (const { story } of clients) expect(story).toEqual([10]);
+  expectIdle();
+});
+
+test("if there is room, all watchers share one buffer, and none waits for its client", () => {
+  const { member, memory, budget, holds, run, open, readAll, expectIdle } = fixture();
+  memory.hasFree.mockReturnValue(true);
+  const clients = Array.from({ length: 50 }, () => open().watch());
+  const sent = clients.map((client) => vi.spyOn(client, "sendPiece"));
+  const valueReads = countValueReads(member);
+  member.delete("a/", "a0");
+  run();
+  for (const { story } of clients) expect(story).toEqual([10]);
+  expect(new Set(sent.flatMap(({ mock }) => mock.calls.map(([{ buffer }]) => buffer))).size).toBe(
+    1,
+  );
+  expect([valueReads(), holds.size]).toEqual([10, 0]);
+  expect(budget.bytes).toBeGreaterThan(10 * VALUE_BYTES);
+  readAll(...clients);
+  expectIdle();
+});
+
+test("a client that does not read kept events beyond the budget loses its connection", () => {
+  const { member, memory, budget, run, open } = fixture();
+  memory.hasFree.mockReturnValue(true);
+  const client = open().watch();
+  member.delete("a/", "a0");
+  const onRoom = vi.fn();
+  budget.whenRoom(2 * BUDGET_BYTES, null, onRoom);
+  run(OVERSIZED_STALLED_MS - CHECK_MS);
+  expect(client.stream.isClosed).toBe(false);
+  run(3 * CHECK_MS);
+  expect([client.abortReason, onRoom.mock.calls.length]).toEqual([
+    expect.stringContaining("does not read"),
+    1,
+  ]);
+});
+
+test("watchers at different positions read each value at most once each", () => {
+  const { member, run, open, expectIdle } = fixture();
+  const clients = Array.from({ length: 4 }, () => open().watch());
+  const valueReads = countValueReads(member);
+  member.delete("a/", "a0");
+  for (let step = 0; step < 20; step += 1) {
+    run();
+    for (const client of clients.slice(0, 1 + step / 2)) client.read();
+  }
+  for (const { story } of clients) expect(story).toEqual([10]);
+  expect(valueReads()).toBeLessThanOrEqual(40);
+  expectIdle();
+});
+
+test("a stream over HTTP does not retain the buffer that gRPC watchers got", () => {
+  const { member, run, open, readAll } = fixture(2 * BUDGET_BYTES);
+  const clients = [open(true), open(), open(true)].map((client) => client.watch());
+  member.delete("a/", "a0");
+  run();
+  const valueReads = countValueReads(member);
+  expect(clients.map(({ story }) => story)).toEqual([[], [10], []]);
+  readAll(...clients);
+  expect(valueReads()).toBe(9);
+});
+
+test("before a compaction, each watch of one stream gets the changes that its group has held", () => {
+  const { member, open, readAll, compact, expectIdle } = fixture();
+  const client = open(true).watch().watch();
+  for (let at = 0; at < GROUP_WATCHERS_MIN; at += 1) open(false, false).watch({ prevKv: false });
+  member.put("a/x");
+  member.delete("a/0", "a/3");
+  compact();
+  readAll(client);
+  expect(client.story).toEqual(["created", 1, 1, 3, 3]);
   expectIdle();
 });
 
@@ -224,7 +315,7 @@ test("a stream that closes within its events leaves nothing behind", () => {
     client.stream.close();
     return true;
   };
-  client.stream.onDrain();
+  client.read();
   run();
   expectIdle();
 });
@@ -233,16 +324,17 @@ test("a compaction does not take events that have begun", () => {
   const { member, holds, run, readAll, begin, compact } = fixture();
   const client = begin();
   compact();
-  run(OVERSIZED_STALLED_MS - 2 * CHECK_MS);
+  run(STALLED_MS - 2 * CHECK_MS);
   expect([holds.size, member.machine.needsCompaction]).toEqual([1, true]);
   readAll(client);
   expect([client.story, member.machine.needsCompaction]).toEqual([[10], false]);
 });
 
-test("if there is room, a paused client keeps its events in memory and does not delay the sweep", () => {
-  const { member, memory, run, readAll, begin, compact, expectIdle } = fixture(LARGE_BUDGET);
-  const client = begin();
-  memory.hasFree.mockReturnValue(true);
+test.each(BOTH)("kept events outlast a compaction and a snapshot: converted %s", (converts) => {
+  const { member, memory, run, readAll, begin, compact, expectIdle } = fixture();
+  const client = begin(converts);
+  // There is room for them only if they delay the sweep.
+  memory.hasFree.mockImplementation((bytes) => bytes < 11 * VALUE_BYTES);
   compact();
   run(CHECK_MS);
   expect(member.machine.needsCompaction).toBe(false);
@@ -255,25 +347,26 @@ test("if there is room, a paused client keeps its events in memory and does not 
   expectIdle();
 });
 
-test("a client that does not read delays the sweep for a minute", () => {
+test("a client that does not read delays the sweep for five seconds", () => {
   const { member, run, begin, compact, expectIdle } = fixture();
   const client = begin();
   compact();
-  run(OVERSIZED_STALLED_MS + CHECK_MS);
-  expect(client.abortReason).toContain("stopped reading");
+  run(STALLED_MS + 2 * CHECK_MS);
+  expect(client.abortReason).toContain("compacted");
   expect(member.machine.needsCompaction).toBe(false);
   expectIdle();
 });
 
-test("a slow client delays the sweep for ten minutes", () => {
+test("a slow client delays the sweep for a minute", () => {
   const { run, begin, compact, expectIdle } = fixture();
   const client = begin();
   compact();
-  for (let ms = 0; ms < SWEEP_DELAY_MS_MAX; ms += OVERSIZED_STALLED_MS / 2) {
+  for (let ms = 0; ms < SWEEP_DELAY_MS_MAX; ms += CHECK_MS) {
     expect(client.abortReason).toBe("");
-    client.stream.onDrain();
-    run(OVERSIZED_STALLED_MS / 2);
+    client.queuedBytes -= 1;
+    run(CHECK_MS);
   }
+  run();
   expect(client.abortReason).toContain("compacted");
   expectIdle();
 });
@@ -282,42 +375,47 @@ test("a snapshot ends a stream whose events are still in the store", () => {
   const { member, run, begin, expectIdle } = fixture();
   const client = begin();
   member.machine.reset();
-  client.stream.onDrain();
+  client.read();
   member.load();
   run();
   expect([client.story, client.abortReason]).toEqual([[], expect.stringContaining("replaced")]);
   expectIdle();
 });
 
-test("watchers over HTTP wait for room, and those that do not read give it up", () => {
+test.each(BOTH)("watchers wait for room, which paused ones give up: converted %s", (converts) => {
   const { member, run, open, readAll, expectIdle } = fixture();
-  const clients = Array.from({ length: 3 }, () => open(true).watch());
+  const clients = Array.from({ length: 5 }, () => open(converts).watch());
   member.delete("a/", "a0");
   run();
   const begun = () => clients.filter(({ pieces }) => pieces.length > 0).length;
-  expect(begun()).toBe(2);
+  expect(begun()).toBe(4);
   run(STALLED_MS + CHECK_MS);
-  expect(begun()).toBe(3);
+  expect(begun()).toBe(5);
   readAll(...clients);
   for (const { story } of clients) expect(story).toEqual([10]);
   expectIdle();
 });
 
-test("a client that does not read delays a response that needs its room for a minute", () => {
-  const { budget, run, begin } = fixture();
-  const client = begin();
+test("paused clients keep events outside the budget, up to its size", () => {
+  const { member, memory, budget, run, open, readAll } = fixture(2 * BUDGET_BYTES);
+  memory.hasFree.mockReturnValue(true);
+  const clients = ["a0", "a1"].map((end) => open(true).watch({ rangeEnd: bytes(end) }));
+  member.delete("a/", "a0");
   const onRoom = vi.fn();
-  budget.maybeTake(LARGE_BUDGET);
-  budget.whenRoom(SMALL_BUDGET, null, onRoom);
-  run(OVERSIZED_STALLED_MS - CHECK_MS);
-  expect(onRoom).not.toHaveBeenCalled();
-  run(3 * CHECK_MS);
-  expect([onRoom.mock.calls.length, client.stream.isClosed]).toEqual([1, true]);
+  budget.whenRoom(100 * BUDGET_BYTES, null, () => {});
+  budget.whenRoom(2 * BUDGET_BYTES, null, onRoom);
+  run(STALLED_MS + 3 * CHECK_MS);
+  expect(onRoom).toHaveBeenCalledOnce();
+  readAll(...clients);
+  expect(clients.map(({ story, abortReason }) => story[0] ?? abortReason)).toEqual([
+    expect.stringContaining("stopped reading"),
+    10,
+  ]);
 });
 
 test.each([1, 2])("clients that read at random get every event once: seed %i", (seed) => {
   const prng = seededPrng(seed);
-  const { member, memory, run, open, readAll, compact, expectIdle } = fixture(5 * SMALL_BUDGET);
+  const { member, memory, run, open, readAll, compact, expectIdle } = fixture(BUDGET_BYTES / 2);
   const watch = (client: Client) => client.watch({ fragment: nextChance(prng, 0.5) });
   const control = open(false, false).watch();
   const clients = Array.from({ length: 6 }, (_, at) => watch(open(at % 3 === 0)));
@@ -329,7 +427,7 @@ test.each([1, 2])("clients that read at random get every event once: seed %i", (
     else if (action === 4 && member.machine.watchHub.laggingCount === 0) compact();
     for (const client of clients) {
       client.isFast = nextChance(prng, 0.2);
-      if (nextChance(prng, 0.7)) client.stream.onDrain();
+      if (nextChance(prng, 0.7)) client.read();
     }
     run(nextBelow(prng, 2) * CHECK_MS);
   }

@@ -1,22 +1,26 @@
 import { type Clock, Fifo, type Timer } from "@conclave/base";
 import type { MvccStore } from "../mvcc/store.ts";
-import { OVERSIZED_STALLED_MS, type ResponseBudget } from "../response-budget.ts";
-import { ChunkCache, type ChunkContext, EventChunks } from "./event-chunks.ts";
+import { type BudgetShare, type ResponseBudget, STALLED_MS } from "../response-budget.ts";
+import { ChunkCache } from "./chunk-cache.ts";
+import { type ChunkContext, EventChunks } from "./event-chunks.ts";
 import type { EventBatch } from "./event-codec.ts";
-import { EventTransfer, type TransferOwner, type TransferPlan } from "./event-transfer.ts";
+import {
+  EventTransfer,
+  type TransferOwner,
+  type TransferPlan,
+  type TransferSource,
+} from "./event-transfer.ts";
 import type { WatcherStream } from "./watch-stream.ts";
-
-const MIB = 1024 * 1024;
 
 /** The chunk cache takes this part of the response budget, in addition to it, up to a maximum. */
 const CACHE_PART = 1 / 4;
-const CACHE_BYTES_MAX = 64 * MIB;
+const CACHE_BYTES_MAX = 64 * 1024 * 1024;
 /** A conversion to JSON leaves a copy of the events, their base64 text twice, and its bytes. */
 const CONVERSION_GARBAGE_FACTOR = 5;
 /** Interval between checks of the transfers. Milliseconds. */
 export const CHECK_MS = 1_000;
-/** How long a slow client may delay the compaction sweep. Milliseconds. */
-export const SWEEP_DELAY_MS_MAX = 10 * 60_000;
+/** How long a client that keeps reading may delay the compaction sweep. Milliseconds. */
+export const SWEEP_DELAY_MS_MAX = 60_000;
 /** Responses that wait behind all transfers. Beyond it, a stream that has many of them ends. Count. */
 export const HELD_RESPONSES_MAX = 100_000;
 const FEW_HELD_RESPONSES = 100;
@@ -28,18 +32,37 @@ export interface StreamingOptions {
   readonly holdHistory: (revision: number) => () => void;
 }
 
-/** How long a transfer has delayed others. */
-interface Delays {
-  /** What its client had yet to read at the last check. */
+/** A batch that is being sent. As an item of work, it reads ahead. */
+export class StreamedBatch implements TransferSource {
+  readonly chunks: EventChunks;
+  readonly transfers = new Set<EventTransfer>();
+  /** It is released early if all its clients stall while other responses wait. */
+  readonly share: BudgetShare;
+  isQueued = false;
+  /** How long it has delayed the sweep, unable to keep its chunks. Milliseconds. */
+  sweepDelayMs = 0;
+
+  constructor(chunks: EventChunks, share: BudgetShare) {
+    this.chunks = chunks;
+    this.share = share;
+  }
+
+  get hasWork(): boolean {
+    return this.chunks.isKept && this.chunks.needsStore;
+  }
+}
+
+/** What a transfer's client had yet to read at the last check, and since when. */
+interface Reading {
+  readonly batch: StreamedBatch;
   queuedBytes: number;
-  /** Since its client last read something. Milliseconds. */
   stalledMs: number;
-  sweepMs: number;
 }
 
 /**
- * Sends batches that are too large to encode at once. Their pairs are read from the store as the
- * clients receive them, in slices that take turns with other work.
+ * Sends batches that are too large to encode in one step, in slices that take turns with other
+ * work. If there is room, a batch is encoded once and kept until all its clients have it. Otherwise
+ * its pairs are read from the store as each client receives them.
  *
  * A response that has begun cannot be withdrawn. If its events become unavailable, the stream ends,
  * and the client resumes after the last revision that it has received completely.
@@ -50,10 +73,11 @@ export class StreamedEvents implements TransferOwner {
   readonly #clock: Clock;
   readonly #onWork: () => void;
   readonly #context: ChunkContext;
-  readonly #batches = new Map<EventBatch, EventChunks>();
+  /** Oldest first. */
+  readonly #batches = new Set<StreamedBatch>();
   /** At most one for each stream. */
-  readonly #transfers = new Map<EventTransfer, Delays>();
-  readonly #ready = new Fifo<EventTransfer | EventChunks>();
+  readonly #transfers = new Map<EventTransfer, Reading>();
+  readonly #ready = new Fifo<EventTransfer | StreamedBatch>();
   #heldResponses = 0;
   #timer: Timer | null = null;
 
@@ -71,15 +95,26 @@ export class StreamedEvents implements TransferOwner {
     return this.#ready.length > 0;
   }
 
-  /** Requires: the batch was made in this turn, and the stream has a piece sink and no transfer. */
-  start(stream: WatcherStream, events: EventBatch, plan: TransferPlan): void {
-    const chunks = this.#batches.get(events) ?? new EventChunks(events, this.#context);
-    this.#batches.set(events, chunks);
-    const transfer = new EventTransfer(stream, chunks, plan, this);
-    chunks.readers.add(transfer);
-    this.#transfers.set(transfer, { queuedBytes: 0, stalledMs: 0, sweepMs: 0 });
-    stream.beginTransfer(transfer);
+  /**
+   * Requires: the events were collected in this turn, and {@link start} follows.
+   * @param share it grows if the chunks are kept. The caller releases it
+   */
+  open(events: EventBatch, share: BudgetShare): StreamedBatch {
+    const batch = new StreamedBatch(new EventChunks(events.forStreaming(), this.#context), share);
+    this.#batches.add(batch);
     this.#timer ??= this.#clock.setTimer(CHECK_MS, this.#onTimer);
+    // Other responses must still fit beside it.
+    this.#maybeKeep(batch, (bytes) => this.#budget.maybeMakeRoom(bytes + this.#budget.bytesMax));
+    if (!batch.chunks.isKept) batch.chunks.dropChanges();
+    return batch;
+  }
+
+  /** Requires: the batch was opened in this turn, and the stream has a piece sink and no transfer. */
+  start(stream: WatcherStream, batch: StreamedBatch, plan: TransferPlan): void {
+    const transfer = new EventTransfer(stream, batch, plan, this);
+    batch.transfers.add(transfer);
+    this.#transfers.set(transfer, { batch, queuedBytes: 0, stalledMs: 0 });
+    stream.beginTransfer(transfer);
     this.onReady(transfer);
   }
 
@@ -87,7 +122,7 @@ export class StreamedEvents implements TransferOwner {
   run(workMax: number): void {
     for (let left = workMax; left > 0 && this.hasWork; ) {
       const next = this.#ready.shift()!;
-      if (next.hasWork) left -= next.step();
+      if (next.hasWork) left -= next instanceof EventTransfer ? next.step() : this.#readAhead(next);
       if (next.hasWork) this.#ready.push(next);
       else next.isQueued = false;
     }
@@ -95,12 +130,12 @@ export class StreamedEvents implements TransferOwner {
 
   /** Called before a snapshot replaces the state. */
   beforeReset(): void {
-    for (const transfer of this.#transfers.keys()) {
-      if (transfer.chunks.needsStore) this.#abort(transfer, "the member's state was replaced");
+    for (const batch of this.#batches) {
+      if (batch.chunks.needsStore) this.#abortAll(batch, "the member's state was replaced");
     }
   }
 
-  onReady(next: EventTransfer | EventChunks): void {
+  onReady(next: EventTransfer | StreamedBatch): void {
     if (next.isQueued || !next.hasWork) return;
     next.isQueued = true;
     this.#ready.push(next);
@@ -120,16 +155,34 @@ export class StreamedEvents implements TransferOwner {
   }
 
   onEnd(transfer: EventTransfer): void {
-    const { chunks } = transfer;
+    const { batch } = this.#transfers.get(transfer)!;
     this.#heldResponses -= transfer.later.length;
     this.#transfers.delete(transfer);
-    chunks.readers.delete(transfer);
-    if (chunks.readers.size > 0) return;
-    chunks.close();
-    this.#batches.delete(chunks.events);
+    batch.transfers.delete(transfer);
+    if (batch.transfers.size > 0) return;
+    batch.chunks.close();
+    this.#batches.delete(batch);
     if (this.#batches.size > 0) return;
     this.#timer?.cancel();
     this.#timer = null;
+  }
+
+  #readAhead({ chunks, transfers }: StreamedBatch): number {
+    const work = chunks.readAhead();
+    for (const transfer of transfers) this.onReady(transfer);
+    return work;
+  }
+
+  /** @param hasMemory whether the process can take this many bytes more */
+  #maybeKeep(batch: StreamedBatch, hasMemory: (bytes: number) => boolean): void {
+    const { chunks, share, transfers } = batch;
+    if (chunks.isKept || share.bytes === 0) return;
+    let index = transfers.size === 0 ? 0 : Number.POSITIVE_INFINITY;
+    for (const { chunkIndex } of transfers) index = Math.min(index, chunkIndex);
+    const bytes = chunks.sizeBytes - chunks.offsetOf(index);
+    if (!hasMemory(bytes) || !share.maybeResize(share.bytes + bytes)) return;
+    chunks.keepFrom(index);
+    this.onReady(batch);
   }
 
   /** The stream is closed in a later turn, because the caller may be using it. */
@@ -142,33 +195,47 @@ export class StreamedEvents implements TransferOwner {
     });
   }
 
-  #delaysSweep({ needsStore, oldestRevision }: EventChunks): boolean {
-    return needsStore && oldestRevision < this.#mvcc.compactRevision;
+  #abortAll({ transfers }: StreamedBatch, cause: string): void {
+    for (const transfer of transfers) this.#abort(transfer, cause);
   }
 
+  /** A client may pause for any time, as long as that harms nobody else. */
   readonly #onTimer = (): void => {
     this.#timer = this.#clock.setTimer(CHECK_MS, this.#onTimer);
-    for (const chunks of this.#batches.values()) {
-      if (!this.#delaysSweep(chunks)) continue;
-      chunks.maybeKeep();
-      this.onReady(chunks);
+    for (const [{ stream, awaitsClient }, reading] of this.#transfers) {
+      const isStalled = awaitsClient && stream.queuedBytes === reading.queuedBytes;
+      reading.stalledMs = isStalled ? reading.stalledMs + CHECK_MS : 0;
+      reading.queuedBytes = stream.queuedBytes;
     }
-    for (const [transfer, delays] of this.#transfers) this.#check(transfer, delays);
+    for (const batch of this.#batches) {
+      if (batch.chunks.isKept) continue;
+      if (batch.chunks.oldestRevision < this.#mvcc.compactRevision) this.#onSweepDelayed(batch);
+      else this.#maybeKeep(batch, (bytes) => this.#budget.hasFree(bytes + this.#budget.bytesMax));
+    }
+    this.#limitUncounted();
   };
 
-  /** A client may pause for any time, as long as that delays nobody else. */
-  #check(transfer: EventTransfer, delays: Delays): void {
-    const { queuedBytes } = transfer.stream;
-    const delaysSweep = this.#delaysSweep(transfer.chunks);
-    const isStalled = !transfer.hasWork && queuedBytes === delays.queuedBytes;
-    const delaysOthers = delaysSweep || this.#budget.hasWaiters;
-    delays.queuedBytes = queuedBytes;
-    delays.stalledMs = isStalled && delaysOthers ? delays.stalledMs + CHECK_MS : 0;
-    if (delaysSweep) delays.sweepMs += CHECK_MS;
-    if (delays.stalledMs >= OVERSIZED_STALLED_MS) {
-      this.#abort(transfer, "the client has stopped reading");
-    } else if (delays.sweepMs >= SWEEP_DELAY_MS_MAX) {
-      this.#abort(transfer, "the revision was compacted");
+  /** The store cannot free any history meanwhile, and could reach its quota. */
+  #onSweepDelayed(batch: StreamedBatch): void {
+    this.#maybeKeep(batch, (bytes) => this.#budget.maybeMakeRoom(bytes));
+    if (batch.chunks.isKept) return;
+    batch.sweepDelayMs += CHECK_MS;
+    for (const transfer of batch.transfers) {
+      const stalledMs = Math.min(this.#transfers.get(transfer)!.stalledMs, batch.sweepDelayMs);
+      if (stalledMs >= STALLED_MS || batch.sweepDelayMs >= SWEEP_DELAY_MS_MAX) {
+        this.#abort(transfer, "the revision was compacted");
+      }
+    }
+  }
+
+  /** Batches that have lost their shares may together take as much again as the budget. */
+  #limitUncounted(): void {
+    let bytes = 0;
+    for (const batch of [...this.#batches].reverse()) {
+      if (batch.share.bytes > 0) continue;
+      const { memoryBytes } = batch.chunks;
+      if (bytes + memoryBytes <= this.#budget.bytesMax) bytes += memoryBytes;
+      else this.#abortAll(batch, "the client has stopped reading");
     }
   }
 }

@@ -14,7 +14,7 @@ import { CONVERSION_FACTOR, COUNTED_BYTES_MIN, LargeEvents } from "./large-event
 import { matchesOf } from "./matches.ts";
 import { RangeDeliveries } from "./range-deliveries.ts";
 import { CHANGES_MAX, RecentChanges } from "./recent-changes.ts";
-import { StreamedEvents, type StreamingOptions } from "./streamed-events.ts";
+import { type StreamedBatch, StreamedEvents, type StreamingOptions } from "./streamed-events.ts";
 import type { PieceSink, Watcher, WatcherStream } from "./watch-stream.ts";
 import { type WatchRegistry, type WatchSink, WatchStream } from "./watch-stream.ts";
 
@@ -117,8 +117,9 @@ export class WatchHub implements WatchRegistry {
     };
     const { memory } = options;
     this.#memory = memory?.budget ?? null;
-    this.#large = memory ? new LargeEvents(memory.budget, onRoom) : null;
-    this.#streamed = memory ? new StreamedEvents(mvcc, memory, this.#onCatchUpNeeded) : null;
+    const streamed = memory ? new StreamedEvents(mvcc, memory, this.#onCatchUpNeeded) : null;
+    this.#streamed = streamed;
+    this.#large = memory && streamed ? new LargeEvents(memory.budget, streamed, onRoom) : null;
   }
 
   get revision(): number {
@@ -431,9 +432,9 @@ export class WatchHub implements WatchRegistry {
 
   /** A method of its own, because its closure would cost every small batch an allocation. */
   #maybeSendLarge(large: LargeEvents, to: Watcher, revision: number, events: EventBatch): boolean {
-    return large.maybeSend(to, events, (isStreamed) => {
-      if (isStreamed) this.#stream(to, revision, events);
-      else this.#send(to, revision, events);
+    return large.maybeSend(to, events, (batch) => {
+      if (batch === null) this.#send(to, revision, events);
+      else this.#stream(to, revision, events, batch);
     });
   }
 
@@ -458,13 +459,13 @@ export class WatchHub implements WatchRegistry {
     );
   }
 
-  #stream(watcher: Watcher, revision: number, events: EventBatch): void {
+  #stream(watcher: Watcher, revision: number, events: EventBatch, batch: StreamedBatch): void {
     watcher.wasBusy = true;
     this.eventsSent += events.count;
     const bytesMax = watcher.wantsFragments
       ? this.#fragmentBytesFor(watcher, revision)
       : Number.POSITIVE_INFINITY;
-    this.#streamed!.start(watcher.stream, events, {
+    this.#streamed!.start(watcher.stream, batch, {
       bytesMax,
       lastHead: Buffer.from(this.encoder.head(watcher.id, revision)),
       fragmentHead: Buffer.from(this.encoder.head(watcher.id, revision, true)),
@@ -548,7 +549,7 @@ export class WatchHub implements WatchRegistry {
     watcher.cursor = throughRevision + 1;
     for (const other of others) {
       if (!other.stream.isWritable || other.stream.isClosed) continue;
-      if (events.sizeBytes > this.#bytesMaxFor(other)) continue;
+      if (!isFree(other.stream, events) || events.sizeBytes > this.#bytesMaxFor(other)) continue;
       if (!this.#maybeSend(other, throughRevision, events)) continue;
       other.cursor = watcher.cursor;
       this.#dropPlan(other);
@@ -574,7 +575,7 @@ export class WatchHub implements WatchRegistry {
   #waitingWith(watcher: Watcher): Watcher[] {
     const others: Watcher[] = [];
     for (let other = this.#index.firstOf(watcher); other !== null; other = other.nextOfRange) {
-      if (other === watcher || !other.isLagging || other.stream.convertsMessages) continue;
+      if (other === watcher || !other.isLagging) continue;
       if (other.cursor === watcher.cursor && other.eventForm === watcher.eventForm)
         others.push(other);
     }
@@ -582,9 +583,9 @@ export class WatchHub implements WatchRegistry {
   }
 }
 
-/** Whether sending the events takes no further memory. */
+/** Whether sending the events takes no further encoding or conversion in this turn. */
 function isFree(stream: WatcherStream, events: EventBatch): boolean {
-  return (events.isEncoded || events.isStreamed) && !stream.convertsMessages;
+  return events.isStreamed || (events.isEncoded && !stream.convertsMessages);
 }
 
 function cancelTooLarge(watcher: Watcher, sizeBytes: number, bytesMax: number): void {

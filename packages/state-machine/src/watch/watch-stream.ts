@@ -20,7 +20,7 @@ export interface WatcherStream {
   readonly queuedBytes: number;
   /** Null if all responses must be sent whole. */
   readonly pieceSink: PieceSink | null;
-  readonly hasTransfer: boolean;
+  readonly transfer: Transfer | null;
   /** The lagging watchers, in FIFO order. Maintained by the hub. */
   readonly lagging: Set<Watcher>;
   /** Whether it is in the hub's queue, or waits for memory. Maintained by the hub. */
@@ -28,6 +28,7 @@ export interface WatcherStream {
   watchers(): IterableIterator<Watcher>;
   /** Sends a response. `head` may be reused once this returns. */
   send(head: Uint8Array, events: Uint8Array): void;
+  dropConnection(reason: string): void;
   /** The stream is not writable until {@link endTransfer}. */
   beginTransfer(transfer: Transfer): void;
   /** @param later the responses that have waited for the transfer */
@@ -46,6 +47,8 @@ export type EncodedResponse = readonly [head: Uint8Array, events: Uint8Array];
 /** Events that a stream sends over many turns. */
 export interface Transfer {
   readonly unsentBytes: number;
+  /** Whether it continues only when the client reads. */
+  readonly awaitsClient: boolean;
   /** Like {@link WatcherStream.send}, for a response that has to follow the events. */
   sendLater(head: Uint8Array, events: Uint8Array): void;
   onDrain(): void;
@@ -182,6 +185,8 @@ export interface WatchSink {
   send(head: Uint8Array, events: Uint8Array): boolean;
   /** Bytes that the client has yet to read, if that is known. */
   readonly queuedBytes?: number;
+  /** Discards the queued responses of a client that keeps others waiting. */
+  dropConnection?(reason: string): void;
 }
 
 /** The same destination, for a response that is too large to encode at once. */
@@ -250,8 +255,12 @@ export class WatchStream implements WatcherStream {
     return (this.#sink.queuedBytes ?? 0) + (this.#transfer?.unsentBytes ?? 0);
   }
 
-  get hasTransfer(): boolean {
-    return this.#transfer !== null;
+  get transfer(): Transfer | null {
+    return this.#transfer;
+  }
+
+  dropConnection(reason: string): void {
+    this.#sink.dropConnection?.(reason);
   }
 
   get isClosed(): boolean {
