@@ -163,6 +163,11 @@ export class ResponseBudget {
     return () => void this.#readers.delete(reader);
   }
 
+  /** Lets the readers release what their clients have read. Otherwise only a wait does that. */
+  releaseRead(): void {
+    for (const reader of this.#readers.keys()) reader.poll();
+  }
+
   #fits(oldBytes: number, newBytes: number, connection: object | null): boolean {
     const total = this.#bytes - oldBytes + newBytes;
     const counted = total - Math.max(newBytes, this.#largest());

@@ -216,6 +216,20 @@ test("if there is room, all watchers share one buffer, and none waits for its cl
   expectIdle();
 });
 
+test("events that a client has read leave room for the next ones to be kept", () => {
+  const { member, memory, holds, run, open } = fixture();
+  memory.hasFree.mockReturnValue(true);
+  const first = open().watch();
+  member.delete("a/", "a0");
+  run();
+  // The last drain comes while some bytes are still queued.
+  first.stream.onDrain();
+  first.queuedBytes = 0;
+  const second = open().watch({ startRevision: member.machine.revision });
+  run();
+  expect([second.story, holds.size]).toEqual([[10], 0]);
+});
+
 test("a client that does not read kept events beyond the budget loses its connection", () => {
   const { member, memory, budget, run, open } = fixture();
   memory.hasFree.mockReturnValue(true);
@@ -333,10 +347,12 @@ test("a compaction does not take events that have begun", () => {
 test.each(BOTH)("kept events outlast a compaction and a snapshot: converted %s", (converts) => {
   const { member, memory, run, readAll, begin, compact, expectIdle } = fixture();
   const client = begin(converts);
-  // There is room for them only if they delay the sweep.
-  memory.hasFree.mockImplementation((bytes) => bytes < 11 * VALUE_BYTES);
+  // They fit only barely, so they are kept only instead of ending the stream.
+  memory.hasFree.mockImplementation((bytes) => bytes < 10 * VALUE_BYTES + BUDGET_BYTES);
   compact();
-  run(CHECK_MS);
+  run(STALLED_MS - 2 * CHECK_MS);
+  expect(member.machine.needsCompaction).toBe(true);
+  run(3 * CHECK_MS);
   expect(member.machine.needsCompaction).toBe(false);
   run(2 * SWEEP_DELAY_MS_MAX);
   member.machine.reset();

@@ -17,6 +17,8 @@ const CACHE_PART = 1 / 4;
 const CACHE_BYTES_MAX = 64 * 1024 * 1024;
 /** A conversion to JSON leaves a copy of the events, their base64 text twice, and its bytes. */
 const CONVERSION_GARBAGE_FACTOR = 5;
+/** What the caches and buffers of a busy member may grow by while a client reads. Bytes. */
+const GROWTH_BYTES_MAX = 128 * 1024 * 1024;
 /** Interval between checks of the transfers. Milliseconds. */
 export const CHECK_MS = 1_000;
 /** How long a client that keeps reading may delay the compaction sweep. Milliseconds. */
@@ -103,8 +105,7 @@ export class StreamedEvents implements TransferOwner {
     const batch = new StreamedBatch(new EventChunks(events.forStreaming(), this.#context), share);
     this.#batches.add(batch);
     this.#timer ??= this.#clock.setTimer(CHECK_MS, this.#onTimer);
-    // Other responses must still fit beside it.
-    this.#maybeKeep(batch, (bytes) => this.#budget.maybeMakeRoom(bytes + this.#budget.bytesMax));
+    this.#maybeKeep(batch, (bytes, spare) => this.#budget.maybeMakeRoom(withGrowth(bytes) + spare));
     if (!batch.chunks.isKept) batch.chunks.dropChanges();
     return batch;
   }
@@ -173,14 +174,20 @@ export class StreamedEvents implements TransferOwner {
     return work;
   }
 
-  /** @param hasMemory whether the process can take this many bytes more */
-  #maybeKeep(batch: StreamedBatch, hasMemory: (bytes: number) => boolean): void {
+  /** @param hasMemory whether the process can take this many bytes more, and have some to spare */
+  #maybeKeep(
+    batch: StreamedBatch,
+    hasMemory: (bytes: number, spareBytes: number) => boolean,
+  ): void {
     const { chunks, share, transfers } = batch;
     if (chunks.isKept || share.bytes === 0) return;
     let index = transfers.size === 0 ? 0 : Number.POSITIVE_INFINITY;
     for (const { chunkIndex } of transfers) index = Math.min(index, chunkIndex);
     const bytes = chunks.sizeBytes - chunks.offsetOf(index);
-    if (!hasMemory(bytes) || !share.maybeResize(share.bytes + bytes)) return;
+    // Other responses must still fit beside it.
+    if (!hasMemory(bytes, this.#budget.bytesMax)) return;
+    this.#budget.releaseRead();
+    if (!share.maybeResize(share.bytes + bytes)) return;
     chunks.keepFrom(index);
     this.onReady(batch);
   }
@@ -208,24 +215,24 @@ export class StreamedEvents implements TransferOwner {
       reading.queuedBytes = stream.queuedBytes;
     }
     for (const batch of this.#batches) {
-      if (batch.chunks.isKept) continue;
-      if (batch.chunks.oldestRevision < this.#mvcc.compactRevision) this.#onSweepDelayed(batch);
-      else this.#maybeKeep(batch, (bytes) => this.#budget.hasFree(bytes + this.#budget.bytesMax));
+      this.#maybeKeep(batch, (bytes, spare) => this.#budget.hasFree(withGrowth(bytes) + spare));
+      const { isKept, oldestRevision } = batch.chunks;
+      if (!isKept && oldestRevision < this.#mvcc.compactRevision) this.#onSweepDelayed(batch);
     }
     this.#limitUncounted();
   };
 
   /** The store cannot free any history meanwhile, and could reach its quota. */
   #onSweepDelayed(batch: StreamedBatch): void {
-    this.#maybeKeep(batch, (bytes) => this.#budget.maybeMakeRoom(bytes));
-    if (batch.chunks.isKept) return;
     batch.sweepDelayMs += CHECK_MS;
-    for (const transfer of batch.transfers) {
+    const late = [...batch.transfers].filter((transfer) => {
       const stalledMs = Math.min(this.#transfers.get(transfer)!.stalledMs, batch.sweepDelayMs);
-      if (stalledMs >= STALLED_MS || batch.sweepDelayMs >= SWEEP_DELAY_MS_MAX) {
-        this.#abort(transfer, "the revision was compacted");
-      }
-    }
+      return stalledMs >= STALLED_MS || batch.sweepDelayMs >= SWEEP_DELAY_MS_MAX;
+    });
+    if (late.length === 0) return;
+    this.#maybeKeep(batch, (bytes, spare) => this.#budget.maybeMakeRoom(bytes + spare));
+    if (batch.chunks.isKept) return;
+    for (const transfer of late) this.#abort(transfer, "the revision was compacted");
   }
 
   /** Batches that have lost their shares may together take as much again as the budget. */
@@ -238,4 +245,9 @@ export class StreamedEvents implements TransferOwner {
       else this.#abortAll(batch, "the client has stopped reading");
     }
   }
+}
+
+/** Chunks are kept without need only if as much again stays free, or enough for any growth. */
+function withGrowth(bytes: number): number {
+  return bytes + Math.min(bytes, GROWTH_BYTES_MAX);
 }
