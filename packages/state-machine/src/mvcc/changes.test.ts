@@ -52,12 +52,17 @@ test("deleting very many keys together has the same outcome as deleting each", (
   expect([together.changes.length, together.keyCount]).toEqual([3 * LARGE_WRITE_CHANGES + 3, 1]);
 });
 
-test("a delete of very many keys asks for room before it changes them", () => {
+test("a write that deletes very many keys asks for room, also if it divides them", () => {
   const revisionCounts: number[] = [];
   const member = new Member({ makeRoom: () => revisionCounts.push(member.machine.revisionCount) });
   for (let first = 0; first < MANY_KEYS; first += 1_000) {
     member.putTogether(Array.from({ length: 1_000 }, (_, at) => [`k${first + at}`, ""] as const));
   }
-  member.delete("k", "l");
-  expect(revisionCounts).toEqual([MANY_KEYS]);
+  const ranges = [
+    { key: bytes("k"), rangeEnd: bytes("k5") },
+    { key: bytes("k5"), rangeEnd: bytes("l") },
+  ];
+  member.txn({ success: ranges.map((requestDeleteRange) => ({ requestDeleteRange })) });
+  expect(revisionCounts).toHaveLength(1);
+  expect(revisionCounts[0]).toBeLessThan(1.5 * MANY_KEYS);
 });

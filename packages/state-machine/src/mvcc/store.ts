@@ -244,7 +244,10 @@ export class MvccStore {
   /** Needs little memory beyond the new revisions, because the end of a lease cannot be refused. */
   #deleteMany(keys: readonly ByteString[]): void {
     assert(this.#isWriting, "a delete outside a write");
-    if (keys.length >= MANY_KEYS) this.#makeRoom?.(keys.length * DELETION_BYTES);
+    // Once for each MANY_KEYS of the write, however its deletes are divided.
+    if ((this.changeCount % MANY_KEYS) + keys.length >= MANY_KEYS) {
+      this.#makeRoom?.(Math.max(keys.length, MANY_KEYS) * DELETION_BYTES);
+    }
     const { index } = this;
     const [main, firstSub, sizeBefore] = [this.#revision + 1, this.changeCount, this.#sizeBytes];
     const deleted = new DeletedKeys(keys, main);

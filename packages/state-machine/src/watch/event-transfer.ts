@@ -19,6 +19,8 @@ export interface TransferPlan {
 export interface TransferSource {
   readonly chunks: EventChunks;
   readonly transfers: Set<EventTransfer>;
+  /** Its chunks are kept with little memory to spare, so they must not be queued ahead of the client. */
+  readonly isRevocable: boolean;
 }
 
 export interface TransferOwner {
@@ -88,7 +90,8 @@ export class EventTransfer implements Transfer {
   }
 
   get #isPaced(): boolean {
-    return this.stream.convertsMessages || !this.source.chunks.isKept;
+    const { chunks, isRevocable } = this.source;
+    return this.stream.convertsMessages || !chunks.isKept || isRevocable;
   }
 
   get #keptPieceBytes(): number {

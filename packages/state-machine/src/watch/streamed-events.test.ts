@@ -363,6 +363,43 @@ test.each(BOTH)("kept events outlast a compaction and a snapshot: converted %s",
   expectIdle();
 });
 
+test("events that barely fit are given up if the member needs their memory", () => {
+  const { memory, run, begin, compact, expectIdle } = fixture();
+  const client = begin();
+  memory.hasFree.mockImplementation((bytes) => bytes < 10 * VALUE_BYTES + BUDGET_BYTES);
+  compact();
+  run(2 * STALLED_MS);
+  expect([client.abortReason, client.pieces.length]).toEqual(["", 2]);
+  memory.hasFree.mockReturnValue(false);
+  run(2 * CHECK_MS);
+  expect(client.abortReason).toContain("needs their memory");
+  expectIdle();
+});
+
+test("a batch whose share ends with its last reader is not kept on that share", () => {
+  const { member, memory, budget, run, open, expectIdle } = fixture();
+  const [paused, reading] = [open().watch(), open().watch()];
+  member.delete("a/", "a0");
+  const other = budget.maybeTake(10 * BUDGET_BYTES)!;
+  const endWait = budget.whenRoom(10 * BUDGET_BYTES, null, () => {});
+  for (let ms = 0; ms < STALLED_MS + 2 * CHECK_MS; ms += CHECK_MS) {
+    reading.queuedBytes += 1;
+    run(CHECK_MS);
+  }
+  endWait();
+  other.release();
+  while (reading.story.length === 0) {
+    reading.read();
+    run();
+  }
+  reading.stream.onDrain();
+  reading.queuedBytes = 0;
+  memory.hasFree.mockReturnValue(true);
+  run(2 * CHECK_MS);
+  paused.stream.close();
+  expectIdle();
+});
+
 test("a client that does not read delays the sweep for five seconds", () => {
   const { member, run, begin, compact, expectIdle } = fixture();
   const client = begin();

@@ -41,6 +41,7 @@ export class StreamedBatch implements TransferSource {
   /** It is released early if all its clients stall while other responses wait. */
   readonly share: BudgetShare;
   isQueued = false;
+  isRevocable = false;
   /** How long it has delayed the sweep, unable to keep its chunks. Milliseconds. */
   sweepDelayMs = 0;
 
@@ -105,7 +106,8 @@ export class StreamedEvents implements TransferOwner {
     const batch = new StreamedBatch(new EventChunks(events.forStreaming(), this.#context), share);
     this.#batches.add(batch);
     this.#timer ??= this.#clock.setTimer(CHECK_MS, this.#onTimer);
-    this.#maybeKeep(batch, (bytes, spare) => this.#budget.maybeMakeRoom(withGrowth(bytes) + spare));
+    this.#budget.releaseRead();
+    this.#maybeKeep(batch, (bytes) => this.#budget.maybeMakeRoom(this.#withMargins(bytes)));
     if (!batch.chunks.isKept) batch.chunks.dropChanges();
     return batch;
   }
@@ -174,22 +176,21 @@ export class StreamedEvents implements TransferOwner {
     return work;
   }
 
-  /** @param hasMemory whether the process can take this many bytes more, and have some to spare */
-  #maybeKeep(
-    batch: StreamedBatch,
-    hasMemory: (bytes: number, spareBytes: number) => boolean,
-  ): void {
+  /** @param hasMemory whether the process can afford to keep this many bytes */
+  #maybeKeep(batch: StreamedBatch, hasMemory: (bytes: number) => boolean): void {
     const { chunks, share, transfers } = batch;
     if (chunks.isKept || share.bytes === 0) return;
     let index = transfers.size === 0 ? 0 : Number.POSITIVE_INFINITY;
     for (const { chunkIndex } of transfers) index = Math.min(index, chunkIndex);
     const bytes = chunks.sizeBytes - chunks.offsetOf(index);
-    // Other responses must still fit beside it.
-    if (!hasMemory(bytes, this.#budget.bytesMax)) return;
-    this.#budget.releaseRead();
-    if (!share.maybeResize(share.bytes + bytes)) return;
+    if (!hasMemory(bytes) || !share.maybeResize(share.bytes + bytes)) return;
     chunks.keepFrom(index);
     this.onReady(batch);
+  }
+
+  /** Adds room for other responses, and for the member to grow while the clients read. */
+  #withMargins(bytes: number): number {
+    return bytes + this.#budget.bytesMax + Math.min(bytes, GROWTH_BYTES_MAX);
   }
 
   /** The stream is closed in a later turn, because the caller may be using it. */
@@ -214,10 +215,12 @@ export class StreamedEvents implements TransferOwner {
       reading.stalledMs = isStalled ? reading.stalledMs + CHECK_MS : 0;
       reading.queuedBytes = stream.queuedBytes;
     }
+    this.#budget.releaseRead();
     for (const batch of this.#batches) {
-      this.#maybeKeep(batch, (bytes, spare) => this.#budget.hasFree(withGrowth(bytes) + spare));
+      this.#maybeKeep(batch, (bytes) => this.#budget.hasFree(this.#withMargins(bytes)));
       const { isKept, oldestRevision } = batch.chunks;
       if (!isKept && oldestRevision < this.#mvcc.compactRevision) this.#onSweepDelayed(batch);
+      else if (batch.isRevocable) this.#maybeRevoke(batch);
     }
     this.#limitUncounted();
   };
@@ -230,9 +233,15 @@ export class StreamedEvents implements TransferOwner {
       return stalledMs >= STALLED_MS || batch.sweepDelayMs >= SWEEP_DELAY_MS_MAX;
     });
     if (late.length === 0) return;
-    this.#maybeKeep(batch, (bytes, spare) => this.#budget.maybeMakeRoom(bytes + spare));
-    if (batch.chunks.isKept) return;
-    for (const transfer of late) this.#abort(transfer, "the revision was compacted");
+    this.#maybeKeep(batch, (bytes) => this.#budget.maybeMakeRoom(bytes + this.#budget.bytesMax));
+    if (batch.chunks.isKept) batch.isRevocable = true;
+    else for (const transfer of late) this.#abort(transfer, "the revision was compacted");
+  }
+
+  #maybeRevoke(batch: StreamedBatch): void {
+    if (this.#budget.maybeMakeRoom(this.#budget.bytesMax / 2)) return;
+    this.#abortAll(batch, "the member needs their memory");
+    this.#budget.collectGarbageSoon();
   }
 
   /** Batches that have lost their shares may together take as much again as the budget. */
@@ -245,9 +254,4 @@ export class StreamedEvents implements TransferOwner {
       else this.#abortAll(batch, "the client has stopped reading");
     }
   }
-}
-
-/** Chunks are kept without need only if as much again stays free, or enough for any growth. */
-function withGrowth(bytes: number): number {
-  return bytes + Math.min(bytes, GROWTH_BYTES_MAX);
 }
