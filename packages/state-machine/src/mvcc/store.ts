@@ -237,6 +237,10 @@ export class MvccStore {
 
   /** Deletes keys in the given order. Requires: they exist, and the array is not modified later. */
   deleteAll(keys: readonly ByteString[]): void {
+    // Once for each MANY_KEYS of the write, however its deletes are divided.
+    if ((this.changeCount % MANY_KEYS) + keys.length >= MANY_KEYS) {
+      this.#makeRoom?.(Math.max(keys.length, MANY_KEYS) * DELETION_BYTES);
+    }
     if (keys.length < LARGE_WRITE_CHANGES) for (const key of keys) this.delete(key);
     else this.#deleteMany(keys);
   }
@@ -244,10 +248,6 @@ export class MvccStore {
   /** Needs little memory beyond the new revisions, because the end of a lease cannot be refused. */
   #deleteMany(keys: readonly ByteString[]): void {
     assert(this.#isWriting, "a delete outside a write");
-    // Once for each MANY_KEYS of the write, however its deletes are divided.
-    if ((this.changeCount % MANY_KEYS) + keys.length >= MANY_KEYS) {
-      this.#makeRoom?.(Math.max(keys.length, MANY_KEYS) * DELETION_BYTES);
-    }
     const { index } = this;
     const [main, firstSub, sizeBefore] = [this.#revision + 1, this.changeCount, this.#sizeBytes];
     const deleted = new DeletedKeys(keys, main);

@@ -19,15 +19,15 @@ export interface TransferPlan {
 export interface TransferSource {
   readonly chunks: EventChunks;
   readonly transfers: Set<EventTransfer>;
-  /** Its chunks are kept with little memory to spare, so they must not be queued ahead of the client. */
+  /** Its chunks are kept with little memory to spare, so no queue may retain their buffer. */
   readonly isRevocable: boolean;
 }
 
 export interface TransferOwner {
   /** Called when {@link EventTransfer.hasWork} may have become true. */
   onReady(transfer: EventTransfer): void;
-  /** Called after a stream that converts messages has received this much. */
-  onConverted(bytes: number): void;
+  /** Called after this much was converted or copied for one stream. */
+  onCopied(bytes: number): void;
   /** Called after a response was added to {@link EventTransfer.later}. */
   onResponseHeld(transfer: EventTransfer): void;
   /** Called once, when nothing more will be sent. */
@@ -108,13 +108,13 @@ export class EventTransfer implements Transfer {
   }
 
   #sendChunk(): number {
-    const { chunks, transfers } = this.source;
+    const { chunks, transfers, isRevocable } = this.source;
     const { chunkIndex, stream } = this;
     const isCopy = chunks.isCached(chunkIndex) && !stream.convertsMessages;
     const chunk = chunks.take(chunkIndex, transfers.size);
     this.chunkIndex += 1;
-    this.#send(chunk);
-    if (stream.convertsMessages) this.#owner.onConverted(chunk.length);
+    this.#send(isRevocable ? Buffer.from(chunk) : chunk);
+    if (stream.convertsMessages || isRevocable) this.#owner.onCopied(chunk.length);
     return isCopy ? chunk.length / BYTES_PER_WORK : chunks.workOf(chunkIndex);
   }
 

@@ -369,7 +369,10 @@ test("events that barely fit are given up if the member needs their memory", () 
   memory.hasFree.mockImplementation((bytes) => bytes < 10 * VALUE_BYTES + BUDGET_BYTES);
   compact();
   run(2 * STALLED_MS);
-  expect([client.abortReason, client.pieces.length]).toEqual(["", 2]);
+  client.read();
+  run();
+  expect([client.abortReason, client.pieces.length]).toEqual(["", 3]);
+  expect(client.pieces[2]!.buffer.byteLength).toBeLessThan(2 * VALUE_BYTES);
   memory.hasFree.mockReturnValue(false);
   run(2 * CHECK_MS);
   expect(client.abortReason).toContain("needs their memory");

@@ -145,7 +145,7 @@ export class StreamedEvents implements TransferOwner {
     this.#onWork();
   }
 
-  onConverted(bytes: number): void {
+  onCopied(bytes: number): void {
     this.#budget.onGarbage(CONVERSION_GARBAGE_FACTOR * bytes);
   }
 
@@ -220,9 +220,9 @@ export class StreamedEvents implements TransferOwner {
       this.#maybeKeep(batch, (bytes) => this.#budget.hasFree(this.#withMargins(bytes)));
       const { isKept, oldestRevision } = batch.chunks;
       if (!isKept && oldestRevision < this.#mvcc.compactRevision) this.#onSweepDelayed(batch);
-      else if (batch.isRevocable) this.#maybeRevoke(batch);
     }
     this.#limitUncounted();
+    this.#maybeRevoke();
   };
 
   /** The store cannot free any history meanwhile, and could reach its quota. */
@@ -238,8 +238,10 @@ export class StreamedEvents implements TransferOwner {
     else for (const transfer of late) this.#abort(transfer, "the revision was compacted");
   }
 
-  #maybeRevoke(batch: StreamedBatch): void {
-    if (this.#budget.maybeMakeRoom(this.#budget.bytesMax / 2)) return;
+  /** One at a time, which may be enough. A collection first would be too late, and take memory too. */
+  #maybeRevoke(): void {
+    const batch = [...this.#batches].find(({ isRevocable }) => isRevocable);
+    if (batch === undefined || this.#budget.hasFree(this.#budget.bytesMax / 2)) return;
     this.#abortAll(batch, "the member needs their memory");
     this.#budget.collectGarbageSoon();
   }
