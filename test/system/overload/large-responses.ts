@@ -158,7 +158,9 @@ export async function copyValues(run: LimitedRun, megabytes: number): Promise<vo
 
 const COPIED_BYTES = 1_250_000;
 
-/** Writes values within the guaranteed 10 MiB at a time, and returns the operations that copy them. */
+/**
+ * Writes values within the guaranteed 10 MiB at a time, and returns the operations that copy them.
+ */
 async function copiesOf(run: LimitedRun, megabytes: number): Promise<RequestOpInit[]> {
   const [value, count] = [randomBytes(COPIED_BYTES), (megabytes * 1e6) / COPIED_BYTES];
   await run.send(KV.Put, count, (at) => ({ key: bytes(`app/${at}`), value }), 8);

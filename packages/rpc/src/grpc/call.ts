@@ -71,8 +71,9 @@ export interface ServerStream {
    */
   send(message: Uint8Array, rest?: Uint8Array): boolean;
   /**
-   * Starts a message of `length` bytes that is produced as the client reads it. {@link sendPiece} supplies the bytes, and no other message
-   * may be sent meanwhile. If the stream ends before the last piece, the client discards the message.
+   * Starts a message of `length` bytes that is produced as the client reads it. {@link sendPiece}
+   * supplies the bytes, and no other message may be sent meanwhile. If the stream ends before the
+   * last piece, the client discards the message.
    */
   beginMessage(length: number): void;
   /** Like `send`, for part of a message. If messages are converted, it must hold whole fields. */

@@ -2,7 +2,9 @@ import type { ResponseBudget } from "../response-budget.ts";
 import type { ChunkCache } from "./chunk-cache.ts";
 import type { EventBatch } from "./event-codec.ts";
 
-/** A chunk holds whole events. From this size on, it counts once as unread output for all streams. */
+/**
+ * A chunk holds whole events. From this size on, it counts once as unread output for all streams.
+ */
 export const CHUNK_BYTES_MIN = 64 * 1024;
 /** Bytes of events that count as one unit of catch-up work. */
 export const BYTES_PER_WORK = 1024;
@@ -113,19 +115,27 @@ export class EventChunks {
     return buffer.subarray(start - offset, end - offset);
   }
 
-  /** Keeps the chunks from this one on. {@link readAhead} encodes them. Requires: not {@link isKept}. */
+  /**
+   * Keeps the chunks from this one on. {@link readAhead} encodes them.
+   * Requires: not {@link isKept}.
+   */
   keepFrom(nextIndex: number): void {
     const offset = this.offsetOf(nextIndex);
     this.#kept = { buffer: Buffer.allocUnsafeSlow(this.sizeBytes - offset), offset, nextIndex };
     this.#forgetAll();
   }
 
-  /** For a batch that may last: lets go of the write's changes, which are larger than their slots. */
+  /**
+   * For a batch that may last: lets go of the write's changes, which are larger than their slots.
+   */
   dropChanges(): void {
     this.#source!.events = this.#source!.events.asStored();
   }
 
-  /** Encodes one more chunk. Requires: {@link isKept} and {@link needsStore}. @returns the work done */
+  /**
+   * Encodes one more chunk. Requires: {@link isKept} and {@link needsStore}.
+   * @returns the work done
+   */
   readAhead(): number {
     const kept = this.#kept!;
     this.#encode(kept.nextIndex, kept.buffer.subarray(this.keptEnd - kept.offset));

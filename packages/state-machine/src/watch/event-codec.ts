@@ -94,7 +94,9 @@ export class EventBatch {
     return this.#largestBytes;
   }
 
-  /** The oldest revision that encoding reads. Requires: it is not empty, and was made in this turn. */
+  /**
+   * The oldest revision that encoding reads. Requires: it is not empty, and was made in this turn.
+   */
   get oldestRevision(): number {
     const revision = this.#mvcc.index.revisions.main(slotOf(this.#events[0]!));
     return this.prevCount === 0 ? revision : Math.max(revision - 1, this.#mvcc.compactRevision);
@@ -184,7 +186,9 @@ export class EventBatch {
     return target;
   }
 
-  /** Divides the events into fragments, so that only one with a single event can reach `bytesMax`. */
+  /**
+   * Divides the events into fragments, so that only one with a single event can reach `bytesMax`.
+   */
   fragmentSizes(bytesMax: number): number[] {
     if (this.sizeBytes < bytesMax) return [this.sizeBytes];
     const sizes: number[] = [];

@@ -1,7 +1,9 @@
 import { BYTES_PER_WORK, type EventChunks } from "./event-chunks.ts";
 import type { EncodedResponse, PieceSink, Transfer, WatcherStream } from "./watch-stream.ts";
 
-/** Kept events are queued in pieces of up to twice this size, because each piece takes an object. */
+/**
+ * Kept events are queued in pieces of up to twice this size, because each piece takes an object.
+ */
 const KEPT_PIECE_BYTES = 2 * 1024 * 1024;
 /** The work of queueing such a piece, of which the connection copies only the start. */
 const KEPT_PIECE_WORK = 64;
@@ -36,7 +38,8 @@ export interface TransferOwner {
 
 /**
  * Sends one batch to one stream, a chunk at a time, and no faster than the client reads. If the
- * chunks are kept and not converted, queueing them takes no memory, so it does not wait for the client.
+ * chunks are kept and not converted, queueing them takes no memory, so it does not wait for the
+ * client.
  */
 export class EventTransfer implements Transfer {
   readonly stream: WatcherStream;

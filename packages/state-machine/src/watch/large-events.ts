@@ -66,7 +66,8 @@ export class LargeEvents {
   }
 
   /**
-   * Calls `send` if the events fit into the budget now, with their batch if they are to be streamed.
+   * Calls `send` if the events fit into the budget now, with their batch if they are to be
+   * streamed.
    * @returns whether they did
    */
   maybeSend(

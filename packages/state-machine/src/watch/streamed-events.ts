@@ -23,7 +23,9 @@ const GROWTH_BYTES_MAX = 128 * 1024 * 1024;
 export const CHECK_MS = 1_000;
 /** How long a client that keeps reading may delay the compaction sweep. Milliseconds. */
 export const SWEEP_DELAY_MS_MAX = 60_000;
-/** Responses that wait behind all transfers. Beyond it, a stream that has many of them ends. Count. */
+/**
+ * Responses that wait behind all transfers. Beyond it, a stream that has many of them ends. Count.
+ */
 export const HELD_RESPONSES_MAX = 100_000;
 const FEW_HELD_RESPONSES = 100;
 
@@ -112,7 +114,9 @@ export class StreamedEvents implements TransferOwner {
     return batch;
   }
 
-  /** Requires: the batch was opened in this turn, and the stream has a piece sink and no transfer. */
+  /**
+   * Requires: the batch was opened in this turn, and the stream has a piece sink and no transfer.
+   */
   start(stream: WatcherStream, batch: StreamedBatch, plan: TransferPlan): void {
     const transfer = new EventTransfer(stream, batch, plan, this);
     batch.transfers.add(transfer);
@@ -238,7 +242,10 @@ export class StreamedEvents implements TransferOwner {
     else for (const transfer of late) this.#abort(transfer, "the revision was compacted");
   }
 
-  /** One at a time, which may be enough. A collection first would be too late, and take memory too. */
+  /**
+   * Gives up one revocable batch if memory is short, because one may be enough. It does not try a
+   * garbage collection first, which needs memory itself.
+   */
   #maybeRevoke(): void {
     const batch = [...this.#batches].find(({ isRevocable }) => isRevocable);
     if (batch === undefined || this.#budget.hasFree(this.#budget.bytesMax / 2)) return;

@@ -191,7 +191,9 @@ export interface WatchSink {
 
 /** The same destination, for a response that is too large to encode at once. */
 export interface PieceSink {
-  /** Starts a response. {@link sendPiece} supplies its events, and nothing else is sent meanwhile. */
+  /**
+   * Starts a response. {@link sendPiece} supplies its events, and nothing else is sent meanwhile.
+   */
   beginMessage(head: Uint8Array, eventBytes: number): void;
   /** A sink that converts messages gets whole events. @returns like {@link WatchSink.send} */
   sendPiece(piece: Uint8Array): boolean;
