@@ -8,7 +8,6 @@ import { parseEtcdVersion } from "../../../packages/server/src/config/values.ts"
 import { answerPrometheus } from "../../../packages/server/src/discovery/prometheus.ts";
 import { Gateway } from "../../../packages/server/src/gateway/gateway.ts";
 import { HttpService } from "../../../packages/server/src/http/http-service.ts";
-import { FrameError, FrameReader } from "../../../packages/server/src/http/web-socket-frames.ts";
 import { silentLogger } from "../../../packages/server/src/observe/logger.ts";
 import { MetricsRegistry } from "../../../packages/server/src/observe/metrics.ts";
 import { viewedMachine } from "../../../packages/server/src/testing/viewed-machine.ts";
@@ -77,6 +76,7 @@ const service = new HttpService({
   logger: silentLogger,
   boundary,
   hostNames: [],
+  messageLimits: { bytesMax: 1_024, budget: server.inputBudget },
 });
 
 /** The HTTP/1 side of a client port, without a socket. */
@@ -109,32 +109,5 @@ export const httpTargets: readonly FuzzTarget[] = [
       return status;
     },
     refusals: [],
-  },
-  {
-    name: "WebSocket frames",
-    corpus: ["818537fa213d7f9f4d5158", "018037fa213d808037fa213d", "898537fa213d7f9f4d5158"].map(
-      (hex) => Buffer.from(hex, "hex"),
-    ),
-    run: (input) => {
-      const parse = (chunks: readonly Uint8Array[]): string => {
-        let text = "";
-        const reader = new FrameReader({
-          onPart: (part) => {
-            text += part.toString("hex");
-          },
-          onMessageEnd: () => {
-            text += ".";
-          },
-          onControl: (opcode, payload) => {
-            text += `(${opcode}:${payload.toString("hex")})`;
-          },
-        });
-        for (const chunk of chunks) reader.read(Buffer.from(chunk));
-        return text;
-      };
-      const cut = parse([...input].map((octet) => Uint8Array.of(octet)));
-      assert(parse([input]) === cut, "messages do not depend on chunk boundaries");
-    },
-    refusals: [FrameError],
   },
 ];

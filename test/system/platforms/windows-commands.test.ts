@@ -62,7 +62,7 @@ describe.skipIf(missing !== "")(`a command under Wine${missing}`, { timeout: TES
       cpSync(resolve(dist, from), join(platform.home, to), { recursive: true, dereference: true });
     copy(".", "server");
     copy("../../client/dist", "client");
-    for (const name of ["bcryptjs", "croner", "p-retry", "yaml"]) {
+    for (const name of ["bcryptjs", "croner", "p-retry", "ws", "yaml"]) {
       // pnpm keeps the dependencies of a package beside it.
       const folder = dirname(realpathSync(join(dist, "../../../node_modules", name)));
       copy(folder, "node_modules");

@@ -60,7 +60,12 @@ export const overHttp2: Protocol = (url, { method, path, body, headers, until })
     stream.end(body);
   });
 
-const UPGRADE = { connection: "Upgrade", upgrade: "websocket", "sec-websocket-key": "a2V5" };
+const UPGRADE = {
+  connection: "Upgrade",
+  upgrade: "websocket",
+  "sec-websocket-key": btoa("a 16-octet nonce"),
+  "sec-websocket-version": "13",
+};
 const CLOSE_FRAME = Buffer.from([0x88, 2, 0x03, 0xe8]).toString("latin1");
 
 /** The text has the frames as they arrive. Requires: the body is shorter than 126 bytes. */

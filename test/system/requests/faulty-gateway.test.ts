@@ -13,7 +13,6 @@ import {
   GuardedRequest,
   INTERNAL_ERROR,
 } from "../../../packages/server/src/http/guarded-request.ts";
-import { FrameReader } from "../../../packages/server/src/http/web-socket-frames.ts";
 import { WebSocketRequest } from "../../../packages/server/src/http/web-socket-request.ts";
 import { silentLogger } from "../../../packages/server/src/observe/logger.ts";
 import { FAILURE_MESSAGE } from "../../../packages/server/src/reporting/boundary.ts";
@@ -52,7 +51,6 @@ for (const { name, prototype } of [
   StreamExchange,
   ValueSplitter,
   PiecewiseJson,
-  FrameReader,
 ]) {
   const methods = Object.entries(Object.getOwnPropertyDescriptors(prototype))
     .filter(([method, { value }]) => method !== "constructor" && typeof value === "function")
@@ -61,7 +59,7 @@ for (const { name, prototype } of [
 }
 injectInto("request", GuardedRequest.prototype, ["readBody", "answer", "begin", "write", "end"]);
 injectInto("request", GuardedRequest.prototype, ["guardCalls", "sendToCore"]);
-injectInto("WebSocket", WebSocketRequest.prototype, ["onPart", "onMessageEnd", "write"]);
+injectInto("WebSocket", WebSocketRequest.prototype, ["write"]);
 for (const codec of [
   WatchRequest,
   WatchResponse,
@@ -153,7 +151,7 @@ test("three members lose nothing when the gateway throws at any step of a reques
   }
 
   await writer.check();
-  expect(new Set(thrown).size).toBeGreaterThan(25);
+  expect(new Set(thrown).size).toBeGreaterThan(23);
   const total = async (name: string): Promise<number> =>
     (await Promise.all(urls.map((url) => sumOf(url, name)))).reduce((a, b) => a + b);
   expect(await total('conclave_reporting_failures_total{reporter="http"}')).toBe(thrown.length);

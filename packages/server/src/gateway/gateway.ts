@@ -53,6 +53,11 @@ const DISCOVERY = "/discovery/prometheus";
 const NOT_LOADED = "The files of this member were replaced while it was running; restart it.\n";
 const OPEN_API = "/openapi.json";
 
+/** Base64 adds a third. The rest allows for field names and whitespace. */
+export function jsonBytesMaxOf(server: RpcServer): number {
+  return 2 * server.limits.messageBytesMax;
+}
+
 /**
  * The HTTP API below `/v3`: the gRPC methods in JSON, as in etcd's gateway, and keys as text. Every request goes through the same handlers as
  * a gRPC call.
@@ -150,8 +155,7 @@ export class Gateway {
       request,
       route,
       headers,
-      // Base64 adds a third. The rest allows for field names and whitespace.
-      jsonBytesMax: 2 * this.#o.server.limits.messageBytesMax,
+      jsonBytesMax: jsonBytesMaxOf(this.#o.server),
       budget: this.#o.server.inputBudget,
       call: (caller) => open(route.path, caller),
     };

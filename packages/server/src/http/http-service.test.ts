@@ -7,11 +7,14 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { systemClock } from "@conclave/base";
+import { createRpcServer } from "@conclave/rpc";
 import { afterEach, describe, expect, test } from "vitest";
+import { WebSocket } from "ws";
 import { parseEtcdVersion } from "../config/values.ts";
 import { silentLogger } from "../observe/logger.ts";
 import { MetricsRegistry } from "../observe/metrics.ts";
 import { Boundary } from "../reporting/boundary.ts";
+import type { GuardedRequest } from "./guarded-request.ts";
 import type { AlarmName, HealthSource } from "./health.ts";
 import {
   defaultHttpLimits,
@@ -55,6 +58,10 @@ async function serve(options: Partial<HttpServiceOptions> = {}): Promise<Fixture
     logger: silentLogger,
     boundary: new Boundary(systemClock(), silentLogger),
     hostNames: ["etcd-1.example"],
+    messageLimits: {
+      bytesMax: 1_000_000,
+      budget: createRpcServer({ clock: systemClock() }).inputBudget,
+    },
     ...options,
   });
   const listener: Server = createServer((socket) => {
@@ -348,7 +355,8 @@ describe("limits", () => {
     const { port } = await serve({ limits, gateway });
     const answer = await exchange(port, "POST / HTTP/1.1\r\nHost: localhost\r\n\r\n");
     expect(answer).toMatch(/first\r\n.*second\r\n0\r\n\r\n$/s);
-    const upgrade = "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: x";
+    const key = `Sec-WebSocket-Key: ${btoa("a 16-octet nonce")}\r\nSec-WebSocket-Version: 13`;
+    const upgrade = `Connection: Upgrade\r\nUpgrade: websocket\r\n${key}`;
     const socket = await exchange(port, `GET / HTTP/1.1\r\nHost: localhost\r\n${upgrade}\r\n\r\n`);
     expect(socket).toMatch(/^HTTP\/1.1 101 .*first.*second/s);
   });
@@ -371,6 +379,55 @@ test.each(["/health", "/readyz", "/version", "/metrics"])(
     expect(await exchange(port, request)).toMatch(/^HTTP\/1\.1 200 /);
   },
 );
+
+describe("a WebSocket", () => {
+  /** Serves one WebSocket, whose request is passed to `answer`. */
+  async function open(answer: (request: GuardedRequest) => void, limits = defaultHttpLimits) {
+    const gateway: HttpGateway = {
+      answer(request) {
+        answer(request);
+        return true;
+      },
+    };
+    const { port, service } = await serve({ gateway, limits });
+    const client = new WebSocket(`ws://127.0.0.1:${port}`);
+    opened.push(() => client.terminate());
+    await once(client, "open");
+    return { client, service };
+  }
+
+  test("passes on no more of a message while its stream is paused", async () => {
+    const parts: number[] = [];
+    let resume = (): void => {};
+    const { client } = await open((request) => {
+      const onBody = (part: Buffer): void => {
+        if (parts.push(part.length) === 1) request.pause();
+      };
+      resume = () => request.resume();
+      request.readBody({ onBody, onBodyEnd() {} }, true);
+    });
+    for (const bytes of [900_000, 900_000, 1]) client.send(Buffer.alloc(bytes));
+    await expect.poll(() => parts).toEqual([65_536]);
+    resume();
+    await expect.poll(() => parts.reduce((sum, bytes) => sum + bytes)).toBe(1_800_001);
+  });
+
+  test("is closed if its client stops reading", async () => {
+    const limits = { ...defaultHttpLimits, idleTimeoutMs: 200 };
+    const { client, service } = await open((request) => {
+      const onBody = () => {
+        request.onDrain = () => {
+          while (request.write(Buffer.alloc(1_000_000, "x")));
+        };
+        request.write(Buffer.alloc(16_000_000, "x"));
+      };
+      request.readBody({ onBody, onBodyEnd() {} }, true);
+    }, limits);
+    client.pause();
+    client.send("start");
+    await expect.poll(() => service.connectionCount, { timeout: 20_000 }).toBe(0);
+  });
+});
 
 test("pipelined requests are cancelled when their connection closes", async () => {
   let open = 0;

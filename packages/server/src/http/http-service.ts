@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { isIP, type Socket } from "node:net";
-import { type PeerAddress, peerOf, type WebRequest } from "@conclave/rpc";
+import { type InputBudget, type PeerAddress, peerOf, type WebRequest } from "@conclave/rpc";
+import type { WebSocketServer } from "ws";
 import type { EtcdVersion } from "../config/values.ts";
 import type { Logger } from "../observe/logger.ts";
 import type { MetricsRegistry } from "../observe/metrics.ts";
@@ -18,7 +19,11 @@ import {
 import { HttpCounts } from "./http-counts.ts";
 import { ArrivingBodies, Http1Request } from "./http1-request.ts";
 import { UnreadOutput } from "./unread-output.ts";
-import { WebSocketRequest } from "./web-socket-request.ts";
+import {
+  createWebSocketServer,
+  type WebSocketOptions,
+  WebSocketRequest,
+} from "./web-socket-request.ts";
 
 /** Limits for HTTP/1 clients. */
 interface HttpLimits {
@@ -60,6 +65,8 @@ export interface HttpServiceOptions {
   /** Whether health, version and metrics also require one of these names. Default false. */
   readonly isLimitedToHosts?: boolean;
   readonly limits?: HttpLimits;
+  /** The maximum size of a WebSocket message, and the memory for those that are arriving. */
+  readonly messageLimits: { readonly bytesMax: number; readonly budget: InputBudget };
   /** Receives each request first. Default: none. */
   readonly gateway?: HttpGateway;
   /** The response for all other paths. Default: 404. */
@@ -100,10 +107,13 @@ export class HttpService {
   /** The responses to pipelined requests that wait for their turn. Node does not close them with their connection. */
   readonly #pipelined = new WeakMap<Socket, Set<ServerResponse>>();
   readonly #arriving: ArrivingBodies;
+  readonly #messageLimits: HttpServiceOptions["messageLimits"];
+  #webSockets: WebSocketServer | null = null;
   #isClosed = false;
 
   constructor(options: HttpServiceOptions) {
     this.#limits = options.limits ?? defaultHttpLimits;
+    this.#messageLimits = options.messageLimits;
     this.#hostCheck = new HostCheck(options.hostNames);
     this.#isLimitedToHosts = options.isLimitedToHosts ?? false;
     this.#counts = options.counts ?? new HttpCounts();
@@ -147,10 +157,21 @@ export class HttpService {
 
   #serveWebSocket(request: IncomingMessage, socket: Socket, head: Buffer): void {
     const peer = this.#sockets.get(socket) ?? UNKNOWN_PEER;
-    const guard = (work: () => void): void => guarded.report.guard(work)();
-    const upgraded = new WebSocketRequest(request, socket, head, peer, this.#unread, guard);
+    const { bytesMax, budget: shared } = this.#messageLimits;
+    const budget: WebSocketOptions["budget"] = {
+      // It may shed a gRPC call.
+      reserve: (arriving, bytes) =>
+        guarded.report.call(() => guarded.sendToCore(() => shared.reserve(arriving, bytes))),
+      release: (arriving) => shared.release(arriving),
+    };
+    const unread = this.#unread;
+    const upgraded = new WebSocketRequest({ request, socket, head, peer, unread, budget });
     const guarded: GuardedRequest = new GuardedRequest(upgraded, this.#boundary);
-    this.#serve(guarded);
+    void guarded.report.run(async () => {
+      this.#webSockets ??= await createWebSocketServer(bytesMax);
+      upgraded.server = this.#webSockets;
+      this.#serve(guarded);
+    });
   }
 
   /**

@@ -1,71 +1,81 @@
-import { createHash } from "node:crypto";
 import { type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
+import { PassThrough } from "node:stream";
 import type {
+  ArrivingRequest,
   BodyReader,
+  InputBudget,
   Metadata,
   PeerAddress,
   WebAnswer,
   WebHead,
   WebRequest,
 } from "@conclave/rpc";
+import type { WebSocket, WebSocketServer } from "ws";
 import type { UnreadOutput } from "./unread-output.ts";
-import {
-  FrameError,
-  FrameReader,
-  type FrameReceiver,
-  frameOf,
-  Opcode,
-} from "./web-socket-frames.ts";
 
-/** RFC 6455 1.3. */
-const GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 const LINE_END = 0x0a;
-const [NORMAL_CLOSURE, PROTOCOL_ERROR] = [1_000, 1_002];
+const [NORMAL_CLOSURE, TRY_AGAIN_LATER] = [1_000, 1_013];
+/** A message is read in parts, so that a stream can pause between the requests in it. */
+const PART_BYTES = 64 * 1024;
+/** The header of a client's ping or pong. */
+const CONTROL_HEADER_BYTES = 6;
+
+/** Loads `ws`, which a member needs only for its first WebSocket. */
+export async function createWebSocketServer(maxPayload: number): Promise<WebSocketServer> {
+  const { WebSocketServer } = await import("ws");
+  // A slow client may take any time to read a response. The socket's timeout ends a stalled one.
+  const options = { noServer: true, clientTracking: false, maxPayload, closeTimeout: 2 ** 31 - 1 };
+  return new WebSocketServer(options);
+}
+
+export interface WebSocketOptions {
+  readonly request: IncomingMessage;
+  readonly socket: Socket;
+  /** The bytes already received after the request's headers. */
+  readonly head: Buffer;
+  readonly peer: PeerAddress;
+  readonly unread: UnreadOutput;
+  /** Counts the messages that have not been passed on yet. */
+  readonly budget: Pick<InputBudget, "reserve" | "release">;
+}
 
 /**
- * Presents a WebSocket as a POST, as etcd's gateway does, so that a browser can use bidirectional streams. Incoming messages form the body,
- * and each line of the response is one message. A request that is rejected before its body is read is never upgraded.
+ * Presents a WebSocket as a POST, as etcd's gateway does, so that a browser can use bidirectional
+ * streams. Incoming messages form the body, and each line of the response is one message. A request
+ * that is rejected before its body is read is never upgraded.
  */
-export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
+export class WebSocketRequest implements WebRequest, Metadata, ArrivingRequest {
   readonly method = "POST";
   readonly peer: PeerAddress;
   onCancel: (() => void) | null = null;
   onDrain: (() => void) | null = null;
+  /** Must be set before the body is read or a streamed response begins. */
+  server: WebSocketServer | null = null;
+  readonly #o: WebSocketOptions;
   readonly #request: IncomingMessage;
   readonly #socket: Socket;
-  readonly #unread: UnreadOutput;
-  readonly #guard: (work: () => void) => void;
-  readonly #frames = new FrameReader(this);
-  #reader: BodyReader | null = null;
+  readonly #body = new PassThrough();
+  #isUpgradeTried = false;
+  /** Null before the upgrade, and after an invalid handshake, which `ws` has answered. */
+  #webSocket: WebSocket | null = null;
   #isStream = false;
-  #isAccepted = false;
-  #isInMessage = false;
+  /** Bytes received since the last complete message. */
+  #arrivingBytes = 0;
 
-  /**
-   * @param head the bytes already received after the request's headers
-   * @param guard runs the parsing of frames behind the boundary
-   */
-  constructor(
-    request: IncomingMessage,
-    socket: Socket,
-    head: Buffer,
-    peer: PeerAddress,
-    unread: UnreadOutput,
-    guard: (work: () => void) => void,
-  ) {
-    this.#guard = guard;
-    this.#unread = unread;
-    this.#request = request;
+  constructor(options: WebSocketOptions) {
+    const { socket } = options;
+    this.#o = options;
+    this.#request = options.request;
     this.#socket = socket;
-    this.peer = peer;
+    this.peer = options.peer;
     socket.on("timeout", () => {
-      if (socket.writableLength > 0) socket.destroy(); // The client is not reading.
+      // The client is not reading, or not closing its side.
+      if (socket.writableLength > 0 || socket.writableEnded) socket.destroy();
     });
     socket.on("error", () => {}); // 'close' follows
     socket.on("close", () => this.#cancel());
     socket.on("drain", () => this.onDrain?.());
-    if (head.length > 0) socket.unshift(head);
   }
 
   static isRequested({ headers }: IncomingMessage): boolean {
@@ -75,6 +85,8 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
   }
 
   #cancel(): void {
+    this.#body.destroy();
+    this.#o.budget.release(this);
     const { onCancel } = this;
     this.onCancel = null;
     onCancel?.();
@@ -94,13 +106,11 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
 
   /** A browser cannot set headers on a WebSocket, so it passes its token as subprotocols: `["Bearer", token]`. */
   get(name: string): string | undefined {
-    const value = this.#request.headers[name];
+    const { headers } = this.#request;
+    const value = headers[name];
     if (value !== undefined) return Array.isArray(value) ? value.join(", ") : value;
-    return name === "authorization" ? this.#protocols.replace(", ", " ") || undefined : undefined;
-  }
-
-  get #protocols(): string {
-    return this.#request.headers["sec-websocket-protocol"] ?? "";
+    if (name !== "authorization") return undefined;
+    return headers["sec-websocket-protocol"]?.replace(", ", " ") || undefined;
   }
 
   *entries(): IterableIterator<readonly [string, string]> {
@@ -108,68 +118,66 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
   }
 
   readBody(reader: BodyReader, isStream = false): void {
-    this.#reader = reader;
     this.#isStream = isStream;
-    this.#accept();
-    this.#socket.on("data", (chunk: Buffer) => this.#guard(() => this.#read(chunk)));
+    this.#body.on("data", (part: Buffer) => reader.onBody(part));
+    this.#body.on("end", () => reader.onBodyEnd());
+    this.#upgrade();
   }
 
-  #accept(): void {
-    if (this.#isAccepted) return;
-    this.#isAccepted = true;
-    const key = this.#request.headers["sec-websocket-key"]!;
-    const answer = createHash("sha1")
-      .update(key + GUID)
-      .digest("base64");
-    const [protocol] = this.#protocols.split(",");
-    const agreed = protocol === "" ? "" : `Sec-WebSocket-Protocol: ${protocol}\r\n`;
-    this.#socket.write(
-      `HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n` +
-        `Sec-WebSocket-Accept: ${answer}\r\n${agreed}\r\n`,
-    );
+  #upgrade(): void {
+    if (this.#isUpgradeTried) return;
+    this.#isUpgradeTried = true;
+    const { request, socket, head, budget } = this.#o;
+    const idleTimeoutMs = socket.timeout ?? 0;
+    this.server!.handleUpgrade(request, socket, head, (webSocket) => {
+      this.#webSocket = webSocket;
+      socket.setTimeout(idleTimeoutMs); // `ws` has cleared it
+      socket.prependListener("data", (chunk: Buffer) => {
+        this.#arrivingBytes += chunk.length;
+        // `ws` discards the input after an error.
+        if (!this.#body.destroyed) budget.reserve(this, this.#arrivingBytes);
+      });
+      const onControl = (payload: Buffer): void => {
+        this.#arrivingBytes -= CONTROL_HEADER_BYTES + payload.length;
+      };
+      webSocket.on("ping", onControl).on("pong", onControl);
+      webSocket.on("message", (message: Buffer) => this.#onMessage(message));
+      webSocket.on("error", () => this.#cancel()); // `ws` closes with the code of the violation
+      this.#body.on("drain", () => {
+        budget.release(this);
+        webSocket.resume();
+      });
+    });
   }
 
-  #read(chunk: Buffer): void {
-    try {
-      this.#frames.read(chunk);
-    } catch (error) {
-      if (!(error instanceof FrameError)) throw error;
-      this.#close(PROTOCOL_ERROR);
-      this.#cancel();
+  #onMessage(message: Buffer): void {
+    const body = this.#body;
+    this.#arrivingBytes = 0;
+    for (let at = 0; at < message.length && body.writable; at += PART_BYTES) {
+      body.write(message.subarray(at, at + PART_BYTES));
     }
+    // For a single-request method, one message is the whole body.
+    if (!this.#isStream) body.end();
+    if (body.writableNeedDrain) this.#webSocket!.pause();
+    else this.#o.budget.release(this);
   }
 
-  onPart(part: Buffer): void {
-    this.#reader?.onBody(part);
-  }
-
-  /** For a single-request method, one message is the whole body. */
-  onMessageEnd(): void {
-    if (this.#isStream) return;
-    const reader = this.#reader;
-    this.#reader = null;
-    reader?.onBodyEnd();
-  }
-
-  onControl(opcode: number, payload: Buffer): void {
-    if (opcode === Opcode.PING && !this.#socket.writableNeedDrain) {
-      this.#socket.write(frameOf(Opcode.PONG, payload));
-    } else if (opcode === Opcode.CLOSE) {
-      this.#close(NORMAL_CLOSURE);
-      this.#cancel();
-    }
+  /** `ws` frees an incomplete message only with its connection. */
+  shed(): void {
+    this.#webSocket!.close(TRY_AGAIN_LATER);
+    this.#socket.destroy();
   }
 
   pause(): void {
-    this.#socket.pause();
+    this.#body.pause();
   }
 
   resume(): void {
-    this.#socket.resume();
+    this.#body.resume();
   }
 
   answer({ status, headers, body }: WebAnswer): void {
-    if (this.#isAccepted) {
+    if (this.#isUpgradeTried) {
       this.write(Buffer.from(body));
       this.end();
       return;
@@ -186,29 +194,25 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
 
   /** A WebSocket has no status. An error is reported in the first message. */
   begin(_head: WebHead): void {
-    this.#accept();
+    this.#upgrade();
   }
 
   write(piece: Buffer): boolean {
-    if (this.#socket.writableEnded) return true;
-    const isLast = piece.at(-1) === LINE_END;
-    const opcode = this.#isInMessage ? Opcode.CONTINUATION : Opcode.TEXT;
-    this.#isInMessage = !isLast;
-    const isWritable = this.#socket.write(
-      frameOf(opcode, isLast ? piece.subarray(0, -1) : piece, isLast),
-    );
-    if (!isWritable) this.#unread.afterWrite(this.#socket, this.#socket);
-    return isWritable;
+    const webSocket = this.#webSocket;
+    if (webSocket === null || webSocket.readyState !== webSocket.OPEN) return false;
+    const fin = piece.at(-1) === LINE_END;
+    webSocket.send(fin ? piece.subarray(0, -1) : piece, { binary: false, fin });
+    if (!this.#socket.writableNeedDrain) return true;
+    this.#o.unread.afterWrite(this.#socket, this.#socket);
+    return false;
   }
 
   end(): void {
     this.onCancel = null;
-    this.#close(NORMAL_CLOSURE);
-  }
-
-  #close(code: number): void {
-    if (this.#socket.writableEnded) return;
-    this.#socket.end(frameOf(Opcode.CLOSE, Buffer.from([code >> 8, code & 0xff])));
+    this.#body.removeAllListeners("end").end().resume(); // discards the remaining input
+    this.#webSocket?.close(NORMAL_CLOSURE);
+    this.#webSocket?.resume();
+    this.#socket.end();
   }
 
   abort(): void {

@@ -5,9 +5,10 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { WebSocket } from "ws";
+import { InputBudget } from "../../../rpc/src/server/input-budget.ts";
 import { type RunningServer, startServer } from "../lifecycle/server.ts";
-import { FrameReader, frameOf, Opcode } from "./web-socket-frames.ts";
 
 let server: RunningServer;
 let host: string;
@@ -57,7 +58,7 @@ describe("a WebSocket", () => {
         answers += 1;
         if (answers === 1) create("Yg==");
         if (answers === 2) open("/v3/kv/put").onopen = ({ target }) => target.send('{"key":"Yg=="}');
-        if (answers === 3) watch.close();
+        if (answers === 3) watch.close(1000);
       };
       watch.onclose = ({ code }) => { console.log(code); process.exit(); };
     `);
@@ -90,33 +91,35 @@ describe("a WebSocket", () => {
     expect(printed).toMatchObject([{ header: {} }, 1000]);
   });
 
-  test("has its limit for each request, however many of them one message contains", async () => {
+  test("serves each request in a message, and closes with 1009 if one is too large", async () => {
     const printed = await printedBy(`
       const watch = open("/v3/watch");
       const create = (length) => JSON.stringify({ create_request: { key: "A".repeat(length) } });
       let answers = 0;
-      watch.onopen = () => watch.send(create(1_000_000).repeat(5));
+      watch.onopen = () => watch.send(create(1_000_000).repeat(4));
       watch.onmessage = ({ data }) => {
         console.log(data);
         answers += 1;
-        if (answers === 5) watch.send(create(5_000_000));
+        if (answers === 4) watch.send(create(4 * 2 ** 20));
       };
       watch.onclose = ({ code }) => console.log(code);
     `);
-    const created = Array.from({ length: 5 }, () => ({ result: { created: true } }));
-    const message = "JSON larger than max (4194304 bytes)";
-    expect(printed).toMatchObject([...created, { error: { code: 8, message } }, 1000]);
+    const created = Array.from({ length: 4 }, () => ({ result: { created: true } }));
+    expect(printed).toMatchObject([...created, 1009]);
   });
 
-  test("serves a request before the message that contains it has ended", async () => {
-    const socket = requestUpgrade("/v3/watch", "X: y");
-    await once(socket, "data");
-    const request = Buffer.from('{"create_request":{"key":"YQ=="}}');
-    // The first fragment of a message, with a mask of zeros.
-    socket.write(Buffer.from([Opcode.TEXT, 0x80 | request.length, 0, 0, 0, 0, ...request]));
-    const [answer] = (await once(socket, "data")) as [Buffer];
-    expect(answer.toString()).toContain('"created":true');
-    socket.destroy();
+  test("counts an incomplete message as an arriving request, until it is shed", async () => {
+    using reserve = vi.spyOn(InputBudget.prototype, "reserve");
+    using release = vi.spyOn(InputBudget.prototype, "release");
+    const client = new WebSocket(`ws://${host}/v3/watch`);
+    await once(client, "open");
+    client.ping("not counted");
+    client.send(Buffer.alloc(100_000), { fin: false });
+    await expect.poll(() => reserve.mock.lastCall?.[1]).toBe(100_000 + 14); // with its header
+    const [arriving] = reserve.mock.lastCall!;
+    arriving.shed();
+    expect((await once(client, "close"))[0]).toBe(1013);
+    await expect.poll(() => release.mock.calls.some(([each]) => each === arriving)).toBe(true);
   });
 
   test.each([
@@ -124,6 +127,7 @@ describe("a WebSocket", () => {
     ["Origin: http://evil.example", "/v3/nope", 403],
     ["X: y", "/v3/nope", 404],
     ["X: y", "/health", 405],
+    ["Sec-WebSocket-Version: 1", "/v3/watch", 400],
   ])("with %s at %s is refused with %d before the upgrade", async (header, path, status) => {
     const socket = requestUpgrade(path, header);
     const [answer] = (await once(socket, "data")) as [Buffer];
@@ -141,40 +145,4 @@ test("a request to upgrade to HTTP/2 is served over HTTP/1, including its body",
   const [answer] = (await once(socket, "data")) as [Buffer];
   expect(answer.toString()).toMatch(/^HTTP\/1.1 200 /);
   socket.destroy();
-});
-
-describe("frames (RFC 6455 5.7)", () => {
-  const read = (chunks: readonly Buffer[]): string[] => {
-    const seen: string[] = [];
-    const reader = new FrameReader({
-      onPart: (part) => seen.push(part.toString()),
-      onMessageEnd: () => seen.push("end"),
-      onControl: (opcode, payload) => seen.push(`${opcode}:${payload.toString()}`),
-    });
-    for (const chunk of chunks) reader.read(chunk);
-    return seen;
-  };
-  const hello = Buffer.from("818537fa213d7f9f4d5158", "hex");
-  const ping = Buffer.from("898537fa213d7f9f4d5158", "hex");
-
-  test("a masked text message, whole or byte by byte", () => {
-    expect(read([hello, ping])).toEqual(["Hello", "end", "9:Hello"]);
-    expect(read([...hello].map((octet) => Buffer.from([octet]))).join("")).toBe("Helloend");
-  });
-
-  test.each([
-    ["810548656c6c6f", "not masked"],
-    ["c18537fa213d7f9f4d5158", "reserved bit"],
-    ["838537fa213d7f9f4d5158", "unknown opcode 3"],
-    ["098537fa213d7f9f4d5158", "control frame is too long"],
-    ["81ffffffffffffffffff00000000", "too long"],
-  ])("%s is refused: %s", (hex, reason) => {
-    expect(() => read([Buffer.from(hex, "hex")])).toThrow(reason);
-  });
-
-  test("sent frames use the shortest length encoding", () => {
-    const headOf = (length: number) => frameOf(Opcode.TEXT, Buffer.alloc(length)).length - length;
-    expect([0, 125, 126, 65_535, 65_536].map(headOf)).toEqual([2, 2, 4, 4, 10]);
-    expect(frameOf(Opcode.TEXT, Buffer.from("Hello")).toString("hex")).toBe("810548656c6c6f");
-  });
 });

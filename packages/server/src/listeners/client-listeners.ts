@@ -4,7 +4,7 @@ import { version } from "../../package.json";
 import type { ServerConfig } from "../config/options.ts";
 import { clusterVersionOf } from "../config/values.ts";
 import { ConsoleRouter } from "../console/router.ts";
-import { Gateway } from "../gateway/gateway.ts";
+import { Gateway, jsonBytesMaxOf } from "../gateway/gateway.ts";
 import { registerAdmissionMetrics } from "../http/admission-metrics.ts";
 import { registerCallMetrics } from "../http/call-metrics.ts";
 import { registerCapacityMetrics } from "../http/capacity-metrics.ts";
@@ -99,6 +99,7 @@ export class ClientListeners {
         ...defaultHttpLimits,
         outputBytesMax: capacity.bufferBytes(defaultHttpLimits.outputBytesMax),
       },
+      messageLimits: { bytesMax: jsonBytesMaxOf(this.#api), budget: this.#api.inputBudget },
       isLimitedToHosts,
     };
     const gateway = new Gateway({
