@@ -79,9 +79,8 @@ async function writeDeclarations() {
     isQuiet: true,
   });
   if (code !== 0) throw new CommandFailed("writing declarations failed", output);
-  const { hideInternalMembers, declareAsMethods } = await declarationEditor();
+  const { hideInternalMembers } = await declarationEditor();
   hideInternalMembers(join(root, ".cache/declarations"));
-  declareAsMethods(join(root, ".cache/declarations"));
 }
 
 /** Loaded on demand, because it imports TypeScript, which may not be installed yet. */
@@ -89,13 +88,11 @@ const declarationEditor = () => import("./after-install/published-declarations.m
 
 /** @param {string} name */
 async function finishDeclarations(name) {
-  const { includeMainEntry, restoreTypeExports, shareLoose } = await declarationEditor();
-  if (name !== "client") shareLoose(name, join(root, "packages", name, "dist"));
+  const { restoreTypeExports } = await declarationEditor();
   for (const [file, source] of Object.entries(builtEntries(name))) {
     for (const extension of ["d.ts", "d.cts"]) {
       const bundled = join(root, "packages", name, "dist", `${file}.${extension}`);
       restoreTypeExports(join(root, "packages", source), bundled);
-      if (name === "client" && file !== "index") includeMainEntry(bundled);
     }
   }
 }

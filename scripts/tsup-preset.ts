@@ -75,10 +75,7 @@ export function published(options: PublishedPackage): Options[] {
     clean: false,
     dts: {
       only: true,
-      // `Loose` gets a file of its own, which build.mjs shares among the packages.
-      entry: mapValues({ ...entries, loose: "base/src/loose.ts" }, (file) =>
-        join(declarations, file.replace(/\.ts$/, ".d.ts")),
-      ),
+      entry: mapValues(entries, (file) => join(declarations, file.replace(/\.ts$/, ".d.ts"))),
       compilerOptions: {
         baseUrl: declarations,
         paths: Object.fromEntries(

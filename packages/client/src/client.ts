@@ -1,9 +1,8 @@
-import type { Loose } from "@conclave/base";
 import { Admin } from "./etcd/admin/admin.ts";
 import { Users } from "./etcd/admin/users.ts";
 import { ClientContext } from "./etcd/context.ts";
 import type { KeyValue } from "./etcd/kv/key-value.ts";
-import { type Bytes, checkBytes, type TargetInput } from "./etcd/kv/keys.ts";
+import { type Bytes, checkBytes, type Target } from "./etcd/kv/keys.ts";
 import { Kv } from "./etcd/kv/kv.ts";
 import { Txn } from "./etcd/kv/txn.ts";
 import { type KeyCodec, type KeyTemplate, keyTemplate } from "./etcd/kv/typed-key.ts";
@@ -43,9 +42,9 @@ import type { Runtime } from "./support/runtime/runtime.ts";
 /** Options of {@link Client.close}. */
 export interface CloseOptions {
   /** The time that holders, jobs and calls in progress are given to finish. Default: close immediately, without a graceful shutdown. */
-  readonly grace?: Duration;
+  readonly grace?: Duration | undefined;
   /** @internal Awaited after the registrations have drained, before new work is refused. Must not reject. */
-  readonly afterDrain?: () => Promise<void>;
+  readonly afterDrain?: (() => Promise<void>) | undefined;
 }
 
 /**
@@ -108,7 +107,7 @@ export class Client implements AsyncDisposable {
   }
 
   /** Returns the leader election with the given name. */
-  election(name: string, options: Loose<ElectionOptions> = {}): Election {
+  election(name: string, options: ElectionOptions = {}): Election {
     return new Election(this.#context, name, options);
   }
 
@@ -128,7 +127,7 @@ export class Client implements AsyncDisposable {
    */
   async transact<Value>(
     body: TransactBody<Value>,
-    options: Loose<TransactOptions> = {},
+    options: TransactOptions = {},
   ): Promise<Transacted<Value>> {
     must(typeof body === "function", "body", "a function", body);
     return transact(this.#context, body, options);
@@ -156,7 +155,7 @@ export class Client implements AsyncDisposable {
    * Returns a rate limiter shared by all processes. It allows `rate` permits per key in any window of length `per`. See {@link Limiter}. An
    * invalid argument makes its methods reject with a TypeError or RangeError.
    */
-  limiter(name: string, options: Loose<LimiterOptions>): Limiter {
+  limiter(name: string, options: LimiterOptions): Limiter {
     return asyncFacade<Limiter>(this.#context.lifecycle, () =>
       limiterOf(this.#context, name, options),
     );
@@ -176,7 +175,7 @@ export class Client implements AsyncDisposable {
   }
 
   /** A counter that processes count down, and that others wait for until it reaches 0. See {@link Latch}. */
-  latch(name: string, options: Loose<LatchOptions> = {}): Latch {
+  latch(name: string, options: LatchOptions = {}): Latch {
     return asyncFacade<Latch>(
       this.#context.lifecycle,
       () => new KeyLatch(this.#context, name, options),
@@ -202,7 +201,7 @@ export class Client implements AsyncDisposable {
   async once<Result>(
     name: string,
     body: (run: JobRun) => Result | Promise<Result>,
-    options: Loose<OnceOptions<Result>> = {},
+    options: OnceOptions<Result> = {},
   ): Promise<Result> {
     return await once(this.#context, name, body, options);
   }
@@ -217,7 +216,7 @@ export class Client implements AsyncDisposable {
    * console.log(await client.forgetOnce("migrate/42")); // true
    * ```
    */
-  async forgetOnce(name: string, options: Loose<CallOptions> = {}): Promise<boolean> {
+  async forgetOnce(name: string, options: CallOptions = {}): Promise<boolean> {
     return forgetOnce(this.#context, name, options);
   }
 
@@ -232,7 +231,7 @@ export class Client implements AsyncDisposable {
     name: string,
     cron: string,
     job: (run: ScheduledRun) => Result | Promise<Result>,
-    options: Loose<ScheduleOptions<Result>> = {},
+    options: ScheduleOptions<Result> = {},
   ): Schedule {
     if (this.#context.closed.aborted) throw closedError();
     const entry = Client.prototype.schedule as () => never;
@@ -252,22 +251,22 @@ export class Client implements AsyncDisposable {
    * console.log(await client.removeSchedule("old-report")); // true
    * ```
    */
-  async removeSchedule(name: string, options: Loose<CallOptions> = {}): Promise<boolean> {
+  async removeSchedule(name: string, options: CallOptions = {}): Promise<boolean> {
     return removeSchedule(this.#context, name, options);
   }
 
   /** Returns a job queue. Workers on any machine process its jobs, each at least once. See {@link Queue}. */
-  queue<T>(name: string, options: Loose<QueueOptions<T>> = {}): Queue<T> {
+  queue<T>(name: string, options: QueueOptions<T> = {}): Queue<T> {
     return new Queue(this.#context, name, options);
   }
 
   /** Returns a set of shards that are distributed across a fleet, with one fenced owner per shard. See {@link Shards}. */
-  shards(name: string, options: Loose<ShardsOptions> = {}): Shards {
+  shards(name: string, options: ShardsOptions = {}): Shards {
     return new Shards(this.#context, name, options);
   }
 
   /** Watches a key or a range for changes, starting now or at a given revision. See {@link Watch}. */
-  watch(target: TargetInput, options: Loose<WatchOptions> = {}): Watch {
+  watch(target: Target, options: WatchOptions = {}): Watch {
     if (this.#context.closed.aborted) throw closedError();
     const { hub, namespace, lifecycle } = this.#context;
     return new Watch(hub, namespace, target, options, lifecycle.finished);
@@ -280,20 +279,12 @@ export class Client implements AsyncDisposable {
    *
    * @throws ConclaveError if the keys cannot be read, or INVALID_VALUE with `invalid: "throw"`
    */
-  mirror(
-    target: TargetInput,
-    codec?: undefined,
-    options?: Loose<MirrorOptions>,
-  ): Promise<Mirror<KeyValue>>;
-  mirror<T>(
-    target: TargetInput,
-    codec: ValueCodec<T>,
-    options?: Loose<MirrorOptions>,
-  ): Promise<Mirror<T>>;
+  mirror(target: Target, codec?: undefined, options?: MirrorOptions): Promise<Mirror<KeyValue>>;
+  mirror<T>(target: Target, codec: ValueCodec<T>, options?: MirrorOptions): Promise<Mirror<T>>;
   async mirror<T>(
-    target: TargetInput,
+    target: Target,
     codec: ValueCodec<T> = (pair) => pair as T,
-    options: Loose<MirrorOptions> = {},
+    options: MirrorOptions = {},
   ): Promise<Mirror<T>> {
     const open = () => openMirror(this.#context, target, codec, options);
     return this.#context.onceReachable(options, open);
@@ -304,12 +295,7 @@ export class Client implements AsyncDisposable {
    *
    * @throws ConclaveError KEY_NOT_FOUND, INVALID_VALUE or the error of the initial read, unless `fallback` is set
    */
-  async live<T>(
-    key: Bytes,
-    codec: ValueCodec<T>,
-    // A `fallback` that may be `undefined` must show in the type of the value.
-    options: Loose<Omit<LiveOptions<T>, "fallback">> & Pick<LiveOptions<T>, "fallback"> = {},
-  ): Promise<Live<T>> {
+  async live<T>(key: Bytes, codec: ValueCodec<T>, options: LiveOptions<T> = {}): Promise<Live<T>> {
     return this.#context.onceReachable(options, () => openLive(this.#context, key, codec, options));
   }
 
@@ -324,7 +310,7 @@ export class Client implements AsyncDisposable {
    * });
    * ```
    */
-  async sleep(duration: Duration, options: Loose<Pick<CallOptions, "signal">> = {}): Promise<void> {
+  async sleep(duration: Duration, options: Pick<CallOptions, "signal"> = {}): Promise<void> {
     checkOptions(options, { signal: "signal" });
     const { runtime, closed } = this.#context;
     using limit = this.#context.limit("sleep", options);
@@ -362,7 +348,7 @@ export class Client implements AsyncDisposable {
    * await worker.close({ grace: "5s" });
    * ```
    */
-  close(options: Loose<CloseOptions> = {}): Promise<void> {
+  close(options: CloseOptions = {}): Promise<void> {
     checkOptions(options, { grace: 0, afterDrain: "function" } satisfies Rules<CloseOptions>);
     const graceMs = options.grace == null ? null : durationMs(options.grace, "grace");
     if (options.afterDrain)

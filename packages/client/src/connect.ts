@@ -1,6 +1,5 @@
 /** Creates clients: validates the arguments, opens the channel and checks that a member responds. */
 
-import type { Loose } from "@conclave/base";
 import { KV } from "@conclave/wire";
 import { Client } from "./client.ts";
 import { CONNECT_RULES, type ConnectOptions, clientSettings } from "./etcd/options.ts";
@@ -50,7 +49,7 @@ const NO_KEY = Uint8Array.of(0);
  */
 export async function connect(
   endpoints: string | readonly string[],
-  options: Loose<ConnectOptions> = {},
+  options: ConnectOptions = {},
 ): Promise<Client> {
   const prepared = prepareFor(endpoints, options);
   void prepared.detector
@@ -77,7 +76,7 @@ export async function connect(
  */
 export function createClient(
   endpoints: string | readonly string[],
-  options: Loose<ConnectOptions> = {},
+  options: ConnectOptions = {},
 ): Client {
   const { client } = prepareFor(endpoints, options, { isLazy: true });
   client.context.isLazy = true;
@@ -91,7 +90,7 @@ export function createClient(
  */
 export async function connectWithWording(
   endpoints: readonly string[],
-  options: Loose<ConnectOptions>,
+  options: ConnectOptions,
   wording: Wording,
 ): Promise<Client> {
   const prepared = prepareFor(endpoints, options, { wording });
@@ -120,7 +119,7 @@ interface Prepared {
 
 function prepareFor(
   endpoints: string | readonly string[],
-  options: Loose<ConnectOptions>,
+  options: ConnectOptions,
   { isLazy = false, wording }: { readonly isLazy?: boolean; readonly wording?: Wording } = {},
 ): Prepared {
   const list = typeof endpoints === "string" ? [endpoints] : endpoints;
@@ -149,7 +148,7 @@ function prepareFor(
 /** {@link connect} over another channel. @internal */
 export async function connectOver(
   openCaller: () => ClosableCaller,
-  options: Loose<ConnectOptions>,
+  options: ConnectOptions,
   runtime: Runtime = systemRuntime(),
 ): Promise<Client> {
   return connected(prepare(openCaller, options, runtime, null, []), options.signal);
@@ -157,7 +156,7 @@ export async function connectOver(
 
 function prepare(
   openCaller: () => ClosableCaller,
-  options: Loose<ConnectOptions>,
+  options: ConnectOptions,
   runtime: Runtime,
   worker: WorkerConnection | null,
   endpoints: readonly string[],

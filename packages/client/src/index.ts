@@ -1,4 +1,3 @@
-export type { Loose } from "@conclave/base";
 export { Client, type CloseOptions } from "./client.ts";
 export { connect, createClient } from "./connect.ts";
 export { Admin, type Alarm, type ClusterMember, type MemberStatus } from "./etcd/admin/admin.ts";
@@ -12,7 +11,7 @@ export {
 } from "./etcd/admin/users.ts";
 export { type Comparable, type Comparison, compare, type Relations } from "./etcd/kv/compare.ts";
 export { KeyValue } from "./etcd/kv/key-value.ts";
-export type { Bytes, Target, TargetInput } from "./etcd/kv/keys.ts";
+export type { Bytes, Target } from "./etcd/kv/keys.ts";
 export { Kv } from "./etcd/kv/kv.ts";
 export {
   type DeleteOptions,

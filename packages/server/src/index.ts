@@ -1,4 +1,3 @@
-export type { Loose } from "@conclave/base";
 export type { ServerOptions } from "./config/options.ts";
 export { ConfigError } from "./config/values.ts";
 export { type RunningServer, type ServerServices, startServer } from "./lifecycle/server.ts";

@@ -1,4 +1,3 @@
-export type { Loose } from "@conclave/base";
 export { monotonicFences, mutualExclusion, watchComplete } from "./checks.ts";
 export {
   type AcceptedRecord,

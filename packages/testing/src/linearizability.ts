@@ -1,5 +1,3 @@
-import type { Loose } from "@conclave/base";
-
 /** The sequential specification of an object. States are immutable: each step returns a new one. */
 export interface SequentialModel<State, Input, Output> {
   /** The state before the first operation. */
@@ -56,7 +54,7 @@ const STEPS_MAX = 1_000_000;
 export function linearizability<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
   operations: readonly TimedOperation<Input, Output>[],
-  { stepsMax = STEPS_MAX }: Loose<{ readonly stepsMax?: number }> = {},
+  { stepsMax = STEPS_MAX }: { readonly stepsMax?: number | undefined } = {},
 ): LinearizabilityVerdict {
   return new Search(model, operations, stepsMax).run();
 }

@@ -1,4 +1,4 @@
-import type { Clock, Loose, Timer } from "@conclave/base";
+import type { Clock, Timer } from "@conclave/base";
 import {
   LockLostError,
   type LossReason,
@@ -30,7 +30,7 @@ export class RecordedClient extends Client {
     this.#namespaceText = namespaceTextOf(parts[1]);
   }
 
-  override watch(target: Target, options: Loose<WatchOptions> = {}): Watch {
+  override watch(target: Target, options: WatchOptions = {}): Watch {
     const watch = super.watch(target, options);
     const history = this.#history;
     const record: WatchRecord = {

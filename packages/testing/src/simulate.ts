@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { replayOf, type SimulateOptions, Simulation } from "./simulation.ts";
 
 /**
@@ -35,13 +34,13 @@ export class SimulationError extends Error {
  * await sim.advance("1h"); // does not wait in real time
  * ```
  */
-export function simulate(options?: Loose<SimulateOptions>): Promise<Simulation>;
+export function simulate(options?: SimulateOptions): Promise<Simulation>;
 export function simulate<Result>(
-  options: Loose<SimulateOptions>,
+  options: SimulateOptions,
   body: (sim: Simulation) => Promise<Result>,
 ): Promise<Result>;
 export async function simulate<Result>(
-  options: Loose<SimulateOptions> = {},
+  options: SimulateOptions = {},
   body?: (sim: Simulation) => Promise<Result>,
 ): Promise<Simulation | Result> {
   const sim = new Simulation(options);

@@ -1,4 +1,4 @@
-import { type Loose, type Prng, seededPrng } from "@conclave/base";
+import { type Prng, seededPrng } from "@conclave/base";
 import type { Client, ConnectOptions, Duration } from "@conclave/client";
 import {
   type BegunHold,
@@ -54,15 +54,15 @@ const afterTurn = setImmediate;
  */
 export interface SimulateOptions {
   /** The number of members, from 1 to 5. Default 3. */
-  readonly members?: number;
+  readonly members?: number | undefined;
   /** The seed for all random choices. Default: the environment variable `CONCLAVE_SEED`, then `CONCLAVE_DEFAULT_SEED`, then a random seed. */
-  readonly seed?: number;
+  readonly seed?: number | undefined;
   /** The maximum network delay. Each message gets a random delay up to this value. Default 5 ms. */
-  readonly networkDelay?: Duration;
+  readonly networkDelay?: Duration | undefined;
   /** The maximum duration of a disk sync. Default 2 ms. */
-  readonly diskDelay?: Duration;
+  readonly diskDelay?: Duration | undefined;
   /** The maximum virtual time that a wait may take before it fails, excluding `sim.advance` and `sim.sleep`. Default `"10m"`. */
-  readonly limit?: Duration;
+  readonly limit?: Duration | undefined;
 }
 
 const RULES: Rules<SimulateOptions> = {
@@ -118,7 +118,7 @@ export class Simulation implements AsyncDisposable {
   #operator: Client | null = null;
 
   /** @internal */
-  constructor(options: Loose<SimulateOptions>) {
+  constructor(options: SimulateOptions) {
     checkOptions(options, RULES);
     const { members = 3, seed = drawSeed() } = options;
     const isSize = Number.isInteger(members) && members >= 1 && members <= 5;
@@ -159,17 +159,17 @@ export class Simulation implements AsyncDisposable {
   }
 
   /** Creates a client in its own simulated process and machine. It connects on its first call. */
-  client(options: Loose<SimulatedClientOptions> = {}): Client {
+  client(options: SimulatedClientOptions = {}): Client {
     return this.#newClient(`client ${this.#processes.size + 1}`, options);
   }
 
   /** @internal Creates a client whose only endpoint is a load balancer, or a name with several addresses. */
-  clientBehind(front: Front, options: Loose<SimulatedClientOptions> = {}): Client {
+  clientBehind(front: Front, options: SimulatedClientOptions = {}): Client {
     return this.#newClient(`client ${this.#processes.size + 1}`, options, front);
   }
 
   /** @internal Creates a client of another copy of the SDK, such as that of an earlier release. */
-  clientOfType(type: typeof Client, options: Loose<SimulatedClientOptions> = {}): Client {
+  clientOfType(type: typeof Client, options: SimulatedClientOptions = {}): Client {
     return this.#newClient(`client ${this.#processes.size + 1}`, options, undefined, type);
   }
 
@@ -629,7 +629,7 @@ export class Simulation implements AsyncDisposable {
 
   #newClient(
     name: string,
-    options: Loose<SimulatedClientOptions>,
+    options: SimulatedClientOptions,
     front?: Front,
     type?: typeof Client,
   ): Client {

@@ -1,7 +1,6 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Loose } from "@conclave/base";
 import { type RunningServer, type ServerOptions, startServer } from "@conclave/server";
 
 /** A real single-member server that runs in this process, on a free port. */
@@ -27,7 +26,7 @@ export interface TestServer extends AsyncDisposable {
 export interface TestServerOptions
   extends Omit<ServerOptions, "listenClientUrls" | "listenPeerUrls" | "dataDirectory"> {
   /** Whether data is stored in memory, or in a new directory under the system's temporary directory. Default `"memory"`. */
-  readonly data?: "memory" | "disk";
+  readonly data?: "memory" | "disk" | undefined;
 }
 
 /**
@@ -45,7 +44,7 @@ export interface TestServerOptions
  * await own.kv.put("greeting", "hello");
  * ```
  */
-export async function startTestServer(options: Loose<TestServerOptions> = {}): Promise<TestServer> {
+export async function startTestServer(options: TestServerOptions = {}): Promise<TestServer> {
   const { data = "memory", ...rest } = options;
   const path = data === "disk" ? await mkdtemp(join(tmpdir(), "conclave-test-")) : null;
   const remove = async () => {

@@ -6,7 +6,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { checkPackage, createPackageFromTarballData, type Problem } from "@arethetypeswrong/core";
+import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/core";
 import { build } from "esbuild";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
@@ -38,12 +38,7 @@ describe.each(PUBLISHED)("the package in %s as it is published", { timeout: 120_
     const tarball = readFileSync(join(tarballs, packed[0].filename));
     const analysis = await checkPackage(createPackageFromTarballData(new Uint8Array(tarball)));
     if (analysis.types === false) throw new Error("the package has no types");
-    // The server uses the SDK's declaration of `Loose` if that is installed, and otherwise its own.
-    const isOptional = (problem: Problem): boolean =>
-      folder === "packages/server" &&
-      problem.kind === "InternalResolutionError" &&
-      problem.moduleSpecifier.startsWith("../../client/dist/loose.");
-    expect(analysis.problems.filter((problem) => !isOptional(problem))).toEqual([]);
+    expect(analysis.problems).toEqual([]);
   });
 });
 

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { withoutCredentials } from "@conclave/rpc";
 import { checkOptions, mustCount, type Rules } from "../support/arguments/arguments.ts";
 import { type Duration, durationMs, FOREVER } from "../support/arguments/limits.ts";
@@ -31,36 +30,36 @@ import type { TransportDefaults } from "./transport/transport.ts";
  */
 export interface RetryOptions {
   /** The maximum number of retries; 0 disables them. Default 10, or as many as fit if the call sets its own `timeout`. */
-  readonly retries?: number;
+  readonly retries?: number | undefined;
   /** The delay before the first retry. It doubles with each retry, with jitter. Default 25 ms. */
-  readonly delay?: Duration;
+  readonly delay?: Duration | undefined;
   /** The maximum delay between attempts. Default `"1s"`. */
-  readonly maxDelay?: Duration;
+  readonly maxDelay?: Duration | undefined;
 }
 
 /** Options of {@link createClient} and {@link connect}. */
 export interface ConnectOptions {
   /** A prefix that is added to every key sent and removed from every key received. Default: none. */
-  readonly namespace?: Bytes;
+  readonly namespace?: Bytes | undefined;
   /** The trusted CAs and the client certificate for `https:` endpoints. Default: the certificate authorities of Node.js. */
-  readonly tls?: TlsOptions;
+  readonly tls?: TlsOptions | undefined;
   /** The credentials: a username and password, or a function that provides tokens. Default: unauthenticated. */
-  readonly auth?: AuthOptions;
+  readonly auth?: AuthOptions | undefined;
   /** The gRPC transport. Default: the SDK's built-in transport. `conclave/client/grpc-js` provides an alternative. */
-  readonly transport?: OpenTransport;
+  readonly transport?: OpenTransport | undefined;
   /** Aborting this signal closes the client, like `client.close()`. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** Options for the session shared by locks and elections. */
-  readonly session?: SessionOptions;
+  readonly session?: SessionOptions | undefined;
   /** The retry policy for requests that are safe to retry. `retry: { retries: 0 }` disables retries. */
-  readonly retry?: RetryOptions;
+  readonly retry?: RetryOptions | undefined;
   /**
    * The default time limit for a call, including retries. With several endpoints, each attempt of a
    * read is limited to half of the remaining time. `connect` also waits this long for a member.
    * It does not count the time that a call waits behind thousands of others while the cluster
    * answers those, or in which the event loop is blocked. Default `"5s"`.
    */
-  readonly timeout?: Duration;
+  readonly timeout?: Duration | undefined;
 }
 
 export const CONNECT_RULES: Rules<ConnectOptions> = {
@@ -89,7 +88,7 @@ export interface ClientSettings {
  * @throws RangeError or TypeError that names the invalid option
  */
 export function clientSettings(
-  options: Loose<ConnectOptions>,
+  options: ConnectOptions,
   worker: WorkerConnection | null = null,
   endpoints: readonly string[] = [],
 ): ClientSettings {

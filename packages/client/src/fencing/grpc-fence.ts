@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { type FenceToken, fenceText } from "./fence-token.ts";
 import { assertValidCheck, FENCE_HEADER, type FenceCheck, fenceRefusal } from "./http-fence.ts";
 
@@ -62,7 +61,7 @@ export function setFenceMetadata<M extends { set(key: string, value: string): vo
  * ```
  */
 export function grpcFenced<Call extends GrpcCall, Callback extends GrpcCallback>(
-  check: Loose<FenceCheck<Call>>,
+  check: FenceCheck<Call>,
   unaryHandler: (call: Call, callback: Callback) => void,
 ) {
   assertValidCheck(check);

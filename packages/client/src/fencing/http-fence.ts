@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { FenceGate } from "./fence-gate.ts";
 import { type FenceToken, fenceText, StaleFenceError } from "./fence-token.ts";
 import { must } from "./must.ts";
@@ -30,7 +29,7 @@ export interface FenceCheck<Request> {
   /** Returns the name of the resource that the request modifies. */
   readonly resource: (request: Request) => string;
   /** Rejects requests that have no fence. Default `true`. */
-  readonly required?: boolean;
+  readonly required?: boolean | undefined;
 }
 
 /** The response to send for a rejected request. */
@@ -65,7 +64,7 @@ export interface FenceRefusal {
  * ```
  */
 export async function fenceRefusal<Request>(
-  check: Loose<FenceCheck<Request>>,
+  check: FenceCheck<Request>,
   request: Request,
   header: string | readonly string[] | null | undefined,
 ): Promise<FenceRefusal | null> {
@@ -90,7 +89,7 @@ export async function fenceRefusal<Request>(
 }
 
 /** Validates the configuration at setup rather than on the first request. @throws TypeError */
-export function assertValidCheck<Request>(check: Loose<FenceCheck<Request>>): void {
+export function assertValidCheck<Request>(check: FenceCheck<Request>): void {
   const isValid = typeof check?.gate?.admit === "function" && typeof check.resource === "function";
   must(isValid, "check", "an object with gate and resource", check);
 }
@@ -120,7 +119,7 @@ type ExpressResponse = {
  * // app.put("/orders/:id", fenced, writeOrder);
  * ```
  */
-export function expressFence<Request extends HeadersOfNode>(check: Loose<FenceCheck<Request>>) {
+export function expressFence<Request extends HeadersOfNode>(check: FenceCheck<Request>) {
   assertValidCheck(check);
   return (request: Request, response: ExpressResponse, next: (error?: unknown) => void): void => {
     fenceRefusal(check, request, request.headers[FENCE_HEADER]).then((refusal) => {
@@ -150,7 +149,7 @@ type FastifyReply = {
  * // app.put("/orders/:id", { preHandler }, writeOrder);
  * ```
  */
-export function fastifyFence<Request extends HeadersOfNode>(check: Loose<FenceCheck<Request>>) {
+export function fastifyFence<Request extends HeadersOfNode>(check: FenceCheck<Request>) {
   assertValidCheck(check);
   return async (request: Request, reply: FastifyReply): Promise<unknown> => {
     const refusal = await fenceRefusal(check, request, request.headers[FENCE_HEADER]);
@@ -183,7 +182,7 @@ type HonoContext = {
  * // app.put("/orders/:id", fenced, writeOrder);
  * ```
  */
-export function honoFence<Context extends HonoContext>(check: Loose<FenceCheck<Context>>) {
+export function honoFence<Context extends HonoContext>(check: FenceCheck<Context>) {
   assertValidCheck(check);
   return async (context: Context, next: () => Promise<void>): Promise<Response | undefined> => {
     const refusal = await fenceRefusal(check, context, context.req.header(FENCE_HEADER));

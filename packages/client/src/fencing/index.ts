@@ -3,7 +3,6 @@
  * use it.
  * @module
  */
-export type { Loose } from "@conclave/base";
 export { type FenceGate, type FenceStore, fenceGate, memoryFenceStore } from "./fence-gate.ts";
 export { type FenceToken, fenceRevision, fenceText, StaleFenceError } from "./fence-token.ts";
 export { grpcFenced, setFenceMetadata } from "./grpc-fence.ts";

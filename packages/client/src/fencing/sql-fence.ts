@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { rejectionOf } from "./fence-scope.ts";
 import { type FenceToken, fenceRevision, StaleFenceError } from "./fence-token.ts";
 import { must, mustHave } from "./must.ts";
@@ -15,7 +14,7 @@ export interface SqlFenceColumn {
   /** The unquoted table name, without a schema. */
   readonly table: string;
   /** A nullable BIGINT (INTEGER in sqlite); null before the first fenced write. Default `"fence"`. */
-  readonly column?: string;
+  readonly column?: string | undefined;
 }
 
 /** A piece of SQL with the values of its placeholders, in order. */
@@ -93,7 +92,7 @@ export interface SqlFence {
  * });
  * ```
  */
-export function sqlFence(target: Loose<SqlFenceColumn>, token: FenceToken): SqlFence {
+export function sqlFence(target: SqlFenceColumn, token: FenceToken): SqlFence {
   mustHave(target, "target", "dialect, table and column");
   const { dialect, table, column = "fence" } = target;
   must(DIALECTS.includes(dialect), "target.dialect", DIALECTS.join(", "), dialect);

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { electionTimeoutWarningOf } from "../config/election-timeout.ts";
 import type { ServerConfig, ServerOptions } from "../config/options.ts";
 import { resolveServerConfig } from "../config/resolve.ts";
@@ -19,9 +18,9 @@ export interface ServerServices {
    * Receives the server's log. Default: the log is written to `logOutputs`, or discarded if that is
    * not set either.
    */
-  readonly logger?: Logger;
+  readonly logger?: Logger | undefined;
   /** Given if the member has the process to itself. @internal */
-  readonly resources?: HostResources;
+  readonly resources?: HostResources | undefined;
 }
 
 /**
@@ -31,7 +30,7 @@ export interface ServerServices {
  */
 export async function startServer(
   options: ServerOptions = {},
-  services: Loose<ServerServices> = {},
+  services: ServerServices = {},
 ): Promise<RunningServer> {
   if (process.versions.bun !== undefined) {
     throw new Error(

@@ -1,11 +1,4 @@
-import {
-  type Clock,
-  type Loose,
-  type Prng,
-  seededPrng,
-  type Timer,
-  type VirtualClock,
-} from "@conclave/base";
+import { type Clock, type Prng, seededPrng, type Timer, type VirtualClock } from "@conclave/base";
 
 /** The minimum positive delay, so that rounding cannot keep time from advancing. `setTimeout` similarly waits at least 1 ms. */
 const WAIT_MS_MIN = 0.001;
@@ -24,9 +17,9 @@ interface OwnTimer {
 
 interface ClockSettings {
   /** The speed of this clock relative to the shared one. Default 1. */
-  readonly rate?: number;
+  readonly rate?: number | undefined;
   /** Runs the callback now or, if the process is paused, when it resumes. Default: now. */
-  readonly whenRunning?: (callback: () => void) => void;
+  readonly whenRunning?: ((callback: () => void) => void) | undefined;
 }
 
 /**
@@ -41,7 +34,7 @@ export class IncarnationClock implements Clock {
   #jumpedMs = 0;
   #isAlive = true;
 
-  constructor(clock: VirtualClock, settings: Loose<ClockSettings> = {}) {
+  constructor(clock: VirtualClock, settings: ClockSettings = {}) {
     this.#clock = clock;
     this.#rate = settings.rate ?? 1;
     this.#whenRunning = settings.whenRunning ?? ((callback) => callback());

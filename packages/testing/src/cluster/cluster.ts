@@ -1,11 +1,4 @@
-import {
-  assert,
-  type Loose,
-  type Prng,
-  seededPrng,
-  VirtualClock,
-  withoutUndefined,
-} from "@conclave/base";
+import { assert, type Prng, seededPrng, VirtualClock, withoutUndefined } from "@conclave/base";
 import type { Checkable } from "@conclave/client/simulation";
 import type { MemberNode } from "@conclave/server/simulation";
 import { forkPrng, microtasksDone, Trace } from "./clock.ts";
@@ -21,11 +14,11 @@ export interface ClusterOptions extends MemberSettings {
   readonly size: number;
   readonly network: NetworkSpeed;
   /** Last lines of the trace to keep. Default 400. */
-  readonly traceLinesMax?: number;
+  readonly traceLinesMax?: number | undefined;
   /** Waits until all consequences of an event have run. Default: {@link microtasksDone}. */
-  readonly settle?: () => Promise<void>;
+  readonly settle?: (() => Promise<void>) | undefined;
   /** Called when a member has booted, before its node starts. */
-  readonly onBooted?: (member: SimulatedMember, node: MemberNode) => void;
+  readonly onBooted?: ((member: SimulatedMember, node: MemberNode) => void) | undefined;
 }
 
 /** Events at one instant beyond which the run counts as a busy loop. Count. */
@@ -65,7 +58,7 @@ export class Cluster implements Surroundings {
     this.#changed.add(changed);
   };
 
-  constructor(options: Loose<ClusterOptions>) {
+  constructor(options: ClusterOptions) {
     const { disk, raft, ...rest } = options;
     this.options = {
       ...withoutUndefined(rest),

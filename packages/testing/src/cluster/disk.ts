@@ -1,4 +1,4 @@
-import { assert, type Loose, nextBelow, nextUint64, type Prng } from "@conclave/base";
+import { assert, nextBelow, nextUint64, type Prng } from "@conclave/base";
 import type { LogIndex, SnapshotMark } from "@conclave/raft";
 import {
   type CrashMode,
@@ -48,9 +48,9 @@ export interface DiskSpeed {
   /** The maximum time that sealed state stays in memory before it is flushed. Milliseconds. */
   readonly flushMsMax: number;
   /** Size of a log segment. Default: small, so that the log changes segments often. Bytes. */
-  readonly segmentBytes?: number;
+  readonly segmentBytes?: number | undefined;
   /** The limit of state that is not durable yet. Default: so low that applying sometimes has to wait. Bytes. */
-  readonly overlayBytesMax?: number;
+  readonly overlayBytesMax?: number | undefined;
 }
 
 /** The disk contents from which a member starts. */
@@ -83,13 +83,13 @@ export class MemberDisk {
   readonly troubles = new DiskTroubles();
   readonly crashes = new Map<CrashMode, number>();
   readonly #prng: Prng;
-  readonly #speed: Loose<DiskSpeed>;
+  readonly #speed: DiskSpeed;
   readonly #steps: Steps;
   #medium: Medium = emptyMedium();
   #mountedState: MountedState | null = null;
   #hasDroppedState = false;
 
-  constructor(prng: Prng, speed: Loose<DiskSpeed>, steps: Steps) {
+  constructor(prng: Prng, speed: DiskSpeed, steps: Steps) {
     this.#prng = prng;
     this.#speed = speed;
     this.#steps = steps;

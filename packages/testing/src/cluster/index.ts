@@ -1,5 +1,4 @@
 /** A cluster of complete members with a simulated clock, disks and network, all driven by one seed. */
-export type { Loose } from "@conclave/base";
 export { forkPrng, IncarnationClock, microtasksDone, Trace } from "./clock.ts";
 export { Cluster, type ClusterOptions, type Observer } from "./cluster.ts";
 export { type DiskCopy, type DiskSpeed, MemberDisk } from "./disk.ts";

@@ -1,4 +1,4 @@
-import { type Loose, withoutUndefined } from "@conclave/base";
+import { withoutUndefined } from "@conclave/base";
 import type { RaftConfig } from "@conclave/raft";
 import { SERVER_LIMITS } from "@conclave/rpc";
 import {
@@ -19,13 +19,13 @@ export interface MemberSettings {
   readonly electionTimeoutMs: number;
   readonly preVote: boolean;
   /** Overrides of the default Raft configuration. */
-  readonly raft?: Partial<RaftConfig>;
-  readonly watchProgressIntervalMs?: number;
+  readonly raft?: Partial<RaftConfig> | undefined;
+  readonly watchProgressIntervalMs?: number | undefined;
   /**
    * The buffer limit of one client stream, beyond which its watchers become cursors. Default: the
    * server's. Bytes.
    */
-  readonly streamHighWaterBytes?: number;
+  readonly streamHighWaterBytes?: number | undefined;
   /**
    * Applied entries between two cuts of the log, and how many stay in memory behind the cut.
    * Counts.
@@ -33,24 +33,26 @@ export interface MemberSettings {
   readonly snapshotCount: number;
   readonly keptEntriesMax: number;
   /** @internal Default: so low that members often need snapshots. */
-  readonly logLimits?: Partial<NonNullable<NonNullable<InternalLimits["member"]>["logLimits"]>>;
+  readonly logLimits?:
+    | Partial<NonNullable<NonNullable<InternalLimits["member"]>["logLimits"]>>
+    | undefined;
   /**
    * Whether a member with a damaged log recovers it from its peers, as a real one does, instead of
    * refusing to start. Default false.
    */
-  readonly repairs?: boolean;
+  readonly repairs?: boolean | undefined;
   /**
    * Whether membership changes that would leave too few healthy members are rejected. Default true,
    * as in the server.
    */
-  readonly strictReconfigCheck?: boolean;
+  readonly strictReconfigCheck?: boolean | undefined;
   /** Enables authentication from the first request. Default: no users. */
-  readonly users?: readonly SimulatedUser[];
+  readonly users?: readonly SimulatedUser[] | undefined;
   /** How long an unused token stays valid. Default: the server's. */
-  readonly tokenTtlSeconds?: number;
+  readonly tokenTtlSeconds?: number | undefined;
 }
 
-export function configOf(name: string, settings: Loose<MemberSettings>): ServerConfig {
+export function configOf(name: string, settings: MemberSettings): ServerConfig {
   const config = resolveServerConfig({
     name,
     dataDirectory: { inMemory: true },
@@ -65,7 +67,7 @@ export function configOf(name: string, settings: Loose<MemberSettings>): ServerC
   return { ...config, snapshotCount, watchProgressNotifyIntervalMs: watchProgressIntervalMs };
 }
 
-export function internalLimitsOf(settings: Loose<MemberSettings>): InternalLimits {
+export function internalLimitsOf(settings: MemberSettings): InternalLimits {
   const { raft = {}, keptEntriesMax, streamHighWaterBytes } = settings;
   const { streamWindowBytes, connectionWindowBytes } = SERVER_LIMITS;
   const logLimits = {

@@ -1,7 +1,6 @@
 import {
   assert,
   InvariantViolation,
-  type Loose,
   nextBelow,
   nextChance,
   nextUint64,
@@ -49,7 +48,7 @@ export type Forgotten = "starts" | "entries";
 
 /** The part of the cluster that a member uses. */
 export interface Surroundings {
-  readonly options: Loose<MemberSettings>;
+  readonly options: MemberSettings;
   readonly clock: VirtualClock;
   readonly network: Network;
   readonly failpoints: Failpoints;

@@ -1,4 +1,4 @@
-import { type Clock, type Loose, nextBelow, nextChance, type Prng, Status } from "@conclave/base";
+import { type Clock, nextBelow, nextChance, type Prng, Status } from "@conclave/base";
 import { messageTypeOf } from "@conclave/raft";
 import type {
   Caller,
@@ -174,14 +174,14 @@ class PassingStream implements ClientStream {
 
 /** The independent probabilities of faults in the messages of one direction between two members. */
 export interface Tampering {
-  readonly drop?: number;
-  readonly duplicate?: number;
+  readonly drop?: number | undefined;
+  readonly duplicate?: number | undefined;
   /** The message is delayed by up to {@link LATE_MS_MAX}, so that later ones overtake it. */
-  readonly delay?: number;
+  readonly delay?: number | undefined;
   /** One of {@link REMEMBERED} earlier messages, of any age, is delivered again before this one. */
-  readonly replay?: number;
+  readonly replay?: number | undefined;
   /** One bit of the message is flipped. */
-  readonly corrupt?: number;
+  readonly corrupt?: number | undefined;
 }
 
 export type TamperKind = keyof Tampering;
@@ -206,7 +206,7 @@ export class MessageTampering {
   };
   readonly #prng: Prng;
   /** By "from>to". */
-  readonly #wanted = new Map<string, Loose<Tampering>>();
+  readonly #wanted = new Map<string, Tampering>();
   readonly #remembered = new Map<string, Uint8Array[]>();
 
   constructor(prng: Prng) {
@@ -214,7 +214,7 @@ export class MessageTampering {
   }
 
   /** Null ends the tampering. */
-  set(from: string, to: string, tampering: Loose<Tampering> | null): void {
+  set(from: string, to: string, tampering: Tampering | null): void {
     if (tampering === null) this.#wanted.delete(`${from}>${to}`);
     else this.#wanted.set(`${from}>${to}`, tampering);
   }
@@ -272,7 +272,7 @@ export class MessageTampering {
     return old;
   }
 
-  #draws(kind: TamperKind, wanted: Loose<Tampering>): boolean {
+  #draws(kind: TamperKind, wanted: Tampering): boolean {
     const probability = wanted[kind];
     if (probability === undefined || !nextChance(this.#prng, probability)) return false;
     this.done[kind] += 1;

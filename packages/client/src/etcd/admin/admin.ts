@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import {
   AlarmAction,
   AlarmType,
@@ -106,7 +105,7 @@ export class Admin {
    * }
    * ```
    */
-  async members(options: Loose<CallOptions> = {}): Promise<readonly ClusterMember[]> {
+  async members(options: CallOptions = {}): Promise<readonly ClusterMember[]> {
     const request = { linearizable: true };
     const { members } = await this.#call(Cluster.MemberList, request, "read", options);
     return members.map(memberFrom);
@@ -128,7 +127,7 @@ export class Admin {
    */
   async addMember(
     peerUrls: readonly string[],
-    options: Loose<CallOptions & { readonly isLearner?: boolean }> = {},
+    options: CallOptions & { readonly isLearner?: boolean | undefined } = {},
   ): Promise<ClusterMember> {
     checkPeerUrls(peerUrls);
     const request = { peerURLs: peerUrls, isLearner: options.isLearner ?? false };
@@ -138,7 +137,7 @@ export class Admin {
   }
 
   /** Removes a member from the cluster. @throws ConclaveError FAILED_PRECONDITION if too few members would remain */
-  async removeMember(id: bigint, options: Loose<CallOptions> = {}): Promise<void> {
+  async removeMember(id: bigint, options: CallOptions = {}): Promise<void> {
     checkMemberId(id);
     await this.#call(Cluster.MemberRemove, { ID: id }, "once", options, { member: id });
   }
@@ -159,7 +158,7 @@ export class Admin {
   async updateMember(
     id: bigint,
     peerUrls: readonly string[],
-    options: Loose<CallOptions> = {},
+    options: CallOptions = {},
   ): Promise<void> {
     checkMemberId(id);
     checkPeerUrls(peerUrls);
@@ -168,7 +167,7 @@ export class Admin {
   }
 
   /** Promotes a learner to a voting member. @throws ConclaveError FAILED_PRECONDITION if the learner has not caught up yet */
-  async promoteMember(id: bigint, options: Loose<CallOptions> = {}): Promise<void> {
+  async promoteMember(id: bigint, options: CallOptions = {}): Promise<void> {
     checkMemberId(id);
     await this.#call(Cluster.MemberPromote, { ID: id }, "once", options, { member: id });
   }
@@ -187,7 +186,7 @@ export class Admin {
    * for (const error of errors) console.log(error);
    * ```
    */
-  async status(options: Loose<CallOptions> = {}): Promise<MemberStatus> {
+  async status(options: CallOptions = {}): Promise<MemberStatus> {
     const status = await this.#call(Maintenance.Status, {}, "read", options);
     return printed({
       id: status.header?.memberId ?? 0n,
@@ -210,7 +209,7 @@ export class Admin {
    * Lists the active alarms. See {@link disarm} for an example.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  async alarms(options: Loose<CallOptions> = {}): Promise<readonly Alarm[]> {
+  async alarms(options: CallOptions = {}): Promise<readonly Alarm[]> {
     const request = { action: AlarmAction.GET };
     const { alarms } = await this.#call(Maintenance.Alarm, request, "read", options);
     return alarms.map(({ memberID, alarm }) =>
@@ -231,7 +230,7 @@ export class Admin {
    * }
    * ```
    */
-  async disarm(alarm: Alarm, options: Loose<CallOptions> = {}): Promise<void> {
+  async disarm(alarm: Alarm, options: CallOptions = {}): Promise<void> {
     const { memberId, kind } = Object(alarm) as Alarm;
     const isAlarm = typeof memberId === "bigint" && (kind === "NOSPACE" || kind === "CORRUPT");
     must(isAlarm, "alarm", "an alarm returned by alarms()", alarm);
@@ -245,7 +244,7 @@ export class Admin {
    * @throws ConclaveError TIMEOUT with the outcome `"unknown"`, in which case defragmentation continues; FAILED_PRECONDITION if there is not
    * enough free disk space; UNAVAILABLE, CANCELLED
    */
-  async defragment(options: Loose<CallOptions> = {}): Promise<void> {
+  async defragment(options: CallOptions = {}): Promise<void> {
     await this.#call(Maintenance.Defragment, {}, "once", options);
   }
 
@@ -269,7 +268,7 @@ export class Admin {
    */
   async hashKv(
     revision = 0,
-    options: Loose<CallOptions> = {},
+    options: CallOptions = {},
   ): Promise<{ readonly hash: number; readonly compactRevision: number }> {
     mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
     const answer = await this.#call(Maintenance.HashKV, { revision }, "read", options);
@@ -293,7 +292,7 @@ export class Admin {
    * }
    * ```
    */
-  async moveLeader(targetId: bigint, options: Loose<CallOptions> = {}): Promise<void> {
+  async moveLeader(targetId: bigint, options: CallOptions = {}): Promise<void> {
     checkMemberId(targetId, "targetId");
     const request = { targetID: targetId };
     await this.#call(Maintenance.MoveLeader, request, "once", options, { member: targetId });
@@ -307,7 +306,7 @@ export class Admin {
    * console.log(await client.admin.hash()); // compare with the same member after a restart
    * ```
    */
-  async hash(options: Loose<CallOptions> = {}): Promise<number> {
+  async hash(options: CallOptions = {}): Promise<number> {
     return (await this.#call(Maintenance.Hash, {}, "read", options)).hash;
   }
 
@@ -330,7 +329,7 @@ export class Admin {
   async downgrade(
     action: "validate" | "enable" | "cancel",
     version = "",
-    options: Loose<CallOptions> = {},
+    options: CallOptions = {},
   ): Promise<string> {
     must(action in DOWNGRADE, "action", '"validate", "enable" or "cancel"', action);
     must(typeof version === "string", "version", 'a string such as "3.5.0"', version);
@@ -354,7 +353,7 @@ export class Admin {
    * ```
    */
   async snapshot(
-    options: Loose<{ readonly signal?: AbortSignal }> = {},
+    options: { readonly signal?: AbortSignal | undefined } = {},
   ): Promise<AsyncIterable<Uint8Array>> {
     return readSnapshotBytes(this.#source, { signal: options.signal });
   }

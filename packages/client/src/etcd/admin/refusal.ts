@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { MethodDescriptor } from "@conclave/wire";
 import * as Etcd from "@conclave/wire/etcd-errors";
 import { must } from "../../support/arguments/arguments.ts";
@@ -53,7 +52,7 @@ export type Call = <Request, Response, RequestInit, ResponseInit>(
   method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
   request: RequestInit,
   effect: Effect,
-  options: Loose<CallOptions>,
+  options: CallOptions,
   named?: Named,
 ) => Promise<Response>;
 

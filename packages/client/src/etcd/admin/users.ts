@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { Auth, Limits, PermissionType, type Permission as WirePermission } from "@conclave/wire";
 import {
   checkOptions,
@@ -9,7 +8,7 @@ import {
 } from "../../support/arguments/arguments.ts";
 import type { CallOptions } from "../../support/arguments/limits.ts";
 import { printed } from "../../support/observe/printed.ts";
-import type { Namespace, TargetInput } from "../kv/keys.ts";
+import type { Namespace, Target } from "../kv/keys.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type Call, callOn } from "./refusal.ts";
 
@@ -113,7 +112,7 @@ export class Users {
    * }
    * ```
    */
-  async enableAuth(options: Loose<CallOptions> = {}): Promise<void> {
+  async enableAuth(options: CallOptions = {}): Promise<void> {
     await this.#call(Auth.AuthEnable, {}, "idempotent", options);
   }
 
@@ -132,7 +131,7 @@ export class Users {
    * }
    * ```
    */
-  async disableAuth(options: Loose<CallOptions> = {}): Promise<void> {
+  async disableAuth(options: CallOptions = {}): Promise<void> {
     await this.#call(Auth.AuthDisable, {}, "idempotent", options);
   }
 
@@ -151,7 +150,7 @@ export class Users {
    * }
    * ```
    */
-  async authState(options: Loose<CallOptions> = {}): Promise<AuthState> {
+  async authState(options: CallOptions = {}): Promise<AuthState> {
     const answer = await this.#call(Auth.AuthStatus, {}, "read", options);
     return { isEnabled: answer.enabled, revision: answer.authRevision };
   }
@@ -160,11 +159,7 @@ export class Users {
    * Adds a user. If `password` is `null`, the user cannot authenticate with a password, and needs another method such as a client certificate.
    * @throws ConclaveError FAILED_PRECONDITION if the user already exists
    */
-  async add(
-    name: string,
-    password: string | null,
-    options: Loose<CallOptions> = {},
-  ): Promise<void> {
+  async add(name: string, password: string | null, options: CallOptions = {}): Promise<void> {
     const user = nameOf(name);
     checkPassword(password, " or null (for a user who authenticates with a certificate)");
     const noPassword = password === null;
@@ -176,13 +171,13 @@ export class Users {
    * Deletes a user.
    * @throws ConclaveError FAILED_PRECONDITION if the user does not exist
    */
-  async remove(name: string, options: Loose<CallOptions> = {}): Promise<void> {
+  async remove(name: string, options: CallOptions = {}): Promise<void> {
     const user = nameOf(name);
     await this.#call(Auth.UserDelete, { name: user }, "once", options, { user });
   }
 
   /** Lists the roles of a user. @throws ConclaveError FAILED_PRECONDITION if the user does not exist */
-  async rolesOf(name: string, options: Loose<CallOptions> = {}): Promise<readonly string[]> {
+  async rolesOf(name: string, options: CallOptions = {}): Promise<readonly string[]> {
     const user = nameOf(name);
     return (await this.#call(Auth.UserGet, { name: user }, "read", options, { user })).roles;
   }
@@ -191,7 +186,7 @@ export class Users {
    * Lists the names of all users.
    * @throws ConclaveError PERMISSION_DENIED if authentication is enabled and the user lacks permission
    */
-  async list(options: Loose<CallOptions> = {}): Promise<readonly string[]> {
+  async list(options: CallOptions = {}): Promise<readonly string[]> {
     return (await this.#call(Auth.UserList, {}, "read", options)).users;
   }
 
@@ -199,11 +194,7 @@ export class Users {
    * Changes a user's password, and invalidates the user's existing tokens.
    * @throws ConclaveError FAILED_PRECONDITION if the user does not exist
    */
-  async changePassword(
-    name: string,
-    password: string,
-    options: Loose<CallOptions> = {},
-  ): Promise<void> {
+  async changePassword(name: string, password: string, options: CallOptions = {}): Promise<void> {
     const user = nameOf(name);
     checkPassword(password);
     const request = { name: user, password };
@@ -226,8 +217,8 @@ export class Users {
    */
   async setLimits(
     name: string,
-    changes: Loose<Partial<UserLimits>>,
-    options: Loose<CallOptions> = {},
+    changes: { readonly [Name in keyof UserLimits]?: UserLimits[Name] | undefined },
+    options: CallOptions = {},
   ): Promise<void> {
     const user = nameOf(name);
     checkOptions(changes, LIMIT_RULES, "limits");
@@ -245,7 +236,7 @@ export class Users {
    * The limits and usage of a user, or null if it has no limits. Every user may ask for its own.
    * @throws ConclaveError FAILED_PRECONDITION if there is no such user
    */
-  async usageOf(name: string, options: Loose<CallOptions> = {}): Promise<UserUsage | null> {
+  async usageOf(name: string, options: CallOptions = {}): Promise<UserUsage | null> {
     const named = { user: nameOf(name) };
     const response = await this.#call(Limits.GetLimits, named, "read", options, named);
     const { limits, usage, historyBytes } = response;
@@ -258,7 +249,7 @@ export class Users {
    * Grants a role to a user.
    * @throws ConclaveError FAILED_PRECONDITION if the user or the role does not exist
    */
-  async grantRole(user: string, role: string, options: Loose<CallOptions> = {}): Promise<void> {
+  async grantRole(user: string, role: string, options: CallOptions = {}): Promise<void> {
     const named = { user: nameOf(user, "user"), role: nameOf(role, "role") };
     await this.#call(Auth.UserGrantRole, named, "once", options, named);
   }
@@ -267,14 +258,14 @@ export class Users {
    * Revokes a role from a user.
    * @throws ConclaveError FAILED_PRECONDITION if the user does not have the role
    */
-  async revokeRole(user: string, role: string, options: Loose<CallOptions> = {}): Promise<void> {
+  async revokeRole(user: string, role: string, options: CallOptions = {}): Promise<void> {
     const named = { user: nameOf(user, "user"), role: nameOf(role, "role") };
     const request = { name: named.user, role: named.role };
     await this.#call(Auth.UserRevokeRole, request, "once", options, named);
   }
 
   /** Adds a role without any permissions. @throws ConclaveError FAILED_PRECONDITION if the role already exists */
-  async addRole(name: string, options: Loose<CallOptions> = {}): Promise<void> {
+  async addRole(name: string, options: CallOptions = {}): Promise<void> {
     const role = nameOf(name);
     await this.#call(Auth.RoleAdd, { name: role }, "once", options, { role });
   }
@@ -283,7 +274,7 @@ export class Users {
    * Deletes a role, and revokes it from all users.
    * @throws ConclaveError FAILED_PRECONDITION if the role does not exist
    */
-  async removeRole(role: string, options: Loose<CallOptions> = {}): Promise<void> {
+  async removeRole(role: string, options: CallOptions = {}): Promise<void> {
     const named = { role: nameOf(role, "role") };
     await this.#call(Auth.RoleDelete, named, "once", options, named);
   }
@@ -301,10 +292,7 @@ export class Users {
    * }
    * ```
    */
-  async permissionsOf(
-    role: string,
-    options: Loose<CallOptions> = {},
-  ): Promise<readonly Permission[]> {
+  async permissionsOf(role: string, options: CallOptions = {}): Promise<readonly Permission[]> {
     const named = { role: nameOf(role, "role") };
     return (await this.#call(Auth.RoleGet, named, "read", options, named)).perm.map(permissionFrom);
   }
@@ -313,7 +301,7 @@ export class Users {
    * Lists the names of all roles.
    * @throws ConclaveError PERMISSION_DENIED if authentication is enabled and the user lacks permission
    */
-  async listRoles(options: Loose<CallOptions> = {}): Promise<readonly string[]> {
+  async listRoles(options: CallOptions = {}): Promise<readonly string[]> {
     return (await this.#call(Auth.RoleList, {}, "read", options)).roles;
   }
 
@@ -324,8 +312,8 @@ export class Users {
   async grantPermission(
     role: string,
     kind: PermissionKind,
-    target: TargetInput,
-    options: Loose<CallOptions> = {},
+    target: Target,
+    options: CallOptions = {},
   ): Promise<void> {
     const permType = TYPE_OF_KIND[kind];
     must(permType !== undefined, "kind", '"read", "write" or "readwrite"', kind);
@@ -338,11 +326,7 @@ export class Users {
    * Revokes a permission. `target` must exactly match the target that was granted.
    * @throws ConclaveError FAILED_PRECONDITION if the role does not exist, or has no permission for that target
    */
-  async revokePermission(
-    role: string,
-    target: TargetInput,
-    options: Loose<CallOptions> = {},
-  ): Promise<void> {
+  async revokePermission(role: string, target: Target, options: CallOptions = {}): Promise<void> {
     const request = { role: nameOf(role, "role"), ...this.#namespace.rangeOf(target) };
     await this.#call(Auth.RoleRevokePermission, request, "once", options, { role });
   }

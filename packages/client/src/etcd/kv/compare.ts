@@ -7,7 +7,7 @@ import {
   type WritePurpose,
 } from "@conclave/wire";
 import { must, mustCount } from "../../support/arguments/arguments.ts";
-import { type Bytes, bytesToSend, type Namespace, type TargetInput } from "./keys.ts";
+import { type Bytes, bytesToSend, type Namespace, type Target } from "./keys.ts";
 
 /** A condition of a transaction. Created by {@link compare}. */
 export interface Comparison {
@@ -71,10 +71,10 @@ export interface Comparable<Value = Bytes> {
 
 /** A class rather than closures, because each lock request creates several instances and uses only one operator. */
 class RelationsOf<Operand> implements Relations<Operand> {
-  readonly #target: TargetInput;
+  readonly #target: Target;
   readonly #operandInit: (operand: Operand) => CompareInit;
 
-  constructor(target: TargetInput, operandInit: (operand: Operand) => CompareInit) {
+  constructor(target: Target, operandInit: (operand: Operand) => CompareInit) {
     this.#target = target;
     this.#operandInit = operandInit;
   }
@@ -137,7 +137,7 @@ const leaseInit = (lease: bigint): CompareInit => {
  * console.log(sold.succeeded);
  * ```
  */
-export function compare(target: TargetInput): Comparable {
+export function compare(target: Target): Comparable {
   return comparable<Bytes>(target, (value) => value);
 }
 
@@ -150,7 +150,7 @@ export function allOf(...conditions: readonly Comparison[]): Comparison {
 
 /** {@link compare} for values that are encoded first. @internal */
 export function comparable<Value>(
-  target: TargetInput,
+  target: Target,
   encode: (value: Value) => Bytes,
 ): Comparable<Value> {
   const createRevision = new RelationsOf(target, createInit);

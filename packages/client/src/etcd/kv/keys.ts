@@ -25,23 +25,6 @@ export type Target =
   | Bytes
   | { readonly key: Bytes }
   | { readonly prefix: Bytes }
-  | { readonly from: Bytes; readonly to?: Bytes };
-
-/**
- * A {@link Target} whose `to` may also be `undefined`. The two types differ only with
- * `exactOptionalPropertyTypes`.
- *
- * @example
- * ```ts
- * import type { TargetInput } from "conclave/client";
- *
- * const daysFrom = (from: string, to?: string): TargetInput => ({ from, to });
- * await client.kv.put("days/03", "open");
- * console.log(await client.kv.count(daysFrom("days/01", "days/08"))); // 1
- * ```
- */
-export type TargetInput =
-  | Exclude<Target, { readonly from: Bytes }>
   | { readonly from: Bytes; readonly to?: Bytes | undefined };
 
 /** The range `[key, rangeEnd)` in protocol form. An empty `rangeEnd` selects only `key`; `"\0"` means no upper bound. */
@@ -169,7 +152,7 @@ export class Namespace {
   }
 
   /** Returns the prefixed range for a request. Use {@link keptRange} to retain it. */
-  rangeOf(target: TargetInput): KeyRange {
+  rangeOf(target: Target): KeyRange {
     const isText = typeof target === "string";
     if (isText && target.endsWith("/")) return this.#rangeOfPrefix(target);
     if (isText || ArrayBuffer.isView(target)) return { key: this.keyOf(target), rangeEnd: EMPTY };

@@ -1,11 +1,10 @@
-import type { Loose } from "@conclave/base";
 import { KV } from "@conclave/wire";
 import { mustCount, requireAwait } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import { type CallTracker, UNTRACKED } from "../../support/async/call-tracker.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { KeyValue } from "./key-value.ts";
-import type { Bytes, Namespace, TargetInput } from "./keys.ts";
+import type { Bytes, Namespace, Target } from "./keys.ts";
 import {
   type DeleteOptions,
   type DeleteResult,
@@ -57,14 +56,11 @@ export class Kv {
    * Reads one key. Resolves to `null` if the key does not exist.
    * @throws ConclaveError INVALID_VALUE if the key is typed and its value fails validation
    */
-  get(key: Bytes, options?: Loose<ReadOptions & CallOptions>): Promise<KeyValue | null>;
-  get<T>(
-    key: TypedKey<T>,
-    options?: Loose<ReadOptions & CallOptions>,
-  ): Promise<TypedPair<T> | null>;
+  get(key: Bytes, options?: ReadOptions & CallOptions): Promise<KeyValue | null>;
+  get<T>(key: TypedKey<T>, options?: ReadOptions & CallOptions): Promise<TypedPair<T> | null>;
   get(
     key: Bytes | TypedKey<unknown>,
-    options: Loose<ReadOptions & CallOptions> = {},
+    options: ReadOptions & CallOptions = {},
   ): Promise<KeyValue | TypedPair<unknown> | null> {
     const read = async () => found(key, await this.getAll(targetOf(key), options));
     return requireAwait(read());
@@ -74,10 +70,7 @@ export class Kv {
    * Reads a range of keys. The results are ordered by key unless `sort` is set.
    * @throws CompactedError if `revision` has been compacted; ConclaveError FUTURE_REVISION if it does not exist yet
    */
-  async getAll(
-    target: TargetInput,
-    options: Loose<RangeOptions & CallOptions> = {},
-  ): Promise<RangeResult> {
+  async getAll(target: Target, options: RangeOptions & CallOptions = {}): Promise<RangeResult> {
     const limits = limitsOf(options, READ_RULES);
     const request = rangeRequest(this.#namespace, target, options);
     const response = await this.#calls.trackCall(
@@ -95,7 +88,7 @@ export class Kv {
    * console.log(await client.kv.count("queue/")); // 1
    * ```
    */
-  count(target: TargetInput, options: Loose<ReadOptions & CallOptions> = {}): Promise<number> {
+  count(target: Target, options: ReadOptions & CallOptions = {}): Promise<number> {
     const read = this.getAll(target, { ...options, countOnly: true });
     return requireAwait(read.then(({ count }) => count));
   }
@@ -108,7 +101,7 @@ export class Kv {
   async put<T, Key extends Bytes | TypedKey<unknown> = TypedKey<T>>(
     key: Key,
     value: WrittenTo<Key>,
-    options: Loose<PutOptions & CallOptions> = {},
+    options: PutOptions & CallOptions = {},
   ): Promise<PutResult> {
     const limits = limitsOf(options, WRITE_RULES);
     const request = putRequest(this.#namespace, key, value, options);
@@ -124,7 +117,7 @@ export class Kv {
    */
   delete(
     key: Bytes | TypedKey<unknown>,
-    options: Loose<DeleteOptions & CallOptions> = {},
+    options: DeleteOptions & CallOptions = {},
   ): Promise<DeleteResult> {
     return this.deleteAll(targetOf(key), options);
   }
@@ -134,8 +127,8 @@ export class Kv {
    * @throws ConclaveError, with the outcome `"unknown"` if the keys may have been deleted
    */
   async deleteAll(
-    target: TargetInput,
-    options: Loose<DeleteOptions & CallOptions> = {},
+    target: Target,
+    options: DeleteOptions & CallOptions = {},
   ): Promise<DeleteResult> {
     const limits = limitsOf(options, WRITE_RULES);
     const request = deleteRequest(this.#namespace, target, options);
@@ -149,7 +142,7 @@ export class Kv {
    * Discards the history before `revision`. Earlier revisions can no longer be read or watched.
    * @throws CompactedError if `revision` has already been compacted; ConclaveError FUTURE_REVISION if it does not exist yet
    */
-  async compact(revision: number, options: Loose<CallOptions> = {}): Promise<void> {
+  async compact(revision: number, options: CallOptions = {}): Promise<void> {
     mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
     await this.#calls.trackCall(
       this.#transport.call(KV.Compact, { revision }, "once", limitsOf(options)),

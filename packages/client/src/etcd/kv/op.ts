@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import {
   type DeleteRangeRequestInit,
   type DeleteRangeResponse,
@@ -15,7 +14,7 @@ import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions } from "../../support/arguments/limits.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { KeyValue } from "./key-value.ts";
-import { type Bytes, bytesToSend, checkBytes, type Namespace, type TargetInput } from "./keys.ts";
+import { type Bytes, bytesToSend, checkBytes, type Namespace, type Target } from "./keys.ts";
 import {
   isTypedKey,
   type TypedKey,
@@ -37,9 +36,9 @@ import {
  */
 export interface ReadOptions {
   /** The revision to read at. Default: the latest. */
-  readonly revision?: number;
+  readonly revision?: number | undefined;
   /** Serves the read from one member's local state, without contacting a quorum. Faster, but may be stale. Default `false`. */
-  readonly serializable?: boolean;
+  readonly serializable?: boolean | undefined;
 }
 
 /**
@@ -70,24 +69,26 @@ export interface ReadOptions {
  */
 export interface RangeOptions extends ReadOptions {
   /** The maximum number of pairs to return. Default: no limit. */
-  readonly limit?: number;
+  readonly limit?: number | undefined;
   /** The sort order. Default: by key, ascending. */
-  readonly sort?: {
-    readonly by: "key" | "version" | "create" | "mod" | "value";
-    readonly order?: "ascend" | "descend";
-  };
+  readonly sort?:
+    | {
+        readonly by: "key" | "version" | "create" | "mod" | "value";
+        readonly order?: "ascend" | "descend" | undefined;
+      }
+    | undefined;
   /** Returns keys without their values. Default `false`. */
-  readonly keysOnly?: boolean;
+  readonly keysOnly?: boolean | undefined;
   /** Returns only `count`. Default `false`. */
-  readonly countOnly?: boolean;
+  readonly countOnly?: boolean | undefined;
   /** Excludes keys last modified before this revision. */
-  readonly minModRevision?: number;
+  readonly minModRevision?: number | undefined;
   /** Excludes keys last modified after this revision. */
-  readonly maxModRevision?: number;
+  readonly maxModRevision?: number | undefined;
   /** Excludes keys created before this revision. */
-  readonly minCreateRevision?: number;
+  readonly minCreateRevision?: number | undefined;
   /** Excludes keys created after this revision. */
-  readonly maxCreateRevision?: number;
+  readonly maxCreateRevision?: number | undefined;
 }
 
 /**
@@ -103,11 +104,11 @@ export interface RangeOptions extends ReadOptions {
  */
 export interface PutOptions {
   /** The lease to attach the key to. Default: none, which detaches the key from its current lease. */
-  readonly leaseId?: bigint;
+  readonly leaseId?: bigint | undefined;
   /** Returns the previous key-value pair. Default `false`. */
-  readonly previous?: boolean;
+  readonly previous?: boolean | undefined;
   /** Keeps the key's current lease. Fails with KEY_NOT_FOUND if the key does not exist. Default `false`. */
-  readonly keepLease?: boolean;
+  readonly keepLease?: boolean | undefined;
 }
 
 /**
@@ -123,7 +124,7 @@ export interface PutOptions {
  */
 export interface DeleteOptions {
   /** Returns the deleted key-value pairs. Default `false`. */
-  readonly previous?: boolean;
+  readonly previous?: boolean | undefined;
 }
 
 /** The result of a range read. */
@@ -201,8 +202,8 @@ export const WRITE_RULES: Rules<PutOptions & DeleteOptions & CallOptions> = {
 
 export function rangeRequest(
   namespace: Namespace,
-  target: TargetInput,
-  options: Loose<RangeOptions>,
+  target: Target,
+  options: RangeOptions,
 ): RangeRequestInit {
   const { sort } = options;
   const descending = sort?.order === "descend";
@@ -241,7 +242,7 @@ export function putRequest(
   namespace: Namespace,
   key: Bytes | TypedKey<unknown>,
   value: unknown,
-  options: Loose<PutOptions>,
+  options: PutOptions,
 ): PutRequestInit {
   return {
     key: namespace.keyOf(targetOf(key).key),
@@ -263,8 +264,8 @@ export function putResult(
 
 export function deleteRequest(
   namespace: Namespace,
-  target: TargetInput,
-  options: Loose<DeleteOptions>,
+  target: Target,
+  options: DeleteOptions,
 ): DeleteRangeRequestInit {
   const { key, rangeEnd } = namespace.rangeOf(target);
   return { key, rangeEnd, prevKv: options.previous };
@@ -306,7 +307,7 @@ export function deleteResult(
 export const op = {
   get: getOp,
 
-  getAll(target: TargetInput, options: Loose<RangeOptions> = {}): Op<RangeResult> {
+  getAll(target: Target, options: RangeOptions = {}): Op<RangeResult> {
     checkOptions(options, READ_RULES);
     return {
       isRead: true,
@@ -319,11 +320,11 @@ export const op = {
   put: putOp,
 
   /** Deletes one key. */
-  delete(key: Bytes | TypedKey<unknown>, options: Loose<DeleteOptions> = {}): Op<DeleteResult> {
+  delete(key: Bytes | TypedKey<unknown>, options: DeleteOptions = {}): Op<DeleteResult> {
     return op.deleteAll(targetOf(key), options);
   },
 
-  deleteAll(target: TargetInput, options: Loose<DeleteOptions> = {}): Op<DeleteResult> {
+  deleteAll(target: Target, options: DeleteOptions = {}): Op<DeleteResult> {
     checkOptions(options, WRITE_RULES);
     return {
       isRead: false,
@@ -335,9 +336,9 @@ export const op = {
   },
 };
 
-function getOp(key: Bytes, options?: Loose<ReadOptions>): Op<KeyValue | null>;
-function getOp<T>(key: TypedKey<T>, options?: Loose<ReadOptions>): Op<TypedPair<T> | null>;
-function getOp(key: Bytes | TypedKey<unknown>, options: Loose<ReadOptions> = {}): Op<unknown> {
+function getOp(key: Bytes, options?: ReadOptions): Op<KeyValue | null>;
+function getOp<T>(key: TypedKey<T>, options?: ReadOptions): Op<TypedPair<T> | null>;
+function getOp(key: Bytes | TypedKey<unknown>, options: ReadOptions = {}): Op<unknown> {
   const all = op.getAll(targetOf(key), options);
   return { ...all, result: (...response) => found(key, all.result(...response)) };
 }
@@ -345,7 +346,7 @@ function getOp(key: Bytes | TypedKey<unknown>, options: Loose<ReadOptions> = {})
 function putOp<T, Key extends Bytes | TypedKey<unknown> = TypedKey<T>>(
   key: Key,
   value: WrittenTo<Key>,
-  options: Loose<PutOptions> = {},
+  options: PutOptions = {},
 ): Op<PutResult> {
   if (!isTypedKey(key)) checkBytes(value, "value");
   checkOptions(options, WRITE_RULES);

@@ -1,7 +1,7 @@
 import { KV } from "@conclave/wire";
 import { Patience } from "../transport/patience.ts";
 import type { Transport } from "../transport/transport.ts";
-import type { Namespace, TargetInput } from "./keys.ts";
+import type { Namespace, Target } from "./keys.ts";
 import { type RangeOptions, type RangeResult, rangeRequest, rangeResult } from "./op.ts";
 
 type Store = { readonly transport: Transport; readonly namespace: Namespace };
@@ -17,11 +17,7 @@ export class PatientReads {
   }
 
   /** @throws ConclaveError */
-  async getAll(
-    target: TargetInput,
-    options: RangeOptions,
-    signal: AbortSignal,
-  ): Promise<RangeResult> {
+  async getAll(target: Target, options: RangeOptions, signal: AbortSignal): Promise<RangeResult> {
     const { transport, namespace } = this.#store;
     const request = rangeRequest(namespace, target, options);
     const response = await this.#patience.run(signal, (limits) =>

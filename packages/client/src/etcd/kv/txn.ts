@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { KV, type TxnRequestInit, type TxnResponse } from "@conclave/wire";
 import { must } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
@@ -132,7 +131,7 @@ export class Txn<
    * been applied.
    * @throws ConclaveError, with the outcome `"unknown"` if the transaction may have been applied
    */
-  commit(options: Loose<CallOptions> = {}): Promise<TxnResult<Then, Else>> {
+  commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {
     const limits = { ...limitsOf(options, WRITE_RULES), mayBeGuarded: true };
     return this.commitAs(this.#isRead() ? "read" : "once", limits);
   }

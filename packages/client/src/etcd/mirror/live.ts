@@ -1,5 +1,4 @@
 import { readFile } from "node:fs/promises";
-import type { Loose } from "@conclave/base";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import { ConclaveError, hasCode, messageOf } from "../../support/errors/errors.ts";
 import { printed } from "../../support/observe/printed.ts";
@@ -56,7 +55,7 @@ export interface LiveOptions<T> extends MirrorOptions {
    * The path of a file that contains the fallback value, in the same format as the key's value. It is read once at startup and decoded by the
    * same codec. If the file is unreadable or invalid, `live` rejects immediately. Cannot be combined with `fallback`.
    */
-  readonly fallbackFile?: string;
+  readonly fallbackFile?: string | undefined;
 }
 
 /** The current value of a {@link Live}, and its origin. */
@@ -99,12 +98,7 @@ export class Live<T> implements AsyncDisposable {
   #shown: LiveValue<T> | null;
 
   /** @internal */
-  constructor(
-    context: ClientContext,
-    key: Bytes,
-    codec: ValueCodec<T>,
-    options: Loose<LiveOptions<T>>,
-  ) {
+  constructor(context: ClientContext, key: Bytes, codec: ValueCodec<T>, options: LiveOptions<T>) {
     this.#transport = context.transport;
     this.#key = typeof key === "string" ? key : textOf(bytesFrom(key, "key"));
     const fallback = { value: options.fallback as T, revision: null, source: "fallback" } as const;
@@ -227,7 +221,7 @@ export async function openLive<T>(
   context: ClientContext,
   key: Bytes,
   codec: ValueCodec<T>,
-  options: Loose<LiveOptions<T>>,
+  options: LiveOptions<T>,
 ): Promise<Live<T>> {
   const { fallbackFile } = options;
   let all = options;

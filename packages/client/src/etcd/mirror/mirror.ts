@@ -1,4 +1,4 @@
-import { type Deferred, deferred, type Loose } from "@conclave/base";
+import { type Deferred, deferred } from "@conclave/base";
 import { KV, type RangeResponse } from "@conclave/wire";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import { ErrorReporter } from "../../lifecycle/supervisor.ts";
@@ -10,7 +10,7 @@ import { printed } from "../../support/observe/printed.ts";
 import { Backoff, isKind } from "../../support/runtime/retry.ts";
 import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { type KeyRange, keptRange, type TargetInput, textOf } from "../kv/keys.ts";
+import { type KeyRange, keptRange, type Target, textOf } from "../kv/keys.ts";
 import { decoderOf, type ValueCodec } from "../kv/value-codec.ts";
 import { followRange } from "./mirror-source.ts";
 import { BatchReader, type InvalidPolicy, type MirrorBatch, MirrorState } from "./mirror-state.ts";
@@ -38,14 +38,14 @@ export interface MirrorOptions {
    * How to handle a value that the codec rejects. `"keep-last"` keeps the last valid value and reports the error in the mirror's `invalid`
    * map. `"throw"` ends the mirror with INVALID_VALUE. Default `"keep-last"`.
    */
-  readonly invalid?: InvalidPolicy;
+  readonly invalid?: InvalidPolicy | undefined;
   /** Ends the mirror. Pending calls and loops reject with CANCELLED. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /**
    * Receives errors that keep the mirror from updating, such as denied credentials. The mirror keeps retrying. Outages are
    * not reported; see `synced`. Default: one process warning for each error code.
    */
-  readonly onError?: (error: unknown) => void;
+  readonly onError?: ((error: unknown) => void) | undefined;
 }
 
 /** Includes the options of a live value. */
@@ -110,9 +110,9 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   /** @internal `listener` receives each batch first, synchronously as it is applied. */
   constructor(
     context: ClientContext,
-    target: TargetInput,
+    target: Target,
     decode: (pair: KeyValue) => T,
-    options: Loose<MirrorOptions>,
+    options: MirrorOptions,
     listener: (batch: MirrorBatch<T>) => void = () => {},
   ) {
     checkOptions(options, RULES);
@@ -236,7 +236,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
    * @throws ConclaveError TIMEOUT, CANCELLED, or REVISION_REGRESSED if the store was wiped or restored in the meantime; the mirror's error if
    * it has ended
    */
-  async atLeast(revision: number, options: Loose<CallOptions> = {}): Promise<void> {
+  async atLeast(revision: number, options: CallOptions = {}): Promise<void> {
     const { runtime, transport } = this.#context;
     mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
     const limits = transport.withTimeout(limitsOf(options));
@@ -379,9 +379,9 @@ export async function opened<View extends AsyncDisposable>(
 /** Creates a mirror, and waits for the initial load. */
 export function openMirror<T>(
   context: ClientContext,
-  target: TargetInput,
+  target: Target,
   codec: ValueCodec<T>,
-  options: Loose<MirrorOptions>,
+  options: MirrorOptions,
 ): Promise<Mirror<T>> {
   return opened(new Mirror(context, target, decoderOf(codec), options), (mirror) => mirror.ready());
 }

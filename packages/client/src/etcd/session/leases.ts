@@ -1,4 +1,4 @@
-import { deferred, type Loose } from "@conclave/base";
+import { deferred } from "@conclave/base";
 import { Lease } from "@conclave/wire";
 import { must, type Rules } from "../../support/arguments/arguments.ts";
 import {
@@ -91,7 +91,7 @@ export class Leases {
    */
   async grant(
     ttl: Duration,
-    options: Loose<CallOptions & { readonly leaseId?: bigint }> = {},
+    options: CallOptions & { readonly leaseId?: bigint | undefined } = {},
   ): Promise<GrantedLease> {
     const TTL = Math.ceil(lenientLeaseTtlMs(ttl, "ttl") / 1_000);
     const limits = limitsOf(options, RULES);
@@ -103,7 +103,7 @@ export class Leases {
   }
 
   /** Revokes a lease and deletes its keys. @throws ConclaveError LEASE_NOT_FOUND */
-  async revoke(leaseId: bigint, options: Loose<CallOptions> = {}): Promise<void> {
+  async revoke(leaseId: bigint, options: CallOptions = {}): Promise<void> {
     const request = { ID: checkedId(leaseId) };
     await this.#calls.trackCall(
       this.#transport.call(Lease.LeaseRevoke, request, "once", limitsOf(options)),
@@ -116,7 +116,7 @@ export class Leases {
    */
   async timeToLive(
     leaseId: bigint,
-    options: Loose<CallOptions & { readonly keys?: boolean }> = {},
+    options: CallOptions & { readonly keys?: boolean | undefined } = {},
   ): Promise<LeaseTime | null> {
     const answer = await this.#calls.trackCall(
       this.#transport.call(
@@ -135,7 +135,7 @@ export class Leases {
   }
 
   /** Renews a lease once, and returns its TTL in milliseconds. @throws ConclaveError LEASE_NOT_FOUND, UNAVAILABLE, TIMEOUT */
-  async keepAliveOnce(leaseId: bigint, options: Loose<CallOptions> = {}): Promise<number> {
+  async keepAliveOnce(leaseId: bigint, options: CallOptions = {}): Promise<number> {
     return this.#calls.trackCall(
       renewOnce(this.#transport, this.#runtime, checkedId(leaseId), limitsOf(options)),
     );
@@ -152,7 +152,7 @@ export class Leases {
    * }
    * ```
    */
-  async list(options: Loose<CallOptions> = {}): Promise<readonly bigint[]> {
+  async list(options: CallOptions = {}): Promise<readonly bigint[]> {
     const answer = await this.#calls.trackCall(
       this.#transport.call(Lease.LeaseLeases, {}, "read", limitsOf(options)),
     );

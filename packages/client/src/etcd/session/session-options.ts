@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { checkOptions, must, mustCount, type Rules } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs, leaseTtlMs } from "../../support/arguments/limits.ts";
 
@@ -28,12 +27,12 @@ export interface SessionOptions {
    * How long the server keeps the lease without a renewal. A crashed holder blocks other clients
    * for up to this long, or longer if the cluster's leader changes. Default `"10s"`.
    */
-  readonly ttl?: Duration;
+  readonly ttl?: Duration | undefined;
   /**
    * How long before the lease can expire on the server the client considers the session lost. This is the time that work in progress has to
    * stop. Must be less than two thirds of `ttl`, to leave time for a renewal. Default: 30% of `ttl`.
    */
-  readonly margin?: Duration;
+  readonly margin?: Duration | undefined;
   /**
    * The thread that renews the lease. Default `"main"`.
    * - `"main"`: the session can be lost if the event loop is blocked for two thirds of `ttl` minus
@@ -41,24 +40,24 @@ export interface SessionOptions {
    * - `"worker"`: a worker thread renews the lease as long as the main thread responds within `stallLimit`. This costs one thread and one
    *   connection per client, and cannot be combined with a custom `transport`.
    */
-  readonly keepalive?: "main" | "worker";
+  readonly keepalive?: "main" | "worker" | undefined;
   /**
    * With `keepalive: "worker"`, how long the main thread may be unresponsive. After that, the session is lost with the reason `stalled` and
    * the worker stops renewing, so a hung process holds its locks for at most `stallLimit + ttl`. At least 500 ms. Default: `ttl`.
    */
-  readonly stallLimit?: Duration;
+  readonly stallLimit?: Duration | undefined;
   /**
    * A health check that is called on the main thread before each renewal. While it returns `false`, the lease is not renewed: the session
    * enters the `doubt` state, and is lost at its deadline. Use it for work that can hang without blocking the event loop. It must not throw.
    * With `keepalive: "worker"` it is called every 100 ms, so it must not depend on its last call.
    */
-  readonly renewWhile?: () => boolean;
+  readonly renewWhile?: (() => boolean) | undefined;
   /**
    * Releases everything the session holds as soon as its process is known to have exited, instead of after `ttl`. A dead
    * holder's last write may still be in flight then, so use fences. {@link Session.failover} tells whether it is in effect.
    * Default: only service registrations are released early; `false` turns that off too.
    */
-  readonly fastFailover?: boolean;
+  readonly fastFailover?: boolean | undefined;
 }
 
 const RULES: Rules<SessionOptions> = {
@@ -101,7 +100,7 @@ export const STALL_LIMIT_MIN_MS = 500;
  * @throws RangeError, TypeError
  */
 export function resolveSessionOptions(
-  options: Loose<SessionOptions>,
+  options: SessionOptions,
   defaults?: ResolvedSessionOptions,
 ): ResolvedSessionOptions {
   checkOptions(options, RULES, defaults === undefined ? "session" : undefined);
@@ -130,7 +129,7 @@ export function resolveSessionOptions(
 }
 
 function marginOf(
-  options: Loose<SessionOptions>,
+  options: SessionOptions,
   ttlMs: number,
   inherited?: ResolvedSessionOptions,
 ): number {
@@ -148,7 +147,7 @@ function marginOf(
 }
 
 function stallLimitOf(
-  options: Loose<SessionOptions>,
+  options: SessionOptions,
   ttlMs: number,
   keepalive: "main" | "worker",
   inherited?: ResolvedSessionOptions,

@@ -1,4 +1,4 @@
-import type { Loose, Timer } from "@conclave/base";
+import type { Timer } from "@conclave/base";
 import { keepListening } from "@conclave/rpc";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import { orAborted } from "../../support/async/abort.ts";
@@ -235,7 +235,7 @@ export class Session implements AsyncDisposable {
    * @throws SessionLostError if the session is lost; ConclaveError if the lease could not be
    * granted, in which case the session stays idle; the reason of `options.signal` if it aborts
    */
-  open(options: Loose<{ readonly signal?: AbortSignal }> = {}): Promise<bigint> {
+  open(options: { readonly signal?: AbortSignal | undefined } = {}): Promise<bigint> {
     this.#loseIfOverdue();
     if (this.#phase.kind === "idle") this.#phase = { kind: "opening", granted: this.#grant() };
     const phase = this.#phase;
@@ -248,7 +248,7 @@ export class Session implements AsyncDisposable {
    * Creates an independent session with its own lease, so that losing one does not affect the other. The options default to those of this
    * session.
    */
-  fork(options: Loose<SessionOptions> = {}): Session {
+  fork(options: SessionOptions = {}): Session {
     return this.#parts.makeFork(resolveSessionOptions(options, this.#options));
   }
 

@@ -1,4 +1,4 @@
-import type { Clock, Loose } from "@conclave/base";
+import type { Clock } from "@conclave/base";
 import { Status } from "@conclave/base";
 import type { CallOptions, CallStatus, ClientStream, Members, UnaryCallback } from "@conclave/rpc";
 import { Auth, Lease, Maintenance, TOKEN_TTL_TRAILER } from "@conclave/wire";
@@ -205,7 +205,7 @@ const CANCELLED: CallStatus = {
  */
 export function withAuth(
   caller: ClosableCaller,
-  auth: Loose<AuthOptions>,
+  auth: AuthOptions,
   runtime: Runtime,
   defaults: TransportDefaults,
   limits: CallLimits,
@@ -250,7 +250,7 @@ function descriptionOf(failure: ConclaveError, transport: Transport): ConclaveEr
 /** Exchanges a username and password for a token. Returns "" if authentication is disabled. */
 async function authenticate(
   transport: Transport,
-  auth: Loose<PasswordAuth>,
+  auth: PasswordAuth,
   limits: CallLimits,
 ): Promise<string> {
   const { username: name } = auth;

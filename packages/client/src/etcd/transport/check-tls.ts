@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
-import { type Loose, withoutUndefined } from "@conclave/base";
+import { withoutUndefined } from "@conclave/base";
 import { certificatesAmong, pemBlocksOf, type TlsClientOptions as TlsOptions } from "@conclave/rpc";
 import { must } from "../../support/arguments/arguments.ts";
 import { warn } from "../../support/errors/warn.ts";
@@ -14,7 +14,7 @@ const ENCRYPTED = /-----BEGIN ENCRYPTED|^Proc-Type: .*ENCRYPTED/m;
  * Normalizes the PEM text of certificates and keys, and checks that they can be used.
  * @throws TypeError naming the invalid option and the remedy
  */
-export function checkedTls(given: Loose<TlsOptions>, wording: Wording = SDK_WORDING): TlsOptions {
+export function checkedTls(given: TlsOptions, wording: Wording = SDK_WORDING): TlsOptions {
   // JavaScript callers may pass `true` for Node's defaults.
   const isOptions = typeof given === "object" || given === true;
   must(isOptions, "tls", "an object such as { ca, cert, key }", given);
@@ -88,7 +88,7 @@ const holds = (given: unknown, what: RegExp): boolean =>
 function mustHold(
   name: "ca" | "cert" | "key",
   normalized: TlsOptions,
-  given: Loose<TlsOptions & { readonly [File in `${typeof name}File`]?: string }>,
+  given: TlsOptions & { readonly [File in `${typeof name}File`]?: string },
   wording: Wording,
 ): void {
   const [pattern, label] =

@@ -3,7 +3,6 @@
 import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
-import type { Loose } from "@conclave/base";
 import { type Dial, socketDial, type TlsClientOptions } from "@conclave/rpc";
 import { ErrorReporter } from "../../lifecycle/supervisor.ts";
 import { must } from "../../support/arguments/arguments.ts";
@@ -24,21 +23,21 @@ import { checkedTls } from "./check-tls.ts";
  */
 export interface TlsOptions extends TlsClientOptions {
   /** The path of a file that replaces `ca`. It is read for every new connection, so it can be renewed without a restart. */
-  readonly caFile?: string;
+  readonly caFile?: string | undefined;
   /** Like {@link caFile}, for `cert`. */
-  readonly certFile?: string;
+  readonly certFile?: string | undefined;
   /** Like {@link caFile}, for `key`. */
-  readonly keyFile?: string;
+  readonly keyFile?: string | undefined;
 }
 
 const NAMES = ["ca", "cert", "key"] as const;
 
 /** Reads the files into `ca`, `cert` and `key`, and checks the result. @throws TypeError naming the invalid option */
-export function loadedTls(given: Loose<TlsOptions>, wording?: Wording): TlsOptions {
+export function loadedTls(given: TlsOptions, wording?: Wording): TlsOptions {
   return checkedTls(withContents(given), wording);
 }
 
-function withContents(given: Loose<TlsOptions>): Loose<TlsOptions> {
+function withContents(given: TlsOptions): TlsOptions {
   let tls = given;
   for (const name of NAMES) {
     const path = given[`${name}File`];
@@ -65,7 +64,7 @@ function withContext(tls: TlsOptions): TlsOptions {
 }
 
 /** Whether a file is named that has not been read yet. */
-export const hasUnreadFile = (tls: Loose<TlsOptions>): boolean =>
+export const hasUnreadFile = (tls: TlsOptions): boolean =>
   NAMES.some((name) => typeof tls[`${name}File`] === "string" && tls[name] === undefined);
 
 /**
@@ -79,7 +78,7 @@ export function tlsDial(
   if (!NAMES.some((name) => given?.[`${name}File`])) return socketDial(given, options);
   const reporter = new ErrorReporter("reloading the TLS files", "CONCLAVE_TLS");
   let dial = hasUnreadFile(given!) ? null : socketDial(given, options);
-  let parsed: Loose<TlsOptions> | null = null;
+  let parsed: TlsOptions | null = null;
   return (target, result) => {
     try {
       const contents = withContents(given!);

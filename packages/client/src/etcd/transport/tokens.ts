@@ -1,4 +1,4 @@
-import type { Loose, Timer } from "@conclave/base";
+import type { Timer } from "@conclave/base";
 import { Status, type StatusCode } from "@conclave/base";
 import type { CallStatus } from "@conclave/rpc";
 import type { Duration } from "../../support/arguments/limits.ts";
@@ -127,7 +127,7 @@ export interface PasswordAuth {
    */
   readonly password: string | (() => string | Promise<string>);
   /** See {@link TokenAuth.refresh}. */
-  readonly refresh?: Duration;
+  readonly refresh?: Duration | undefined;
 }
 
 /**
@@ -151,14 +151,14 @@ export interface TokenAuth {
    * assumed to be five minutes for etcd's simple tokens (`--auth-token-ttl`). If a Conclave member
    * reports a shorter TTL of at least 10 s, that applies.
    */
-  readonly refresh?: Duration;
+  readonly refresh?: Duration | undefined;
 }
 
 /** The client's credentials, for a cluster with authentication enabled. */
 export type AuthOptions = PasswordAuth | TokenAuth;
 
 /** @throws TypeError */
-export function checkAuthOptions(auth: Loose<AuthOptions>): void {
+export function checkAuthOptions(auth: AuthOptions): void {
   const { token, username, password } = Object(auth);
   const isWhole =
     token === undefined

@@ -1,4 +1,4 @@
-import { type Deferred, deferred, type Loose } from "@conclave/base";
+import { type Deferred, deferred } from "@conclave/base";
 import { EventType, FilterType, type Event as WireEvent } from "@conclave/wire";
 import { checkOptions, mustCount, type Rules } from "../../support/arguments/arguments.ts";
 import { endedBy, onAbort } from "../../support/async/abort.ts";
@@ -6,7 +6,7 @@ import { AsyncReader } from "../../support/async/async-reader.ts";
 import type { ConclaveError } from "../../support/errors/errors.ts";
 import { printed } from "../../support/observe/printed.ts";
 import { KeyValue } from "../kv/key-value.ts";
-import type { Namespace, TargetInput } from "../kv/keys.ts";
+import type { Namespace, Target } from "../kv/keys.ts";
 import type { Subscription } from "./subscription.ts";
 import type { WatchHub } from "./watch-hub.ts";
 
@@ -117,21 +117,21 @@ export interface WatchOptions {
    * The first revision to deliver, inclusive. Default: the next revision on the member that creates the watch. That member may lag, so a
    * write that has just completed can still be delivered. To exclude it, pass its revision plus one.
    */
-  readonly from?: number;
+  readonly from?: number | undefined;
   /** Delivers only this type of event. Default: both types. */
-  readonly only?: "put" | "delete";
+  readonly only?: "put" | "delete" | undefined;
   /** Includes the previous key-value pair in each event. Default `false`. */
-  readonly previous?: boolean;
+  readonly previous?: boolean | undefined;
   /** Ends the watch. A pending read rejects with CANCELLED. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /**
    * The maximum number of events buffered for a slow reader; the last response may exceed it. At this limit the watch pauses, and it resumes
    * when half of the events have been read. No events are lost, but a reader that falls behind the store's compaction fails with COMPACTED.
    * Default 4096.
    */
-  readonly bufferedEventsMax?: number;
+  readonly bufferedEventsMax?: number | undefined;
   /** The corresponding limit on the total size of the buffered keys and values, in bytes. Default 16 MiB. */
-  readonly bufferedBytesMax?: number;
+  readonly bufferedBytesMax?: number | undefined;
 }
 
 const RULES: Rules<WatchOptions> = {
@@ -190,8 +190,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   constructor(
     hub: WatchHub,
     namespace: Namespace,
-    target: TargetInput,
-    options: Loose<WatchOptions>,
+    target: Target,
+    options: WatchOptions,
     finished?: AbortSignal,
   ) {
     checkOptions(options, RULES);

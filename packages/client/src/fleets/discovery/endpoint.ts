@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Loose, withoutUndefined } from "@conclave/base";
+import { withoutUndefined } from "@conclave/base";
 import { endpointOf, fieldsOf } from "@conclave/wire";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import {
@@ -32,11 +32,11 @@ export interface Instance {
   /** The address, such as `"10.0.0.5:8080"`, or a URL. It is part of the key, so it is unique within the service. */
   readonly addr: string;
   /** The instance's share of calls, relative to the others. With 0, it is used only if no other is available. Default 1. */
-  readonly weight?: number;
+  readonly weight?: number | undefined;
   /** The zone that the instance runs in, for callers that prefer nearby instances. */
-  readonly zone?: string;
+  readonly zone?: string | undefined;
   /** Arbitrary metadata for callers. */
-  readonly meta?: Json;
+  readonly meta?: Json | undefined;
 }
 
 /**
@@ -73,7 +73,7 @@ export interface Endpoint {
 const INSTANCE_RULES: Rules<Instance> = { addr: 0, weight: 0, zone: 0, meta: 0 };
 
 /** @throws TypeError, RangeError */
-export function checkedInstance(instance: Loose<Instance>): Instance {
+export function checkedInstance(instance: Instance): Instance {
   mustHave(instance, "instance", "addr");
   checkOptions(instance, INSTANCE_RULES);
   const { addr, weight = 1, zone } = instance;
@@ -119,7 +119,7 @@ export function noEndpointError(service: string, where?: Where, cause?: unknown)
 
 /** Encodes the value of a registration. `instanceId` identifies this particular registration. */
 export function encodeEndpoint(
-  instance: Loose<Instance>,
+  instance: Instance,
   status: EndpointStatus,
   instanceId: string,
   isDrained = false,

@@ -1,12 +1,5 @@
 /** HTTP requests to a service: which instances get a request, and which of them count as failed. */
-import {
-  type Clock,
-  deferred,
-  type Loose,
-  lenientClock,
-  type Timer,
-  withoutUndefined,
-} from "@conclave/base";
+import { type Clock, deferred, lenientClock, type Timer, withoutUndefined } from "@conclave/base";
 import { must } from "../../support/arguments/arguments.ts";
 import { type Duration, timeoutMsOf } from "../../support/arguments/limits.ts";
 import { OperationLimit, orAborted } from "../../support/async/abort.ts";
@@ -24,7 +17,7 @@ export interface FetchOptions extends RequestInit, PickOptions {
    * Limit for all attempts together, until the response headers arrive. A GET, HEAD or OPTIONS request that has no response
    * after half of it is also sent to another instance, and the first response is used. Default: none.
    */
-  readonly timeout?: Duration;
+  readonly timeout?: Duration | undefined;
 }
 
 /** Instances that one request is sent to. */
@@ -47,7 +40,7 @@ export async function fetchFrom(
   balancer: Balancer,
   clock: Clock,
   path: string,
-  options: Loose<FetchOptions>,
+  options: FetchOptions,
   where?: Where,
 ): Promise<Response> {
   const { timeout, affinityKey, ...rest } = options;

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { Session } from "../../etcd/session/session.ts";
 import { checkOptions, must, mustCount, type Rules } from "../../support/arguments/arguments.ts";
 import {
@@ -50,47 +49,47 @@ export interface RegisterOptions {
    * The check fails if it returns `false` or nothing, throws, or exceeds `healthTimeout`.
    * Operators see the message of its error as the reason.
    */
-  readonly health?: HealthCheck;
+  readonly health?: HealthCheck | undefined;
   /** The interval between health checks. Default `"5s"`. */
-  readonly healthInterval?: Duration;
+  readonly healthInterval?: Duration | undefined;
   /** The time limit for one health check, not counting a blocked event loop. Default `"2s"`. */
-  readonly healthTimeout?: Duration;
+  readonly healthTimeout?: Duration | undefined;
   /** Consecutive failed checks after which a healthy instance becomes unhealthy. The first check always decides alone. Default 1. */
-  readonly healthFailures?: number;
+  readonly healthFailures?: number | undefined;
   /** Consecutive successful checks after which an unhealthy instance becomes healthy. Default 1. */
-  readonly healthSuccesses?: number;
+  readonly healthSuccesses?: number | undefined;
   /** Whether callers stop seeing an unhealthy instance, or see it with the status `unhealthy`. Default `"remove"`. */
-  readonly whenUnhealthy?: "remove" | "mark";
+  readonly whenUnhealthy?: "remove" | "mark" | undefined;
   /**
    * How long the instance is shown as `draining` before it is deleted, when it is closed or the client shuts down. 0 deletes
    * it at once. Default `"1s"`; with `publish`, `"5s"` for Traefik and a second more than the TTL for CoreDNS.
    */
-  readonly drain?: Duration;
+  readonly drain?: Duration | undefined;
   /** Also publishes the instance for Traefik or CoreDNS. Without `session`, the registration then gets a session of its own. */
-  readonly publish?: PublishOptions;
+  readonly publish?: PublishOptions | undefined;
   /**
    * Gives the registration its own session with this TTL, which limits how long it stays listed after a crash. Cannot be combined with
    * `session`.
    */
-  readonly ttl?: Duration;
+  readonly ttl?: Duration | undefined;
   /** The session that holds the registration. If it is lost, a fork of it is used. Default: the client's current shared session. */
-  readonly session?: Session;
+  readonly session?: Session | undefined;
   /**
    * Takes over an address that is already registered, by a predecessor that crashed or by another worker on the same port.
    * Use it only if this process listens on the address. Workers that share a port all set it: the address is then listed
    * for as long as one of them is registered, except for a moment when one takes over from another.
    * Default false: wait until the other registration has ended.
    */
-  readonly replace?: boolean;
+  readonly replace?: boolean | undefined;
   /** The time limit for the initial registration, including any wait for the address to become free. Default `"30s"`. */
-  readonly timeout?: Duration;
+  readonly timeout?: Duration | undefined;
   /** Cancels the initial registration. After that, aborting the signal closes the registration. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /**
    * Receives errors that keep the instance from being registered, such as denied credentials or a health check that throws.
    * The registration keeps retrying. Outages are not reported; see `state`. Default: one process warning for each error code.
    */
-  readonly onError?: (error: unknown) => void;
+  readonly onError?: ((error: unknown) => void) | undefined;
 }
 
 export interface ResolvedRegisterOptions {
@@ -98,7 +97,7 @@ export interface ResolvedRegisterOptions {
   readonly health: HealthCheckOptions | null;
   readonly whenUnhealthy: "remove" | "mark";
   readonly drainMs: number;
-  readonly publish: Loose<PublishOptions>;
+  readonly publish: PublishOptions;
   /** Null if the registration has no session of its own. */
   readonly ttl: Duration | null;
   readonly session: Session | null;
@@ -124,7 +123,7 @@ const REGISTER_RULES: Rules<RegisterOptions> = {
 };
 
 /** @throws TypeError, RangeError */
-export function resolveRegisterOptions(options: Loose<RegisterOptions>): ResolvedRegisterOptions {
+export function resolveRegisterOptions(options: RegisterOptions): ResolvedRegisterOptions {
   checkOptions(options, REGISTER_RULES);
   const { health, whenUnhealthy = "remove", ttl = null, session = null, publish = {} } = options;
   if (ttl !== null && session !== null) throw new TypeError("pass either ttl or session, not both");
@@ -181,20 +180,20 @@ export type Balance = "round-robin" | "random" | "p2c";
  */
 export interface UseOptions {
   /** The load-balancing policy. Default `"p2c"`. */
-  readonly balance?: Balance;
+  readonly balance?: Balance | undefined;
   /**
    * Includes only instances whose `meta` has all these fields with equal values; `2` does not equal `"2"`. The view never falls back to
    * other instances. Default: all instances.
    */
-  readonly where?: { readonly [name: string]: Json };
+  readonly where?: { readonly [name: string]: Json } | undefined;
   /** Uses only endpoints in this zone while at least `min` of them (default 1) are up and not reported as failing. Otherwise uses all zones. */
-  readonly prefer?: { readonly zone: string; readonly min?: number };
+  readonly prefer?: { readonly zone: string; readonly min?: number | undefined } | undefined;
   /** How long to wait for the first endpoint. Default: no wait, so the view may be empty. */
-  readonly wait?: Duration;
+  readonly wait?: Duration | undefined;
   /** Ends the view. Pending calls and loops reject with CANCELLED. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** Receives errors that keep the view from updating; see {@link MirrorOptions.onError}. */
-  readonly onError?: (error: unknown) => void;
+  readonly onError?: ((error: unknown) => void) | undefined;
 }
 
 /**
@@ -238,7 +237,7 @@ const USE_RULES: Rules<UseOptions> = {
 };
 
 /** @throws TypeError, RangeError */
-export function resolveBalancerOptions(options: Loose<UseOptions>): BalancerOptions {
+export function resolveBalancerOptions(options: UseOptions): BalancerOptions {
   checkOptions(options, USE_RULES);
   const { balance = "p2c", prefer } = options;
   const { zone = null, min: zoneMin = 1 } = prefer ?? {};

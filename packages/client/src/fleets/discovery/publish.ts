@@ -1,6 +1,5 @@
 /** The keys with which Traefik and CoreDNS find an instance. docs/reference/discovery.md describes their formats. */
 import { createHash } from "node:crypto";
-import type { Loose } from "@conclave/base";
 import type { Namespace } from "../../etcd/kv/keys.ts";
 import { must, mustCount } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs } from "../../support/arguments/limits.ts";
@@ -31,17 +30,23 @@ import { TRAEFIK_SECTION } from "./warnings.ts";
  */
 export interface PublishOptions {
   /** The name of the service in Traefik and in DNS. Default: the registered name. */
-  readonly name?: string;
+  readonly name?: string | undefined;
   /**
    * Adds the instance to the servers of a Traefik HTTP service. `root` is Traefik's `rootKey`, to which the client's
    * namespace is not added. Its default is the namespace followed by `traefik`.
    */
-  readonly traefik?: boolean | { readonly root?: string };
+  readonly traefik?: boolean | { readonly root?: string | undefined } | undefined;
   /**
    * Adds the instance to the DNS records of `<name>.<zone>`. `path` is that of CoreDNS's etcd plugin (default `"/skydns"`), to
    * which the client's namespace is not added. `ttl` is how long resolvers may cache the records (default `"5s"`).
    */
-  readonly coredns?: { readonly zone: string; readonly path?: string; readonly ttl?: Duration };
+  readonly coredns?:
+    | {
+        readonly zone: string;
+        readonly path?: string | undefined;
+        readonly ttl?: Duration | undefined;
+      }
+    | undefined;
 }
 
 /** The keys for one program. They are written and deleted together. */
@@ -72,7 +77,7 @@ const DNS_LABEL = /^(?!-)[\w-]{1,63}(?<!-)$/;
 const KEY_PATH = /^[\w-][\w.-]*(\/[\w-][\w.-]*)*$/;
 
 /** How long the programs may still send requests to an instance after its keys were deleted. @throws RangeError */
-export function publishedDrainMs({ traefik, coredns }: Loose<PublishOptions>): number {
+export function publishedDrainMs({ traefik, coredns }: PublishOptions): number {
   return Math.max(
     traefik ? TRAEFIK_DRAIN_MS : 0,
     coredns ? (ttlSecondsOf(coredns.ttl) + 1) * 1_000 : 0,
@@ -91,10 +96,7 @@ export function registrationKeyOf(service: string, addr: string): string {
 }
 
 /** A weight that is not an integer would make Traefik ignore all further changes of its configuration. @throws RangeError */
-export function checkPublishedWeight(
-  { traefik, coredns }: Loose<PublishOptions>,
-  weight = 1,
-): void {
+export function checkPublishedWeight({ traefik, coredns }: PublishOptions, weight = 1): void {
   if (!traefik && !coredns) return;
   const isValid = Number.isInteger(weight) && weight <= WEIGHT_MAX;
   const expected = `an integer up to ${WEIGHT_MAX}`;
@@ -106,7 +108,7 @@ export function publicationsOf(
   namespace: Namespace,
   service: string,
   addr: string,
-  { name = service, traefik, coredns }: Loose<PublishOptions>,
+  { name = service, traefik, coredns }: PublishOptions,
 ): readonly Publication[] {
   if (!traefik && !coredns) return [];
   const address = parseAddress(addr);
@@ -133,7 +135,7 @@ interface Target {
 function forTraefik(
   namespace: Namespace,
   { name, id, address: { scheme, authority } }: Target,
-  { root }: Loose<{ readonly root?: string }>,
+  { root }: { readonly root?: string | undefined },
 ): readonly Publication[] {
   const characters = 'letters, digits, "-", "_" and ".", and not a number';
   mustMatch(name, TRAEFIK_NAME, "a name published to Traefik", characters);
@@ -162,7 +164,7 @@ function forTraefik(
 
 function forCoreDns(
   { name, id, address: { host, port } }: Target,
-  { zone, path = "/skydns", ttl }: Loose<NonNullable<PublishOptions["coredns"]>>,
+  { zone, path = "/skydns", ttl }: NonNullable<PublishOptions["coredns"]>,
 ): Publication {
   const what = "a name published to CoreDNS";
   mustMatch(name, DNS_LABEL, what, 'one DNS label: at most 63 letters, digits, "_" and inner "-"');

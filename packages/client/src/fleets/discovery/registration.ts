@@ -1,4 +1,4 @@
-import { type Deferred, deferred, type Loose } from "@conclave/base";
+import { type Deferred, deferred } from "@conclave/base";
 import { HEALTH_PREFIX } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { NO_NAMESPACE } from "../../etcd/kv/keys.ts";
@@ -131,10 +131,7 @@ export class Registration implements AsyncDisposable {
    * @throws ConclaveError TIMEOUT, CANCELLED or PERMISSION_DENIED, with the outcome `"unknown"`
    *   because the change is still retried; CLOSED
    */
-  async update(
-    change: Loose<Partial<Omit<Instance, "addr">>>,
-    options: Loose<CallOptions> = {},
-  ): Promise<void> {
+  async update(change: Omit<Instance, "addr">, options: CallOptions = {}): Promise<void> {
     if (isClosing(this.#machine)) throw endedError(this.error);
     const { addr } = this.#machine.instance;
     const instance = checkedInstance({ ...this.#machine.instance, ...change, addr });
@@ -277,8 +274,8 @@ printed(Registration.prototype, ({ key, state, error }) => ({ key, state, error 
 /** Validates the arguments of `register` without a client. @throws TypeError, RangeError */
 export function checkRegistration(
   service: string,
-  instance: Loose<Instance>,
-  options: Loose<RegisterOptions>,
+  instance: Instance,
+  options: RegisterOptions,
 ): void {
   const { publish } = resolveRegisterOptions(options);
   checkPublishedWeight(publish, checkedInstance(instance).weight);

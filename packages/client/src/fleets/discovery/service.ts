@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { isInstanceOf } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { decoderOf } from "../../etcd/kv/value-codec.ts";
@@ -59,7 +58,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   readonly #endpoints = new Latest<readonly Endpoint[]>(Object.freeze([]));
 
   /** @internal */
-  constructor(context: ClientContext, name: string, options: Loose<UseOptions>) {
+  constructor(context: ClientContext, name: string, options: UseOptions) {
     this.name = name;
     this.#context = context;
     this.#settings = resolveBalancerOptions(options);
@@ -139,7 +138,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    */
   async call<T>(
     work: (endpoint: Endpoint, signal: AbortSignal) => T | Promise<T>,
-    options: Loose<CallOptions & PickOptions> = {},
+    options: CallOptions & PickOptions = {},
   ): Promise<T> {
     const endpoint = this.pick({ affinityKey: options?.affinityKey });
     const what = `calling ${endpoint.addr} of ${JSON.stringify(this.name)}`;
@@ -170,7 +169,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * ConclaveError NO_ENDPOINT, CANCELLED (also if a streamed body fails), TIMEOUT, or UNAVAILABLE with the last
    * failure as `cause`. `outcome` indicates whether a request with side effects may have been processed.
    */
-  fetch(path: string, options: Loose<FetchOptions> = {}): Promise<Response> {
+  fetch(path: string, options: FetchOptions = {}): Promise<Response> {
     const { clock } = this.#context.runtime;
     return fetchFrom(this.name, this.#balancer, clock, path, options, this.#where);
   }
@@ -191,7 +190,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * }
    * ```
    */
-  async ready(options: Loose<CallOptions> = {}): Promise<void> {
+  async ready(options: CallOptions = {}): Promise<void> {
     const limits = this.#context.transport.withTimeout(limitsOf(options));
     using limit = this.#context.limit("ready", limits);
     const reader = this[Symbol.asyncIterator]();

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import { opened } from "../../etcd/mirror/mirror.ts";
 import { closingError } from "../../lifecycle/stages.ts";
@@ -37,14 +36,14 @@ export class Services {
    */
   async register(
     service: string,
-    instance: Loose<Instance>,
-    options: Loose<RegisterOptions> = {},
+    instance: Instance,
+    options: RegisterOptions = {},
   ): Promise<Registration> {
     const start = () => this.#register(service, instance, options);
     return options?.timeout == null ? this.#context.onceReachable(options, start) : start();
   }
 
-  async #register(service: string, instance: Loose<Instance>, options: Loose<RegisterOptions>) {
+  async #register(service: string, instance: Instance, options: RegisterOptions) {
     const context = this.#context;
     const settings = resolveRegisterOptions(options);
     const { signal } = options;
@@ -72,7 +71,7 @@ export class Services {
    * @throws TypeError or RangeError for an invalid argument; ConclaveError NO_ENDPOINT if no instance appears within `wait`, or the error of
    * the initial read
    */
-  async use(service: string, options: Loose<UseOptions> = {}): Promise<Service> {
+  async use(service: string, options: UseOptions = {}): Promise<Service> {
     const { wait, signal } = options;
     const timeout = wait === undefined ? null : timeoutMsOf(wait, "wait");
     const limits = { signal, timeoutMs: timeout ?? undefined };
@@ -83,7 +82,7 @@ export class Services {
   }
 
   /** Loads a view without waiting for the cluster to appear. @internal */
-  async load(service: string, options: Loose<UseOptions>): Promise<Service> {
+  async load(service: string, options: UseOptions): Promise<Service> {
     return opened(new Service(this.#context, service, options), (view) => view.start());
   }
 }

@@ -1,6 +1,5 @@
 /** One attempt of a job under its lock: the part that `once` and schedules share. */
 
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import type { Op } from "../../etcd/kv/op.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
@@ -40,7 +39,10 @@ export interface JobRetries {
 }
 
 /** @throws TypeError, RangeError */
-export function jobRetries(options: Loose<{ retries?: number; backoff?: Duration }>): JobRetries {
+export function jobRetries(options: {
+  retries?: number | undefined;
+  backoff?: Duration | undefined;
+}): JobRetries {
   const { retries = 0, backoff = "1s" } = options;
   mustCount(Number.isSafeInteger(retries) && retries >= 0, "retries", "at least 0", retries);
   return { retries, backoffMs: durationMs(backoff, "backoff") };

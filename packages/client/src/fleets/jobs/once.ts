@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import type { KeyCodec } from "../../etcd/kv/typed-key.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
@@ -57,20 +56,20 @@ import { StoredRun } from "./stored-run.ts";
  */
 export interface OnceOptions<Result = unknown> {
   /** Converts the result to and from text. Default: JSON, with exact bigints. */
-  readonly codec?: KeyCodec<Result>;
+  readonly codec?: KeyCodec<Result> | undefined;
   /** Attempts after the first, if the function throws. Default 0. */
-  readonly retries?: number;
+  readonly retries?: number | undefined;
   /**
    * The delay before the first retry. It doubles up to a minute, and each delay is shortened at
    * random by up to half. Default `"1s"`.
    */
-  readonly backoff?: Duration;
+  readonly backoff?: Duration | undefined;
   /** How long the record of the result or the failure is kept. Default: until {@link Client.forgetOnce}. */
-  readonly keep?: Duration;
+  readonly keep?: Duration | undefined;
   /** The time limit for the whole call: waiting for another process, and running the function. Default: none. */
-  readonly timeout?: Duration;
+  readonly timeout?: Duration | undefined;
   /** Ends the wait, and tells a run in this process to stop. Another caller then starts it again. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 const RULES: Rules<OnceOptions> = { ...CALL_RULES, codec: 0, retries: 0, backoff: 0, keep: 0 };
@@ -83,7 +82,7 @@ export async function once<Result>(
   context: ClientContext,
   name: string,
   job: (run: JobRun) => Result | Promise<Result>,
-  options: Loose<OnceOptions<Result>>,
+  options: OnceOptions<Result>,
 ): Promise<Result> {
   must(typeof job === "function", "body", "a function (the options come after it)", job);
   let hasRun = false;
@@ -102,7 +101,7 @@ async function runOrWait<Result>(
   context: ClientContext,
   name: string,
   job: (run: JobRun) => Result | Promise<Result>,
-  options: Loose<OnceOptions<Result>>,
+  options: OnceOptions<Result>,
 ): Promise<Result> {
   const limits = limitsOf(options, RULES);
   const { runtime } = context;
@@ -194,7 +193,7 @@ async function waitForRunner(
 export async function forgetOnce(
   context: ClientContext,
   name: string,
-  options: Loose<CallOptions>,
+  options: CallOptions,
 ): Promise<boolean> {
   const section = context.lifecycle.openCall();
   const run = () => forgetUnderLock(context, name, options);
@@ -205,7 +204,7 @@ export async function forgetOnce(
 async function forgetUnderLock(
   context: ClientContext,
   name: string,
-  options: Loose<CallOptions>,
+  options: CallOptions,
 ): Promise<boolean> {
   using limit = context.limit(`forgetting ${JSON.stringify(name)}`, limitsOf(options));
   const { signal } = limit;

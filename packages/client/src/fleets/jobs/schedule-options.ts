@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { KeyCodec } from "../../etcd/kv/typed-key.ts";
 import { checkOptions, must, mustCount, type Rules } from "../../support/arguments/arguments.ts";
 import { type Duration, timeoutMsOf } from "../../support/arguments/limits.ts";
@@ -40,48 +39,50 @@ export type Missed = "none" | "latest" | "all";
  */
 export interface ScheduleOptions<Result = unknown> {
   /** The IANA time zone of the pattern. Default `"UTC"`, on every machine. */
-  readonly timezone?: string;
+  readonly timezone?: string | undefined;
   /**
    * What happens to runs that were missed during a deploy or an outage or, without `overlap`, during another run.
    * - `"none"`: they are skipped, at once during another run, and otherwise when a minute late
    * - `"latest"` (the default): the most recent one runs as soon as possible
    * - `"all"`: all of them run, in order unless `overlap` is set
    */
-  readonly missed?: Missed;
+  readonly missed?: Missed | undefined;
   /**
    * Whether a run may start while another is in progress in any process. Default false. Even then,
    * a job that continues after losing its lock or exceeding its `timeout` can overlap the next.
    */
-  readonly overlap?: boolean;
+  readonly overlap?: boolean | undefined;
   /** Attempts after the first, if the job throws or times out. Default 0. */
-  readonly retries?: number;
+  readonly retries?: number | undefined;
   /**
    * The delay before the first retry. It doubles up to a minute, and each delay is shortened at
    * random by up to half. Default `"1s"`.
    */
-  readonly backoff?: Duration;
+  readonly backoff?: Duration | undefined;
   /**
    * The time limit for one attempt. Its signal then aborts, and ten seconds later it counts as failed even if the job continues. Default:
    * none.
    */
-  readonly timeout?: Duration;
+  readonly timeout?: Duration | undefined;
   /**
    * What happens to a run whose process crashed, lost its lock or was told to stop. `"rerun"` (the default) starts it again,
    * until it has crashed five times. `"leave"` records it as failed, for jobs that must not start twice.
    */
-  readonly crashed?: "rerun" | "leave";
+  readonly crashed?: "rerun" | "leave" | undefined;
   /** The number of run records that are kept. 10 to 10,000; default 100. */
-  readonly history?: number;
+  readonly history?: number | undefined;
   /** Converts results to text. Default: JSON. */
-  readonly codec?: KeyCodec<Result>;
+  readonly codec?: KeyCodec<Result> | undefined;
   /**
    * Called for each failed attempt, in the process that ran it. Also called for errors that the schedule retries in the
    * background, such as a wrong password, and for an invalid argument; `run.moment` is then the current time.
    * Default: a process warning.
    */
-  readonly onError?: (error: unknown, run: Pick<ScheduledRun, "name" | "moment">) => void;
+  readonly onError?:
+    | ((error: unknown, run: Pick<ScheduledRun, "name" | "moment">) => void)
+    | undefined;
   /** Closes the schedule in this process, and tells a run in progress here to stop. See `crashed` for what follows. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 const RULES: Rules<ScheduleOptions> = {
@@ -127,7 +128,7 @@ export function resolveSchedule<Result>(
   name: string,
   cron: string,
   job: Job<Result>,
-  options: Loose<ScheduleOptions<Result>>,
+  options: ScheduleOptions<Result>,
 ): ResolvedSchedule<Result> {
   const afterName = 'a pattern such as "0 3 * * *" (the first argument is the schedule\'s name)';
   must(typeof cron !== "function", "cron", afterName, cron);

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import { compare } from "../../etcd/kv/compare.ts";
 import { op } from "../../etcd/kv/op.ts";
@@ -18,7 +17,7 @@ import { StoredRun } from "./stored-run.ts";
 /** Options of {@link Schedule.runs}. */
 export interface RunsOptions extends CallOptions {
   /** The maximum number of runs to return. Default 10. */
-  readonly limit?: number;
+  readonly limit?: number | undefined;
 }
 
 /**
@@ -68,7 +67,7 @@ export class Schedule implements AsyncDisposable {
    * The most recent runs of all processes, newest first. See {@link RunReport}.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  async runs(options: Loose<RunsOptions> = {}): Promise<readonly RunReport[]> {
+  async runs(options: RunsOptions = {}): Promise<readonly RunReport[]> {
     using _call = this.#context.lifecycle.openCall();
     const { keys } = (await this.#runner).schedule;
     const { items } = await this.#context.kv.getAll(
@@ -84,7 +83,7 @@ export class Schedule implements AsyncDisposable {
    * @param options limit the wait, not the run
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED; ABORTED if the record is deleted before it is read
    */
-  async runNow(options: Loose<CallOptions> = {}): Promise<RunReport> {
+  async runNow(options: CallOptions = {}): Promise<RunReport> {
     const runner = await this.#runner;
     using limit = this.#context.limit("the run", limitsOf(options));
     const key = runner.schedule.keys.runs + (await runner.request(limit.signal));
@@ -128,7 +127,7 @@ recognizeCopies({ Schedule }); // For `runUntilShutdown`.
 function reporterOfInvalid(
   context: ClientContext,
   name: string,
-  { onError, signal }: Loose<ScheduleOptions>,
+  { onError, signal }: ScheduleOptions,
 ): Pick<ErrorReporter, "report"> | null {
   const subject = `the schedule ${JSON.stringify(String(name))}`;
   if (typeof onError === "function") {
@@ -144,7 +143,7 @@ function reporterOfInvalid(
 export async function removeSchedule(
   context: ClientContext,
   name: string,
-  options: Loose<CallOptions>,
+  options: CallOptions,
 ): Promise<boolean> {
   using _call = context.lifecycle.openCall();
   const { definition, floor, runs, open, lock } = scheduleKeys(name);

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { checkOptions, must, mustCount, type Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions } from "../../support/arguments/limits.ts";
@@ -29,9 +28,9 @@ export interface DeadLetter<T> {
 /** Selects a page of dead letters. */
 export interface DeadLetterOptions extends CallOptions {
   /** The most letters to return. Default 100. */
-  readonly limit?: number;
+  readonly limit?: number | undefined;
   /** The `key` of the last letter of the previous page. Default: start with the oldest. */
-  readonly after?: string;
+  readonly after?: string | undefined;
 }
 
 /** A dead letter, its `key`, or the `id` that its job was added with. */
@@ -68,7 +67,7 @@ export class DeadLetters<T> {
   }
 
   /** Lists letters, the oldest first. @throws ConclaveError */
-  async list(options: Loose<DeadLetterOptions> = {}): Promise<readonly DeadLetter<T>[]> {
+  async list(options: DeadLetterOptions = {}): Promise<readonly DeadLetter<T>[]> {
     checkOptions(options, RULES);
     const { context, keys } = this.#queue;
     const { limit = 100, after, timeout, signal } = options;

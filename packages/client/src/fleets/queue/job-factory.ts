@@ -1,5 +1,4 @@
 import { types } from "node:util";
-import type { Loose } from "@conclave/base";
 import { bytesFrom } from "../../etcd/kv/keys.ts";
 import { type KeyCodec, keyTemplate, type TypedKey } from "../../etcd/kv/typed-key.ts";
 import {
@@ -37,11 +36,11 @@ export interface AddOptions {
    * Prevents duplicates: adding this id again has no effect while the job exists, and for {@link QueueOptions.keep} after it has
    * finished. Default: none.
    */
-  readonly id?: string;
+  readonly id?: string | undefined;
   /** Delay before the job becomes available. Default: none. */
-  readonly delay?: Duration;
+  readonly delay?: Duration | undefined;
   /** From 1, the most urgent, to 9. Jobs of one priority start in the order in which they were added. Default 5. */
-  readonly priority?: number;
+  readonly priority?: number | undefined;
 }
 
 export const ADD_RULES: Rules<AddOptions & CallOptions> = {
@@ -78,7 +77,7 @@ export function jobCodec<T>(codec: KeyCodec<T> | undefined): TypedKey<T> {
 }
 
 /** Validates and encodes a job. @throws TypeError, RangeError; ConclaveError INVALID_VALUE, TOO_LARGE */
-export function newJob<T>(queue: QueueParts<T>, value: T, options: Loose<AddOptions>): StoredJob {
+export function newJob<T>(queue: QueueParts<T>, value: T, options: AddOptions): StoredJob {
   checkOptions(options, ADD_RULES);
   const { id, delay = 0, priority = PRIORITY_DEFAULT } = options;
   if (id !== undefined) checkSegment(id, "id");

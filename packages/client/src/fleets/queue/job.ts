@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { absentAsOutcome, allOf, type Comparison, compare } from "../../etcd/kv/compare.ts";
 import { type Op, op } from "../../etcd/kv/op.ts";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
@@ -156,7 +155,7 @@ export class Job<T> {
   }
 
   /** Checks {@link guard} at the server. @throws LockLostError if it is false; ConclaveError if the server is unreachable */
-  async verify(options: Loose<CallOptions> = {}): Promise<void> {
+  async verify(options: CallOptions = {}): Promise<void> {
     this.assert();
     const { context } = this.#owner.queue;
     using _call = context.lifecycle.openCall();

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { KeyCodec } from "../../etcd/kv/typed-key.ts";
 import { checkOptions, must, mustCount, type Rules } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs, timeoutMsOf } from "../../support/arguments/limits.ts";
@@ -6,37 +5,37 @@ import { type Duration, durationMs, timeoutMsOf } from "../../support/arguments/
 /** Options of {@link Client.queue}. Producers and workers should pass the same ones. */
 export interface QueueOptions<T> {
   /** A Standard Schema (zod, valibot, arktype and others) or two functions, as for {@link Client.key}. Default: unchecked JSON. */
-  readonly codec?: KeyCodec<T>;
+  readonly codec?: KeyCodec<T> | undefined;
   /** The minimum time for which the id of a finished job stays reserved. 0 frees it at once. Default `"1h"`. */
-  readonly keep?: Duration;
+  readonly keep?: Duration | undefined;
   /** @deprecated Use {@link keep}. */
-  readonly remember?: Duration;
+  readonly remember?: Duration | undefined;
 }
 
 /** Options of {@link Queue.work}. */
 export interface WorkOptions {
   /** The maximum number of jobs that this worker runs concurrently. Default 1. */
-  readonly concurrency?: number;
+  readonly concurrency?: number | undefined;
   /**
    * Attempts after the first, before a job becomes a dead letter. An attempt whose worker died counts only if the job ran in
    * isolation. With 0, a job is not started again after its worker died. Default 4.
    */
-  readonly retries?: number;
+  readonly retries?: number | undefined;
   /** @deprecated Use {@link retries}, which does not count the first attempt. */
-  readonly attempts?: number;
+  readonly attempts?: number | undefined;
   /** The delay before the first retry, which doubles with each retry up to an hour; or a function that returns each delay. Default `"1s"`. */
-  readonly backoff?: Duration | ((attempt: number, error: unknown) => Duration);
+  readonly backoff?: Duration | ((attempt: number, error: unknown) => Duration) | undefined;
   /**
    * How long a handler may run. After that, `job.signal` and `job.lost` abort, the attempt fails with TIMEOUT, and the worker takes
    * the next job even if the handler ignores the signal. Default: no limit.
    */
-  readonly timeout?: Duration;
+  readonly timeout?: Duration | undefined;
   /**
    * Receives the worker's own errors, such as a denied permission or a full store; the worker keeps
    * retrying. Outages are not reported, and a handler's errors are stored with its job. Default: a
    * process warning for each kind of error, including those of the handler.
    */
-  readonly onError?: (error: unknown) => unknown;
+  readonly onError?: ((error: unknown) => unknown) | undefined;
 }
 
 export interface ResolvedWorkOptions {
@@ -60,7 +59,7 @@ const WORK_RULES: Rules<WorkOptions> = {
 const BACKOFF_MAX_MS = 3_600_000;
 
 /** @throws TypeError, RangeError */
-export function keepMsOf<T>(options: Loose<QueueOptions<T>>): number {
+export function keepMsOf<T>(options: QueueOptions<T>): number {
   checkOptions(options, QUEUE_RULES);
   const { keep, remember } = options;
   if (remember === undefined) return durationMs(keep ?? "1h", "keep");
@@ -69,7 +68,7 @@ export function keepMsOf<T>(options: Loose<QueueOptions<T>>): number {
 }
 
 /** @throws TypeError, RangeError */
-export function resolveWorkOptions(options: Loose<WorkOptions>): ResolvedWorkOptions {
+export function resolveWorkOptions(options: WorkOptions): ResolvedWorkOptions {
   checkOptions(options, WORK_RULES);
   const { concurrency = 1, attempts = 5, retries = attempts - 1, backoff = "1s" } = options;
   const hasBoth = options.attempts !== undefined && options.retries !== undefined;

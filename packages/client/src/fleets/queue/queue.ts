@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { type Op, op } from "../../etcd/kv/op.ts";
@@ -63,7 +62,7 @@ export class Queue<T> {
   readonly #parts: QueueParts<T>;
 
   /** @internal */
-  constructor(context: ClientContext, name: string, options: Loose<QueueOptions<T>>) {
+  constructor(context: ClientContext, name: string, options: QueueOptions<T>) {
     this.name = nameOf(name);
     const keys = new QueueKeys(this.name);
     const finishedIds = new FinishedIds(context, keys, keepMsOf(options));
@@ -89,7 +88,7 @@ export class Queue<T> {
    * @throws TypeError, RangeError; ConclaveError INVALID_VALUE, TOO_LARGE, LOCAL_QUEUE_FULL, or with outcome `"unknown"` if the job
    *   may have been added: with an `id`, it is safe to add it again
    */
-  async add(value: T, options: Loose<AddOptions & CallOptions> = {}): Promise<boolean> {
+  async add(value: T, options: AddOptions & CallOptions = {}): Promise<boolean> {
     const { context, adds } = this.#parts;
     const job = newJob(this.#parts, value, options);
     const { id, due, priority } = job.header;
@@ -114,7 +113,7 @@ export class Queue<T> {
    */
   async addAll(
     values: Iterable<T>,
-    optionsOf: (value: T) => Loose<AddOptions> = () => ({}),
+    optionsOf: (value: T) => AddOptions = () => ({}),
   ): Promise<number> {
     using _call = this.#parts.context.beginCall("adding jobs", {});
     let added = 0;
@@ -151,7 +150,7 @@ export class Queue<T> {
    * });
    * ```
    */
-  op(value: T, options: Loose<AddOptions> = {}): Op<unknown> {
+  op(value: T, options: AddOptions = {}): Op<unknown> {
     const { context, keys } = this.#parts;
     const job = newJob(this.#parts, value, options);
     const { uid, header, payload } = corrected(job, context.singleton(AgreedClock).correctionMs);
@@ -162,7 +161,7 @@ export class Queue<T> {
    * Removes the waiting, delayed or dead job with this `id`, and frees the id. @returns false if it is running, finished or unknown
    * @throws TypeError; ConclaveError, with outcome `"unknown"` if the job may have been removed
    */
-  async remove(id: string, options: Loose<CallOptions> = {}): Promise<boolean> {
+  async remove(id: string, options: CallOptions = {}): Promise<boolean> {
     checkSegment(id, "id");
     using limit = this.#limit("removing a job", options);
     return await this.#parts.removals.removeJob(id, limit.signal);
@@ -180,7 +179,7 @@ export class Queue<T> {
    * console.log(await imports.delete()); // true
    * ```
    */
-  async delete(options: Loose<CallOptions> = {}): Promise<boolean> {
+  async delete(options: CallOptions = {}): Promise<boolean> {
     using limit = this.#limit("deleting a queue", options);
     return await this.#parts.removals.removeQueue(limit.signal);
   }
@@ -190,7 +189,7 @@ export class Queue<T> {
    * throws, the job is retried after a backoff, behind the waiting jobs.
    * @throws TypeError, RangeError
    */
-  work(handler: (job: Job<T>) => unknown, options: Loose<WorkOptions> = {}): Worker {
+  work(handler: (job: Job<T>) => unknown, options: WorkOptions = {}): Worker {
     must(typeof handler === "function", "handler", "a function", handler);
     const loop = new WorkerLoop(this.#parts, handler, resolveWorkOptions(options));
     const close = (): Promise<void> => loop.close();
@@ -198,7 +197,7 @@ export class Queue<T> {
   }
 
   /** Counts the jobs in each state, in one read whose cost does not depend on their number. @throws ConclaveError */
-  async counts(options: Loose<CallOptions> = {}): Promise<QueueCounts> {
+  async counts(options: CallOptions = {}): Promise<QueueCounts> {
     const { context, keys } = this.#parts;
     using _call = context.lifecycle.openCall();
     const { results } = await context.readAll(
@@ -210,7 +209,7 @@ export class Queue<T> {
   }
 
   /** Lists the running jobs with their workers and progress. @throws ConclaveError */
-  async running(options: Loose<CallOptions> = {}): Promise<readonly RunningJob[]> {
+  async running(options: CallOptions = {}): Promise<readonly RunningJob[]> {
     const { context, keys } = this.#parts;
     const limits = limitsOf(options);
     using _call = context.beginCall("listing jobs", {});
@@ -236,20 +235,20 @@ export class Queue<T> {
   }
 
   /** Stops all workers from claiming jobs until {@link resume}. Running jobs continue. @throws ConclaveError */
-  async pause(options: Loose<CallOptions> = {}): Promise<void> {
+  async pause(options: CallOptions = {}): Promise<void> {
     const { context, keys } = this.#parts;
     using _call = context.lifecycle.openCall();
     await context.kv.put(keys.of("paused"), pausedText(wallNowMs(context.runtime)), options);
   }
 
   /** Ends {@link pause}. @throws ConclaveError */
-  async resume(options: Loose<CallOptions> = {}): Promise<void> {
+  async resume(options: CallOptions = {}): Promise<void> {
     const { context, keys } = this.#parts;
     using _call = context.lifecycle.openCall();
     await context.kv.delete(keys.of("paused"), options);
   }
 
-  #limit(what: string, options: Loose<CallOptions>): OperationLimit {
+  #limit(what: string, options: CallOptions): OperationLimit {
     const { context } = this.#parts;
     const limit = context.beginCall(what, limitsOf(options));
     limit.alsoEndWith(context.closed);

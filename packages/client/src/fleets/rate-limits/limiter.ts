@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { KV } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { deleteRequest } from "../../etcd/kv/op.ts";
@@ -34,21 +33,21 @@ export interface LimiterOptions {
    * - `"refuse"`: responds as if no permits were left
    * - `"allow"`: allows every call, without counting it
    */
-  readonly unavailable?: "throw" | "refuse" | "allow";
+  readonly unavailable?: "throw" | "refuse" | "allow" | undefined;
   /**
    * How long `take` waits for each of its requests, and how long it retries on a busy key, not
    * counting the time in which the event loop is blocked. Default `"2s"`. After an outage is
    * detected, calls return immediately for one second.
    */
-  readonly timeout?: Duration;
+  readonly timeout?: Duration | undefined;
   /** Reserve nothing in advance: each call asks the server, and `remaining` is exact. Default false. */
-  readonly exact?: boolean;
+  readonly exact?: boolean | undefined;
 }
 
 /** How many permits to take. */
 export interface TakeOptions {
   /** Default 1. All or none are taken. */
-  readonly count?: number;
+  readonly count?: number | undefined;
 }
 
 /**
@@ -68,7 +67,7 @@ export interface Limiter {
    * console.log(allowed, remaining, retryAfter); // true 7 0
    * ```
    */
-  take(key?: string, options?: Loose<TakeOptions>): Promise<RatePermission>;
+  take(key?: string, options?: TakeOptions): Promise<RatePermission>;
   /**
    * Returns permits that were taken but not needed. Call it soon after `take`: it returns recent
    * permits of the key, which may be those of a later call, so that the rate is exceeded.
@@ -83,7 +82,7 @@ export interface Limiter {
    * await logins.reset("ada"); // for example, after support unlocks the account
    * ```
    */
-  giveBack(key?: string, options?: Loose<TakeOptions>): Promise<void>;
+  giveBack(key?: string, options?: TakeOptions): Promise<void>;
   /**
    * Reads the number of free permits (linearizable). Takes none.
    * @throws ConclaveError if the server is unreachable
@@ -122,7 +121,7 @@ class Limiters {
 export function limiterOf(
   context: ClientContext,
   givenName: string,
-  options: Loose<LimiterOptions>,
+  options: LimiterOptions,
 ): Limiter {
   const name = nameOf(givenName);
   mustHave(options, "options", "rate and per");
@@ -155,7 +154,7 @@ class RateLimiter implements Limiter {
     this.#unavailable = unavailable;
   }
 
-  async take(key = "", options: Loose<TakeOptions> = {}): Promise<RatePermission> {
+  async take(key = "", options: TakeOptions = {}): Promise<RatePermission> {
     const permits = this.#permitsOf(key);
     const count = this.#countOf(options);
     try {
@@ -168,7 +167,7 @@ class RateLimiter implements Limiter {
     }
   }
 
-  async giveBack(key = "", options: Loose<TakeOptions> = {}): Promise<void> {
+  async giveBack(key = "", options: TakeOptions = {}): Promise<void> {
     await this.#permitsOf(key).giveBack(this.#countOf(options));
   }
 
@@ -198,7 +197,7 @@ class RateLimiter implements Limiter {
     }
   }
 
-  #countOf(options: Loose<TakeOptions>): number {
+  #countOf(options: TakeOptions): number {
     checkOptions(options, TAKE_RULES);
     const { count = 1 } = options;
     const { rate } = this.#shared;

@@ -1,4 +1,4 @@
-import type { Clock, Loose } from "@conclave/base";
+import type { Clock } from "@conclave/base";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import type { Bytes } from "../../etcd/kv/keys.ts";
 import type { Mirror } from "../../etcd/mirror/mirror.ts";
@@ -72,7 +72,7 @@ export class ShardOwners implements AsyncDisposable {
    * console.log(worker); // worker-0
    * ```
    */
-  async waitFor(id: string, options: Loose<CallOptions> = {}): Promise<ShardOwner> {
+  async waitFor(id: string, options: CallOptions = {}): Promise<ShardOwner> {
     const what = `waiting for an owner of shard ${JSON.stringify(`${this.#parts.group.keys.name}/${nameOf(id, "id")}`)}`;
     using limit = new OperationLimit(this.#parts.clock, what, limitsOf(options));
     return await this.#parts.mirror.until(() => this.get(id), limit.signal);

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import { type MirrorOptions, opened } from "../../etcd/mirror/mirror.ts";
 import type { CallLimits } from "../../etcd/transport/transport.ts";
@@ -47,10 +46,10 @@ export class Shards {
   readonly name: string;
   readonly #context: ClientContext;
   readonly #keys: ShardKeys;
-  readonly #declared: Loose<ShardsOptions>;
+  readonly #declared: ShardsOptions;
 
   /** @internal */
-  constructor(context: ClientContext, name: string, options: Loose<ShardsOptions>) {
+  constructor(context: ClientContext, name: string, options: ShardsOptions) {
     this.#context = context;
     this.#keys = new ShardKeys(name);
     this.#declared = resolveShards(options);
@@ -68,7 +67,7 @@ export class Shards {
    * @throws ConclaveError FAILED_PRECONDITION if the stored group has another count, at the start or after a {@link resize};
    *   PERMISSION_DENIED or UNAUTHENTICATED at the start; CLOSED if the client was closed before the call
    */
-  async run(body: (shard: Shard) => unknown, options: Loose<ShardRunOptions> = {}): Promise<void> {
+  async run(body: (shard: Shard) => unknown, options: ShardRunOptions = {}): Promise<void> {
     this.#context.sessions.assertOpen();
     must(typeof body === "function", "body", "a function", body);
     const resolved = resolveRun(options, this.#context.sessions.shared.ttlMs);
@@ -87,7 +86,7 @@ export class Shards {
    * console.log(feeds.owns("3") ? "handle the request here" : "forward the request");
    * ```
    */
-  async joined(options: Loose<CallOptions> = {}): Promise<void> {
+  async joined(options: CallOptions = {}): Promise<void> {
     const what = `joining the shards ${JSON.stringify(this.name)}`;
     using limit = this.#context.limit(what, limitsOf(options));
     limit.alsoEndWith(this.#context.lifecycle.stages.signalOf("grace"));
@@ -103,12 +102,12 @@ export class Shards {
    * Loads the owners of all shards into a cache that stays up to date. It needs only read access.
    * @throws ConclaveError FAILED_PRECONDITION if the stored group has another count; UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  async owners(options: Loose<OwnersOptions> = {}): Promise<ShardOwners> {
+  async owners(options: OwnersOptions = {}): Promise<ShardOwners> {
     checkOptions(options, { signal: "signal", onError: "function" } satisfies Rules<OwnersOptions>);
     return await this.#context.onceReachable(options, () => this.#loadOwners(options));
   }
 
-  async #loadOwners(options: Loose<OwnersOptions>): Promise<ShardOwners> {
+  async #loadOwners(options: OwnersOptions): Promise<ShardOwners> {
     const group = new GroupState(this.#keys);
     const mirror = await opened(this.#follow(group, options), async (each) => {
       await each.ready();
@@ -136,7 +135,7 @@ export class Shards {
    * console.log(`${unowned.length} of ${total} shards have no owner`);
    * ```
    */
-  async status(options: Loose<CallOptions> = {}): Promise<ShardsStatus> {
+  async status(options: CallOptions = {}): Promise<ShardsStatus> {
     const what = `reading the shards ${JSON.stringify(this.name)}`;
     using limit = this.#context.beginCall(what, limitsOf(options));
     const group = new GroupState(this.#keys);
@@ -157,14 +156,14 @@ export class Shards {
    * }
    * ```
    */
-  drain(worker: string, options: Loose<CallOptions> = {}): Promise<void> {
+  drain(worker: string, options: CallOptions = {}): Promise<void> {
     return this.#context.lifecycle.trackCall(
       setDrained(this.#context, this.#keys, worker, true, options),
     );
   }
 
   /** Lets a drained worker own shards again. @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED */
-  undrain(worker: string, options: Loose<CallOptions> = {}): Promise<void> {
+  undrain(worker: string, options: CallOptions = {}): Promise<void> {
     return this.#context.lifecycle.trackCall(
       setDrained(this.#context, this.#keys, worker, false, options),
     );
@@ -181,7 +180,7 @@ export class Shards {
    * await client.shards("orders").resize(128);
    * ```
    */
-  async resize(count: number, options: Loose<CallOptions> = {}): Promise<void> {
+  async resize(count: number, options: CallOptions = {}): Promise<void> {
     checkShardCount(count);
     await this.#context.lifecycle.trackCall(resizeGroup(this.#context, this.#keys, count, options));
   }
@@ -203,7 +202,7 @@ export class Shards {
    */
   async setIds(
     ids: readonly string[] | ((current: readonly string[]) => readonly string[]),
-    options: Loose<CallOptions> = {},
+    options: CallOptions = {},
   ): Promise<void> {
     const isChange = typeof ids === "function";
     const initial = isChange ? (this.#declared.ids ?? []) : checkedIds(ids);
@@ -219,7 +218,7 @@ export class Shards {
    * Adds ids to the group, or creates the group. Ids that exist are ignored. Concurrent calls do not conflict.
    * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION for a group with a count; UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  async addIds(ids: readonly string[], options: Loose<CallOptions> = {}): Promise<void> {
+  async addIds(ids: readonly string[], options: CallOptions = {}): Promise<void> {
     await this.#change({ add: checkedIds(ids), remove: [] }, limitsOf(options), false);
   }
 
@@ -227,7 +226,7 @@ export class Shards {
    * Removes ids from the group, which stops their bodies. Unknown ids are ignored. Concurrent calls do not conflict. See also {@link setIds}.
    * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION for a group with a count; UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  async removeIds(ids: readonly string[], options: Loose<RemoveIdsOptions> = {}): Promise<void> {
+  async removeIds(ids: readonly string[], options: RemoveIdsOptions = {}): Promise<void> {
     const change = { add: [], remove: checkedIds(ids) };
     await this.#change(change, limitsOf(options, REMOVE_RULES), options.wait);
   }
@@ -246,7 +245,7 @@ export class Shards {
     }
   }
 
-  #follow(group: GroupState, { signal, onError }: Loose<OwnersOptions>) {
+  #follow(group: GroupState, { signal, onError }: OwnersOptions) {
     const subject = `following the shards ${JSON.stringify(this.name)}`;
     const reporter = new ErrorReporter(subject, WARNING_CODE, onError ?? undefined);
     const options = { ...(signal && { signal }), onError: reporter.report.bind(reporter) };

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import type { ScheduledRun } from "../../fleets/jobs/job-run.ts";
 import type { ScheduleOptions } from "../../fleets/jobs/schedule-options.ts";
@@ -18,7 +17,7 @@ import { JointSignal } from "../../support/async/abort.ts";
 import { contextOf } from "./adapter-context.ts";
 import { applicationOf } from "./nestjs-lifecycle.ts";
 import {
-  type DecoratorOptions,
+  type InjectedOptions,
   isInjected,
   type MarkMethod,
   methodDecorator,
@@ -44,16 +43,16 @@ import { onLockDeclared } from "./nestjs-routes.ts";
  */
 export function Lock<Args extends unknown[] = string[]>(
   name: LockName | ((...args: Args) => LockName),
-  options?: DecoratorOptions<RequestOptions>,
+  options?: RequestOptions | InjectedOptions<RequestOptions>,
 ): MarkMethod;
 // `Parameters<typeof Lock>` selects the last overload, in which arguments are strings.
 export function Lock(
   name: LockName | ((...args: string[]) => LockName),
-  options?: DecoratorOptions<RequestOptions>,
+  options?: RequestOptions | InjectedOptions<RequestOptions>,
 ): MarkMethod;
 export function Lock(
   name: LockName | ((...args: string[]) => LockName),
-  options: DecoratorOptions<RequestOptions> = {},
+  options: RequestOptions | InjectedOptions<RequestOptions> = {},
 ): MarkMethod {
   onLockDeclared();
   return methodDecorator(
@@ -73,11 +72,7 @@ export function Lock(
   );
 }
 
-function lockRequestOf(
-  { locks }: Client,
-  name: LockName,
-  options: Loose<RequestOptions>,
-): RequestLock {
+function lockRequestOf({ locks }: Client, name: LockName, options: RequestOptions): RequestLock {
   return async (body, signal) => {
     using joint = signal && new JointSignal(signal, options?.signal ?? signal);
     return await locks.request(
@@ -105,7 +100,7 @@ function lockRequestOf(
  */
 export function OnLeader(
   election: string,
-  options: DecoratorOptions<ElectionOptions> = {},
+  options: ElectionOptions | InjectedOptions<ElectionOptions> = {},
 ): MarkMethod {
   return startsWithApplication(async (application, call) => {
     const { client } = application;
@@ -154,7 +149,10 @@ export type OnShardOptions = ShardsOptions & Omit<ShardRunOptions, "signal">;
  * }
  * ```
  */
-export function OnShard(name: string, options: DecoratorOptions<OnShardOptions> = {}): MarkMethod {
+export function OnShard(
+  name: string,
+  options: OnShardOptions | InjectedOptions<OnShardOptions> = {},
+): MarkMethod {
   return startsWithApplication(async (application, call) => {
     const { client } = application;
     const { count, ids, ...runOptions } = await application.resolve(options);
@@ -181,7 +179,7 @@ export interface ClusterCronOptions extends ScheduleOptions {
    * The schedule's name, which must be the same in all processes. Default: the class and method names, such as `Reports.make`, or
    * `Reports.make#2` for a second decorator on the same method.
    */
-  readonly name?: string;
+  readonly name?: string | undefined;
 }
 
 /**
@@ -196,7 +194,7 @@ export interface ClusterCronOptions extends ScheduleOptions {
  */
 export function ClusterCron(
   pattern: string,
-  options: DecoratorOptions<ClusterCronOptions> = {},
+  options: ClusterCronOptions | InjectedOptions<ClusterCronOptions> = {},
 ): MarkMethod {
   return startsWithApplication(async (application, call, defaultName) => {
     const { client } = application;

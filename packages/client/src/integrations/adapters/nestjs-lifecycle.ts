@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { connect } from "../../connect.ts";
 import type { ConnectOptions } from "../../etcd/options.ts";
@@ -24,11 +23,11 @@ import { wrapRoutes } from "./nestjs-routes.ts";
 /** Options of {@link ConclaveModule}: the endpoints and the options of `connect`, or a client. */
 export interface ConclaveModuleOptions extends ConnectOptions {
   /** The client URLs of the members. */
-  readonly endpoints?: string | readonly string[];
+  readonly endpoints?: string | readonly string[] | undefined;
   /** An existing client to use. It is not closed with the application. */
-  readonly client?: Client;
+  readonly client?: Client | undefined;
   /** The time that lock holders, leaders and jobs are given to finish when the application closes. A section that is still running then can take as long again. Default `"10s"`. */
-  readonly grace?: Duration;
+  readonly grace?: Duration | undefined;
 }
 
 interface Providers {
@@ -57,7 +56,7 @@ export function applicationOf(instance: object): Application | undefined {
   return applicationsOfInstances.get(instance) ?? [...running].at(-1);
 }
 
-export async function connected(options: Loose<ConclaveModuleOptions>): Promise<Client> {
+export async function connected(options: ConclaveModuleOptions): Promise<Client> {
   const { client, endpoints, grace: _, ...more } = options;
   if (client !== undefined) return client;
   if (endpoints !== undefined) return connect(endpoints, more);
@@ -67,7 +66,7 @@ export async function connected(options: Loose<ConclaveModuleOptions>): Promise<
 /** Starts the decorated methods once the application has started, and stops them when it closes. */
 export class ClientLifecycle implements Application {
   readonly client: Client;
-  readonly #options: Loose<ConclaveModuleOptions>;
+  readonly #options: ConclaveModuleOptions;
   readonly #discovery: Discovery;
   readonly #providers: Providers;
   /** The result of each `useFactory` of a decorator. */
@@ -80,7 +79,7 @@ export class ClientLifecycle implements Application {
 
   constructor(
     client: Client,
-    options: Loose<ConclaveModuleOptions>,
+    options: ConclaveModuleOptions,
     discovery: Discovery,
     providers: Providers,
   ) {
@@ -106,7 +105,7 @@ export class ClientLifecycle implements Application {
   }
 
   async resolve<Options extends object>(
-    options: Options | Loose<InjectedOptions<Options>>,
+    options: Options | InjectedOptions<Options>,
   ): Promise<Options> {
     if (!isInjected(options)) return options;
     if (!this.#resolved.has(options)) {

@@ -1,5 +1,4 @@
 /** Marks and wraps methods, with standard and with experimental decorators, and finds the marked methods of an instance. */
-import type { Loose } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import type { Work } from "../../lifecycle/section.ts";
 
@@ -21,13 +20,10 @@ import type { Work } from "../../lifecycle/section.ts";
  */
 export interface InjectedOptions<Options> {
   /** The tokens of the providers to pass to `useFactory`. They may belong to any module, and must not be request-scoped. */
-  readonly inject?: readonly unknown[];
+  readonly inject?: readonly unknown[] | undefined;
   /** Returns the options. It is called once in each application. */
   readonly useFactory: (...given: never[]) => Options | Promise<Options>;
 }
-
-/** The options of a decorator, or the way to get them. */
-export type DecoratorOptions<Options> = Loose<Options> | Loose<InjectedOptions<Loose<Options>>>;
 
 type Method = (this: object, ...args: unknown[]) => unknown;
 
@@ -37,9 +33,7 @@ export interface Application {
   /** Makes the work under a term or a shard, or else that of the current job, stop with the application. */
   adopt(hold?: Work): void;
   /** The options of a decorator. */
-  resolve<Options extends object>(
-    options: Options | Loose<InjectedOptions<Options>>,
-  ): Promise<Options>;
+  resolve<Options extends object>(options: Options | InjectedOptions<Options>): Promise<Options>;
 }
 
 /** Starts the background work of a decorated method. `name` is unique to the decorator. */
@@ -130,8 +124,8 @@ export function startsWithApplication(start: Start): MarkMethod {
 }
 
 export function isInjected<Options>(
-  options: Options | Loose<InjectedOptions<Options>>,
-): options is Loose<InjectedOptions<Options>> {
+  options: Options | InjectedOptions<Options>,
+): options is InjectedOptions<Options> {
   return typeof (options as Partial<InjectedOptions<Options>>)?.useFactory === "function";
 }
 

@@ -1,8 +1,5 @@
-import type { Loose } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { ClientLifecycle, type ConclaveModuleOptions, connected } from "./nestjs-lifecycle.ts";
-
-export type { Loose } from "@conclave/base";
 
 export {
   ClusterCron,
@@ -24,9 +21,9 @@ export interface ConclaveModuleAsyncOptions<
   Options = ConclaveModuleOptions,
 > {
   /** The modules that export those providers. */
-  readonly imports?: unknown[];
+  readonly imports?: unknown[] | undefined;
   /** The tokens of the providers to pass to `useFactory`. */
-  readonly inject?: unknown[];
+  readonly inject?: unknown[] | undefined;
   /** Returns the module's options. */
   readonly useFactory: (...given: Given) => Options | Promise<Options>;
 }
@@ -75,7 +72,7 @@ const OPTIONS = "CONCLAVE_OPTIONS";
 // biome-ignore lint/complexity/noStaticOnlyClass: Nest requires a module to be a class
 export class ConclaveModule {
   /** Registers the module with static options. @throws the errors of `connect`, when the application starts */
-  static forRoot(options: Loose<ConclaveModuleOptions>): Promise<DynamicModule> {
+  static forRoot(options: ConclaveModuleOptions): Promise<DynamicModule> {
     return ConclaveModule.forRootAsync({ useFactory: () => options });
   }
 
@@ -108,7 +105,7 @@ export class ConclaveModule {
    * ```
    */
   static async forRootAsync<Given extends readonly unknown[]>(
-    options: Loose<ConclaveModuleAsyncOptions<Given, Loose<ConclaveModuleOptions>>>,
+    options: ConclaveModuleAsyncOptions<Given>,
   ): Promise<DynamicModule> {
     const { imports = [], inject = [], useFactory } = options;
     const nestCore = "@nestjs/core"; // A variable, so that the declarations do not depend on Nest.

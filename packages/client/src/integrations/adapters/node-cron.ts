@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { compare } from "../../etcd/kv/compare.ts";
 import { op } from "../../etcd/kv/op.ts";
@@ -7,17 +6,15 @@ import { isUncertain } from "../../support/runtime/retry.ts";
 import { originOf } from "../../support/runtime/runtime.ts";
 import { contextOf } from "./adapter-context.ts";
 
-export type { Loose } from "@conclave/base";
-
 /** Options of {@link nodeCronCoordinator}. */
 export interface NodeCronOptions {
   /** The prefix of all keys, within the client's namespace. Default `"node-cron/"`. */
-  readonly prefix?: string;
+  readonly prefix?: string | undefined;
   /**
    * The minimum time for which a scheduled run stays claimed. It must exceed the clock skew between processes and any delay in starting the
    * run. If node-cron's `distributedLease` is longer, that is used instead. Default `"1h"`.
    */
-  readonly keep?: Duration;
+  readonly keep?: Duration | undefined;
 }
 
 /** Matches node-cron's declaration. */
@@ -42,10 +39,7 @@ type RunCoordinator = {
  * await task.destroy();
  * ```
  */
-export function nodeCronCoordinator(
-  client: Client,
-  options: Loose<NodeCronOptions> = {},
-): RunCoordinator {
+export function nodeCronCoordinator(client: Client, options: NodeCronOptions = {}): RunCoordinator {
   const { prefix = "node-cron/", keep = "1h" } = options;
   const keepMs = durationMs(keep, "keep");
   return {

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import {
   type Attributes,
   context,
@@ -15,15 +14,13 @@ import {
 import type { Job } from "../../fleets/queue/job.ts";
 import { observe } from "./observe.ts";
 
-export type { Loose } from "@conclave/base";
-
 /** Options of {@link traceConclave} and {@link traceJobs}. */
 export interface TraceOptions {
   /** The tracer to use. Default: the global provider's tracer named `@conclave/client`. */
-  readonly tracer?: Tracer;
+  readonly tracer?: Tracer | undefined;
 }
 
-const tracerOf = ({ tracer }: Loose<TraceOptions>): Tracer =>
+const tracerOf = ({ tracer }: TraceOptions): Tracer =>
   tracer ?? trace.getTracer("@conclave/client");
 
 /** Set in the context of a job that has a span. */
@@ -80,7 +77,7 @@ function endSpan(span: Span, error: unknown): void {
  * stop();
  * ```
  */
-export function traceConclave(options: Loose<TraceOptions> = {}): () => void {
+export function traceConclave(options: TraceOptions = {}): () => void {
   const tracer = tracerOf(options);
   const begin = (what: string, names: readonly string[], more: Attributes = {}) =>
     tracer.startSpan(what, { attributes: { "conclave.names": [...names], ...more } });
@@ -145,7 +142,7 @@ export function traceConclave(options: Loose<TraceOptions> = {}): () => void {
 export function traceJobs<T>(
   queueName: string,
   handler: (job: Job<T>) => unknown,
-  options: Loose<TraceOptions> = {},
+  options: TraceOptions = {},
 ): (job: Job<T>) => Promise<unknown> {
   const tracer = tracerOf(options);
   return async (job) => {

@@ -1,8 +1,5 @@
-import type { Loose } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { observe } from "./observe.ts";
-
-export type { Loose } from "@conclave/base";
 
 /** The part of `prom-client` that is used. */
 type PromClient<Registry> = {
@@ -31,13 +28,13 @@ type Labels = Record<string, string>;
 /** Options of {@link meterConclave}. */
 export interface MeterOptions<Registry> {
   /** Where the metrics are registered. Default: the global registry of `prom-client`. */
-  readonly register?: Registry;
+  readonly register?: Registry | undefined;
   /** Clients that are counted by the state of their connection. */
-  readonly clients?: readonly Pick<Client, "connection">[];
+  readonly clients?: readonly Pick<Client, "connection">[] | undefined;
   /** Queues whose jobs are counted at each scrape, with one short read each. A queue that cannot be read within 2 s is left out. */
-  readonly queues?: readonly Pick<ReturnType<Client["queue"]>, "name" | "counts">[];
+  readonly queues?: readonly Pick<ReturnType<Client["queue"]>, "name" | "counts">[] | undefined;
   /** Shard groups that are read at each scrape, within 2 s. The read includes every owner key, so pass a large group in few processes. */
-  readonly shards?: readonly Pick<ReturnType<Client["shards"]>, "name" | "status">[];
+  readonly shards?: readonly Pick<ReturnType<Client["shards"]>, "name" | "status">[] | undefined;
 }
 
 /** Well below the time that Prometheus allows for a scrape, 10 s by default. */
@@ -81,7 +78,7 @@ const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
  */
 export function meterConclave<Registry>(
   { Gauge, Histogram }: PromClient<Registry>,
-  options: Loose<MeterOptions<Registry>> = {},
+  options: MeterOptions<Registry> = {},
 ): () => void {
   const { register, clients = [], queues = [], shards = [] } = options;
   const registers = register === undefined ? {} : { registers: [register] };

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import type { RatePermission } from "../../fleets/rate-limits/key-permits.ts";
 import { type Limiter, type LimiterOptions, remembered } from "../../fleets/rate-limits/limiter.ts";
@@ -6,12 +5,10 @@ import { ConclaveError } from "../../support/errors/errors.ts";
 import { isOutage } from "../../support/runtime/retry.ts";
 import { contextOf } from "./adapter-context.ts";
 
-export type { Loose } from "@conclave/base";
-
 /** Options of the stores, in addition to those of the framework's limiter. */
 export interface RateLimitStoreOptions extends Pick<LimiterOptions, "unavailable" | "timeout"> {
   /** Limits with the same name share their counters. Default: the framework's name. */
-  readonly name?: string;
+  readonly name?: string | undefined;
 }
 
 /** Uses of a key in the last `per`, as frameworks count them: the limit plus one for a refused request. */
@@ -36,10 +33,10 @@ const REFUND_LATE_MS = 1_000;
 class LimitCounter {
   readonly #client: Client;
   readonly #name: string;
-  readonly #options: Loose<RateLimitStoreOptions>;
+  readonly #options: RateLimitStoreOptions;
   readonly #refusals = new Map<string, Refusals>();
 
-  constructor(client: Client, name: string, options: Loose<RateLimitStoreOptions>) {
+  constructor(client: Client, name: string, options: RateLimitStoreOptions) {
     this.#client = client;
     this.#name = name;
     this.#options = options;
@@ -132,7 +129,7 @@ type ExpressStore = {
  */
 export function expressRateLimitStore(
   client: Client,
-  options: Loose<RateLimitStoreOptions> = {},
+  options: RateLimitStoreOptions = {},
 ): ExpressStore {
   const { name = "express" } = options;
   const counter = new LimitCounter(client, name, options);
@@ -199,7 +196,7 @@ interface FastifySettings {
  */
 export function fastifyRateLimitStore(
   client: Client,
-  options: Loose<RateLimitStoreOptions> = {},
+  options: RateLimitStoreOptions = {},
 ): new (
   settings: object,
 ) => FastifyStore {
@@ -276,7 +273,7 @@ type NestStorage = {
  */
 export function nestThrottlerStorage(
   client: Client,
-  options: Loose<RateLimitStoreOptions> = {},
+  options: RateLimitStoreOptions = {},
 ): NestStorage {
   const { name = "nest", ...more } = options;
   const seconds = (ms: number) => Math.ceil(ms / 1_000);

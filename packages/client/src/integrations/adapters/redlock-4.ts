@@ -1,8 +1,13 @@
 import { EventEmitter } from "node:events";
-import type { Loose } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { defineHidden } from "./hidden-property.ts";
-import { ExecutionError, Lock, Redlock, ResourceLockedError, type Settings } from "./redlock.ts";
+import {
+  ExecutionError,
+  Lock,
+  Redlock,
+  ResourceLockedError,
+  type SettingsInput,
+} from "./redlock.ts";
 
 type Callback<Result> = (error: Error | null, result?: Result) => void;
 
@@ -98,7 +103,7 @@ export class RedlockV4 extends EventEmitter {
   declare readonly servers: Client[];
   readonly #redlock: Redlock;
 
-  constructor(clients: Client | Iterable<Client>, settings: Loose<Partial<Settings>> = {}) {
+  constructor(clients: Client | Iterable<Client>, settings: SettingsInput = {}) {
     super();
     this.#redlock = new Redlock(clients, settings);
     defineHidden(this, "servers", [...this.#redlock.clients]);
@@ -128,7 +133,7 @@ export class RedlockV4 extends EventEmitter {
   lockWithOptions(
     resource: string | string[],
     ttl: number,
-    options: Loose<Partial<Settings>>,
+    options: SettingsInput,
     callback?: Callback<LockV4>,
   ): Promise<LockV4> {
     return withCallback(this.#lock([resource].flat(), ttl, options), callback);
@@ -138,7 +143,7 @@ export class RedlockV4 extends EventEmitter {
   acquireWithOptions(
     resource: string | string[],
     ttl: number,
-    options: Loose<Partial<Settings>>,
+    options: SettingsInput,
     callback?: Callback<LockV4>,
   ): Promise<LockV4> {
     return this.lockWithOptions(resource, ttl, options, callback);
@@ -159,7 +164,7 @@ export class RedlockV4 extends EventEmitter {
     return withCallback(this.#extend(lock, ttl), callback);
   }
 
-  async #lock(resource: string[], ttl: number, options: Loose<Partial<Settings>>): Promise<LockV4> {
+  async #lock(resource: string[], ttl: number, options: SettingsInput): Promise<LockV4> {
     const retryCount = options.retryCount || this.#redlock.settings.retryCount;
     let lock: Lock;
     try {

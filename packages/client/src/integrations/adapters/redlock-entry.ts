@@ -1,4 +1,3 @@
-export type { Loose } from "@conclave/base";
 export {
   ExecutionError,
   type ExecutionResult,
@@ -9,5 +8,6 @@ export {
   type RedlockAbortSignal,
   ResourceLockedError,
   type Settings,
+  type SettingsInput,
 } from "./redlock.ts";
 export { LockError, RedlockV4 } from "./redlock-4.ts";

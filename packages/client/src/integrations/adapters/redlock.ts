@@ -1,5 +1,5 @@
 import { EventEmitter } from "node:events";
-import { type Loose, type Timer, withoutUndefined } from "@conclave/base";
+import { type Timer, withoutUndefined } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { fenceText } from "../../fencing/fence-token.ts";
 import { warnIfLazy } from "../../lifecycle/lazy-results.ts";
@@ -100,6 +100,9 @@ export interface Settings {
   /** Validated but unused, because `using` renews its lock continuously. Default 500. */
   readonly automaticExtensionThreshold: number;
 }
+
+/** The {@link Settings} that a call changes. An omitted or `undefined` one keeps its value. */
+export type SettingsInput = { readonly [Name in keyof Settings]?: Settings[Name] | undefined };
 
 const DEFAULTS: Settings = {
   driftFactor: 0.01,
@@ -213,7 +216,7 @@ export class Redlock extends EventEmitter {
   readonly #lifecycle: HolderLifecycle;
   readonly #store: RedlockStore;
 
-  constructor(clients: Client | Iterable<Client>, settings: Loose<Partial<Settings>> = {}) {
+  constructor(clients: Client | Iterable<Client>, settings: SettingsInput = {}) {
     super();
     const [client, ...others] = Symbol.iterator in clients ? clients : [clients];
     if (typeof client?.locks?.acquire !== "function") {
@@ -246,7 +249,7 @@ export class Redlock extends EventEmitter {
   async acquire(
     resources: string[],
     duration: number,
-    settings: Loose<Partial<Settings>> = {},
+    settings: SettingsInput = {},
   ): Promise<Lock> {
     checkDuration(duration);
     const names = namesOf(resources);
@@ -266,7 +269,7 @@ export class Redlock extends EventEmitter {
    * Releases a lock, which any instance in any process may have acquired.
    * @throws ExecutionError if it has ended, or the server is unreachable
    */
-  async release(lock: Lock, _settings?: Loose<Partial<Settings>>): Promise<ExecutionResult> {
+  async release(lock: Lock, _settings?: SettingsInput): Promise<ExecutionResult> {
     lock.expiration = 0;
     const releasing = this.#store.release(namesOf(lock.resources), Number(lock.value));
     return { attempts: await this.#applied(releasing, lock.resources) };
@@ -276,11 +279,7 @@ export class Redlock extends EventEmitter {
    * Makes a lock expire `duration` ms from now.
    * @throws ExecutionError if it has ended, or the server is unreachable
    */
-  async extend(
-    existing: Lock,
-    duration: number,
-    _settings?: Loose<Partial<Settings>>,
-  ): Promise<Lock> {
+  async extend(existing: Lock, duration: number, _settings?: SettingsInput): Promise<Lock> {
     checkDuration(duration);
     const { resources, value } = existing;
     const nowMs = Date.now();
@@ -302,7 +301,7 @@ export class Redlock extends EventEmitter {
   using<Result>(
     resources: string[],
     duration: number,
-    settings: Loose<Partial<Settings>>,
+    settings: SettingsInput,
     routine: (signal: RedlockAbortSignal) => Promise<Result>,
   ): Promise<Result>;
   using<Result>(
@@ -313,7 +312,7 @@ export class Redlock extends EventEmitter {
   async using<Result>(
     resources: string[],
     duration: number,
-    ...rest: [Routine<Result>] | [Loose<Partial<Settings>>, Routine<Result>]
+    ...rest: [Routine<Result>] | [SettingsInput, Routine<Result>]
   ): Promise<Result> {
     checkDuration(duration);
     const [given, routine] = rest.length === 1 ? [{}, rest[0]] : rest;
@@ -365,7 +364,7 @@ export class Redlock extends EventEmitter {
   /** Counts attempts as redlock does: one for each error, and one for each `retryDelay` spent in the queue. */
   async #take(
     names: string[],
-    given: Loose<Partial<Settings>>,
+    given: SettingsInput,
     create: (isFirst: boolean) => Promise<number | null>,
   ): Promise<{ fence: number; attempts: Attempts }> {
     const settings = { ...this.settings, ...withoutUndefined(given) };

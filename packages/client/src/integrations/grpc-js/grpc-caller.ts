@@ -1,11 +1,4 @@
-import {
-  type Clock,
-  type Loose,
-  Status,
-  type StatusCode,
-  systemClock,
-  withoutUndefined,
-} from "@conclave/base";
+import { type Clock, Status, type StatusCode, systemClock, withoutUndefined } from "@conclave/base";
 import {
   AbortRegistry,
   type CallOptions,
@@ -43,14 +36,14 @@ export interface GrpcTransportOptions {
    * The grpc-js options for every channel. They override the SDK's defaults. Leave
    * `grpc.enable_retries` off: behind HAProxy, the retries of grpc-js can apply a write twice.
    */
-  readonly channelOptions?: ChannelOptions;
+  readonly channelOptions?: ChannelOptions | undefined;
   /** The credentials for every channel. They replace those derived from the `tls` option of `createClient`. */
-  readonly credentials?: ChannelCredentials;
+  readonly credentials?: ChannelCredentials | undefined;
   /**
    * The maximum number of calls that may wait for a connection. Further calls fail with
    * TOO_MANY_REQUESTS. Default 10,000.
    */
-  readonly pendingCallsMax?: number;
+  readonly pendingCallsMax?: number | undefined;
 }
 
 const PENDING_CALLS_MAX = 10_000;
@@ -86,7 +79,7 @@ export class GrpcCaller implements ClosableCaller {
   constructor(
     endpoints: readonly string[],
     tls: TlsOptions | undefined,
-    options: Loose<GrpcTransportOptions>,
+    options: GrpcTransportOptions,
   ) {
     if (endpoints.length === 0) throw new TypeError("a channel requires at least one endpoint");
     const targets = [...new Set(endpoints)].map(parseTarget);

@@ -3,11 +3,8 @@
  * it. `@grpc/grpc-js` is a peer dependency, so the application's own copy is used.
  * @module
  */
-import type { Loose } from "@conclave/base";
 import type { OpenTransport } from "../../etcd/transport/h2.ts";
 import { GrpcCaller, type GrpcTransportOptions } from "./grpc-caller.ts";
-
-export type { Loose } from "@conclave/base";
 
 export type { OpenTransport } from "../../etcd/transport/h2.ts";
 export type { ClosableCaller } from "../../etcd/transport/transport.ts";
@@ -28,6 +25,6 @@ export { type GrpcResolverOptions, registerGrpcResolver } from "./resolver.ts";
  * await overGrpc.kv.put("greeting", "hello");
  * ```
  */
-export function grpcTransport(options: Loose<GrpcTransportOptions> = {}): OpenTransport {
+export function grpcTransport(options: GrpcTransportOptions = {}): OpenTransport {
   return (endpoints, tls) => new GrpcCaller(endpoints, tls, options);
 }

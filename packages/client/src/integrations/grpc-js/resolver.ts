@@ -1,4 +1,4 @@
-import type { Loose, Prng } from "@conclave/base";
+import type { Prng } from "@conclave/base";
 import { type ChannelOptions, experimental, type ServiceConfig, status } from "@grpc/grpc-js";
 import type { Client } from "../../client.ts";
 import { weightOf } from "../../fleets/discovery/balancer.ts";
@@ -37,18 +37,18 @@ import { POLICY_NAME, Policy, PolicyConfig, type ResolvedInstance } from "./poli
  */
 export interface GrpcResolverOptions {
   /** The scheme of targets, `<scheme>:///<service>`. Default `"etcd"`, as in Go. */
-  readonly scheme?: string;
+  readonly scheme?: string | undefined;
   /**
    * How a channel spreads its calls. `"round_robin"` follows the rules of `Service.pick`: it respects weights and
    * `prefer`, and avoids an instance after a call ends with UNAVAILABLE or DEADLINE_EXCEEDED. `"pick_first"` stays with one
    * random instance. Null leaves the choice to the channel's `grpc.service_config`. Default: the policy in that configuration, or
    * else `"round_robin"`. The channel's retry policies and timeouts always apply.
    */
-  readonly balance?: "round_robin" | "pick_first" | null;
+  readonly balance?: "round_robin" | "pick_first" | null | undefined;
   /** The zone to prefer with `"round_robin"`; see {@link UseOptions.prefer}. */
-  readonly prefer?: NonNullable<UseOptions["prefer"]>;
+  readonly prefer?: NonNullable<UseOptions["prefer"]> | undefined;
   /** The metadata that instances must have; see {@link UseOptions.where}. Register one scheme for each choice. */
-  readonly where?: NonNullable<UseOptions["where"]>;
+  readonly where?: NonNullable<UseOptions["where"]> | undefined;
 }
 
 type Listener = experimental.ResolverListener;
@@ -200,10 +200,7 @@ class ServiceResolver implements experimental.Resolver {
  * catalog.close();
  * ```
  */
-export function registerGrpcResolver(
-  client: Client,
-  options: Loose<GrpcResolverOptions> = {},
-): void {
+export function registerGrpcResolver(client: Client, options: GrpcResolverOptions = {}): void {
   const { scheme = "etcd", balance, prefer } = options;
   const rules = resolveBalancerOptions({ balance: "round-robin", ...(prefer && { prefer }) });
   const where = checkedWhere(options.where);

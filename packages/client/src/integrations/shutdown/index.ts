@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import type { Server } from "node:net";
-import { deferred, type Loose, systemClock } from "@conclave/base";
+import { deferred, systemClock } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { Schedule } from "../../fleets/jobs/schedule.ts";
 import { describeError } from "../../lifecycle/failure-log.ts";
@@ -24,18 +24,16 @@ import { ServerStep } from "./server-step.ts";
 import { SignalListener } from "./signal-listener.ts";
 import { abortReasons, surviveShutdown, throwAgain } from "./uncaught-errors.ts";
 
-export type { Loose } from "@conclave/base";
-
 /** Options of {@link closeOnSignals}. */
 export interface ShutdownOptions {
   /** The signals that end the process. Default `["SIGTERM", "SIGINT"]`. */
-  readonly signals?: readonly NodeJS.Signals[];
+  readonly signals?: readonly NodeJS.Signals[] | undefined;
   /**
    * How long each of these may take: the requests in progress, `onDrained`, the holders of locks,
    * leaderships and jobs, and `onClosed`. Work that takes longer is named in a warning.
    * Default `"5s"`.
    */
-  readonly grace?: Duration;
+  readonly grace?: Duration | undefined;
   /**
    * The application's HTTP server, or several: the result of `app.listen()` in Express, or
    * `app.server` in Fastify. It stops listening after the registrations have drained, and its
@@ -45,18 +43,18 @@ export interface ShutdownOptions {
    * the signal. Its listeners then run after the registrations have drained, and its `process.exit` takes effect when the
    * clients are closed.
    */
-  readonly server?: Server | readonly Server[] | "framework";
+  readonly server?: Server | readonly Server[] | "framework" | undefined;
   /**
    * Called after the registrations have drained and `server` has finished its requests, while the
    * clients still accept new work. Stop other sources of work here, such as a gRPC server or a
    * Kafka consumer. An error becomes a process warning.
    */
-  readonly onDrained?: () => unknown;
+  readonly onDrained?: (() => unknown) | undefined;
   /**
    * Called last, when all work has ended and the clients are closed. Close what that work has used
    * here, such as a database pool. The process ends after it. An error becomes a process warning.
    */
-  readonly onClosed?: () => unknown;
+  readonly onClosed?: (() => unknown) | undefined;
 }
 
 /** The signal listeners of {@link closeOnSignals}. Disposing of it removes them, so do not use `using` in a server's main module. */
@@ -124,7 +122,7 @@ const EXIT_DELAY_MIN_MS = 1_000;
  */
 export function closeOnSignals(
   clients: Client | readonly Client[],
-  options: Loose<ShutdownOptions> = {},
+  options: ShutdownOptions = {},
 ): Shutdown {
   checkOptions(options, RULES);
   const all: readonly Client[] = Array.isArray(clients) ? [...new Set(clients)] : [clients];
@@ -152,7 +150,7 @@ export function closeOnSignals(
  */
 export async function runUntilShutdown<Result>(
   work: (signal: AbortSignal) => Promise<Result>,
-  options: Loose<Omit<ShutdownOptions, "server" | "onDrained" | "onClosed">> = {},
+  options: Omit<ShutdownOptions, "server" | "onDrained" | "onClosed"> = {},
 ): Promise<Result> {
   must(typeof work === "function", "work", "a function", work);
   checkOptions(options, { signals: 0, grace: 0 });
@@ -171,11 +169,7 @@ export async function runUntilShutdown<Result>(
 }
 
 /** @param hookName names `options.onDrained` in warnings */
-function listen(
-  clients: readonly Client[],
-  options: Loose<ShutdownOptions>,
-  hookName: string,
-): Shutdown {
+function listen(clients: readonly Client[], options: ShutdownOptions, hookName: string): Shutdown {
   const { signals = SIGNALS_DEFAULT, grace = GRACE_DEFAULT, server, onDrained, onClosed } = options;
   const graceMs = durationMs(grace, "grace");
   const serverStep = server == null ? null : new ServerStep(server, signals);
@@ -258,11 +252,7 @@ function allowManyListeners(signal: AbortSignal): void {
  * launcher listens. Unless it has used `onClosed`, such a program may go on with cleanup of its
  * own, and exit with its own code. Under a launcher, that cleanup has no time limit.
  */
-function endAfterShutdown(
-  name: NodeJS.Signals,
-  graceMs: number,
-  options: Loose<ShutdownOptions>,
-): void {
+function endAfterShutdown(name: NodeJS.Signals, graceMs: number, options: ShutdownOptions): void {
   const hasDefaultEffect = process.pid !== 1 && process.rawListeners(name).length === 0;
   if (hasDefaultEffect || options.onClosed != null) endProcess(name);
   else if (options.server === "framework" || !hasLauncherListener(name)) {

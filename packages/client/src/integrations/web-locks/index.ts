@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import type { LockOwner } from "../../ownership/acquisition/queued-entries.ts";
 import { unseen } from "../../ownership/holds/ownership.ts";
@@ -9,8 +8,6 @@ import { LockLostError } from "../../support/errors/errors.ts";
 import { originOf } from "../../support/runtime/runtime.ts";
 import { contextOf } from "../adapters/adapter-context.ts";
 import { OwnRequests, type RequestSettings } from "./requests.ts";
-
-export type { Loose } from "@conclave/base";
 
 /** The mode of a lock, as in the Web Locks API. */
 export type WebLockMode = "exclusive" | "shared";
@@ -41,16 +38,16 @@ export interface WebLock {
  */
 export interface WebLockOptions {
   /** The lock mode. Default `"exclusive"`. */
-  readonly mode?: WebLockMode;
+  readonly mode?: WebLockMode | undefined;
   /** If the lock is not available, calls the callback with `null` instead of waiting. */
-  readonly ifAvailable?: boolean;
+  readonly ifAvailable?: boolean | undefined;
   /**
    * Preempts the current holders. Their requests reject with an `AbortError`. Waiting clients join
    * the queue again, in any order.
    */
-  readonly steal?: boolean;
+  readonly steal?: boolean | undefined;
   /** Cancels the request while it is waiting. It has no effect once the lock is granted. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** A held or requested lock, as reported by {@link WebLockManager.query}. */
@@ -85,7 +82,7 @@ export interface WebLockManager {
   ): Promise<Result>;
   request<Result>(
     name: string,
-    options: Loose<WebLockOptions> | undefined,
+    options: WebLockOptions | undefined,
     callback: (lock: WebLock | null) => Result | PromiseLike<Result>,
   ): Promise<Result>;
   /**
@@ -102,7 +99,7 @@ export interface WebLockManager {
  */
 function checkedRequest(
   name: string,
-  options: Loose<WebLockOptions> | undefined,
+  options: WebLockOptions | undefined,
   callback: unknown,
 ): RequestSettings {
   if (typeof callback !== "function") throw new TypeError("callback must be a function");
@@ -132,7 +129,7 @@ function notSupported(message: string): DOMException {
 /** Configures where the locks are stored. */
 export interface WebLocksOptions {
   /** The prefix of all lock names, within the client's namespace. Default `"web-locks/"`. */
-  readonly prefix?: string;
+  readonly prefix?: string | undefined;
 }
 
 /**
@@ -155,7 +152,7 @@ export interface WebLocksOptions {
  * });
  * ```
  */
-export function webLocks(client: Client, options: Loose<WebLocksOptions> = {}): WebLockManager {
+export function webLocks(client: Client, options: WebLocksOptions = {}): WebLockManager {
   const prefix = options.prefix ?? "web-locks/";
   const requests = requestsByClient.get(client) ?? new OwnRequests(client);
   requestsByClient.set(client, requests);

@@ -1,6 +1,5 @@
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
-import type { Bytes, TargetInput } from "../../etcd/kv/keys.ts";
+import type { Bytes, Target } from "../../etcd/kv/keys.ts";
 import {
   type DeleteOptions,
   type DeleteResult,
@@ -60,7 +59,7 @@ export class GuardedKv {
   async put<Key extends Bytes | TypedKey<unknown> = Bytes>(
     key: Key,
     value: WrittenTo<Key>,
-    options: Loose<PutOptions & CallOptions> = {},
+    options: PutOptions & CallOptions = {},
   ): Promise<PutResult> {
     const [written] = await this.commit([op.put(key, value, options)], options);
     return written;
@@ -69,15 +68,15 @@ export class GuardedKv {
   /** Deletes one key if the hold is still valid. @throws LockLostError if not; ConclaveError */
   delete(
     key: Bytes | TypedKey<unknown>,
-    options: Loose<DeleteOptions & CallOptions> = {},
+    options: DeleteOptions & CallOptions = {},
   ): Promise<DeleteResult> {
     return this.deleteAll(targetOf(key), options);
   }
 
   /** Deletes every key of a range if the hold is still valid. @throws LockLostError if not; ConclaveError */
   async deleteAll(
-    target: TargetInput,
-    options: Loose<DeleteOptions & CallOptions> = {},
+    target: Target,
+    options: DeleteOptions & CallOptions = {},
   ): Promise<DeleteResult> {
     const [deleted] = await this.commit([op.deleteAll(target, options)], options);
     return deleted;
@@ -89,7 +88,7 @@ export class GuardedKv {
    */
   async commit<const Ops extends readonly Op<unknown>[]>(
     ops: Ops,
-    options: Loose<CallOptions> = {},
+    options: CallOptions = {},
   ): Promise<Results<Ops>> {
     this.#hold.assert();
     warnOfKeysBelow(this.#hold.names, ops);

@@ -1,4 +1,4 @@
-import { assert, type Loose } from "@conclave/base";
+import { assert } from "@conclave/base";
 import type { Claim } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { type Comparison, compare } from "../../etcd/kv/compare.ts";
@@ -206,7 +206,7 @@ export class Hold extends Ownership implements AsyncDisposable {
   }
 
   /** @internal */
-  protected async isStored(options: Loose<CallOptions>): Promise<boolean> {
+  protected async isStored(options: CallOptions): Promise<boolean> {
     const reads = this.keys.map((key) => op.get(key));
     const { results } = await this.context.lifecycle.trackCall(
       this.context.readAll(limitsOf(options), ...reads),

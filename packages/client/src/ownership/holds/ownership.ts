@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { Comparison } from "../../etcd/kv/compare.ts";
 import type { Session } from "../../etcd/session/session.ts";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
@@ -124,7 +123,7 @@ export abstract class Ownership {
    * Checks the ownership with a linearizable read.
    * @throws LockLostError if it is lost; ConclaveError if the server cannot be reached
    */
-  async verify(options: Loose<CallOptions> = {}): Promise<void> {
+  async verify(options: CallOptions = {}): Promise<void> {
     this.assert();
     if (!(await this.isStored(options))) throw this.onGuardFailed();
     this.assert();
@@ -184,7 +183,7 @@ export abstract class Ownership {
   }
 
   /** Whether the server still has its keys. @internal */
-  protected abstract isStored(options: Loose<CallOptions>): Promise<boolean>;
+  protected abstract isStored(options: CallOptions): Promise<boolean>;
 
   /** The server no longer has its keys, so it is lost unless it was released. Returns the error to throw. */
   protected abstract onGuardFailed(): Error;

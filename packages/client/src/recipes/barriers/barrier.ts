@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { type Event, EventType } from "@conclave/wire";
 import { type ClientContext, sessionFor } from "../../etcd/context.ts";
 import { asOutcome, type Comparison, compare } from "../../etcd/kv/compare.ts";
@@ -24,7 +23,7 @@ export interface HoldBarrierOptions extends CallOptions {
    * Ties the barrier to a session: if the session is lost, waiters reject with BARRIER_BROKEN. Default: none; the barrier is
    * held until it is released, even if this process dies.
    */
-  readonly session?: "shared" | Session;
+  readonly session?: "shared" | Session | undefined;
 }
 
 /**
@@ -46,22 +45,22 @@ export interface Barrier {
    * await writer;
    * ```
    */
-  hold(options?: Loose<HoldBarrierOptions>): Promise<void>;
+  hold(options?: HoldBarrierOptions): Promise<void>;
   /**
    * Lets all waiters continue. Resolves to whether the barrier was held.
    * @throws ConclaveError, with outcome `"unknown"` if it may have been released
    */
-  release(options?: Loose<CallOptions>): Promise<boolean>;
+  release(options?: CallOptions): Promise<boolean>;
   /**
    * Waits until the barrier is not held. Without `timeout` or `signal` it waits indefinitely, through outages.
    * @throws ConclaveError BARRIER_BROKEN if it was tied to a session, and that was lost or the key was deleted
    */
-  wait(options?: Loose<CallOptions>): Promise<void>;
+  wait(options?: CallOptions): Promise<void>;
   /**
    * Whether the barrier is held now.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  isHeld(options?: Loose<CallOptions>): Promise<boolean>;
+  isHeld(options?: CallOptions): Promise<boolean>;
 }
 
 /** Written to a leased key before it is deleted, so that waiters can tell a release from an expiry. */
@@ -86,7 +85,7 @@ class KeyBarrier implements Barrier {
     this.#limit = limiterFor(context, key, RULES);
   }
 
-  async hold(options: Loose<HoldBarrierOptions> = {}): Promise<void> {
+  async hold(options: HoldBarrierOptions = {}): Promise<void> {
     const { sessions, runtime, kv } = this.#context;
     using limit = this.#limit("holding", options);
     const { signal } = limit;
@@ -137,11 +136,11 @@ class KeyBarrier implements Barrier {
     throw new ConclaveError("ALREADY_EXISTS", "not-applied", message);
   }
 
-  #deleteTicket(options: Loose<CallOptions> = {}): Promise<unknown> {
+  #deleteTicket(options: CallOptions = {}): Promise<unknown> {
     return this.#context.kv.delete(this.#ticket, options).catch(nullIfDenied);
   }
 
-  async release(options: Loose<CallOptions> = {}): Promise<boolean> {
+  async release(options: CallOptions = {}): Promise<boolean> {
     using limit = this.#limit("releasing", options);
     const { signal } = limit;
     const key = this.#key;
@@ -165,7 +164,7 @@ class KeyBarrier implements Barrier {
     return wasHeld;
   }
 
-  async wait(options: Loose<CallOptions> = {}): Promise<void> {
+  async wait(options: CallOptions = {}): Promise<void> {
     using limit = this.#limit("waiting at", options);
     let awaited: KeyValue | null = null;
     let hasExpired = false;
@@ -196,7 +195,7 @@ class KeyBarrier implements Barrier {
     if (hasExpired) throw broken("not-applied");
   }
 
-  async isHeld(options: Loose<CallOptions> = {}): Promise<boolean> {
+  async isHeld(options: CallOptions = {}): Promise<boolean> {
     const pair = await this.#context.kv.get(this.#key, options);
     return pair !== null && pair.text !== RELEASED;
   }

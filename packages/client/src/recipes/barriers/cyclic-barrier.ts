@@ -1,4 +1,4 @@
-import { escaped, type Loose } from "@conclave/base";
+import { escaped } from "@conclave/base";
 import { type ClientContext, sessionFor } from "../../etcd/context.ts";
 import { op } from "../../etcd/kv/op.ts";
 import type { Session } from "../../etcd/session/session.ts";
@@ -42,13 +42,13 @@ export interface ArriveOptions {
    * can still fall a step behind the others; a latch for each step prevents that.
    * Default: every call is a party.
    */
-  readonly by?: string;
+  readonly by?: string | undefined;
   /** Cancels the wait, which breaks the generation for the other parties. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** Like `signal`, after this time. Default: none; the wait continues through outages while the session lives. */
-  readonly timeout?: Duration;
+  readonly timeout?: Duration | undefined;
   /** The session of this party. If it is lost, the generation is broken. Default `"shared"`. */
-  readonly session?: "shared" | Session;
+  readonly session?: "shared" | Session | undefined;
 }
 
 /** The result of a wait in which all parties arrived. */
@@ -79,7 +79,7 @@ export interface BarrierPhase extends Tripped, AsyncDisposable {
    * await Promise.all([copy(1), copy(2)]);
    * ```
    */
-  leave(options?: Loose<CallOptions>): Promise<void>;
+  leave(options?: CallOptions): Promise<void>;
 }
 
 /**
@@ -107,19 +107,19 @@ export interface CyclicBarrier {
    * await Promise.all(parties);
    * ```
    */
-  arriveAndWait(options?: Loose<ArriveOptions>): Promise<Tripped>;
+  arriveAndWait(options?: ArriveOptions): Promise<Tripped>;
   /**
    * Waits until all parties have entered. They also leave together (a double barrier). A party that
    * dies inside counts as having left once its session expires. The phase is left with
    * {@link BarrierPhase.leave}, or by `await using`.
    * @throws as `arriveAndWait` does
    */
-  enter(options?: Loose<ArriveOptions>): Promise<BarrierPhase>;
+  enter(options?: ArriveOptions): Promise<BarrierPhase>;
   /**
    * The number of parties that are waiting now.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  waiting(options?: Loose<CallOptions>): Promise<number>;
+  waiting(options?: CallOptions): Promise<number>;
   /**
    * Deletes the stored state of a barrier that is no longer needed.
    * @throws ConclaveError FAILED_PRECONDITION while parties are present. A party of another client
@@ -132,7 +132,7 @@ export interface CyclicBarrier {
    * await barrier.remove();
    * ```
    */
-  remove(options?: Loose<CallOptions>): Promise<void>;
+  remove(options?: CallOptions): Promise<void>;
 }
 
 const RULES: Rules<ArriveOptions> = { ...CALL_RULES, session: 0, by: 0 };
@@ -152,13 +152,13 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     this.#limit = limiterFor(context, name, RULES);
   }
 
-  async arriveAndWait(options: Loose<ArriveOptions> = {}): Promise<Tripped> {
+  async arriveAndWait(options: ArriveOptions = {}): Promise<Tripped> {
     const { party, round } = await this.#arrive(options);
     party.leave();
     return { generation: round.generation, isLast: party.isLastOf(round) };
   }
 
-  async enter(options: Loose<ArriveOptions> = {}): Promise<BarrierPhase> {
+  async enter(options: ArriveOptions = {}): Promise<BarrierPhase> {
     const { party, round } = await this.#arrive(options);
     // Reading the session's `signal` would keep the promise hook installed after the phase.
     const { internalSignal } = party.session;
@@ -167,7 +167,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
       phase.startGuard();
       return internalSignal;
     };
-    const leave = async (limits: Loose<CallOptions> = {}) => {
+    const leave = async (limits: CallOptions = {}) => {
       using limit = this.#limit("leaving", limits);
       try {
         await party.untilAllLeft(round, limit.signal);
@@ -192,7 +192,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     };
   }
 
-  async waiting(options: Loose<CallOptions> = {}): Promise<number> {
+  async waiting(options: CallOptions = {}): Promise<number> {
     const name = this.#name;
     const { items } = await this.#context.kv.getAll({ prefix: queuePrefix(name) }, options);
     const stored = items.find(({ keyText }) => keyText === roundsKey(name));
@@ -200,7 +200,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     return arrivalsAmong(name, items).filter(({ revision }) => revision > upTo).length;
   }
 
-  async remove(options: Loose<CallOptions> = {}): Promise<void> {
+  async remove(options: CallOptions = {}): Promise<void> {
     // Otherwise the transaction could overtake the deletions of this client's finished parties.
     const left = this.#context.singleton(PendingReleases).keysBelow(queuePrefix(this.#name));
     await Promise.all(left.map((key) => this.#context.txn().then(op.delete(key)).commit(options)));
@@ -214,7 +214,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
   }
 
-  async #arrive(options: Loose<ArriveOptions>): Promise<{ party: Party; round: Round }> {
+  async #arrive(options: ArriveOptions): Promise<{ party: Party; round: Round }> {
     const { lifecycle, sessions } = this.#context;
     const session = sessionFor(sessions, options.session);
     using limit = this.#limit("waiting at", options);

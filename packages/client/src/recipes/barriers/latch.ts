@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { type Event, EventType } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { textOf } from "../../etcd/kv/keys.ts";
@@ -29,13 +28,13 @@ const REMOVED_MAX = 1_000;
 /** Options of {@link Client.latch}. */
 export interface LatchOptions {
   /** The initial count: 1 or more. A caller that only waits can omit it. */
-  readonly count?: number;
+  readonly count?: number | undefined;
 }
 
 /** Options of {@link Latch.countDown}. */
 export interface CountDownOptions extends CallOptions {
   /** Identifies the caller. Each name counts once, even if its process restarts. Default: every call counts. */
-  readonly by?: string;
+  readonly by?: string | undefined;
 }
 
 /**
@@ -56,13 +55,13 @@ export interface Latch {
    * await Promise.all(caches);
    * ```
    */
-  countDown(options?: Loose<CountDownOptions>): Promise<number>;
+  countDown(options?: CountDownOptions): Promise<number>;
   /**
    * Waits until the count is 0. The latch need not exist yet. Without `timeout` or `signal` it waits indefinitely, through outages.
    * @throws ConclaveError TIMEOUT, CANCELLED; FAILED_PRECONDITION if the latch has a different count; INVALID_VALUE if its key
    *   holds something else
    */
-  wait(options?: Loose<CallOptions>): Promise<void>;
+  wait(options?: CallOptions): Promise<void>;
   /**
    * The remaining count; null if the latch does not exist and no count was given.
    * @throws as `wait` does
@@ -74,12 +73,12 @@ export interface Latch {
    * await latch.remove(); // the name can now be used with another count
    * ```
    */
-  left(options?: Loose<CallOptions>): Promise<number | null>;
+  left(options?: CallOptions): Promise<number | null>;
   /**
    * Deletes the latch. Waiters continue to wait for a new one of the same name.
    * @throws ConclaveError, with outcome `"unknown"` if it may have been deleted
    */
-  remove(options?: Loose<CallOptions>): Promise<void>;
+  remove(options?: CallOptions): Promise<void>;
 }
 
 const RULES: Rules<CountDownOptions> = { ...CALL_RULES, by: 0 };
@@ -91,7 +90,7 @@ export class KeyLatch implements Latch {
   readonly #limit: ReturnType<typeof limiterFor>;
 
   /** @throws TypeError or RangeError for an invalid argument */
-  constructor(context: ClientContext, name: string, options: Loose<LatchOptions>) {
+  constructor(context: ClientContext, name: string, options: LatchOptions) {
     checkOptions(options, { count: 0 } satisfies Rules<LatchOptions>);
     this.#context = context;
     this.#count = options.count === undefined ? undefined : positiveCount(options.count, "count");
@@ -99,7 +98,7 @@ export class KeyLatch implements Latch {
     this.#limit = limiterFor(context, this.#key, RULES);
   }
 
-  async countDown(options: Loose<CountDownOptions> = {}): Promise<number> {
+  async countDown(options: CountDownOptions = {}): Promise<number> {
     using limit = this.#limit("counting down", options);
     const { by } = options;
     checkCallerName(by);
@@ -109,7 +108,7 @@ export class KeyLatch implements Latch {
     return await batcher.add(`${this.#count} ${this.#key}`, by, write, limit.signal, timeoutMs);
   }
 
-  async wait(options: Loose<CallOptions> = {}): Promise<void> {
+  async wait(options: CallOptions = {}): Promise<void> {
     using limit = this.#limit("waiting for", options);
     await waitForKey(this.#context, this.#key, limit, {
       isOver: (pair) => pair !== null && this.#stateOf(pair.text).left === 0,
@@ -130,12 +129,12 @@ export class KeyLatch implements Latch {
     });
   }
 
-  async left(options: Loose<CallOptions> = {}): Promise<number | null> {
+  async left(options: CallOptions = {}): Promise<number | null> {
     const pair = await this.#context.kv.get(this.#key, options);
     return pair === null ? (this.#count ?? null) : this.#stateOf(pair.text).left;
   }
 
-  async remove(options: Loose<CallOptions> = {}): Promise<void> {
+  async remove(options: CallOptions = {}): Promise<void> {
     const { kv } = this.#context;
     const { previous } = await kv.delete(this.#key, { ...options, previous: true });
     const prefix = overflowOf(parseLatch(previous[0]?.text ?? "")?.by ?? []);
@@ -145,7 +144,7 @@ export class KeyLatch implements Latch {
     });
   }
 
-  async #removeNames(prefix: string, options: Loose<CallOptions>): Promise<void> {
+  async #removeNames(prefix: string, options: CallOptions): Promise<void> {
     const { kv } = this.#context;
     for (;;) {
       const page = { ...options, limit: REMOVED_MAX, keysOnly: true };

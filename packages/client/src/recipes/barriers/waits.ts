@@ -1,6 +1,5 @@
 /** The limits and the waiting that barriers and latches share. */
 
-import type { Loose } from "@conclave/base";
 import type { Event } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
@@ -26,7 +25,7 @@ export function checkCallerName(by: string | undefined): void {
 
 /** Returns the function that validates the options of a call on `name`, and starts its time limit. */
 export function limiterFor(context: ClientContext, name: string, rules: RuleTable) {
-  return (action: string, options: Loose<CallOptions>): OperationLimit =>
+  return (action: string, options: CallOptions): OperationLimit =>
     context.limit(`${action} ${JSON.stringify(name)}`, limitsOf(options, rules));
 }
 

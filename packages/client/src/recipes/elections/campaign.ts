@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { EXCLUSIVE } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { Acquisition, acquisitionLimitsOf } from "../../ownership/acquisition/acquisition.ts";
@@ -28,7 +27,7 @@ type Candidacy = CampaignOptions & { readonly value: ElectionValue; readonly pri
 export async function campaign(
   context: ClientContext,
   name: string,
-  options: Loose<Candidacy>,
+  options: Candidacy,
   onQueued?: () => void,
 ): Promise<Term> {
   const { priority: _, ...given } = options;
@@ -66,7 +65,7 @@ async function enterIfFree(acquisition: Acquisition, options: EntryOptions): Pro
 
 async function campaignOnce(
   name: string,
-  options: Loose<Candidacy>,
+  options: Candidacy,
   acquisition: Acquisition,
   enter: (options: EntryOptions) => Promise<Entry>,
 ): Promise<Term> {

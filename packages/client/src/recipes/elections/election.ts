@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import { checkOptions, must, nameOf, type Rules } from "../../support/arguments/arguments.ts";
 import type { CallOptions } from "../../support/arguments/limits.ts";
@@ -14,12 +13,12 @@ import type { Term } from "./term.ts";
 /** Options of {@link Client.election}. */
 export interface ElectionOptions {
   /** The value that observers see while this candidate leads. Default: an empty string. */
-  readonly value?: ElectionValue;
+  readonly value?: ElectionValue | undefined;
   /**
    * An integer from 0 to 999. A leader that runs {@link Election.lead} stops its body and transfers the leadership when a
    * candidate with a higher priority joins. Default 0.
    */
-  readonly priority?: number;
+  readonly priority?: number | undefined;
 }
 
 /**
@@ -41,7 +40,7 @@ export class Election {
   readonly #priority: number;
 
   /** @internal */
-  constructor(context: ClientContext, name: string, options: Loose<ElectionOptions>) {
+  constructor(context: ClientContext, name: string, options: ElectionOptions) {
     this.name = nameOf(name);
     checkOptions(options, { value: 0, priority: 0 } satisfies Rules<ElectionOptions>);
     this.#context = context;
@@ -54,7 +53,7 @@ export class Election {
    * @throws ConclaveError TIMEOUT or CANCELLED, after which the candidacy is withdrawn; SessionLostError if there is no
    *   `timeout` and the candidate loses its place together with its session: pass `FOREVER`, or use {@link lead}
    */
-  async campaign(options: Loose<CampaignOptions> = {}): Promise<Term> {
+  async campaign(options: CampaignOptions = {}): Promise<Term> {
     // The copy below would hide a callback or a bare value from the check of the options.
     if (typeof options !== "object") checkOptions(options, { value: 0 });
     const value = options.value ?? this.#value;
@@ -88,10 +87,7 @@ export class Election {
    * );
    * ```
    */
-  async lead(
-    body: (term: Term) => void | Promise<void>,
-    options: Loose<LeadOptions> = {},
-  ): Promise<void> {
+  async lead(body: (term: Term) => void | Promise<void>, options: LeadOptions = {}): Promise<void> {
     this.#context.sessions.assertOpen();
     must(typeof body === "function", "body", "a function", body);
     const candidate = { value: this.#value, priority: this.#priority };
@@ -120,7 +116,7 @@ export class Election {
    * await term.resign();
    * ```
    */
-  async resume(token: string, options: Loose<ResumeOptions> = {}): Promise<Term | null> {
+  async resume(token: string, options: ResumeOptions = {}): Promise<Term | null> {
     return resumeTerm(this.#context, this.name, token, options);
   }
 
@@ -128,7 +124,7 @@ export class Election {
    * The current leader, from a linearizable read; null if there is none.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  async leader(options: Loose<CallOptions> = {}): Promise<Leader | null> {
+  async leader(options: CallOptions = {}): Promise<Leader | null> {
     return this.#context.lifecycle.trackCall(readFirst(this.#context, this.name, options));
   }
 
@@ -136,7 +132,7 @@ export class Election {
    * All candidates in the order in which they will lead, the leader first.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
-  async candidates(options: Loose<CallOptions> = {}): Promise<readonly Leader[]> {
+  async candidates(options: CallOptions = {}): Promise<readonly Leader[]> {
     const reading = readCandidates(this.#context, this.name, options);
     return (await this.#context.lifecycle.trackCall(reading)).map((kv) => new Leader(kv));
   }
@@ -149,7 +145,7 @@ export class Election {
    *   before the first value
    */
   async *observe(
-    options: Loose<{ readonly signal?: AbortSignal }> = {},
+    options: { readonly signal?: AbortSignal | undefined } = {},
   ): AsyncGenerator<Leader | null, void, undefined> {
     checkOptions(options, { signal: "signal" });
     this.#context.sessions.assertOpen();

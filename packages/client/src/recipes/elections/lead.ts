@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { TermResult } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { isCausedBy } from "../../lifecycle/callback-errors.ts";
@@ -42,21 +41,21 @@ import type { Term } from "./term.ts";
  */
 export interface LeadOptions {
   /** Stops leading: the term's signal aborts, and the client resigns once `body` has ended. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** How long `body` may take to end after its term's signal aborts. Default: no limit is enforced. */
-  readonly grace?: Duration;
+  readonly grace?: Duration | undefined;
   /**
    * How long a candidate with a higher priority must have been alive before this leader steps down for it. It grows when such
    * candidates lead only briefly. With 0, the leader steps down at once. Default: the session's TTL, or 10 seconds if that is less.
    */
-  readonly settle?: Duration;
+  readonly settle?: Duration | undefined;
   /**
    * What to do when `body` exceeds the grace period: keep waiting, because a second term must not overlap it (`"wait"`, the
    * default); exit the process with code 70 (`"exit"`), which cannot happen while `body` blocks
    * the event loop; or call a function. If the term was stopped for a candidate with a higher
    * priority, that candidate takes over without waiting any longer.
    */
-  readonly onOverrun?: "wait" | "exit" | ((term: Term) => void);
+  readonly onOverrun?: "wait" | "exit" | ((term: Term) => void) | undefined;
   /**
    * What to do when `body` throws while it leads. The term ends in any case.
    * - `"stand-again"`: campaign again, with backoff while terms keep failing
@@ -66,7 +65,11 @@ export interface LeadOptions {
    * Default: campaign again after an outage (UNAVAILABLE, NO_LEADER, TIMEOUT, TOO_MANY_REQUESTS) or a failed sign-in
    * (UNAUTHENTICATED), and throw any other error.
    */
-  readonly onError?: AfterError | ((error: unknown) => AfterError) | ((error: unknown) => void);
+  readonly onError?:
+    | AfterError
+    | ((error: unknown) => AfterError)
+    | ((error: unknown) => void)
+    | undefined;
 }
 
 const RULES: Rules<LeadOptions> = {
@@ -93,7 +96,7 @@ export async function lead(
   name: string,
   candidate: { readonly value: ElectionValue; readonly priority: number },
   body: Body,
-  options: Loose<LeadOptions>,
+  options: LeadOptions,
 ): Promise<void> {
   checkOptions(options, RULES);
   const graceMs = options.grace === undefined ? null : durationMs(options.grace, "grace");
@@ -178,7 +181,7 @@ function resultOf(end: CallbackEnd<void>, term: Term, stop: AbortSignal): TermRe
   return term.ending.aborted ? "stopped" : "returned";
 }
 
-function afterError(error: unknown, { onError }: Loose<LeadOptions>): AfterError {
+function afterError(error: unknown, { onError }: LeadOptions): AfterError {
   const chosen = typeof onError === "function" ? onError(error) : onError;
   if (chosen === "stand-again" || chosen === "throw") return chosen;
   return isOutage(error) || hasCode(error, "UNAUTHENTICATED") ? "stand-again" : "throw";

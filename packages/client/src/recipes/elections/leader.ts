@@ -90,13 +90,13 @@ export function electionBytes(value: ElectionValue): Uint8Array {
  */
 export interface CampaignOptions {
   /** Overrides the election's value. */
-  readonly value?: ElectionValue;
+  readonly value?: ElectionValue | undefined;
   /** Withdraws the candidacy. It does not end a term. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** The maximum time to wait for the leadership, as for locks. Default: no limit. */
-  readonly timeout?: Duration;
+  readonly timeout?: Duration | undefined;
   /** The session that holds the candidacy, as for locks. Default `"shared"`. */
-  readonly session?: "shared" | "own" | Session;
+  readonly session?: "shared" | "own" | Session | undefined;
 }
 
 export const CAMPAIGN_RULES: Rules<CampaignOptions> = {

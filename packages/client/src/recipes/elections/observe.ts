@@ -1,4 +1,4 @@
-import { byteStringOf, type Loose } from "@conclave/base";
+import { byteStringOf } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import type { RangeOptions, RangeResult } from "../../etcd/kv/op.ts";
@@ -19,7 +19,7 @@ import { Leader } from "./leader.ts";
 export async function readFirst(
   context: ClientContext,
   name: string,
-  options: Loose<CallOptions>,
+  options: CallOptions,
 ): Promise<Leader | null> {
   const { leader } = await readLeader(context, name, options);
   return leader && new Leader(leader);
@@ -28,11 +28,7 @@ export async function readFirst(
 const OLDEST_FIRST = { sort: { by: "create" } } as const;
 
 /** The keys below the name, oldest first. Those that {@link isEntry} accepts are the candidates. */
-function readQueue(
-  { kv }: ClientContext,
-  name: string,
-  options: Loose<CallOptions & RangeOptions>,
-) {
+function readQueue({ kv }: ClientContext, name: string, options: CallOptions & RangeOptions) {
   return kv.getAll({ prefix: queuePrefix(name) }, { ...options, ...OLDEST_FIRST });
 }
 
@@ -40,7 +36,7 @@ function readQueue(
 export async function readCandidates(
   context: ClientContext,
   name: string,
-  options: Loose<CallOptions>,
+  options: CallOptions,
 ): Promise<readonly KeyValue[]> {
   return (await readQueue(context, name, options)).items.filter(isEntry);
 }
@@ -51,7 +47,7 @@ type FoundLeader = { readonly leader: KeyValue | null; readonly revision: number
 export function readLeader(
   context: ClientContext,
   name: string,
-  options: Loose<CallOptions>,
+  options: CallOptions,
 ): Promise<FoundLeader> {
   return findLeader((range) => readQueue(context, name, { ...options, ...range }));
 }

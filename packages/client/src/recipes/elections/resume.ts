@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { EXCLUSIVE } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { compare } from "../../etcd/kv/compare.ts";
@@ -27,7 +26,7 @@ export async function resumeTerm(
   context: ClientContext,
   name: string,
   token: string,
-  options: Loose<ResumeOptions>,
+  options: ResumeOptions,
 ): Promise<Term | null> {
   const id = entryIdOf(name, token, "term");
   const limits = limitsOf(options, CAMPAIGN_RULES);

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { TERM_RESULT_REVISIONS, type TermResult } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { type Comparison, compare } from "../../etcd/kv/compare.ts";
@@ -38,7 +37,7 @@ async function transferLead(
   context: ClientContext,
   term: Term,
   to: string,
-  options: Loose<CallOptions>,
+  options: CallOptions,
   onEffect: () => void,
 ): Promise<boolean> {
   using limit = context.limit(`transferring ${JSON.stringify(term.name)}`, limitsOf(options));
@@ -168,7 +167,7 @@ export class Term extends Hold {
    * Changes the value that observers see, without resigning. Calls take effect in order.
    * @throws LockLostError (code LEADERSHIP_LOST, outcome `"not-applied"`) if the leadership is lost; ConclaveError
    */
-  async proclaim(value: ElectionValue, options: Loose<CallOptions> = {}): Promise<void> {
+  async proclaim(value: ElectionValue, options: CallOptions = {}): Promise<void> {
     const bytes = electionBytes(value);
     this.assert();
     const put = op.put(this.key, bytes, { leaseId: this.#leaseId });
@@ -202,7 +201,7 @@ export class Term extends Hold {
    * await (await next).resign();
    * ```
    */
-  async transfer(to: Leader | string, options: Loose<CallOptions> = {}): Promise<void> {
+  async transfer(to: Leader | string, options: CallOptions = {}): Promise<void> {
     const key = typeof to === "string" ? to : to?.key;
     must(typeof key === "string", "to", "a candidate or its key", to);
     if (key === this.key) throw new TypeError("to must not be the current leader");

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import { checkBytes } from "../../etcd/kv/keys.ts";
 import { causesOf, isStaleFence, noteCallbackError } from "../../lifecycle/callback-errors.ts";
@@ -102,14 +101,10 @@ export class Locks {
    * ```
    */
   request<Result>(name: LockName, body: Body<Result>): Promise<Result>;
+  request<Result>(name: LockName, options: RequestOptions, body: Body<Result>): Promise<Result>;
   request<Result>(
     name: LockName,
-    options: Loose<RequestOptions>,
-    body: Body<Result>,
-  ): Promise<Result>;
-  request<Result>(
-    name: LockName,
-    ...rest: [body: Body<Result>] | [options: Loose<RequestOptions>, body: Body<Result>]
+    ...rest: [body: Body<Result>] | [options: RequestOptions, body: Body<Result>]
   ): Promise<Result> {
     const [given, body] = rest.length < 2 ? [{}, ...rest] : rest;
     const options = (given ?? {}) as RequestOptions;
@@ -130,19 +125,19 @@ export class Locks {
    * await using lock = await client.locks.acquire("order/42", { timeout: "5s" });
    * ```
    */
-  acquire(name: LockName, options?: Loose<LockOptions>): Promise<Lock>;
-  acquire(name: LockName, options: Loose<LockOptions> = {}, extra?: unknown): Promise<Lock> {
+  acquire(name: LockName, options?: LockOptions): Promise<Lock>;
+  acquire(name: LockName, options: LockOptions = {}, extra?: unknown): Promise<Lock> {
     warnOfCallback("acquire", extra);
     const { lifecycle } = this.#context;
     return acquireForTask(lifecycle, name, () => this.#acquire(name, options), sectionOf);
   }
 
   /** A program may have wrapped `acquire`, to trace its locks or to make them fail in a test. */
-  #acquireForBody(name: LockName, options: Loose<LockOptions>): Promise<Lock> {
+  #acquireForBody(name: LockName, options: LockOptions): Promise<Lock> {
     return this.acquire === ownAcquire ? this.#acquire(name, options) : this.acquire(name, options);
   }
 
-  #acquire(name: LockName, options: Loose<LockOptions>): Promise<Lock> {
+  #acquire(name: LockName, options: LockOptions): Promise<Lock> {
     // Neither this nor `request` is an async function, which would cost each lock two more promises.
     try {
       const resolved = resolveLockOptions(this.#context.runtime, name, options);
@@ -159,13 +154,13 @@ export class Locks {
    * Acquires the lock if it is free; otherwise returns null and writes nothing.
    * @throws ConclaveError if the server cannot be reached
    */
-  try(name: LockName, options?: Loose<LockOptions>): Promise<Lock | null>;
-  try(name: LockName, options: Loose<LockOptions> = {}, extra?: unknown): Promise<Lock | null> {
+  try(name: LockName, options?: LockOptions): Promise<Lock | null>;
+  try(name: LockName, options: LockOptions = {}, extra?: unknown): Promise<Lock | null> {
     warnOfCallback("try", extra);
     return acquireForTask(this.#context.lifecycle, name, () => this.#try(name, options), sectionOf);
   }
 
-  async #try(name: LockName, options: Loose<LockOptions>): Promise<Lock | null> {
+  async #try(name: LockName, options: LockOptions): Promise<Lock | null> {
     const resolved = resolveLockOptions(this.#context.runtime, name, options);
     const limits = acquisitionLimitsOf(limitsOf(options, LOCK_RULES));
     const admitted =
@@ -188,11 +183,11 @@ export class Locks {
    * @throws the same errors as {@link acquire}; LockLostError if no time is left three times in a
    *   row
    */
-  acquireFor(name: LockName, ttl: Duration, options?: Loose<TimedLockOptions>): Promise<TimedLock>;
+  acquireFor(name: LockName, ttl: Duration, options?: TimedLockOptions): Promise<TimedLock>;
   async acquireFor(
     name: LockName,
     ttl: Duration,
-    options: Loose<TimedLockOptions> = {},
+    options: TimedLockOptions = {},
     extra?: unknown,
   ): Promise<TimedLock> {
     const context = this.#context;
@@ -216,15 +211,11 @@ export class Locks {
    * console.log(lock === null ? "reserved by somebody else" : `yours for ${lock.remaining()} ms`);
    * ```
    */
-  tryFor(
-    name: LockName,
-    ttl: Duration,
-    options?: Loose<TimedLockOptions>,
-  ): Promise<TimedLock | null>;
+  tryFor(name: LockName, ttl: Duration, options?: TimedLockOptions): Promise<TimedLock | null>;
   async tryFor(
     name: LockName,
     ttl: Duration,
-    options: Loose<TimedLockOptions> = {},
+    options: TimedLockOptions = {},
     extra?: unknown,
   ): Promise<TimedLock | null> {
     const context = this.#context;
@@ -246,7 +237,7 @@ export class Locks {
   async resume(
     name: LockName,
     token: string,
-    options: Loose<CallOptions> = {},
+    options: CallOptions = {},
   ): Promise<TimedLock | null> {
     const names = namesOf(name);
     const id = timedLockIdOf(names, token);
@@ -286,7 +277,7 @@ export class Locks {
    * for (const { name, position } of pending) console.log(name, position);
    * ```
    */
-  async query(prefix = "", options: Loose<LockQueryOptions> = {}): Promise<LockQuery> {
+  async query(prefix = "", options: LockQueryOptions = {}): Promise<LockQuery> {
     checkBytes(prefix, "prefix");
     const { limit = QUERY_LIMIT_DEFAULT } = options;
     mustCount(Number.isSafeInteger(limit) && limit >= 1, "limit", "a positive integer", limit);
@@ -347,7 +338,7 @@ export class Locks {
 
   async #reenter<Result>(
     name: LockName,
-    options: Loose<RequestOptions>,
+    options: RequestOptions,
     body: Body<Result>,
   ): Promise<Result> {
     must(typeof body === "function", "body", "a function (the last argument)", body);

@@ -1,4 +1,4 @@
-import { assert, type Loose, memoizeLast } from "@conclave/base";
+import { assert, memoizeLast } from "@conclave/base";
 import { type Claim, DEFAULT_TXN_OPS_MAX, EXCLUSIVE } from "@conclave/wire";
 import type { Session } from "../../etcd/session/session.ts";
 import { Hold } from "../../ownership/holds/hold.ts";
@@ -66,13 +66,13 @@ export interface LockOptions {
    * Each shared holder has its own fence, so a resource that refuses smaller fences would refuse the older of two valid
    * holders. Check fences where the exclusive holder writes. The same applies to permits.
    */
-  readonly mode?: "exclusive" | "shared";
+  readonly mode?: "exclusive" | "shared" | undefined;
   /** The number of permits to acquire, out of `of`. Makes the lock a semaphore. All requests must agree on `of`. */
-  readonly permits?: number;
+  readonly permits?: number | undefined;
   /** The total number of permits of the semaphore. Requires `permits`. */
-  readonly of?: number;
+  readonly of?: number | undefined;
   /** Cancels the wait and removes the request from the queue. It does not release a lock that is held. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /**
    * The time limit for the whole acquisition, including cluster outages: a request whose session is lost queues again on a new one. `FOREVER`
    * does the same without a limit. Default: no limit, but a request that loses its place in the queue rejects with SessionLostError.
@@ -82,20 +82,20 @@ export interface LockOptions {
    * A waiter that is first when this time ends still gets the lock, one round trip late. That keeps
    * an overloaded lock serving, which `signal` alone does not.
    */
-  readonly timeout?: Duration;
+  readonly timeout?: Duration | undefined;
   /**
    * The session of the lock: the client's `"shared"` session (the default), its `"own"`, which is independent of other
    * locks, or one created by `session.fork()`.
    */
-  readonly session?: "shared" | "own" | Session;
+  readonly session?: "shared" | "own" | Session | undefined;
   /** Stored in the queue entry, to identify the requester in `query`, the console and error messages. */
-  readonly label?: string;
+  readonly label?: string | undefined;
   /**
    * The maximum time for which the lock may be held. After that it is lost with reason `max-hold`, so a holder that hangs while its session
    * is still renewed does not block others forever. A process that is blocked or paused keeps the
    * lock until its session expires. Default: no limit.
    */
-  readonly maxHold?: Duration;
+  readonly maxHold?: Duration | undefined;
   /**
    * If the holder is lost without releasing (a crash, a partition, its `maxHold`), the lock stays unavailable for this long,
    * so that its requests in flight can reach a resource that cannot check fences. A release takes effect immediately. A
@@ -103,26 +103,26 @@ export interface LockOptions {
    *
    * The wait can be longer by four thirds of the session's TTL, and a `steal` skips it.
    */
-  readonly delay?: Duration;
+  readonly delay?: Duration | undefined;
   /**
    * Locks that this task already holds. The locks of enclosing {@link Locks.request} bodies that await this request are
    * detected automatically, except through a queue or a stream, which causes the warning `CONCLAVE_DEADLOCK` instead. If tasks in any
    * processes wait for each other in a cycle, one of them rejects with a {@link DeadlockError} within seconds. A cycle of more than
    * 1,000 tasks may not be detected: only a `timeout` ends it.
    */
-  readonly within?: Hold | readonly Hold[];
+  readonly within?: Hold | readonly Hold[] | undefined;
   /**
    * Takes the lock from its holder, which loses it with reason `stolen`, and removes all waiters. Only fences stop the
    * holder's work in progress. Not available for permits.
    */
-  readonly steal?: boolean;
+  readonly steal?: boolean | undefined;
   /**
    * Keeps the lock at the server for this long after its release, or until another client waits for it. This client's next request
    * with `retain` then takes it without a round trip, and may get the same fence. Meanwhile, a `try` of another client finds the lock
    * taken. If the lock is contended, `request` releases it as with `releaseInBackground`. Only for an exclusive lock on one name, without
    * `delay`, `steal` or its `"own"` session. Default: it is released at once.
    */
-  readonly retain?: Duration;
+  readonly retain?: Duration | undefined;
 }
 
 /**
@@ -148,20 +148,20 @@ export interface RequestOptions extends LockOptions {
    * `Promise.all`, do not exclude each other without `serial`; the warning `CONCLAVE_REENTRANT` reports them.
    * The lock keeps the `maxHold`, `delay` and `session` of the outermost request.
    */
-  readonly reentrant?: boolean;
+  readonly reentrant?: boolean | undefined;
   /**
    * With `reentrant`: nested requests exclude each other, as the requests of different tasks do.
    * Those that conflict must therefore not wait for each other. It applies to this request and to
    * all inside it, so set it on the outermost. Default false.
    */
-  readonly serial?: boolean;
+  readonly serial?: boolean | undefined;
   /**
    * Settles as soon as the body has, without waiting for the server to confirm the release. This saves one of the two round trips.
    * Other clients may find the lock held for a moment longer, and a deletion of the lock that this client had not noticed when the
    * body ended is not reported. Close the client before `process.exit()`, or the lock may stay held until the session expires.
    * Cannot be combined with `delay`. Default false.
    */
-  readonly releaseInBackground?: boolean;
+  readonly releaseInBackground?: boolean | undefined;
 }
 
 export const LOCK_RULES: Rules<RequestOptions> = {
@@ -212,7 +212,7 @@ export interface ResolvedLockOptions {
 export function resolveLockOptions(
   runtime: Runtime,
   name: string | readonly string[],
-  options: Loose<RequestOptions>,
+  options: RequestOptions,
 ): ResolvedLockOptions {
   // With a body in place of the options, the lock would be held forever and the body would never run.
   must(
@@ -250,27 +250,27 @@ export function resolveLockOptions(
   };
 }
 
-function maxHoldMsOf({ maxHold }: Loose<LockOptions>): number | null {
+function maxHoldMsOf({ maxHold }: LockOptions): number | null {
   const maxHoldMs = maxHold === undefined ? null : durationMs(maxHold, "maxHold");
   mustCount(maxHoldMs !== 0, "maxHold", "greater than 0", maxHoldMs);
   return maxHoldMs;
 }
 
-function withinOf({ within }: Loose<LockOptions>): readonly Hold[] {
+function withinOf({ within }: LockOptions): readonly Hold[] {
   const holds = within instanceof Hold ? [within] : (within ?? []);
   const areHeld = Array.isArray(holds) && holds.every((each) => each instanceof Hold);
   must(areHeld, "within", "a lock or an array of locks", within);
   return holds;
 }
 
-function stealsOf({ steal = false }: Loose<LockOptions>, claim: Claim): boolean {
+function stealsOf({ steal = false }: LockOptions, claim: Claim): boolean {
   if (steal && claim.kind === "permits") {
     throw new TypeError("steal cannot be combined with permits");
   }
   return steal;
 }
 
-function delayMsOf({ delay, releaseInBackground }: Loose<RequestOptions>): number {
+function delayMsOf({ delay, releaseInBackground }: RequestOptions): number {
   const delayMs = delay === undefined || delay === 0 ? 0 : lenientLeaseTtlMs(delay, "delay");
   // Closing the client would cancel the release, and start the delay.
   if (delayMs > 0 && releaseInBackground) {
@@ -280,7 +280,7 @@ function delayMsOf({ delay, releaseInBackground }: Loose<RequestOptions>): numbe
 }
 
 /** @param isPlain whether it is an exclusive lock on one name, without `delay` or `steal` */
-function retainMsOf({ retain, session }: Loose<LockOptions>, isPlain: boolean): number {
+function retainMsOf({ retain, session }: LockOptions, isPlain: boolean): number {
   const retainMs = retain === undefined ? 0 : durationMs(retain, "retain");
   if (retainMs > 0 && (!isPlain || session === "own")) {
     throw new TypeError(
@@ -306,7 +306,7 @@ export function namesOf(given: string | Iterable<string>): readonly string[] {
   return names;
 }
 
-function claimAsked({ mode = "exclusive", permits, of }: Loose<LockOptions>): Claim {
+function claimAsked({ mode = "exclusive", permits, of }: LockOptions): Claim {
   if (permits === undefined && of === undefined) {
     return mode === "shared" ? { kind: "shared" } : EXCLUSIVE;
   }
@@ -325,7 +325,7 @@ const quotedHost = memoizeLast((host: string) => JSON.stringify(host));
 /** The JSON value of the queue entry, which describes the requester. */
 export function entryValue(
   runtime: Runtime,
-  { label }: Loose<LockOptions>,
+  { label }: LockOptions,
   claim: Claim,
   names: readonly string[],
 ): string {

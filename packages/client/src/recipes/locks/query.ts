@@ -94,7 +94,7 @@ export interface LockQuery {
  */
 export interface LockQueryOptions extends CallOptions {
   /** The maximum number of keys to read. Default 10,000. */
-  readonly limit?: number;
+  readonly limit?: number | undefined;
 }
 
 /** The holders and waiters among some keys. */

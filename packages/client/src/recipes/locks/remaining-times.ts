@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { timedEntryLease } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
@@ -16,7 +15,7 @@ const LOOKUPS_MAX = 64;
 export async function remainingTimes(
   { leases, runtime: { clock }, transport }: ClientContext,
   pairs: readonly KeyValue[],
-  { signal, timeout = transport.timeoutMs }: Loose<CallOptions>,
+  { signal, timeout = transport.timeoutMs }: CallOptions,
   startedMs: number,
 ): Promise<ReadonlyMap<bigint, number>> {
   const times = new Map<bigint, number>();

@@ -3,7 +3,6 @@
  * its entry is reattached to that lease when it is granted.
  */
 
-import type { Loose } from "@conclave/base";
 import { EXCLUSIVE, TIMED_SUFFIX } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { type Comparison, compare } from "../../etcd/kv/compare.ts";
@@ -67,7 +66,7 @@ export function resolveTimedRequest(
   runtime: Runtime,
   given: LockName,
   ttl: Duration,
-  options: Loose<TimedLockOptions>,
+  options: TimedLockOptions,
 ): TimedRequest {
   const [names, ttlMs] = [namesOf(given), lockTtlMs(ttl)];
   const limits = acquisitionLimitsOf(limitsOf(options, RULES));

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { timedEntryLease } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { allOf, type Comparison, compare } from "../../etcd/kv/compare.ts";
@@ -125,7 +124,7 @@ export class TimedLock {
     context: ClientContext,
     names: readonly string[],
     id: TimedLockId,
-    options: Loose<CallOptions>,
+    options: CallOptions,
   ): Promise<TimedLock | null> {
     const lock = new TimedLock(context, names, id);
     using limit = lock.#limit("resuming", options);
@@ -216,7 +215,7 @@ export class TimedLock {
    * store is full or the user is at its lease limit.
    * @throws LockLostError if it has ended; ConclaveError, with outcome `"unknown"` if it may have been extended
    */
-  async extend(ttl: Duration, options: Loose<CallOptions> = {}): Promise<void> {
+  async extend(ttl: Duration, options: CallOptions = {}): Promise<void> {
     const ttlMs = lockTtlMs(ttl);
     using limit = this.#limit("extending", options);
     const limits = { ...limitsOf(options), signal: limit.signal, hasPriority: true };
@@ -252,7 +251,7 @@ export class TimedLock {
    * Checks the lock with a linearizable read.
    * @throws LockLostError if it has ended; ConclaveError if the server cannot be reached
    */
-  async verify(options: Loose<CallOptions> = {}): Promise<void> {
+  async verify(options: CallOptions = {}): Promise<void> {
     using _call = this.#context.lifecycle.openCall();
     if ((await this.#find(limitsOf(options))).length === 0) throw this.#onLost();
   }
@@ -262,7 +261,7 @@ export class TimedLock {
    * gets the warning `CONCLAVE_UNSEEN_LOSS`.
    * @throws ConclaveError if the server cannot be reached. Call it again, or let the lock expire
    */
-  async release(options: Loose<CallOptions> = {}): Promise<"released" | "already-lost"> {
+  async release(options: CallOptions = {}): Promise<"released" | "already-lost"> {
     using limit = this.#limit("releasing", options);
     const limits = { ...limitsOf(options), signal: limit.signal, hasPriority: true };
     const pairs = await this.#find(limits);
@@ -300,7 +299,7 @@ export class TimedLock {
   }
 
   /** Applies the caller's timeout to all steps together. */
-  #limit(verb: string, options: Loose<CallOptions>) {
+  #limit(verb: string, options: CallOptions) {
     return this.#context.beginCall(`${verb} ${JSON.stringify(this.name)}`, limitsOf(options));
   }
 

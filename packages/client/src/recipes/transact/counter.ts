@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import { mustCount } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
@@ -32,12 +31,12 @@ export interface Counter {
    * console.log(await views.add(10), await views.get());
    * ```
    */
-  add(amount?: number, options?: Loose<CallOptions>): Promise<number>;
+  add(amount?: number, options?: CallOptions): Promise<number>;
   /**
    * Returns the current value, using a linearizable read. The initial value is 0.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED; INVALID_VALUE if the key does not contain a number
    */
-  get(options?: Loose<CallOptions>): Promise<number>;
+  get(options?: CallOptions): Promise<number>;
   /**
    * Reserves the next `size` numbers in one round trip. Unused numbers are never reissued.
    * @throws the same errors as `add`
@@ -47,7 +46,7 @@ export interface Counter {
    * for (const id of ids) if (id < ids.first + 3) console.log(`order ${id}`);
    * ```
    */
-  block(size: number, options?: Loose<CallOptions>): Promise<NumberBlock>;
+  block(size: number, options?: CallOptions): Promise<NumberBlock>;
 }
 
 /** The {@link Counter} of one key. */
@@ -61,7 +60,7 @@ export class CounterKey implements Counter {
     this.#key = key;
   }
 
-  async add(amount = 1, options: Loose<CallOptions> = {}): Promise<number> {
+  async add(amount = 1, options: CallOptions = {}): Promise<number> {
     mustCount(Number.isSafeInteger(amount), "amount", "an integer", amount);
     const limits = limitsOf(options);
     using limit = this.#context.limit(`updating the counter ${this.#key}`, limits);
@@ -72,12 +71,12 @@ export class CounterKey implements Counter {
     return sum;
   }
 
-  async get(options: Loose<CallOptions> = {}): Promise<number> {
+  async get(options: CallOptions = {}): Promise<number> {
     const pair = await this.#context.kv.get(this.#key, options);
     return numberOf(this.#key, pair?.text ?? null);
   }
 
-  async block(size: number, options: Loose<CallOptions> = {}): Promise<NumberBlock> {
+  async block(size: number, options: CallOptions = {}): Promise<NumberBlock> {
     mustCount(Number.isSafeInteger(size) && size >= 1, "size", "a positive integer", size);
     const last = await this.add(size, options);
     const first = last - size + 1;

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import { limitsOf } from "../../support/arguments/limits.ts";
 import { orAborted } from "../../support/async/abort.ts";
@@ -52,7 +51,7 @@ const DROPPED = { kind: "conflict", now: null } as const;
 export async function transact<Value>(
   context: ClientContext,
   body: TransactBody<Value>,
-  options: Loose<TransactOptions>,
+  options: TransactOptions,
   hooks: TransactHooks = {},
 ): Promise<Transacted<Value>> {
   const limits = limitsOf(options, TRANSACT_RULES);

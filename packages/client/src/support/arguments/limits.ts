@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { checkOptions, mustCount, type Rules, type RuleTable, shown } from "./arguments.ts";
 import { warnOfSeconds } from "./ignored-options.ts";
 
@@ -91,9 +90,9 @@ function parsedMs(text: string): number {
 /** Options accepted by every request. */
 export interface CallOptions {
   /** The time limit for the call, including retries. Default: the client's `timeout`. */
-  readonly timeout?: Duration;
+  readonly timeout?: Duration | undefined;
   /** Cancels the call. It then rejects with CANCELLED, and the error's `outcome` indicates whether it may still take effect. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Validated {@link CallOptions}. */
@@ -110,7 +109,7 @@ export const CALL_RULES: Rules<CallOptions> = { timeout: 0, signal: "signal" };
  * @param rules the validation rules for the call's options
  * @throws TypeError, RangeError
  */
-export function limitsOf(options: Loose<CallOptions>, rules: RuleTable = CALL_RULES): CallBounds {
+export function limitsOf(options: CallOptions, rules: RuleTable = CALL_RULES): CallBounds {
   checkOptions(options, rules);
   return {
     timeoutMs: options.timeout === undefined ? undefined : timeoutMsOf(options.timeout),

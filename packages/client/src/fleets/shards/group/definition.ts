@@ -1,6 +1,5 @@
 /** The requests that create and change a group. */
 
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../../etcd/context.ts";
 import { compare } from "../../../etcd/kv/compare.ts";
 import { op } from "../../../etcd/kv/op.ts";
@@ -27,8 +26,8 @@ export interface StoredConfig {
 export async function openGroup(
   store: Store,
   keys: ShardKeys,
-  { count, ids }: Loose<ShardsOptions>,
-  options: Loose<CallOptions>,
+  { count, ids }: ShardsOptions,
+  options: CallOptions,
   isRepeated = false,
 ): Promise<StoredConfig> {
   for (;;) {
@@ -49,7 +48,7 @@ export async function openGroup(
 /** The error for options that contradict the stored count; null if they agree. */
 export function disagreement(
   keys: ShardKeys,
-  { count, ids }: Loose<ShardsOptions>,
+  { count, ids }: ShardsOptions,
   stored: ShardCount,
 ): ConclaveError | null {
   const declared = ids === undefined ? count : null;
@@ -66,7 +65,7 @@ export async function resizeGroup(
   store: Store,
   keys: ShardKeys,
   count: number,
-  options: Loose<CallOptions>,
+  options: CallOptions,
 ): Promise<void> {
   for (;;) {
     const stored = await openGroup(store, keys, { count }, options);
@@ -89,7 +88,7 @@ export async function setDrained(
   keys: ShardKeys,
   worker: string,
   isDrained: boolean,
-  options: Loose<CallOptions> = {},
+  options: CallOptions = {},
 ): Promise<void> {
   const name = checkedName(worker, "worker");
   const key = keys.drain(name);

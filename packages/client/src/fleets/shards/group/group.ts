@@ -1,7 +1,6 @@
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../../etcd/context.ts";
 import type { KeyValue } from "../../../etcd/kv/key-value.ts";
-import type { TargetInput } from "../../../etcd/kv/keys.ts";
+import type { Target } from "../../../etcd/kv/keys.ts";
 import { Mirror, type MirrorOptions } from "../../../etcd/mirror/mirror.ts";
 import type { MirrorBatch } from "../../../etcd/mirror/mirror-state.ts";
 import { Fence } from "../../../ownership/fence.ts";
@@ -150,9 +149,9 @@ export class GroupState {
 /** Keeps `state` up to date with the keys of `target`. An invalid value is reported, and the previous one stays. */
 export function mirrorGroup(
   context: ClientContext,
-  target: TargetInput,
+  target: Target,
   state: GroupState,
-  options: Loose<MirrorOptions & { readonly onError: (error: unknown) => void }>,
+  options: MirrorOptions & { readonly onError: (error: unknown) => void },
   onChange: (batch: MirrorBatch<KeyValue>) => void = () => {},
 ): Mirror<KeyValue> {
   const asIs = (pair: KeyValue) => pair;

@@ -3,7 +3,6 @@
  * stores its change under a key of its own, and the first to write the list applies the changes of all.
  */
 
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../../etcd/context.ts";
 import { compare } from "../../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../../etcd/kv/key-value.ts";
@@ -29,7 +28,7 @@ export async function replaceIds(
   keys: ShardKeys,
   initial: Ids,
   replace: (ids: Ids) => Ids,
-  options: Loose<CallOptions>,
+  options: CallOptions,
 ): Promise<void> {
   await openList(context, keys, initial, options);
   for (;;) if (await maybeWrite(context, keys, replace, null, options)) return;
@@ -58,12 +57,7 @@ export async function changeIds(
   }
 }
 
-async function openList(
-  context: ClientContext,
-  keys: ShardKeys,
-  ids: Ids,
-  options: Loose<CallOptions>,
-) {
+async function openList(context: ClientContext, keys: ShardKeys, ids: Ids, options: CallOptions) {
   const { count } = await openGroup(context, keys, { ids }, options);
   if (count !== null) throw disagreement(keys, { ids }, count);
 }
@@ -78,7 +72,7 @@ async function maybeWrite(
   keys: ShardKeys,
   change: (ids: Ids) => Ids,
   ownKey: string | null,
-  options: Loose<CallOptions>,
+  options: CallOptions,
 ): Promise<boolean> {
   const isWaiting = ownKey === null ? [] : [compare({ key: ownKey }).version.gt(0)];
   const oldest = { sort: { by: "create" }, limit: CHANGES_MAX } as const;

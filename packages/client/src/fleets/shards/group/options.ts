@@ -1,4 +1,4 @@
-import { assert, type Loose } from "@conclave/base";
+import { assert } from "@conclave/base";
 import { DEFAULT_REQUEST_BYTES_MAX } from "@conclave/wire";
 import { settleMsOf } from "../../../lifecycle/settling.ts";
 import {
@@ -16,9 +16,9 @@ import { checkShardCount, SHARDS_MAX, type WorkerRecord } from "./format.ts";
 /** Options of {@link Client.shards}. Without `count` or `ids`, the client uses the group as it is stored. */
 export interface ShardsOptions {
   /** The number of shards, 1 to 100,000. Their ids are `"0"`, `"1"` and so on. It must equal the stored count: see {@link Shards.resize}. */
-  readonly count?: number;
+  readonly count?: number | undefined;
   /** The ids with which the group is created if it does not exist. Change them with {@link Shards.addIds} and {@link Shards.removeIds}. */
-  readonly ids?: readonly string[];
+  readonly ids?: readonly string[] | undefined;
 }
 
 /**
@@ -43,34 +43,34 @@ export interface ShardsOptions {
  */
 export interface ShardRunOptions {
   /** Stops the worker: the signal of every shard aborts, and each shard is released when its body has ended. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** A name that is unique in the group and survives a restart. A second process with the name waits for the first. Default: random. */
-  readonly name?: string;
+  readonly name?: string | undefined;
   /** How long the shards of this `name` stay reserved, without an owner, after its process has stopped. Default 0. */
-  readonly rejoinDelay?: Duration;
+  readonly rejoinDelay?: Duration | undefined;
   /** The worker's share of the shards, relative to the other workers. 0.001 to 1,000,000; default 1. */
-  readonly weight?: number;
+  readonly weight?: number | undefined;
   /** The maximum number of shards that the worker owns at a time. Default: no limit. */
-  readonly capacity?: number;
+  readonly capacity?: number | undefined;
   /** Metadata that {@link ShardOwners} reports for the worker's shards, such as its address. At most 16 KiB of JSON. */
-  readonly meta?: Json;
+  readonly meta?: Json | undefined;
   /** How long a body may take to end after its signal aborts. Then the shard is lost and moves anyway. Default `"30s"`. */
-  readonly grace?: Duration;
+  readonly grace?: Duration | undefined;
   /** How often a failing body is restarted here before the shard is tried on another worker. Default: 3, or 1 if most bodies fail slowly. */
-  readonly retries?: number;
+  readonly retries?: number | undefined;
   /**
    * How long this worker must have been alive before other workers give up running shards to it. It is shorter while the group
    * starts, and longer during deploys and after crashes. With 0, the worker gets its share at once. Default: the session's TTL, or 10 seconds if that is less.
    */
-  readonly settle?: Duration;
+  readonly settle?: Duration | undefined;
   /** Receives the errors of bodies with the shard's id, and those of the worker with null. Default: process warnings. */
-  readonly onError?: (error: unknown, id: string | null) => void;
+  readonly onError?: ((error: unknown, id: string | null) => void) | undefined;
 }
 
 /** Options of {@link Shards.removeIds}. */
 export interface RemoveIdsOptions extends CallOptions {
   /** Waits until the removed shards have no owner: their bodies have ended, or have lost their ownership. Default `false`. */
-  readonly wait?: boolean;
+  readonly wait?: boolean | undefined;
 }
 
 export interface ResolvedRunOptions extends Pick<WorkerRecord, "weight" | "capacity" | "meta"> {
@@ -109,7 +109,7 @@ const RUN_RULES: Rules<ShardRunOptions> = {
 };
 
 /** @throws TypeError, RangeError */
-export function resolveShards(options: Loose<ShardsOptions>): ShardsOptions {
+export function resolveShards(options: ShardsOptions): ShardsOptions {
   checkOptions(options, { count: 0, ids: 0 } satisfies Rules<ShardsOptions>);
   const { count, ids } = options;
   const expected = "an array of strings (call setIds() to change them at run time)";
@@ -137,7 +137,7 @@ export function checkedName(given: unknown, what: string): string {
 }
 
 /** @throws TypeError, RangeError */
-export function resolveRun(options: Loose<ShardRunOptions>, ttlMs: number): ResolvedRunOptions {
+export function resolveRun(options: ShardRunOptions, ttlMs: number): ResolvedRunOptions {
   checkOptions(options, RUN_RULES);
   const { weight = 1, capacity = null, retries = null } = options;
   const name = options.name === undefined ? null : checkedName(options.name, "name");

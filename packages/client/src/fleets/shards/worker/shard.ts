@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../../etcd/context.ts";
 import { type Comparison, compare } from "../../../etcd/kv/compare.ts";
 import { op } from "../../../etcd/kv/op.ts";
@@ -134,7 +133,7 @@ export class Shard extends Ownership {
   }
 
   /** @internal */
-  protected async isStored(options: Loose<CallOptions>): Promise<boolean> {
+  protected async isStored(options: CallOptions): Promise<boolean> {
     const read = op.get(this.#parts.keys.owner(this.id));
     const txn = this.#context.txn().if(this.guard).then(read);
     const reading = txn.commitAs("read", limitsOf(options));

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import type { ClientContext } from "../../../etcd/context.ts";
 import { PatientReads } from "../../../etcd/kv/patient-reads.ts";
 import { Patience } from "../../../etcd/transport/patience.ts";
@@ -24,7 +23,7 @@ import { DefinitionMirror, serve } from "./serve.ts";
 export async function runWorker(
   context: ClientContext,
   keys: ShardKeys,
-  declared: Loose<ShardsOptions>,
+  declared: ShardsOptions,
   body: ShardBody,
   options: ResolvedRunOptions,
 ): Promise<void> {

@@ -1,4 +1,3 @@
-import type { Loose } from "@conclave/base";
 import { DEFAULT_TXN_OPS_MAX } from "@conclave/wire";
 import { must, mustCount, nameOf, type Rules } from "../../../support/arguments/arguments.ts";
 import { CALL_RULES, type Duration, durationMs } from "../../../support/arguments/limits.ts";
@@ -57,27 +56,27 @@ const TERMS: Readonly<Record<Isolation, IsolationRules>> = {
  */
 export interface TransactRetryOptions {
   /** Randomizes the delays, so that conflicting transactions do not collide again. Default `true`. */
-  readonly jitter?: boolean;
+  readonly jitter?: boolean | undefined;
   /** The maximum delay between attempts. Default `"1s"`. The first retry is immediate. */
-  readonly max?: Duration;
+  readonly max?: Duration | undefined;
   /**
    * The maximum number of retries, after which the transaction rejects with CONFLICT. `tx.wait()`
    * does not count. With a limit, it does not wait for the turns of others. Default: unlimited.
    */
-  readonly retries?: number;
+  readonly retries?: number | undefined;
   /** The maximum number of attempts, including the first. @deprecated Use `retries`, which is one less. */
-  readonly attempts?: number;
+  readonly attempts?: number | undefined;
   /**
    * What to do after `escalateAfter` conflicts. `"lock"`, the default, acquires a lock for the
    * remaining attempts. If it keeps losing, other transactions wait for this one, for up to
    * 5 s at a time, or less if they have `retries` or a `timeout`.
    * `"never"` keeps retrying without either.
    */
-  readonly escalate?: "lock" | "never";
+  readonly escalate?: "lock" | "never" | undefined;
   /** The number of conflicts before the transaction escalates. Default 5. */
-  readonly escalateAfter?: number;
+  readonly escalateAfter?: number | undefined;
   /** The name of the lock used for escalation. Default: derived from the conflicting key. */
-  readonly lock?: string;
+  readonly lock?: string | undefined;
 }
 
 /**
@@ -109,18 +108,18 @@ export interface TransactRetryOptions {
  */
 export interface TransactOptions {
   /** The isolation level. Default `"serializable-snapshot"`. */
-  readonly isolation?: Isolation;
+  readonly isolation?: Isolation | undefined;
   /** How the transaction is retried after a conflict. */
-  readonly retry?: TransactRetryOptions;
+  readonly retry?: TransactRetryOptions | undefined;
   /** Cancels the transaction. Nothing is written, unless the error has `outcome: "unknown"`. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /**
    * The time limit for all attempts together. The transaction waits for the turns of others only in
    * the first tenth of it, or of what is left after `tx.wait()`. Default: no limit.
    */
-  readonly timeout?: Duration;
+  readonly timeout?: Duration | undefined;
   /** The maximum number of operations, and of conditions, in a commit. Set it to the servers' `--max-txn-ops`. Default 128. */
-  readonly opsMax?: number;
+  readonly opsMax?: number | undefined;
 }
 
 export const TRANSACT_RULES: Rules<TransactOptions> = {
@@ -151,7 +150,7 @@ export interface ResolvedTransactOptions extends IsolationRules {
 }
 
 /** @throws RangeError that names the invalid option */
-export function resolveTransactOptions(options: Loose<TransactOptions>): ResolvedTransactOptions {
+export function resolveTransactOptions(options: TransactOptions): ResolvedTransactOptions {
   const { retry = {}, opsMax = DEFAULT_TXN_OPS_MAX } = options;
   if (retry.retries !== undefined && retry.attempts !== undefined) {
     throw new TypeError("pass either retry.retries or the deprecated retry.attempts, not both");

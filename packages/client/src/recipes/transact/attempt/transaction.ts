@@ -1,4 +1,4 @@
-import { type ByteString, byteStringOf, bytesOf, type Loose } from "@conclave/base";
+import { type ByteString, byteStringOf, bytesOf } from "@conclave/base";
 import type { PutRequestInit } from "@conclave/wire";
 import { type Comparison, compare } from "../../../etcd/kv/compare.ts";
 import { type Bytes, bytesFrom, bytesToSend, NO_NAMESPACE, textOf } from "../../../etcd/kv/keys.ts";
@@ -19,13 +19,13 @@ import { ReadSet, type Seen, type SnapshotReader } from "./reads.ts";
 /** A pending write. `bytes` is null for a delete. */
 interface Write {
   readonly bytes: Uint8Array | null;
-  readonly options: Loose<PutOptions>;
+  readonly options: PutOptions;
 }
 
 /** The pending writes of an attempt. The last write to each key wins. */
 class WriteSet extends Map<ByteString, Write> {
   /** After an earlier put, `keepLease` refers to the lease of that put, not to the stored one. */
-  put(key: ByteString, bytes: Uint8Array, options: Loose<PutOptions>): void {
+  put(key: ByteString, bytes: Uint8Array, options: PutOptions): void {
     const earlier = this.get(key);
     if (earlier?.bytes && options.keepLease && !options.leaseId) {
       const { leaseId = 0n, keepLease = false } = earlier.options;
@@ -228,7 +228,7 @@ export class Transaction {
   put<T, Key extends AnyKey = TypedKey<T>>(
     key: Key,
     value: WrittenTo<Key>,
-    options: Loose<PutOptions> = {},
+    options: PutOptions = {},
   ): void {
     this.#assertOpen();
     const encoded = isTypedKey(key) ? key.encode(value) : (value as Bytes);
