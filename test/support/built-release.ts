@@ -30,14 +30,6 @@ async function succeed(cwd: string, command: string, ...args: readonly string[])
 export const buildReleasedSdk = (commit: string): Promise<void> =>
   succeed(releaseFolder(commit), process.execPath, "scripts/build.mjs", "client");
 
-/** Builds all packages of a release with their declarations, in its {@link releaseFolder}. */
-export function buildReleasedTypes(commit: string): Promise<void> {
-  return withLock(`release-${commit}`, async () => {
-    await buildRelease(commit);
-    await succeed(releaseFolder(commit), "npm", "run", "build");
-  });
-}
-
 /** The CLI of a release, built as its users built it. The build is kept for other tests and later runs. */
 export function builtRelease(commit: string): Promise<string> {
   return withLock(`release-${commit}`, () => buildRelease(commit));

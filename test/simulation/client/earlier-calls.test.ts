@@ -3,12 +3,12 @@
 // @module-tag needs/cpu
 
 /** `close({ grace })` waits only for the methods that say so, so every declared method is listed here. */
-import { readFileSync } from "node:fs";
 import { Client, op } from "@conclave/client";
 import { Redlock } from "@conclave/client/redlock";
 import { simulate } from "@conclave/testing";
 import { expect, test, vi } from "vitest";
 import { loadSdk } from "../../compat/golden/released-sdk.ts";
+import { entriesOf, isAsynchronous, programWith, publicSymbolsIn } from "../../docs/public-api.ts";
 import { RELEASES, recordingOf, releasedClient } from "./deploy-outcomes.ts";
 
 const RELEASE = RELEASES.at(-1)!;
@@ -170,23 +170,19 @@ const OTHERS: Record<string, RegExp> = {
   "a facade tracks all its methods":
     /^(Admin|Users|Counter|Limiter|Barrier|CyclicBarrier|Latch|DeadLetters)\./,
   "a shutdown waits for the holder or the call that it belongs to":
-    /^(Hold|Term|Job|Transaction|Requirable)\./,
+    /^(Hold|Ownership|Term|Job|Transaction|Requirable)\./,
   "it runs or waits until it is stopped":
-    /^(Watch\.|Election\.lead$|Shards\.(run|joined)$|ShardOwners\.waitFor|Client\.schedule)/,
+    /^(Watch\.|\w+\.(changes|timings)$|Election\.(lead|observe)$|Shards\.(run|joined)$|ShardOwners\.waitFor|Client\.schedule)/,
   "it makes no request of the cluster": /^Service\./,
   "it closes something": /\.(close|stop|quit)$/,
   "it calls Redlock": /^(Lock|RedlockV4)\./,
 };
 
-function declaredMethods(file: string): string[] {
-  const text = readFileSync(recordingOf(RELEASE, `declarations/${file}`), "utf8");
-  const types = text.matchAll(/^export (?:declare )?(?:class|interface) (\w+).*\{\n(.*\n)*?^\}/gm);
-  return [...types].flatMap(([declaration, type]) =>
-    declaration.split(/^ {4}(?=[\w[])/m).flatMap((member) => {
-      const name = /^(\w+):/.exec(member)?.[1];
-      return name !== undefined && member.includes("Promise<") ? [`${type}.${name}`] : [];
-    }),
-  );
+function declaredMethods(): string[] {
+  const entries = entriesOf("client").filter((file) => /(src.index|redlock)\.ts$/.test(file));
+  return publicSymbolsIn(programWith(new Map(), undefined, entries), entries)
+    .filter((symbol) => symbol.kind === "member" && isAsynchronous(symbol))
+    .map(({ name }) => name);
 }
 
 /** Whether each call succeeds if `close` follows it after `afterMs`. */
@@ -233,7 +229,7 @@ const RELEASED = [
 test("every declared method is either called here, with valid arguments, or needs no tracking", async () => {
   using _warn = vi.spyOn(process, "emitWarning").mockReturnValue();
   const successes = await successesOf(CURRENT, 10_000);
-  const declared = ["client.d.ts", "redlock.d.ts"].flatMap(declaredMethods);
+  const declared = declaredMethods();
   const isOther = (name: string) => Object.values(OTHERS).some((pattern) => pattern.test(name));
   expect(declared).toContain("Kv.put");
   expect(declared.filter((name) => !successes.get(name) && !isOther(name))).toEqual([]);

@@ -4,7 +4,6 @@ import { rmSync } from "node:fs";
 import { isAbsolute, join, relative } from "node:path";
 import { build } from "esbuild";
 import { CommandFailed, root, run } from "../../../../scripts/commands.mjs";
-import { recordDeclarations } from "./declarations.mjs";
 import { recordFencing, recordNestAdapter, recordRedlockAdapter, recordSdk } from "./sdk.mjs";
 
 export const PARTS = [
@@ -12,7 +11,6 @@ export const PARTS = [
   "cluster",
   "backups",
   "offered",
-  "declarations",
   "sdk",
   "nestjs",
   "redlock",
@@ -21,7 +19,6 @@ export const PARTS = [
 
 /** @param {string} checkout @param {string} target the folder for the files @param {readonly string[]} parts */
 export async function recordParts(checkout, target, parts) {
-  if (parts.includes("declarations")) recordDeclarations(checkout, target);
   if (parts.includes("sdk")) await recordSdk(checkout, target);
   if (parts.includes("nestjs")) await recordNestAdapter(checkout, target);
   if (parts.includes("redlock")) await recordRedlockAdapter(checkout, target);

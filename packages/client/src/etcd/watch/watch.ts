@@ -245,7 +245,6 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
    * the watched keys do not change, about once a minute. Store it regularly, so that the stored position is not compacted. It never passes
    * an unread event, but it does pass the one that is being processed. Without `from`, it is `null` until the watch has started.
    *
-   * @since 1.1.0
    * @example
    * ```ts
    * const { revision } = await client.kv.put("orders/1", "paid");

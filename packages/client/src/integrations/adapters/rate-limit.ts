@@ -163,7 +163,6 @@ type FastifyCallback = (error: Error | null, result?: { current: number; ttl: nu
 /**
  * An instance of the class that {@link fastifyRateLimitStore} returns. It matches the declaration of
  * `@fastify/rate-limit`.
- * @since 1.1.0
  */
 export type FastifyStore = {
   incr(key: string, callback: FastifyCallback, timeWindow: number, max: number): void;
