@@ -18,7 +18,6 @@ import { CALLED_BY_THE_LANGUAGE, NOT_RUN } from "./not-run.ts";
 import {
   documentsRejection,
   isAsynchronous,
-  isDeprecated,
   newProjectOptions,
   type PublicSymbol,
   publicSymbolsIn,
@@ -74,8 +73,7 @@ test("every asynchronous function documents its errors, or that it never rejects
 
 test("runnable examples use every function, method, option, result and type", () => {
   const { notRun, notCovered } = coverageOf(examples);
-  const named = (each: PublicSymbol) =>
-    !CALLED_BY_THE_LANGUAGE.includes(each.name) && !isDeprecated(each);
+  const named = (each: PublicSymbol) => !CALLED_BY_THE_LANGUAGE.includes(each.name);
   expect(namesOf(notCovered.filter(named))).toEqual([]);
   expect(
     notRun

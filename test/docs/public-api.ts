@@ -21,11 +21,6 @@ export interface PublicSymbol {
   readonly declarations: readonly ts.Declaration[];
 }
 
-/** Deprecated names still work, but examples must not use them. */
-export function isDeprecated({ declarations }: PublicSymbol): boolean {
-  return declarations.every((declaration) => ts.getJSDocDeprecatedTag(declaration) !== undefined);
-}
-
 export function compilerOptions(): ts.CompilerOptions {
   const { config } = ts.readConfigFile(join(root, "tsconfig.json"), ts.sys.readFile);
   return ts.parseJsonConfigFileContent(config, ts.sys, root).options;

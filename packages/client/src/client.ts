@@ -35,6 +35,7 @@ import { type Counter, CounterKey } from "./recipes/transact/counter.ts";
 import { type TransactBody, type Transacted, transact } from "./recipes/transact/transact.ts";
 import { checkOptions, must, type Rules } from "./support/arguments/arguments.ts";
 import { type CallOptions, type Duration, durationMs } from "./support/arguments/limits.ts";
+import { checkSurplus, rejectSurplus } from "./support/arguments/surplus.ts";
 import { onAbort, pause } from "./support/async/abort.ts";
 import { type Asked, asyncFacade } from "./support/async/async-facade.ts";
 import type { Runtime } from "./support/runtime/runtime.ts";
@@ -108,11 +109,13 @@ export class Client implements AsyncDisposable {
 
   /** Returns the leader election with the given name. */
   election(name: string, options: ElectionOptions = {}): Election {
+    checkSurplus(arguments, 2);
     return new Election(this.#context, name, options);
   }
 
   /** Returns a transaction builder: `txn().if(…).then(…).else(…).commit()`. */
   txn(): Txn {
+    checkSurplus(arguments, 0);
     const { transport, namespace, lifecycle } = this.#context;
     return new Txn(transport, namespace, lifecycle);
   }
@@ -129,6 +132,7 @@ export class Client implements AsyncDisposable {
     body: TransactBody<Value>,
     options: TransactOptions = {},
   ): Promise<Transacted<Value>> {
+    checkSurplus(arguments, 2);
     must(typeof body === "function", "body", "a function", body);
     return transact(this.#context, body, options);
   }
@@ -142,11 +146,13 @@ export class Client implements AsyncDisposable {
     template: Template,
     codec: KeyCodec<T>,
   ): KeyTemplate<Template, T> {
+    checkSurplus(arguments, 2);
     return keyTemplate(template, codec);
   }
 
   /** Returns the distributed counter stored at `key`. See {@link Counter}. */
   counter(key: string): Counter {
+    checkSurplus(arguments, 1);
     checkBytes(key, "key");
     return asyncFacade<Counter>(this.#context.lifecycle, () => new CounterKey(this.#context, key));
   }
@@ -156,6 +162,7 @@ export class Client implements AsyncDisposable {
    * invalid argument makes its methods reject with a TypeError or RangeError.
    */
   limiter(name: string, options: LimiterOptions): Limiter {
+    checkSurplus(arguments, 2);
     return asyncFacade<Limiter>(this.#context.lifecycle, () =>
       limiterOf(this.#context, name, options),
     );
@@ -168,6 +175,7 @@ export class Client implements AsyncDisposable {
   barrier(name: string): Barrier;
   barrier(name: string, options: BarrierOptions): CyclicBarrier;
   barrier(name: string, options?: BarrierOptions): Barrier | CyclicBarrier {
+    checkSurplus(arguments, 2);
     return asyncFacade<Barrier & CyclicBarrier>(
       this.#context.lifecycle,
       () => openBarrier(this.#context, name, options) as Barrier & CyclicBarrier,
@@ -176,6 +184,7 @@ export class Client implements AsyncDisposable {
 
   /** A counter that processes count down, and that others wait for until it reaches 0. See {@link Latch}. */
   latch(name: string, options: LatchOptions = {}): Latch {
+    checkSurplus(arguments, 2);
     return asyncFacade<Latch>(
       this.#context.lifecycle,
       () => new KeyLatch(this.#context, name, options),
@@ -203,6 +212,7 @@ export class Client implements AsyncDisposable {
     body: (run: JobRun) => Result | Promise<Result>,
     options: OnceOptions<Result> = {},
   ): Promise<Result> {
+    checkSurplus(arguments, 3);
     return await once(this.#context, name, body, options);
   }
 
@@ -217,6 +227,7 @@ export class Client implements AsyncDisposable {
    * ```
    */
   async forgetOnce(name: string, options: CallOptions = {}): Promise<boolean> {
+    checkSurplus(arguments, 2);
     return forgetOnce(this.#context, name, options);
   }
 
@@ -233,6 +244,7 @@ export class Client implements AsyncDisposable {
     job: (run: ScheduledRun) => Result | Promise<Result>,
     options: ScheduleOptions<Result> = {},
   ): Schedule {
+    checkSurplus(arguments, 4);
     if (this.#context.closed.aborted) throw closedError();
     const entry = Client.prototype.schedule as () => never;
     return new Schedule(this.#context, [name, cron, job, options as ScheduleOptions], entry);
@@ -252,21 +264,25 @@ export class Client implements AsyncDisposable {
    * ```
    */
   async removeSchedule(name: string, options: CallOptions = {}): Promise<boolean> {
+    checkSurplus(arguments, 2);
     return removeSchedule(this.#context, name, options);
   }
 
   /** Returns a job queue. Workers on any machine process its jobs, each at least once. See {@link Queue}. */
   queue<T>(name: string, options: QueueOptions<T> = {}): Queue<T> {
+    checkSurplus(arguments, 2);
     return new Queue(this.#context, name, options);
   }
 
   /** Returns a set of shards that are distributed across a fleet, with one fenced owner per shard. See {@link Shards}. */
   shards(name: string, options: ShardsOptions = {}): Shards {
+    checkSurplus(arguments, 2);
     return new Shards(this.#context, name, options);
   }
 
   /** Watches a key or a range for changes, starting now or at a given revision. See {@link Watch}. */
   watch(target: Target, options: WatchOptions = {}): Watch {
+    checkSurplus(arguments, 2);
     if (this.#context.closed.aborted) throw closedError();
     const { hub, namespace, lifecycle } = this.#context;
     return new Watch(hub, namespace, target, options, lifecycle.finished);
@@ -286,6 +302,7 @@ export class Client implements AsyncDisposable {
     codec: ValueCodec<T> = (pair) => pair as T,
     options: MirrorOptions = {},
   ): Promise<Mirror<T>> {
+    checkSurplus(arguments, 3);
     const open = () => openMirror(this.#context, target, codec, options);
     return this.#context.onceReachable(options, open);
   }
@@ -296,6 +313,7 @@ export class Client implements AsyncDisposable {
    * @throws ConclaveError KEY_NOT_FOUND, INVALID_VALUE or the error of the initial read, unless `fallback` is set
    */
   async live<T>(key: Bytes, codec: ValueCodec<T>, options: LiveOptions<T> = {}): Promise<Live<T>> {
+    checkSurplus(arguments, 3);
     return this.#context.onceReachable(options, () => openLive(this.#context, key, codec, options));
   }
 
@@ -311,6 +329,7 @@ export class Client implements AsyncDisposable {
    * ```
    */
   async sleep(duration: Duration, options: Pick<CallOptions, "signal"> = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     checkOptions(options, { signal: "signal" });
     const { runtime, closed } = this.#context;
     using limit = this.#context.limit("sleep", options);
@@ -349,6 +368,8 @@ export class Client implements AsyncDisposable {
    * ```
    */
   close(options: CloseOptions = {}): Promise<void> {
+    const refusal = rejectSurplus(arguments, 1);
+    if (refusal !== null) return refusal;
     checkOptions(options, { grace: 0, afterDrain: "function" } satisfies Rules<CloseOptions>);
     const graceMs = options.grace == null ? null : durationMs(options.grace, "grace");
     if (options.afterDrain)

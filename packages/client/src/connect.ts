@@ -2,7 +2,7 @@
 
 import { KV } from "@conclave/wire";
 import { Client } from "./client.ts";
-import { CONNECT_RULES, type ConnectOptions, clientSettings } from "./etcd/options.ts";
+import { type ConnectOptions, checkConnectOptions, clientSettings } from "./etcd/options.ts";
 import type { WorkerConnection } from "./etcd/session/shared-cells.ts";
 import { withAuth } from "./etcd/transport/auth-caller.ts";
 import { withCauses } from "./etcd/transport/custom-caller.ts";
@@ -17,7 +17,8 @@ import type { Tokens } from "./etcd/transport/tokens.ts";
 import type { CallLimits, ClosableCaller } from "./etcd/transport/transport.ts";
 import { systemRuntime } from "./host/system-runtime.ts";
 import { withChaos } from "./ownership/holds/chaos.ts";
-import { checkOptions, must } from "./support/arguments/arguments.ts";
+import { must } from "./support/arguments/arguments.ts";
+import { checkSurplus } from "./support/arguments/surplus.ts";
 import { onAbort, orAborted } from "./support/async/abort.ts";
 import { type ConclaveError, hasCode } from "./support/errors/errors.ts";
 import { warn } from "./support/errors/warn.ts";
@@ -51,6 +52,7 @@ export async function connect(
   endpoints: string | readonly string[],
   options: ConnectOptions = {},
 ): Promise<Client> {
+  checkSurplus(arguments, 2);
   const prepared = prepareFor(endpoints, options);
   void prepared.detector
     ?.found("tls")
@@ -78,6 +80,7 @@ export function createClient(
   endpoints: string | readonly string[],
   options: ConnectOptions = {},
 ): Client {
+  checkSurplus(arguments, 2);
   const { client } = prepareFor(endpoints, options, { isLazy: true });
   client.context.isLazy = true;
   return client;
@@ -127,7 +130,7 @@ function prepareFor(
     Array.isArray(list) && list.length > 0 && list.every((each) => typeof each === "string");
   const expected = 'a string such as "http://127.0.0.1:2379", or an array of strings';
   must(isList, "endpoints", expected, endpoints);
-  checkOptions(options, CONNECT_RULES);
+  checkConnectOptions(options);
   const { transport } = options;
   const readsLater = isLazy && !transport && options.tls && hasUnreadFile(options.tls);
   const tls = readsLater

@@ -1,3 +1,4 @@
+import { checkOptions } from "@conclave/client/simulation";
 import type { ChangeRecord, Check, HoldRecord, Recorded, WatchRecord } from "./history.ts";
 
 /** The default virtual time within which a change must reach a waiting reader. */
@@ -172,7 +173,12 @@ function disorderAmong(holds: readonly HoldRecord[]): string | null {
  * });
  * ```
  */
-export function watchComplete(prefix: string, { withinMs = WATCH_WITHIN_MS } = {}): Check {
+export function watchComplete(
+  prefix: string,
+  options: { readonly withinMs?: number | undefined } = {},
+): Check {
+  checkOptions(options, { withinMs: 0 });
+  const { withinMs = WATCH_WITHIN_MS } = options;
   return (history) => {
     let hasChecked = false;
     for (const watch of history.watches) {

@@ -1,3 +1,5 @@
+import { checkOptions } from "@conclave/client/simulation";
+
 /** The sequential specification of an object. States are immutable: each step returns a new one. */
 export interface SequentialModel<State, Input, Output> {
   /** The state before the first operation. */
@@ -54,9 +56,10 @@ const STEPS_MAX = 1_000_000;
 export function linearizability<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
   operations: readonly TimedOperation<Input, Output>[],
-  { stepsMax = STEPS_MAX }: { readonly stepsMax?: number | undefined } = {},
+  options: { readonly stepsMax?: number | undefined } = {},
 ): LinearizabilityVerdict {
-  return new Search(model, operations, stepsMax).run();
+  checkOptions(options, { stepsMax: 0 });
+  return new Search(model, operations, options.stepsMax ?? STEPS_MAX).run();
 }
 
 /** A request or response in a list ordered by time. Operations are removed from the list as they are linearized. */

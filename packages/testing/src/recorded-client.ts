@@ -6,7 +6,7 @@ import {
   type Watch,
   type WatchOptions,
 } from "@conclave/client";
-import { type BegunHold, Client, Namespace } from "@conclave/client/simulation";
+import { type BegunHold, Client, checkSurplus, Namespace } from "@conclave/client/simulation";
 import type { MemberNode } from "@conclave/server/simulation";
 import { EventType, WatchCreateRequest, WatchResponse } from "@conclave/wire";
 import { simulatedWaitMs } from "./cluster/clock.ts";
@@ -31,6 +31,7 @@ export class RecordedClient extends Client {
   }
 
   override watch(target: Target, options: WatchOptions = {}): Watch {
+    checkSurplus(arguments, 2);
     const watch = super.watch(target, options);
     const history = this.#history;
     const record: WatchRecord = {

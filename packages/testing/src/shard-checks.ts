@@ -1,4 +1,4 @@
-import { ShardKeys } from "@conclave/client/simulation";
+import { checkOptions, ShardKeys } from "@conclave/client/simulation";
 import { monotonicFences, mutualExclusion } from "./checks.ts";
 import type { Check, HoldRecord, Recorded } from "./history.ts";
 
@@ -62,8 +62,10 @@ export function exclusiveShards(name: string): Check {
  */
 export function balancedShards(
   name: string,
-  { shards, workers }: { readonly shards: number; readonly workers: number },
+  options: { readonly shards: number; readonly workers: number },
 ): Check {
+  checkOptions(options, { shards: 0, workers: 0 });
+  const { shards, workers } = options;
   const keys = new ShardKeys(name);
   return (history) => {
     const isPaused = (client: string) =>

@@ -1,3 +1,4 @@
+import { checkSurplus } from "@conclave/client/simulation";
 import { replayOf, type SimulateOptions, Simulation } from "./simulation.ts";
 
 /**
@@ -43,6 +44,7 @@ export async function simulate<Result>(
   options: SimulateOptions = {},
   body?: (sim: Simulation) => Promise<Result>,
 ): Promise<Simulation | Result> {
+  checkSurplus(arguments, 2);
   const sim = new Simulation(options);
   await sim.formed();
   if (body === undefined) return sim;

@@ -3,10 +3,12 @@ import type { Client, ConnectOptions, Duration } from "@conclave/client";
 import {
   type BegunHold,
   checkOptions,
+  checkSurplus,
   clientSettings,
   durationMs,
   mustCount,
   type Rules,
+  rejectSurplus,
   type TimedLockChange,
 } from "@conclave/client/simulation";
 import { Channel, clockTurn, type Dial } from "@conclave/rpc";
@@ -160,6 +162,7 @@ export class Simulation implements AsyncDisposable {
 
   /** Creates a client in its own simulated process and machine. It connects on its first call. */
   client(options: SimulatedClientOptions = {}): Client {
+    checkSurplus(arguments, 1);
     return this.#newClient(`client ${this.#processes.size + 1}`, options);
   }
 
@@ -179,7 +182,7 @@ export class Simulation implements AsyncDisposable {
    * @throws any error thrown by `body`; Error if it exceeds the simulation's `limit`
    */
   run<Result>(body: () => Promise<Result>): Promise<Result> {
-    return this.#time.until(body());
+    return rejectSurplus(arguments, 1) ?? this.#time.until(body());
   }
 
   /**
@@ -187,7 +190,7 @@ export class Simulation implements AsyncDisposable {
    * @throws RangeError for an invalid duration
    */
   advance(duration: Duration): Promise<void> {
-    return this.sleep(duration);
+    return rejectSurplus(arguments, 1) ?? this.sleep(duration);
   }
 
   /**
@@ -207,6 +210,8 @@ export class Simulation implements AsyncDisposable {
    * ```
    */
   sleep(duration: Duration, client?: Client): Promise<void> {
+    const refusal = rejectSurplus(arguments, 2);
+    if (refusal !== null) return refusal;
     const delayMs = durationMs(duration, "duration");
     this.#time.allow(delayMs);
     const clock = client === undefined ? this.#cluster.clock : this.#processOf(client);
@@ -220,6 +225,7 @@ export class Simulation implements AsyncDisposable {
    * @throws TypeError for a client of another simulation
    */
   async pause(client: Client, duration?: Duration): Promise<void> {
+    checkSurplus(arguments, 2);
     const process = this.#processOf(client);
     this.history.note(`${process.name} is stopped`);
     const stop = { client: process.name, fromMs: this.nowMs, toMs: Number.POSITIVE_INFINITY };
@@ -249,6 +255,7 @@ export class Simulation implements AsyncDisposable {
    * ```
    */
   resume(client: Client): void {
+    checkSurplus(arguments, 1);
     const process = this.#processOf(client);
     const stop = this.history.stops.findLast(({ client }) => client === process.name);
     if (!process.isStopped || stop === undefined || this.#crashed.has(client)) return;
@@ -274,6 +281,7 @@ export class Simulation implements AsyncDisposable {
    * ```
    */
   crash(client: Client): void {
+    checkSurplus(arguments, 1);
     const process = this.#processOf(client);
     this.history.note(`${process.name} crashes`);
     const toMs = Number.POSITIVE_INFINITY;
@@ -309,6 +317,7 @@ export class Simulation implements AsyncDisposable {
    * ```
    */
   setTime(client: Client, time: Date): void {
+    checkSurplus(arguments, 2);
     const process = this.#processOf(client);
     this.history.note(`the clock of ${process.name} is set to ${time.toISOString()}`);
     process.wallMs = time.getTime();
@@ -332,6 +341,7 @@ export class Simulation implements AsyncDisposable {
    * ```
    */
   partition(one: Party, other: Party): void {
+    checkSurplus(arguments, 2);
     this.cut(one, other);
     this.cut(other, one);
   }
@@ -354,6 +364,7 @@ export class Simulation implements AsyncDisposable {
    * ```
    */
   cut(from: Party, to: Party): void {
+    checkSurplus(arguments, 2);
     for (const a of this.#machinesOf(from)) {
       for (const b of this.#machinesOf(to)) {
         if (a === b) continue;
@@ -382,6 +393,7 @@ export class Simulation implements AsyncDisposable {
    * ```
    */
   dropAcks(client: Client): void {
+    checkSurplus(arguments, 1);
     this.cut("all", client);
     this.#deaf.add(this.#processOf(client));
   }
@@ -411,6 +423,7 @@ export class Simulation implements AsyncDisposable {
    * ```
    */
   delay(party: Party, by: Duration): void {
+    checkSurplus(arguments, 2);
     const byMs = durationMs(by, "by");
     for (const name of this.#machinesOf(party)) this.#cluster.network.slowDown(name, byMs);
   }
@@ -432,6 +445,7 @@ export class Simulation implements AsyncDisposable {
    * ```
    */
   async expire(client: Client): Promise<void> {
+    checkSurplus(arguments, 1);
     const { name } = this.#processOf(client);
     const leaseId = await this.#time.until(client.session.open());
     this.history.note(`the lease of ${name} is revoked`);
@@ -458,6 +472,7 @@ export class Simulation implements AsyncDisposable {
    * ```
    */
   async compact(revision?: number): Promise<void> {
+    checkSurplus(arguments, 1);
     const operator = this.#asOperator();
     const work = async () => {
       const at = revision ?? (await operator.kv.getAll({ key: "\0" })).revision;
@@ -492,6 +507,7 @@ export class Simulation implements AsyncDisposable {
    * ```
    */
   async changeLeader(): Promise<void> {
+    checkSurplus(arguments, 0);
     const before = this.leader;
     if (before === null) return;
     this.history.note(`member ${before} transfers leadership`);
@@ -501,6 +517,7 @@ export class Simulation implements AsyncDisposable {
 
   /** Simulates a power failure of a member. Data that it has not synced is lost. */
   kill(member: number): void {
+    checkSurplus(arguments, 1);
     const killed = this.#memberAt(member);
     if (!killed.isUp) return;
     this.history.note(`member ${member} is killed`);
@@ -529,6 +546,7 @@ export class Simulation implements AsyncDisposable {
    * ```
    */
   async restart(member: number): Promise<void> {
+    checkSurplus(arguments, 1);
     const started = this.#memberAt(member);
     if (!started.isUp) {
       this.history.note(`member ${member} starts`);
@@ -556,11 +574,10 @@ export class Simulation implements AsyncDisposable {
    * });
    * ```
    */
-  async wipe({
-    identity = "same",
-  }: {
-    readonly identity?: "same" | "new" | undefined;
-  } = {}): Promise<void> {
+  async wipe(options: { readonly identity?: "same" | "new" | undefined } = {}): Promise<void> {
+    checkSurplus(arguments, 1);
+    checkOptions(options, { identity: ["same", "new"] });
+    const { identity = "same" } = options;
     this.history.note("the store is wiped");
     for (const member of this.#cluster.members) {
       if (member.isUp) member.crash();
@@ -634,6 +651,10 @@ export class Simulation implements AsyncDisposable {
     type?: typeof Client,
   ): Client {
     const { network, clock, members, checkAfterStep } = this.#cluster;
+    for (const option of ["tls", "auth", "transport"] as const) {
+      if ((options as ConnectOptions)[option] === undefined) continue;
+      throw new TypeError(`${option} has no effect on a simulated client; remove it`);
+    }
     const process = new SimulatedProcess(name, clock, network);
     const prng = forkPrng(this.#prng);
     const endpoints = front ? [FRONT_ENDPOINT] : members.map((member) => `${member.name}:2379`);

@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { checkSurplus, must } from "@conclave/client/simulation";
 import { type RunningServer, type ServerOptions, startServer } from "@conclave/server";
 
 /** A real single-member server that runs in this process, on a free port. */
@@ -45,7 +46,14 @@ export interface TestServerOptions
  * ```
  */
 export async function startTestServer(options: TestServerOptions = {}): Promise<TestServer> {
+  checkSurplus(arguments, 1);
+  must(typeof options === "object", "options", "an object", options);
   const { data = "memory", ...rest } = options;
+  must(data === "memory" || data === "disk", "data", '"memory" or "disk"', data);
+  for (const name of ["dataDirectory", "listenClientUrls", "listenPeerUrls"] as const) {
+    if ((rest as ServerOptions)[name] === undefined) continue;
+    throw new TypeError(`a test server chooses its own ${name}; to set it, use startServer()`);
+  }
   const path = data === "disk" ? await mkdtemp(join(tmpdir(), "conclave-test-")) : null;
   const remove = async () => {
     if (path !== null) await rm(path, { recursive: true, force: true });

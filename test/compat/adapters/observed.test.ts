@@ -128,7 +128,7 @@ describeEachServer(
         },
         { tracer },
       );
-      await using _ = mails.work(handler, { attempts: 2, backoff: 10 });
+      await using _ = mails.work(handler, { retries: 1, backoff: 10 });
       await expect.poll(() => finished().length, { timeout: 10_000 }).toBe(2);
       expect(finished()).toMatchObject([
         { name: "conclave.job mails", status: { code: 2, message: "Error: no answer" } },
@@ -151,7 +151,7 @@ describeEachServer(
         calls += 1;
         if (calls === 1) throw new Error("no answer");
       });
-      await using _ = mails.work(send, { attempts: 2, backoff: 10 });
+      await using _ = mails.work(send, { retries: 1, backoff: 10 });
       await using report = client.schedule("report", "0 3 1 1 *", async () => query("count"));
       await report.runNow();
       expect(await client.once("migrate", async () => 7)).toBe(7);
@@ -199,7 +199,7 @@ describeEachServer(
         const named = (name: string) => finished().filter((span) => span.name === name);
         await add("ada");
         const worker = mails.work(() => Promise.reject(new Error("no answer")), {
-          attempts: 2,
+          retries: 1,
           backoff: 10,
         });
         await expect.poll(() => named("conclave.job mails"), { timeout: 10_000 }).toHaveLength(2);

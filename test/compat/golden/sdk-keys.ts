@@ -78,7 +78,7 @@ export const RECIPES: Readonly<Record<string, (client: Client, open: Open) => Pr
       .commit();
     const failing = client.queue("failing");
     await failing.add({ n: 5 }, { id: "b" });
-    const worker = failing.work(() => Promise.reject(new Error("failed")), { attempts: 1 });
+    const worker = failing.work(() => Promise.reject(new Error("failed")), { retries: 0 });
     await until(async () => (await failing.dead.list()).length === 1);
     await worker.close();
     const running = client.queue("running");
@@ -97,7 +97,7 @@ export const RECIPES: Readonly<Record<string, (client: Client, open: Open) => Pr
     const schedule = client.schedule("a report", "0 0 29 2 *", () => ({ rows: 3 }), options);
     await schedule.runNow();
     await until(async () => (await schedule.runs())[0]?.state === "done");
-    await schedule.stop();
+    await schedule.close();
   },
   async once(client) {
     await client.once("done/1", () => ({ rows: 3 }));

@@ -266,7 +266,7 @@ describe.each(directions)("$title", ({ connectA, connectB }) => {
     test("b lists and retries a's dead letters, and obeys a's pause", async () => {
       const [ofA, ofB] = [a.queue<string>("mails"), b.queue<string>("mails")];
       await ofA.add("mail", { id: "x" });
-      const worker = ofA.work(() => Promise.reject(new Error("bounced")), { attempts: 1 });
+      const worker = ofA.work(() => Promise.reject(new Error("bounced")), { retries: 0 });
       const letter = { id: "x", value: "mail", error: expect.stringContaining("bounced") };
       await poll(() => ofB.dead.list()).toMatchObject([letter]);
       await worker.close();

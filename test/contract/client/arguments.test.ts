@@ -14,7 +14,7 @@ import {
   type TypedKey,
 } from "@conclave/client";
 import { closeOnSignals } from "@conclave/client/shutdown";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 
@@ -339,38 +339,6 @@ describeEachServer(
       expect((error as Error).message).toContain(complaint);
       expect(await client.kv.count({ prefix: "" }), "nothing was stored").toBe(0);
     });
-
-    test("a lease's TTL and a lock-delay below 1000 are milliseconds, and cause one warning each", async () => {
-      const { connect, warnings } = await sdkWithOptionWarnings();
-      const namespace = server.prefix("short");
-      await using client = await connect(server.deployment.endpoints, { namespace, timeout: "1m" });
-      const confirmed = await client.leases.grant("700ms");
-      expect((await client.leases.grant(500)).ttl).toBe(confirmed.ttl);
-      await client.leases.grant(600);
-      expect(await client.locks.request("a", { delay: 15 }, () => "held")).toBe("held");
-      await new Promise(setImmediate);
-      expect(warnings).toEqual([
-        'ttl is 500 milliseconds; pass "500s" for seconds, or "500ms" to confirm',
-        'delay is 15 milliseconds; pass "15s" for seconds, or "15ms" to confirm',
-      ]);
-    });
-
-    test("an unknown option causes one warning, and has no effect", async () => {
-      const { connect, warnings } = await sdkWithOptionWarnings();
-      const options = { namespace: server.prefix("warn"), timeout: "1m", sesion: {}, unlike: 1 };
-      await using client = await connect(server.deployment.endpoints, wrong(options));
-      const { kv } = client;
-      await kv.put("a", "1", wrong({ tiemout: "1s" }));
-      await kv.put("a", "2", wrong({ tiemout: "1s" }));
-      await kv.get("a", wrong("1s"));
-      await new Promise(setImmediate);
-      expect(warnings).toEqual([
-        'unknown option "sesion" is ignored; did you mean "session"?',
-        'unknown option "unlike" is ignored',
-        'unknown option "tiemout" is ignored; did you mean "timeout"?',
-        'options must be an object; "1s" is ignored',
-      ]);
-    });
   },
   { kinds: ["conclave"], sizes: [1] },
 );
@@ -454,15 +422,3 @@ test("TypeScript reports the error at the invalid argument", () => {
   ];
   expect([written, read, generic]).toHaveLength(3);
 });
-
-/** Loads the SDK again, because it emits each warning only once, and collects its warnings. */
-async function sdkWithOptionWarnings() {
-  vi.resetModules();
-  const { connect } = await import("@conclave/client");
-  const warnings: string[] = [];
-  const onWarning = ({ code, message }: NodeJS.ErrnoException) =>
-    code === "CONCLAVE_OPTION" && warnings.push(message);
-  process.on("warning", onWarning);
-  onTestFinished(() => void process.off("warning", onWarning));
-  return { connect, warnings };
-}

@@ -68,7 +68,7 @@ describeEachServer(
         for (const doctor of ["oncall/0", "oncall/1"]) await a.kv.put(doctor, "yes");
         await sideBySide([a, b], isolation, (n) => ({
           read: async (tx) => {
-            const duty = await tx.get("oncall/0", "oncall/1");
+            const duty = await tx.get(["oncall/0", "oncall/1"]);
             return duty.filter((each) => each === "yes").length > 1;
           },
           write: (tx) => tx.put(`oncall/${n}`, "no"),

@@ -78,21 +78,6 @@ describeEachServer(
       }
     });
 
-    test("options with an unrelated key, such as a lock, leave calls balanced", async () => {
-      const { services, locks } = await clients.connect();
-      for (const name of ["a", "b"]) {
-        await services.register("catalog", { addr: await serve(name) }, { drain: 0 });
-      }
-      await using catalog = await services.use("catalog", { balance: "round-robin" });
-      await using lock = await locks.acquire("import");
-      for (const options of [lock, { signal: lock.signal, key: Buffer.from("a") }]) {
-        const call = () => catalog.call(({ addr }) => addr, options);
-        const get = async () => (await catalog.fetch("/", options)).text();
-        expect(await call()).not.toBe(await call());
-        expect(await get()).not.toBe(await get());
-      }
-    });
-
     test("an idle instance that answers 500 gets only its share, until calls succeed", async () => {
       const { services } = await clients.connect();
       await services.register("catalog", { addr: await serve("busy") }, { drain: 0 });

@@ -38,7 +38,7 @@ describeEachServer(
       const revisions: number[] = [];
       const move = (cents: bigint) =>
         client.transact(async (tx) => {
-          const [a, b] = await tx.getOrThrow(acct("a"), acct("b"));
+          const [a, b] = await tx.getOrThrow([acct("a"), acct("b")]);
           expectTypeOf(a).toEqualTypeOf<{ cents: bigint }>();
           if (a.cents < cents) throw tx.abort("insufficient");
           tx.put(acct("a"), { cents: a.cents - cents });
@@ -93,11 +93,11 @@ describeEachServer(
       const seen = await client.transact(async (tx) => {
         const a = await tx.get("r/a");
         if (tx.attempt === 1) await other.kv.put("r/b", "2");
-        const [again, b] = await tx.get("r/a", "r/b");
+        const [again, b] = await tx.get(["r/a", "r/b"]);
         tx.put("r/c", "mine");
         tx.delete("r/a");
         const range = await tx.getAll({ prefix: "r/" });
-        const own = await tx.get("r/c", "r/a");
+        const own = await tx.get(["r/c", "r/a"]);
         if (tx.attempt === 1) expect({ a, again, b }).toEqual({ a: "1", again: "1", b: "1" });
         return { range, own };
       });
@@ -146,7 +146,7 @@ describeEachServer(
         });
       await increment();
       expect(await callsDuring(faults, increment)).toBe(2);
-      expect(await callsDuring(faults, () => client.transact((tx) => tx.get("n", "m")))).toBe(1);
+      expect(await callsDuring(faults, () => client.transact((tx) => tx.get(["n", "m"])))).toBe(1);
     });
 
     test("a conflict returns the current values, so the retry needs no read", async () => {
@@ -267,7 +267,7 @@ describeEachServer(
           await other.kv.put("n", "");
           tx.put("n", "mine");
         },
-        { retry: { attempts: 3, max: 5 } },
+        { retry: { retries: 2, max: 5 } },
       );
       await expect(losing).rejects.toMatchObject({ code: "CONFLICT", outcome: "not-applied" });
       await expect(losing).rejects.toThrow(

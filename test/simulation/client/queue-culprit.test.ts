@@ -28,7 +28,7 @@ async function runAll(
       else await sim.sleep("1s", client);
       if (!lost.aborted) done.add(value.name);
     };
-    client.queue<Task>("tasks").work(handle, { concurrency: 8, attempts });
+    client.queue<Task>("tasks").work(handle, { concurrency: 8, retries: attempts - 1 });
   };
   const tasks = sim.client().queue<Task>("tasks");
   await tasks.addAll([...NEIGHBOURS.slice(6), CULPRIT, ...NEIGHBOURS.slice(0, 6)]);
@@ -72,7 +72,7 @@ test.each([
 test("a job that kills its process harms no job of the other queues in that process", async () => {
   await simulate({ members: 1, seed: 1, limit: "1h" }, async (sim) => {
     // Both are due again at the same time.
-    const options = { attempts: 3, backoff: () => 100 };
+    const options = { retries: 2, backoff: () => 100 };
     const start = () => {
       const client = sim.client({ session: { ttl: "4s" } });
       client.queue<Task>("long").work(() => sim.sleep("20s", client), options);

@@ -155,19 +155,17 @@ test("a worker reports a denied permission to onError, and works once it is gran
   await eventually(() => expect(seen).toEqual(["ada"]), 20_000);
 }, 60_000);
 
-test("attempts and remember still work, but not together with retries and keep", async () => {
+test("retries counts the attempts after the first, and keep: 0 frees an id at once", async () => {
   await simulate(ONE_MEMBER, async (sim) => {
     const client = sim.client();
     const fail = () => Promise.reject(new Error("failed"));
-    const tasks = client.queue("tasks", { remember: 0 });
+    const tasks = client.queue("tasks", { keep: 0 });
     await tasks.addAll(["fails", "works"], (id) => ({ id: String(id) }));
-    tasks.work(({ id }) => id === "fails" && fail(), { attempts: 2, backoff: 0 });
+    tasks.work(({ id }) => id === "fails" && fail(), { retries: 1, backoff: 0 });
     await sim.sleep("2s");
     expect(await tasks.dead.list()).toMatchObject([{ id: "fails", attempts: 2 }]);
     expect(await tasks.add("again", { id: "works" })).toBe(true);
-    expect(() => tasks.work(fail, { attempts: 2, retries: 1 })).toThrow(TypeError);
     expect(() => tasks.work(fail, { retries: -1 })).toThrow("retries");
-    expect(() => client.queue("tasks", { remember: 0, keep: 0 })).toThrow(TypeError);
   });
 });
 

@@ -182,25 +182,6 @@ test("the fence of a token warns until the server has confirmed it", () =>
     expect(warnings()).toEqual([expect.stringContaining("locks.resume(name, token)")]);
   }));
 
-test("a callback that would never run warns, and the lock is still acquired", () =>
-  simulate({ members: 1 }, async (sim) => {
-    const warnings = collectWarnings("CONCLAVE_OPTION");
-    const { locks } = sim.client();
-    const callback = vi.fn();
-    const calls = [
-      ["tryFor", "a", "1m", callback],
-      ["acquireFor", "b", "1m", {}, callback],
-      ["try", "c", {}, callback],
-      ["acquire", "d", {}, callback],
-    ] as const;
-    for (const [method, ...args] of calls) {
-      expect(await Reflect.apply(locks[method], locks, args)).not.toBeNull();
-    }
-    expect(warnings()).toEqual(
-      calls.map(([method]) => expect.stringContaining(`locks.${method}() does not run a callback`)),
-    );
-  }));
-
 test("a release that races an extension leaves no time", () =>
   simulate({ members: 1 }, async (sim) => {
     const client = sim.client();

@@ -27,7 +27,7 @@ async function transfer(client: Client, from: string, to: string, cents: bigint)
   try {
     await client.transact(
       async (tx) => {
-        const [a, b] = await tx.getOrThrow(acct(from), acct(to));
+        const [a, b] = await tx.getOrThrow([acct(from), acct(to)]);
         if (a.cents < cents) throw tx.abort("insufficient");
         tx.put(acct(from), { cents: a.cents - cents });
         tx.put(acct(to), { cents: b.cents + cents });
@@ -112,7 +112,7 @@ describeEachServer(
         expect(await peer.get(key("b")).number()).toBe(0);
 
         const { attempts } = await client.transact(async (tx) => {
-          const [a, b] = await tx.getOrThrow("plain/a", "plain/b");
+          const [a, b] = await tx.getOrThrow(["plain/a", "plain/b"]);
           tx.put("plain/a", String(Number(a) - 30));
           tx.put("plain/b", String(Number(b) + 30));
         });

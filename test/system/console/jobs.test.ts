@@ -28,7 +28,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
         client.schedule(name, "*/15 * * * *", async () => `${name}: done`),
       );
       for (const schedule of [close, ...others]) {
-        onTestFinished(() => schedule.stop());
+        onTestFinished(() => schedule.close());
         await schedule.runNow();
       }
       const page = await openPage(browser(), `${url}/ui/`);
@@ -115,7 +115,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
           } else if (!isFixed) throw new Error(`no such mailbox: ${job.value.to}`);
           sent.push(job.value.to);
         },
-        { attempts: 1, concurrency: 8 },
+        { retries: 0, concurrency: 8 },
       );
       onTestFinished(() => worker.close());
       for (const to of ["ada", "bob", MARKUP]) await mails.add({ to }, { id: `welcome/${to}` });

@@ -24,7 +24,7 @@ test("queues of the current and the released SDK remember more ids than one leas
     ["released", released.sdk],
   ] as const) {
     await using client = await sdk.connect(deployment.endpoints, options);
-    const queue = client.queue<number>(name, { remember: "1h" });
+    const queue = client.queue<number>(name, { keep: "1h" });
     await Promise.all(Array.from({ length: JOBS }, (_, job) => queue.add(job, { id: `${job}` })));
     {
       await using _ = queue.work(() => {}, { concurrency: 16 });

@@ -1,5 +1,10 @@
 import { withoutCredentials } from "@conclave/rpc";
-import { checkOptions, mustCount, type Rules } from "../support/arguments/arguments.ts";
+import {
+  checkOptions,
+  mustCount,
+  type Rules,
+  type RuleTable,
+} from "../support/arguments/arguments.ts";
 import { type Duration, durationMs, FOREVER } from "../support/arguments/limits.ts";
 import { type Bytes, checkBytes } from "./kv/keys.ts";
 import {
@@ -62,7 +67,17 @@ export interface ConnectOptions {
   readonly timeout?: Duration | undefined;
 }
 
-export const CONNECT_RULES: Rules<ConnectOptions> = {
+/** The files, and the options that `tls.connect` of Node.js applies to a client's connection. */
+const TLS_RULES: RuleTable = Object.fromEntries(
+  `caFile certFile keyFile ca cert key pfx passphrase crl secureContext servername
+  checkServerIdentity rejectUnauthorized allowPartialTrustChain ciphers ecdhCurve sigalgs minVersion
+  maxVersion minDHSize secureOptions secureProtocol pskCallback session enableTrace clientCertEngine
+  privateKeyEngine privateKeyIdentifier`
+    .split(/\s+/)
+    .map((name) => [name, 0]),
+);
+
+const CONNECT_RULES: Rules<ConnectOptions> = {
   namespace: 0,
   tls: 0,
   auth: 0,
@@ -72,6 +87,12 @@ export const CONNECT_RULES: Rules<ConnectOptions> = {
   retry: { retries: 0, delay: 0, maxDelay: 0 } satisfies Rules<RetryOptions>,
   timeout: 0,
 };
+
+/** Checks the names and types of the options. @throws TypeError */
+export function checkConnectOptions(options: ConnectOptions): void {
+  checkOptions(options, CONNECT_RULES);
+  if (options.tls && typeof options.tls === "object") checkOptions(options.tls, TLS_RULES, "tls");
+}
 
 /** The validated options, with durations in milliseconds. */
 export interface ClientSettings {
@@ -92,7 +113,7 @@ export function clientSettings(
   worker: WorkerConnection | null = null,
   endpoints: readonly string[] = [],
 ): ClientSettings {
-  checkOptions(options, CONNECT_RULES);
+  checkConnectOptions(options);
   const { retry = {}, timeout = "5s" } = options;
   // It also limits the calls that release locks and close the client.
   const finite = "finite (pass FOREVER to individual calls instead)";

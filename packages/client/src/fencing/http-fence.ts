@@ -1,6 +1,6 @@
 import type { FenceGate } from "./fence-gate.ts";
 import { type FenceToken, fenceText, StaleFenceError } from "./fence-token.ts";
-import { must } from "./must.ts";
+import { must, mustHaveOnly } from "./must.ts";
 
 /** The name of the HTTP header, and of the gRPC metadata key, that carries a fence. */
 export const FENCE_HEADER = "fence-token";
@@ -92,6 +92,7 @@ export async function fenceRefusal<Request>(
 export function assertValidCheck<Request>(check: FenceCheck<Request>): void {
   const isValid = typeof check?.gate?.admit === "function" && typeof check.resource === "function";
   must(isValid, "check", "an object with gate and resource", check);
+  mustHaveOnly(check, ["gate", "resource", "required"]);
 }
 
 /** The subset of Node.js, Express and Fastify requests that is used here. */

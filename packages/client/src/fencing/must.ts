@@ -34,3 +34,10 @@ export function must(
 export function mustHave(given: unknown, name: string, fields: string): void {
   must(typeof given === "object" && given !== null, name, `an object with ${fields}`, given);
 }
+
+/** @throws TypeError for a field that is not one of `known` */
+export function mustHaveOnly(given: object, known: readonly string[]): void {
+  const name = Object.keys(given).find((each) => !known.includes(each));
+  if (name === undefined) return;
+  throw new TypeError(`unknown option "${name}"; expected one of ${known.join(", ")}`);
+}

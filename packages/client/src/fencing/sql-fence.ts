@@ -1,6 +1,6 @@
 import { rejectionOf } from "./fence-scope.ts";
 import { type FenceToken, fenceRevision, StaleFenceError } from "./fence-token.ts";
-import { must, mustHave } from "./must.ts";
+import { must, mustHave, mustHaveOnly } from "./must.ts";
 
 /** The SQL dialect. It determines the quoting of identifiers, and the placeholders: `$1` for postgres, `?` for mysql and sqlite. */
 export type SqlDialect = "postgres" | "mysql" | "sqlite";
@@ -94,6 +94,7 @@ export interface SqlFence {
  */
 export function sqlFence(target: SqlFenceColumn, token: FenceToken): SqlFence {
   mustHave(target, "target", "dialect, table and column");
+  mustHaveOnly(target, ["dialect", "table", "column"]);
   const { dialect, table, column = "fence" } = target;
   must(DIALECTS.includes(dialect), "target.dialect", DIALECTS.join(", "), dialect);
   must(typeof column === "string", "target.column", "a string", column);
@@ -112,7 +113,9 @@ export function sqlFence(target: SqlFenceColumn, token: FenceToken): SqlFence {
   return {
     assignment,
     condition,
-    update({ set, where }) {
+    update(change) {
+      mustHaveOnly(change, ["set", "where"]);
+      const { set, where } = change;
       const values: unknown[] = [];
       const equal = ([key, value]: [string, unknown]) => {
         values.push(value);

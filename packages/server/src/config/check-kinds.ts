@@ -101,24 +101,28 @@ const KIND_OF: Readonly<Record<keyof ServerOptions, keyof typeof KINDS | null>> 
 };
 
 /**
- * Checks the types of settings, for JavaScript callers. An unknown setting causes a process warning and not an error, because the object may
- * hold more than the server's options.
- * @throws ConfigError for a setting of the wrong type
+ * Checks the names and types of settings, for JavaScript callers.
+ * @throws TypeError for an unknown setting; ConfigError for a setting of the wrong type
  */
 export function checkKinds(options: ServerOptions): void {
+  checkNames(options, Object.keys(KIND_OF));
   for (const [setting, value] of Object.entries(options)) {
     const kind = KIND_OF[setting as keyof ServerOptions];
-    if (kind === undefined) warnOfUnknown(setting);
     // Null selects the default, except for the data directory, where it would keep the data in memory.
-    if (kind == null || value === undefined || (value === null && kind !== "place")) continue;
+    if (kind === null || value === undefined || (value === null && kind !== "place")) continue;
     const [expected, isRight] = KINDS[kind];
     checkSetting(isRight(value), setting, `must be ${expected}; received ${JSON.stringify(value)}`);
   }
 }
 
-function warnOfUnknown(setting: string): void {
-  const nearest = nearestOf(setting, Object.keys(KIND_OF));
+/** @throws TypeError unless `options` is an object that has only the `known` names */
+export function checkNames(options: object, known: readonly string[]): void {
+  if (typeof options !== "object" || options === null) {
+    throw new TypeError(`options must be an object; received ${typeof options}`);
+  }
+  const name = Object.keys(options).find((each) => !known.includes(each));
+  if (name === undefined) return;
+  const nearest = nearestOf(name, known);
   const remedy = nearest === undefined ? "" : `; did you mean "${nearest}"?`;
-  const message = `unknown server setting "${setting}" was ignored${remedy}`;
-  process.emitWarning(message, { code: "CONCLAVE_OPTION" });
+  throw new TypeError(`unknown option "${name}"${remedy}`);
 }

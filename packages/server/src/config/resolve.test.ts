@@ -1,7 +1,6 @@
 // @module-tag config
 // @module-tag needs/node
 
-import { once } from "node:events";
 import { describe, expect, test } from "vitest";
 import { checkOwnPlace } from "./initial-cluster.ts";
 import type { ServerOptions } from "./options.ts";
@@ -132,13 +131,9 @@ test.each([
   expect(() => checkOwnPlace(config)).toThrow(`initialCluster ${problem}`);
 });
 
-test("an unknown setting causes a warning and has no effect", async () => {
-  const told = once(process, "warning");
-  const { storage } = resolveServerConfig(untyped({ dataDir: "/srv/data" }));
-  expect(storage).toMatchObject({ kind: "directory", path: "conclave.data" });
-  const [{ message }] = await told;
-  expect(message).toBe(
-    'unknown server setting "dataDir" was ignored; did you mean "dataDirectory"?',
+test("an unknown setting is a TypeError that names the nearest one", () => {
+  expect(() => resolveServerConfig(untyped({ dataDir: "/srv/data" }))).toThrow(
+    new TypeError('unknown option "dataDir"; did you mean "dataDirectory"?'),
   );
 });
 

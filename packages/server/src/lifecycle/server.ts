@@ -1,3 +1,4 @@
+import { checkNames } from "../config/check-kinds.ts";
 import { electionTimeoutWarningOf } from "../config/election-timeout.ts";
 import type { ServerConfig, ServerOptions } from "../config/options.ts";
 import { resolveServerConfig } from "../config/resolve.ts";
@@ -25,8 +26,8 @@ export interface ServerServices {
 
 /**
  * Starts a cluster member in this process, with its data in a directory or in memory.
- * @throws ConfigError, DataDirectoryError, or the error from listening on a port. All resources are
- *   released on failure.
+ * @throws TypeError for an unknown option; ConfigError, DataDirectoryError, or the error from
+ *   listening on a port. All resources are released on failure.
  */
 export async function startServer(
   options: ServerOptions = {},
@@ -38,6 +39,7 @@ export async function startServer(
         'start it with Node ("conclave serve") and connect to it from Bun',
     );
   }
+  checkNames(services, ["logger", "resources"]);
   const config = resolveServerConfig(options);
   const { rejoinWithoutData, storage } = config;
   const isLogWanted = options.logOutputs !== undefined;

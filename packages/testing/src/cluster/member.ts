@@ -69,8 +69,6 @@ export class SimulatedMember {
   readonly disk: MemberDisk;
   /** The speed of its clock relative to the shared one. Takes effect at its next start. */
   clockRate = 1;
-  /** @deprecated Has no effect: every member holds client calls until it has caught up. */
-  hasStartupGate = true;
   /** Called when its process has ended, for any reason. */
   onDown: () => void = () => {};
   /**

@@ -7,8 +7,9 @@ import {
   Maintenance,
   type Member as WireMember,
 } from "@conclave/wire";
-import { must, mustCount } from "../../support/arguments/arguments.ts";
+import { checkOptions, must, mustCount } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { printed } from "../../support/observe/printed.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type Call, callOn, checkMemberId, checkPeerUrls, withRemedy } from "./refusal.ts";
@@ -106,6 +107,7 @@ export class Admin {
    * ```
    */
   async members(options: CallOptions = {}): Promise<readonly ClusterMember[]> {
+    checkSurplus(arguments, 1);
     const request = { linearizable: true };
     const { members } = await this.#call(Cluster.MemberList, request, "read", options);
     return members.map(memberFrom);
@@ -129,6 +131,7 @@ export class Admin {
     peerUrls: readonly string[],
     options: CallOptions & { readonly isLearner?: boolean | undefined } = {},
   ): Promise<ClusterMember> {
+    checkSurplus(arguments, 2);
     checkPeerUrls(peerUrls);
     const request = { peerURLs: peerUrls, isLearner: options.isLearner ?? false };
     const limits = limitsOf(options, { ...CALL_RULES, isLearner: 0 });
@@ -138,6 +141,7 @@ export class Admin {
 
   /** Removes a member from the cluster. @throws ConclaveError FAILED_PRECONDITION if too few members would remain */
   async removeMember(id: bigint, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     checkMemberId(id);
     await this.#call(Cluster.MemberRemove, { ID: id }, "once", options, { member: id });
   }
@@ -160,6 +164,7 @@ export class Admin {
     peerUrls: readonly string[],
     options: CallOptions = {},
   ): Promise<void> {
+    checkSurplus(arguments, 3);
     checkMemberId(id);
     checkPeerUrls(peerUrls);
     const request = { ID: id, peerURLs: peerUrls };
@@ -168,6 +173,7 @@ export class Admin {
 
   /** Promotes a learner to a voting member. @throws ConclaveError FAILED_PRECONDITION if the learner has not caught up yet */
   async promoteMember(id: bigint, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     checkMemberId(id);
     await this.#call(Cluster.MemberPromote, { ID: id }, "once", options, { member: id });
   }
@@ -187,6 +193,7 @@ export class Admin {
    * ```
    */
   async status(options: CallOptions = {}): Promise<MemberStatus> {
+    checkSurplus(arguments, 1);
     const status = await this.#call(Maintenance.Status, {}, "read", options);
     return printed({
       id: status.header?.memberId ?? 0n,
@@ -210,6 +217,7 @@ export class Admin {
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async alarms(options: CallOptions = {}): Promise<readonly Alarm[]> {
+    checkSurplus(arguments, 1);
     const request = { action: AlarmAction.GET };
     const { alarms } = await this.#call(Maintenance.Alarm, request, "read", options);
     return alarms.map(({ memberID, alarm }) =>
@@ -231,6 +239,7 @@ export class Admin {
    * ```
    */
   async disarm(alarm: Alarm, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     const { memberId, kind } = Object(alarm) as Alarm;
     const isAlarm = typeof memberId === "bigint" && (kind === "NOSPACE" || kind === "CORRUPT");
     must(isAlarm, "alarm", "an alarm returned by alarms()", alarm);
@@ -245,6 +254,7 @@ export class Admin {
    * enough free disk space; UNAVAILABLE, CANCELLED
    */
   async defragment(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
     await this.#call(Maintenance.Defragment, {}, "once", options);
   }
 
@@ -270,6 +280,7 @@ export class Admin {
     revision = 0,
     options: CallOptions = {},
   ): Promise<{ readonly hash: number; readonly compactRevision: number }> {
+    checkSurplus(arguments, 2);
     mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
     const answer = await this.#call(Maintenance.HashKV, { revision }, "read", options);
     return { hash: answer.hash, compactRevision: answer.compactRevision };
@@ -293,6 +304,7 @@ export class Admin {
    * ```
    */
   async moveLeader(targetId: bigint, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     checkMemberId(targetId, "targetId");
     const request = { targetID: targetId };
     await this.#call(Maintenance.MoveLeader, request, "once", options, { member: targetId });
@@ -307,6 +319,7 @@ export class Admin {
    * ```
    */
   async hash(options: CallOptions = {}): Promise<number> {
+    checkSurplus(arguments, 1);
     return (await this.#call(Maintenance.Hash, {}, "read", options)).hash;
   }
 
@@ -331,6 +344,7 @@ export class Admin {
     version = "",
     options: CallOptions = {},
   ): Promise<string> {
+    checkSurplus(arguments, 3);
     must(action in DOWNGRADE, "action", '"validate", "enable" or "cancel"', action);
     must(typeof version === "string", "version", 'a string such as "3.5.0"', version);
     const request = { action: DOWNGRADE[action], version };
@@ -355,6 +369,8 @@ export class Admin {
   async snapshot(
     options: { readonly signal?: AbortSignal | undefined } = {},
   ): Promise<AsyncIterable<Uint8Array>> {
+    checkSurplus(arguments, 1);
+    checkOptions(options, { signal: "signal" });
     return readSnapshotBytes(this.#source, { signal: options.signal });
   }
 
@@ -387,6 +403,8 @@ export class Admin {
       readonly onProgress?: (writtenBytes: number) => void;
     } = {},
   ): Promise<number> {
+    checkSurplus(arguments, 2);
+    checkOptions(options, { signal: "signal", since: 0, onWarning: 0, onProgress: 0 });
     must(typeof path === "string" && path !== "", "path", "a non-empty string", path);
     return saveSnapshotBytes(readSnapshotBytes(this.#source, options), path, options.onProgress);
   }

@@ -7,6 +7,7 @@ import {
   type Rules,
 } from "../../support/arguments/arguments.ts";
 import type { CallOptions } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { printed } from "../../support/observe/printed.ts";
 import type { Namespace, Target } from "../kv/keys.ts";
 import type { Transport } from "../transport/transport.ts";
@@ -113,6 +114,7 @@ export class Users {
    * ```
    */
   async enableAuth(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
     await this.#call(Auth.AuthEnable, {}, "idempotent", options);
   }
 
@@ -132,6 +134,7 @@ export class Users {
    * ```
    */
   async disableAuth(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
     await this.#call(Auth.AuthDisable, {}, "idempotent", options);
   }
 
@@ -151,6 +154,7 @@ export class Users {
    * ```
    */
   async authState(options: CallOptions = {}): Promise<AuthState> {
+    checkSurplus(arguments, 1);
     const answer = await this.#call(Auth.AuthStatus, {}, "read", options);
     return { isEnabled: answer.enabled, revision: answer.authRevision };
   }
@@ -160,6 +164,7 @@ export class Users {
    * @throws ConclaveError FAILED_PRECONDITION if the user already exists
    */
   async add(name: string, password: string | null, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 3);
     const user = nameOf(name);
     checkPassword(password, " or null (for a user who authenticates with a certificate)");
     const noPassword = password === null;
@@ -172,12 +177,14 @@ export class Users {
    * @throws ConclaveError FAILED_PRECONDITION if the user does not exist
    */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     const user = nameOf(name);
     await this.#call(Auth.UserDelete, { name: user }, "once", options, { user });
   }
 
   /** Lists the roles of a user. @throws ConclaveError FAILED_PRECONDITION if the user does not exist */
   async rolesOf(name: string, options: CallOptions = {}): Promise<readonly string[]> {
+    checkSurplus(arguments, 2);
     const user = nameOf(name);
     return (await this.#call(Auth.UserGet, { name: user }, "read", options, { user })).roles;
   }
@@ -187,6 +194,7 @@ export class Users {
    * @throws ConclaveError PERMISSION_DENIED if authentication is enabled and the user lacks permission
    */
   async list(options: CallOptions = {}): Promise<readonly string[]> {
+    checkSurplus(arguments, 1);
     return (await this.#call(Auth.UserList, {}, "read", options)).users;
   }
 
@@ -195,6 +203,7 @@ export class Users {
    * @throws ConclaveError FAILED_PRECONDITION if the user does not exist
    */
   async changePassword(name: string, password: string, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 3);
     const user = nameOf(name);
     checkPassword(password);
     const request = { name: user, password };
@@ -220,6 +229,7 @@ export class Users {
     changes: { readonly [Name in keyof UserLimits]?: UserLimits[Name] | undefined },
     options: CallOptions = {},
   ): Promise<void> {
+    checkSurplus(arguments, 3);
     const user = nameOf(name);
     checkOptions(changes, LIMIT_RULES, "limits");
     const limits: Record<string, number> = {};
@@ -237,6 +247,7 @@ export class Users {
    * @throws ConclaveError FAILED_PRECONDITION if there is no such user
    */
   async usageOf(name: string, options: CallOptions = {}): Promise<UserUsage | null> {
+    checkSurplus(arguments, 2);
     const named = { user: nameOf(name) };
     const response = await this.#call(Limits.GetLimits, named, "read", options, named);
     const { limits, usage, historyBytes } = response;
@@ -250,6 +261,7 @@ export class Users {
    * @throws ConclaveError FAILED_PRECONDITION if the user or the role does not exist
    */
   async grantRole(user: string, role: string, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 3);
     const named = { user: nameOf(user, "user"), role: nameOf(role, "role") };
     await this.#call(Auth.UserGrantRole, named, "once", options, named);
   }
@@ -259,6 +271,7 @@ export class Users {
    * @throws ConclaveError FAILED_PRECONDITION if the user does not have the role
    */
   async revokeRole(user: string, role: string, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 3);
     const named = { user: nameOf(user, "user"), role: nameOf(role, "role") };
     const request = { name: named.user, role: named.role };
     await this.#call(Auth.UserRevokeRole, request, "once", options, named);
@@ -266,6 +279,7 @@ export class Users {
 
   /** Adds a role without any permissions. @throws ConclaveError FAILED_PRECONDITION if the role already exists */
   async addRole(name: string, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     const role = nameOf(name);
     await this.#call(Auth.RoleAdd, { name: role }, "once", options, { role });
   }
@@ -275,6 +289,7 @@ export class Users {
    * @throws ConclaveError FAILED_PRECONDITION if the role does not exist
    */
   async removeRole(role: string, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     const named = { role: nameOf(role, "role") };
     await this.#call(Auth.RoleDelete, named, "once", options, named);
   }
@@ -293,6 +308,7 @@ export class Users {
    * ```
    */
   async permissionsOf(role: string, options: CallOptions = {}): Promise<readonly Permission[]> {
+    checkSurplus(arguments, 2);
     const named = { role: nameOf(role, "role") };
     return (await this.#call(Auth.RoleGet, named, "read", options, named)).perm.map(permissionFrom);
   }
@@ -302,6 +318,7 @@ export class Users {
    * @throws ConclaveError PERMISSION_DENIED if authentication is enabled and the user lacks permission
    */
   async listRoles(options: CallOptions = {}): Promise<readonly string[]> {
+    checkSurplus(arguments, 1);
     return (await this.#call(Auth.RoleList, {}, "read", options)).roles;
   }
 
@@ -315,6 +332,7 @@ export class Users {
     target: Target,
     options: CallOptions = {},
   ): Promise<void> {
+    checkSurplus(arguments, 4);
     const permType = TYPE_OF_KIND[kind];
     must(permType !== undefined, "kind", '"read", "write" or "readwrite"', kind);
     const perm = { permType, ...this.#namespace.rangeOf(target) };
@@ -327,6 +345,7 @@ export class Users {
    * @throws ConclaveError FAILED_PRECONDITION if the role does not exist, or has no permission for that target
    */
   async revokePermission(role: string, target: Target, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 3);
     const request = { role: nameOf(role, "role"), ...this.#namespace.rangeOf(target) };
     await this.#call(Auth.RoleRevokePermission, request, "once", options, { role });
   }

@@ -7,6 +7,7 @@ import {
   type WritePurpose,
 } from "@conclave/wire";
 import { must, mustCount } from "../../support/arguments/arguments.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { type Bytes, bytesToSend, type Namespace, type Target } from "./keys.ts";
 
 /** A condition of a transaction. Created by {@link compare}. */
@@ -138,6 +139,7 @@ const leaseInit = (lease: bigint): CompareInit => {
  * ```
  */
 export function compare(target: Target): Comparable {
+  checkSurplus(arguments, 1);
   return comparable<Bytes>(target, (value) => value);
 }
 

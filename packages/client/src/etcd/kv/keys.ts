@@ -1,6 +1,12 @@
 import { isAnyArrayBuffer } from "node:util/types";
 import { bufferToKeep, KEPT_BLOCK_BYTES } from "@conclave/rpc";
-import { isPromise, must, wellFormed } from "../../support/arguments/arguments.ts";
+import {
+  checkOptions,
+  isPromise,
+  must,
+  type RuleTable,
+  wellFormed,
+} from "../../support/arguments/arguments.ts";
 
 /** A key or value. Strings are encoded as UTF-8. */
 export type Bytes = string | Uint8Array;
@@ -157,6 +163,7 @@ export class Namespace {
     if (isText && target.endsWith("/")) return this.#rangeOfPrefix(target);
     if (isText || ArrayBuffer.isView(target)) return { key: this.keyOf(target), rangeEnd: EMPTY };
     const isObject = typeof target === "object" && target !== null;
+    if (isObject) checkFields(target);
     if (isObject && "key" in target) return { key: this.keyOf(target.key), rangeEnd: EMPTY };
     if (isObject && "prefix" in target) return this.#rangeOfPrefix(target.prefix);
     if (isObject && "from" in target) return this.#rangeBetween(target.from, target.to);
@@ -179,6 +186,24 @@ export class Namespace {
       to === undefined ? endOfPrefix(this.#prefix) : joined(this.#prefix, bytesToSend(to, "to"));
     return { key: start.length === 0 ? NO_END : start, rangeEnd };
   }
+}
+
+const KEY_FIELDS: RuleTable = { key: 0 };
+const PREFIX_FIELDS: RuleTable = { prefix: 0 };
+const RANGE_FIELDS: RuleTable = { from: 0, to: 0 };
+
+/** A typed key, and an instance such as a `KeyValue`, is a target that has other fields too. */
+function checkFields(target: object): void {
+  if ("decode" in target) return;
+  if ("from" in target) checkOptions(target, RANGE_FIELDS, "range");
+  else if ("prefix" in target) checkOptions(target, PREFIX_FIELDS, "range");
+  else if ("key" in target && !isInstance(target)) checkOptions(target, KEY_FIELDS, "range");
+}
+
+/** Works for the objects of another realm too. */
+function isInstance(given: object): boolean {
+  const prototype: object | null = Object.getPrototypeOf(given);
+  return prototype !== null && Object.getPrototypeOf(prototype) !== null;
 }
 
 export const NO_NAMESPACE: Namespace = new Namespace("");

@@ -1,6 +1,7 @@
 import { KV } from "@conclave/wire";
-import { mustCount, requireAwait } from "../../support/arguments/arguments.ts";
+import { checkOptions, mustCount, requireAwait } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { type CallTracker, UNTRACKED } from "../../support/async/call-tracker.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { KeyValue } from "./key-value.ts";
@@ -11,18 +12,17 @@ import {
   deleteRequest,
   deleteResult,
   found,
+  KV_RULES,
   type PutOptions,
   type PutResult,
   putRequest,
   putResult,
   type RangeOptions,
   type RangeResult,
-  READ_RULES,
   type ReadOptions,
   rangeRequest,
   rangeResult,
   targetOf,
-  WRITE_RULES,
 } from "./op.ts";
 import type { TypedKey, TypedPair, WrittenTo } from "./typed-key.ts";
 
@@ -62,7 +62,12 @@ export class Kv {
     key: Bytes | TypedKey<unknown>,
     options: ReadOptions & CallOptions = {},
   ): Promise<KeyValue | TypedPair<unknown> | null> {
-    const read = async () => found(key, await this.getAll(targetOf(key), options));
+    const refusal = rejectSurplus(arguments, 2);
+    if (refusal !== null) return refusal;
+    const read = async () => {
+      checkOptions(options, KV_RULES.read);
+      return found(key, await this.getAll(targetOf(key), options));
+    };
     return requireAwait(read());
   }
 
@@ -71,7 +76,8 @@ export class Kv {
    * @throws CompactedError if `revision` has been compacted; ConclaveError FUTURE_REVISION if it does not exist yet
    */
   async getAll(target: Target, options: RangeOptions & CallOptions = {}): Promise<RangeResult> {
-    const limits = limitsOf(options, READ_RULES);
+    checkSurplus(arguments, 2);
+    const limits = limitsOf(options, KV_RULES.range);
     const request = rangeRequest(this.#namespace, target, options);
     const response = await this.#calls.trackCall(
       this.#transport.call(KV.Range, request, "read", limits),
@@ -89,8 +95,13 @@ export class Kv {
    * ```
    */
   count(target: Target, options: ReadOptions & CallOptions = {}): Promise<number> {
-    const read = this.getAll(target, { ...options, countOnly: true });
-    return requireAwait(read.then(({ count }) => count));
+    const refusal = rejectSurplus(arguments, 2);
+    if (refusal !== null) return refusal;
+    const read = async () => {
+      checkOptions(options, KV_RULES.read);
+      return (await this.getAll(target, { ...options, countOnly: true })).count;
+    };
+    return requireAwait(read());
   }
 
   /**
@@ -103,7 +114,8 @@ export class Kv {
     value: WrittenTo<Key>,
     options: PutOptions & CallOptions = {},
   ): Promise<PutResult> {
-    const limits = limitsOf(options, WRITE_RULES);
+    checkSurplus(arguments, 3);
+    const limits = limitsOf(options, KV_RULES.put);
     const request = putRequest(this.#namespace, key, value, options);
     const response = await this.#calls.trackCall(
       this.#transport.call(KV.Put, request, "once", limits),
@@ -119,7 +131,7 @@ export class Kv {
     key: Bytes | TypedKey<unknown>,
     options: DeleteOptions & CallOptions = {},
   ): Promise<DeleteResult> {
-    return this.deleteAll(targetOf(key), options);
+    return rejectSurplus(arguments, 2) ?? this.deleteAll(targetOf(key), options);
   }
 
   /**
@@ -130,7 +142,8 @@ export class Kv {
     target: Target,
     options: DeleteOptions & CallOptions = {},
   ): Promise<DeleteResult> {
-    const limits = limitsOf(options, WRITE_RULES);
+    checkSurplus(arguments, 2);
+    const limits = limitsOf(options, KV_RULES.delete);
     const request = deleteRequest(this.#namespace, target, options);
     const response = await this.#calls.trackCall(
       this.#transport.call(KV.DeleteRange, request, "once", limits),
@@ -143,6 +156,7 @@ export class Kv {
    * @throws CompactedError if `revision` has already been compacted; ConclaveError FUTURE_REVISION if it does not exist yet
    */
   async compact(revision: number, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
     await this.#calls.trackCall(
       this.#transport.call(KV.Compact, { revision }, "once", limitsOf(options)),

@@ -11,7 +11,8 @@ import {
   SortTarget,
 } from "@conclave/wire";
 import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
-import { CALL_RULES, type CallOptions } from "../../support/arguments/limits.ts";
+import { CALL_RULES } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { KeyValue } from "./key-value.ts";
 import { type Bytes, bytesToSend, checkBytes, type Namespace, type Target } from "./keys.ts";
@@ -179,10 +180,10 @@ const SORT_TARGET = {
   value: SortTarget.VALUE,
 } as const;
 
-export const READ_RULES: Rules<RangeOptions & CallOptions> = {
-  ...CALL_RULES,
-  revision: "number",
-  serializable: 0,
+export const READ_RULES: Rules<ReadOptions> = { revision: "number", serializable: 0 };
+
+export const RANGE_RULES: Rules<RangeOptions> = {
+  ...READ_RULES,
   limit: "number",
   sort: { by: Object.keys(SORT_TARGET), order: ["ascend", "descend"] },
   keysOnly: 0,
@@ -193,12 +194,16 @@ export const READ_RULES: Rules<RangeOptions & CallOptions> = {
   maxCreateRevision: "number",
 };
 
-export const WRITE_RULES: Rules<PutOptions & DeleteOptions & CallOptions> = {
-  ...CALL_RULES,
-  leaseId: "bigint",
-  previous: 0,
-  keepLease: 0,
-};
+export const PUT_RULES: Rules<PutOptions> = { leaseId: "bigint", previous: 0, keepLease: 0 };
+export const DELETE_RULES: Rules<DeleteOptions> = { previous: 0 };
+
+/** The rules of the calls that send one operation. */
+export const KV_RULES = {
+  read: { ...READ_RULES, ...CALL_RULES },
+  range: { ...RANGE_RULES, ...CALL_RULES },
+  put: { ...PUT_RULES, ...CALL_RULES },
+  delete: { ...DELETE_RULES, ...CALL_RULES },
+} as const;
 
 export function rangeRequest(
   namespace: Namespace,
@@ -308,7 +313,8 @@ export const op = {
   get: getOp,
 
   getAll(target: Target, options: RangeOptions = {}): Op<RangeResult> {
-    checkOptions(options, READ_RULES);
+    checkSurplus(arguments, 2);
+    checkOptions(options, RANGE_RULES);
     return {
       isRead: true,
       request: (namespace) => ({ requestRange: rangeRequest(namespace, target, options) }),
@@ -321,11 +327,13 @@ export const op = {
 
   /** Deletes one key. */
   delete(key: Bytes | TypedKey<unknown>, options: DeleteOptions = {}): Op<DeleteResult> {
+    checkSurplus(arguments, 2);
     return op.deleteAll(targetOf(key), options);
   },
 
   deleteAll(target: Target, options: DeleteOptions = {}): Op<DeleteResult> {
-    checkOptions(options, WRITE_RULES);
+    checkSurplus(arguments, 2);
+    checkOptions(options, DELETE_RULES);
     return {
       isRead: false,
       write: options.previous ? "delete-with-previous" : "delete",
@@ -339,6 +347,8 @@ export const op = {
 function getOp(key: Bytes, options?: ReadOptions): Op<KeyValue | null>;
 function getOp<T>(key: TypedKey<T>, options?: ReadOptions): Op<TypedPair<T> | null>;
 function getOp(key: Bytes | TypedKey<unknown>, options: ReadOptions = {}): Op<unknown> {
+  checkSurplus(arguments, 2);
+  checkOptions(options, READ_RULES);
   const all = op.getAll(targetOf(key), options);
   return { ...all, result: (...response) => found(key, all.result(...response)) };
 }
@@ -348,8 +358,9 @@ function putOp<T, Key extends Bytes | TypedKey<unknown> = TypedKey<T>>(
   value: WrittenTo<Key>,
   options: PutOptions = {},
 ): Op<PutResult> {
+  checkSurplus(arguments, 3);
   if (!isTypedKey(key)) checkBytes(value, "value");
-  checkOptions(options, WRITE_RULES);
+  checkOptions(options, PUT_RULES);
   return {
     isRead: false,
     write: "put",

@@ -1,13 +1,14 @@
 import { KV, type TxnRequestInit, type TxnResponse } from "@conclave/wire";
 import { must } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { rejectSurplus } from "../../support/arguments/surplus.ts";
 import { type CallTracker, UNTRACKED } from "../../support/async/call-tracker.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import type { Effect } from "../transport/status-errors.ts";
 import type { CallLimits, Transport } from "../transport/transport.ts";
 import type { Comparison } from "./compare.ts";
 import type { Namespace } from "./keys.ts";
-import { type Op, WRITE_RULES } from "./op.ts";
+import type { Op } from "./op.ts";
 
 /** The results of a list of operations, in the same order. */
 export type Results<Ops extends readonly Op<unknown>[]> = {
@@ -132,7 +133,9 @@ export class Txn<
    * @throws ConclaveError, with the outcome `"unknown"` if the transaction may have been applied
    */
   commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {
-    const limits = { ...limitsOf(options, WRITE_RULES), mayBeGuarded: true };
+    const refusal = rejectSurplus(arguments, 1);
+    if (refusal !== null) return refusal;
+    const limits = { ...limitsOf(options), mayBeGuarded: true };
     return this.commitAs(this.#isRead() ? "read" : "once", limits);
   }
 

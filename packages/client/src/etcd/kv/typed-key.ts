@@ -1,4 +1,5 @@
 import { isPromise, must, representsValue } from "../../support/arguments/arguments.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { printed } from "../../support/observe/printed.ts";
 import { type Comparable, comparable } from "./compare.ts";
 import { type KeyValue, seenPair, shownPair } from "./key-value.ts";
@@ -106,8 +107,10 @@ export function keyTemplate<const Template extends string, T>(
   const isSchema = "~standard" in codec;
   const decode = decoderOf<T, Encoded>(isSchema ? codec : ({ value }) => codec.decode(value));
 
+  const partCount = segments.filter(isPart).length;
   const keyOf = (...given: unknown[]): TypedKey<T> => {
     const isNamed = typeof given[0] === "object" && given[0] !== null;
+    checkSurplus(given, isNamed ? 1 : partCount);
     const parts = isNamed ? (given[0] as Record<string, unknown>) : given;
     let at = 0;
     const key = segments

@@ -1,12 +1,14 @@
 import { readFile } from "node:fs/promises";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
+import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
+import { rejectSurplus } from "../../support/arguments/surplus.ts";
 import { ConclaveError, hasCode, messageOf } from "../../support/errors/errors.ts";
 import { printed } from "../../support/observe/printed.ts";
 import type { ClientContext } from "../context.ts";
 import { KeyValue } from "../kv/key-value.ts";
 import { type Bytes, bytesFrom, NO_NAMESPACE, textOf } from "../kv/keys.ts";
 import { decoderOf, type ValueCodec } from "../kv/value-codec.ts";
-import { Mirror, type MirrorOptions, opened } from "./mirror.ts";
+import { MIRROR_RULES, Mirror, type MirrorOptions, opened } from "./mirror.ts";
 import type { MirrorBatch } from "./mirror-state.ts";
 
 /**
@@ -110,7 +112,9 @@ export class Live<T> implements AsyncDisposable {
       revision: pair.modRevision,
       source: "store",
     });
-    this.#mirror = new Mirror(context, { key }, stored, options, (batch) => this.#onBatch(batch));
+    const { invalid, signal, onError } = options;
+    const given = { invalid, signal, onError };
+    this.#mirror = new Mirror(context, { key }, stored, given, (batch) => this.#onBatch(batch));
   }
 
   /**
@@ -171,11 +175,11 @@ export class Live<T> implements AsyncDisposable {
   }
 
   /** Resolves when the value reflects `revision` or a later one. See {@link Mirror.atLeast}. */
-  atLeast: Mirror<T>["atLeast"] = (revision, options) => this.#mirror.atLeast(revision, options);
+  atLeast: Mirror<T>["atLeast"] = (...given) => this.#mirror.atLeast(...given);
 
   /** Stops updating the value. `await using` does this automatically. Never rejects. */
   close(): Promise<void> {
-    return this[Symbol.asyncDispose]();
+    return rejectSurplus(arguments, 0) ?? this[Symbol.asyncDispose]();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -223,6 +227,8 @@ export async function openLive<T>(
   codec: ValueCodec<T>,
   options: LiveOptions<T>,
 ): Promise<Live<T>> {
+  const rules: Rules<LiveOptions<T>> = { ...MIRROR_RULES, fallback: 0, fallbackFile: 0 };
+  checkOptions(options, rules);
   const { fallbackFile } = options;
   let all = options;
   if (fallbackFile !== undefined) {

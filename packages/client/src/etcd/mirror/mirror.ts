@@ -4,6 +4,7 @@ import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import { ErrorReporter } from "../../lifecycle/supervisor.ts";
 import { checkOptions, mustCount, type Rules } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { endedBy, onAbort, orAborted } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { printed } from "../../support/observe/printed.ts";
@@ -48,13 +49,10 @@ export interface MirrorOptions {
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
-/** Includes the options of a live value. */
-const RULES: Rules<MirrorOptions & { fallback?: unknown; fallbackFile?: string }> = {
+export const MIRROR_RULES: Rules<MirrorOptions> = {
   invalid: ["keep-last", "throw"],
   signal: "signal",
   onError: "function",
-  fallback: 0,
-  fallbackFile: 0,
 };
 
 /** The initial and the maximum time that {@link Mirror.atLeast} waits for an event before it queries the server. */
@@ -115,7 +113,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     options: MirrorOptions,
     listener: (batch: MirrorBatch<T>) => void = () => {},
   ) {
-    checkOptions(options, RULES);
+    checkOptions(options, MIRROR_RULES);
     const { invalid = "keep-last", signal, onError } = options;
     this.#context = context;
     this.#range = keptRange(context.namespace.rangeOf(target));
@@ -170,11 +168,13 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
 
   /** Returns the value of a key, or `undefined` if there is none. */
   get(key: string): T | undefined {
+    checkSurplus(arguments, 1);
     return this.#state.entries.get(key);
   }
 
   /** Returns whether the mirror has a valid value for the key. */
   has(key: string): boolean {
+    checkSurplus(arguments, 1);
     return this.#state.entries.has(key);
   }
 
@@ -205,6 +205,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
    * ```
    */
   forEach(callback: (value: T, key: string, map: ReadonlyMap<string, T>) => void): void {
+    checkSurplus(arguments, 1);
     for (const [key, value] of this.#state.entries) callback(value, key, this);
   }
 
@@ -219,6 +220,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
    * without a grace period
    */
   changes(): AsyncIterableIterator<MirrorBatch<T>> {
+    checkSurplus(arguments, 0);
     const reader = new BatchReader<T>((left) => this.#readers.delete(left));
     const { entries: puts, invalid, revision } = this.#state;
     if (this.#hasSnapshot)
@@ -237,6 +239,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
    * it has ended
    */
   async atLeast(revision: number, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     const { runtime, transport } = this.#context;
     mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
     const limits = transport.withTimeout(limitsOf(options));
@@ -261,7 +264,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
 
   /** Stops updating the mirror. `await using` does this automatically. Never rejects. */
   close(): Promise<void> {
-    return this[Symbol.asyncDispose]();
+    return rejectSurplus(arguments, 0) ?? this[Symbol.asyncDispose]();
   }
 
   /** Ends the watch. The mirrored data remains readable. Never throws. */

@@ -5,9 +5,10 @@ import {
   CALL_RULES,
   type CallOptions,
   type Duration,
-  lenientLeaseTtlMs,
+  leaseTtlMs,
   limitsOf,
 } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt, OperationLimit, orAborted } from "../../support/async/abort.ts";
 import { type CallTracker, UNTRACKED } from "../../support/async/call-tracker.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
@@ -37,11 +38,8 @@ export interface LeaseTime {
   readonly keys: readonly Uint8Array[];
 }
 
-const RULES: Rules<CallOptions & { leaseId?: bigint; keys?: boolean }> = {
-  ...CALL_RULES,
-  leaseId: "bigint",
-  keys: 0,
-};
+const GRANT_RULES: Rules<CallOptions & { leaseId?: bigint }> = { ...CALL_RULES, leaseId: "bigint" };
+const TIME_RULES: Rules<CallOptions & { keys?: boolean }> = { ...CALL_RULES, keys: 0 };
 
 /**
  * The low-level lease API. These leases are not renewed automatically. Use a session for a lease that should stay alive.
@@ -77,7 +75,7 @@ export class Leases {
   /**
    * Grants a lease. `ttl` is rounded up to whole seconds. Numbers are milliseconds, so one below
    * 1000 causes a warning; write `"10s"` for ten seconds.
-   * @throws RangeError if `ttl` is not a duration
+   * @throws RangeError if `ttl` is not a duration, or is a number below 1000
    * @throws ConclaveError ALREADY_EXISTS if `leaseId` is already in use
    * @example
    * ```ts
@@ -93,8 +91,9 @@ export class Leases {
     ttl: Duration,
     options: CallOptions & { readonly leaseId?: bigint | undefined } = {},
   ): Promise<GrantedLease> {
-    const TTL = Math.ceil(lenientLeaseTtlMs(ttl, "ttl") / 1_000);
-    const limits = limitsOf(options, RULES);
+    checkSurplus(arguments, 2);
+    const TTL = Math.ceil(leaseTtlMs(ttl, "ttl") / 1_000);
+    const limits = limitsOf(options, GRANT_RULES);
     const ID = options.leaseId ?? drawLeaseId(this.#runtime.prng);
     const granted = await this.#calls.trackCall(
       this.#transport.call(Lease.LeaseGrant, { TTL, ID }, "once", limits),
@@ -104,6 +103,7 @@ export class Leases {
 
   /** Revokes a lease and deletes its keys. @throws ConclaveError LEASE_NOT_FOUND */
   async revoke(leaseId: bigint, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     const request = { ID: checkedId(leaseId) };
     await this.#calls.trackCall(
       this.#transport.call(Lease.LeaseRevoke, request, "once", limitsOf(options)),
@@ -118,12 +118,13 @@ export class Leases {
     leaseId: bigint,
     options: CallOptions & { readonly keys?: boolean | undefined } = {},
   ): Promise<LeaseTime | null> {
+    checkSurplus(arguments, 2);
     const answer = await this.#calls.trackCall(
       this.#transport.call(
         Lease.LeaseTimeToLive,
         { ID: checkedId(leaseId), keys: options.keys },
         "read",
-        limitsOf(options, RULES),
+        limitsOf(options, TIME_RULES),
       ),
     );
     if (answer.TTL < 0) return null;
@@ -136,6 +137,7 @@ export class Leases {
 
   /** Renews a lease once, and returns its TTL in milliseconds. @throws ConclaveError LEASE_NOT_FOUND, UNAVAILABLE, TIMEOUT */
   async keepAliveOnce(leaseId: bigint, options: CallOptions = {}): Promise<number> {
+    checkSurplus(arguments, 2);
     return this.#calls.trackCall(
       renewOnce(this.#transport, this.#runtime, checkedId(leaseId), limitsOf(options)),
     );
@@ -153,6 +155,7 @@ export class Leases {
    * ```
    */
   async list(options: CallOptions = {}): Promise<readonly bigint[]> {
+    checkSurplus(arguments, 1);
     const answer = await this.#calls.trackCall(
       this.#transport.call(Lease.LeaseLeases, {}, "read", limitsOf(options)),
     );

@@ -1,6 +1,8 @@
 import type { Timer } from "@conclave/base";
 import { keepListening } from "@conclave/rpc";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
+import { checkOptions } from "../../support/arguments/arguments.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { orAborted } from "../../support/async/abort.ts";
 import {
   ConclaveError,
@@ -236,6 +238,9 @@ export class Session implements AsyncDisposable {
    * granted, in which case the session stays idle; the reason of `options.signal` if it aborts
    */
   open(options: { readonly signal?: AbortSignal | undefined } = {}): Promise<bigint> {
+    const refusal = rejectSurplus(arguments, 1);
+    if (refusal !== null) return refusal;
+    checkOptions(options, { signal: "signal" });
     this.#loseIfOverdue();
     if (this.#phase.kind === "idle") this.#phase = { kind: "opening", granted: this.#grant() };
     const phase = this.#phase;
@@ -249,6 +254,7 @@ export class Session implements AsyncDisposable {
    * session.
    */
   fork(options: SessionOptions = {}): Session {
+    checkSurplus(arguments, 1);
     return this.#parts.makeFork(resolveSessionOptions(options, this.#options));
   }
 
@@ -292,6 +298,7 @@ export class Session implements AsyncDisposable {
    * ```
    */
   async close(reason: LossReason = "session"): Promise<void> {
+    checkSurplus(arguments, typeof reason === "string" ? 1 : 0);
     const phase = this.#phase;
     this.#loseIfOverdue(); // After a block, its holders have to learn the true reason.
     this.#lose(reason);

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from "@conclave/base";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { Latest } from "../../support/async/async-reader.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { warn } from "../../support/errors/warn.ts";
@@ -113,6 +114,7 @@ export class Connection {
    * ```
    */
   changes(): AsyncIterableIterator<ConnectionState> {
+    checkSurplus(arguments, 0);
     return this.#state.read();
   }
 

@@ -1,6 +1,7 @@
 import type { Timer } from "@conclave/base";
 import { Status, type StatusCode } from "@conclave/base";
 import type { CallStatus } from "@conclave/rpc";
+import { checkOptions } from "../../support/arguments/arguments.ts";
 import type { Duration } from "../../support/arguments/limits.ts";
 import { ConclaveError, type ErrorCode } from "../../support/errors/errors.ts";
 import { Backoff, isCertificateFailure } from "../../support/runtime/retry.ts";
@@ -165,6 +166,9 @@ export function checkAuthOptions(auth: AuthOptions): void {
       ? typeof username === "string" && username !== "" && isPassword(password)
       : typeof token === "function";
   if (!isWhole) throw new TypeError("auth must be { username, password } or { token: () => … }");
+  const rules =
+    token === undefined ? ({ username: 0, password: 0 } as const) : ({ token: 0 } as const);
+  checkOptions(auth, { ...rules, refresh: 0 }, "auth");
 }
 
 const isPassword = (password: unknown): boolean =>

@@ -1,6 +1,7 @@
 import { type Deferred, deferred } from "@conclave/base";
 import { EventType, FilterType, type Event as WireEvent } from "@conclave/wire";
 import { checkOptions, mustCount, type Rules } from "../../support/arguments/arguments.ts";
+import { rejectSurplus } from "../../support/arguments/surplus.ts";
 import { endedBy, onAbort } from "../../support/async/abort.ts";
 import { AsyncReader } from "../../support/async/async-reader.ts";
 import type { ConclaveError } from "../../support/errors/errors.ts";
@@ -233,6 +234,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
    * @throws TypeError if the watch is closed before it starts; otherwise the errors listed for the class
    */
   started(): Promise<number> {
+    const refusal = rejectSurplus(arguments, 0);
+    if (refusal !== null) return refusal;
     if (this.#startedAt !== null) return Promise.resolve(this.#startedAt);
     if (this.#over !== null) return Promise.reject(this.#over.error ?? endedEarly());
     const starter = deferred<number>();

@@ -1,6 +1,6 @@
 /** HTTP requests to a service: which instances get a request, and which of them count as failed. */
 import { type Clock, deferred, lenientClock, type Timer, withoutUndefined } from "@conclave/base";
-import { must } from "../../support/arguments/arguments.ts";
+import { checkOptions, must, type RuleTable } from "../../support/arguments/arguments.ts";
 import { type Duration, timeoutMsOf } from "../../support/arguments/limits.ts";
 import { OperationLimit, orAborted } from "../../support/async/abort.ts";
 import { ConclaveError, messageOf } from "../../support/errors/errors.ts";
@@ -19,6 +19,14 @@ export interface FetchOptions extends RequestInit, PickOptions {
    */
   readonly timeout?: Duration | undefined;
 }
+
+/** Our options, those of the Fetch standard, and those that runtimes and frameworks add to it. */
+const RULES: RuleTable = Object.fromEntries(
+  `timeout affinityKey method headers body signal redirect duplex keepalive integrity cache mode
+  credentials priority referrer referrerPolicy window dispatcher client proxy tls unix cf next`
+    .split(/\s+/)
+    .map((name) => [name, 0]),
+);
 
 /** Instances that one request is sent to. */
 const ATTEMPTS_MAX = 3;
@@ -43,6 +51,7 @@ export async function fetchFrom(
   options: FetchOptions,
   where?: Where,
 ): Promise<Response> {
+  checkOptions(options, RULES);
   const { timeout, affinityKey, ...rest } = options;
   const init = withoutUndefined(rest);
   const isWithin = typeof path === "string" && /^\/(?!\/)/.test(path);

@@ -3,7 +3,9 @@ import { HEALTH_PREFIX } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { NO_NAMESPACE } from "../../etcd/kv/keys.ts";
 import { ErrorReporter } from "../../lifecycle/supervisor.ts";
+import { must, mustHave } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt, onAbort, orAborted, pause } from "../../support/async/abort.ts";
 import { Latest } from "../../support/async/async-reader.ts";
 import { ConclaveError, hasCode, messageOf } from "../../support/errors/errors.ts";
@@ -122,6 +124,7 @@ export class Registration implements AsyncDisposable {
 
   /** Yields the current state, then each change, until it is `ended`. A slow reader skips states. Never rejects. */
   changes(): AsyncIterableIterator<RegistrationState> {
+    checkSurplus(arguments, 0);
     return this.#state.read();
   }
 
@@ -132,8 +135,12 @@ export class Registration implements AsyncDisposable {
    *   because the change is still retried; CLOSED
    */
   async update(change: Omit<Instance, "addr">, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     if (isClosing(this.#machine)) throw endedError(this.error);
     const { addr } = this.#machine.instance;
+    mustHave(change, "change", "weight, zone or meta");
+    const { addr: given = addr } = change as Partial<Instance>;
+    must(given === addr, "addr", "unchanged (register a new instance instead)", given);
     const instance = checkedInstance({ ...this.#machine.instance, ...change, addr });
     checkPublishedWeight(this.#settings.publish, instance.weight);
     const limits = this.#context.transport.withTimeout(limitsOf(options));
@@ -150,7 +157,7 @@ export class Registration implements AsyncDisposable {
    * the rest of that time. Never rejects. A second call waits for the first.
    */
   close(): Promise<void> {
-    return this.#close(this.#settings.drainMs);
+    return rejectSurplus(arguments, 0) ?? this.#close(this.#settings.drainMs);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -5,6 +5,7 @@ import { Mirror } from "../../etcd/mirror/mirror.ts";
 import type { MirrorBatch } from "../../etcd/mirror/mirror-state.ts";
 import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt, orAborted } from "../../support/async/abort.ts";
 import { Latest } from "../../support/async/async-reader.ts";
 import { type ConclaveError, hasCode } from "../../support/errors/errors.ts";
@@ -115,6 +116,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * TypeError if `affinityKey` is not a string
    */
   pick(options?: PickOptions): Endpoint {
+    checkSurplus(arguments, 1);
     if (options != null) checkOptions(options, PICK_RULES);
     const endpoint = this.#balancer.pick(undefined, checkedKey(options?.affinityKey));
     if (endpoint === null) throw noEndpointError(this.name, this.#where);
@@ -126,6 +128,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * A report without an error resets this. Calls made through {@link Service.call} and {@link Service.fetch} are reported automatically.
    */
   report(endpoint: Endpoint, error?: unknown): void {
+    checkSurplus(arguments, 2);
     if (error === undefined || error === null) this.#onSuccess(endpoint);
     else this.#balancer.onFailure(endpoint);
   }
@@ -140,9 +143,11 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     work: (endpoint: Endpoint, signal: AbortSignal) => T | Promise<T>,
     options: CallOptions & PickOptions = {},
   ): Promise<T> {
-    const endpoint = this.pick({ affinityKey: options?.affinityKey });
+    checkSurplus(arguments, 2);
+    const limits = limitsOf(options, KEYED_CALL_RULES);
+    const endpoint = this.pick({ affinityKey: options.affinityKey });
     const what = `calling ${endpoint.addr} of ${JSON.stringify(this.name)}`;
-    using limit = this.#context.limit(what, limitsOf(options, KEYED_CALL_RULES));
+    using limit = this.#context.limit(what, limits);
     const { signal } = limit;
     signal.throwIfAborted();
     const end = this.#balancer.begin(endpoint);
@@ -170,6 +175,8 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * failure as `cause`. `outcome` indicates whether a request with side effects may have been processed.
    */
   fetch(path: string, options: FetchOptions = {}): Promise<Response> {
+    const refusal = rejectSurplus(arguments, 2);
+    if (refusal !== null) return refusal;
     const { clock } = this.#context.runtime;
     return fetchFrom(this.name, this.#balancer, clock, path, options, this.#where);
   }
@@ -191,6 +198,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * ```
    */
   async ready(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
     const limits = this.#context.transport.withTimeout(limitsOf(options));
     using limit = this.#context.limit("ready", limits);
     const reader = this[Symbol.asyncIterator]();
@@ -209,7 +217,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
 
   /** Stops updating the view. `await using` does this automatically. Never rejects. */
   close(): Promise<void> {
-    return this[Symbol.asyncDispose]();
+    return rejectSurplus(arguments, 0) ?? this[Symbol.asyncDispose]();
   }
 
   /** Ends the watch. The last known endpoints can still be read and picked. Never throws. */

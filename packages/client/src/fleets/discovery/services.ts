@@ -2,6 +2,7 @@ import type { ClientContext } from "../../etcd/context.ts";
 import { opened } from "../../etcd/mirror/mirror.ts";
 import { closingError } from "../../lifecycle/stages.ts";
 import { timeoutMsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { endedBy, inDoubt } from "../../support/async/abort.ts";
 import { checkedInstance, type Instance } from "./endpoint.ts";
 import { type RegisterOptions, resolveRegisterOptions, type UseOptions } from "./options.ts";
@@ -39,6 +40,7 @@ export class Services {
     instance: Instance,
     options: RegisterOptions = {},
   ): Promise<Registration> {
+    checkSurplus(arguments, 3);
     const start = () => this.#register(service, instance, options);
     return options?.timeout == null ? this.#context.onceReachable(options, start) : start();
   }
@@ -72,6 +74,7 @@ export class Services {
    * the initial read
    */
   async use(service: string, options: UseOptions = {}): Promise<Service> {
+    checkSurplus(arguments, 2);
     const { wait, signal } = options;
     const timeout = wait === undefined ? null : timeoutMsOf(wait, "wait");
     const limits = { signal, timeoutMs: timeout ?? undefined };

@@ -4,7 +4,9 @@ import { op } from "../../etcd/kv/op.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
 import { isOwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import { ErrorReporter } from "../../lifecycle/supervisor.ts";
-import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
+import { CALL_RULES, type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { recognizeCopies } from "../../support/errors/copies.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
@@ -68,6 +70,8 @@ export class Schedule implements AsyncDisposable {
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async runs(options: RunsOptions = {}): Promise<readonly RunReport[]> {
+    checkSurplus(arguments, 1);
+    checkOptions(options, { ...CALL_RULES, limit: "number" } satisfies Rules<RunsOptions>);
     using _call = this.#context.lifecycle.openCall();
     const { keys } = (await this.#runner).schedule;
     const { items } = await this.#context.kv.getAll(
@@ -84,6 +88,7 @@ export class Schedule implements AsyncDisposable {
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED; ABORTED if the record is deleted before it is read
    */
   async runNow(options: CallOptions = {}): Promise<RunReport> {
+    checkSurplus(arguments, 1);
     const runner = await this.#runner;
     using limit = this.#context.limit("the run", limitsOf(options));
     const key = runner.schedule.keys.runs + (await runner.request(limit.signal));
@@ -105,12 +110,13 @@ export class Schedule implements AsyncDisposable {
    * @throws TypeError or RangeError for an invalid argument of {@link Client.schedule}
    */
   async close(): Promise<void> {
+    checkSurplus(arguments, 0);
     await (await this.#runner).close();
   }
 
-  /** @deprecated Use {@link close}. @throws as `close` does */
-  stop(): Promise<void> {
-    return this.close();
+  /** Not a method of the API: it only names the one to call. @internal */
+  stop(): never {
+    throw new TypeError("stop() was removed; call close()");
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -1,6 +1,7 @@
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { checkOptions, must, mustCount, type Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { decodeJob, initialHeader } from "./format.ts";
 import type { QueueParts } from "./parts.ts";
@@ -68,6 +69,7 @@ export class DeadLetters<T> {
 
   /** Lists letters, the oldest first. @throws ConclaveError */
   async list(options: DeadLetterOptions = {}): Promise<readonly DeadLetter<T>[]> {
+    checkSurplus(arguments, 1);
     checkOptions(options, RULES);
     const { context, keys } = this.#queue;
     const { limit = 100, after, timeout, signal } = options;
@@ -84,6 +86,7 @@ export class DeadLetters<T> {
    * @returns how many still existed @throws TypeError; ConclaveError
    */
   async retry(letters: Iterable<DeadLetterName>): Promise<number> {
+    checkSurplus(arguments, 1);
     const { context, adds } = this.#queue;
     const placing = (await this.#keysOf(letters)).map(async (key) => {
       const pair = await context.kv.get(key);
@@ -103,6 +106,7 @@ export class DeadLetters<T> {
    * @returns how many still existed @throws TypeError; ConclaveError
    */
   async delete(letters: Iterable<DeadLetterName>): Promise<number> {
+    checkSurplus(arguments, 1);
     const { context, removals } = this.#queue;
     const keys = await this.#keysOf(letters);
     let deleted = 0;

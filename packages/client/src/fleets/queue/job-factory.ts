@@ -1,14 +1,7 @@
 import { types } from "node:util";
 import { bytesFrom } from "../../etcd/kv/keys.ts";
 import { type KeyCodec, keyTemplate, type TypedKey } from "../../etcd/kv/typed-key.ts";
-import {
-  checkOptions,
-  jsonText,
-  must,
-  mustCount,
-  type Rules,
-  shown,
-} from "../../support/arguments/arguments.ts";
+import { jsonText, must, mustCount, type Rules, shown } from "../../support/arguments/arguments.ts";
 import {
   CALL_RULES,
   type CallOptions,
@@ -43,12 +36,8 @@ export interface AddOptions {
   readonly priority?: number | undefined;
 }
 
-export const ADD_RULES: Rules<AddOptions & CallOptions> = {
-  ...CALL_RULES,
-  id: 0,
-  delay: 0,
-  priority: 0,
-};
+export const JOB_RULES: Rules<AddOptions> = { id: 0, delay: 0, priority: 0 };
+export const ADD_RULES: Rules<AddOptions & CallOptions> = { ...JOB_RULES, ...CALL_RULES };
 
 /** @throws TypeError unless `text` can be a segment of a key */
 export function checkSegment(text: unknown, name: string): void {
@@ -78,7 +67,6 @@ export function jobCodec<T>(codec: KeyCodec<T> | undefined): TypedKey<T> {
 
 /** Validates and encodes a job. @throws TypeError, RangeError; ConclaveError INVALID_VALUE, TOO_LARGE */
 export function newJob<T>(queue: QueueParts<T>, value: T, options: AddOptions): StoredJob {
-  checkOptions(options, ADD_RULES);
   const { id, delay = 0, priority = PRIORITY_DEFAULT } = options;
   if (id !== undefined) checkSegment(id, "id");
   const priorities = `an integer from 1 to ${PRIORITY_MAX}`;

@@ -4,6 +4,7 @@ import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import { type Fence, holderFence } from "../../ownership/fence.ts";
 import { GuardedKv } from "../../ownership/guarded-writes/guarded-kv.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { ConclaveError, LockLostError } from "../../support/errors/errors.ts";
 import { printed } from "../../support/observe/printed.ts";
 import type { Json } from "../discovery/endpoint.ts";
@@ -156,6 +157,7 @@ export class Job<T> {
 
   /** Checks {@link guard} at the server. @throws LockLostError if it is false; ConclaveError if the server is unreachable */
   async verify(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
     this.assert();
     const { context } = this.#owner.queue;
     using _call = context.lifecycle.openCall();
@@ -172,6 +174,7 @@ export class Job<T> {
    * @throws TypeError for a value that is not JSON; LockLostError if the job is lost; ConclaveError
    */
   async report(progress: Json): Promise<void> {
+    checkSurplus(arguments, 1);
     const { leaseId } = this.#owner.registration;
     this.#hasReported = true;
     await this.kv.put(this.#keyOf("progress"), JSON.stringify(progress), { leaseId });
@@ -179,6 +182,7 @@ export class Job<T> {
 
   /** Returns an error that makes the job a dead letter without further retries: `throw job.abort("no such address")`. */
   abort(reason: string | Error): ConclaveError {
+    checkSurplus(arguments, 1);
     const message = typeof reason === "string" ? reason : reason.message;
     this.#abortError = new ConclaveError("ABORTED", "unknown", message, { cause: reason });
     return this.#abortError;

@@ -8,8 +8,6 @@ export interface QueueOptions<T> {
   readonly codec?: KeyCodec<T> | undefined;
   /** The minimum time for which the id of a finished job stays reserved. 0 frees it at once. Default `"1h"`. */
   readonly keep?: Duration | undefined;
-  /** @deprecated Use {@link keep}. */
-  readonly remember?: Duration | undefined;
 }
 
 /** Options of {@link Queue.work}. */
@@ -21,8 +19,6 @@ export interface WorkOptions {
    * isolation. With 0, a job is not started again after its worker died. Default 4.
    */
   readonly retries?: number | undefined;
-  /** @deprecated Use {@link retries}, which does not count the first attempt. */
-  readonly attempts?: number | undefined;
   /** The delay before the first retry, which doubles with each retry up to an hour; or a function that returns each delay. Default `"1s"`. */
   readonly backoff?: Duration | ((attempt: number, error: unknown) => Duration) | undefined;
   /**
@@ -47,11 +43,10 @@ export interface ResolvedWorkOptions {
   readonly onError: WorkOptions["onError"];
 }
 
-const QUEUE_RULES: Rules<QueueOptions<unknown>> = { codec: 0, keep: 0, remember: 0 };
+const QUEUE_RULES: Rules<QueueOptions<unknown>> = { codec: 0, keep: 0 };
 const WORK_RULES: Rules<WorkOptions> = {
   concurrency: "number",
   retries: "number",
-  attempts: "number",
   backoff: 0,
   timeout: 0,
   onError: "function",
@@ -61,20 +56,14 @@ const BACKOFF_MAX_MS = 3_600_000;
 /** @throws TypeError, RangeError */
 export function keepMsOf<T>(options: QueueOptions<T>): number {
   checkOptions(options, QUEUE_RULES);
-  const { keep, remember } = options;
-  if (remember === undefined) return durationMs(keep ?? "1h", "keep");
-  must(keep === undefined, "remember", "omitted when keep is given", remember);
-  return durationMs(remember ?? "1h", "remember");
+  return durationMs(options.keep ?? "1h", "keep");
 }
 
 /** @throws TypeError, RangeError */
 export function resolveWorkOptions(options: WorkOptions): ResolvedWorkOptions {
   checkOptions(options, WORK_RULES);
-  const { concurrency = 1, attempts = 5, retries = attempts - 1, backoff = "1s" } = options;
-  const hasBoth = options.attempts !== undefined && options.retries !== undefined;
-  must(!hasBoth, "attempts", "omitted when retries is given", attempts);
+  const { concurrency = 1, retries = 4, backoff = "1s" } = options;
   mustCount(concurrency >= 1, "concurrency", "at least 1", concurrency);
-  mustCount(attempts >= 1, "attempts", "at least 1", attempts);
   mustCount(retries >= 0, "retries", "at least 0", retries);
   const timeoutMs = options.timeout === undefined ? null : timeoutMsOf(options.timeout);
   mustCount(timeoutMs !== 0, "timeout", "greater than 0", options.timeout);

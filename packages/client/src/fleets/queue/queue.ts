@@ -2,8 +2,9 @@ import type { ClientContext } from "../../etcd/context.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { type Op, op } from "../../etcd/kv/op.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
-import { must, nameOf } from "../../support/arguments/arguments.ts";
-import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkOptions, must, nameOf } from "../../support/arguments/arguments.ts";
+import { CALL_RULES, type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt, type OperationLimit } from "../../support/async/abort.ts";
 import { type Asked, asyncFacade } from "../../support/async/async-facade.ts";
 import { wallNowMs } from "../../support/runtime/runtime.ts";
@@ -23,7 +24,14 @@ import {
   uidOf,
 } from "./format.ts";
 import type { Job } from "./job.ts";
-import { ADD_RULES, type AddOptions, checkSegment, jobCodec, newJob } from "./job-factory.ts";
+import {
+  ADD_RULES,
+  type AddOptions,
+  checkSegment,
+  JOB_RULES,
+  jobCodec,
+  newJob,
+} from "./job-factory.ts";
 import { keepMsOf, type QueueOptions, resolveWorkOptions, type WorkOptions } from "./options.ts";
 import { type QueueParts, SharedWriters } from "./parts.ts";
 import { type Worker, WorkerLoop } from "./worker.ts";
@@ -89,11 +97,12 @@ export class Queue<T> {
    *   may have been added: with an `id`, it is safe to add it again
    */
   async add(value: T, options: AddOptions & CallOptions = {}): Promise<boolean> {
+    checkSurplus(arguments, 2);
     const { context, adds } = this.#parts;
+    const limits = limitsOf(options, ADD_RULES);
     const job = newJob(this.#parts, value, options);
     const { id, due, priority } = job.header;
     const placement = { job, lane: due === undefined ? priority : null, newId: id };
-    const limits = limitsOf(options, ADD_RULES);
     if (limits.timeoutMs === undefined && limits.signal === undefined) {
       return context.lifecycle.trackCall(adds.place(placement));
     }
@@ -115,6 +124,7 @@ export class Queue<T> {
     values: Iterable<T>,
     optionsOf: (value: T) => AddOptions = () => ({}),
   ): Promise<number> {
+    checkSurplus(arguments, 2);
     using _call = this.#parts.context.beginCall("adding jobs", {});
     let added = 0;
     let started = 0;
@@ -151,6 +161,8 @@ export class Queue<T> {
    * ```
    */
   op(value: T, options: AddOptions = {}): Op<unknown> {
+    checkSurplus(arguments, 2);
+    checkOptions(options, JOB_RULES);
     const { context, keys } = this.#parts;
     const job = newJob(this.#parts, value, options);
     const { uid, header, payload } = corrected(job, context.singleton(AgreedClock).correctionMs);
@@ -162,6 +174,7 @@ export class Queue<T> {
    * @throws TypeError; ConclaveError, with outcome `"unknown"` if the job may have been removed
    */
   async remove(id: string, options: CallOptions = {}): Promise<boolean> {
+    checkSurplus(arguments, 2);
     checkSegment(id, "id");
     using limit = this.#limit("removing a job", options);
     return await this.#parts.removals.removeJob(id, limit.signal);
@@ -180,6 +193,7 @@ export class Queue<T> {
    * ```
    */
   async delete(options: CallOptions = {}): Promise<boolean> {
+    checkSurplus(arguments, 1);
     using limit = this.#limit("deleting a queue", options);
     return await this.#parts.removals.removeQueue(limit.signal);
   }
@@ -190,14 +204,16 @@ export class Queue<T> {
    * @throws TypeError, RangeError
    */
   work(handler: (job: Job<T>) => unknown, options: WorkOptions = {}): Worker {
+    checkSurplus(arguments, 2);
     must(typeof handler === "function", "handler", "a function", handler);
     const loop = new WorkerLoop(this.#parts, handler, resolveWorkOptions(options));
-    const close = (): Promise<void> => loop.close();
+    const close = (...given: readonly unknown[]) => rejectSurplus(given, 0) ?? loop.close();
     return { close, [Symbol.asyncDispose]: close };
   }
 
   /** Counts the jobs in each state, in one read whose cost does not depend on their number. @throws ConclaveError */
   async counts(options: CallOptions = {}): Promise<QueueCounts> {
+    checkSurplus(arguments, 1);
     const { context, keys } = this.#parts;
     using _call = context.lifecycle.openCall();
     const { results } = await context.readAll(
@@ -210,6 +226,7 @@ export class Queue<T> {
 
   /** Lists the running jobs with their workers and progress. @throws ConclaveError */
   async running(options: CallOptions = {}): Promise<readonly RunningJob[]> {
+    checkSurplus(arguments, 1);
     const { context, keys } = this.#parts;
     const limits = limitsOf(options);
     using _call = context.beginCall("listing jobs", {});
@@ -236,6 +253,8 @@ export class Queue<T> {
 
   /** Stops all workers from claiming jobs until {@link resume}. Running jobs continue. @throws ConclaveError */
   async pause(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
+    checkOptions(options, CALL_RULES);
     const { context, keys } = this.#parts;
     using _call = context.lifecycle.openCall();
     await context.kv.put(keys.of("paused"), pausedText(wallNowMs(context.runtime)), options);
@@ -243,6 +262,8 @@ export class Queue<T> {
 
   /** Ends {@link pause}. @throws ConclaveError */
   async resume(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
+    checkOptions(options, CALL_RULES);
     const { context, keys } = this.#parts;
     using _call = context.lifecycle.openCall();
     await context.kv.delete(keys.of("paused"), options);

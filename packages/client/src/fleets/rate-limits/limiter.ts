@@ -10,6 +10,7 @@ import {
   type Rules,
 } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs, timeoutMsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { ActiveClock } from "../../support/runtime/active-clock.ts";
 import { isOutage } from "../../support/runtime/retry.ts";
 import {
@@ -155,6 +156,7 @@ class RateLimiter implements Limiter {
   }
 
   async take(key = "", options: TakeOptions = {}): Promise<RatePermission> {
+    checkSurplus(arguments, 2);
     const permits = this.#permitsOf(key);
     const count = this.#countOf(options);
     try {
@@ -168,15 +170,18 @@ class RateLimiter implements Limiter {
   }
 
   async giveBack(key = "", options: TakeOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     await this.#permitsOf(key).giveBack(this.#countOf(options));
   }
 
   async peek(key = ""): Promise<RatePermission> {
+    checkSurplus(arguments, 1);
     const permits = this.#permitsOf(key);
     return await this.#unlessInOutage(() => permits.free());
   }
 
   async reset(key = ""): Promise<void> {
+    checkSurplus(arguments, 1);
     const { context, perMs, limits } = this.#shared;
     this.#permitsOf(key);
     this.#keys.delete(key);

@@ -4,6 +4,7 @@ import type { Bytes } from "../../etcd/kv/keys.ts";
 import type { Mirror } from "../../etcd/mirror/mirror.ts";
 import { nameOf } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { OperationLimit } from "../../support/async/abort.ts";
 import { refusal } from "./group/definition.ts";
 import { shardOf } from "./group/format.ts";
@@ -49,6 +50,7 @@ export class ShardOwners implements AsyncDisposable {
    * @throws ConclaveError FAILED_PRECONDITION if the group has no count
    */
   shardOf(key: Bytes): string {
+    checkSurplus(arguments, 1);
     const { count = this.#parts.declaredCount } = this.#parts.group;
     if (typeof count === "number") return shardOf(key, count);
     const problem = count === null ? "has ids; pass an id to get()" : "does not exist yet";
@@ -57,6 +59,7 @@ export class ShardOwners implements AsyncDisposable {
 
   /** The owner of a shard; null while it has none. */
   get(id: string): ShardOwner | null {
+    checkSurplus(arguments, 1);
     return this.#parts.group.owner(nameOf(id, "id"));
   }
 
@@ -73,6 +76,7 @@ export class ShardOwners implements AsyncDisposable {
    * ```
    */
   async waitFor(id: string, options: CallOptions = {}): Promise<ShardOwner> {
+    checkSurplus(arguments, 2);
     const what = `waiting for an owner of shard ${JSON.stringify(`${this.#parts.group.keys.name}/${nameOf(id, "id")}`)}`;
     using limit = new OperationLimit(this.#parts.clock, what, limitsOf(options));
     return await this.#parts.mirror.until(() => this.get(id), limit.signal);
@@ -85,7 +89,7 @@ export class ShardOwners implements AsyncDisposable {
 
   /** Ends the watch. Never rejects. */
   close(): Promise<void> {
-    return this.#parts.mirror.close();
+    return rejectSurplus(arguments, 0) ?? this.#parts.mirror.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -4,6 +4,7 @@ import type { CallLimits } from "../../etcd/transport/transport.ts";
 import { ErrorReporter } from "../../lifecycle/supervisor.ts";
 import { checkOptions, must, nameOf, type Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { disagreement, resizeGroup, setDrained } from "./group/definition.ts";
 import { checkShardCount, type IdsChange, ShardKeys, WARNING_CODE } from "./group/format.ts";
@@ -68,6 +69,7 @@ export class Shards {
    *   PERMISSION_DENIED or UNAUTHENTICATED at the start; CLOSED if the client was closed before the call
    */
   async run(body: (shard: Shard) => unknown, options: ShardRunOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     this.#context.sessions.assertOpen();
     must(typeof body === "function", "body", "a function", body);
     const resolved = resolveRun(options, this.#context.sessions.shared.ttlMs);
@@ -87,6 +89,7 @@ export class Shards {
    * ```
    */
   async joined(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
     const what = `joining the shards ${JSON.stringify(this.name)}`;
     using limit = this.#context.limit(what, limitsOf(options));
     limit.alsoEndWith(this.#context.lifecycle.stages.signalOf("grace"));
@@ -95,6 +98,7 @@ export class Shards {
 
   /** Whether a worker of this client owns the shard, and its body has not been asked to stop. It sends no request. */
   owns(id: string): boolean {
+    checkSurplus(arguments, 1);
     return this.#context.singleton(LocalGroups).owns(this.name, nameOf(id, "id"));
   }
 
@@ -103,6 +107,7 @@ export class Shards {
    * @throws ConclaveError FAILED_PRECONDITION if the stored group has another count; UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async owners(options: OwnersOptions = {}): Promise<ShardOwners> {
+    checkSurplus(arguments, 1);
     checkOptions(options, { signal: "signal", onError: "function" } satisfies Rules<OwnersOptions>);
     return await this.#context.onceReachable(options, () => this.#loadOwners(options));
   }
@@ -136,6 +141,7 @@ export class Shards {
    * ```
    */
   async status(options: CallOptions = {}): Promise<ShardsStatus> {
+    checkSurplus(arguments, 1);
     const what = `reading the shards ${JSON.stringify(this.name)}`;
     using limit = this.#context.beginCall(what, limitsOf(options));
     const group = new GroupState(this.#keys);
@@ -157,15 +163,21 @@ export class Shards {
    * ```
    */
   drain(worker: string, options: CallOptions = {}): Promise<void> {
-    return this.#context.lifecycle.trackCall(
-      setDrained(this.#context, this.#keys, worker, true, options),
+    return (
+      rejectSurplus(arguments, 2) ??
+      this.#context.lifecycle.trackCall(
+        setDrained(this.#context, this.#keys, worker, true, options),
+      )
     );
   }
 
   /** Lets a drained worker own shards again. @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED */
   undrain(worker: string, options: CallOptions = {}): Promise<void> {
-    return this.#context.lifecycle.trackCall(
-      setDrained(this.#context, this.#keys, worker, false, options),
+    return (
+      rejectSurplus(arguments, 2) ??
+      this.#context.lifecycle.trackCall(
+        setDrained(this.#context, this.#keys, worker, false, options),
+      )
     );
   }
 
@@ -181,6 +193,8 @@ export class Shards {
    * ```
    */
   async resize(count: number, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
+    checkOptions(options, CALL_RULES);
     checkShardCount(count);
     await this.#context.lifecycle.trackCall(resizeGroup(this.#context, this.#keys, count, options));
   }
@@ -204,6 +218,8 @@ export class Shards {
     ids: readonly string[] | ((current: readonly string[]) => readonly string[]),
     options: CallOptions = {},
   ): Promise<void> {
+    checkSurplus(arguments, 2);
+    checkOptions(options, CALL_RULES);
     const isChange = typeof ids === "function";
     const initial = isChange ? (this.#declared.ids ?? []) : checkedIds(ids);
     const { lists } = this.#context.singleton(LocalGroups);
@@ -219,6 +235,7 @@ export class Shards {
    * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION for a group with a count; UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async addIds(ids: readonly string[], options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     await this.#change({ add: checkedIds(ids), remove: [] }, limitsOf(options), false);
   }
 
@@ -227,6 +244,7 @@ export class Shards {
    * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION for a group with a count; UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async removeIds(ids: readonly string[], options: RemoveIdsOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     const change = { add: [], remove: checkedIds(ids) };
     await this.#change(change, limitsOf(options, REMOVE_RULES), options.wait);
   }

@@ -13,6 +13,7 @@ import { ErrorReporter, supervise } from "../../lifecycle/supervisor.ts";
 import type { ElectionOptions } from "../../recipes/elections/election.ts";
 import type { Term } from "../../recipes/elections/term.ts";
 import type { LockName, RequestOptions } from "../../recipes/locks/options.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { JointSignal } from "../../support/async/abort.ts";
 import { contextOf } from "./adapter-context.ts";
 import { applicationOf } from "./nestjs-lifecycle.ts";
@@ -54,6 +55,7 @@ export function Lock(
   name: LockName | ((...args: string[]) => LockName),
   options: RequestOptions | InjectedOptions<RequestOptions> = {},
 ): MarkMethod {
+  checkSurplus(arguments, 2);
   onLockDeclared();
   return methodDecorator(
     (method) =>
@@ -102,6 +104,7 @@ export function OnLeader(
   election: string,
   options: ElectionOptions | InjectedOptions<ElectionOptions> = {},
 ): MarkMethod {
+  checkSurplus(arguments, 2);
   return startsWithApplication(async (application, call) => {
     const { client } = application;
     const candidate = client.election(election, await application.resolve(options));
@@ -153,6 +156,7 @@ export function OnShard(
   name: string,
   options: OnShardOptions | InjectedOptions<OnShardOptions> = {},
 ): MarkMethod {
+  checkSurplus(arguments, 2);
   return startsWithApplication(async (application, call) => {
     const { client } = application;
     const { count, ids, ...runOptions } = await application.resolve(options);
@@ -196,6 +200,7 @@ export function ClusterCron(
   pattern: string,
   options: ClusterCronOptions | InjectedOptions<ClusterCronOptions> = {},
 ): MarkMethod {
+  checkSurplus(arguments, 2);
   return startsWithApplication(async (application, call, defaultName) => {
     const { client } = application;
     const { name, ...more } = await application.resolve(options);

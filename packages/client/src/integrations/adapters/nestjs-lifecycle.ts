@@ -1,3 +1,4 @@
+import { withoutUndefined } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { connect } from "../../connect.ts";
 import type { ConnectOptions } from "../../etcd/options.ts";
@@ -7,6 +8,7 @@ import { warnOfOverrun } from "../../lifecycle/shutdown-warnings.ts";
 import type { Stages } from "../../lifecycle/stages.ts";
 import { enclosingSections } from "../../lifecycle/work-context.ts";
 import { enclosingHolds } from "../../recipes/locks/task-holds.ts";
+import { checkOptions } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs } from "../../support/arguments/limits.ts";
 import { onAbort } from "../../support/async/abort.ts";
 import { warn } from "../../support/errors/warn.ts";
@@ -58,7 +60,11 @@ export function applicationOf(instance: object): Application | undefined {
 
 export async function connected(options: ConclaveModuleOptions): Promise<Client> {
   const { client, endpoints, grace: _, ...more } = options;
-  if (client !== undefined) return client;
+  if (client !== undefined) {
+    // The options of `connect` have no effect on an existing client.
+    checkOptions(withoutUndefined(options), { client: 0, grace: 0 });
+    return client;
+  }
   if (endpoints !== undefined) return connect(endpoints, more);
   throw new TypeError("ConclaveModule requires either endpoints or client");
 }
@@ -109,6 +115,7 @@ export class ClientLifecycle implements Application {
   ): Promise<Options> {
     if (!isInjected(options)) return options;
     if (!this.#resolved.has(options)) {
+      checkOptions(options, { inject: 0, useFactory: 0 });
       const given = options.inject?.map((token) => this.#providers.get(token, { strict: false }));
       this.#resolved.set(options, options.useFactory(...((given ?? []) as never[])));
     }

@@ -1,4 +1,5 @@
 import type { Client } from "../../client.ts";
+import { checkOptions } from "../../support/arguments/arguments.ts";
 import { ClientLifecycle, type ConclaveModuleOptions, connected } from "./nestjs-lifecycle.ts";
 
 export {
@@ -107,6 +108,7 @@ export class ConclaveModule {
   static async forRootAsync<Given extends readonly unknown[]>(
     options: ConclaveModuleAsyncOptions<Given>,
   ): Promise<DynamicModule> {
+    checkOptions(options, { imports: 0, inject: 0, useFactory: "function" });
     const { imports = [], inject = [], useFactory } = options;
     const nestCore = "@nestjs/core"; // A variable, so that the declarations do not depend on Nest.
     const { DiscoveryModule, DiscoveryService, ModuleRef }: NestCore = await import(nestCore);

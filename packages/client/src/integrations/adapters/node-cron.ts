@@ -1,7 +1,9 @@
 import type { Client } from "../../client.ts";
 import { compare } from "../../etcd/kv/compare.ts";
 import { op } from "../../etcd/kv/op.ts";
+import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { isUncertain } from "../../support/runtime/retry.ts";
 import { originOf } from "../../support/runtime/runtime.ts";
 import { contextOf } from "./adapter-context.ts";
@@ -40,6 +42,8 @@ type RunCoordinator = {
  * ```
  */
 export function nodeCronCoordinator(client: Client, options: NodeCronOptions = {}): RunCoordinator {
+  checkSurplus(arguments, 2);
+  checkOptions(options, { prefix: 0, keep: 0 } satisfies Rules<NodeCronOptions>);
   const { prefix = "node-cron/", keep = "1h" } = options;
   const keepMs = durationMs(keep, "keep");
   return {

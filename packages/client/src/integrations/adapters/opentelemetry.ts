@@ -12,6 +12,8 @@ import {
   trace,
 } from "@opentelemetry/api";
 import type { Job } from "../../fleets/queue/job.ts";
+import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { observe } from "./observe.ts";
 
 /** Options of {@link traceConclave} and {@link traceJobs}. */
@@ -20,8 +22,10 @@ export interface TraceOptions {
   readonly tracer?: Tracer | undefined;
 }
 
-const tracerOf = ({ tracer }: TraceOptions): Tracer =>
-  tracer ?? trace.getTracer("@conclave/client");
+function tracerOf(options: TraceOptions): Tracer {
+  checkOptions(options, { tracer: 0 } satisfies Rules<TraceOptions>);
+  return options.tracer ?? trace.getTracer("@conclave/client");
+}
 
 /** Set in the context of a job that has a span. */
 const IN_JOB = createContextKey("conclave.job");
@@ -78,6 +82,7 @@ function endSpan(span: Span, error: unknown): void {
  * ```
  */
 export function traceConclave(options: TraceOptions = {}): () => void {
+  checkSurplus(arguments, 1);
   const tracer = tracerOf(options);
   const begin = (what: string, names: readonly string[], more: Attributes = {}) =>
     tracer.startSpan(what, { attributes: { "conclave.names": [...names], ...more } });
@@ -144,6 +149,7 @@ export function traceJobs<T>(
   handler: (job: Job<T>) => unknown,
   options: TraceOptions = {},
 ): (job: Job<T>) => Promise<unknown> {
+  checkSurplus(arguments, 3);
   const tracer = tracerOf(options);
   return async (job) => {
     if (context.active().getValue(IN_JOB) === true) return handler(job);

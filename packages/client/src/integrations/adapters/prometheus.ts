@@ -1,4 +1,6 @@
 import type { Client } from "../../client.ts";
+import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { observe } from "./observe.ts";
 
 /** The part of `prom-client` that is used. */
@@ -80,6 +82,10 @@ export function meterConclave<Registry>(
   { Gauge, Histogram }: PromClient<Registry>,
   options: MeterOptions<Registry> = {},
 ): () => void {
+  checkSurplus(arguments, 2);
+  checkOptions(options, { register: 0, clients: 0, queues: 0, shards: 0 } satisfies Rules<
+    typeof options
+  >);
   const { register, clients = [], queues = [], shards = [] } = options;
   const registers = register === undefined ? {} : { registers: [register] };
   const gauge = (name: string, help: string, labelNames = ["kind"], more = {}) =>

@@ -1,6 +1,8 @@
 import type { Client } from "../../client.ts";
 import type { RatePermission } from "../../fleets/rate-limits/key-permits.ts";
 import { type Limiter, type LimiterOptions, remembered } from "../../fleets/rate-limits/limiter.ts";
+import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { isOutage } from "../../support/runtime/retry.ts";
 import { contextOf } from "./adapter-context.ts";
@@ -28,6 +30,8 @@ interface Refusals {
 
 /** A framework refunds a request after its response, which may be this long after the reset time. */
 const REFUND_LATE_MS = 1_000;
+
+const RULES: Rules<RateLimitStoreOptions> = { name: 0, unavailable: 0, timeout: 0 };
 
 /** The limits of one store. Frameworks pass the rate with each call, or once. */
 class LimitCounter {
@@ -131,6 +135,8 @@ export function expressRateLimitStore(
   client: Client,
   options: RateLimitStoreOptions = {},
 ): ExpressStore {
+  checkSurplus(arguments, 2);
+  checkOptions(options, RULES);
   const { name = "express" } = options;
   const counter = new LimitCounter(client, name, options);
   let settings: { readonly limit?: unknown; readonly windowMs?: number } = {};
@@ -199,6 +205,8 @@ export function fastifyRateLimitStore(
 ): new (
   settings: object,
 ) => FastifyStore {
+  checkSurplus(arguments, 2);
+  checkOptions(options, RULES);
   return class ConclaveStore implements FastifyStore {
     readonly #name: string;
     readonly #counter: LimitCounter;
@@ -274,6 +282,8 @@ export function nestThrottlerStorage(
   client: Client,
   options: RateLimitStoreOptions = {},
 ): NestStorage {
+  checkSurplus(arguments, 2);
+  checkOptions(options, RULES);
   const { name = "nest", ...more } = options;
   const seconds = (ms: number) => Math.ceil(ms / 1_000);
   /** `peek` rejects during an outage, regardless of `unavailable`. */

@@ -6,7 +6,6 @@ import { warnIfLazy } from "../../lifecycle/lazy-results.ts";
 import { lifecycleOf } from "../../lifecycle/other-releases.ts";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import { acquireForTask, endWithShutdown, runAsSection } from "../../lifecycle/work-context.ts";
-import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
 import { JointSignal, pause } from "../../support/async/abort.ts";
 import { LockLostError } from "../../support/errors/errors.ts";
 import { isKind } from "../../support/runtime/retry.ts";
@@ -110,14 +109,6 @@ const DEFAULTS: Settings = {
   retryDelay: 200,
   retryJitter: 100,
   automaticExtensionThreshold: 500,
-};
-
-const RULES: Rules<Settings> = {
-  driftFactor: 0,
-  retryCount: 0,
-  retryDelay: 0,
-  retryJitter: 0,
-  automaticExtensionThreshold: 0,
 };
 
 /**
@@ -232,7 +223,6 @@ export class Redlock extends EventEmitter {
     this.#client = client;
     this.#lifecycle = lifecycleOf(contextOf(client));
     this.#store = contextOf(client).singleton(RedlockStore);
-    checkOptions(settings, RULES);
     const given = Object.entries(settings).filter(([, value]) => typeof value === "number");
     this.settings = { ...DEFAULTS, ...Object.fromEntries(given) };
   }

@@ -3,7 +3,10 @@
  * it. `@grpc/grpc-js` is a peer dependency, so the application's own copy is used.
  * @module
  */
+
 import type { OpenTransport } from "../../etcd/transport/h2.ts";
+import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { GrpcCaller, type GrpcTransportOptions } from "./grpc-caller.ts";
 
 export type { OpenTransport } from "../../etcd/transport/h2.ts";
@@ -26,5 +29,11 @@ export { type GrpcResolverOptions, registerGrpcResolver } from "./resolver.ts";
  * ```
  */
 export function grpcTransport(options: GrpcTransportOptions = {}): OpenTransport {
+  checkSurplus(arguments, 1);
+  checkOptions(options, {
+    channelOptions: 0,
+    credentials: 0,
+    pendingCallsMax: 0,
+  } satisfies Rules<GrpcTransportOptions>);
   return (endpoints, tls) => new GrpcCaller(endpoints, tls, options);
 }

@@ -15,6 +15,8 @@ import {
 } from "../../fleets/discovery/options.ts";
 import { drawOf, hashOfAddress, scoreOf } from "../../fleets/discovery/rendezvous.ts";
 import { systemRuntime } from "../../host/system-runtime.ts";
+import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { messageOf } from "../../support/errors/errors.ts";
 import { maybeContextOf } from "../adapters/adapter-context.ts";
 import { copiesOfGrpc } from "./grpc-copies.ts";
@@ -201,6 +203,13 @@ class ServiceResolver implements experimental.Resolver {
  * ```
  */
 export function registerGrpcResolver(client: Client, options: GrpcResolverOptions = {}): void {
+  checkSurplus(arguments, 2);
+  checkOptions(options, {
+    scheme: 0,
+    balance: 0,
+    prefer: 0,
+    where: 0,
+  } satisfies Rules<GrpcResolverOptions>);
   const { scheme = "etcd", balance, prefer } = options;
   const rules = resolveBalancerOptions({ balance: "round-robin", ...(prefer && { prefer }) });
   const where = checkedWhere(options.where);

@@ -8,6 +8,7 @@ import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import { warnOfEarlyExit, warnOfOverrun } from "../../lifecycle/shutdown-warnings.ts";
 import { checkOptions, must, type Rules } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { warn } from "../../support/errors/warn.ts";
 import { closeTogether, holdersOf } from "./close-together.ts";
 import {
@@ -124,6 +125,7 @@ export function closeOnSignals(
   clients: Client | readonly Client[],
   options: ShutdownOptions = {},
 ): Shutdown {
+  checkSurplus(arguments, 2);
   checkOptions(options, RULES);
   const all: readonly Client[] = Array.isArray(clients) ? [...new Set(clients)] : [clients];
   const areClients = all.every((client) => typeof client?.close === "function");
@@ -152,6 +154,7 @@ export async function runUntilShutdown<Result>(
   work: (signal: AbortSignal) => Promise<Result>,
   options: Omit<ShutdownOptions, "server" | "onDrained" | "onClosed"> = {},
 ): Promise<Result> {
+  checkSurplus(arguments, 2);
   must(typeof work === "function", "work", "a function", work);
   checkOptions(options, { signals: 0, grace: 0 });
   const { signals = SIGNALS_DEFAULT, grace = GRACE_DEFAULT } = options;

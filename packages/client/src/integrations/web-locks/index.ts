@@ -3,6 +3,8 @@ import type { LockOwner } from "../../ownership/acquisition/queued-entries.ts";
 import { unseen } from "../../ownership/holds/ownership.ts";
 import type { Lock } from "../../recipes/locks/locks.ts";
 import type { QueuedLock } from "../../recipes/locks/query.ts";
+import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { onAbort } from "../../support/async/abort.ts";
 import { LockLostError } from "../../support/errors/errors.ts";
 import { originOf } from "../../support/runtime/runtime.ts";
@@ -153,6 +155,8 @@ export interface WebLocksOptions {
  * ```
  */
 export function webLocks(client: Client, options: WebLocksOptions = {}): WebLockManager {
+  checkSurplus(arguments, 2);
+  checkOptions(options, { prefix: 0 } satisfies Rules<WebLocksOptions>);
   const prefix = options.prefix ?? "web-locks/";
   const requests = requestsByClient.get(client) ?? new OwnRequests(client);
   requestsByClient.set(client, requests);

@@ -3,16 +3,18 @@ import type { Bytes, Target } from "../../etcd/kv/keys.ts";
 import {
   type DeleteOptions,
   type DeleteResult,
+  KV_RULES,
   type Op,
   op,
   type PutOptions,
   type PutResult,
   targetOf,
-  WRITE_RULES,
 } from "../../etcd/kv/op.ts";
 import type { Results } from "../../etcd/kv/txn.ts";
 import type { TypedKey, WrittenTo } from "../../etcd/kv/typed-key.ts";
+import { checkOptions } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import type { CallTracker } from "../../support/async/call-tracker.ts";
 import { warnOfKeysBelow } from "./key-below-name.ts";
 import { type Guarded, OrderedWrites } from "./ordered-writes.ts";
@@ -61,7 +63,11 @@ export class GuardedKv {
     value: WrittenTo<Key>,
     options: PutOptions & CallOptions = {},
   ): Promise<PutResult> {
-    const [written] = await this.commit([op.put(key, value, options)], options);
+    checkSurplus(arguments, 3);
+    checkOptions(options, KV_RULES.put);
+    const { timeout, signal, leaseId, previous, keepLease } = options;
+    const put = op.put(key, value, { leaseId, previous, keepLease });
+    const [written] = await this.commit([put], { timeout, signal });
     return written;
   }
 
@@ -70,7 +76,7 @@ export class GuardedKv {
     key: Bytes | TypedKey<unknown>,
     options: DeleteOptions & CallOptions = {},
   ): Promise<DeleteResult> {
-    return this.deleteAll(targetOf(key), options);
+    return rejectSurplus(arguments, 2) ?? this.deleteAll(targetOf(key), options);
   }
 
   /** Deletes every key of a range if the hold is still valid. @throws LockLostError if not; ConclaveError */
@@ -78,7 +84,10 @@ export class GuardedKv {
     target: Target,
     options: DeleteOptions & CallOptions = {},
   ): Promise<DeleteResult> {
-    const [deleted] = await this.commit([op.deleteAll(target, options)], options);
+    checkSurplus(arguments, 2);
+    checkOptions(options, KV_RULES.delete);
+    const { timeout, signal, previous } = options;
+    const [deleted] = await this.commit([op.deleteAll(target, { previous })], { timeout, signal });
     return deleted;
   }
 
@@ -90,9 +99,10 @@ export class GuardedKv {
     ops: Ops,
     options: CallOptions = {},
   ): Promise<Results<Ops>> {
+    checkSurplus(arguments, 2);
     this.#hold.assert();
     warnOfKeysBelow(this.#hold.names, ops);
-    const writing = this.writes.commit(ops, limitsOf(options, WRITE_RULES));
+    const writing = this.writes.commit(ops, limitsOf(options));
     return (await this.#calls.trackCall(writing)) as Results<Ops>;
   }
 }

@@ -5,6 +5,7 @@ import { type Comparison, compare } from "../../etcd/kv/compare.ts";
 import { op } from "../../etcd/kv/op.ts";
 import type { Holder, Section } from "../../lifecycle/section.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { endedBy, onAbort } from "../../support/async/abort.ts";
 import { recognizeCopies } from "../../support/errors/copies.ts";
 import {
@@ -263,6 +264,7 @@ export class Hold extends Ownership implements AsyncDisposable {
    * @param ending ends the scope. Default: {@link signal}. With {@link lost}, resources stay available during a grace period
    */
   async scope(ending: AbortSignal = this.signal): Promise<HoldScope> {
+    checkSurplus(arguments, 1);
     return new HoldScope(ending);
   }
 
@@ -277,6 +279,8 @@ export class Hold extends Ownership implements AsyncDisposable {
    * ```
    */
   release(): Promise<ReleaseResult> {
+    const refusal = rejectSurplus(arguments, 0);
+    if (refusal !== null) return refusal;
     const state = this.#state;
     if (state.kind === "released") return state.over;
     if (state.kind === "lost") {

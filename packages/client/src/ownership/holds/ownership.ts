@@ -2,6 +2,7 @@ import type { Comparison } from "../../etcd/kv/compare.ts";
 import type { Session } from "../../etcd/session/session.ts";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import type { CallOptions } from "../../support/arguments/limits.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { holderSignals, onAbort } from "../../support/async/abort.ts";
 import {
   type ConclaveError,
@@ -124,6 +125,7 @@ export abstract class Ownership {
    * @throws LockLostError if it is lost; ConclaveError if the server cannot be reached
    */
   async verify(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
     this.assert();
     if (!(await this.isStored(options))) throw this.onGuardFailed();
     this.assert();
@@ -131,7 +133,10 @@ export abstract class Ownership {
 
   /** Resolves when {@link signal} aborts. Never rejects. */
   until(): Promise<void> {
-    return new Promise((resolve) => void onAbort(this.signal, () => resolve()));
+    return (
+      rejectSurplus(arguments, 0) ??
+      new Promise((resolve) => void onAbort(this.signal, () => resolve()))
+    );
   }
 
   /**

@@ -9,6 +9,7 @@ import type { Session } from "../../etcd/session/session.ts";
 import { DIAGNOSIS_TIMEOUT_MS } from "../../ownership/acquisition/explain-timeout.ts";
 import { checkOptions, nameOf, type Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt, orAborted } from "../../support/async/abort.ts";
 import { ConclaveError, hasCode, type Outcome } from "../../support/errors/errors.ts";
 import { isKind, isUncertain } from "../../support/runtime/retry.ts";
@@ -82,12 +83,13 @@ class KeyBarrier implements Barrier {
     this.#context = context;
     this.#key = key;
     this.#ticket = ticketKey(key);
-    this.#limit = limiterFor(context, key, RULES);
+    this.#limit = limiterFor(context, key);
   }
 
   async hold(options: HoldBarrierOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
     const { sessions, runtime, kv } = this.#context;
-    using limit = this.#limit("holding", options);
+    using limit = this.#limit("holding", options, RULES);
     const { signal } = limit;
     const session = options.session === undefined ? null : sessionFor(sessions, options.session);
     const leaseId = session === null ? 0n : await session.open({ signal });
@@ -141,6 +143,7 @@ class KeyBarrier implements Barrier {
   }
 
   async release(options: CallOptions = {}): Promise<boolean> {
+    checkSurplus(arguments, 1);
     using limit = this.#limit("releasing", options);
     const { signal } = limit;
     const key = this.#key;
@@ -165,6 +168,7 @@ class KeyBarrier implements Barrier {
   }
 
   async wait(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
     using limit = this.#limit("waiting at", options);
     let awaited: KeyValue | null = null;
     let hasExpired = false;
@@ -196,6 +200,8 @@ class KeyBarrier implements Barrier {
   }
 
   async isHeld(options: CallOptions = {}): Promise<boolean> {
+    checkSurplus(arguments, 1);
+    checkOptions(options, CALL_RULES);
     const pair = await this.#context.kv.get(this.#key, options);
     return pair !== null && pair.text !== RELEASED;
   }

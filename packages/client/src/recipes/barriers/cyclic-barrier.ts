@@ -12,8 +12,9 @@ import {
 import { PendingReleases } from "../../ownership/mutex/cleanup.ts";
 import { nobodyIn } from "../../ownership/mutex/entry.ts";
 import { queuePrefix } from "../../ownership/mutex/order.ts";
-import type { Rules } from "../../support/arguments/arguments.ts";
+import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions, type Duration } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { Party } from "./party.ts";
@@ -149,16 +150,18 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     this.#context = context;
     this.#name = name;
     this.#parties = parties;
-    this.#limit = limiterFor(context, name, RULES);
+    this.#limit = limiterFor(context, name);
   }
 
   async arriveAndWait(options: ArriveOptions = {}): Promise<Tripped> {
+    checkSurplus(arguments, 1);
     const { party, round } = await this.#arrive(options);
     party.leave();
     return { generation: round.generation, isLast: party.isLastOf(round) };
   }
 
   async enter(options: ArriveOptions = {}): Promise<BarrierPhase> {
+    checkSurplus(arguments, 1);
     const { party, round } = await this.#arrive(options);
     // Reading the session's `signal` would keep the promise hook installed after the phase.
     const { internalSignal } = party.session;
@@ -193,6 +196,8 @@ export class NamedCyclicBarrier implements CyclicBarrier {
   }
 
   async waiting(options: CallOptions = {}): Promise<number> {
+    checkSurplus(arguments, 1);
+    checkOptions(options, CALL_RULES);
     const name = this.#name;
     const { items } = await this.#context.kv.getAll({ prefix: queuePrefix(name) }, options);
     const stored = items.find(({ keyText }) => keyText === roundsKey(name));
@@ -201,6 +206,8 @@ export class NamedCyclicBarrier implements CyclicBarrier {
   }
 
   async remove(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
+    checkOptions(options, CALL_RULES);
     // Otherwise the transaction could overtake the deletions of this client's finished parties.
     const left = this.#context.singleton(PendingReleases).keysBelow(queuePrefix(this.#name));
     await Promise.all(left.map((key) => this.#context.txn().then(op.delete(key)).commit(options)));
@@ -217,7 +224,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
   async #arrive(options: ArriveOptions): Promise<{ party: Party; round: Round }> {
     const { lifecycle, sessions } = this.#context;
     const session = sessionFor(sessions, options.session);
-    using limit = this.#limit("waiting at", options);
+    using limit = this.#limit("waiting at", options, RULES);
     checkCallerName(options.by);
     endWithShutdown(lifecycle, limit);
     limit.alsoEndWith(session.internalSignal);

@@ -6,6 +6,7 @@ import { DIAGNOSIS_TIMEOUT_MS } from "../../ownership/acquisition/explain-timeou
 import { disagreementError } from "../../ownership/mutex/order.ts";
 import { checkOptions, nameOf, type Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { drawNonce } from "../../support/runtime/runtime.ts";
 import type { Transaction } from "../transact/attempt/transaction.ts";
@@ -95,11 +96,12 @@ export class KeyLatch implements Latch {
     this.#context = context;
     this.#count = options.count === undefined ? undefined : positiveCount(options.count, "count");
     this.#key = nameOf(name);
-    this.#limit = limiterFor(context, this.#key, RULES);
+    this.#limit = limiterFor(context, this.#key);
   }
 
   async countDown(options: CountDownOptions = {}): Promise<number> {
-    using limit = this.#limit("counting down", options);
+    checkSurplus(arguments, 1);
+    using limit = this.#limit("counting down", options, RULES);
     const { by } = options;
     checkCallerName(by);
     const batcher = this.#context.singleton(LatchBatcher);
@@ -109,6 +111,7 @@ export class KeyLatch implements Latch {
   }
 
   async wait(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
     using limit = this.#limit("waiting for", options);
     await waitForKey(this.#context, this.#key, limit, {
       isOver: (pair) => pair !== null && this.#stateOf(pair.text).left === 0,
@@ -130,11 +133,15 @@ export class KeyLatch implements Latch {
   }
 
   async left(options: CallOptions = {}): Promise<number | null> {
+    checkSurplus(arguments, 1);
+    checkOptions(options, CALL_RULES);
     const pair = await this.#context.kv.get(this.#key, options);
     return pair === null ? (this.#count ?? null) : this.#stateOf(pair.text).left;
   }
 
   async remove(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
+    checkOptions(options, CALL_RULES);
     const { kv } = this.#context;
     const { previous } = await kv.delete(this.#key, { ...options, previous: true });
     const prefix = overflowOf(parseLatch(previous[0]?.text ?? "")?.by ?? []);

@@ -24,8 +24,8 @@ export function checkCallerName(by: string | undefined): void {
 }
 
 /** Returns the function that validates the options of a call on `name`, and starts its time limit. */
-export function limiterFor(context: ClientContext, name: string, rules: RuleTable) {
-  return (action: string, options: CallOptions): OperationLimit =>
+export function limiterFor(context: ClientContext, name: string) {
+  return (action: string, options: CallOptions, rules?: RuleTable): OperationLimit =>
     context.limit(`${action} ${JSON.stringify(name)}`, limitsOf(options, rules));
 }
 

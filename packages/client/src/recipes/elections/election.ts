@@ -1,10 +1,17 @@
 import type { ClientContext } from "../../etcd/context.ts";
 import { checkOptions, must, nameOf, type Rules } from "../../support/arguments/arguments.ts";
-import type { CallOptions } from "../../support/arguments/limits.ts";
+import { CALL_RULES, type CallOptions } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { campaign } from "./campaign.ts";
 import type { LeadOptions } from "./lead.ts";
 import { lead } from "./lead.ts";
-import { type CampaignOptions, type ElectionValue, Leader, type ResumeOptions } from "./leader.ts";
+import {
+  CAMPAIGN_RULES,
+  type CampaignOptions,
+  type ElectionValue,
+  Leader,
+  type ResumeOptions,
+} from "./leader.ts";
 import { observeLeader, readCandidates, readFirst } from "./observe.ts";
 import { checkedPriority } from "./priority.ts";
 import { resumeTerm } from "./resume.ts";
@@ -54,8 +61,8 @@ export class Election {
    *   `timeout` and the candidate loses its place together with its session: pass `FOREVER`, or use {@link lead}
    */
   async campaign(options: CampaignOptions = {}): Promise<Term> {
-    // The copy below would hide a callback or a bare value from the check of the options.
-    if (typeof options !== "object") checkOptions(options, { value: 0 });
+    checkSurplus(arguments, 1);
+    checkOptions(options, CAMPAIGN_RULES);
     const value = options.value ?? this.#value;
     return campaign(this.#context, this.name, { ...options, value, priority: this.#priority });
   }
@@ -88,6 +95,7 @@ export class Election {
    * ```
    */
   async lead(body: (term: Term) => void | Promise<void>, options: LeadOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     this.#context.sessions.assertOpen();
     must(typeof body === "function", "body", "a function", body);
     const candidate = { value: this.#value, priority: this.#priority };
@@ -117,6 +125,7 @@ export class Election {
    * ```
    */
   async resume(token: string, options: ResumeOptions = {}): Promise<Term | null> {
+    checkSurplus(arguments, 2);
     return resumeTerm(this.#context, this.name, token, options);
   }
 
@@ -125,6 +134,8 @@ export class Election {
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async leader(options: CallOptions = {}): Promise<Leader | null> {
+    checkSurplus(arguments, 1);
+    checkOptions(options, CALL_RULES);
     return this.#context.lifecycle.trackCall(readFirst(this.#context, this.name, options));
   }
 
@@ -133,6 +144,8 @@ export class Election {
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async candidates(options: CallOptions = {}): Promise<readonly Leader[]> {
+    checkSurplus(arguments, 1);
+    checkOptions(options, CALL_RULES);
     const reading = readCandidates(this.#context, this.name, options);
     return (await this.#context.lifecycle.trackCall(reading)).map((kv) => new Leader(kv));
   }
@@ -147,6 +160,7 @@ export class Election {
   async *observe(
     options: { readonly signal?: AbortSignal | undefined } = {},
   ): AsyncGenerator<Leader | null, void, undefined> {
+    checkSurplus(arguments, 1);
     checkOptions(options, { signal: "signal" });
     this.#context.sessions.assertOpen();
     using limit = this.#context.limit(`observing ${JSON.stringify(this.name)}`, options);

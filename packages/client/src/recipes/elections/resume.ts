@@ -10,11 +10,12 @@ import { PendingReleases } from "../../ownership/mutex/cleanup.ts";
 import type { EntryId } from "../../ownership/mutex/entry.ts";
 import { Entry } from "../../ownership/mutex/mutex.ts";
 import { viewOfResumedTerm } from "../../ownership/mutex/views-without-read.ts";
-import { limitsOf } from "../../support/arguments/limits.ts";
+import type { Rules } from "../../support/arguments/arguments.ts";
+import { CALL_RULES, limitsOf } from "../../support/arguments/limits.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { ConclaveError, hasCode } from "../../support/errors/errors.ts";
 import { isUncertain } from "../../support/runtime/retry.ts";
-import { CAMPAIGN_RULES, type ResumeOptions } from "./leader.ts";
+import type { ResumeOptions } from "./leader.ts";
 import { Term } from "./term.ts";
 
 /**
@@ -29,7 +30,7 @@ export async function resumeTerm(
   options: ResumeOptions,
 ): Promise<Term | null> {
   const id = entryIdOf(name, token, "term");
-  const limits = limitsOf(options, CAMPAIGN_RULES);
+  const limits = limitsOf(options, { ...CALL_RULES, session: 0 } satisfies Rules<ResumeOptions>);
   using limit = new Acquisition(context, "resuming", { names: [name] }, limits);
   const { session, closeOwn } = context.sessions.choose(options.session);
   limit.bindTo(session);

@@ -11,6 +11,7 @@ import type { Grant } from "../../ownership/mutex/mutex.ts";
 import { queuePrefix } from "../../ownership/mutex/order.ts";
 import { must } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { isUncertain } from "../../support/runtime/retry.ts";
@@ -168,6 +169,7 @@ export class Term extends Hold {
    * @throws LockLostError (code LEADERSHIP_LOST, outcome `"not-applied"`) if the leadership is lost; ConclaveError
    */
   async proclaim(value: ElectionValue, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     const bytes = electionBytes(value);
     this.assert();
     const put = op.put(this.key, bytes, { leaseId: this.#leaseId });
@@ -177,7 +179,7 @@ export class Term extends Hold {
 
   /** Gives up the leadership. Never throws; calling it again returns the same result. */
   resign(): Promise<ReleaseResult> {
-    return this.release();
+    return rejectSurplus(arguments, 0) ?? this.release();
   }
 
   /**
@@ -202,6 +204,7 @@ export class Term extends Hold {
    * ```
    */
   async transfer(to: Leader | string, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     const key = typeof to === "string" ? to : to?.key;
     must(typeof key === "string", "to", "a candidate or its key", to);
     if (key === this.key) throw new TypeError("to must not be the current leader");

@@ -17,12 +17,23 @@ import { timedLockIdOf } from "../../ownership/acquisition/token.ts";
 import { Hold } from "../../ownership/holds/hold.ts";
 import type { ReleaseResult } from "../../ownership/mutex/entry.ts";
 import { queuePrefix } from "../../ownership/mutex/order.ts";
-import { must, mustCount } from "../../support/arguments/arguments.ts";
-import { type CallOptions, type Duration, limitsOf } from "../../support/arguments/limits.ts";
+import {
+  checkOptions,
+  must,
+  mustCount,
+  type Rules,
+  type RuleTable,
+} from "../../support/arguments/arguments.ts";
+import {
+  CALL_RULES,
+  type CallOptions,
+  type Duration,
+  limitsOf,
+} from "../../support/arguments/limits.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { orAborted } from "../../support/async/abort.ts";
 import { type Outcome, SessionLostError } from "../../support/errors/errors.ts";
 import { attemptLock } from "./attempt.ts";
-import { warnOfCallback, withoutCallback } from "./ignored-callback.ts";
 import {
   type Body,
   LOCK_RULES,
@@ -30,9 +41,11 @@ import {
   type LockName,
   type LockOptions,
   namesOf,
+  REQUEST_RULES,
   type RequestOptions,
   type ResolvedLockOptions,
   resolveLockOptions,
+  USE_REQUEST,
 } from "./options.ts";
 import { type LockQuery, type LockQueryOptions, lockQueryOf } from "./query.ts";
 import { lockAround, runInside, runOutermost } from "./reentry.ts";
@@ -106,6 +119,12 @@ export class Locks {
     name: LockName,
     ...rest: [body: Body<Result>] | [options: RequestOptions, body: Body<Result>]
   ): Promise<Result> {
+    const refusal = rejectSurplus(
+      arguments,
+      typeof rest[0] === "function" ? 2 : 3,
+      "the body must be the last argument",
+    );
+    if (refusal !== null) return refusal;
     const [given, body] = rest.length < 2 ? [{}, ...rest] : rest;
     const options = (given ?? {}) as RequestOptions;
     if (typeof body !== "function" || options.reentrant)
@@ -125,23 +144,25 @@ export class Locks {
    * await using lock = await client.locks.acquire("order/42", { timeout: "5s" });
    * ```
    */
-  acquire(name: LockName, options?: LockOptions): Promise<Lock>;
-  acquire(name: LockName, options: LockOptions = {}, extra?: unknown): Promise<Lock> {
-    warnOfCallback("acquire", extra);
+  acquire(name: LockName, options: LockOptions = {}): Promise<Lock> {
+    const refusal = rejectSurplus(arguments, 2, USE_REQUEST);
+    if (refusal !== null) return refusal;
     const { lifecycle } = this.#context;
-    return acquireForTask(lifecycle, name, () => this.#acquire(name, options), sectionOf);
+    const rules = this.acquire === ownAcquire ? LOCK_RULES : REQUEST_RULES;
+    return acquireForTask(lifecycle, name, () => this.#acquire(name, options, rules), sectionOf);
   }
 
-  /** A program may have wrapped `acquire`, to trace its locks or to make them fail in a test. */
-  #acquireForBody(name: LockName, options: LockOptions): Promise<Lock> {
-    return this.acquire === ownAcquire ? this.#acquire(name, options) : this.acquire(name, options);
+  /** A spy or a wrapper on `acquire` also sees the calls of `request`, with their options. */
+  #acquireForBody(name: LockName, options: RequestOptions): Promise<Lock> {
+    if (this.acquire !== ownAcquire) return this.acquire(name, options);
+    return this.#acquire(name, options, REQUEST_RULES);
   }
 
-  #acquire(name: LockName, options: LockOptions): Promise<Lock> {
+  #acquire(name: LockName, options: LockOptions, rules: RuleTable): Promise<Lock> {
     // Neither this nor `request` is an async function, which would cost each lock two more promises.
     try {
       const resolved = resolveLockOptions(this.#context.runtime, name, options);
-      const limits = acquisitionLimitsOf(limitsOf(options, LOCK_RULES));
+      const limits = acquisitionLimitsOf(limitsOf(options, rules));
       const admitted = maybeAdmit(this.#context);
       if (admitted === null) return this.#acquireAfterWait(resolved, limits);
       return this.#acquireWith(admitted, resolved, limits);
@@ -154,9 +175,9 @@ export class Locks {
    * Acquires the lock if it is free; otherwise returns null and writes nothing.
    * @throws ConclaveError if the server cannot be reached
    */
-  try(name: LockName, options?: LockOptions): Promise<Lock | null>;
-  try(name: LockName, options: LockOptions = {}, extra?: unknown): Promise<Lock | null> {
-    warnOfCallback("try", extra);
+  try(name: LockName, options: LockOptions = {}): Promise<Lock | null> {
+    const refusal = rejectSurplus(arguments, 2, USE_REQUEST);
+    if (refusal !== null) return refusal;
     return acquireForTask(this.#context.lifecycle, name, () => this.#try(name, options), sectionOf);
   }
 
@@ -183,16 +204,14 @@ export class Locks {
    * @throws the same errors as {@link acquire}; LockLostError if no time is left three times in a
    *   row
    */
-  acquireFor(name: LockName, ttl: Duration, options?: TimedLockOptions): Promise<TimedLock>;
   async acquireFor(
     name: LockName,
     ttl: Duration,
     options: TimedLockOptions = {},
-    extra?: unknown,
   ): Promise<TimedLock> {
+    checkSurplus(arguments, 3, USE_REQUEST);
     const context = this.#context;
-    const given = withoutCallback("acquireFor", options, extra);
-    const request = resolveTimedRequest(context.runtime, name, ttl, given);
+    const request = resolveTimedRequest(context.runtime, name, ttl, options);
     const admitted =
       maybeAdmit(context) ?? (await waitForAdmission(context, request.limits, "acquire"));
     const acquisition = new TimedAcquisition(context, request, admitted);
@@ -211,16 +230,14 @@ export class Locks {
    * console.log(lock === null ? "reserved by somebody else" : `yours for ${lock.remaining()} ms`);
    * ```
    */
-  tryFor(name: LockName, ttl: Duration, options?: TimedLockOptions): Promise<TimedLock | null>;
   async tryFor(
     name: LockName,
     ttl: Duration,
     options: TimedLockOptions = {},
-    extra?: unknown,
   ): Promise<TimedLock | null> {
+    checkSurplus(arguments, 3, USE_REQUEST);
     const context = this.#context;
-    const given = withoutCallback("tryFor", options, extra);
-    const request = resolveTimedRequest(context.runtime, name, ttl, given);
+    const request = resolveTimedRequest(context.runtime, name, ttl, options);
     const admitted =
       maybeAdmit(context) ?? (await waitForAdmission(context, request.limits, "try"));
     using acquisition = new TimedAcquisition(context, request, admitted);
@@ -239,6 +256,7 @@ export class Locks {
     token: string,
     options: CallOptions = {},
   ): Promise<TimedLock | null> {
+    checkSurplus(arguments, 3);
     const names = namesOf(name);
     const id = timedLockIdOf(names, token);
     return await this.#context.lifecycle.trackCall(
@@ -259,6 +277,7 @@ export class Locks {
    * ```
    */
   fromToken(name: LockName, token: string): TimedLock {
+    checkSurplus(arguments, 2);
     const names = namesOf(name);
     return TimedLock.unconfirmed(this.#context, names, timedLockIdOf(names, token));
   }
@@ -278,7 +297,9 @@ export class Locks {
    * ```
    */
   async query(prefix = "", options: LockQueryOptions = {}): Promise<LockQuery> {
+    checkSurplus(arguments, 2);
     checkBytes(prefix, "prefix");
+    checkOptions(options, { ...CALL_RULES, limit: 0 } satisfies Rules<LockQueryOptions>);
     const { limit = QUERY_LIMIT_DEFAULT } = options;
     mustCount(Number.isSafeInteger(limit) && limit >= 1, "limit", "a positive integer", limit);
     using _call = this.#context.beginCall("listing locks", {});
@@ -347,7 +368,7 @@ export class Locks {
       throw new TypeError("reentrant cannot be combined with permits");
     const outer = lockAround(this.#context, resolved);
     if (outer !== null) {
-      return await runInside(outer, resolved, body, limitsOf(options, LOCK_RULES));
+      return await runInside(outer, resolved, body, limitsOf(options, REQUEST_RULES));
     }
     const run = (lock: Lock) => runOutermost(lock, resolved, body);
     return await this.runUnder(this.#acquireForBody(name, options), run);

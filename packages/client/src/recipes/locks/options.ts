@@ -15,7 +15,7 @@ import {
   CALL_RULES,
   type Duration,
   durationMs,
-  lenientLeaseTtlMs,
+  leaseTtlMs,
 } from "../../support/arguments/limits.ts";
 import { isoTimeOf } from "../../support/runtime/iso-time.ts";
 import { originOf, type Runtime, wallNowMs } from "../../support/runtime/runtime.ts";
@@ -164,7 +164,7 @@ export interface RequestOptions extends LockOptions {
   readonly releaseInBackground?: boolean | undefined;
 }
 
-export const LOCK_RULES: Rules<RequestOptions> = {
+export const LOCK_RULES: Rules<LockOptions> = {
   ...CALL_RULES,
   mode: ["exclusive", "shared"],
   permits: 0,
@@ -176,6 +176,10 @@ export const LOCK_RULES: Rules<RequestOptions> = {
   within: 0,
   steal: 0,
   retain: 0,
+};
+
+export const REQUEST_RULES: Rules<RequestOptions> = {
+  ...LOCK_RULES,
   reentrant: 0,
   serial: 0,
   releaseInBackground: 0,
@@ -208,20 +212,22 @@ export interface ResolvedLockOptions {
   readonly handsOver: boolean;
 }
 
+/** The remedy for a callback that is passed to another method than `request`. */
+export const USE_REQUEST = "to run a function, use request()";
+
+/** With a body in place of the options, the lock would stay held, and the body would never run. */
+export function checkNoCallback(options: unknown): void {
+  must(typeof options !== "function", "options", `an object (${USE_REQUEST})`, options);
+}
+
 /** @throws TypeError or RangeError naming what is wrong */
 export function resolveLockOptions(
   runtime: Runtime,
   name: string | readonly string[],
   options: RequestOptions,
 ): ResolvedLockOptions {
-  // With a body in place of the options, the lock would be held forever and the body would never run.
-  must(
-    typeof options !== "function",
-    "options",
-    "an object (to run a function, use request())",
-    options,
-  );
-  checkOptions(options, LOCK_RULES);
+  checkNoCallback(options);
+  checkOptions(options, REQUEST_RULES);
   const names = namesOf(name);
   const claim = claimAsked(options);
   if (claim.kind === "permits" && names.length > 1) {
@@ -271,7 +277,7 @@ function stealsOf({ steal = false }: LockOptions, claim: Claim): boolean {
 }
 
 function delayMsOf({ delay, releaseInBackground }: RequestOptions): number {
-  const delayMs = delay === undefined || delay === 0 ? 0 : lenientLeaseTtlMs(delay, "delay");
+  const delayMs = delay === undefined || delay === 0 ? 0 : leaseTtlMs(delay, "delay");
   // Closing the client would cancel the release, and start the delay.
   if (delayMs > 0 && releaseInBackground) {
     throw new TypeError("releaseInBackground cannot be combined with delay");

@@ -30,7 +30,13 @@ import { LockLostError } from "../../support/errors/errors.ts";
 import { isOutage, retry } from "../../support/runtime/retry.ts";
 import { drawNonce, type Runtime } from "../../support/runtime/runtime.ts";
 import { Deadlocks } from "./deadlock.ts";
-import { entryValue, type LockName, type LockOptions, namesOf } from "./options.ts";
+import {
+  checkNoCallback,
+  entryValue,
+  type LockName,
+  type LockOptions,
+  namesOf,
+} from "./options.ts";
 import { RetainedLocks } from "./retain.ts";
 import { enclosingHolds } from "./task-holds.ts";
 import {
@@ -68,6 +74,7 @@ export function resolveTimedRequest(
   ttl: Duration,
   options: TimedLockOptions,
 ): TimedRequest {
+  checkNoCallback(options);
   const [names, ttlMs] = [namesOf(given), lockTtlMs(ttl)];
   const limits = acquisitionLimitsOf(limitsOf(options, RULES));
   return { names, ttlMs, limits, value: entryValue(runtime, options, EXCLUSIVE, names) };

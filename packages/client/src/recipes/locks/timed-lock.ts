@@ -16,6 +16,7 @@ import {
   leaseTtlMs,
   limitsOf,
 } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { LockLostError, type Outcome } from "../../support/errors/errors.ts";
 import { ONCE, warn } from "../../support/errors/warn.ts";
@@ -216,6 +217,7 @@ export class TimedLock {
    * @throws LockLostError if it has ended; ConclaveError, with outcome `"unknown"` if it may have been extended
    */
   async extend(ttl: Duration, options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 2);
     const ttlMs = lockTtlMs(ttl);
     using limit = this.#limit("extending", options);
     const limits = { ...limitsOf(options), signal: limit.signal, hasPriority: true };
@@ -252,6 +254,7 @@ export class TimedLock {
    * @throws LockLostError if it has ended; ConclaveError if the server cannot be reached
    */
   async verify(options: CallOptions = {}): Promise<void> {
+    checkSurplus(arguments, 1);
     using _call = this.#context.lifecycle.openCall();
     if ((await this.#find(limitsOf(options))).length === 0) throw this.#onLost();
   }
@@ -262,6 +265,7 @@ export class TimedLock {
    * @throws ConclaveError if the server cannot be reached. Call it again, or let the lock expire
    */
   async release(options: CallOptions = {}): Promise<"released" | "already-lost"> {
+    checkSurplus(arguments, 1);
     using limit = this.#limit("releasing", options);
     const limits = { ...limitsOf(options), signal: limit.signal, hasPriority: true };
     const pairs = await this.#find(limits);

@@ -1,6 +1,7 @@
 import type { ClientContext } from "../../etcd/context.ts";
-import { mustCount } from "../../support/arguments/arguments.ts";
-import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkOptions, mustCount } from "../../support/arguments/arguments.ts";
+import { CALL_RULES, type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { Additions, type CounterCache, numberOf } from "./additions.ts";
 import { Nesting } from "./attempt/nesting.ts";
 
@@ -61,6 +62,7 @@ export class CounterKey implements Counter {
   }
 
   async add(amount = 1, options: CallOptions = {}): Promise<number> {
+    checkSurplus(arguments, 2);
     mustCount(Number.isSafeInteger(amount), "amount", "an integer", amount);
     const limits = limitsOf(options);
     using limit = this.#context.limit(`updating the counter ${this.#key}`, limits);
@@ -72,11 +74,14 @@ export class CounterKey implements Counter {
   }
 
   async get(options: CallOptions = {}): Promise<number> {
+    checkSurplus(arguments, 1);
+    checkOptions(options, CALL_RULES);
     const pair = await this.#context.kv.get(this.#key, options);
     return numberOf(this.#key, pair?.text ?? null);
   }
 
   async block(size: number, options: CallOptions = {}): Promise<NumberBlock> {
+    checkSurplus(arguments, 2);
     mustCount(Number.isSafeInteger(size) && size >= 1, "size", "a positive integer", size);
     const last = await this.add(size, options);
     const first = last - size + 1;

@@ -1,6 +1,6 @@
 // Defined there because the fencing entry must not import the rest of the SDK.
 import { isPromise, mismatchMessage, must, mustHave, shown } from "../../fencing/must.ts";
-import { warnOfIgnored, warnOfUnknown } from "./ignored-options.ts";
+import { unknownOption } from "./unknown-options.ts";
 
 export { isPromise, must, mustHave, shown };
 
@@ -78,24 +78,21 @@ export interface RuleTable {
 export type Rules<Options> = { readonly [Name in keyof Required<Options>]: Rule };
 
 /**
- * Validates the names and types of options. An unknown option causes a process warning rather than an error, because a program may pass
- * an object with fields of its own. This runs for every call, so messages are built only on failure.
+ * Validates the names and types of options. This runs for every call, so messages are built only on
+ * failure.
  * @param of the name of the parent option, for nested options
- * @throws TypeError or RangeError for a value of the wrong type
+ * @throws TypeError for an unknown option; TypeError or RangeError for a value of the wrong type
  */
 export function checkOptions(options: unknown, rules: RuleTable, of = ""): void {
-  if (typeof options !== "object" || options === null) {
-    const isIgnored = of === "" && options !== null;
-    must(isIgnored, of || "options", `{ ${Object.keys(rules).join(", ")} }`, options);
-    warnOfIgnored(options, Object.keys(rules));
-    return;
+  if (typeof options !== "object" || options === null || options instanceof Promise) {
+    must(false, of || "options", `{ ${Object.keys(rules).join(", ")} }`, options);
   }
   for (const name in options) {
     const rule = rules[name];
     if (rule === 0) continue;
     const given: unknown = options[name as keyof object];
-    if (rule === undefined) warnOfUnknown(name, Object.keys(rules), of);
-    else if (given !== undefined && !isValid(given, rule)) refuse(given, rule, pathOf(name, of));
+    if (rule === undefined) throw unknownOption(name, Object.keys(rules), of);
+    if (given !== undefined && !isValid(given, rule)) refuse(given, rule, pathOf(name, of));
   }
 }
 

@@ -1,5 +1,4 @@
 import { checkOptions, mustCount, type Rules, type RuleTable, shown } from "./arguments.ts";
-import { warnOfSeconds } from "./ignored-options.ts";
 
 /** A duration: a number of milliseconds, or a string with units, such as `"10s"`, `"1.5m"` or `"1h30m"`. */
 export type Duration =
@@ -63,22 +62,9 @@ export function timeoutMsOf(timeout: Duration, option = "timeout"): number {
 export function leaseTtlMs(ttl: Duration, option: string): number {
   const ms = durationMs(ttl, option);
   const expected = 'at least one second (numbers are milliseconds; for ten seconds, pass "10s")';
-  mustCount(!looksLikeSeconds(ttl), option, expected, ttl);
+  mustCount(typeof ttl !== "number" || ttl >= 1_000, option, expected, ttl);
   return ms;
 }
-
-/**
- * Like {@link leaseTtlMs}, but only warns about a number below 1000. For the arguments to which
- * released programs pass such numbers, and mean milliseconds.
- * @throws RangeError
- */
-export function lenientLeaseTtlMs(ttl: Duration, option: string): number {
-  const ms = durationMs(ttl, option);
-  if (looksLikeSeconds(ttl)) warnOfSeconds(option, ms);
-  return ms;
-}
-
-const looksLikeSeconds = (ttl: Duration): boolean => typeof ttl === "number" && ttl < 1_000;
 
 function parsedMs(text: string): number {
   const parts = DURATION_TEXT.exec(text);

@@ -7,7 +7,7 @@ import { ONCE, type Once, warn } from "./warn.ts";
 /** The positions of the calls that emit a warning. */
 function emitted(...calls: readonly (Once | undefined)[]): readonly number[] {
   using emit = vi.spyOn(process, "emitWarning").mockReturnValue();
-  for (const [at, once] of calls.entries()) warn("CONCLAVE_OPTION", String(at), once);
+  for (const [at, once] of calls.entries()) warn("CONCLAVE_HOLD", String(at), once);
   return emit.mock.calls.map(([message]) => Number(message));
 }
 

@@ -3,7 +3,8 @@
 import type { ClientContext } from "../../../etcd/context.ts";
 import { compare } from "../../../etcd/kv/compare.ts";
 import { op } from "../../../etcd/kv/op.ts";
-import { type CallOptions, limitsOf } from "../../../support/arguments/limits.ts";
+import { checkOptions } from "../../../support/arguments/arguments.ts";
+import { CALL_RULES, type CallOptions, limitsOf } from "../../../support/arguments/limits.ts";
 import { ConclaveError } from "../../../support/errors/errors.ts";
 import { decodeConfig, type ShardCount, type ShardKeys } from "./format.ts";
 import { GroupState } from "./group.ts";
@@ -90,6 +91,7 @@ export async function setDrained(
   isDrained: boolean,
   options: CallOptions = {},
 ): Promise<void> {
+  checkOptions(options, CALL_RULES);
   const name = checkedName(worker, "worker");
   const key = keys.drain(name);
   if (!isDrained) return void (await store.kv.delete(key, options));

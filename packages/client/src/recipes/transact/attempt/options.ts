@@ -64,8 +64,6 @@ export interface TransactRetryOptions {
    * does not count. With a limit, it does not wait for the turns of others. Default: unlimited.
    */
   readonly retries?: number | undefined;
-  /** The maximum number of attempts, including the first. @deprecated Use `retries`, which is one less. */
-  readonly attempts?: number | undefined;
   /**
    * What to do after `escalateAfter` conflicts. `"lock"`, the default, acquires a lock for the
    * remaining attempts. If it keeps losing, other transactions wait for this one, for up to
@@ -129,7 +127,6 @@ export const TRANSACT_RULES: Rules<TransactOptions> = {
     jitter: 0,
     max: 0,
     retries: 0,
-    attempts: 0,
     escalate: ["lock", "never"],
     escalateAfter: 0,
     lock: 0,
@@ -152,13 +149,9 @@ export interface ResolvedTransactOptions extends IsolationRules {
 /** @throws RangeError that names the invalid option */
 export function resolveTransactOptions(options: TransactOptions): ResolvedTransactOptions {
   const { retry = {}, opsMax = DEFAULT_TXN_OPS_MAX } = options;
-  if (retry.retries !== undefined && retry.attempts !== undefined) {
-    throw new TypeError("pass either retry.retries or the deprecated retry.attempts, not both");
-  }
-  const { retries = Number.POSITIVE_INFINITY, attempts = retries + 1 } = retry;
+  const { retries = Number.POSITIVE_INFINITY } = retry;
   const { escalate = "lock", escalateAfter = 5 } = retry;
   mustCount(typeof retries === "number" && retries >= 0, "retry.retries", "at least 0", retries);
-  mustCount(attempts >= 1, "retry.attempts", "at least 1", attempts);
   mustCount(escalateAfter >= 1, "retry.escalateAfter", "at least 1", escalateAfter);
   mustCount(opsMax >= 2, "opsMax", "at least 2", opsMax);
   const level = options.isolation ?? "serializable-snapshot";
@@ -167,7 +160,7 @@ export function resolveTransactOptions(options: TransactOptions): ResolvedTransa
     ...TERMS[level],
     isJittered: retry.jitter ?? true,
     pauseMaxMs: durationMs(retry.max ?? "1s", "retry.max"),
-    attemptsMax: attempts,
+    attemptsMax: retries + 1,
     isTimeLimited: options.timeout != null || options.signal != null,
     escalateAfter: escalate === "lock" ? escalateAfter : Number.POSITIVE_INFINITY,
     lockName: retry.lock === undefined ? null : nameOf(retry.lock, "retry.lock"),

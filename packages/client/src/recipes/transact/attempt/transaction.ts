@@ -2,7 +2,7 @@ import { type ByteString, byteStringOf, bytesOf } from "@conclave/base";
 import type { PutRequestInit } from "@conclave/wire";
 import { type Comparison, compare } from "../../../etcd/kv/compare.ts";
 import { type Bytes, bytesFrom, bytesToSend, NO_NAMESPACE, textOf } from "../../../etcd/kv/keys.ts";
-import { type Op, op, type PutOptions, targetOf } from "../../../etcd/kv/op.ts";
+import { type Op, op, PUT_RULES, type PutOptions, targetOf } from "../../../etcd/kv/op.ts";
 import {
   isTypedKey,
   type TypedKey,
@@ -11,7 +11,8 @@ import {
 } from "../../../etcd/kv/typed-key.ts";
 import type { Encoded } from "../../../etcd/kv/value-codec.ts";
 import { Hold } from "../../../ownership/holds/hold.ts";
-import { must, requireAwait } from "../../../support/arguments/arguments.ts";
+import { checkOptions, must, requireAwait } from "../../../support/arguments/arguments.ts";
+import { checkSurplus } from "../../../support/arguments/surplus.ts";
 import { ConclaveError, hasCode } from "../../../support/errors/errors.ts";
 import { ONCE, warn } from "../../../support/errors/warn.ts";
 import { ReadSet, type Seen, type SnapshotReader } from "./reads.ts";
@@ -159,11 +160,8 @@ export class Transaction {
   get<const Keys extends readonly AnyKey[]>(
     keys: Keys,
   ): Promise<{ -readonly [At in keyof Keys]: ValueOf<Keys[At]> | null }>;
-  /** @deprecated Pass an array. Spreading a list of one key returns its value, not an array. */
-  get<const Keys extends readonly AnyKey[]>(
-    ...keys: Keys
-  ): Promise<{ -readonly [At in keyof Keys]: ValueOf<Keys[At]> | null }>;
-  get(...keys: readonly unknown[]): Promise<unknown> {
+  get(keys: unknown): Promise<unknown> {
+    checkSurplus(arguments, 1, "to read several keys, pass an array");
     return this.#read(keys, (encoded, key) => encoded && decoded(key, encoded));
   }
 
@@ -176,11 +174,8 @@ export class Transaction {
   getOrThrow<const Keys extends readonly AnyKey[]>(
     keys: Keys,
   ): Promise<{ -readonly [At in keyof Keys]: ValueOf<Keys[At]> }>;
-  /** @deprecated Pass an array. Spreading a list of one key returns its value, not an array. */
-  getOrThrow<const Keys extends readonly AnyKey[]>(
-    ...keys: Keys
-  ): Promise<{ -readonly [At in keyof Keys]: ValueOf<Keys[At]> }>;
-  getOrThrow(...keys: readonly unknown[]): Promise<unknown> {
+  getOrThrow(keys: unknown): Promise<unknown> {
+    checkSurplus(arguments, 1, "to read several keys, pass an array");
     return this.#read(keys, (encoded, key) => {
       if (encoded !== null) return decoded(key, encoded);
       const name = JSON.stringify(textOf(bytesFrom(targetOf(key).key)));
@@ -213,9 +208,11 @@ export class Transaction {
   async getAll(
     range: { readonly prefix: string } | TypedKeys<unknown>,
   ): Promise<readonly TransactionPair<unknown>[]> {
+    checkSurplus(arguments, 1);
     const expected = "{ prefix } or the `all` property of a typed key";
     must(typeof range?.prefix === "string", "range", expected, range);
     const isTyped = "has" in range;
+    if (!isTyped) checkOptions(range, { prefix: 0 }, "range");
     return (await this.#findAll(range.prefix))
       .filter(({ keyText }) => !isTyped || range.has(keyText))
       .map((pair) => ({
@@ -230,13 +227,16 @@ export class Transaction {
     value: WrittenTo<Key>,
     options: PutOptions = {},
   ): void {
+    checkSurplus(arguments, 3);
     this.#assertOpen();
+    checkOptions(options, PUT_RULES);
     const encoded = isTypedKey(key) ? key.encode(value) : (value as Bytes);
     this.writes.put(idOf(key), bytesFrom(encoded), options);
   }
 
   /** Deletes a key when the transaction commits. @throws ConclaveError CLOSED */
   delete(key: AnyKey): void {
+    checkSurplus(arguments, 1);
     this.#assertOpen();
     this.writes.set(idOf(key), { bytes: null, options: {} });
   }
@@ -248,6 +248,7 @@ export class Transaction {
    * @throws TypeError if the operation is not a put; ConclaveError CLOSED
    */
   add(prepared: Op<unknown>): void {
+    checkSurplus(arguments, 1);
     this.#assertOpen();
     const put =
       typeof prepared?.request === "function" && prepared.request(NO_NAMESPACE).requestPut;
@@ -265,6 +266,7 @@ export class Transaction {
    * @throws LockLostError if the hold is already known to be lost. If the loss is detected at commit, the transaction rejects with this error.
    */
   require(hold: Requirable | Omit<Requirable, "assert">): void {
+    checkSurplus(arguments, 1);
     this.#assertOpen();
     const required: RequiredHold = hold;
     must(
@@ -287,6 +289,7 @@ export class Transaction {
    * by the callback does not undo the commit, and becomes an uncaught exception.
    */
   onCommit(callback: (revision: number) => void): void {
+    checkSurplus(arguments, 1);
     this.#assertOpen();
     must(typeof callback === "function", "callback", "a function", callback);
     this.callbacks.push(callback);
@@ -294,6 +297,7 @@ export class Transaction {
 
   /** Returns an error to throw to abort the transaction: `throw tx.abort("insufficient funds")`. Nothing is written. */
   abort(reason: string | Error): ConclaveError {
+    checkSurplus(arguments, 1);
     const message = typeof reason === "string" ? reason : reason.message;
     this.#aborted = new ConclaveError("ABORTED", "not-applied", message, { cause: reason });
     return this.#aborted;
@@ -320,6 +324,7 @@ export class Transaction {
    * ```
    */
   wait(): ConclaveError {
+    checkSurplus(arguments, 0);
     this.#assertOpen();
     const message = "the transaction waits for a change; its body must rethrow this error";
     this.waitRequest ??= new ConclaveError("ABORTED", "not-applied", message);
@@ -344,13 +349,13 @@ export class Transaction {
     return { isOutdated: this.#isOutdated, aborted: this.#aborted };
   }
 
-  /** Resolves to a single value for one key, and to an array for an array or several keys. */
+  /** Resolves to a single value for one key, and to an array for an array. */
   #read(
-    given: readonly unknown[],
+    given: unknown,
     decode: (encoded: Encoded | null, key: AnyKey) => unknown,
   ): Promise<unknown> {
-    const isSingle = given.length === 1 && !Array.isArray(given[0]);
-    const keys = (given.length === 1 ? given.flat() : given) as readonly AnyKey[];
+    const isSingle = !Array.isArray(given);
+    const keys = [given].flat() as readonly AnyKey[];
     const read = this.#find(keys).then((found) => {
       const values = found.map((encoded, at) => decode(encoded, keys[at]!));
       return isSingle ? values[0] : values;
