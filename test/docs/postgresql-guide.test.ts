@@ -148,19 +148,17 @@ describe.skipIf(missing !== "")(`the guide to fencing in PostgreSQL${missing}`, 
     },
   );
 
-  test("a fence as a parameter is sent as JSON, with a warning that names the number", async () => {
-    const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-    onTestFinished(() => emitWarning.mockRestore());
+  test("a fence as a parameter arrives as its digits, in a number and in a text", async () => {
     const fence = await fenceOf("parameter");
-    const asNumber = await guide.pool.query("SELECT $1::bigint AS fence", [fence.revision]);
-    expect(asNumber.rows).toEqual([{ fence: String(fence.revision) }]);
-    expect(emitWarning).not.toHaveBeenCalled();
+    const sent = await guide.pool.query("SELECT $1::bigint AS a, $2::text AS b", [fence, fence]);
+    expect(sent.rows).toEqual([{ a: String(fence.revision), b: `${fence}` }]);
+  });
 
-    const asJson = await guide.pool.query("SELECT $1::json AS a, $2::text AS b", [fence, fence]);
-    expect(asJson.rows).toEqual([{ a: `${fence}`, b: `"${fence}"` }]);
-    expect(emitWarning).toHaveBeenCalledExactlyOnceWith(expect.stringContaining("fence.revision"), {
-      code: "CONCLAVE_FENCE_PARAMETER",
-    });
+  test("a fence that is stored as JSON text equals its digits once the quotes are removed", async () => {
+    const fence = await fenceOf("stored");
+    const text = `SELECT $1::text = $2 AS before, btrim($1::text, '"') = $2 AS after`;
+    const compared = await guide.pool.query(text, [JSON.stringify(fence), fence]);
+    expect(compared.rows).toEqual([{ before: false, after: true }]);
   });
 
   test("a reserved seat is sold once, and a token with another fence writes nothing", async () => {

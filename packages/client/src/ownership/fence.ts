@@ -1,6 +1,5 @@
 import { assert } from "@conclave/base";
 import { FENCE_SCOPE, type FenceScope } from "../fencing/fence-scope.ts";
-import { ONCE, warn } from "../support/errors/warn.ts";
 
 /** Enough digits for every safe integer, so that fences of equal width sort as text. */
 const TEXT_DIGITS = 16;
@@ -41,14 +40,9 @@ export class Fence {
     return this.toString();
   }
 
-  /**
-   * `pg` calls this for a parameter of a query. The result is JSON, as for any other object,
-   * because programs have stored fences in that form and compare new ones with them.
-   * @internal
-   */
+  /** `pg` calls this for a parameter of a query, and would otherwise send JSON. @internal */
   toPostgres(): string {
-    warnOfJsonParameter();
-    return JSON.stringify(this);
+    return this.toString();
   }
 
   /** Returns the revision, so that `<` and `>` compare fences. */
@@ -75,10 +69,3 @@ export function holderFence(revision: number, scope: FenceScope): Fence {
 
 /** Whether the program has got a `StaleFenceError` for a holder's fence. */
 export const isKnownStale = (fence: Fence): boolean => scopes.get(fence)?.isStale === true;
-
-function warnOfJsonParameter(): void {
-  const message =
-    "pg sends a Fence as JSON, with quotation marks, which a numeric column rejects. " +
-    "Pass fence.revision for a numeric column, or JSON.stringify(fence) to keep sending JSON";
-  warn("CONCLAVE_FENCE_PARAMETER", message, ONCE);
-}
