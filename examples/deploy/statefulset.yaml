@@ -278,11 +278,6 @@ data:
       export ETCD_INITIAL_CLUSTER_STATE=existing
     fi
     exec conclave "$@"
-  limit-stop: |
-    #!/bin/sh
-    # Pods of chart 0.2.0 start with this command, and may restart before an upgrade reaches them.
-    shift
-    exec "$@"
 ---
 # One address in front of the ready members, for clients that cannot use several.
 apiVersion: v1

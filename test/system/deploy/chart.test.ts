@@ -157,8 +157,7 @@ describe.skipIf(!helm.present)(`the chart${missingOf([helm])}`, { timeout: TIMEO
     ["replicas=3", 30],
     ["terminationGracePeriodSeconds=90", 90],
     ["terminationGracePeriodSeconds=null", 30],
-    // The default of chart 0.2.0, which many values files contain.
-    ["terminationGracePeriodSeconds=86400", 30],
+    ["terminationGracePeriodSeconds=86400", 86_400],
   ])("with %s, a deleted pod is replaced after at most %i seconds", async (values, seconds) => {
     const [{ spec }] = (await rendered(values)).of("StatefulSet");
     expect(spec.template.spec.terminationGracePeriodSeconds).toBe(seconds);

@@ -15,7 +15,7 @@ import { afterAll, beforeAll, describe, expect, onTestFailed, onTestFinished, te
 import { parse } from "yaml";
 import { builtRelease, isInHistory, releaseFolder } from "../../support/built-release.ts";
 import type { ControlPlane } from "../../support/kubernetes.ts";
-import { LAST_RELEASE, releaseIndex } from "../../support/releases.mjs";
+import { LAST_RELEASE } from "../../support/releases.mjs";
 import type { CommandResult } from "../../support/run-command.ts";
 import { builtClient, helm, kubectl, missingOf, rclone, seaweedfs } from "../../support/tools.ts";
 import { startBucket } from "./bucket.ts";
@@ -23,7 +23,6 @@ import { EXTENSIONS } from "./extension-values.ts";
 import { DEPLOY, IMAGE_USER, ROOT } from "./image.ts";
 import { CLUSTER_TOOLS, Cluster, patiently } from "./kubernetes/cluster.ts";
 import type { ContainerRecord } from "./kubernetes/container-record.ts";
-import { ctr } from "./kubernetes/node-programs.ts";
 import { ADDRESSES, PATIENCE_MS, type Sandbox } from "./kubernetes/sandbox.ts";
 
 const TIMEOUT_MS = 10 * PATIENCE_MS;
@@ -31,10 +30,6 @@ const TIMEOUT_MS = 10 * PATIENCE_MS;
 const INSTALL =
   "helm install conclave examples/deploy/chart --set image.repository=conclave,image.tag=v1,readinessDelaySeconds=0";
 const UPGRADE = "helm upgrade conclave examples/deploy/chart --reset-then-reuse-values --set";
-/** Its chart lacks most of the current values. */
-const EARLY_RELEASE = releaseIndex.get("0.3.0").commit;
-/** Its pods have a preStop hook and a grace period of a day. */
-const HOOK_RELEASE = releaseIndex.get("0.4.0").commit;
 const READY = { type: "Ready", status: "True" };
 const missing = missingOf([...CLUSTER_TOOLS, helm, builtClient]);
 
@@ -358,13 +353,10 @@ const lastFence = (): number =>
 describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: TIMEOUT_MS }, () => {
   beforeAll(async () => {
     const tags = { [ROOT]: ["v1", "v2", "local"] };
-    for (const [tag, commit] of Object.entries({
-      "0.4.0": HOOK_RELEASE,
-      last: LAST_RELEASE.commit,
-    })) {
-      if (!isInHistory(commit)) continue;
+    const { commit } = LAST_RELEASE;
+    if (isInHistory(commit)) {
       await builtRelease(commit);
-      tags[releaseFolder(commit)] = [tag];
+      tags[releaseFolder(commit)] = ["last"];
     }
     cluster = await Cluster.start(tags);
     ({ plane, sandbox, record } = cluster);
@@ -518,60 +510,6 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
       expect(await run("kubectl exec conclave-0 -- restore-backup --check")).toContain(
         "can be restored",
       );
-      await removeAll();
-    },
-  );
-
-  test.skipIf(!isInHistory(HOOK_RELEASE))(
-    "an installation of 0.4.0 is upgraded without losing a lock",
-    async () => {
-      await enter("previous");
-      const released = INSTALL.replace("examples/deploy", releasedChart(HOOK_RELEASE));
-      const notes = await run(`${released},image.tag=0.4.0`);
-      await settled(3);
-      await startApplication(notes);
-      await losingNothing(async () => {
-        // This flag keeps the defaults of the installed chart. The rollout pauses at the first pod.
-        await cluster.hold("conclave-2");
-        await run(`${UPGRADE.replace("reset-then-", "")} image.tag=v2`);
-        // An earlier pod can still restart its container when it has the new scripts.
-        await patiently(() =>
-          run("kubectl exec conclave-0 -- grep -q 0.2.0 /opt/scripts/limit-stop"),
-        );
-        await run(
-          "kubectl exec conclave-0 -- /opt/scripts/limit-stop 30 /opt/scripts/start-member version",
-        );
-        await cluster.hold(null);
-        await settled(3);
-      });
-      expect(await get("pods/conclave-0")).toMatchObject({
-        spec: { terminationGracePeriodSeconds: 30 },
-      });
-      await removeAll();
-    },
-  );
-
-  test.skipIf(!isInHistory(EARLY_RELEASE))(
-    "an installation of the chart of 0.3.0 is upgraded, to another user ID",
-    async () => {
-      await enter("released");
-      const [image, digest] = ["docker.io/library/conclave", `sha256:${"0".repeat(64)}`];
-      await ctr(sandbox, "images", "tag", `${image}:v1`, `${image}@${digest}`);
-      const released = INSTALL.replace("examples/deploy", releasedChart(EARLY_RELEASE));
-      const notes = await run(`${released},image.digest=${digest}`);
-      await settled(3);
-      await startApplication(notes);
-      const founders = await memberIds();
-      expect(await run(`${UPGRADE} image.tag=v2 --dry-run=server`)).toContain(
-        "WARNING: image.tag has changed",
-      );
-
-      const user = ["runAsUser", "fsGroup"].map((key) => `podSecurityContext.${key}=1000660000`);
-      // This flag omits the defaults of the values that the released chart did not have.
-      await run(`${UPGRADE.replace("reset-then-", "")} image.tag=v2,image.digest=,${user.join()}`);
-      await survivesRestartAndLoss();
-      expect(await memberIds()).toEqual(founders);
-      await applicationWrites();
       await removeAll();
     },
   );

@@ -5,11 +5,6 @@ metadata:
   {{- include "conclave.metadata" (list .) | nindent 2 }}
 data:
   {{- (.Files.Glob (ternary "scripts/*" "scripts/{start-member,restore-backup,check-others.mjs,p*.mjs}" .Values.setupJob)).AsConfig | nindent 2 }}
-  limit-stop: |
-    #!/bin/sh
-    # Pods of chart 0.2.0 start with this command, and may restart before an upgrade reaches them.
-    shift
-    exec "$@"
   {{- with .Values.auth }}
   {{- if .enabled }}
   users: |

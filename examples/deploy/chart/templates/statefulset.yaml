@@ -32,9 +32,7 @@ spec:
       {{- end }}
       automountServiceAccountToken: {{ .Values.automountServiceAccountToken | default false }}
       # On SIGTERM a member transfers the leadership first, and stops in about a second.
-      {{- /* 86400 is the default of chart 0.2.0, which copied files and --reuse-values retain. */}}
-      {{- $grace := int .Values.terminationGracePeriodSeconds }}
-      terminationGracePeriodSeconds: {{ has $grace (list 0 86400) | ternary 30 $grace }}
+      terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds | default 30 }}
       {{- if .Values.sidecars }}
       # As process 1, a program without a handler would ignore SIGTERM, and delay the pod for that whole time.
       shareProcessNamespace: true
