@@ -11,6 +11,7 @@ export {
 } from "./byte-string.ts";
 export type { Clock, Timer } from "./clock.ts";
 export { crc32c } from "./crc32c.ts";
+export { decodeText } from "./decode-text.ts";
 export { type Deferred, deferred } from "./deferred.ts";
 export { escaped, escapedLines } from "./escaped.ts";
 export { Fifo } from "./fifo.ts";

@@ -53,10 +53,5 @@ export {
 } from "./server/sniff.ts";
 export type { BodyReader, WebAnswer, WebHead, WebRequest } from "./server/web-call.ts";
 export { lacksDigitalSignature } from "./tls/key-usage.ts";
-export {
-  certificatesAmong,
-  type FoundCertificates,
-  type PemBlock,
-  pemBlocksOf,
-} from "./tls/pem.ts";
+export { type PemBlock, pemBlocksOf } from "./tls/pem.ts";
 export { verifyingName } from "./tls/server-name.ts";

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { type ConnectionOptions, connect, createServer } from "node:tls";
 import type { TlsOptions } from "@conclave/client";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { checkedTls } from "../../../packages/client/src/etcd/transport/check-tls.ts";
 import {
   createAuthority,
@@ -31,10 +31,6 @@ test.each<[how: string, tls: TlsOptions]>([
   ["as buffers and lists", { ca: [Buffer.from(ca)], cert: Buffer.from(cert), key: [{ pem: key }] }],
   ["with the line ends of Windows", { ca: windows(ca), cert: windows(cert), key: windows(key) }],
   ["with a byte order mark", { ca: `\uFEFF${ca}`, cert: `\uFEFF${cert}`, key: `\uFEFF${key}` }],
-  ["as PowerShell writes them", { ca: Buffer.from(`\uFEFF${ca}`, "utf16le") }],
-  ["in one line, as environment variables have them", { cert, key: key.replaceAll("\n", "\\n") }],
-  ["indented, as YAML has them", { cert, key: key.replaceAll(/^/gm, "  ") }],
-  ["with the CA before the certificate", { cert: ca + cert, key }],
   ["with a passphrase", { cert, key: encrypted, passphrase }],
   ["with an invalid CA if the server is not verified", { ca: "/x", rejectUnauthorized: false }],
 ])("certificates and keys are accepted %s", (_, tls) => {
@@ -49,19 +45,10 @@ test("a setting that is undefined does not replace the default of the SDK or of 
 const { cert: other } = await createAuthority({ commonName: "other", days: 1 });
 
 test.each<[how: string, bundle: Buffer]>([
-  ["without a newline between certificates", Buffer.from(other.trim() + ca.trim())],
   ["with a byte order mark before each certificate", Buffer.from(`\uFEFF${other}\uFEFF${ca}`)],
-  ["with a byte order mark in place of a newline", Buffer.from(`${other.trim()}\uFEFF${ca}`)],
-  ["with the option of a shell's echo", Buffer.from(`${other}-e ${ca}`)],
-  ["with a zero-width space", Buffer.from(`${other}\u200b${ca}`)],
-  ["with CR line ends", Buffer.from((other + ca).replaceAll("\n", "\r"))],
-  ["with escaped CRLF line ends", Buffer.from((other + ca).replaceAll("\n", "\\r\\n"))],
+  ["with CRLF line ends", Buffer.from(windows(other + ca))],
   ["with trailing spaces", Buffer.from((other + ca).replaceAll("\n", " \t\n"))],
-  ["in UTF-16", Buffer.from(`\uFEFF${windows(other + ca)}`, "utf16le")],
-  ["in UTF-16 without a byte order mark", Buffer.from(other + ca, "utf16le").swap16()],
-  ["with spaces for line breaks", Buffer.from((other + ca).replaceAll("\n", " "))],
-  ["without line breaks", Buffer.from((other + ca).replaceAll("\n", ""))],
-  ["in DER", new X509Certificate(ca).raw],
+  ["with titles", Buffer.from(`# --- Société\n${other}\nsubject=CN = authority\n${ca.trim()}`)],
 ])("a CA file that a member accepts verifies a server %s", async (_, bundle) => {
   expect(new PemFile("ca.crt", bundle).certificates().map(String)).toContain(ca);
   const own = await issueCertificate(authority, { commonName: "m", hosts: ["127.0.0.1"], days: 1 });
@@ -80,18 +67,29 @@ const lines = other.split("\n");
 const damaged = lines.toSpliced(3, 1).join("\n");
 const truncated = `${lines.slice(0, 3).join("\n")}\n`;
 
-test.each([
-  ["certificate 1 is damaged", damaged + ca],
-  ["certificate 1 is truncated", truncated + ca],
-  ["certificate 2 is truncated", ca + truncated],
-])("if %s, a member and the SDK warn, and use the other", (problem, bundle) => {
-  const file = new PemFile("ca.crt", Buffer.from(bundle));
-  expect(file.trustAnchors()).toEqual([ca]);
-  expect(file.warnings).toEqual([`ca.crt: ${problem}, and is ignored`]);
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  for (const _connection of [1, 2]) expect(checkedTls({ ca: bundle }).ca).toBe(ca);
-  expect(warn.mock.calls.map(([text]) => text)).toEqual([expect.stringContaining(problem)]);
+const INCOMPLETE = "is not a complete PEM block";
+const second = `the part from line ${ca.split("\n").length}`;
+
+test.each<[what: string, bundle: string | Buffer, problem: string]>([
+  ["a damaged certificate", damaged + ca, "the part from line 1 is a damaged certificate"],
+  ["a truncated first certificate", truncated + ca, `line 1 ${INCOMPLETE}`],
+  ["a truncated second certificate", ca + truncated, `${second} ${INCOMPLETE}`],
+  ["no BEGIN line", ca + lines.slice(1).join("\n"), INCOMPLETE],
+  ["no line break between certificates", other.trim() + ca, INCOMPLETE],
+  ["text before BEGIN", `${ca}-e ${other}`, `${second} ${INCOMPLETE}`],
+  ["a zero-width space", `${ca}\u200b${other}`, `${second} ${INCOMPLETE}`],
+  ["typographic dashes", ca + other.replaceAll("-----", "\u2014\u2013"), INCOMPLETE],
+  ["indentation", ca + other.replaceAll(/^/gm, "  "), INCOMPLETE],
+  ["CR line ends", ca + other.replaceAll("\n", "\r"), INCOMPLETE],
+  ["escaped line breaks", ca + other.replaceAll("\n", "\\n"), INCOMPLETE],
+  ["spaces for line breaks", ca + other.replaceAll("\n", " "), INCOMPLETE],
+  ["a PKCS#7 block", ca + other.replaceAll("CERTIFICATE", "PKCS7"), "openssl pkcs7"],
+  ["UTF-16", Buffer.from(`\uFEFF${ca}`, "utf16le"), "is not UTF-8"],
+  ["UTF-16 without a byte order mark", Buffer.from(ca, "utf16le"), "is not UTF-8"],
+  ["DER", new X509Certificate(ca).raw, "convert it from DER to PEM"],
+])("a CA file with %s is refused by a member and the SDK", (_, bundle, problem) => {
+  expect(() => new PemFile("ca.crt", Buffer.from(bundle))).toThrow(problem);
+  expect(() => checkedTls({ ca: bundle })).toThrow(problem);
 });
 
 test.each([
@@ -101,32 +99,15 @@ test.each([
 ])("a certificate that is commented out %s is not trusted", (_, disabled) => {
   for (const bundle of [ca + disabled, disabled + ca]) {
     const file = new PemFile("ca.crt", Buffer.from(bundle));
-    // With a warning, a running member would keep the previous file.
-    expect([file.trustAnchors(), file.warnings, file.skipped]).toEqual([[ca], [], []]);
+    expect(file.trustAnchors()).toEqual([ca]);
     expect(checkedTls({ ca: bundle }).ca).toBe(ca);
   }
-});
-
-test("a certificate behind other text is not trusted, and is reported but not as damaged", () => {
-  const bundle = `${ca}DISABLED ${other}`;
-  const warning = expect.stringContaining("certificate 2 is ignored, because text precedes BEGIN");
-  const file = new PemFile("ca.crt", Buffer.from(bundle));
-  expect([file.trustAnchors(), file.warnings, file.skipped]).toEqual([[ca], [], [warning]]);
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  for (const _connection of [1, 2]) expect(checkedTls({ ca: bundle }).ca).toBe(ca);
-  expect(warn).toHaveBeenCalledExactlyOnceWith(warning, { code: "CONCLAVE_TLS" });
-});
-
-test("a title disables nothing in a bundle that has lost its line breaks", () => {
-  const bundle = `# Our CA\n${ca}# Their CA\n${other}`.replaceAll("\n", " ");
-  expect(checkedTls({ ca: `${bundle}\n` }).ca).toBe(ca + other);
-  expect(() => checkedTls({ ca: `# ${ca.replaceAll("\n", " ")}` })).toThrow("commented out");
 });
 
 test.each([
   ["it is empty", "\n"],
   ["base64 -d", btoa(ca)],
+  ["commented out", `# ${ca}`],
   ["openssl pkcs7", ca.replaceAll("CERTIFICATE", "PKCS7")],
 ])("the error for an unusable caFile has its path and says: %s", (advice, content) => {
   const read: TlsOptions = { caFile: "roots.pem", ca: Buffer.from(content) };
@@ -136,8 +117,7 @@ test.each([
 test("a key that is encrypted in the traditional format keeps its headers", () => {
   const encryption = { cipher: "aes-256-cbc", passphrase };
   const pem = createPrivateKey(key).export({ format: "pem", type: "sec1", ...encryption });
-  const oneLine = String(pem).replaceAll("\n", " ");
-  expect(checkedTls({ cert, key: oneLine, passphrase }).key).toBe(pem);
+  expect(checkedTls({ cert, key: windows(String(pem)), passphrase }).key).toBe(pem);
 });
 
 const notPem = "must be the content of a PEM file";
@@ -146,7 +126,7 @@ test.each<[what: string, tls: TlsOptions, complaint: string]>([
   [
     "a certificate and its key, swapped",
     { cert: key, key: cert },
-    "tls.cert and tls.key are swapped",
+    "-----BEGIN CERTIFICATE-----; it holds: private key",
   ],
   ["the path of an authority", { ca: "/etc/ssl/ca.pem" }, `tls.ca ${notPem}`],
   ["the path of a certificate", { cert: "client.pem", key }, `tls.cert ${notPem}`],
@@ -156,7 +136,9 @@ test.each<[what: string, tls: TlsOptions, complaint: string]>([
     "ca.pem" as unknown as TlsOptions,
     "tls must be an object such as { ca, cert, key",
   ],
-  ["only a damaged authority", { ca: damaged }, "tls.ca cannot be read: certificate 1 is damaged"],
+  ["a path in a list of authorities", { ca: [ca, "/etc/ssl/ca.pem"] }, `tls.ca ${notPem}`],
+  ["the CA before the certificate", { cert: ca + cert, key }, "the certificate before its issuers"],
+  ["a key in one line", { cert, key: key.replaceAll("\n", "\\n") }, "tls.key cannot be read"],
   ["nothing in the file", { ca: "" }, `tls.ca ${notPem}`],
   ["a promise", { ca: Promise.resolve(ca) as unknown as string }, `tls.ca ${notPem.slice(0, 27)}`],
   [
@@ -174,13 +156,4 @@ test.each<[what: string, tls: TlsOptions, complaint: string]>([
   const check = () => checkedTls(tls);
   expect(check).toThrow(TypeError);
   expect(check).toThrow(complaint);
-});
-
-test("each damaged bundle causes one warning, however many there are", () => {
-  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-  const damaged = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
-  // The warning names the position of the damaged certificate.
-  const bundles = Array.from({ length: 110 }, (_, count) => `${ca}${damaged.repeat(count + 1)}`);
-  for (const bundle of [...bundles, ...bundles]) checkedTls({ ca: bundle });
-  expect(warn).toHaveBeenCalledTimes(bundles.length);
 });

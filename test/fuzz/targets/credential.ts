@@ -30,9 +30,9 @@ export const credentialTargets: readonly FuzzTarget[] = [
       Buffer.from(`\uFEFF${authority.cert}`, "utf16le"),
     ],
     run: (input) => {
-      const file = new PemFile("fuzzed.pem", Buffer.from(input));
-      file.revocationLists();
       try {
+        const file = new PemFile("fuzzed.pem", Buffer.from(input));
+        file.revocationLists();
         return `${file.certificates().length} certificates, key: ${file.privateKey() !== null}`;
       } catch (error) {
         assert((error as Error).message.includes("fuzzed.pem"), "an error names the file");

@@ -22,7 +22,6 @@ test.each([
   [`${ROOT}app,prefix=,no-password=true`, "line 2: every user except root needs a prefix"],
   [`${ROOT}app,no-password=true,prefix=app/*`, "line 2: a prefix covers all keys"],
   [`${ROOT}app,no-password=true,prefix=app/ # shop`, "line 2: a comment needs a line"],
-  [`${ROOT}app,no-password=true,prefix=caf\uFFFD/`, "line 2: it is not in UTF-8"],
   [ROOT + ROOT, "line 2: an earlier line has the same name"],
   [`${ROOT}app,no-password=true,prefix=${"x".repeat(512)}`, "line 2: it is longer than"],
   [ROOT + many(USERS_MAX), `at most ${USERS_MAX} users`],
@@ -44,11 +43,13 @@ test("a password file is found beside the list, and its final line break is drop
     return readInitialUsers(join(directory, "users"), { hash: async (text) => `<${text}>` });
   };
   expect(await read(" a b\r\n")).toMatchObject([{ name: "root", passwordHash: "< a b>" }]);
-  for (const saved of ["\uFEFFé", "é\n\n", Buffer.from("\uFEFFé\r\n", "utf16le")]) {
+  for (const saved of ["\uFEFFé", "é\n\n"]) {
     expect(await read(saved)).toMatchObject([{ passwordHash: "<é>" }]);
   }
-  for (const saved of ["a\nb", "a \n", Buffer.from("é", "latin1"), Buffer.from("ab", "utf16le")]) {
-    await expect(read(saved)).rejects.toThrow("a single line of UTF-8");
+  for (const saved of ["a\nb", "a \n"]) await expect(read(saved)).rejects.toThrow("a single line");
+  const utf16 = ["ab", "\uFEFFab"].map((text) => Buffer.from(text, "utf16le"));
+  for (const saved of [Buffer.from("é", "latin1"), ...utf16]) {
+    await expect(read(saved)).rejects.toThrow("password is not UTF-8");
   }
   await expect(read("\n")).rejects.toThrow("needs a password of 1 to 72 bytes");
   await expect(read("x".repeat(73))).rejects.toThrow("needs a password of 1 to 72 bytes");

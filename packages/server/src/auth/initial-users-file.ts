@@ -1,9 +1,9 @@
 import { readFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
+import { decodeText } from "@conclave/base";
 import { optionsOf } from "../config/auth-settings.ts";
 import { unquoted } from "../config/typed-values.ts";
 import { ConfigError, checkSetting } from "../config/values.ts";
-import { decodeText } from "../tls/decode-text.ts";
 import { PASSWORD_BYTES_MAX } from "./passwords.ts";
 
 const SETTING = "initialUsers";
@@ -15,8 +15,6 @@ const CREDENTIALS = ["password-file", "password-hash", "no-password"];
 const FORM =
   "NAME[,prefix=PREFIX], then password-file=FILE, password-hash=HASH or no-password=true";
 const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z0-9]{53}$/;
-/** What remains of text in an unknown encoding. */
-const UNDECODED = /[\0\uFFFD]/;
 
 /** A line of the file given as `--initial-users`. */
 export interface InitialUser {
@@ -36,7 +34,6 @@ export function parseInitialUsers(text: string): readonly InitialUser[] {
     const check = (condition: boolean, rule: string): void =>
       checkSetting(condition, SETTING, `has an error in line ${index + 1}: ${rule}`);
     check(Buffer.byteLength(line) <= LINE_BYTES_MAX, `it is longer than ${LINE_BYTES_MAX} bytes`);
-    check(!UNDECODED.test(line), "it is not in UTF-8");
     check(!/\s#/.test(line), "a comment needs a line of its own");
     const [first = "", ...parts] = line.split(",");
     const name = unquoted(first);
@@ -75,17 +72,19 @@ export async function readInitialUsers(
   passwords: { hash(password: string, user: string): Promise<string> },
 ): Promise<readonly InitialUser[]> {
   const read = (file: string): Promise<string> =>
-    readFile(file).then(decodeText, (error: Error) => {
-      throw new ConfigError(SETTING, `cannot be read: ${error.message}`);
-    });
+    readFile(file)
+      .then((bytes) => decodeText(bytes, file))
+      .catch((error: Error) => {
+        throw new ConfigError(SETTING, `cannot be read: ${error.message}`);
+      });
   const withHash = async (user: InitialUser): Promise<InitialUser> => {
     if (user.passwordFile === null) return user;
     const file = resolve(dirname(path), user.passwordFile);
     const password = (await read(file)).replace(/[\r\n]+$/, "");
     // The users are created only once, so a misread password would lock the administrator out.
-    const isLine = !/[\r\n]|\s$/.test(password) && !UNDECODED.test(password);
+    const isLine = !/[\r\n]|\s$/.test(password);
     const fits = password !== "" && Buffer.byteLength(password) <= PASSWORD_BYTES_MAX;
-    const form = `1 to ${PASSWORD_BYTES_MAX} bytes, as a single line of UTF-8 without trailing spaces`;
+    const form = `1 to ${PASSWORD_BYTES_MAX} bytes, as a single line without trailing spaces`;
     checkSetting(isLine && fits, SETTING, `needs a password of ${form}, in ${file}`);
     return { ...user, passwordHash: await passwords.hash(password, user.name) };
   };

@@ -1,5 +1,5 @@
 import { createPublicKey, type JsonWebKey, type KeyObject } from "node:crypto";
-import { decodeText } from "../tls/decode-text.ts";
+import { decodeText } from "@conclave/base";
 import { importKey, isShortRsaKey, type TokenKey } from "./json-web-token.ts";
 
 /** Ed25519 is the name that RFC 9864 gives to EdDSA with that curve, so a key serves both. */
@@ -20,7 +20,7 @@ export type ProviderDocument =
 
 /** @throws KeySetError */
 export function parseProviderDocument(bytes: Uint8Array): ProviderDocument {
-  const text = decodeText(bytes);
+  const text = textOf(bytes);
   const expected = "expected a JSON Web Key Set, a single key or an OpenID discovery document";
   let json: Readonly<Record<string, unknown>>;
   try {
@@ -39,6 +39,14 @@ export function parseProviderDocument(bytes: Uint8Array): ProviderDocument {
   throw new KeySetError(
     `${expected}; received JSON without "keys", "kty", or "jwks_uri" and "issuer"`,
   );
+}
+
+function textOf(bytes: Uint8Array): string {
+  try {
+    return decodeText(bytes, "the document");
+  } catch (error) {
+    throw new KeySetError((error as Error).message);
+  }
 }
 
 export interface KeySet {

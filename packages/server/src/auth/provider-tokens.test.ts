@@ -173,7 +173,6 @@ test("an unknown key triggers a read at most every five seconds, and an outage k
 
 test.each<[string, string | Buffer]>([
   ["a byte order mark", `\uFEFF${KEY_SET}\r\n`],
-  ["UTF-16", Buffer.from(`\uFEFF${KEY_SET}`, "utf16le")],
   ["a single key", JSON.stringify(jwk)],
   ["a key without kid and alg", JSON.stringify({ ...jwk, kid: undefined, alg: undefined })],
   ["two keys with one kid", JSON.stringify({ keys: [signingKey("one").jwk, null, jwk] })],
@@ -196,6 +195,7 @@ const ED448 = generateKeyPairSync("ed448").publicKey.export({ format: "jwk" });
 test.each([
   [null, "ENOENT"],
   ["", "received an empty document"],
+  [Buffer.from(`\uFEFF${KEY_SET}`, "utf16le"), "is not UTF-8"],
   ["<html>", "received text that is not valid JSON"],
   ["null", 'received JSON without "keys"'],
   ['{"keys":[]}', "no usable signing key"],

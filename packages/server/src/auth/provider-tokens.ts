@@ -136,9 +136,6 @@ export class ProviderTokens {
       ...(issuer !== null && { issuer }),
       ...(audience !== null && { audience }),
     });
-    for (const problem of published.warnings) {
-      this.#logger.warn("a part of a TLS file cannot be read", { problem });
-    }
     for (const problem of problems) {
       this.#logger.warn("a key of the identity provider should be replaced", { source, problem });
     }

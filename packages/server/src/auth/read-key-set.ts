@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { get as httpGet, type IncomingMessage } from "node:http";
 import { get as httpsGet } from "node:https";
+import { decodeText } from "@conclave/base";
 import { isSafeKeyUrl, type ProviderSettings } from "../config/auth-settings.ts";
-import { decodeText } from "../tls/decode-text.ts";
 import { PemFile } from "../tls/pem.ts";
 import { KeySetError, parseProviderDocument } from "./key-set.ts";
 
@@ -16,33 +16,28 @@ export interface PublishedKeys {
   readonly jwks: readonly unknown[];
   /** The issuer in the discovery document, or null if the source is a key set. */
   readonly issuer: string | null;
-  /** The parts of the CA file that cannot be read. */
-  readonly warnings: readonly string[];
 }
 
 /** What all requests of one read share. */
 interface Reading {
   readonly settings: ProviderSettings;
   readonly signal: AbortSignal;
-  readonly warnings: Set<string>;
 }
 
 /** Reads an identity provider's keys from a file or URL. @throws Error that says what went wrong */
 export async function readKeySet(settings: ProviderSettings): Promise<PublishedKeys> {
   const { source } = settings;
   const signal = AbortSignal.timeout(TIMEOUT_MS);
-  const warnings = new Set<string>();
   const fetchUrl = (url: string): Promise<Buffer> =>
-    download(new URL(url), { settings, signal, warnings }).catch((error: unknown) => {
+    download(new URL(url), { settings, signal }).catch((error: unknown) => {
       throw signal.aborted ? new KeySetError(`no response within ${TIMEOUT_MS} ms`) : error;
     });
   const bytes = /^https?:/.test(source) ? await fetchUrl(source) : await readFile(source);
   const document = parseProviderDocument(bytes);
-  if (document.kind === "keys")
-    return { jwks: document.jwks, issuer: null, warnings: [...warnings] };
+  if (document.kind === "keys") return { jwks: document.jwks, issuer: null };
   const keySet = parseProviderDocument(await fetchUrl(document.jwksUri));
   if (keySet.kind !== "keys") throw new KeySetError(`${document.jwksUri} is not a key set`);
-  return { jwks: keySet.jwks, issuer: document.issuer, warnings: [...warnings] };
+  return { jwks: keySet.jwks, issuer: document.issuer };
 }
 
 async function download(url: URL, reading: Reading) {
@@ -74,22 +69,16 @@ async function request(url: URL, reading: Reading): Promise<IncomingMessage> {
   if (tokenFile !== null && URL.canParse(source) && url.origin === new URL(source).origin) {
     headers.authorization = `Bearer ${await bearerTokenIn(tokenFile)}`;
   }
-  const ca = caFile === null ? null : await authoritiesIn(caFile, reading);
+  const ca = caFile === null ? null : new PemFile(caFile, await readFile(caFile)).trustAnchors();
   const options = { headers, signal: reading.signal, ...(ca && { ca }) };
   const get = url.protocol === "https:" ? httpsGet : httpGet;
   return new Promise((resolve, reject) => get(url, options, resolve).on("error", reject));
 }
 
 async function bearerTokenIn(path: string): Promise<string> {
-  const token = decodeText(await readFile(path)).trim();
+  const token = decodeText(await readFile(path), `token-file ${path}`).trim();
   if (/^[!-~]+$/.test(token)) return token;
   throw new KeySetError(`token-file ${path} must contain one bearer token and nothing else`);
-}
-
-async function authoritiesIn(path: string, { warnings }: Reading): Promise<string[]> {
-  const file = new PemFile(path, await readFile(path));
-  for (const warning of file.warnings) warnings.add(warning);
-  return file.trustAnchors();
 }
 
 async function bodyOf(response: AsyncIterable<Buffer>): Promise<Buffer> {

@@ -1,6 +1,7 @@
-import { createPrivateKey, X509Certificate } from "node:crypto";
+import { X509Certificate } from "node:crypto";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { hostOf } from "../config/addresses.ts";
 import { parseList } from "../config/typed-values.ts";
 import { codeOfSignal, exitCodes } from "../process/exit.ts";
 import type { ProcessHost } from "../process/process-host.ts";
@@ -11,6 +12,7 @@ import {
   type IssuedCertificate,
   issueCertificate,
 } from "../tls/issue-certificate.ts";
+import { PemFile } from "../tls/pem.ts";
 import type { Usage } from "./usage.ts";
 
 export const certsCommand: Usage = {
@@ -66,7 +68,7 @@ export async function runCertsCommand(host: ProcessHost, args: readonly string[]
     for (const argument of names) {
       if (stop.signal.aborted) return codeOfSignal(stop.signal.reason);
       const [name = "", hosts = ""] = argument.split("=");
-      const all = [...parseList(hosts).map(hostOf), ...LOOPBACK];
+      const all = [...parseList(hosts).map(certifiedHost), ...LOOPBACK];
       await save(directory, name, await issueFor(authority, name, all));
       host.printLine(
         `${join(directory, name)}.crt, .key: certificate and key of ${name} for ${all.join(", ")}, ${validity}\n`,
@@ -80,11 +82,7 @@ export async function runCertsCommand(host: ProcessHost, args: readonly string[]
 }
 
 /** Other commands take an address as a URL or with its port, but a certificate names only the host. */
-function hostOf(address: string): string {
-  const [, bracketed, plain] =
-    /^(?:https?:\/\/)?(?:\[(.+)\]|([^:/]+))(?::\d+)?\/?$/i.exec(address) ?? [];
-  return bracketed ?? plain ?? address;
-}
+const certifiedHost = (address: string): string => hostOf(address) ?? address;
 
 /** Warns if the CA expires before a new certificate. @returns a description of that certificate's validity */
 function checkValidity({ cert }: IssuedCertificate, directory: string, host: ProcessHost): string {
@@ -101,10 +99,15 @@ function checkValidity({ cert }: IssuedCertificate, directory: string, host: Pro
 /** Reuses an existing CA, so that members which trust it also accept certificates issued later. */
 async function authorityIn(directory: string, host: ProcessHost): Promise<IssuedCertificate> {
   const path = join(directory, AUTHORITY);
-  const [cert, key] = await Promise.all([`${path}.crt`, `${path}.key`].map(contentOf));
+  const [cert, key] = await Promise.all([`${path}.crt`, `${path}.key`].map(pemFileAt));
   const remedy = `restore the CA's files, or delete ${path}.crt and ${path}.key to create a new CA`;
   if (cert != null && key != null) {
-    if (isPair({ cert, key })) return { cert, key };
+    const [certificate] = cert.certificates();
+    const privateKey = key.privateKey();
+    if (privateKey !== null && certificate?.checkPrivateKey(privateKey)) {
+      const pem = privateKey.export({ format: "pem", type: "pkcs8" });
+      return { cert: String(certificate), key: String(pem) };
+    }
     throw new Error(
       `${path}.crt and ${path}.key are not a PEM certificate and its unencrypted key; ${remedy}`,
     );
@@ -121,20 +124,15 @@ async function authorityIn(directory: string, host: ProcessHost): Promise<Issued
   return authority;
 }
 
-function isPair({ cert, key }: IssuedCertificate): boolean {
-  try {
-    return new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
-  } catch {
-    return false;
-  }
-}
-
 /** Returns null if the file does not exist. */
-function contentOf(path: string): Promise<string | null> {
-  return readFile(path, "utf8").catch((error: unknown) => {
-    if (errorCode(error) === "ENOENT") return null;
-    throw error;
-  });
+function pemFileAt(path: string): Promise<PemFile | null> {
+  return readFile(path).then(
+    (bytes) => new PemFile(path, bytes),
+    (error: unknown) => {
+      if (errorCode(error) === "ENOENT") return null;
+      throw error;
+    },
+  );
 }
 
 /**

@@ -64,12 +64,10 @@ const OPTIONS = {
 
 test.each([
   { how: "as it is", content: SAMPLE },
-  { how: "with CR as its line end", content: SAMPLE.replaceAll("\n", "\r") },
   {
     how: "with a mark of its encoding and line ends of Windows",
     content: `\uFEFF${SAMPLE.replaceAll("\n", "\r\n")}`,
   },
-  { how: "in UTF-16", content: Buffer.from(`\uFEFF${SAMPLE}`, "utf16le") },
   { how: "as JSON", content: '{ "name": "m1", "snapshot-count": 10000 }' },
 ])("etcd's configuration file is read $how", async ({ how, content }) => {
   const { options, problems } = await readConfigFile(await fileWith(content));
@@ -80,17 +78,20 @@ test.each([
 // The names are those that etcd 3.4 reads.
 test.each([
   ["name: a\n---\n", "a"],
-  ['name: "a"#c', "a"],
-  ['name: "a\nb"', "a b"],
-  ['name: "a\\\nb"', "ab"],
-  ["log-outputs: [\nstderr\n]\nname: a", "a"],
+  ["log-outputs: [\n  stderr\n]\nname: a", "a"],
   ["<<: { name: b }\nname: a", "a"],
+  ["name: a # no-break\u00a0space", "a"],
   ["<<: [{ name: a }, { name: b }]", "a"],
   ["<<: { name: b }\n<<: { name: a }", "a"],
 ])("%j is read as in etcd", async (content, name) => {
   const read = await readConfigFile(await fileWith(content));
   expect(read).toMatchObject({ options: { name }, warnings: [], problems: [] });
   expect(resolveServerConfig(read.options).name).toBe(name);
+});
+
+test("as in etcd, a merged key replaces one that precedes it", async () => {
+  const { options, warnings } = await readConfigFile(await fileWith("name: b\n<<: { name: a }"));
+  expect([options, warnings]).toEqual([{ name: "a" }, [expect.stringContaining("more than once")]]);
 });
 
 test("a second document is ignored with a warning", async () => {
@@ -105,7 +106,22 @@ test("an empty file sets nothing", async () => {
 test.each([
   { what: "no YAML", content: "name: [m1", problem: /cannot be read: .*line 1/ },
   { what: "missing a quote", content: 'name: "m1\ndata-dir: "d"', problem: /quote at line 1/ },
-  { what: "far from indented", content: `name: "${"a\n".repeat(102)}"`, problem: /line 1/ },
+  { what: "not indented", content: 'name: "a\nb"', problem: /line 1.*correct its YAML syntax$/ },
+  {
+    what: "a comment up to a CR",
+    content: SAMPLE.replaceAll("\n", "\r"),
+    problem: /CR without LF/,
+  },
+  {
+    what: "indented with no-break spaces",
+    content: "client-transport-security:\n\u00a0\u00a0trusted-ca-file: a",
+    problem: /line 2 has a no-break/,
+  },
+  {
+    what: "in UTF-16",
+    content: Buffer.from(`\uFEFF${SAMPLE}`, "utf16le"),
+    problem: /it is not UTF-8/,
+  },
   { what: "circular", content: "<<: &a { <<: *a }", problem: /&a contains itself/ },
   { what: "a list", content: "- name", problem: /must contain lines of the form name: value/ },
   {
@@ -176,48 +192,39 @@ max-lerners: 3
 const HTTPS =
   "listen-client-urls: https://127.0.0.1:2379\nlisten-peer-urls: https://127.0.0.1:2380\n";
 
-test("certificate checks that are written with underscores are enforced, and other such keys are not", async () => {
-  const path = await fileWith(`${HTTPS}data_dir: elsewhere
-client_crl_file: clients.crl
-client-transport-security: { trusted_ca_file: clients.crt, client_cert_auth: yes, allowed_cn: [app] }
-peer-transport-security: { trusted_ca_file: members.crt, client_cert_auth: true }
-`);
-  const { options, warnings, problems } = await readConfigFile(path);
-  expect(problems).toEqual([]);
-  expect(options).toMatchObject({
-    trustedCaFile: "clients.crt",
-    clientCertAuth: true,
-    clientCrlFile: "clients.crl",
-    clientCertAllowedCns: ["app"],
-    peerTrustedCaFile: "members.crt",
-    peerClientCertAuth: true,
-  });
-  expect(options.dataDirectory).toBeUndefined();
-  expect(warnings.filter((each) => each.endsWith("written with hyphens"))).toHaveLength(6);
+test.each([
+  ["data_dir: elsewhere", "data-dir"],
+  [
+    "client-transport-security: { trusted_ca_file: a }",
+    "client-transport-security.trusted-ca-file",
+  ],
+  ["peer_transport_security: { allowed-cn: a }", "peer-transport-security.allowed-cn"],
+])("%s is refused, with the spelling that has an effect", async (line, spelling) => {
+  const { problems } = await readConfigFile(await fileWith(line));
+  expect(problems.map(({ problem }) => problem)).toEqual([
+    `must be written with hyphens: ${spelling}`,
+  ]);
 });
 
 test.each([
-  ["without TLS", "trusted_ca_file: a\nclient_cert_auth: true", "certificates are not checked"],
-  ["without a CA", `${HTTPS}client_cert_auth: true`, "certificates are not checked"],
-  [
-    "beside its correct spelling",
-    `${HTTPS}client-cert-auth: false\nclient_cert_auth: true`,
-    "also given",
-  ],
-])(
-  "a certificate check with underscores does not prevent the start %s",
-  async (_, content, why) => {
-    const { options, warnings, problems } = await readConfigFile(await fileWith(content));
-    expect(problems).toEqual([]);
-    expect([options.trustedCaFile, options.clientCertAuth ?? false]).toEqual([undefined, false]);
-    expect(warnings.at(-1)).toContain(why);
+  "Client-Cert-Auth: true",
+  "<<: { client-transport-security: { client-cert-auth: true } }",
+])("%s prevents the start if certificates cannot be checked", async (line) => {
+  const { options } = await readConfigFile(await fileWith(line));
+  expect(() => resolveServerConfig(options)).toThrow(/clientCertAuth|trustedCaFile|certFile/);
+});
+
+test.each(["no", "off", "false"])(
+  "enable-grpc-gateway: %s turns the HTTP API off",
+  async (value) => {
+    const { options } = await readConfigFile(await fileWith(`enable-grpc-gateway: ${value}`));
+    expect(options).toEqual({ enableGrpcGateway: false });
   },
 );
 
 test.each([
   "Client-Transport-Security: { trusted-ca-file: a, client-cert-auth: true }",
   "client-transport-security: { Trusted-CA-File: a, CLIENT-CERT-AUTH: Y }",
-  "client_transport_security: { trusted-ca-file: a, client-cert-auth: true }",
   "<<: { client-transport-security: { trusted-ca-file: a, client-cert-auth: true } }",
   "<<: { <<: { client-transport-security: { trusted-ca-file: a, client-cert-auth: true } } }",
   "client-transport-security: { <<: [{ trusted-ca-file: a }, { trusted-ca-file: b, client-cert-auth: true }] }",
@@ -245,48 +252,27 @@ PeerTLSInfo: { AllowedCN: member, CRLFile: b, CertFile: c }
     peerCrlFile: "b",
   });
   const ignored = warnings.map((warning) => /^(\S+) in .* is ignored/.exec(warning)?.[1]);
-  expect(ignored).toEqual(["constructor", "PeerTLSInfo.CertFile", "Max-Txn-Ops"]);
+  expect(ignored).toEqual(["PeerTLSInfo.CertFile", "constructor", undefined]);
+  expect(warnings[2]).toMatch(/^max-txn-ops .* is given more than once/);
 });
 
 test.each([
-  ["Election-Timeout: fast", "Election-Timeout"],
-  ["Heartbeat-Interval: 5000", "Heartbeat-Interval"],
-  ["Listen-Client-Urls: http://10.0.0.1:2379", "Listen-Client-Urls"],
-  ["Snapshot-Schedule: 24", "Snapshot-Schedule"],
-  ["Log-Level: { raft: debug }", "Log-Level"],
-  ["<<: { proxy: readonly }", "proxy"],
-  ["Force-New-Cluster: true", "Force-New-Cluster"],
-])("%s is ignored with a warning, and the other keys apply", async (line, key) => {
-  const { options, warnings, problems } = await readConfigFile(
-    await fileWith(`Max-Txn-Ops: 5\n${line}\n`),
-  );
-  expect([options, problems]).toEqual([{ maxTxnOps: 5 }, []]);
-  expect(warnings).toEqual([expect.stringMatching(`^${key} in .* is ignored: `)]);
-});
-
-test.each([
+  "Election-Timeout: fast",
+  "Snapshot-Schedule: 24",
+  "Log-Level: { raft: debug }",
+  "<<: { proxy: readonly }",
+  "Force-New-Cluster: true",
+  "<<: { force-new-cluster: true }",
+  "force-new-cluster: false\n<<: { force-new-cluster: true }",
+  "enable-grpc-gateway: never",
+  "warning-apply-duration: slow",
   "Data-Dir: '{{ directory }}'",
   "Client-Transport-Security: { trusted-ca-file: a, client-cert-auth: maybe }",
-])("%s prevents the start, because the default would be unsafe", async (line) => {
+  "client-transport-security: [{ trusted-ca-file: a }]",
+  "client-transport-security: { client-cert-auth: {{ required }} }",
+])("%j prevents the start", async (line) => {
   const { problems } = await readConfigFile(await fileWith(HTTPS + line));
   expect(problems).toHaveLength(1);
-});
-
-test("keys with capitals do not lead a member away from the data that it already has", async () => {
-  const path = await fileWith("Data-Dir: new\nWAL-Dir: fast\nName: m1\n");
-  const home = process.cwd();
-  const storeIn = async (directory: string): Promise<void> => {
-    await mkdir(join(home, directory, "member/wal"), { recursive: true });
-    await writeFile(join(home, directory, "member/identity"), "");
-  };
-  const moved = { name: "m1", dataDirectory: "new" };
-  expect((await readConfigFile(path)).options).toEqual({ ...moved, walDirectory: "fast" });
-  await storeIn("conclave.data");
-  const { options, warnings } = await readConfigFile(path);
-  expect(options).toEqual({});
-  expect(warnings).toEqual(Array(3).fill(expect.stringContaining(join(home, "conclave.data"))));
-  await storeIn("new");
-  expect((await readConfigFile(path)).options).toEqual(moved);
 });
 
 test("the flags and variables beside a file are named, without their values", async () => {

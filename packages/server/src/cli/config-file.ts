@@ -1,7 +1,8 @@
-import { isUtf8 } from "node:buffer";
 import { readFile } from "node:fs/promises";
+import { decodeText } from "@conclave/base";
 import {
   type Assignment,
+  isOff,
   isSetting,
   type ReadSettings,
   readAssignments,
@@ -9,9 +10,7 @@ import {
 } from "../config/command-line.ts";
 import { flagsByName } from "../config/flags.ts";
 import { ConfigError } from "../config/values.ts";
-import { decodeText } from "../tls/decode-text.ts";
 import { MERGE_KEY, mergedFrom, parseYaml } from "./parse-yaml.ts";
-import { applicable, CERTIFICATE_CHECK, isEssential, type Respelled } from "./respelled-keys.ts";
 
 /** The flags for the keys of a section. A key that is not listed gets the prefix. */
 interface Section {
@@ -61,6 +60,7 @@ const TOP_LEVEL: Section = {
 
 /** Backups at a very short interval would rotate the real ones away. */
 const BACKUP_INTERVALS = ["snapshot-schedule", "snapshot-increments"];
+const FORCE_NEW_CLUSTER = "force-new-cluster";
 const MILLISECOND_NS = 1_000_000;
 const SECOND_NS = 1_000_000_000;
 
@@ -72,21 +72,11 @@ export async function readConfigFile(path: string): Promise<ReadSettings> {
   const assignments: Assignment[] = [];
   const warnings: string[] = [];
   const problems: ConfigError[] = [];
-  const respelled: Respelled[] = [];
-  const add = (
-    key: string,
-    value: unknown,
-    place: string,
-    section: Section,
-    isMerged: boolean,
-  ): void => {
+  const settings = await settingsIn(path, warnings);
+  const add = (key: string, value: unknown, place: string, section: Section): void => {
     const name = flagOf(section, key);
     const label = `${place} in ${path}`;
-    const isExact = !isMerged && place === place.toLowerCase();
-    const reject = (problem: string): void => {
-      if (isExact || isEssential(name)) problems.push(new ConfigError(label, problem));
-      else warnings.push(`${label} is ignored: it ${problem}`);
-    };
+    const reject = (problem: string): void => void problems.push(new ConfigError(label, problem));
     const problem = shapeProblemOf(name, value);
     if (problem !== null) {
       reject(problem);
@@ -103,30 +93,29 @@ export async function readConfigFile(path: string): Promise<ReadSettings> {
       // Only a warning, because etcd accepts such a value.
       if (value < MILLISECOND_NS) warnings.push(`${label} ${hint}`);
     }
-    const meant = flagOf(section, hyphenated(key));
-    const isMisspelled = place.includes("_");
-    if (isMisspelled && CERTIFICATE_CHECK.test(meant))
-      respelled.push({ name: meant, value: textOf(meant, value) ?? text, label, isMisspelled });
-    else if (isSetting(name) && !isMisspelled) {
-      if (isExact) assignments.push({ name, value: text, label });
-      else respelled.push({ name, value: text, label, isMisspelled });
-    }
+    if (place.includes("_") && isSetting(flagOf(section, hyphenated(key)))) {
+      reject(`must be written with hyphens: ${hyphenated(place)}`);
+    } else if (
+      name === FORCE_NEW_CLUSTER &&
+      !isOff(text) &&
+      Reflect.get(settings, name) !== value
+    ) {
+      reject("removes all other members, so it must be a lowercase key that is not merged");
+    } else if (isSetting(name)) assignments.push({ name, value: text, label });
     // etcd ignores unknown keys, so existing files have them. The warning reveals typos.
     else warnings.push(`${label} is ignored: no setting has that name`);
   };
-  for (const [key, value, isMerged] of entriesOf(await settingsIn(path, warnings))) {
+  for (const [key, value] of entriesOf(settings)) {
     const sectionName = hyphenated(key.toLowerCase());
     const section = Object.hasOwn(SECTIONS, sectionName) ? SECTIONS[sectionName] : undefined;
-    if (section === undefined) add(key, value, key, TOP_LEVEL, isMerged);
-    else if (typeof value === "string" && value !== "") {
+    if (section === undefined) add(key, value, key, TOP_LEVEL);
+    else if (Array.isArray(value) || (typeof value !== "object" && value !== "")) {
       problems.push(new ConfigError(`${key} in ${path}`, `must contain ${LINES}`));
     } else {
-      for (const [part, own, isOwnMerged] of sectionEntriesOf(value, isMerged)) {
-        add(part, own, `${key}.${part}`, section, isOwnMerged);
-      }
+      for (const [part, own] of sectionEntriesOf(value, section))
+        add(part, own, `${key}.${part}`, section);
     }
   }
-  assignments.push(...applicable(respelled, assignments, warnings));
   return readAssignments(assignments, { warnings, problems });
 }
 
@@ -138,19 +127,21 @@ function flagOf({ prefix, flags }: Section, key: string): string {
 
 const hyphenated = (key: string): string => key.replaceAll("_", "-");
 
-type Entry = readonly [key: string, value: unknown, isMerged: boolean];
+type Entry = readonly [key: string, value: unknown];
 
 /**
- * The top-level keys, and whether each comes from a merge key. In etcd, a merged key replaces one
- * that precedes it. Both are returned, so that no restriction is dropped without a warning.
+ * The keys of a map, of which later ones take precedence. In etcd, a merged key replaces one that
+ * precedes it, and a lowercase key one with capitals. Both are returned, so that no restriction is
+ * dropped without a warning.
  */
-function entriesOf(settings: object): Entry[] {
-  const keys = Object.keys(settings);
-  return Object.entries(settings).flatMap(([key, value], at): Entry[] => {
-    if (key !== MERGE_KEY) return [[key, value, false]];
-    const merged = Object.entries(mergedFrom(value)).filter(([name]) => !keys.includes(name, at));
-    return merged.map(([name, each]) => [name, each, true]);
+function entriesOf(map: object): Entry[] {
+  const keys = Object.keys(map);
+  const entries = Object.entries(map).flatMap(([key, value], at): Entry[] => {
+    if (key !== MERGE_KEY) return [[key, value]];
+    return Object.entries(mergedFrom(value)).filter(([name]) => !keys.includes(name, at));
   });
+  const rankOf = ([key]: Entry): number => Number(key === key.toLowerCase());
+  return entries.sort((a, b) => rankOf(a) - rankOf(b));
 }
 
 const LINES = "lines of the form name: value, with a space after the colon";
@@ -167,17 +158,13 @@ function shapeProblemOf(name: string, value: unknown): string | null {
   return "must be a single value or a list, not name: value pairs";
 }
 
-/**
- * Nested sections, which only `discovery-config` has, are flattened. So is a single merged map: it
- * does not count as merged, because every release has applied it.
- */
-function sectionEntriesOf(section: unknown, isMerged: boolean): Entry[] {
-  if (section === null || typeof section !== "object") return [];
-  return Object.entries(section).flatMap(([key, value]): Entry[] => {
-    const isList = Array.isArray(value);
-    if (isList && key === MERGE_KEY) return sectionEntriesOf(mergedFrom(value), true);
-    const isMap = !isList && value !== null && typeof value === "object";
-    return isMap ? sectionEntriesOf(value, isMerged) : [[key, value, isMerged]];
+/** Nested sections, which only `discovery-config` has, are flattened. */
+function sectionEntriesOf(map: unknown, section: Section): Entry[] {
+  if (map === null || typeof map !== "object") return [];
+  return entriesOf(map).flatMap(([key, value]): Entry[] => {
+    const isMap = !Array.isArray(value) && value !== null && typeof value === "object";
+    const isNested = isMap && !flagsByName.has(flagOf(section, key));
+    return isNested ? sectionEntriesOf(value, section) : [[key, value]];
   });
 }
 
@@ -185,31 +172,14 @@ async function settingsIn(path: string, warnings: string[]): Promise<object> {
   const refuse = (problem: string): never => {
     throw new ConfigError(path, problem);
   };
-  const bytes = await readFile(path).catch((error: Error) =>
-    refuse(`cannot be read: ${error.message}`),
-  );
-  const text =
-    decoded(bytes) ?? refuse("cannot be read: it is not UTF-8; save it in that encoding");
-  let settings: unknown;
-  try {
-    settings = parseYaml(text, path, warnings);
-  } catch (error) {
-    return refuse(`cannot be read: ${String((error as Error).message).split("\n")[0]}`);
-  }
+  const settings = await readFile(path)
+    .then((bytes) => parseYaml(decodeText(bytes, "it"), path, warnings))
+    .catch((error: Error) => refuse(`cannot be read: ${error.message}`));
   if (typeof settings !== "object" || Array.isArray(settings)) {
     return refuse(`must contain ${LINES}`);
   }
   if (settings === null) warnings.push(`${path} is empty, so all settings have their defaults`);
   return settings ?? {};
-}
-
-/** Decodes UTF-8, or UTF-16 with a byte order mark, as YAML specifies. Returns null for other encodings. */
-function decoded(bytes: Uint8Array): string | null {
-  const text = decodeText(bytes);
-  const isUtf16 = (bytes[0] ?? 0) >= 0xfe && !text.includes("\uFFFD");
-  if (!(isUtf16 || isUtf8(bytes)) || text.includes("\0")) return null;
-  // Examples copied from web pages contain non-breaking spaces. The parser does not know CR alone as a line break.
-  return text.replaceAll("\u00a0", " ").replace(/\r\n?/g, "\n");
 }
 
 /** Converts a value to flag syntax. Returns null if the key sets nothing. */

@@ -86,7 +86,9 @@ const NOTES: Readonly<Record<string, readonly string[]>> = {
 
 /** The output of `conclave help`. */
 export function overviewText(): string {
-  const width = Math.max(...commandNames.map(({ length }) => length));
+  // One table, so that the groups are aligned with each other.
+  const commands = Object.values(GROUPS).flatMap((group) => Object.entries(group));
+  const lines = tableLines(commands.map(([name, { summary }]) => ["", name, summary]));
   return paragraphs(
     [
       "Conclave is a coordination server with the etcd v3 API.",
@@ -94,7 +96,7 @@ export function overviewText(): string {
     ],
     Object.entries(GROUPS).flatMap(([title, group]) => [
       `${title}:`,
-      ...Object.entries(group).map(([name, { summary }]) => `  ${name.padEnd(width)}  ${summary}`),
+      ...lines.splice(0, Object.keys(group).length),
     ]),
     ["conclave COMMAND --help describes a command. conclave help flags lists a member's flags."],
   );

@@ -13,7 +13,7 @@ import { DataDirectoryError } from "../storage/disk/errors.ts";
 import { keepingOwners } from "../storage/disk/file-owner.ts";
 import { planSecondClusterCheck } from "../storage/peers-to-check.ts";
 import { ProgressLine } from "./progress-line.ts";
-import { parseOptions, type Usage, UsageError } from "./usage.ts";
+import { parseOptions, tableLines, type Usage, UsageError } from "./usage.ts";
 
 const DATA_DIRECTORY = [
   "--data-dir DIR",
@@ -117,7 +117,7 @@ function textOf(report: DirectoryReport): string {
   ];
   if (report.isIncomplete)
     rows.push(["damage", "acknowledged entries are missing; the other members have them"]);
-  return rows.map(([label, value]) => `${label.padEnd(14)}${value}`).join("\n");
+  return tableLines(rows).join("\n");
 }
 
 function identityTextOf({ identity }: DirectoryReport): string {

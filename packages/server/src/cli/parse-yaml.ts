@@ -1,20 +1,14 @@
-/** Parses YAML as leniently as etcd's parser does. */
-import {
-  type Document,
-  isScalar,
-  parseAllDocuments,
-  visit,
-  type YAMLError,
-  type YAMLMap,
-  YAMLSeq,
-} from "yaml";
+import { isScalar, parseAllDocuments, visit, type YAMLMap, YAMLSeq } from "yaml";
 import { repeatedText } from "../config/command-line.ts";
 import { isAmbiguousNumber } from "../config/typed-values.ts";
 
 export const MERGE_KEY = "<<";
 
-/** The most lines whose indentation is corrected. The file is parsed again for each. */
-const REINDENTED_LINES_MAX = 100;
+/**
+ * YAML takes these for ordinary characters, so that a setting would become part of a comment, or an
+ * unknown key. Examples that are copied from web pages contain such spaces.
+ */
+const MISLEADING = /\r(?!$)|^[^#]*(?:[^\S \t\r]|\u200b)/;
 
 /**
  * Returns the first document. The last of several equal keys wins. Merge keys are left to the
@@ -22,8 +16,17 @@ const REINDENTED_LINES_MAX = 100;
  * @throws Error with the position of the first mistake
  */
 export function parseYaml(text: string, path: string, warnings: string[]): unknown {
-  const [document, ...others] = documentsOf(text);
+  const line = text.split("\n").findIndex((each) => MISLEADING.test(each)) + 1;
+  if (line > 0) {
+    throw new Error(
+      `line ${line} has a no-break or invisible space, or a CR without LF; use plain spaces, and LF or CRLF`,
+    );
+  }
+  const [document, ...others] = parseAllDocuments(text, { uniqueKeys: false, logLevel: "error" });
   if (document === undefined) return null;
+  const [error] = document.errors;
+  // The message continues with an excerpt, which may contain a secret.
+  if (error) throw new Error(`${error.message.split(":\n")[0]}; correct its YAML syntax`);
   if (others.some(({ contents }) => !isScalar(contents) || contents.value !== null)) {
     warnings.push(`the lines after --- in ${path} are ignored: only its first document is read`);
   }
@@ -71,33 +74,4 @@ function joinMergeKeys(map: YAMLMap): void {
   list.items = merges.map(({ value }) => value).reverse();
   merges.pop()!.value = list;
   map.items = map.items.filter((pair) => !merges.includes(pair));
-}
-
-function documentsOf(original: string): readonly Document[] {
-  let firstError: YAMLError | undefined;
-  let text: string | null = original;
-  for (let count = 0; text !== null && count <= REINDENTED_LINES_MAX; count += 1) {
-    const documents: readonly Document[] = parseAllDocuments(text, {
-      uniqueKeys: false,
-      logLevel: "error",
-    });
-    const errors = documents[0]?.errors.filter((error) => !isTolerated(error)) ?? [];
-    if (errors.length === 0) return documents;
-    firstError ??= errors[0];
-    text = reindented(text, errors);
-  }
-  throw firstError;
-}
-
-const isTolerated = ({ message }: YAMLError): boolean =>
-  message.startsWith("Comments must be separated");
-
-/** Indents the line at which quotes or brackets were cut off. Null if there is none. */
-function reindented(text: string, errors: readonly YAMLError[]): string | null {
-  const cut = errors.find(({ message }) => /^Missing closing|sufficiently indented/.test(message));
-  const skipped = cut === undefined ? -1 : text.slice(cut.pos[0]).search(/\S/);
-  if (cut === undefined || skipped === -1) return null;
-  const at = cut.pos[0] + skipped;
-  // Deeper than the keys of any section.
-  return text.slice(0, at) + " ".repeat(16) + text.slice(at);
 }

@@ -1,3 +1,4 @@
+import { isLocalUrl } from "./addresses.ts";
 import { parseDuration, unquoted } from "./typed-values.ts";
 import { checkSetting } from "./values.ts";
 
@@ -81,9 +82,8 @@ export interface ProviderSettings {
 /** Keys must not cross a network in clear text: an attacker who replaces them can be any user. */
 export function isSafeKeyUrl(text: string): boolean {
   if (!URL.canParse(text)) return false;
-  const { protocol, hostname } = new URL(text);
-  const isLoopback = ["localhost", "127.0.0.1", "[::1]"].includes(hostname);
-  return protocol === "https:" || (protocol === "http:" && isLoopback);
+  const { protocol, host } = new URL(text);
+  return protocol === "https:" || (protocol === "http:" && isLocalUrl(host));
 }
 
 const PROVIDER_OPTIONS = [

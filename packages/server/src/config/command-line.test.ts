@@ -326,3 +326,10 @@ describe("value formats", () => {
     );
   });
 });
+
+test.each(["--enable-grpc-gateway=no", "--warning-apply-duration=slow"])(
+  "%s is refused",
+  (flag) => {
+    expect(() => parseCommandLine([flag], {})).toThrow(`${flag.split("=")[0]} must be `);
+  },
+);

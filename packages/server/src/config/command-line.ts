@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { nearestOf } from "@conclave/base";
+import { isLocalUrl } from "./addresses.ts";
 import { type Flag, flags, flagsByName } from "./flags.ts";
 import {
   EXPERIMENTAL_PREFIX,
@@ -280,7 +281,7 @@ function readAssignment({ name, value, label }: Assignment, warnings: string[]):
   return {};
 }
 
-const isOff = (value: string): boolean => /^(0|f|false)$/i.test(value);
+export const isOff = (value: string): boolean => /^(0|f|false)$/i.test(value);
 
 function readFlag(flag: Flag, value: string, label: string): ServerOptions {
   try {
@@ -299,13 +300,10 @@ function isAdvertisedUrlMissing({ listenClientUrls, advertiseClientUrls }: Serve
   return (
     listenClientUrls !== undefined &&
     advertiseClientUrls === undefined &&
-    !listenClientUrls.every(isLoopbackUrl) &&
+    !listenClientUrls.every(isLocalUrl) &&
     listenClientUrls.every((url) => url.includes("://")) // otherwise the invalid URL is the more useful error
   );
 }
-
-const isLoopbackUrl = (text: string): boolean =>
-  /^(https?:\/\/(localhost|127(\.\d+){3}|\[::1\]):\d+|unixs?:.*)$/.test(text);
 
 function unknownFlag(name: string): ConfigError {
   const nearest = nearestOf(name, [...flagsByName.keys(), "help", "version"]);

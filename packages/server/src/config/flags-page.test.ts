@@ -56,17 +56,15 @@ At startup, a member logs a warning for each setting that has no effect: a flag 
 unknown key, or a setting that depends on another, such as \`--refuse-empty-cluster\` without scheduled backups. An embedded member that has no log emits
 the process warning \`CONCLAVE_SETTING\` instead.
 
-As in etcd, only the first YAML document is read, its keys may have any case, and \`ClientTLSInfo\` and \`PeerTLSInfo\` accept \`CRLFile\`, \`AllowedCN\` and \`AllowedHostname\`. Keys with
-underscores are ignored, except those that restrict certificates, because ignoring these would admit every client.
+The file must be UTF-8, with LF or CRLF line ends, and without no-break spaces. As in etcd:
 
-A key with capitals or underscores, or one from a merge key (\`<<\`), may be in the file of a member that has been running without that setting. So that an upgrade does not
-harm that member, such a key is ignored with a warning if:
+- Only the first YAML document is read.
+- Keys may have any case, and the lowercase one takes precedence.
+- A key from a merge key (\`<<\`) replaces one that precedes it, and is replaced by one that follows it.
+- \`ClientTLSInfo\` and \`PeerTLSInfo\` accept \`CRLFile\`, \`AllowedCN\` and \`AllowedHostname\`.
 
-- it is also given in lowercase with hyphens;
-- it would lead the member away from its existing data;
-- it restricts certificates, but there is no https URL and CA to check them with;
-- it is \`force-new-cluster\`, which would remove all other members;
-- its value is invalid. If the key restricts certificates or selects the data, the default would be unsafe, so the member refuses to start instead.
+etcd ignores a setting that is written with underscores, such as \`trusted_ca_file\`; Conclave refuses to start. Because \`force-new-cluster\` removes all other
+members, it is also refused with capitals or from a merge key.
 
 ${(["Member", "Cluster", "Limits", "Logging and HTTP"] as const).map(tableOf).join("\n")}
 ## etcd flags that have no effect

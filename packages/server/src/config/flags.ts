@@ -35,8 +35,8 @@ function flag<S extends keyof ServerOptions>(
     group,
     defaultText,
     usage,
-    isSwitch: parse === (boolean as unknown) || parse === (unlessFalse as unknown),
-    isDuration: parse === (duration as unknown) || parse === (durationOnceIgnored as unknown),
+    isSwitch: parse === (boolean as unknown),
+    isDuration: parse === (duration as unknown),
     read,
   };
 }
@@ -80,21 +80,11 @@ function duration(value: string, setting: string): number {
   );
 }
 
-/** For a flag that earlier releases ignored: an invalid value is still ignored. */
-function durationOnceIgnored(value: string): number | undefined {
-  return parseDuration(value);
-}
-
 /** The spellings that Go's strconv.ParseBool takes. */
 function boolean(value: string, setting: string): boolean {
   if (/^(1|t|T|TRUE|true|True)$/.test(value)) return true;
   if (/^(0|f|F|FALSE|false|False)$/.test(value)) return false;
   throw new ConfigError(setting, `must be true or false; received ${JSON.stringify(value)}`);
-}
-
-/** For a switch that earlier releases ignored: any value is still accepted. */
-function unlessFalse(value: string): boolean {
-  return !/^(0|f|F|FALSE|false|False)$/.test(value);
 }
 
 function oneOf<T extends string>(isValid: (value: string) => value is T, all: readonly T[]) {
@@ -431,13 +421,10 @@ export const flags: readonly Flag[] = [
     d.logRotationConfig,
     "Maximum size of a log file (MB), and maximum age (days) and number of old files; 0 is no limit.",
   ]),
-  flag(
-    "Logging and HTTP",
-    "warning-apply-duration",
-    "warningApplyDurationMs",
-    durationOnceIgnored,
-    ["100ms", "Time after which a request is logged as slow."],
-  ),
+  flag("Logging and HTTP", "warning-apply-duration", "warningApplyDurationMs", duration, [
+    "100ms",
+    "Time after which a request is logged as slow.",
+  ]),
   flag("Logging and HTTP", "audit-log", "auditLog", emptyIsNone(text), [
     "none",
     "File that records each write and each refusal: user, address and request.",
@@ -446,7 +433,7 @@ export const flags: readonly Flag[] = [
     "any, for health and metrics",
     "Host names required in all HTTP requests, besides IP addresses, localhost and the advertised names; * accepts any.",
   ]),
-  flag("Logging and HTTP", "enable-grpc-gateway", "enableGrpcGateway", unlessFalse, [
+  flag("Logging and HTTP", "enable-grpc-gateway", "enableGrpcGateway", boolean, [
     "true",
     "Serve the HTTP API (JSON and text) in addition to gRPC.",
   ]),

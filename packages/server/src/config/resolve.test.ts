@@ -194,7 +194,7 @@ describe("refused:", () => {
     {
       options: { listenClientUrls: ["http://user@127.0.0.1:2379"] },
       message:
-        'listenClientUrls must have the form http://host:port; received "http://user@127.0.0.1:2379"',
+        'listenClientUrls must have the form http://host:port, without credentials; received "http://127.0.0.1:2379"',
     },
     {
       options: { listenClientUrls: ["http://127.0.0.1:2379/"] },

@@ -1,4 +1,6 @@
 import { isIP } from "node:net";
+import { withoutCredentials } from "@conclave/rpc";
+import { parseAddress } from "./addresses.ts";
 import { addressProblemOf } from "./typed-values.ts";
 
 /**
@@ -50,38 +52,25 @@ export const isUnixSocket = ({ scheme }: EndpointUrl): boolean => scheme.startsW
 export const isEncrypted = ({ scheme }: EndpointUrl): boolean =>
   scheme === "https" || scheme === "unixs";
 
-export const isLoopback = (host: string): boolean => /^(localhost|127\.[\d.]+|::1)$/.test(host);
-
-/** Whether only programs on the same machine can reach a URL, or a `host:port` without a scheme. */
-export const isLocalUrl = (text: string): boolean =>
-  text.startsWith("unix") || isLoopback(text.replace(/^\w+:\/\/|:\d+\/?$|[[\]]/g, ""));
-
-const pattern = /^([a-z]+):\/\/(\[[0-9a-fA-F:.]+\]|[^/?#@[\]:\s]*):(\d{1,5})(.*)$/;
-
 /**
  * Reads one URL by etcd's rules: http, https or, for clients, unix or unixs; an explicit port, no path.
  * @throws ConfigError naming `setting`
  */
 export function parseEndpointUrl(text: string, setting: string): EndpointUrl {
   const scheme = /^([a-z]+):\/\//.exec(text)?.[1];
+  const received = `received ${JSON.stringify(withoutCredentials(text))}`;
   const mayBeUnix = /ClientUrls$/.test(setting);
   checkSetting(
     scheme === "http" ||
       scheme === "https" ||
       ((scheme === "unix" || scheme === "unixs") && mayBeUnix),
     setting,
-    `must be URLs with scheme http or https; received ${JSON.stringify(text)}`,
+    `must be URLs with scheme http or https; ${received}`,
   );
-  const [, , bracketed = "", portText = "", path = ""] = pattern.exec(text) ?? [];
-  const host = bracketed.replace(/^\[|\]$/g, "");
-  const port = Number(portText);
-  const isHostValid = bracketed.startsWith("[") ? isIP(host) === 6 : host !== "";
-  checkSetting(
-    isHostValid && portText !== "" && port <= 65_535,
-    setting,
-    `must have the form ${scheme}://host:port; received ${JSON.stringify(text)}`,
-  );
-  checkSetting(path === "", setting, `must not contain a path; received ${JSON.stringify(text)}`);
+  const { host = "", port = null, rest } = parseAddress(text) ?? {};
+  const form = `${scheme}://host:port${text.includes("@") ? ", without credentials" : ""}`;
+  checkSetting(port !== null, setting, `must have the form ${form}; ${received}`);
+  checkSetting(rest === "", setting, `must not contain a path; ${received}`);
   const problem = addressProblemOf(text);
   checkSetting(problem === null, setting, problem ?? "");
   return { scheme, host, port, text };
@@ -124,8 +113,7 @@ export function parseListenUrls(texts: readonly string[], setting: string): Endp
   return urls;
 }
 
-export const isWildcard = ({ host }: EndpointUrl): boolean =>
-  host === "0.0.0.0" || /^[0:]*$/.test(host);
+export const isWildcard = ({ host }: EndpointUrl): boolean => host === "0.0.0.0" || host === "::";
 
 /** The default advertised URL for a listen URL: the same URL, with loopback in place of a wildcard address. */
 export function defaultAdvertisedUrl(listening: EndpointUrl): EndpointUrl {

@@ -2,8 +2,9 @@ import { assert, type ByteString, NO_BYTES, Status, utf8ByteString } from "@conc
 import type { Action, Sample, Update, Viewer, ViewName } from "@conclave/console";
 import type { DirectCall, DirectCaller, DirectRequest, Metadata, WebRequest } from "@conclave/rpc";
 import { Auth } from "@conclave/wire";
+import { isLoopback } from "../config/addresses.ts";
 import type { ServerConfig } from "../config/options.ts";
-import { isEncrypted, isLoopback, isUnixSocket } from "../config/values.ts";
+import { isEncrypted, isUnixSocket } from "../config/values.ts";
 import { ask } from "../gateway/direct-client.ts";
 import { CallFailed, type Headers, httpStatusOf } from "../gateway/errors.ts";
 import { answerEvents, type EventHooks } from "../gateway/event-stream.ts";

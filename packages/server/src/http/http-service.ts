@@ -2,6 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { isIP, type Socket } from "node:net";
 import { type InputBudget, type PeerAddress, peerOf, type WebRequest } from "@conclave/rpc";
 import type { WebSocketServer } from "ws";
+import { hostOf } from "../config/addresses.ts";
 import type { EtcdVersion } from "../config/values.ts";
 import type { Logger } from "../observe/logger.ts";
 import type { MetricsRegistry } from "../observe/metrics.ts";
@@ -329,16 +330,9 @@ export class HostCheck {
   /** @param header the Host header. HTTP/1.0 may omit it, but browsers never do. */
   allows(header: string | undefined): boolean {
     if (this.#isAnyAllowed || header === undefined) return true;
-    const host = hostOf(header);
+    const host = (hostOf(header) ?? "").replace(/\.$/, "").toLowerCase();
     return isIP(host) !== 0 || this.#names.has(host);
   }
-}
-
-/** The host of a Host header: no port, no brackets, no dot at the end, in lower case. */
-function hostOf(header: string): string {
-  const bracketed = /^\[([^\]]*)\](?::\d*)?$/.exec(header);
-  if (bracketed !== null) return bracketed[1] ?? "";
-  return header.replace(/:\d*$/, "").replace(/\.$/, "").toLowerCase();
 }
 
 /** The response for a rejected host name. It names the flags, because the client may be legitimate. */

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ServerOptions } from "../config/options.ts";
 import { resolveServerConfig } from "../config/resolve.ts";
 import { createAuthority, type IssuedCertificate, issueCertificate } from "./issue-certificate.ts";
+import { PemFile } from "./pem.ts";
 import { readTlsFiles } from "./read-tls-files.ts";
 
 let directory: string;
@@ -53,23 +54,13 @@ test.each<{ how: string; contents: () => Contents }>([
     contents: () => ({ cert: `subject=CN = m1\n\n${own.cert}` }),
   },
   {
-    how: "in UTF-16LE",
-    contents: () => ({ cert: utf16(own.cert), key: utf16(own.key) }),
+    how: "with a byte order mark",
+    contents: () => ({ cert: `\uFEFF${own.cert}`, key: `\uFEFF${own.key}` }),
   },
-  {
-    how: "in UTF-16BE",
-    contents: () => ({ key: utf16(own.key).swap16() }),
-  },
-  { how: "with CR line endings", contents: () => ({ key: own.key.replaceAll("\n", "\r") }) },
-  { how: "indented", contents: () => ({ key: own.key.replaceAll(/^/gm, "    ") }) },
-  { how: "in one line", contents: () => ({ key: own.key.replaceAll("\n", "\\n") }) },
-  { how: "from swapped files", contents: () => ({ cert: own.key, key: own.cert }) },
   {
     how: "both in one file",
     contents: () => ({ cert: own.key + own.cert, key: own.key + own.cert }),
   },
-  { how: "with the authority first", contents: () => ({ cert: authority.cert + own.cert }) },
-  { how: "in DER", contents: () => ({ cert: new X509Certificate(own.cert).raw }) },
   { how: "with authorities", contents: () => ({ ca: `${authority.cert}\n# old\n${own.cert}` }) },
 ])("a certificate and its key are read $how", async ({ contents }) => {
   const { options, validTo } = await read(contents());
@@ -120,6 +111,26 @@ test.each<{ what: string; contents: () => Contents; problem: RegExp }>([
     problem: /^certFile cannot be used: .*file\.cert cannot be read/,
   },
   {
+    what: "a key in UTF-16",
+    contents: () => ({ key: utf16(own.key) }),
+    problem: /^keyFile cannot be used: .*file\.key is not UTF-8/,
+  },
+  {
+    what: "a pair of swapped files",
+    contents: () => ({ cert: own.key, key: own.cert }),
+    problem: /^certFile contains no certificate: .* holds: private key; keyFile contains no/,
+  },
+  {
+    what: "a chain that begins with the CA",
+    contents: () => ({ cert: authority.cert + own.cert }),
+    problem: /^certFile does not match its private key.* must be the first/,
+  },
+  {
+    what: "a truncated revocation list",
+    contents: () => ({ ca: authority.cert, crl: "-----BEGIN X509 CRL-----\nMIIB\n" }),
+    problem: /^clientCrlFile cannot be used: .* line 1 is not a complete PEM block/,
+  },
+  {
     what: "no revocation list",
     contents: () => ({ ca: authority.cert, crl: own.cert }),
     problem: /^clientCrlFile contains no revocation list/,
@@ -132,4 +143,10 @@ test("problems with a certificate and its key are reported together", async () =
   const problem = await read({ cert: "", key: encrypted() }).catch((error: Error) => error.message);
   expect(problem).toMatch(/certFile contains no certificate/);
   expect(problem).toMatch(/keyFile .*is encrypted/);
+});
+
+test("a revocation list may have a byte order mark, CRLF and trailing spaces", () => {
+  const text = "\uFEFF-----BEGIN X509 CRL----- \r\nMIIB \r\n-----END X509 CRL----- \r\n";
+  const file = new PemFile("ca.crl", Buffer.from(text));
+  expect(file.revocationLists()).toEqual([Buffer.from("MIIB", "base64")]);
 });

@@ -1,4 +1,4 @@
-import { type KeyObject, X509Certificate } from "node:crypto";
+import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { createSecureContext, type TlsOptions } from "node:tls";
 import { lacksDigitalSignature } from "@conclave/rpc";
@@ -22,17 +22,10 @@ export interface TlsFiles {
   /** Whether the key usage of the certificate itself rules out client authentication. */
   readonly lacksDigitalSignature: boolean;
   readonly revocationLists: readonly RevocationList[];
-  /** The parts of the files that cannot be read. */
-  readonly warnings: readonly string[];
-  /** Certificates that may have been disabled on purpose, which must not prevent a reload. */
-  readonly skipped: readonly string[];
 }
 
 /** RFC 5280, 4.2.1.12. Node lists the extended key usages as `keyUsage`. */
 const CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
-
-/** Reads the file of a setting. @throws ConfigError */
-type Open = (setting: string, path: string) => Promise<PemFile>;
 
 /**
  * Reads and validates the files, so that a member does not start and then reject every connection.
@@ -41,23 +34,12 @@ type Open = (setting: string, path: string) => Promise<PemFile>;
 export async function readTlsFiles(settings: TlsSettings): Promise<TlsFiles> {
   const { minVersion, maxVersion, ciphers, trustedCaFile, crlFile } = settings;
   const names = TLS_SETTINGS[settings.to];
-  const warnings = new Set<string>();
-  const skipped = new Set<string>();
-  const open: Open = async (setting, path) => {
-    const file = await readPemFile(setting, path);
-    for (const warning of file.warnings) warnings.add(warning);
-    for (const warning of file.skipped) skipped.add(warning);
-    return file;
-  };
-  const readingOwn = settings.own === null ? generateOwn() : readOwn(settings.own, names, open);
-  const readingAuthorities =
-    trustedCaFile === null ? null : authoritiesIn(names.ca, trustedCaFile, open);
+  const readingOwn = settings.own === null ? generateOwn() : readOwn(settings.own, names);
+  const readingAuthorities = trustedCaFile === null ? null : authoritiesIn(names.ca, trustedCaFile);
   const [own, authorities, revocationLists] = await allOf([
     readingOwn,
     readingAuthorities,
-    crlFile === null
-      ? []
-      : revocationListsIn(names.crl, crlFile, open, readingOwn, readingAuthorities),
+    crlFile === null ? [] : revocationListsIn(names.crl, crlFile, readingOwn, readingAuthorities),
   ]);
   const ca = authorities?.trustAnchors();
   const options: TlsOptions = {
@@ -83,8 +65,6 @@ export async function readTlsFiles(settings: TlsSettings): Promise<TlsFiles> {
     allowsClientAuth: own.chain.every(({ keyUsage }) => keyUsage?.includes(CLIENT_AUTH) ?? true),
     lacksDigitalSignature: lacksDigitalSignature(own.chain[0]!),
     revocationLists,
-    warnings: [...warnings],
-    skipped: [...skipped],
   };
 }
 
@@ -108,41 +88,39 @@ interface OwnCertificate {
 
 type SettingNames = (typeof TLS_SETTINGS)[TlsSettings["to"]];
 
-/** The certificate and the key may be in the same file, or in swapped files. */
+/** The certificate and the key may be in the same file. */
 async function readOwn(
   { certFile, keyFile }: NonNullable<TlsSettings["own"]>,
   names: SettingNames,
-  open: Open,
 ): Promise<OwnCertificate> {
-  const certPem = open(names.cert, certFile);
-  const keyPem = open(names.key, keyFile);
-  const [found, key] = await allOf([
-    findIn(certPem, keyPem, names.cert, "certificate", (file) => {
-      const certificates = file.certificates();
-      return certificates.length > 0 ? certificates : null;
-    }),
-    findIn(keyPem, certPem, names.key, "private key", (file) => file.privateKey()),
+  const [chain, key] = await allOf([
+    bytesOf(names.cert, certFile).then((bytes) =>
+      findIn(names.cert, certFile, bytes, "certificate", (file) => orNull(file.certificates())),
+    ),
+    bytesOf(names.key, keyFile).then((bytes) =>
+      findIn(names.key, keyFile, bytes, "private key", (file) => file.privateKey()),
+    ),
   ]);
-  const chain = chainOf(found, key);
-  if (chain.length === 0) {
-    const problem = `does not match its private key: ${certFile}, ${keyFile}`;
+  if (!chain[0]!.checkPrivateKey(key)) {
+    const remedy = "the key's certificate must be the first in its file";
+    const problem = `does not match its private key: ${certFile}, ${keyFile}; ${remedy}`;
     throw new ConfigError(names.cert, problem);
   }
   return { chain, key: String(key.export({ format: "pem", type: "pkcs8" })) };
 }
 
-/** @param other searched second; a failure to read it is reported under its own setting */
-async function findIn<T>(
-  file: Promise<PemFile>,
-  other: Promise<PemFile>,
+/** @param find returns null if the file lacks it @throws ConfigError */
+function findIn<T>(
   setting: string,
+  path: string,
+  bytes: Buffer,
   what: string,
-  read: (file: PemFile) => T | null,
-): Promise<T> {
-  const [own, second] = await Promise.all([file, other.catch(() => null)]);
-  const found = asConfigError(setting, () => read(own) ?? (second && read(second)));
+  find: (file: PemFile) => T | null,
+): T {
+  const file = asConfigError(setting, () => new PemFile(path, bytes));
+  const found = asConfigError(setting, () => find(file));
   if (found !== null) return found;
-  throw new ConfigError(setting, `contains no ${what}: ${own.path} ${own.contents}`);
+  throw new ConfigError(setting, `contains no ${what}: ${path} ${file.contents}`);
 }
 
 const AUTOMATIC_DAYS = 3_650;
@@ -157,15 +135,15 @@ async function generateOwn(): Promise<OwnCertificate> {
 async function revocationListsIn(
   setting: string,
   path: string,
-  open: Open,
   own: Promise<OwnCertificate>,
   authorities: Promise<PemFile> | null,
 ): Promise<RevocationList[]> {
-  const file = await open(setting, path);
-  const lists = file.revocationLists();
-  if (lists.length === 0) {
-    throw new ConfigError(setting, `contains no revocation list: ${path} ${file.contents}`);
-  }
+  const bytes = await bytesOf(setting, path);
+  // etcd reads a list in DER, which begins with a sequence.
+  const isDer = bytes[0] === 0x30 && !bytes.includes("-----BEGIN ");
+  const lists = isDer
+    ? [bytes]
+    : findIn(setting, path, bytes, "revocation list", (file) => orNull(file.revocationLists()));
   // A failure to read these is reported under their own settings.
   const intermediates = await own.then(({ chain }) => chain.slice(1)).catch(() => []);
   const trusted = await authorities?.catch(() => null);
@@ -176,32 +154,18 @@ async function revocationListsIn(
   });
 }
 
-/** The certificate of the key followed by its issuers, whatever their order in the file. */
-function chainOf(certificates: readonly X509Certificate[], key: KeyObject): X509Certificate[] {
-  const own = certificates.find((certificate) => certificate.checkPrivateKey(key));
-  const chain: X509Certificate[] = [];
-  for (let next = own; next !== undefined && !chain.includes(next); ) {
-    chain.push(next);
-    const last = next;
-    next = certificates.find((issuer) => issuer !== last && last.checkIssued(issuer));
-  }
-  return chain;
+async function authoritiesIn(setting: string, path: string): Promise<PemFile> {
+  const find = (file: PemFile) => (file.certificates().length > 0 ? file : null);
+  return findIn(setting, path, await bytesOf(setting, path), "CA certificate", find);
 }
 
-async function authoritiesIn(setting: string, path: string, open: Open): Promise<PemFile> {
-  const file = await open(setting, path);
-  const authorities = asConfigError(setting, () => file.certificates());
-  if (authorities.length > 0) return file;
-  throw new ConfigError(setting, `contains no CA certificate: ${path} ${file.contents}`);
+function bytesOf(setting: string, path: string): Promise<Buffer> {
+  return readFile(path).catch((error: Error) => {
+    throw new ConfigError(setting, `cannot be read: ${error.message}`);
+  });
 }
 
-async function readPemFile(setting: string, path: string): Promise<PemFile> {
-  try {
-    return new PemFile(path, await readFile(path));
-  } catch (error) {
-    throw new ConfigError(setting, `cannot be read: ${(error as Error).message}`);
-  }
-}
+const orNull = <T>(list: T[]): T[] | null => (list.length > 0 ? list : null);
 
 function asConfigError<T>(setting: string, read: () => T): T {
   try {

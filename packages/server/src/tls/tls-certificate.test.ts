@@ -48,11 +48,10 @@ test("only certificates with an allowed name are accepted", async () => {
   await writeFile(certFile!, own.cert);
   await writeFile(keyFile!, own.key);
   await writeFile(caFile!, authority.cert);
-  const warn = vi.fn();
   const refusal = async (options: ServerOptions, { cert } = own): Promise<string | null> => {
     const files = { peerCertFile: certFile, peerKeyFile: keyFile, peerTrustedCaFile: caFile };
     const { peerTls } = resolveServerConfig({ ...files, ...options });
-    const certificate = await TlsCertificate.open(peerTls!, { ...silentLogger, warn });
+    const certificate = await TlsCertificate.open(peerTls!, silentLogger);
     return certificate.refusalOf(new X509Certificate(cert));
   };
   const other = await issue("app", "app.example.org");
@@ -64,18 +63,15 @@ test("only certificates with an allowed name are accepted", async () => {
   const hostnames = { peerCertAllowedHostnames: ["m1.example.org"] };
   expect(await refusal(hostnames)).toBeNull();
   expect(await refusal(hostnames, other)).toBe(
-    "the certificate is valid for none of the allowed host names m1.example.org",
+    "the certificate is valid for none of the allowed host names m1.example.org; it needs one as a subject alternative name",
   );
   const address = { peerCertAllowedHostnames: ["10.0.0.1"] };
   expect(await refusal(address, await issue("m2", "10.0.0.1"))).toBeNull();
   expect(await refusal(address, await issue("m3", "10.0.0.2"))).toContain("none of the allowed");
-  const warnings = (): string => warn.mock.calls.join();
-  expect(warnings()).not.toContain("common name");
-  expect(await refusal(hostnames, await issue("m1.example.org"))).toBeNull();
-  expect(warnings()).toContain("only as its common name");
+  expect(await refusal(hostnames, await issue("m1.example.org"))).toContain("none of the allowed");
 });
 
-test("a truncated CA certificate is reported at the start, and does not replace intact files", async () => {
+test("a truncated CA certificate prevents the start, and does not replace intact files", async () => {
   const directory = await mkdtemp(join(tmpdir(), "conclave-tls-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const authority = await createAuthority({ commonName: "an authority", days: 365 });
@@ -91,9 +87,7 @@ test("a truncated CA certificate is reported at the start, and does not replace 
   await writeFile(caFile, authority.cert + authority.cert.slice(0, 100));
   expect(await running.latest()).toBe(before);
   expect(running.isOutdated).toBe(true);
-  const warn = vi.fn();
-  await TlsCertificate.open(peerTls!, { ...silentLogger, warn });
-  expect(warn.mock.calls.map(([, fields]) => fields)).toEqual([
-    { problem: `${caFile}: certificate 2 is truncated, and is ignored` },
-  ]);
+  await expect(TlsCertificate.open(peerTls!, silentLogger)).rejects.toThrow(
+    `${caFile} cannot be read: the part from line`,
+  );
 });

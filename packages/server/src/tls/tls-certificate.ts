@@ -96,11 +96,7 @@ export class TlsCertificate {
     if (version === this.#version) return this.#files.options;
     this.#version = version;
     try {
-      const files = await readTlsFiles(this.#settings);
-      // The intact files that are in use are better than what remains of damaged ones.
-      const isNewlyDamaged = files.warnings.length > 0 && this.#files.warnings.length === 0;
-      if (isNewlyDamaged) throw new Error(files.warnings.join("; "));
-      this.#files = files;
+      this.#files = await readTlsFiles(this.#settings);
       this.#isOutdated = false;
       this.#logger.info("TLS files were reloaded; new connections use them", { file: this.#file });
       this.#onLoaded();
@@ -119,9 +115,6 @@ export class TlsCertificate {
   }
 
   #onLoaded(): void {
-    for (const problem of [...this.#files.warnings, ...this.#files.skipped]) {
-      this.#logger.warn("a part of a TLS file cannot be read", { problem });
-    }
     if (this.#settings.needsClientAuth) {
       if (!this.#files.allowsClientAuth) this.#warnOfUsage("extended key usage", "clientAuth");
       if (this.#files.lacksDigitalSignature) this.#warnOfUsage("key usage", "digitalSignature");
@@ -245,29 +238,24 @@ export class TlsCertificate {
     if (allowedNames.length > 0 && !names.some((name) => allowedNames.includes(name))) {
       return `the certificate's common name ${names.join()} is not allowed`;
     }
-    if (allowedHostnames.length > 0 && !this.#hasAllowedHost(certificate)) {
-      return `the certificate is valid for none of the allowed host names ${allowedHostnames.join()}`;
+    if (
+      allowedHostnames.length > 0 &&
+      !allowedHostnames.some((host) => isValidFor(certificate, host))
+    ) {
+      return `the certificate is valid for none of the allowed host names ${allowedHostnames.join()}; it needs one as a subject alternative name`;
     }
     if (this.to === "clients") this.#checkCallerExpiry(chain);
     return null;
   }
+}
 
-  #hasAllowedHost(certificate: X509Certificate): boolean {
-    const { allowedHostnames } = this.#settings;
-    const isAlternativeName = (host: string): boolean =>
-      (isIP(host) === 0
-        ? certificate.checkHost(host, { subject: "never" })
-        : certificate.checkIP(host)) !== undefined;
-    if (allowedHostnames.some(isAlternativeName)) return true;
-    // etcd ignores the common name, but existing deployments of Conclave may depend on it.
-    const host = allowedHostnames.find((each) => certificate.checkHost(each) !== undefined);
-    if (host === undefined) return false;
-    this.#logger.warn(
-      "accepted a certificate that has the allowed host name only as its common name, which etcd rejects; reissue it with a subject alternative name",
-      { host },
-    );
-    return true;
-  }
+/** As in etcd, the common name does not count. */
+function isValidFor(certificate: X509Certificate, host: string): boolean {
+  const found =
+    isIP(host) === 0
+      ? certificate.checkHost(host, { subject: "never" })
+      : certificate.checkIP(host);
+  return found !== undefined;
 }
 
 /** A certificate and its issuers, as far as they were sent or are known. */

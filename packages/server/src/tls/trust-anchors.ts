@@ -1,5 +1,5 @@
 import type { X509Certificate } from "node:crypto";
-import type { FoundCertificates } from "@conclave/rpc";
+import type { PemBlock } from "@conclave/rpc";
 
 /** The extended key usages serverAuth and clientAuth (RFC 5280 section 4.2.1.12), with their DER. */
 const PURPOSES = [
@@ -15,7 +15,10 @@ const SEQUENCE = 0x30;
  * OpenSSL accepts a chain only if it ends at a self-signed certificate or at one that is explicitly
  * marked as trusted. Node's `allowPartialTrustChain` lifts that rule, but only from Node 20.18.
  */
-export function trustAnchorsOf(authorities: FoundCertificates["intact"]): string[] {
+export function trustAnchorsOf(blocks: readonly PemBlock[]): string[] {
+  const authorities = blocks.flatMap(({ certificate, text }) =>
+    certificate === null ? [] : { certificate, text },
+  );
   // OpenSSL lets a trusted certificate without basic constraints issue others, if its key usage
   // allows that. One that is not a CA is therefore left to its issuer, if that is listed.
   const isCovered = (leaf: X509Certificate): boolean =>

@@ -17,8 +17,6 @@ export interface ClientArguments extends ConnectionArguments {
   readonly command: readonly string[];
   /** Maximum wait for the server and the lock. Null means no limit, and 0 means no waiting. */
   readonly waitMs: number | null;
-  /** Whether it fails at once if no server answers. */
-  readonly needsServer: boolean;
   /** Whether a signal is its normal end, with exit code 0. */
   readonly isObserver: boolean;
   /** About arguments that are valid, but probably do not do what was meant. */
@@ -102,7 +100,6 @@ export function commonArguments({
     words,
     command,
     waitMs: null,
-    needsServer: true,
     isObserver: false,
     warnings: [],
   };

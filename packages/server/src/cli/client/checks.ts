@@ -77,10 +77,7 @@ function tlsOf(given: RegisterArguments["checks"]): ConnectionOptions | null {
 /** @throws UsageError */
 function authoritiesIn(path: string): string[] {
   try {
-    const file = new PemFile(path, readFileSync(path));
-    const authorities = file.trustAnchors();
-    for (const warning of file.warnings) process.emitWarning(warning);
-    return authorities;
+    return new PemFile(path, readFileSync(path)).trustAnchors();
   } catch (error) {
     const { message } = error as Error;
     throw new UsageError(`--check-cacert must be a file with PEM certificates: ${message}`);

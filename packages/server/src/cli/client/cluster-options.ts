@@ -18,7 +18,6 @@ export const status = declareCommand({
     isJson: isJsonWanted(input),
     isWholeCluster: input.given.cluster === true,
     ...commonArguments(input),
-    needsServer: false,
   }),
 });
 

@@ -6,8 +6,8 @@ import {
   createClient,
   type MemberStatus,
 } from "@conclave/client";
+import { isLocalUrl } from "../../config/addresses.ts";
 import { idText } from "../../config/initial-cluster.ts";
-import { isLocalUrl } from "../../config/values.ts";
 import type { ProcessHost } from "../../process/process-host.ts";
 import { sizeText } from "../texts.ts";
 import { tableLines, UsageError } from "../usage.ts";

@@ -4,7 +4,7 @@
 import { fileURLToPath } from "node:url";
 import { connect } from "@conclave/client";
 import { ShardKeys } from "@conclave/client/internal";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { type RunningServer, startServer } from "../../lifecycle/server.ts";
 import type { ProcessHost } from "../../process/process-host.ts";
 import { runCommandLine } from "../command.ts";
@@ -555,12 +555,13 @@ describe("typed values", () => {
     clientCommands.lock.parse(["a", ...args], environment);
 
   test("the last --endpoints names the cluster, and an option may be repeated with the same value", () => {
+    using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
     const args = ["--endpoints=a:1", "--endpoints=b:1, c:1", "--timeout=1m30s", "--timeout=1m30s"];
     expect(parse(args)).toMatchObject({
       endpoints: ["b:1", "c:1"],
-      earlierEndpoints: ["a:1"],
       waitMs: 90_000,
     });
+    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining("--endpoints is given"));
   });
 
   test("the last value of a setting replaces a wrapper's, with a warning", async () => {

@@ -10,7 +10,6 @@ import type { ClientArguments } from "./arguments.ts";
 import { clusterStatus, runMemberAction } from "./cluster.ts";
 import { connectInTime } from "./connect.ts";
 import type { CommandContext } from "./context.ts";
-import { withEarlierEndpoints } from "./endpoints.ts";
 import { forgetRun, runElect, runLock, runOnce } from "./hold.ts";
 import { runDel, runGet, runPut, runWatch } from "./keys.ts";
 import { drainInstance, listLocks, listServices, listShardWorkers } from "./lists.ts";
@@ -108,8 +107,7 @@ export async function runClientCommand<Name extends ClientCommandName>(
     const parsed = command.parse(args, host.environment);
     isObserver = parsed.isObserver;
     for (const warning of parsed.warnings) host.printError(`conclave: warning: ${warning}\n`);
-    const resolved = await withEarlierEndpoints(parsed, host, stop.signal);
-    return await RUNNERS[name]({ args: resolved, stop: stop.signal, host, print });
+    return await RUNNERS[name]({ args: parsed, stop: stop.signal, host, print });
   } catch (error) {
     if (error instanceof OutputError) throw error;
     // A signal is the normal end of an observer. Any other command has not done its work.

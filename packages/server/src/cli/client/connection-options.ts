@@ -17,7 +17,6 @@ import type { Given } from "./option.ts";
 export const CONNECTION_OPTIONS = {
   endpoints: {
     type: "string",
-    multiple: true,
     value: "HOST:PORT,...",
     help: "default ETCDCTL_ENDPOINTS, or 127.0.0.1:2379",
   },
@@ -35,10 +34,6 @@ export const CONNECTION_OPTIONS = {
 
 export interface ConnectionArguments {
   readonly endpoints: readonly string[];
-  /**
-   * Those of all but the last `--endpoints`, which may belong to another cluster. See endpoints.ts.
-   */
-  readonly earlierEndpoints: readonly string[];
   readonly connection: ConnectOptions;
   /** The options with which a suggested command reaches the same cluster. They omit the user and the namespace. */
   readonly clusterOptions: readonly string[];
@@ -54,7 +49,7 @@ export function connectionOf(
 ): ConnectionArguments {
   const variable = (name: string) => variableOf(environment, `ETCDCTL_${name}`);
   const fallback = variable("ENDPOINTS") ?? "127.0.0.1:2379";
-  const { last, earlier } = endpointsOf(given.endpoints ?? [], fallback, refuse);
+  const endpoints = endpointsOf(given.endpoints, fallback, refuse);
   const tls = tlsOf({
     ca: given.cacert ?? variable("CACERT"),
     cert: given.cert ?? variable("CERT"),
@@ -65,8 +60,7 @@ export function connectionOf(
   const scheme = tls.tls === undefined ? "" : "https://";
   const withScheme = (each: string): string => (each.includes("://") ? each : scheme + each);
   return {
-    endpoints: [...last].map(withScheme),
-    earlierEndpoints: [...earlier].map(withScheme),
+    endpoints: endpoints.map(withScheme),
     connection: {
       ...(given.namespace !== undefined && { namespace: given.namespace }),
       ...authOf(given.user, environment),
@@ -80,9 +74,9 @@ export function connectionOf(
 
 /** The variables are left out, because the next command inherits them. */
 function clusterOptionsOf(given: Given<typeof CONNECTION_OPTIONS>): readonly string[] {
-  const endpoints = (given.endpoints ?? []).map((list) => parseList(list).map(withoutCredentials));
+  const endpoints = parseList(given.endpoints ?? "").map(withoutCredentials);
   return [
-    ...endpoints.flatMap((list) => ["--endpoints", list.join()]),
+    ...(endpoints.length === 0 ? [] : ["--endpoints", endpoints.join()]),
     ...(["cacert", "cert", "key"] as const).flatMap((name) =>
       given[name] === undefined ? [] : [`--${name}`, given[name]],
     ),
@@ -91,24 +85,18 @@ function clusterOptionsOf(given: Given<typeof CONNECTION_OPTIONS>): readonly str
 }
 
 function endpointsOf(
-  lists: readonly string[],
+  list: string | undefined,
   fallback: string,
   refuse: (problem: string) => never,
-): Readonly<Record<"last" | "earlier", ReadonlySet<string>>> {
+): readonly string[] {
   // As from an unset shell variable.
-  if (lists.at(-1) === "") process.emitWarning(`--endpoints is empty; ${fallback} is used`);
-  const last = new Set(parseList(lists.at(-1) || fallback));
-  const earlier = new Set(
-    lists
-      .slice(0, -1)
-      .flatMap(parseList)
-      .filter((each) => !last.has(each)),
-  );
-  if (last.size === 0) refuse("--endpoints contains no address");
-  for (const problem of [...earlier, ...last].map(addressProblemOf)) {
+  if (list === "") process.emitWarning(`--endpoints is empty; ${fallback} is used`);
+  const endpoints = [...new Set(parseList(list || fallback))];
+  if (endpoints.length === 0) refuse("--endpoints contains no address");
+  for (const problem of endpoints.map(addressProblemOf)) {
     if (problem !== null) refuse(`--endpoints ${problem}`);
   }
-  return { last, earlier };
+  return endpoints;
 }
 
 /** A password may contain quotes and spaces, so they are removed only around the whole of `ETCDCTL_USER`. @throws UsageError */

@@ -124,7 +124,6 @@ function holdArguments(
       ...common.connection,
     },
     waitMs,
-    needsServer: !waitMs,
     graceMs: graceMs ?? (ttlMs ?? TTL_DEFAULT_MS) * MARGIN_PART,
     isFastFailover,
   };

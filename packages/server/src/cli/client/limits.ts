@@ -1,7 +1,7 @@
 import type { Client, UserLimits } from "@conclave/client";
 import { parseCount, parseSize } from "../../config/typed-values.ts";
 import { sizeText } from "../texts.ts";
-import { UsageError } from "../usage.ts";
+import { tableLines, UsageError } from "../usage.ts";
 
 /** The option that sets each limit, and its row in the output. */
 const LIMITS = [
@@ -41,17 +41,12 @@ export async function limitUser(
   if (Object.keys(changes).length > 0) await users.setLimits(name, changes);
   const found = await users.usageOf(name);
   if (found === null) return [`User ${name} has no limits`];
-  const row = (...cells: readonly string[]) =>
-    cells
-      .map((cell) => cell.padEnd(14))
-      .join("")
-      .trimEnd();
   const notes = { storedBytes: `plus ${sizeText(found.historyBytes)} of history`, leases: "" };
   const rows = LIMITS.map(({ limit, title }) => {
     const shown = limit === "storedBytes" ? sizeText : String;
     const max = found.limits[limit];
     const note = limit === "storedBytes" || limit === "leases" ? notes[limit] : "on this member";
-    return row(title, max === null ? "none" : shown(max), shown(found[limit]), note);
+    return [title, max === null ? "none" : shown(max), shown(found[limit]), note];
   });
-  return [row("", "LIMIT", "USED"), ...rows];
+  return tableLines([["", "LIMIT", "USED"], ...rows]);
 }

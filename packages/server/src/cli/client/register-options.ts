@@ -104,11 +104,10 @@ export const register = declareCommand({
     const common = commonArguments(input);
     const register = registerArgumentsOf(input, graceMs);
     const connection = { ...(ttl !== undefined && { session: { ttl } }), ...common.connection };
-    const needsServer = !waitMs && !register.isStartedFirst;
     const warnings = (input.given.meta ?? [])
       .filter((text) => /=.*,\s*[\w./-]+=/.test(text))
       .map((text) => `--meta ${text} is a single value; repeat --meta to set several`);
-    return { ...common, connection, waitMs, needsServer, register, warnings };
+    return { ...common, connection, waitMs, register, warnings };
   },
 });
 

@@ -26,7 +26,7 @@ export function releaseOf(args: HoldArguments, lockKey: string): Release | null 
     te: "trailers",
     ...(basic && { authorization: `Basic ${basic.toString("base64")}` }),
   };
-  // The files are bytes in any encoding, and only the PEM text made of them survives as JSON.
+  // The files are bytes, and only the PEM text made of them survives as JSON.
   const pem = tls && checkedTls(tls);
   // As in the SDK, an intermediate CA is trusted without its root.
   const trust = { allowPartialTrustChain: tls?.ca !== undefined, ...pem };

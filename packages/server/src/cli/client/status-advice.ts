@@ -1,6 +1,6 @@
 /** The problems that `conclave status` reports besides the health of the members. */
 import type { ClusterMember } from "@conclave/client";
-import { isLocalUrl } from "../../config/values.ts";
+import { isLocalUrl } from "../../config/addresses.ts";
 import { AUTHORITY_WARNING_DAYS, CERTIFICATE_WARNING_DAYS } from "../../tls/expiry.ts";
 
 const DAY_SECONDS = 86_400;

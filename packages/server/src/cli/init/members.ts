@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
+import { isLoopback } from "../../config/addresses.ts";
 import { parseList } from "../../config/typed-values.ts";
-import { isLoopback } from "../../config/values.ts";
 import { UsageError } from "../usage.ts";
 
 /** An argument of `conclave init`. */

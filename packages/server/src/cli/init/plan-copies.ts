@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
+import { decodeText } from "@conclave/base";
 import { isRemote, REMOTE_RULE } from "../../config/resolve.ts";
-import { decodeText } from "../../tls/decode-text.ts";
 import { UsageError } from "../usage.ts";
 import type { CopyPlan } from "./member-files.ts";
 
@@ -32,13 +32,15 @@ export async function planCopies(
       `the remote ${name} requires --rclone-config, because the members do not have your rclone configuration`,
     );
   }
-  const bytes = await readFile(configPath).catch((error: Error) => {
-    throw new UsageError(`--rclone-config cannot be read: ${error.message}`);
-  });
-  const config = decodeText(bytes).replaceAll(/\r\n?/g, "\n");
+  const text = await readFile(configPath)
+    .then((bytes) => decodeText(bytes, configPath))
+    .catch((error: Error) => {
+      throw new UsageError(`--rclone-config cannot be read: ${error.message}`);
+    });
+  const config = text.replaceAll("\r\n", "\n");
   if (name !== undefined && !config.split("\n").some((line) => line.trim() === `[${name}]`)) {
     throw new UsageError(
-      `${configPath} has no section [${name}]; it must define that remote, and not be encrypted`,
+      `${configPath} has no section [${name}]; it must define that remote, have LF or CRLF line ends, and not be encrypted`,
     );
   }
   return { remote, config };
