@@ -41,7 +41,7 @@ test.each([
   {
     what: "a change of a shutdown's stage, or the creation of a section",
     pattern: /[sS]tages\.advance\(|new Section\(/,
-    only: ["lifecycle/lifecycle.ts", "lifecycle/other-releases.ts"],
+    only: ["lifecycle/lifecycle.ts"],
   },
   {
     what: "async context",

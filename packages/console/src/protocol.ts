@@ -175,8 +175,8 @@ export interface TermRow {
 
 /** Counts of the failures that the user may read, in all namespaces. */
 export interface Failures {
-  /** Elections whose terms keep failing, and the first of their names. 1.0.0-rc.1 omits it. */
-  readonly elections?: { readonly total: number; readonly names: readonly string[] };
+  /** Elections whose terms keep failing, and the first of their names. */
+  readonly elections: { readonly total: number; readonly names: readonly string[] };
   /** Schedules whose last run failed. */
   readonly schedules: number;
   /** Run-once jobs that failed. */

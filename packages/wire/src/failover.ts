@@ -44,7 +44,7 @@ export const tooManyBindings: EtcdError = {
   message: "conclave: the member has reached its limit of fast failover bindings",
 };
 
-/** Field 1000, a varint, set to 1. etcd and earlier releases skip it. No encoding of an id ends with these bytes. */
+/** Field 1000, a varint, set to 1. etcd skips it. No encoding of an id ends with these bytes. */
 const EXITED = [0xc0, 0x3e, 0x01];
 
 /** Encodes a LeaseRevokeRequest with a flag that says that the lease's process has exited. */

@@ -20,7 +20,7 @@ export interface HealthProblem {
   readonly reason: string;
   /** When it became unhealthy, by its own clock. ISO 8601. */
   readonly since: string;
-  /** Set until it has been healthy for the first time. Release 0.3.0 never sets it. */
+  /** Set until it has been healthy for the first time. */
   readonly starting?: true;
 }
 

@@ -11,7 +11,7 @@ import { expect, test } from "vitest";
 
 const FEEDS = "conclave.shards/eu%2Ffeeds/";
 const REGISTRATION =
-  '{"count":null,"weight":2,"capacity":5,"rejoinDelayMs":30000,"isNamed":true,"isLeaving":false,"host":"node-1","pid":7,"meta":{"port":80},"failing":[["c","refused"]]}';
+  '{"count":null,"weight":2,"capacity":5,"rejoinDelayMs":30000,"isNamed":true,"isLeaving":false,"host":"node-1","pid":7,"meta":{"port":80},"failing":[["c","refused"]],"age":16,"since":"2025-12-31T00:00:00.000Z","settleMs":10000,"trialSize":0,"stage":"proven"}';
 
 test("a stored group is read", () =>
   simulate({ members: 1, seed: 1 }, async (sim) => {
@@ -97,7 +97,7 @@ test("a stored change of the ids is applied by the next one", () =>
     expect((await client.kv.get(`${FEEDS}group/ids`))?.text).toBe('{"ids":["b","c","d"]}');
   }));
 
-test("the keys of 0.3.0 are read, and a stored ping is answered", () =>
+test("the stages are read, and a stored ping is answered", () =>
   simulate({ members: 1, seed: 1 }, async (sim) => {
     const client = sim.client();
     const { kv } = client;
@@ -105,16 +105,14 @@ test("the keys of 0.3.0 are read, and a stored ping is answered", () =>
     await kv.put(`${FEEDS}group/config`, '{"count":null}');
     await kv.put(`${FEEDS}group/ids`, '{"ids":["1","2","3","4","5","6"]}');
     await kv.put(`${FEEDS}group/plan`, '{"settleFactor":4}');
-    for (const stage of ["new", "trial", "proven", "failing", "retrial", "stalled"]) {
+    for (const stage of ["new", "proven", "failing", "stalled"]) {
       const value = JSON.stringify({ ...JSON.parse(REGISTRATION), stage, trialSize: 1 });
       await kv.put(`${FEEDS}group/worker/${stage}/1a-0123456789abcdef`, value, { leaseId });
     }
     const { workers } = await client.shards("eu/feeds").status();
     expect(Object.fromEntries(workers.map((w) => [w.name, w.shortfall?.reason]))).toEqual({
-      new: "settling",
-      trial: "trial",
+      new: "trial",
       failing: "failing",
-      retrial: "failing",
       stalled: "stalled",
     });
 
@@ -167,7 +165,7 @@ test("a graceful stop stores the documented keys", () =>
     );
   }));
 
-test("a worker stores the age that a planner of 0.4.0 may require, and reports an outage", () =>
+test("a worker stores its age, and reports an outage", () =>
   simulate({ members: 1, seed: 1 }, async (sim) => {
     void sim
       .client()
@@ -176,7 +174,7 @@ test("a worker stores the age that a planner of 0.4.0 may require, and reports a
     const { kv } = sim.client();
     const registration = async () => (await kv.getAll(`${FEEDS}group/worker/`)).items[0]!.text;
     await sim.advance("41s");
-    expect(await registration()).toContain('"age":16,');
+    expect(await registration()).toContain('"age":4,');
     sim.kill(0);
     await sim.advance("12s");
     await sim.restart(0);
@@ -209,7 +207,7 @@ test.each([
         old: '"age":16,"since":"2025-12-31T00:00:00.000Z","settleMs":10000',
         young: '"age":0.25,"since":"2026-01-01T00:00:00.000Z","settleMs":10000',
       })) {
-        const value = `${REGISTRATION.slice(0, -1)},${report},"trialSize":0,"stage":"proven"}`;
+        const value = REGISTRATION.replace(/"age".*"settleMs":10000/, report);
         await kv.put(`${FEEDS}group/worker/${name}/1a-0123456789abcdefc`, value, { leaseId });
       }
       expect((await client.shards("eu/feeds").status()).workers).toMatchObject([

@@ -1,4 +1,4 @@
-import { SharedLifecycle } from "../lifecycle/other-releases.ts";
+import { Lifecycle } from "../lifecycle/lifecycle.ts";
 import { must } from "../support/arguments/arguments.ts";
 import { OperationLimit } from "../support/async/abort.ts";
 import { isCertificateFailure, isOutage, retryAfter } from "../support/runtime/retry.ts";
@@ -31,7 +31,7 @@ export class ClientContext {
   readonly leases: Leases;
   readonly hub: WatchHub;
   readonly sessions: Sessions;
-  readonly lifecycle: SharedLifecycle = new SharedLifecycle();
+  readonly lifecycle: Lifecycle = new Lifecycle();
   /** Whether the client was created without waiting for the cluster. */
   isLazy = false;
   /**

@@ -118,7 +118,7 @@ function Totals({ view }: { readonly view: Overview }) {
 
 function Failures({ view: { failures, members } }: { readonly view: Overview }) {
   const disconnected = members.filter(({ isConnected }) => !isConnected).length;
-  const { total: failing, names } = failures.elections ?? { total: 0, names: [] };
+  const { total: failing, names } = failures.elections;
   const kinds = [
     [disconnected, "member", "disconnected", addressOf("members")],
     [failing - names.length, "more election", "failing", addressOf("elections")],

@@ -21,7 +21,8 @@ async function writeGroup(client: Client, name: string, workers: number): Promis
     const { leaseId } = await client.leases.grant("10m");
     const worker = `w${at}`;
     const options = { count, weight: 1, capacity: null, rejoinDelayMs: 0, isNamed: true };
-    const record = JSON.stringify({ ...options, host: `host-${at}`, pid: at, failing: [] });
+    const report = { stage: "proven", age: 4, trialSize: 0, failing: [] };
+    const record = JSON.stringify({ ...options, ...report, host: `host-${at}`, pid: at });
     const entry = `${keys.worker(worker)}/${leaseId.toString(16)}-${"0".repeat(16)}c`;
     const owners = Array.from({ length: 100 }, (_, id) =>
       op.put(keys.owner(String(at * 100 + id)), worker, { leaseId }),

@@ -160,7 +160,7 @@ async function* readStream(
 }
 
 /**
- * For etcd and earlier releases, which do not say whether they are current. A member that does not
+ * For etcd, which does not say whether its backup is current. A member that does not
  * report its status may still make the backup.
  * @throws ConclaveError NO_LEADER
  */

@@ -52,7 +52,7 @@ const MESSAGES: Readonly<Record<Reason, string>> = {
   "no-lease": "the session has not been opened, or is lost",
   connecting: "no member has confirmed the binding yet",
   proxy: "the endpoint is a proxy, a translated address or a unix socket; list members' addresses",
-  unsupported: "the server is etcd, an earlier release of Conclave, or part of this process",
+  unsupported: "the server is etcd, or part of this process",
   limit: "the member has reached its limit of bindings",
   denied: "the user is not permitted to revoke the lease",
   "custom-transport": "the client has a custom transport",

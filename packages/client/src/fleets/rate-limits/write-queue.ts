@@ -15,7 +15,7 @@ const POLL_MS = 2;
  * Orders the processes that compete to write one key. Compare-and-swap alone always favours the process nearest to the server.
  *
  * A process that keeps losing stores a ticket. While there are tickets, only the owner of the oldest one writes. The limit does
- * not depend on this: removing a live ticket, or ignoring tickets as earlier releases do, costs only fairness.
+ * not depend on this: removing a live ticket, or ignoring tickets, costs only fairness.
  */
 export class WriteQueue {
   readonly #context: ClientContext;

@@ -18,6 +18,13 @@ test.each([
   const put = (key: string, value: object) =>
     group.apply(key, { text: JSON.stringify(value), leaseId: 1n } as KeyValue);
   put(keys.config, { count: 4 });
-  put(keys.worker("a"), { ...WORKER, stage: "new", since: new Date(0), settleMs });
+  put(keys.worker("a"), {
+    ...WORKER,
+    stage: "new",
+    age: 0,
+    trialSize: 0,
+    since: new Date(0),
+    settleMs,
+  });
   expect(statusOf(group).workers[0]?.shortfall).toEqual({ reason: "settling", share: 4, until });
 });

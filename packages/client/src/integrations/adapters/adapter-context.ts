@@ -7,7 +7,6 @@
 import type { ClientContext } from "../../etcd/context.ts";
 import type { Sessions } from "../../etcd/session/sessions.ts";
 import type { Lifecycle } from "../../lifecycle/lifecycle.ts";
-import type { EarlierLifecycle } from "../../lifecycle/other-releases.ts";
 import type { TaskLifecycle } from "../../lifecycle/work-context.ts";
 import type { KeysContext } from "../../recipes/locks/timed-keys.ts";
 
@@ -22,7 +21,7 @@ type HostLifecycle = Pick<
 >;
 
 export interface AdapterContext extends KeysContext, Pick<ClientContext, "readAll"> {
-  readonly lifecycle: HolderLifecycle & HostLifecycle & EarlierLifecycle;
+  readonly lifecycle: HolderLifecycle & HostLifecycle;
   readonly sessions: Pick<Sessions, "shared">;
   singleton<State>(type: new (context: AdapterContext) => State): State;
 }

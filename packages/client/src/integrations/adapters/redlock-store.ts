@@ -1,7 +1,7 @@
 /**
  * How redlock's locks are stored. As in Redis, a lock belongs to any process that knows its value, not to a connection: it is one key per
- * resource, on a lease that nobody renews. The keys have the layout of `client.locks`, which earlier releases used for them, so
- * adapters of all releases exclude each other. The value is their createRevision.
+ * resource, on a lease that nobody renews. The keys have the layout of `client.locks`. The value is
+ * their createRevision.
  */
 
 import type { Timer } from "@conclave/base";
@@ -10,7 +10,6 @@ import { type Comparison, compare } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { op } from "../../etcd/kv/op.ts";
 import { PRIORITY } from "../../etcd/transport/transport.ts";
-import { lifecycleOf } from "../../lifecycle/other-releases.ts";
 import type { Section } from "../../lifecycle/section.ts";
 import { sectionsOfTask } from "../../lifecycle/work-context.ts";
 import { ownDeadlines } from "../../ownership/acquisition/acquisition-limit.ts";
@@ -29,7 +28,7 @@ import { FOREVER } from "../../support/arguments/limits.ts";
 import { JointSignal, onAbort } from "../../support/async/abort.ts";
 import { beginHold } from "../../support/observe/diagnostics.ts";
 import { originOf, wallNowMs } from "../../support/runtime/runtime.ts";
-import type { AdapterContext, HolderLifecycle } from "./adapter-context.ts";
+import type { AdapterContext } from "./adapter-context.ts";
 import { redlockNameOf, redlockQueueOf } from "./redlock-names.ts";
 
 /** A lock has to fit into one transaction, and its waiter into one lock. Count. */
@@ -238,7 +237,7 @@ export class RedlockStore {
   /** Makes `close({ grace })` wait for a lock, and reports it to observers. `onEnd` ends both. */
   #enter(names: string[], fence: number): Pick<Tracked, "section" | "onEnd"> {
     const describe = () => `the lock "${names.join(", ")}"`;
-    const lifecycle: HolderLifecycle = lifecycleOf(this.#context);
+    const { lifecycle } = this.#context;
     const section = lifecycle.openHolder({ describe, isEndless: false }, sectionsOfTask(lifecycle));
     const observed = beginHold("lock", names, fence);
     const onEnd = (end: string): void => {

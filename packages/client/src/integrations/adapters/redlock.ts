@@ -3,7 +3,6 @@ import { type Timer, withoutUndefined } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { fenceText } from "../../fencing/fence-token.ts";
 import { warnIfLazy } from "../../lifecycle/lazy-results.ts";
-import { lifecycleOf } from "../../lifecycle/other-releases.ts";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import { acquireForTask, endWithShutdown, runAsSection } from "../../lifecycle/work-context.ts";
 import { JointSignal, pause } from "../../support/async/abort.ts";
@@ -221,7 +220,7 @@ export class Redlock extends EventEmitter {
     this.on("error", () => {}); // Without a listener, an "error" event would end the process.
     defineHidden(this, "clients", new Set([client]));
     this.#client = client;
-    this.#lifecycle = lifecycleOf(contextOf(client));
+    this.#lifecycle = contextOf(client).lifecycle;
     this.#store = contextOf(client).singleton(RedlockStore);
     const given = Object.entries(settings).filter(([, value]) => typeof value === "number");
     this.settings = { ...DEFAULTS, ...Object.fromEntries(given) };
@@ -316,8 +315,7 @@ export class Redlock extends EventEmitter {
     const names = namesOf(resources);
     const client = this.#client;
     const { sessions } = contextOf(client);
-    // A client of an earlier release has only `fork`.
-    const fork = () => sessions.shared.forkSurviving?.(duration) ?? sessions.shared.fork();
+    const fork = () => sessions.shared.forkSurviving(duration);
     let session = fork();
     try {
       const { fence } = await this.#take(names, settings, async (isFirst) => {

@@ -11,8 +11,8 @@ export const POLICY_NAME = "conclave";
 /** What the resolver passes to the policy: grpc-js hands these objects on unchanged. */
 export interface ResolvedInstance extends experimental.Endpoint {
   readonly instance: Endpoint;
-  /** The client's. The resolver of an earlier release in the same process does not pass it. */
-  readonly prng?: Prng;
+  /** The client's. */
+  readonly prng: Prng;
 }
 
 /** Statuses that count as a failure of the instance. The others are results of the application. */
@@ -83,7 +83,7 @@ export class Policy implements experimental.LoadBalancer {
 
   #setInstances(found: readonly ResolvedInstance[], options: ChannelOptions): void {
     if (found.length > 0) {
-      const { prng = this.#runtime.prng } = found[0]!;
+      const { prng } = found[0]!;
       this.#balancer ??= new Balancer({ ...this.#runtime, prng }, this.#settings!);
     }
     const wanted = new Map(found.map(({ instance }) => [instance.key, instance]));

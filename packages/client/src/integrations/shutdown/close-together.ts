@@ -23,7 +23,7 @@ export async function closeTogether(
       return ready;
     };
     const warn = () => {
-      const longestMs = client.context.lifecycle.graceMs ?? graceMs; // Earlier releases lack it.
+      const longestMs = client.context.lifecycle.graceMs;
       if (longestMs > 0 && !reported.has(client)) warnOfOverrun(holdersOf(client), longestMs);
       reported.add(client);
     };
@@ -35,7 +35,7 @@ export async function closeTogether(
   await Promise.all([ready, ...closes]);
 }
 
-/** Empty for a client of an earlier release, and for a test double that has only `close`. */
+/** Empty for a test double that has only `close`. */
 export function holdersOf(client: Client): readonly string[] {
   return client.context?.lifecycle.holders ?? [];
 }

@@ -9,7 +9,7 @@ export interface ProcessShutdowns {
   readonly listeners: WeakSet<object>;
   /** Shutdowns in progress. The last to finish ends the process. */
   running: number;
-  /** Resolves when those shutdowns have closed their clients. Earlier releases do not set it. */
+  /** Resolves when those shutdowns have closed their clients. */
   clientsClosed?: Promise<unknown>;
   /** An uncaught error of a callback, which is thrown again after the last shutdown. */
   failure?: Error | undefined;

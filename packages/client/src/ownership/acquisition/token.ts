@@ -19,7 +19,7 @@ export function tokenOf({ key, createRevision }: EntryId): string {
 
 /**
  * For several names, the token has only the last segment of the keys and a checksum of the names.
- * That keeps it short, and earlier releases refuse it instead of extending a part of the lock.
+ * That keeps it short.
  */
 export function timedTokenOf(
   names: readonly string[],

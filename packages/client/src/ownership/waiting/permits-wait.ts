@@ -24,7 +24,7 @@ export function untilNotified(entry: Entry, view: View, signal: AbortSignal): Pr
   const { context } = entry;
   const startRevision = view.revision + 1;
   const waiters = waitersIn(view.queues[0]!.ahead);
-  // Older versions of this SDK do not rewrite their entries.
+  // Only entries with the suffix are rewritten when they are granted.
   const notifiers = waiters.slice(-NEXT_MAX).filter(isNotifying);
   if (waiters.length < NEXT_MAX || notifiers.length === 0) return null;
   return untilEvent(signal, (onEvents, onFailed) => {

@@ -57,7 +57,7 @@ interface BarrierState {
  * their work does not grow with their number. A party that may be the last reads all of them, and trips the barrier if it is.
  *
  * All keys of one party share a prefix, and a round has at most one of them. The arrival itself
- * ensures that, so the others, which may run an earlier release, need only count keys.
+ * ensures that, so the others need only count keys.
  */
 export class Party {
   readonly session: Session;

@@ -100,7 +100,7 @@ export function summarizeElections(context: ViewContext): Summary<ElectionSummar
 }
 
 /** Those that have failed twice in quick succession, until the next failure is clearly overdue. */
-export function failingElections(context: ViewContext): NonNullable<Failures["elections"]> {
+export function failingElections(context: ViewContext): Failures["elections"] {
   const failed = context.feed.cached(`failed ${context.rights}`, () =>
     [...(context.terms?.elections.values() ?? [])]
       .filter((election) => hasFailedTwice(election) && isReadable(context, election))

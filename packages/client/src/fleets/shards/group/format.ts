@@ -20,11 +20,6 @@ export const WARNING_CODE = "CONCLAVE_SHARDS";
  * proves that a process is alive.
  */
 export const AGE = { started: 0.25, settled: 1, steady: 4 } as const;
-/**
- * How {@link AGE.steady} is stored in a registration. A planner of 0.4.0 may require this age, and
- * would keep a worker that reports less waiting for ten minutes.
- */
-const STORED_STEADY = 16;
 
 /** The keys of one group. Names and ids are percent-encoded, so they contain no slash. */
 export class ShardKeys {
@@ -111,7 +106,7 @@ export interface Report {
   readonly trialSize: number;
   /** The last age that it has reached, as a multiple of `settleMs`. */
   readonly age: number;
-  /** The time from which the age counts, by its wall clock. Only for display, and absent in earlier releases. */
+  /** The time from which the age counts, by its wall clock. Only for display. */
   readonly since?: string;
   readonly settleMs?: number;
   /**
@@ -140,8 +135,6 @@ export interface WorkerRecord extends Report {
 
 /** One process's entry under a worker name. */
 export interface WorkerRegistration extends WorkerRecord {
-  /** False in a release without stages. */
-  readonly answersPings: boolean;
   readonly leaseId: bigint;
   readonly createRevision: number;
   readonly modRevision: number;
@@ -205,35 +198,28 @@ export function decodeIds(pair: KeyValue): readonly string[] {
   throw invalid(pair, '{"ids":[…]}');
 }
 
-/** A worker of a release without stages counts as failing if this many shards fail on it. Count. */
-const SUSPECT_FAILURES = 3;
-
-export function encodeWorker(record: WorkerRecord): string {
-  return JSON.stringify({ ...record, age: record.age === AGE.steady ? STORED_STEADY : record.age });
-}
-
-/** Translates the registrations of earlier releases. @throws ConclaveError INVALID_VALUE */
+/** @throws ConclaveError INVALID_VALUE */
 export function decodeWorker(pair: KeyValue): WorkerRegistration {
   const { since, settleMs, outageSince, ...record } = fieldsOf(pair);
   const { leaseId, createRevision, modRevision } = pair;
   if (leaseId === 0n || !isWorkerRecord(record)) {
     throw invalid(pair, "the registration of a worker, on a lease");
   }
-  const stored = { answersPings: "stage" in record, leaseId, createRevision, modRevision };
-  const { trialSize = 0 } = record;
-  const report = { stage: stageIn(record), age: ageIn(record), trialSize };
+  const age = Math.min(record.age as number, AGE.steady); // 1.1.0 writes that age as 16.
   const times = {
     ...(typeof since === "string" && { since }),
     ...(typeof settleMs === "number" && { settleMs }),
     ...(typeof outageSince === "string" && { outageSince }),
   };
-  return { ...record, ...stored, ...report, ...times } as WorkerRegistration;
+  return { ...record, ...times, age, leaseId, createRevision, modRevision } as WorkerRegistration;
 }
 
 /** Checks the fields that placement computes with. */
 function isWorkerRecord(record: Fields): boolean {
-  const { weight, capacity, rejoinDelayMs, failing, trialSize = 0 } = record;
+  const { weight, capacity, rejoinDelayMs, failing, trialSize, stage, age } = record;
   return (
+    typeof stage === "string" &&
+    typeof age === "number" &&
     typeof weight === "number" &&
     weight > 0 &&
     (capacity === null || isWhole(capacity)) &&
@@ -242,19 +228,6 @@ function isWorkerRecord(record: Fields): boolean {
     Array.isArray(failing) &&
     failing.every(isTextList)
   );
-}
-
-/** 0.2.0 has no stages, and 0.3.0 has two more. */
-function stageIn({ stage, failing }: Fields): unknown {
-  if (stage === "trial") return "new";
-  if (stage === "retrial") return "failing";
-  return stage ?? ((failing as unknown[]).length >= SUSPECT_FAILURES ? "failing" : "proven");
-}
-
-/** A worker of a release without ages does its own waiting, in the stages `new` and `stalled`. */
-function ageIn({ age, stage }: Fields): number {
-  if (typeof age === "number") return Math.min(age, AGE.steady);
-  return stage === "new" || stage === "stalled" ? 0 : AGE.steady;
 }
 
 /** An invalid value counts as an empty assignment, which the planner replaces. */

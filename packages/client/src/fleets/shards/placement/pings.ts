@@ -63,7 +63,7 @@ function expectationOf(
   worker: WorkerRegistration | undefined,
   { shards, ping = 0 }: Assignment,
 ): Expectation | null {
-  if (worker === undefined || !worker.answersPings) return null;
+  if (worker === undefined) return null;
   if (worker.modRevision <= ping) {
     return {
       progress: `${worker.modRevision} pinged`,

@@ -1,7 +1,7 @@
 import type { ClientContext } from "../../../etcd/context.ts";
 import { type Comparison, compare } from "../../../etcd/kv/compare.ts";
 import { op } from "../../../etcd/kv/op.ts";
-import { encodeWorker, type Report, type WorkerRecord } from "../group/format.ts";
+import type { Report, WorkerRecord } from "../group/format.ts";
 import type { RegisteredWorker } from "./registered-worker.ts";
 
 /** The fields of a registration that change. */
@@ -88,7 +88,7 @@ export class RegistrationKey {
     // A full store refuses a transaction that contains a put, and an ended term needs none.
     if (term.lost.aborted) return [op.delete(term.key)];
     const { outageSince: _, ...created } = record; // The status omits this field once it is over.
-    const put = op.put(term.key, encodeWorker({ ...created, ...status }), { leaseId });
+    const put = op.put(term.key, JSON.stringify({ ...created, ...status }), { leaseId });
     // The registration may be gone before the planner has seen that it was leaving.
     return status.isLeaving ? [put, op.put(keys.stop(term.fence.revision), "")] : [put];
   }

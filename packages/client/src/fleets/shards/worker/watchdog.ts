@@ -58,16 +58,12 @@ async function replaceUntilAnswered(
   }
 }
 
-/** The planner's entry in its election, unless it is this worker or is not expected to respond. */
+/** The planner's entry in its election, unless it is this worker. */
 async function replaceablePlanner(
   context: ClientContext,
   { keys, name }: Worker,
   signal: AbortSignal,
 ) {
   const planner = await readFirst(context, keys.planner, { signal });
-  if (planner === null || planner.text === name) return null;
-  // The planner of a release without stages never responds.
-  const registration = await readFirst(context, keys.worker(planner.text), { signal });
-  if (registration !== null && Object(registration.json()).stage === undefined) return null;
-  return planner;
+  return planner?.text === name ? null : planner;
 }

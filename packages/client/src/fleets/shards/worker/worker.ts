@@ -11,7 +11,7 @@ import { JointSignal } from "../../../support/async/abort.ts";
 import { isKind } from "../../../support/runtime/retry.ts";
 import { drawNonce, originOf } from "../../../support/runtime/runtime.ts";
 import { disagreement, openGroup, refusal, type StoredConfig } from "../group/definition.ts";
-import { encodeWorker, type ShardKeys, WARNING_CODE, type WorkerRecord } from "../group/format.ts";
+import { type ShardKeys, WARNING_CODE, type WorkerRecord } from "../group/format.ts";
 import { warnIfDifferent } from "../group/ids.ts";
 import type { ResolvedRunOptions, ShardsOptions } from "../group/options.ts";
 import { Readiness } from "./readiness.ts";
@@ -124,5 +124,5 @@ async function register(
     const problem = `already has a running worker ${JSON.stringify(name)}; this one waits until it stops, so give each process its own name`;
     if (candidates.length > 1) reporter.report(refusal(keys, problem));
   });
-  return election.campaign({ value: encodeWorker(record), signal }).finally(() => timer.cancel());
+  return election.campaign({ value: JSON.stringify(record), signal }).finally(() => timer.cancel());
 }
