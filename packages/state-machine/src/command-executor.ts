@@ -190,7 +190,7 @@ export class CommandExecutor {
     const { mvcc, lessor, users } = this.#state;
     const reader = Reader.between(data, bodyStart, bodyEnd);
     const request = new PutRequestView(data).read(reader);
-    // Release 0.1.0 refuses a put that contains a protobuf group, and all members must compute the same result.
+    // A put with a protobuf group has always been refused, and stored logs must replay the same.
     if (reader.metGroup) return this.#refuse("unknownMethod");
     const refusal =
       users.refusal(user, (rights) => rights.mayPut(request, this.#keysOfLease)) ??
@@ -263,7 +263,7 @@ export class CommandExecutor {
   #grantLease(command: CommandReader): CommandResult {
     const { mvcc, lessor, users } = this.#state;
     const { ID, TTL } = LeaseGrantRequest.decode(command.body());
-    // Earlier releases do not store an owner. If a user has limits, no member is running such a release.
+    // Only a user with limits is stored as the owner. Stored logs must replay to the same state.
     const owner = users.limits.has(command.user) ? command.user : undefined;
     const granted = lessor.grant(ID, TTL, owner);
     if (!granted.ok) return this.#refuse(granted.refusal);

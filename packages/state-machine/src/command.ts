@@ -14,7 +14,7 @@ import { assert, type ByteString, byteStringOf } from "@conclave/base";
  * The version is the lowest that supports every command in the batch. A member that does not support it stops instead of skipping the
  * entry. A release with new kinds raises the version by one, and `consensus.propose` refuses them until every member supports it.
  *
- * Version 6 adds no kind. Members announce it to show how they serve a repeated `Lock` call.
+ * Version 6 adds no kind. It is the lowest that a peer may announce.
  */
 export const COMMAND_BATCH_VERSION = 6;
 

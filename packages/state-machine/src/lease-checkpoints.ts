@@ -33,7 +33,7 @@ export function leaseCheckpointOf({ term, leases }: LeaseExpire): LeaseCheckpoin
  * replicated state: a member that lacks one gives the lease its full TTL, which is always safe.
  *
  * A checkpoint is valid for the next term in the log only. A leader in between may have renewed the lease without recording it, because it
- * lacked the checkpoint or runs an earlier release.
+ * lacked the checkpoint.
  */
 export class LeaseCheckpoints {
   #term = 0;

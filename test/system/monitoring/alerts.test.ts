@@ -251,6 +251,7 @@ describe.skipIf(missing !== "")(`alerts${missing}`, () => {
         "conclave-from": "1",
         "conclave-to": header.member_id.toString(16),
         "conclave-peer-version": "2",
+        "conclave-batch-version": "6",
       });
       link.on("error", () => {});
       // An empty message with a wrong checksum.

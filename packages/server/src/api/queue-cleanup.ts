@@ -4,8 +4,6 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { EtcdFailure } from "../errors/etcd-failure.ts";
 import type { LocalClient } from "./member-client.ts";
 
-/** Members that announce this batch version write the key of a call that is retried on them. */
-export const RETRIES_WRITE_SINCE = 6;
 /** How long a call that this member ended keeps its place for a retry. Milliseconds. */
 export const PLACE_KEPT_MS = 5_000;
 /** The pause after a deletion that failed. Milliseconds. */
@@ -29,16 +27,10 @@ interface Deletion {
 /** Deletes the key of a failed `Lock` or `Campaign` call, unless another call has written it. */
 export class QueueCleanup {
   readonly #clock: Clock;
-  readonly #hasEarlierMember: () => boolean;
   readonly #deferred = new Set<Deletion>();
 
-  /**
-   * @param hasEarlierMember whether a member predates {@link RETRIES_WRITE_SINCE}. If so, nothing
-   *   is deleted late, because a retry may hold the key without having written it
-   */
-  constructor(clock: Clock, hasEarlierMember: () => boolean) {
+  constructor(clock: Clock) {
     this.#clock = clock;
-    this.#hasEarlierMember = hasEarlierMember;
   }
 
   /** Resolves after the first attempt. During an outage, more follow in the background. */
@@ -61,7 +53,6 @@ export class QueueCleanup {
 
   /** Called at every heartbeat interval. */
   onTick(nowMs: number): void {
-    if (this.#deferred.size > 0 && this.#hasEarlierMember()) this.#deferred.clear();
     for (const deletion of this.#deferred) {
       if (deletion.dueMs > nowMs) continue;
       this.#deferred.delete(deletion);

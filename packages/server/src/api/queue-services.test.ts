@@ -80,7 +80,7 @@ describe("Lock", () => {
 });
 
 /** The queue's view of a member, over the wire. No predecessor is ever watched here. */
-async function localClient(hasEarlierMember = false) {
+async function localClient() {
   const { call, lease, length } = await queue();
   const client: LocalClient = {
     as: () => client,
@@ -94,7 +94,7 @@ async function localClient(hasEarlierMember = false) {
     },
   };
   const place = { prefix: utf8ByteString("q/"), lease: await lease() };
-  const cleanup = new QueueCleanup(new VirtualClock(), () => hasEarlierMember);
+  const cleanup = new QueueCleanup(new VirtualClock());
   const join = () => joinQueue(client, cleanup, place);
   const wait = (entry: Awaited<ReturnType<typeof join>>, signal: AbortSignal) =>
     waitInQueue(client, cleanup, entry, EtcdErrors.sessionExpired, signal);
@@ -149,9 +149,8 @@ describe("the cleanup of a failed call", () => {
     { what: "keeps its place at first", atMs: PLACE_KEPT_MS - 1, left: 1 },
     { what: "then removes its entry", left: 0 },
     { what: "leaves the entry to a retry", isRetried: true, left: 1 },
-    { what: "leaves the entry beside a member of 0.5.0", hasEarlierMember: true, left: 1 },
-  ])("after a hand-over $what", async ({ atMs, isRetried, hasEarlierMember, left }) => {
-    const { client, cleanup, join, wait, length } = await localClient(hasEarlierMember);
+  ])("after a hand-over $what", async ({ atMs, isRetried, left }) => {
+    const { client, cleanup, join, wait, length } = await localClient();
     await expect(wait(await join(), AbortSignal.abort(REROUTED))).rejects.toThrow();
     if (isRetried) await join();
     cleanup.onTick(atMs ?? PLACE_KEPT_MS);

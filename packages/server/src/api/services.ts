@@ -16,7 +16,7 @@ import { registerLeaseService } from "./lease-service.ts";
 import { registerLockService } from "./lock-service.ts";
 import { registerMaintenanceService } from "./maintenance-service.ts";
 import { MemberClient } from "./member-client.ts";
-import { QueueCleanup, RETRIES_WRITE_SINCE } from "./queue-cleanup.ts";
+import { QueueCleanup } from "./queue-cleanup.ts";
 import { registerWatchService } from "./watch-service.ts";
 import { WriteQueue } from "./write-queue.ts";
 
@@ -64,9 +64,7 @@ export function registerServices(
   registerWatchService(methods, member, callers);
   registerLeaseService(methods, member, guard, writes);
   new FailoverService(member, logger).register(methods, server);
-  const cleanup = new QueueCleanup(member.clock, () =>
-    member.peers.sharedCommands.hasMemberBefore(RETRIES_WRITE_SINCE),
-  );
+  const cleanup = new QueueCleanup(member.clock);
   member.onTick((nowMs) => cleanup.onTick(nowMs));
   registerLockService(methods, client, cleanup);
   registerElectionService(methods, client, cleanup);

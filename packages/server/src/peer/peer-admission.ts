@@ -8,6 +8,7 @@ import { openFrame } from "./peer-frame.ts";
 import {
   decodeIntroductionRequest,
   formatId,
+  OLDEST_PEER,
   PEER_PROTOCOL_VERSION,
   PEER_URLS_MAX,
   PeerHeader,
@@ -35,6 +36,15 @@ const NOT_APPROVED: Refusal = {
   reason: "the two members have not approved each other's start",
 };
 
+/** At an introduction, the status stops the caller, which keeps its data. */
+function tooOld(from: MemberId): Refusal {
+  const { release } = OLDEST_PEER;
+  return {
+    code: Status.FAILED_PRECONDITION,
+    reason: `member ${formatId(from)} runs a release before ${release}, which cannot be in one cluster with a release after ${release}: upgrade all members to ${release} first, with the same data directories`,
+  };
+}
+
 /** @returns the id of the caller of a method, or why it is not served */
 export function admitPeer(
   path: string,
@@ -43,8 +53,11 @@ export function admitPeer(
 ): MemberId | Refusal {
   const { peers } = member;
   const from = identifyPeer(metadata, member);
+  if (typeof from === "object") return from;
+  // On every path, because a member that is already running does not introduce itself again.
+  if (statedBatchVersion(metadata) < OLDEST_PEER.batchVersion) return tooOld(from);
   // The answer to an introduction stops a member that has lost its data.
-  if (typeof from === "object" || path === PeerPath.introduce) return from;
+  if (path === PeerPath.introduce) return from;
   const identity = identityOf(metadata);
   const refusal = foreignRefusal(from, identity, metadata, peers);
   if (refusal !== null) return refusal;
@@ -117,10 +130,10 @@ export function bootOf(metadata: Metadata): bigint | null {
   return parseId(metadata.get(PeerHeader.boot));
 }
 
-/** Members of the first release do not send this header. */
+/** 0 if the header is missing or invalid. */
 export function statedBatchVersion(metadata: Metadata): number {
   const version = Number(metadata.get(PeerHeader.batchVersion));
-  return Number.isSafeInteger(version) && version > 0 ? version : 1;
+  return Number.isSafeInteger(version) ? version : 0;
 }
 
 /** The peer URLs that a caller advertises; empty if missing or invalid. */

@@ -42,8 +42,6 @@ export class PeerLink {
   #reopenTimer: Timer | null = null;
   #closed = false;
   #isOpen = false;
-  /** Whether the stream has delivered a keep-alive. Earlier releases send none, so their silence means nothing. */
-  #expectsKeepAlives = false;
   /** Counted rather than timed, so that a pause of this process is not taken for silence of the peer. */
   #intervalsSinceResponse = 0;
   /** Why the link last closed; null if it never has. */
@@ -98,7 +96,6 @@ export class PeerLink {
 
   /** Called at every keep-alive interval. */
   onInterval(): void {
-    if (this.#isOpen && !this.#expectsKeepAlives) return;
     this.#intervalsSinceResponse += 1;
     const silentMs = this.#intervalsSinceResponse * LINK_KEEP_ALIVE_MS;
     if (this.#isOpen && this.isSilent && silentMs >= this.#o.silenceMsMax)
@@ -131,7 +128,6 @@ export class PeerLink {
       {
         onOpen: () => this.#onResponse(),
         onMessage: ({ length }) => {
-          this.#expectsKeepAlives = true;
           if (length === 0) this.#onResponse();
           else this.suspect();
         },
@@ -156,7 +152,6 @@ export class PeerLink {
 
   #onEnd(status: CallStatus): void {
     this.#stream = null;
-    this.#expectsKeepAlives = false;
     if (this.#closed) return;
     this.#onClosed(status.message, `${status.code} ${status.message}`);
     if (status.code === REMOVED_STATUS) this.#o.onRemoved();

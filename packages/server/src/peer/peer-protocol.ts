@@ -19,7 +19,7 @@ export const PeerPath = {
   leaseRenew: "/conclave.Peer/LeaseRenew",
   /**
    * Unary: like `leaseRenew` for several leases. Returns a number for each: its TTL, or one of the
-   * outcomes in renewal-batch.ts. Earlier releases respond with UNIMPLEMENTED.
+   * outcomes in renewal-batch.ts.
    */
   leaseRenewBatch: "/conclave.Peer/LeaseRenewBatch",
   /** Unary: asks the leader for the remaining time of a lease. */
@@ -47,24 +47,24 @@ export const PeerPath = {
    * Unary, with the applied index of a member that applies nothing. OK: a new entry was applied.
    */
   probe: "/conclave.Peer/Probe",
-  /** Unary, with an empty request. Measures the round trip, and keeps idle connections busy. Returns the wall clock, or nothing in earlier releases. */
+  /** Unary, with an empty request. Measures the round trip, and keeps idle connections busy. Returns the wall clock. */
   ping: "/conclave.Peer/Ping",
 } as const;
 
 export const PeerHeader = {
   clusterId: "conclave-cluster-id",
-  /** The identity of the caller's cluster, once it has one. Releases up to 0.9.0 send none. */
+  /** The identity of the caller's cluster, once it has one. */
   identity: "conclave-identity",
   /** Present if that identity may be damaged, and an earlier start knew the receiver. */
   unverifiedIdentity: "conclave-identity-unverified",
   from: "conclave-from",
   to: "conclave-to",
   version: "conclave-peer-version",
-  /** The caller's stored and configured peer URLs, comma-separated. Releases up to 0.3.0 dial them instead of the URLs in their own log. */
+  /** The caller's stored and configured peer URLs, comma-separated. */
   peerUrls: "conclave-peer-urls",
   /** The nonce of the caller's BootRecord, if it has one. */
   boot: "conclave-boot",
-  /** The highest version of a command batch that the caller reads. Absent: 1. */
+  /** The highest version of a command batch that the caller reads. */
   batchVersion: "conclave-batch-version",
 } as const;
 
@@ -75,8 +75,14 @@ export const PEER_URLS_MAX = 16;
 export const PEER_PROTOCOL_VERSION = "2";
 
 /**
+ * The oldest release that may be in one cluster with this one, and the batch version that it
+ * announces. Members do not state their release, so only a lower batch version shows an older one.
+ */
+export const OLDEST_PEER = { release: "1.1.0", batchVersion: 6 } as const;
+
+/**
  * Interval between the keep-alives that a member sends on each incoming link. They travel against the direction of the data, so unlike a
- * ping they never wait behind appends or a snapshot. Releases before 0.3.0 ignore them, and send none. Milliseconds.
+ * ping they never wait behind appends or a snapshot. Milliseconds.
  *
  * A keep-alive is empty, or one byte if the connection has stalled: it has received nothing for two ping intervals. TCP retransmits each
  * direction on its own schedule, so after an outage the keep-alives can resume long before the data.

@@ -63,6 +63,7 @@ const HEADERS: Record<string, string> = {
   [PeerHeader.from]: formatId(PEER),
   [PeerHeader.to]: formatId(SELF),
   [PeerHeader.version]: "2",
+  [PeerHeader.batchVersion]: "6",
 };
 
 /** A member's peer methods behind an in-memory connection, and what reached the member through them. */
@@ -185,19 +186,19 @@ test("a member that is not yet in the local log is served, and its metadata is p
   const { stream } = openLink(channel, {
     ...HEADERS,
     ...from,
-    [PeerHeader.batchVersion]: "2",
+    [PeerHeader.batchVersion]: "7",
   });
   stream.send(sealFrame(encodeMessage(heartbeat(4n, SELF))));
   openLink(channel, { ...HEADERS, [PeerHeader.peerUrls]: "file:///etc/passwd" });
   clock.advance(100);
   expect(messages).toHaveLength(1);
   expect(seen).toEqual([
-    { from: 4n, peerUrls: urls.split(","), boot: 0xb0n, batchVersion: 2 },
-    { from: PEER, peerUrls: [], boot: null, batchVersion: 1 },
+    { from: 4n, peerUrls: urls.split(","), boot: 0xb0n, batchVersion: 7 },
+    { from: PEER, peerUrls: [], boot: null, batchVersion: 6 },
   ]);
 });
 
-test("a peer with another identity is refused, unless it is unverified as 1.0.0-rc.1 states that", () => {
+test("a peer with another identity is refused, unless it states that it is unverified", () => {
   const { clock, channel } = peerPort(0x1n);
   const foreign = { ...HEADERS, "conclave-identity": "2" };
   const { link: verified } = openLink(channel, foreign);
@@ -242,6 +243,13 @@ describe("a link is rejected with a reason", () => {
       value: "1",
       why: /version mismatch/,
     },
+    ...["5", ""].map((value) => ({
+      who: `a member that announces the batch version "${value}"`,
+      header: PeerHeader.batchVersion,
+      value,
+      why: /member 2 runs a release before 1.1.0.*upgrade all members to 1.1.0 first/,
+      code: Status.FAILED_PRECONDITION,
+    })),
     {
       who: "a caller with this member's id",
       header: PeerHeader.from,

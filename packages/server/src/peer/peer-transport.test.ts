@@ -111,7 +111,6 @@ test.each([1, 2, 3])("an idle link to a peer with %i URLs is never replaced", (u
   expect([transport.connected, seen.dials.length]).toEqual([[2n], 1]);
 });
 
-// Releases up to 0.3.0 advertise --initial-advertise-peer-urls, also after `member update`.
 test("a peer that advertises its former URL is reached at the stored one, after every restart", () => {
   const { transport, store, restartPeerAt, linkAfter } = transportAndPeer();
   store(NEW);

@@ -187,8 +187,7 @@ export class PeerTransport {
     if (startedMs - traffic.pingedMs < PING_INTERVALS * LINK_KEEP_ALIVE_MS) return;
     traffic.pingedMs = startedMs;
     this.call(id, PeerPath.ping, new Uint8Array(0), ({ code }, body) => {
-      // An earlier release responds with UNIMPLEMENTED, which measures the same round trip.
-      if (code !== Status.OK && code !== Status.UNIMPLEMENTED) return;
+      if (code !== Status.OK) return;
       traffic.roundTrips.observe((clock.nowMs() - startedMs) / 1_000);
       const wallMs = body && decodeNumbers(body, 1)?.[0];
       if (wallMs) traffic.clockOriginMs = wallMs - clock.nowMs();

@@ -9,7 +9,7 @@ const METRICS_BYTES_MAX = 16 * 1024 ** 2;
 
 export const NO_FINDINGS: Findings = { metrics: "", members: [], isOpen: false };
 
-/** Uses only requests that earlier releases also serve. A failed request leaves its finding empty, and does not affect the health. */
+/** A failed request leaves its finding empty, and does not affect the health. */
 export async function findingsOf(
   client: Client,
   endpoint: string,

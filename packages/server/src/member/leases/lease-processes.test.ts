@@ -5,7 +5,7 @@ import { Status, VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { LeaseProcesses, LOOKUP_MS, PROCESSES_MAX, QUERIES_MAX } from "./lease-processes.ts";
 
-/** Member 2 is of an earlier release, and member 3 responds with `remote.header`. */
+/** Member 2 is unreachable, and member 3 responds with `remote.header`. */
 function setUp() {
   const clock = new VirtualClock();
   const remote = { header: "", calls: 0, isHung: false };
@@ -16,7 +16,7 @@ function setUp() {
       call: (to, _path, _body, onResponse) => {
         remote.calls += 1;
         if (remote.isHung) return;
-        const code = to === 2n ? Status.UNIMPLEMENTED : Status.OK;
+        const code = to === 2n ? Status.UNAVAILABLE : Status.OK;
         const body = to === 2n ? null : Buffer.from(remote.header);
         onResponse({ code, message: "", mayHaveReachedServer: true }, body);
       },

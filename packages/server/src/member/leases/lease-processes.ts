@@ -101,7 +101,6 @@ export class LeaseProcesses {
     for (const member of this.#cluster.members()) this.#ask(member, id);
   }
 
-  /** Members of earlier releases respond with UNIMPLEMENTED. */
   #ask(member: MemberId, id: bigint, onAnswered?: () => void): void {
     this.#cluster.links.call(member, PeerPath.leaseProcess, encodeLeaseId(id), (_, body) => {
       if (body !== null) this.record(id, Buffer.from(body).toString());

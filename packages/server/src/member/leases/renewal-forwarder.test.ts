@@ -93,14 +93,6 @@ test("slow renewals delay the others only briefly, and are answered once however
   expect(answers).toEqual([1n, 2n, 500n, 900n].map((id) => [id, 60]));
 });
 
-test("a leader of an earlier release receives one call for each renewal", () => {
-  const { clock, forward, sent, answers } = forwarding({ batchStatus: Status.UNIMPLEMENTED });
-  forward([1n, 2n, 3n]);
-  clock.advance(1);
-  expect(sent()).toEqual(["1", "2,3", "2", "3"]);
-  expect(answers.map(([, ttl]) => ttl)).toEqual([1, 2, 3]);
-});
-
 test("a failed call fails every renewal of its batch", () => {
   const { clock, forward, answers } = forwarding({ batchStatus: Status.UNAVAILABLE });
   forward([1n, 2n, 3n]);

@@ -65,11 +65,6 @@ export class RenewalForwarder {
   #sendBatch(leader: MemberId, renewals: readonly Renewal[]): void {
     const request = encodeLeaseIds(renewals.map(({ id }) => id));
     this.#links.call(leader, PeerPath.leaseRenewBatch, request, ({ code }, body) => {
-      // The leader runs an earlier release. That is not remembered, because it is about to change.
-      if (code === Status.UNIMPLEMENTED) {
-        for (const renewal of renewals) this.#sendOne(leader, renewal);
-        return;
-      }
       const outcomes = code === Status.OK && body ? decodeNumbers(body, renewals.length) : null;
       const unfinished: Renewal[] = [];
       for (const [at, renewal] of renewals.entries()) {

@@ -33,13 +33,6 @@ export class SharedCommands {
     this.#versions.set(from, batchVersion);
   }
 
-  /** Whether a current member has announced an earlier batch version than this. */
-  hasMemberBefore(batchVersion: number): boolean {
-    return [...this.#machine.members()].some(
-      ([id]) => (this.#versions.get(id) ?? batchVersion) < batchVersion,
-    );
-  }
-
   /** The error for a command that some member is not known to support, naming the first such member; otherwise null. */
   refusalOf(kind: CommandKind): EtcdError | null {
     const needed = batchVersionOf(kind);
