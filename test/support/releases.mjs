@@ -67,3 +67,8 @@ export const releaseIndex = new ReleaseIndex(
 );
 
 export const LAST_RELEASE = /** @type {Recording} */ (releaseIndex.releases.at(-1));
+
+/** The releases whose members and SDKs can run beside the current ones, oldest first. */
+export const PARTNER_RELEASES = releaseIndex.releases.slice(
+  releaseIndex.releases.indexOf(releaseIndex.get("1.1.0")),
+);

@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { nextBelow, seededPrng } from "@conclave/base";
 import { connect } from "@conclave/client";
-import { loadSdk } from "../../compat/golden/released-sdk.ts";
-import { releaseIndex } from "../../support/releases.mjs";
 import { conclaveServer, etcdServer, postgresql } from "../../support/tools.ts";
 import { postgres } from "../locks/section.ts";
 import { cpuMicrosOf } from "../process-cost.ts";
@@ -23,8 +21,6 @@ const ROWS = [
   { name: "batches", title: `${FEW}, in batches`, accounts: 10, clients: 4, isBatched: true },
   { name: "counter", title: "One counter", accounts: 0, clients: 4 },
 ] as const;
-/** The last SDK without turns, and the first with them. They use the current members. */
-const RELEASES = ["0.8.0", "0.9.0"];
 const SERVERS = {
   Conclave: member("conclave", conclaveServer, 3),
   etcd: member("etcd", etcdServer, 3),
@@ -44,19 +40,12 @@ type Round = Readonly<Record<(typeof FIGURES)[number], number>>;
 type Rounds = ReadonlyMap<string, readonly Round[]>;
 
 function contestantsOf(running: ReadonlyMap<string, BenchServer>): readonly Contestant[] {
-  const current = [...running].map(([title, { address, pids }]) => ({
+  return [...running].map(([title, { address, pids }]) => ({
     title,
     pids,
     open: (setup: Setup) =>
       title === "PostgreSQL" ? postgresBank(address, setup) : sdkBank(connect, address, setup),
   }));
-  const { address, pids } = running.get("Conclave")!;
-  const released = RELEASES.map((version) => {
-    const sdk = loadSdk(releaseIndex.pathOf(version, "sdk.cjs.gz"));
-    const open = (setup: Setup) => sdkBank(sdk.connect, address, setup);
-    return { title: `SDK ${version}`, pids, open };
-  });
-  return [...current, ...released];
 }
 
 /** Every operation that starts in time is counted, so that a starved one shows in the latency. */

@@ -15,7 +15,7 @@ import * as prometheus from "prom-client";
 import { expect, onTestFinished, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
-import { recordedSdks } from "../golden/releases.ts";
+import { releasedSdks } from "../golden/releases.ts";
 
 /** The components that OpenTelemetry's Node SDK registers. */
 class Contexts implements ContextManager {
@@ -186,7 +186,7 @@ describeEachServer(
       ]);
     });
 
-    test.each(recordedSdks())(
+    test.each(releasedSdks())(
       "every attempt at a job links to its producer, and release $version can read such a job",
       async ({ sdk }) => {
         const { tracer, finished } = spans();

@@ -13,7 +13,7 @@ import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { startRedis } from "../../support/redis-process.ts";
 import { missingOf, redisServer } from "../../support/tools.ts";
-import { recordedSdks } from "../golden/releases.ts";
+import { releasedSdks } from "../golden/releases.ts";
 import {
   type AnyRedlock,
   type AnyRedlockV4,
@@ -154,7 +154,7 @@ describeEachServer(
       });
     });
 
-    test.each(recordedSdks())(
+    test.each(releasedSdks())(
       "an extended lock and a lock of release $version exclude each other",
       async ({ sdk }) => {
         const { namespace } = clients;
@@ -173,7 +173,7 @@ describeEachServer(
       },
     );
 
-    test.each(recordedSdks())("release $version waits for a timed lock", async ({ sdk }) => {
+    test.each(releasedSdks())("release $version waits for a timed lock", async ({ sdk }) => {
       const { namespace } = clients;
       await using earlier = await sdk.connect(server.deployment.endpoints, { namespace });
       const lock = await (await clients.connect()).locks.acquireFor("job", "10m");

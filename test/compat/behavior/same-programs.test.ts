@@ -7,7 +7,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import * as current from "@conclave/client";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
 import type { Sdk } from "../golden/released-sdk.ts";
@@ -148,12 +148,7 @@ describe.skipIf(missing !== "")(
       );
     });
 
-    test("with nested lock requests", async () => {
-      // Releases without `serial` warn of an unknown option.
-      const emit = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-      onTestFinished(() => emit.mockRestore());
-      await expectSameSuccess(NESTED, cluster.endpoints);
-    });
+    test("with nested lock requests", () => expectSameSuccess(NESTED, cluster.endpoints));
 
     test("with large inputs", () => expectSameSuccess(LARGE, cluster.endpoints));
 

@@ -2,8 +2,8 @@
 export type Names = Readonly<Record<string, string>>;
 
 export const REMEDY =
-  "Users rely on these. Keep them, and add an alternative instead. " +
-  "If the old result was wrong, correct it in test/compat/golden/releases too, and say why in the commit.";
+  "Users rely on these. Only a major release may remove or change one, with an upgrade step in the changelog. " +
+  "In that case, or if the old result was wrong, correct test/compat/golden/releases too, and say why in the commit.";
 
 /** The recorded names that are missing now, or have another meaning. */
 export function changes(before: Names, now: Names): readonly string[] {

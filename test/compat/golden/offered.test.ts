@@ -31,13 +31,12 @@ beforeAll(async () => {
 test("a recording has every warning code of the manual", () => {
   const page = readFileSync(join(checkout, "docs/reference/warnings.md"), "utf8");
   const documented = new Set(page.match(/(?<=^\| `)CONCLAVE_[A-Z_]+/gm));
-  expect(Object.keys(today.warningCodes!)).toEqual([...documented].sort());
+  expect(Object.keys(today.warningCodes)).toEqual([...documented].sort());
 });
 
 describe.each(recordedOffers())("compatibility with $version", ({ version, offered }) => {
-  const recorded = KINDS.filter(({ kind }) => kind in offered);
-  test.each(recorded)("the $title are unchanged", ({ kind, title }) => {
-    expect(changes(offered[kind]!, today[kind]!), `${title} of ${version}: ${REMEDY}`).toEqual([]);
+  test.each(KINDS)("the $title are unchanged", ({ kind, title }) => {
+    expect(changes(offered[kind], today[kind]), `${title} of ${version}: ${REMEDY}`).toEqual([]);
   });
 
   test("the server accepts the same arguments", () => {

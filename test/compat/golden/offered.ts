@@ -28,9 +28,8 @@ export interface Offered {
   /** The implemented methods. */
   readonly grpcMethods: Names;
   readonly errorCodes: Names;
-  /** This and the following are recorded since 0.7.0. */
-  readonly commands?: Names;
-  readonly warningCodes?: Names;
+  readonly commands: Names;
+  readonly warningCodes: Names;
   /** Those that only a member with production's settings has. */
   readonly productionMetrics?: Names;
 }

@@ -17,7 +17,7 @@ const FILE_OF_KIND = {
   data: "alone.data.gz",
   backups: "saved.backups.gz",
   peers: "peers.json",
-  sdk: "sdk-keys.json",
+  sdk: "sdk-keys.json.gz",
 };
 
 test("only the index names the commit of a release", () => {

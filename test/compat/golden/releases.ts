@@ -2,9 +2,15 @@
 import { readFileSync } from "node:fs";
 import type * as fencing from "@conclave/client/fencing";
 import { isFullSuite } from "../../support/full.ts";
-import { type FormatKind, LAST_RELEASE, releaseIndex } from "../../support/releases.mjs";
+import {
+  type FormatKind,
+  LAST_RELEASE,
+  PARTNER_RELEASES,
+  releaseIndex,
+} from "../../support/releases.mjs";
 import type { Answers } from "./answers.ts";
 import type { Offered } from "./offered.ts";
+import { readPackedJson } from "./packed-json.ts";
 import type { KeptMessage } from "./peer-messages.ts";
 import { loadSdk, type Sdk } from "./released-sdk.ts";
 import type { StoredData } from "./replayed-log.ts";
@@ -42,7 +48,8 @@ function packedWith<Content>(ending: string, kind: FormatKind): [PackedDirectory
       .map((packed): [PackedDirectory, Content] => {
         const name = packed.slice(0, -ending.length);
         const file = releaseIndex.pathOf(version, packed);
-        return [{ name: `${version}/${name}`, file }, jsonOf(version, `${name}.json`)];
+        const content = readPackedJson<Content>(releaseIndex.pathOf(version, `${name}.json.gz`));
+        return [{ name: `${version}/${name}`, file }, content];
       }),
   );
 }
@@ -100,12 +107,11 @@ export interface RecordedKeys {
   readonly keys: Readonly<Record<string, readonly StoredKey[]>>;
 }
 
-function keysOf(version: string): RecordedKeys {
-  return { version, keys: jsonOf(version, "sdk-keys.json") };
-}
-
 export function recordedKeys(): readonly RecordedKeys[] {
-  return having("sdk-keys.json", checkedVersions("sdk")).map(keysOf);
+  return having("sdk-keys.json.gz", checkedVersions("sdk")).map((version) => ({
+    version,
+    keys: readPackedJson(releaseIndex.pathOf(version, "sdk-keys.json.gz")),
+  }));
 }
 
 export interface ReleasedSdk {
@@ -117,33 +123,34 @@ export function releasedSdk(version: string): ReleasedSdk {
   return { version, sdk: loadSdk(releaseIndex.pathOf(version, "sdk.cjs.gz")) };
 }
 
-/** The SDKs of all releases, in every suite. The first has no queues, jobs or rate limits. */
+/** The SDKs that can run beside the current one. */
 export function releasedSdks(): readonly ReleasedSdk[] {
-  return having("sdk.cjs.gz", ALL_VERSIONS).map(releasedSdk);
-}
-
-export type RecordedSdk = ReleasedSdk & RecordedKeys;
-
-/** The SDKs since 0.2.0: all, or those among some versions. */
-export function recordedSdks(versions = ALL_VERSIONS): readonly RecordedSdk[] {
-  return having("sdk-keys.json", versions).map((version) => ({
-    ...releasedSdk(version),
-    ...keysOf(version),
-  }));
+  return PARTNER_RELEASES.map(({ version }) => releasedSdk(version));
 }
 
 export interface ReleasedFencing extends ReleasedSdk {
-  /** The SQL that users have copied into their migration tools. */
-  readonly migration: string;
   readonly fencing: typeof fencing;
 }
 
-/** The schemas for PostgreSQL since 0.8.0, each with its SDK. */
 export function releasedFencing(): readonly ReleasedFencing[] {
-  return having("fencing.sql", having("sdk.cjs.gz", ALL_VERSIONS)).map((version) => ({
-    ...releasedSdk(version),
-    migration: readFileSync(releaseIndex.pathOf(version, "fencing.sql"), "utf8"),
+  return releasedSdks().map(({ version, sdk }) => ({
+    version,
+    sdk,
     fencing: loadSdk(releaseIndex.pathOf(version, "fencing.cjs.gz")) as unknown as typeof fencing,
+  }));
+}
+
+export interface RecordedSchema {
+  readonly version: string;
+  /** The SQL that users have copied into their migration tools. */
+  readonly migration: string;
+}
+
+/** The schemas for PostgreSQL of all releases that have one. */
+export function recordedSchemas(): readonly RecordedSchema[] {
+  return having("fencing.sql", ALL_VERSIONS).map((version) => ({
+    version,
+    migration: readFileSync(releaseIndex.pathOf(version, "fencing.sql"), "utf8"),
   }));
 }
 

@@ -8,14 +8,14 @@
 import { type Client, connect, type Shard } from "@conclave/client";
 import { startTestServer, type TestServer } from "@conclave/testing";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { EARLY_RELEASE, sideBySideSdks } from "./side-by-side-sdks.ts";
+import { releasedSdks } from "./releases.ts";
 
-const directions = sideBySideSdks()
-  .filter(({ keys }) => "shards" in keys)
-  .flatMap(({ version, sdk }) => [
-    { title: `${version} first`, version, connects: [sdk.connect, connect] },
-    { title: `the current SDK before ${version}`, version, connects: [connect, sdk.connect] },
-  ]);
+const directions = releasedSdks().flatMap(({ version, sdk }) => [
+  { title: `${version} first`, connects: [sdk.connect, connect] },
+  { title: `the current SDK before ${version}`, connects: [connect, sdk.connect] },
+]);
+
+const SETTLE_MS = 200;
 
 const poll = <Value>(read: () => Value) => expect.poll(read, { interval: 10, timeout: 60_000 });
 
@@ -26,16 +26,15 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-describe.each(directions)("$title", ({ version, connects }) => {
-  /** Work moves only after a renewal, so the TTL sets the test's duration. The early release has no `settle`. */
+describe.each(directions)("$title", ({ connects }) => {
+  /** Work moves only after a renewal, so the TTL sets the test's duration. */
   async function open(at: number, namespace: string) {
     const client: Client = await connects[at]!(server.endpoint, {
       namespace,
       session: { ttl: "15s" },
     });
     onTestFinished(() => client.close({ grace: 0 }));
-    const hasSettle = connects[at] === connect || version !== EARLY_RELEASE;
-    return { client, own: hasSettle ? { settle: 200 } : {} };
+    return client;
   }
 
   test("workers share the shards, follow each other's changes, and take over the planning", async () => {
@@ -43,7 +42,7 @@ describe.each(directions)("$title", ({ version, connects }) => {
     const owners = new Map<string, string>();
     const problems: unknown[] = [];
     const start = async (at: number, name: string) => {
-      const { client, own } = await open(at, namespace);
+      const client = await open(at, namespace);
       const body = async (shard: Shard) => {
         if (owners.has(shard.id)) problems.push(`${shard.id} has two owners`);
         owners.set(shard.id, name);
@@ -51,7 +50,7 @@ describe.each(directions)("$title", ({ version, connects }) => {
         owners.delete(shard.id);
       };
       const onError = (error: unknown) => void problems.push(error);
-      void client.shards("t", { ids: [] }).run(body, { ...own, name, onError });
+      void client.shards("t", { ids: [] }).run(body, { settle: SETTLE_MS, name, onError });
       return client;
     };
     const shares = () => [...owners.values()].sort().join("");
@@ -87,7 +86,7 @@ describe.each(directions)("$title", ({ version, connects }) => {
     const sizes = new Map<Client, number>();
     let peak = 0;
     const start = async (at: number) => {
-      const { client, own } = await open(at, namespace);
+      const client = await open(at, namespace);
       sizes.set(client, 0);
       const body = async (shard: Shard) => {
         sizes.set(client, sizes.get(client)! + 1);
@@ -95,7 +94,7 @@ describe.each(directions)("$title", ({ version, connects }) => {
         await shard.until();
         sizes.set(client, sizes.get(client)! - 1);
       };
-      void client.shards("t", { count: 12 }).run(body, own);
+      void client.shards("t", { count: 12 }).run(body, { settle: SETTLE_MS });
       const spread = () => [...sizes.values()];
       await poll(spread).toEqual(spread().fill(12 / sizes.size));
       return client;
@@ -115,12 +114,12 @@ describe.each(directions)("$title", ({ version, connects }) => {
     const namespace = `${++namespaces}/`;
     const leaders: number[] = [];
     for (const priority of [0, 1]) {
-      const { client, own } = await open(priority, namespace);
+      const client = await open(priority, namespace);
       const body = (term: { until(): Promise<void> }) => {
         leaders.push(priority);
         return term.until();
       };
-      void client.election("e", { priority }).lead(body, own);
+      void client.election("e", { priority }).lead(body, { settle: SETTLE_MS });
       await poll(() => leaders.at(-1)).toBe(priority);
     }
   }, 60_000);

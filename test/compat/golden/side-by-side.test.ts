@@ -7,10 +7,9 @@
 import { type Client, connect, type LockOptions } from "@conclave/client";
 import { startTestServer, type TestServer } from "@conclave/testing";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { recordedSdks } from "./releases.ts";
-import { sideBySideSdks } from "./side-by-side-sdks.ts";
+import { releasedSdks } from "./releases.ts";
 
-const sdks = sideBySideSdks();
+const sdks = releasedSdks();
 const directions = sdks.flatMap(({ version, sdk }) => [
   { title: `a runs ${version}, b the current SDK`, connectA: sdk.connect, connectB: connect },
   { title: `a runs the current SDK, b ${version}`, connectA: connect, connectB: sdk.connect },
@@ -51,9 +50,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-const withTimedLocks = recordedSdks(["0.4.0", "0.5.0"]);
-
-test.each(withTimedLocks)("$version shares timed locks, but cannot split one", async ({ sdk }) => {
+test.each(sdks)("$version shares timed locks", async ({ sdk }) => {
   const options = { namespace: `${++namespaces}/` };
   await using released = await sdk.connect(server.endpoint, options);
   await using current = await connect(server.endpoint, options);
@@ -64,10 +61,7 @@ test.each(withTimedLocks)("$version shares timed locks, but cannot split one", a
   expect(await released.locks.fromToken("b", one.token).release()).toBe("released");
 
   const both = await current.locks.acquireFor(["a", "b"], "10m");
-  for (const name of both.names) {
-    expect(await released.locks.tryFor(name, "10m")).toBeNull();
-    expect(() => released.locks.fromToken(name, both.token)).toThrow("token must be");
-  }
+  for (const name of both.names) expect(await released.locks.tryFor(name, "10m")).toBeNull();
   const waiting = released.locks.acquireFor("b", "10m");
   await poll(async () => (await released.locks.query("b")).pending).toHaveLength(1);
   await both.release();

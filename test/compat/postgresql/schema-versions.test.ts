@@ -10,7 +10,7 @@ import * as currentFencing from "@conclave/client/fencing";
 import { startTestServer } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
 import { missingOf, postgresql } from "../../support/tools.ts";
-import { type ReleasedFencing, releasedFencing } from "../golden/releases.ts";
+import { type ReleasedFencing, recordedSchemas, releasedFencing } from "../golden/releases.ts";
 import { Connection, Database, failureOf, LEVELS, STALE, UNFENCED } from "./database.ts";
 import { checkOverlappingHolders } from "./overlapping-holders.ts";
 
@@ -20,7 +20,6 @@ const current: ReleasedFencing = {
   version: "this commit",
   sdk: currentSdk,
   fencing: currentFencing,
-  migration: MIGRATION,
 };
 const missing = missingOf([postgresql]);
 
@@ -67,7 +66,9 @@ describe.skipIf(missing !== "")(`the versions of conclave_fencing${missing}`, ()
     },
   );
 
-  describe.each(releasedFencing())("the schema of $version", (released) => {
+  const schemas = [...recordedSchemas(), { version: "this commit", migration: MIGRATION }];
+
+  describe.each(schemas)("the schema of $version", (released) => {
     test("equals a new one after the migration", async () => {
       await install(MIGRATION);
       const created = definitions();
@@ -133,14 +134,14 @@ describe.skipIf(missing !== "")(`the versions of conclave_fencing${missing}`, ()
       expect(await failureOf(owner.query(MIGRATION))).toBeNull();
     });
 
-    test.each([released, current])(
-      "its SDK and the current one reject each other's previous holders on the schema of $version",
-      async ({ migration }) => {
-        const db = await install(migration);
+    test.each(releasedFencing())(
+      "lets the SDK of $version and the current one reject each other's previous holders",
+      async (partner) => {
+        const db = await install(released.migration);
         await using server = await startTestServer();
         for (const names of [["one"], ["a", "b"]]) {
           let writeAsPrevious: (() => Promise<void>) | null = null;
-          for (const { sdk, fencing } of [released, current, released]) {
+          for (const { sdk, fencing } of [partner, current, partner]) {
             await using client = await sdk.connect(server.endpoint, {
               namespace: "shop/",
               timeout: "30s",

@@ -12,9 +12,8 @@ import type { Client } from "@conclave/client";
 import { describe, expect, test } from "vitest";
 import { isInHistory } from "../../support/built-release.ts";
 import { eventually } from "../../support/eventually.ts";
-import { isFullSuite } from "../../support/full.ts";
 import type { MemberProcess } from "../../support/member-process.ts";
-import { LAST_RELEASE, releaseIndex } from "../../support/releases.mjs";
+import { LAST_RELEASE } from "../../support/releases.mjs";
 import { conclaveServer } from "../../support/tools.ts";
 import { Witness } from "../../support/witness.ts";
 import { releasedSdk } from "../golden/releases.ts";
@@ -24,8 +23,6 @@ import { type SecuredCluster, SNAPSHOT_COUNT, securedCluster, succeed } from "./
 /** Includes building the release. */
 const TIMEOUT_MS = 600_000;
 const PATIENCE_MS = 120_000;
-/** It cannot read the identity of a cluster. */
-const RESTORING_RELEASE = releaseIndex.get("0.4.0").commit;
 const current = conclaveServer.path;
 const missing = isInHistory(LAST_RELEASE.commit) ? "" : " (not in this clone's history)";
 
@@ -164,30 +161,3 @@ describe.skipIf(missing !== "")(
     });
   },
 );
-
-if (isFullSuite) {
-  test.skipIf(!isInHistory(RESTORING_RELEASE))(
-    "a release that cannot read the data leaves it intact, and restores a backup of it",
-    async () => {
-      const earlier = await builtRelease(RESTORING_RELEASE);
-      const secured = await securedCluster(current, 1);
-      const { cluster, urls, signIn } = secured;
-      await cluster.startAll();
-      const client = await signIn("app", urls);
-      await using witness = await Witness.start(client);
-      await witness.progress();
-      await cluster.member("m1").terminate();
-      await expect(startWith(secured, "m1", earlier)).rejects.toThrow(/unknown (record|version)/);
-      await startWith(secured, "m1", current);
-      expect(await witness.check()).toEqual([]);
-
-      await witness.stop();
-      await using root = await signIn("root", urls);
-      await backedUp(cluster.member("m1"), (await root.kv.put("saved", "")).revision);
-      await restore(secured, secured.backupsOf("m1"), earlier);
-      witness.resume(await signIn("app", urls));
-      expect(await witness.check()).toEqual(["the lock"]);
-    },
-    TIMEOUT_MS,
-  );
-}

@@ -12,10 +12,6 @@ import { ProcessCluster } from "../../support/process-cluster.ts";
 import { LAST_RELEASE } from "../../support/releases.mjs";
 import { builtRelease, RELEASES } from "./releases.ts";
 
-/** Releases that lack some of the current log commands. */
-const WITHOUT_COMMANDS: readonly string[] = ["0.1.0"];
-const WITHOUT_USER_LIMITS: readonly string[] = ["0.1.0", "0.2.0"];
-const WITHOUT_IDENTITY: readonly string[] = ["0.1.0", "0.2.0", "0.2.0+shards", "0.3.0", "0.4.0"];
 /** Includes building the release. */
 const TIMEOUT_MS = 600_000;
 const SNAPSHOT_COUNT = isFullSuite ? 200 : 40;
@@ -57,13 +53,13 @@ class Writer implements AsyncDisposable {
   }
 }
 
-/** Makes a member downgrade the cluster version, a command that the first release does not know. */
+/** Makes a member downgrade the cluster version. */
 async function downgrade({ endpoint }: MemberProcess): Promise<string> {
   await using client = await connect(endpoint);
   return await client.admin.downgrade("enable", "3.5.0");
 }
 
-/** Sends a member a command that the first two releases do not know. */
+/** Sends a member a command that needs the support of all members. */
 async function limitUser({ endpoint }: MemberProcess): Promise<void> {
   await using client = await connect(endpoint);
   await client.users.setLimits("nobody", { leases: 1 });
@@ -74,37 +70,12 @@ async function clusterVersionAt({ endpoint }: MemberProcess): Promise<unknown> {
   return ((await answer.json()) as { readonly etcdcluster?: unknown }).etcdcluster;
 }
 
-/** Starts a member that does not belong to its cluster, and expects it to exit with an explanation. */
-async function expectRefusal(member: MemberProcess): Promise<void> {
-  member.start();
-  expect(await member.ended(60_000)).not.toBe(0);
-  expect(member.logTail(50)).toMatch(/runs an earlier release|unknown (version|record)/);
-}
-
-/** Members of the release can neither restart nor join once the log contains commands that they lack. */
-async function expectNoWayBack(
-  command: readonly string[],
-  cluster: ProcessCluster,
-  client: Client,
-): Promise<void> {
-  const newcomer = await cluster.add("newcomer", { command });
-  const peerUrl = `http://127.0.0.1:${newcomer.settings.peerPort}`;
-  // Refused until all members have been connected for a while.
-  const { id } = await eventually(() => client.admin.addMember([peerUrl]), 60_000);
-  await expectRefusal(newcomer);
-  await client.admin.removeMember(id);
-  await cluster.member("m1").terminate();
-  await expectRefusal(cluster.reconfigure("m1", { command }));
-  await cluster.reconfigure("m1", { command: undefined }).restart();
-}
-
 for (const { version, commit, missing } of RELEASES.filter(
   (each) => isFullSuite || each.version === LAST_RELEASE.version,
 )) {
   test.skipIf(missing !== "")(
-    `a rolling upgrade from ${version}${missing} under writes loses nothing and keeps a lock, all members agree, and new commands wait for the last member`,
+    `a rolling upgrade from ${version}${missing} under writes loses nothing and keeps a lock, and all members agree`,
     async () => {
-      const isLacking = WITHOUT_COMMANDS.includes(version);
       const command = [process.execPath, await builtRelease(commit), "serve"];
       const flags = [`--snapshot-count=${SNAPSHOT_COUNT}`];
       await using cluster = await ProcessCluster.start({ members: 3, command, flags });
@@ -123,16 +94,8 @@ for (const { version, commit, missing } of RELEASES.filter(
       };
       await goOn();
       const identityBefore = (await client.admin.status()).clusterIdentity;
-      expect(identityBefore === undefined).toBe(WITHOUT_IDENTITY.includes(version));
-      for (const [at, member] of cluster.members.entries()) {
-        if (WITHOUT_USER_LIMITS.includes(version) && at > 0) {
-          // The refusal has another reason until the old members have connected to m1.
-          const limiting = () => limitUser(cluster.member("m1"));
-          await eventually(() => expect(limiting()).rejects.toThrow("runs an earlier release"));
-        }
-        if (isLacking && at > 0) {
-          await expect(downgrade(cluster.member("m1"))).rejects.toThrow("runs an earlier release");
-        }
+      expect(identityBefore).toBeDefined();
+      for (const member of cluster.members) {
         expect((await client.admin.status()).clusterIdentity).toBe(identityBefore);
         await member.terminate();
         await goOn();
@@ -145,8 +108,6 @@ for (const { version, commit, missing } of RELEASES.filter(
         expect(limitUser(cluster.member("m1"))).rejects.toThrow("user name not found"),
       );
       await goOn();
-
-      if (isLacking) await expectNoWayBack(command, cluster, client);
 
       await writer.stop();
       expect(lock.lost.aborted).toBe(false);
@@ -163,7 +124,7 @@ for (const { version, commit, missing } of RELEASES.filter(
       }
       for (const member of members) expect(await clusterVersionAt(member)).toBe("3.5.0");
       expect(hashes.size).toBe(1);
-      expect([...identities]).toEqual([identityBefore ?? expect.any(BigInt)]);
+      expect([...identities]).toEqual([identityBefore]);
     },
     TIMEOUT_MS,
   );

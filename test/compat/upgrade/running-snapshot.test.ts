@@ -1,4 +1,3 @@
-// @module-tag compatibility
 // @module-tag backup
 // @module-tag needs/processes
 
@@ -7,47 +6,34 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@conclave/client";
 import { expect, test, vi } from "vitest";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { builtRelease, RELEASES } from "./releases.ts";
 
 /** More than the buffers between a member and a client that does not read. */
 const STORE_MB = 40;
 /** Streams that require a leader end after three election timeouts without one. */
 const LEADERLESS_MS = 4_000;
 
-for (const { version, commit, missing } of [
-  ...RELEASES.filter(({ version }) => version === "0.9.0"),
-  { version: "this release", commit: null, missing: "" },
-]) {
-  test.skipIf(missing !== "")(
-    `a running snapshot of ${version}${missing} outlives the leader, and the next one warns`,
-    async () => {
-      const release = commit && {
-        command: [process.execPath, await builtRelease(commit), "serve"],
-      };
-      await using cluster = await ProcessCluster.start({ members: 2, ...release });
-      await using client = await connect(cluster.member("m1").endpoint, { timeout: "30s" });
-      for (let at = 0; at < STORE_MB; at += 1) await client.kv.put(`${at}`, randomBytes(1e6));
-      using warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-      const warning = [expect.stringContaining("may be old"), { code: "CONCLAVE_SNAPSHOT" }];
+test("a running snapshot outlives the leader, and the next one warns", async () => {
+  await using cluster = await ProcessCluster.start({ members: 2 });
+  await using client = await connect(cluster.member("m1").endpoint, { timeout: "30s" });
+  for (let at = 0; at < STORE_MB; at += 1) await client.kv.put(`${at}`, randomBytes(1e6));
+  using warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  const warning = [expect.stringContaining("may be old"), { code: "CONCLAVE_SNAPSHOT" }];
 
-      const chunks: Uint8Array[] = [];
-      for await (const chunk of await client.admin.snapshot()) {
-        if (chunks.push(chunk) > 1) continue;
-        await cluster.member("m2").terminate();
-        const metrics = `http://${cluster.member("m1").endpoint}/metrics`;
-        await expect
-          .poll(async () => (await fetch(metrics)).text(), { timeout: 60_000, interval: 500 })
-          .toContain("etcd_server_has_leader 0");
-        await sleep(LEADERLESS_MS);
-      }
-      const file = Buffer.concat(chunks);
-      const digest = createHash("sha256").update(file.subarray(0, -32)).digest();
-      expect(file.subarray(-32)).toEqual(digest);
-      expect(warnings.mock.calls).not.toContainEqual(warning);
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of await client.admin.snapshot()) {
+    if (chunks.push(chunk) > 1) continue;
+    await cluster.member("m2").terminate();
+    const metrics = `http://${cluster.member("m1").endpoint}/metrics`;
+    await expect
+      .poll(async () => (await fetch(metrics)).text(), { timeout: 60_000, interval: 500 })
+      .toContain("etcd_server_has_leader 0");
+    await sleep(LEADERLESS_MS);
+  }
+  const file = Buffer.concat(chunks);
+  const digest = createHash("sha256").update(file.subarray(0, -32)).digest();
+  expect(file.subarray(-32)).toEqual(digest);
+  expect(warnings.mock.calls).not.toContainEqual(warning);
 
-      for await (const _ of await client.admin.snapshot());
-      expect(warnings.mock.calls).toContainEqual(warning);
-    },
-    600_000,
-  );
-}
+  for await (const _ of await client.admin.snapshot());
+  expect(warnings.mock.calls).toContainEqual(warning);
+}, 600_000);

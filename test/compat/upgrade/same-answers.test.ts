@@ -18,23 +18,9 @@ const TIMEOUT_MS = 300_000;
 /** Unknown fields: a number, bytes, and a group. */
 const UNKNOWN_FIELDS = ["7801", "7a0178", "7b08017c"].map((hex) => Buffer.from(hex, "hex"));
 
-/** Explanations of malformed requests that are worded differently today. The status, the cause and the position must still agree. */
-const REWORDED: readonly (readonly [released: RegExp, today: string])[] = [
-  [/field number beyond/, "field number exceeds"],
-  [/(?<!invalid )field number 0/, "invalid field number 0"],
-  [/has wire type/, "has unexpected wire type"],
-  [/wire type (\d) where a field begins/, "invalid wire type $1"],
-  [/a group ends that did not begin/, "end-group tag without a matching start"],
-  [/the input ends inside a field/, "unexpected end of input"],
-  [/a length reaches past the end/, "field length exceeds the end"],
-];
-
-const reworded = (answer: string): string =>
-  REWORDED.reduce((text, [released, today]) => text.replace(released, today), answer);
-
 /** A field of a header in hex: two varints, which are its tag and its value. */
 const HEADER_FIELD = /(([89a-f].)*[0-7].){2}/g;
-/** The tag of `cluster_identity`, which is random, and which earlier releases do not send. */
+/** The tag of `cluster_identity`, which is random. */
 const IDENTITY_TAG = "c83e";
 
 /** A response in hex, without the identity. It starts with the header's tag and length byte. */
@@ -119,10 +105,9 @@ for (const { version, commit, missing } of RELEASES) {
       const command = [process.execPath, await builtRelease(commit), "serve"];
       const ports = await freePorts(2);
       const released = await answersOf(command, ports, requests);
-      const expected = released.map(reworded);
       const today = await answersOf(null, ports, requests);
       for (const [at, { path, body }] of requests.entries()) {
-        expect(today[at], `${path} ${Buffer.from(body).toString("hex")}`).toBe(expected[at]);
+        expect(today[at], `${path} ${Buffer.from(body).toString("hex")}`).toBe(released[at]);
       }
       const { header } = Maintenance.HashKV.response.decode(Buffer.from(today.at(-1)!, "hex"));
       expect(header?.revision).toBeGreaterThan(REQUESTS / 6);

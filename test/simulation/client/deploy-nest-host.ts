@@ -6,7 +6,6 @@ import { Module } from "@nestjs/common";
 import * as nestCore from "@nestjs/core";
 import { loadSdk } from "../../compat/golden/released-sdk.ts";
 import { releaseIndex } from "../../support/releases.mjs";
-import { RELEASES } from "./deploy-outcomes.ts";
 import {
   type Body,
   type Cell,
@@ -24,9 +23,6 @@ export function releasedNestSdk(release: string): NestSdk {
 }
 
 export const CURRENT_NEST_SDK: NestSdk = { ...adapter, Client };
-
-/** Those of the releases, and then the current one. */
-export const NEST_SDKS: readonly NestSdk[] = [...RELEASES.map(releasedNestSdk), CURRENT_NEST_SDK];
 
 export const NEST_HOLDERS = ["schedule", "leader", "shard", "request"] as const;
 

@@ -1,24 +1,16 @@
 // @module-tag shutdown
-// @module-tag compatibility
 // @module-tag needs/cpu
 
 /**
- * Shuts down every kind of program with the recorded SDKs and with the current one. The outcomes
- * are kept in deploy-table/, so that a change to the shutdown shows in the diff. `-u` updates them.
+ * Shuts down every kind of program. The outcomes are kept in deploy-table/, so that a change to the
+ * shutdown shows in the diff. `-u` updates them.
  */
 import { Client } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { closeDuringHang, HANGING_PROGRAMS } from "./deploy-during-hang.ts";
-import { NEST_HOLDERS, NEST_SDKS, nestHost } from "./deploy-nest-host.ts";
-import {
-  expectNoRegression,
-  LATENCY_MS,
-  RELEASES,
-  releasedClient,
-  tableOf,
-  textOf,
-} from "./deploy-outcomes.ts";
+import { CURRENT_NEST_SDK, NEST_HOLDERS, nestHost } from "./deploy-nest-host.ts";
+import { tableOf, textOf } from "./deploy-outcomes.ts";
 import {
   ACTIVITIES,
   type Cell,
@@ -31,8 +23,6 @@ import {
   plainHost,
 } from "./deploy-programs.ts";
 
-const SDKS = [...RELEASES.map(releasedClient), Client];
-const SDK_NAMES = [...RELEASES, "current"];
 const OPTIONS = { timeout: 300_000 };
 
 beforeEach(() => void vi.spyOn(process, "emitWarning").mockReturnValue());
@@ -51,53 +41,42 @@ function cellsOf(holder: Cell["holder"], byName: object): readonly Cell[] {
 /** The cells share a cluster, each in its own namespace. */
 async function outcomesOf(
   cells: readonly Cell[],
-  type: typeof Client,
   hostOf: (client: Client, cell: Cell) => Host | Promise<Host>,
 ): Promise<Outcome[]> {
   await using sim = await simulate({ members: 1, seed: 1 });
   const deploys: (() => Promise<Outcome>)[] = [];
   for (const [at, cell] of cells.entries()) {
     const options = { namespace: `${at}/` };
-    const host = await hostOf(sim.clientOfType(type, options), cell);
+    const host = await hostOf(sim.clientOfType(Client, options), cell);
     const other = sim.client(options);
     deploys.push(() => deploy(sim, host, other, cell));
   }
   return await sim.run(() => Promise.all(deploys.map((start) => start())));
 }
 
-/** Checks a table that has a column for each release. Only a deploy that cut a section may take longer. */
 async function expectTable(
   name: string,
   cells: readonly Cell[],
-  columns: readonly Outcome[][],
+  outcomes: readonly Outcome[],
 ): Promise<void> {
-  const rows = cells.map((cell, at) => {
-    const outcomes = columns.map((column) => column[at]!);
-    expectNoRegression(cell, outcomes, ({ cut, stored }) => cut.length > 0 || stored === "running");
-    return [cell.holder, cell.activity, cell.check, `${cell.fits}`, ...outcomes.map(textOf)];
-  });
-  const heading = ["holder", "activity", "checks", "fits", ...SDK_NAMES];
-  const table = tableOf([10, 22, 8, 7, 28, 28, 28], [heading, ...rows]);
+  const rows = cells.map(({ holder, activity, check, fits }, at) => [
+    holder,
+    activity,
+    check,
+    `${fits}`,
+    textOf(outcomes[at]!),
+  ]);
+  const heading = ["holder", "activity", "checks", "fits", "outcome"];
+  const table = tableOf([10, 22, 8, 7], [heading, ...rows]);
   await expect(table).toMatchFileSnapshot(`deploy-table/${name}.txt`);
 }
 
 test.each(Object.keys(HOLDERS) as Cell["holder"][])(
-  "a deploy of a %s cuts no section and loses no job that a release kept",
+  "a deploy of a %s has the outcomes of its table",
   OPTIONS,
   async (holder) => {
     const cells = cellsOf(holder, ACTIVITIES);
-    const columns: Outcome[][] = [];
-    // The current column was recorded with 0.7.0.
-    const isShown = (_: unknown, at: number) => SDK_NAMES[at] !== "0.7.0";
-    for (const type of SDKS.filter(isShown)) columns.push(await outcomesOf(cells, type, plainHost));
-    const rows = cells.map((cell, at) => {
-      const outcomes = columns.map((column) => column[at]!);
-      expectNoRegression(cell, outcomes, () => !cell.fits && cell.activity !== "works");
-      return [cell.activity, cell.check, `${cell.fits}`, ...outcomes.map(textOf)];
-    });
-    const heading = ["activity", "checks", "fits", ...SDK_NAMES.filter(isShown)];
-    const table = tableOf([22, 8, 7, 28, 28], [heading, ...rows]);
-    await expect(table).toMatchFileSnapshot(`deploy-table/${holder}.txt`);
+    await expectTable(holder, cells, await outcomesOf(cells, plainHost));
   },
 );
 
@@ -109,9 +88,7 @@ test(
     const cells = holders
       .flatMap((holder) => cellsOf(holder, NESTED_ACTIVITIES))
       .filter(({ check }) => check === "none" || check === "lost");
-    const columns: Outcome[][] = [];
-    for (const type of SDKS) columns.push(await outcomesOf(cells, type, plainHost));
-    await expectTable("acquire", cells, columns);
+    await expectTable("acquire", cells, await outcomesOf(cells, plainHost));
   },
 );
 
@@ -134,26 +111,19 @@ test(
       return !fits && (holder === "leader" ? check !== "inner" : check === "lost");
     };
     const cells = NEST_HOLDERS.flatMap((holder) => cellsOf(holder, activities)).filter(isTelling);
-    const columns: Outcome[][] = [];
-    for (const sdk of NEST_SDKS) {
-      columns.push(
-        await outcomesOf(cells, sdk.Client, (client, cell) => nestHost(sdk, client, cell)),
-      );
-    }
-    await expectTable("nest", cells, columns);
+    const outcomes = await outcomesOf(cells, (client, cell) =>
+      nestHost(CURRENT_NEST_SDK, client, cell),
+    );
+    await expectTable("nest", cells, outcomes);
   },
 );
 
 test("while the cluster hangs, a shutdown waits only for the program's work", OPTIONS, async () => {
-  const columns: number[][] = [];
-  for (const type of SDKS) columns.push(await closeDuringHang(type));
-  const rows = Object.keys(HANGING_PROGRAMS).map((name, at) => {
-    const durationsMs = columns.map((column) => column[at]!);
-    // 0.6.0 waited for no call at all.
-    const [withoutCalls, current] = [durationsMs[SDK_NAMES.indexOf("0.6.0")]!, durationsMs.at(-1)!];
-    expect.soft(current > withoutCalls + LATENCY_MS, name).toBe(name.startsWith("has started"));
-    return [name, ...durationsMs.map((ms) => `${(ms / 1_000).toFixed(1)} s`)];
-  });
-  const table = tableOf([44, 8, 8, 8], [["program", ...SDK_NAMES], ...rows]);
+  const durationsMs = await closeDuringHang(Client);
+  const rows = Object.keys(HANGING_PROGRAMS).map((name, at) => [
+    name,
+    `${(durationsMs[at]! / 1_000).toFixed(1)} s`,
+  ]);
+  const table = tableOf([44], [["program", "duration"], ...rows]);
   await expect(table).toMatchFileSnapshot("deploy-table/hanging-cluster.txt");
 });

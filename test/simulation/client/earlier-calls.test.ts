@@ -7,11 +7,9 @@ import { Client, op } from "@conclave/client";
 import { Redlock } from "@conclave/client/redlock";
 import { simulate } from "@conclave/testing";
 import { expect, test, vi } from "vitest";
-import { loadSdk } from "../../compat/golden/released-sdk.ts";
 import { entriesOf, isAsynchronous, programWith, publicSymbolsIn } from "../../docs/public-api.ts";
-import { RELEASES, recordingOf, releasedClient } from "./deploy-outcomes.ts";
+import { releasedClient, releasedRedlock } from "./released-sdks.ts";
 
-const RELEASE = RELEASES.at(-1)!;
 /** Of each message between the closing client and the member. */
 const DELAY_MS = 100;
 
@@ -221,10 +219,7 @@ async function successesOf(
 }
 
 const CURRENT = [Client, Redlock] as const;
-const RELEASED = [
-  releasedClient(RELEASE),
-  Reflect.get(loadSdk(recordingOf(RELEASE, "redlock.cjs.gz")), "Redlock") as typeof Redlock,
-] as const;
+const RELEASED = [releasedClient(), releasedRedlock()] as const;
 
 test("every declared method is either called here, with valid arguments, or needs no tracking", async () => {
   using _warn = vi.spyOn(process, "emitWarning").mockReturnValue();
@@ -237,7 +232,7 @@ test("every declared method is either called here, with valid arguments, or need
 
 // Before the first response, and during the second request.
 test.each([1, 2.5 * DELAY_MS])(
-  `a close after %d ms finishes every call that ${RELEASE} finishes`,
+  "a close after %d ms finishes every call that the last release finishes",
   { timeout: 60_000 },
   async (afterMs) => {
     using _warn = vi.spyOn(process, "emitWarning").mockReturnValue();

@@ -9,26 +9,16 @@ import { simulate } from "@conclave/testing";
 import { Module } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
 import { describe, expect, test } from "vitest";
-import { loadSdk } from "../../compat/golden/released-sdk.ts";
-import { releaseIndex } from "../../support/releases.mjs";
+import { PARTNER_RELEASES } from "../../support/releases.mjs";
 import { CURRENT_NEST_SDK, type NestSdk, releasedNestSdk } from "./deploy-nest-host.ts";
-import { recordingOf, releasedClient } from "./deploy-outcomes.ts";
+import { releasedClient, releasedRedlock } from "./released-sdks.ts";
 
 type Mixture = [title: string, adapter: typeof Redlock, client: typeof Client];
 
-/** The releases whose recording has this file. */
-const releasesWith = (name: string): string[] =>
-  releaseIndex.releases
-    .map(({ version }) => version)
-    .filter((it) => releaseIndex.filesOf(it).includes(name));
-
-const mixtures = releasesWith("redlock.cjs.gz").flatMap((version): Mixture[] => {
-  const released = Reflect.get(loadSdk(recordingOf(version, "redlock.cjs.gz")), "Redlock");
-  return [
-    [`the Redlock of ${version} with the current client`, released, Client],
-    [`the current Redlock with a client of ${version}`, Redlock, releasedClient(version)],
-  ];
-});
+const mixtures = PARTNER_RELEASES.flatMap(({ version }): Mixture[] => [
+  [`the Redlock of ${version} with the current client`, releasedRedlock(version), Client],
+  [`the current Redlock with a client of ${version}`, Redlock, releasedClient(version)],
+]);
 
 describe.each(mixtures)("%s", (_, adapterType, clientType) => {
   test("acquires, extends and releases, and a shutdown waits for that", () =>
@@ -68,7 +58,7 @@ describe.each(mixtures)("%s", (_, adapterType, clientType) => {
 
 type NestMixture = [title: string, adapter: NestSdk, client: typeof Client];
 
-const nestMixtures = releasesWith("nestjs.cjs.gz").flatMap((version): NestMixture[] => {
+const nestMixtures = PARTNER_RELEASES.flatMap(({ version }): NestMixture[] => {
   const released = releasedNestSdk(version);
   return [
     [`the NestJS module of ${version} with the current client`, released, Client],

@@ -34,7 +34,7 @@ import {
   throwError,
 } from "rxjs";
 import { expect, expectTypeOf, test, vi } from "vitest";
-import { RELEASES, releasedClient } from "./deploy-outcomes.ts";
+import { releasedClient } from "./released-sdks.ts";
 
 interface Running {
   readonly sim: Simulation;
@@ -391,7 +391,7 @@ test("an application does not wait for a lock that its job has kept after return
   });
 });
 
-test.each(RELEASES)("the decorators work with a client of %s", (release) => {
+test("the decorators work with a client of the last release", () => {
   const work = vi.fn((client: Client) => defer(() => client.sleep(100).then(() => "paid")));
   const check = async ({ sim, call }: Running) => {
     expect(await lastValueFrom(await call())).toBe("paid");
@@ -399,7 +399,7 @@ test.each(RELEASES)("the decorators work with a client of %s", (release) => {
     expect(work.mock.calls.length).toBeGreaterThan(1);
   };
   return withMethod([Lock("order"), ClusterCron("* * * * * *")], work, check, {
-    clientType: releasedClient(release),
+    clientType: releasedClient(),
   });
 });
 

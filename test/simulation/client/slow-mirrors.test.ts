@@ -9,10 +9,10 @@ import { type Simulation, simulate } from "@conclave/testing";
 import { KV } from "@conclave/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type SlowLink, slowLink } from "../slow-link.ts";
-import { releasedClient } from "./deploy-outcomes.ts";
 import { startProxy } from "./http2-proxy.ts";
+import { releasedClient } from "./released-sdks.ts";
 
-const RELEASED = releasedClient("1.0.0");
+const RELEASED = releasedClient();
 const VALUE_BYTES = 1_000;
 
 /** Its transport, like that of grpc-js, enforces each deadline and knows no members. */
@@ -133,7 +133,7 @@ test.for([
   }),
 );
 
-test("on a fast link, a mirror makes the requests of 1.0.0", () =>
+test("on a fast link, a mirror makes the requests of the last release", () =>
   withKeys(2_500, async (scene) => {
     const clients = [Client, RELEASED].map((type) => scene.sim.clientOfType(type));
     const spies = clients.map(({ context }) => vi.spyOn(context.transport, "call"));
@@ -147,7 +147,7 @@ test("on a fast link, a mirror makes the requests of 1.0.0", () =>
   }));
 
 test.for([1, 3])(
-  "a first load from %i members that send nothing fails as soon as in 1.0.0",
+  "a first load from %i members that send nothing fails as soon as in the last release",
   (members) => {
     const body = async ({ sim }: Scene) => {
       const clients = [Client, RELEASED].map((type) => sim.clientOfType(type));
@@ -241,7 +241,7 @@ test("a live value starts with its fallback after the client's timeout, and then
     expect(live.value).toBe(200_000);
   }));
 
-test("a live value that waits behind a burst starts with its stored value, as in 1.0.0", () =>
+test("a live value that waits behind a burst starts with its stored value, as in the last release", () =>
   withKeys(0, async ({ sim, writer, link }) => {
     await writer.kv.put("config", "1");
     link.bytesPerSecond = 100_000;

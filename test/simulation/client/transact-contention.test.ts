@@ -7,7 +7,7 @@ import type { Simulation } from "@conclave/testing";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { ConflictRecord } from "../../../packages/client/src/recipes/transact/conflict-record.ts";
 import { RESERVATIONS_MAX } from "../../../packages/client/src/recipes/transact/contention/limits.ts";
-import { releasedClient } from "./deploy-outcomes.ts";
+import { releasedClient } from "./released-sdks.ts";
 import {
   ATTEMPT_IN_TURN,
   callCounter,
@@ -194,9 +194,9 @@ describe("a turn", () => {
       expect(await other.kv.count(RESERVED)).toBe(0);
     }));
 
-  test("does not delay other keys, readers, plain writes, or the SDK of 0.8.0", () =>
+  test("does not delay other keys, readers or plain writes", () =>
     inSimulation(async (sim) => {
-      const [other, earlier] = [sim.client(), sim.clientOfType(releasedClient("0.8.0"))];
+      const other = sim.client();
       await hangIn(sim.client(), ATTEMPT_IN_TURN);
       const startMs = sim.nowMs;
       const unrelated: Body = (tx) => tx.get("hot").then(() => tx.put("hot/not", ""));
@@ -206,7 +206,6 @@ describe("a turn", () => {
       expect(calls()).toBe(2);
       await other.transact((tx) => tx.get("hot"));
       await other.kv.put("hot", "1");
-      await earlier.transact((tx) => increment(tx, "hot"));
       expect(sim.nowMs - startMs).toBeLessThan(500);
     }));
 
@@ -306,9 +305,9 @@ describe("a turn", () => {
       await running;
     }));
 
-  test.each(["holds", "respects"])("works with the SDK of 0.9.0, which %s it", (role) =>
+  test.each(["holds", "respects"])("works with the SDK of the last release, which %s it", (role) =>
     inSimulation(async (sim) => {
-      const pair = [sim.clientOfType(releasedClient("0.9.0")), sim.client()];
+      const pair = [sim.clientOfType(releasedClient()), sim.client()];
       const [client, other] = (role === "holds" ? pair : pair.reverse()) as [Client, Client];
       const stop = repeat(sim, () => other.transact((tx) => increment(tx, "hot")));
       const { attempts } = await client.transact(slowly(client, 300), { timeout: "10s" });

@@ -1,11 +1,9 @@
 // @module-tag kv
-// @module-tag compatibility
 // @module-tag needs/cpu
 
-/** Calls with a timeout or few retries that succeeded without turns and shared commits. */
-import { Client, type TransactOptions } from "@conclave/client";
+/** Turns and shared commits must not fail calls that have a timeout or few retries. */
+import type { Client, TransactOptions } from "@conclave/client";
 import { beforeEach, describe, expect, test } from "vitest";
-import { releasedClient } from "./deploy-outcomes.ts";
 import {
   ATTEMPT_IN_TURN,
   hangIn,
@@ -23,13 +21,10 @@ const update = (client: Client, options: TransactOptions) =>
 
 beforeEach(silenceWarnings);
 
-describe.each([
-  ["0.8.0", releasedClient("0.8.0")],
-  ["the current SDK", Client],
-])("with %s", (_, type) => {
+describe("a transaction with a limit", () => {
   test("calls with a timeout succeed beside a transaction whose process has died", () =>
     inSimulation(async (sim) => {
-      const [holder, client] = [sim.clientOfType(type), sim.clientOfType(type)];
+      const [holder, client] = [sim.client(), sim.client()];
       await hangIn(holder, ATTEMPT_IN_TURN);
       sim.crash(holder);
       expect(await update(client, TIMEOUT)).toMatchObject({ attempts: 1 });
@@ -46,7 +41,7 @@ describe.each([
 
   test.each([0, 800])("a body of %i ms meets its timeout beside a hung task", (bodyMs) =>
     inSimulation(async (sim) => {
-      const client = sim.clientOfType(type);
+      const client = sim.client();
       await hangIn(client, 2);
       await client.transact((tx) => increment(tx, "hot").then(() => sim.sleep(bodyMs)), TIMEOUT);
       expect((await client.kv.get("hot"))?.text).toBe("1");
@@ -55,7 +50,7 @@ describe.each([
 
   test.each([0, 50])("a body of %i ms meets its timeout beside a burst of slower ones", (bodyMs) =>
     inSimulation(async (sim) => {
-      const client = sim.clientOfType(type);
+      const client = sim.client();
       const run = (ms: number, options?: TransactOptions) =>
         client.transact((tx) => increment(tx, "hot").then(() => sim.sleep(ms)), options);
       const burst = times(20, () => run(80));
@@ -67,7 +62,7 @@ describe.each([
 
   test("a body can await a transaction with a timeout that was started elsewhere", () =>
     inSimulation(async (sim) => {
-      const client = sim.clientOfType(type);
+      const client = sim.client();
       const awaited = sim.sleep(500).then(() => update(client, TIMEOUT));
       await hangIn(client, 2, () => awaited);
       await awaited;
@@ -77,10 +72,10 @@ describe.each([
 
   test.each([0, 2])("writers that never overlap need at most %i retries", (retries) =>
     inSimulation(async (sim) => {
-      await hangIn(sim.clientOfType(type), ATTEMPT_IN_TURN, () => sim.sleep("3s"));
+      await hangIn(sim.client(), ATTEMPT_IN_TURN, () => sim.sleep("3s"));
       const write = async (at: number): Promise<number> => {
         await sim.sleep(200 * at);
-        return (await update(sim.clientOfType(type), { retry: { retries } })).attempts;
+        return (await update(sim.client(), { retry: { retries } })).attempts;
       };
       expect(await Promise.all(times(10, write))).toEqual(times(10, () => 1));
     }),
@@ -88,7 +83,7 @@ describe.each([
 
   test("a transaction with a timeout gives up on a lock whose queue advances slowly", () =>
     inSimulation(async (sim) => {
-      const [client, other] = [sim.clientOfType(type), sim.clientOfType(type)];
+      const [client, other] = [sim.client(), sim.client()];
       const holds = times(6, () => other.locks.request("writers", () => sim.sleep("2s")));
       await sim.sleep(200);
       const running = client.transact(
@@ -104,8 +99,8 @@ describe.each([
 
   test("a transaction with a timeout escalates beside one that hangs", () =>
     inSimulation(async (sim) => {
-      const client = sim.clientOfType(type);
-      await hangIn(sim.clientOfType(type), ATTEMPT_IN_TURN);
+      const client = sim.client();
+      await hangIn(sim.client(), ATTEMPT_IN_TURN);
       const running = client.transact(
         async (tx) => {
           await increment(tx, "hot");
@@ -118,7 +113,7 @@ describe.each([
 
   test("an addition outlasts an outage in which the one before it times out", () =>
     inSimulation(async (sim) => {
-      const client = sim.clientOfType(type, { timeout: "5s", session: { ttl: "60s" } });
+      const client = sim.client({ timeout: "5s", session: { ttl: "60s" } });
       const counter = client.counter("n");
       await counter.add();
       sim.kill(0);

@@ -1,12 +1,10 @@
 // @module-tag kv
-// @module-tag compatibility
 // @module-tag needs/cpu
 
-/** Transactions that commit with the first SDK that has turns, and so must with this one. */
-import { Client, type Transaction } from "@conclave/client";
+/** Transactions that would starve without turns. */
+import type { Client, Transaction } from "@conclave/client";
 import type { Simulation } from "@conclave/testing";
 import { beforeEach, describe, expect, test } from "vitest";
-import { releasedClient } from "./deploy-outcomes.ts";
 import {
   ATTEMPT_IN_TURN,
   hangIn,
@@ -20,15 +18,12 @@ import {
 
 beforeEach(silenceWarnings);
 
-describe.each([
-  ["0.9.0", releasedClient("0.9.0")],
-  ["this version", Client],
-])("with the SDK of %s, a transaction commits", (_, sdk) => {
+describe("a transaction commits", () => {
   const retry = { retries: 10 };
 
   test.each([500, 1_200, 3_000])("in a burst whose bodies all slow down to %i ms", (bodyMs) =>
     inSimulation(async (sim) => {
-      const client = sim.clientOfType(sdk);
+      const client = sim.client();
       let [calls, freeAtMs] = [0, 0];
       const body = async (tx: Transaction) => {
         await increment(tx, "hot");
@@ -43,7 +38,7 @@ describe.each([
 
   test("5 s after a slow one of its client, although the one between them hangs", () =>
     inSimulation(async (sim) => {
-      const client = sim.clientOfType(sdk);
+      const client = sim.client();
       const steps = [() => client.sleep("1s"), () => new Promise(() => {})];
       const body = async (tx: Transaction): Promise<void> => {
         await increment(tx, "hot");
@@ -59,7 +54,7 @@ describe.each([
 
   test("beside short ones of its client, although its body slows down after a conflict", () =>
     inSimulation(async (sim) => {
-      const client = sim.clientOfType(sdk);
+      const client = sim.client();
       const stop = repeat(sim, () => client.transact((tx) => increment(tx, "hot")));
       const body = (tx: Transaction) =>
         increment(tx, "hot").then(() => client.sleep(tx.attempt === 1 ? 300 : 1_000));
@@ -75,7 +70,7 @@ describe.each([
   ])("soon after plain writes have defeated it in its turn: %j", (row) =>
     inSimulation(async (sim) => {
       const { writes, bodyMs, delayMs, lock } = row;
-      const [client, other] = [sim.clientOfType(sdk), sim.clientOfType(sdk)];
+      const [client, other] = [sim.client(), sim.client()];
       await other.locks.acquire("held");
       const stop = repeat(sim, () => other.transact((tx) => increment(tx, "hot")));
       const endsMs: number[] = [];
@@ -92,8 +87,8 @@ describe.each([
 
   test("within its retries, although the holder of the lock hangs", () =>
     inSimulation(async (sim) => {
-      const [client, other] = [sim.clientOfType(sdk), sim.clientOfType(sdk)];
-      await hangIn(sim.clientOfType(sdk), ATTEMPT_IN_TURN - 1);
+      const [client, other] = [sim.client(), sim.client()];
+      await hangIn(sim.client(), ATTEMPT_IN_TURN - 1);
       const stop = repeat(sim, async () => {
         await other.transact((tx) => increment(tx, "hot"));
         await sim.sleep(200);
@@ -108,15 +103,15 @@ describe.each([
     sim: Simulation,
     run: (client: Client, at: number) => Promise<{ readonly attempts: number }>,
   ): Promise<number> {
-    const other = sim.clientOfType(sdk);
+    const other = sim.client();
     const hold = (holder: Client) =>
       repeat(sim, () => holder.locks.request("crowded", () => holder.sleep("2s")));
-    const stops = times(5, () => hold(sim.clientOfType(sdk)));
+    const stops = times(5, () => hold(sim.client()));
     const stop = repeat(sim, async () => {
       await other.transact((tx) => increment(tx, "hot"));
       await sim.sleep(200);
     });
-    const results = await Promise.all(times(2, (at) => run(sim.clientOfType(sdk), at)))
+    const results = await Promise.all(times(2, (at) => run(sim.client(), at)))
       .finally(stop)
       .finally(() => Promise.all(stops.map((stopHolder) => stopHolder())));
     return Math.max(...results.map(({ attempts }) => attempts));
@@ -157,10 +152,10 @@ describe.each([
 
   test("within its retries and its timeout, although the queue of the lock is always too long", () =>
     inSimulation(async (sim) => {
-      const [client, other] = [sim.clientOfType(sdk), sim.clientOfType(sdk)];
+      const [client, other] = [sim.client(), sim.client()];
       const hold = (holder: Client) =>
         repeat(sim, () => holder.locks.request("crowded", () => holder.sleep("2s")));
-      const stops = times(5, () => hold(sim.clientOfType(sdk)));
+      const stops = times(5, () => hold(sim.client()));
       const stop = repeat(sim, async () => {
         await other.transact((tx) => increment(tx, "hot"));
         await sim.sleep(200);
@@ -174,7 +169,7 @@ describe.each([
 
   test("within its retries, although one plain write defeats it in its turn", () =>
     inSimulation(async (sim) => {
-      const [client, other] = [sim.clientOfType(sdk), sim.clientOfType(sdk)];
+      const [client, other] = [sim.client(), sim.client()];
       const stop = repeat(sim, () => other.transact((tx) => increment(tx, "hot")));
       const body = async (tx: Transaction): Promise<void> => {
         await increment(tx, "hot");
@@ -187,7 +182,7 @@ describe.each([
 
   test("behind a stream of calls that are cancelled in their second attempt", () =>
     inSimulation(async (sim) => {
-      const client = sim.clientOfType(sdk);
+      const client = sim.client();
       const body = (tx: Transaction) => increment(tx, "hot").then(() => client.sleep(200));
       const stop = repeat(sim, async () => {
         const cancel = new AbortController();

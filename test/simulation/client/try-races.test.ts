@@ -5,9 +5,9 @@
 import { Client, type LockOptions } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { expect, test, vi } from "vitest";
-import { releasedClient } from "./deploy-outcomes.ts";
+import { releasedClient } from "./released-sdks.ts";
 
-const RELEASED = releasedClient("1.0.0");
+const RELEASED = releasedClient();
 const PROCESSES = 10;
 
 async function connect(sim: Simulation, types: readonly (typeof Client)[]): Promise<Client[]> {
@@ -53,7 +53,7 @@ test("a refused try for several permits does not hide a free permit from a small
     expect(sizes.filter((_, at) => locks[at] !== null)).toEqual([3, 3, 1]);
   }));
 
-test("a try that loses its race to a request with another total is rejected, as in 1.0.0", () =>
+test("a try that loses its race to a request with another total is rejected, as in the last release", () =>
   simulate({ members: 1 }, async (sim) => {
     const clients = await connect(sim, [Client, Client, RELEASED, RELEASED]);
     for (const at of [0, 2]) {
@@ -97,7 +97,7 @@ test.for([
   [3, 2],
   [10, 100],
 ] as const)(
-  "a saturated semaphore of %i with sections of %i ms grants about as often as in 1.0.0, and refuses without a write",
+  "a saturated semaphore of %i with sections of %i ms grants about as often as in the last release, and refuses without a write",
   async ([of, sectionMs]) => {
     const { grants, grantsUnderLoad, writes } = await saturate(Client, of, sectionMs);
     const released = await saturate(RELEASED, of, sectionMs);
@@ -150,7 +150,7 @@ test("an exclusive try succeeds while registrations keep appearing below its nam
     expect(await trying).not.toBeNull();
   }));
 
-test.for([10, 20])("30 tries of 1.0.0 and of this version share %i permits", (of) =>
+test.for([10, 20])("30 tries of the last release and of this version share %i permits", (of) =>
   simulate({ members: 1 }, async (sim) => {
     const clients = await connect(sim, [Client, RELEASED]);
     const locks = await tryTogether(clients, 30, { permits: 1, of });
@@ -160,7 +160,7 @@ test.for([10, 20])("30 tries of 1.0.0 and of this version share %i permits", (of
 );
 
 test.for([{}, { mode: "shared" }, { permits: 1, of: 2 }] as const)(
-  "a try with %j that meets no other makes as many requests as in 1.0.0, free or taken",
+  "a try with %j that meets no other makes as many requests as in the last release, free or taken",
   (options) =>
     simulate({ members: 1 }, async (sim) => {
       const clients = (await connect(sim, [Client, RELEASED])).slice(0, 2);
@@ -176,7 +176,7 @@ test.for([{}, { mode: "shared" }, { permits: 1, of: 2 }] as const)(
     }),
 );
 
-test("a burst of one client's tries for few permits ends sooner than in 1.0.0", async () => {
+test("a burst of one client's tries for few permits takes about as long as in the last release", async () => {
   const timeOf = (type: typeof Client) =>
     simulate({ members: 1, seed: 1 }, async (sim) => {
       const [client] = await connect(sim, [type]);
@@ -190,7 +190,7 @@ test("a burst of one client's tries for few permits ends sooner than in 1.0.0", 
       await Promise.all(runs);
       return sim.nowMs - sinceMs;
     });
-  expect(await timeOf(Client)).toBeLessThan((await timeOf(RELEASED)) / 2);
+  expect(await timeOf(Client)).toBeLessThan(1.1 * (await timeOf(RELEASED)));
 });
 
 test("a try waits for every closing session that shares the lock", () =>

@@ -514,6 +514,30 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
     },
   );
 
+  test.skipIf(!isInHistory(LAST_RELEASE.commit))(
+    "an installation of the last chart is upgraded, to another user ID",
+    async () => {
+      await enter("released");
+      const [image, digest] = ["docker.io/library/conclave", `sha256:${"0".repeat(64)}`];
+      await ctr(sandbox, "images", "tag", `${image}:v1`, `${image}@${digest}`);
+      const released = INSTALL.replace("examples/deploy", releasedChart(LAST_RELEASE.commit));
+      const notes = await run(`${released},image.digest=${digest}`);
+      await settled(3);
+      await startApplication(notes);
+      const founders = await memberIds();
+      expect(await run(`${UPGRADE} image.tag=v2 --dry-run=server`)).toContain(
+        "WARNING: image.tag has changed",
+      );
+
+      const user = ["runAsUser", "fsGroup"].map((key) => `podSecurityContext.${key}=1000660000`);
+      await run(`${UPGRADE.replace("reset-then-", "")} image.tag=v2,image.digest=,${user.join()}`);
+      await survivesRestartAndLoss();
+      expect(await memberIds()).toEqual(founders);
+      await applicationWrites();
+      await removeAll();
+    },
+  );
+
   test("a lost volume is replaced", async () => {
     await install("replacing");
     const founders = await memberIds();

@@ -6,9 +6,10 @@ import * as current from "@conclave/client";
 import { expect, test } from "vitest";
 import { releasedSdk } from "../../compat/golden/releases.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
+import { LAST_RELEASE } from "../../support/releases.mjs";
 
 const JOBS = 400;
-const released = releasedSdk("0.2.0");
+const released = releasedSdk(LAST_RELEASE.version);
 
 test("queues of the current and the released SDK remember more ids than one lease may hold", {
   timeout: 180_000,

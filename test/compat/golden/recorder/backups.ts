@@ -1,10 +1,11 @@
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { ProcessCluster } from "../../../support/process-cluster.ts";
 import { RawClient } from "../../../support/raw-client.ts";
 import { runCommand } from "../../../support/run-command.ts";
 import { answersOf } from "../answers.ts";
 import { pack } from "../packed-directory.ts";
+import { writePackedJson } from "../packed-json.ts";
 import { fill, fillAgain } from "./fill.ts";
 
 /** Records a full backup, two incremental backups based on it, and the member's responses at the time of each. */
@@ -32,5 +33,5 @@ export async function recordBackups(serverPath: string, target: string): Promise
   await client.call("KV.Put", { key: "last", value: "change" });
   await save("second.inc", "--since", join(saved, "first.inc"));
   await pack(saved, join(target, "saved.backups.gz"));
-  await writeFile(join(target, "saved.json"), `${JSON.stringify(answers, null, 1)}\n`);
+  writePackedJson(join(target, "saved.json.gz"), answers);
 }

@@ -1,10 +1,10 @@
-import { writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { eventually } from "../../../support/eventually.ts";
 import { ProcessCluster } from "../../../support/process-cluster.ts";
 import { RawClient } from "../../../support/raw-client.ts";
 import { type Answers, answersOf } from "../answers.ts";
 import { pack, unpacked } from "../packed-directory.ts";
+import { writePackedJson } from "../packed-json.ts";
 import { storedData } from "../replayed-log.ts";
 
 export interface Kept {
@@ -28,10 +28,7 @@ export async function keep({ serverPath, dataDirectory, target, name }: Kept): P
   }
   await using forServer = await unpacked(file);
   const answers = await answersOfServer(serverPath, forServer.path);
-  await writeFile(
-    join(target, `${name}.json`),
-    `${JSON.stringify({ stored, answers }, null, 1)}\n`,
-  );
+  writePackedJson(join(target, `${name}.json.gz`), { stored, answers });
 }
 
 async function answersOfServer(serverPath: string, path: string): Promise<Answers> {

@@ -1,5 +1,5 @@
-import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { writePackedJson } from "../packed-json.ts";
 import { loadSdk } from "../released-sdk.ts";
 import { keysStoredFor, RECIPES, type StoredKey } from "../sdk-keys.ts";
 
@@ -8,5 +8,5 @@ export async function recordSdkKeys(_serverPath: string, target: string): Promis
   const sdk = loadSdk(join(target, "sdk.cjs.gz"));
   const stored: Record<string, readonly StoredKey[]> = {};
   for (const recipe of Object.keys(RECIPES)) stored[recipe] = await keysStoredFor(recipe, sdk);
-  await writeFile(join(target, "sdk-keys.json"), `${JSON.stringify(stored, null, 1)}\n`);
+  writePackedJson(join(target, "sdk-keys.json.gz"), stored);
 }

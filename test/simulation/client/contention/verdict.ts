@@ -5,15 +5,15 @@ const SHARE_MIN = 0.9;
 /** A p99 of a few hundred calls varies widely, so only a multiple counts as worse. */
 const isMuchLonger = (ms: number, thanMs: number): boolean => ms > 2 * thanMs + 250;
 
-/** The respects in which an SDK does worse on a workload than the better of some releases. */
-export function shortcomingsOf(own: Figures, releases: readonly Figures[]): string[] {
-  const flawless = releases.filter(({ failures }) => failures === 0);
+/** The respects in which an SDK does worse on a workload than a release. */
+export function shortcomingsOf(own: Figures, released: Figures): string[] {
+  const isFlawless = released.failures === 0;
   const checks = {
-    failures: flawless.length > 0 && own.failures > 0,
-    commits: releases.some(({ commits }) => own.commits < SHARE_MIN * commits),
+    failures: isFlawless && own.failures > 0,
+    commits: own.commits < SHARE_MIN * released.commits,
     // A call that fails ends early, so times are comparable only without failures.
-    rate: flawless.some(({ durationMs }) => durationMs < SHARE_MIN * own.durationMs),
-    "other keys": flawless.some(({ othersP99Ms }) => isMuchLonger(own.othersP99Ms, othersP99Ms)),
+    rate: isFlawless && released.durationMs < SHARE_MIN * own.durationMs,
+    "other keys": isFlawless && isMuchLonger(own.othersP99Ms, released.othersP99Ms),
   };
   return Object.entries(checks).flatMap(([name, isWorse]) => (isWorse ? [name] : []));
 }

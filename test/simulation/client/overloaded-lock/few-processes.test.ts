@@ -11,13 +11,12 @@ import { Client } from "@conclave/client";
 import { Redlock } from "@conclave/client/redlock";
 import { expect, test } from "vitest";
 import { isFullSuite } from "../../../support/full.ts";
-import { releasedClient } from "../deploy-outcomes.ts";
+import { releasedClient } from "../released-sdks.ts";
 import { runWorkload, type Sdk } from "./run.ts";
 import type { Fleet } from "./workloads.ts";
 
 const CURRENT: Sdk = { client: Client, adapter: Redlock };
-/** The last release whose requests give up while their keys are created. */
-const RELEASED: Sdk = { client: releasedClient("1.0.0"), adapter: Redlock };
+const RELEASED: Sdk = { client: releasedClient(), adapter: Redlock };
 
 const RUN = isFullSuite ? { forMs: 2_000, seed: 1 } : { forMs: 500, seed: 1 };
 const KINDS = ["semaphore", "semaphore-of-ten", "two-names", "delay"] as const;
@@ -57,7 +56,7 @@ test.for(isFullSuite ? casesOf(KINDS) : SAMPLE)(
 );
 
 test.for(isFullSuite ? casesOf(["exclusive"]) : ([["exclusive", 1, 10]] satisfies Case[]))(
-  "%s in %i processes is no slower than in 1.0.0 at %i times its patient rate",
+  "%s in %i processes is no slower than in the last release at %i times its patient rate",
   { timeout: 600_000 },
   async (workload) => {
     const { rates } = await ratesOf(workload, [CURRENT], [RELEASED]);
@@ -66,7 +65,7 @@ test.for(isFullSuite ? casesOf(["exclusive"]) : ([["exclusive", 1, 10]] satisfie
   },
 );
 
-test("a semaphore keeps serving while half of its processes run 1.0.0", async () => {
+test("a semaphore keeps serving while half of its processes run the last release", async () => {
   const { patient, rates } = await ratesOf(["semaphore", 4, 10], [CURRENT, RELEASED]);
   expect(rates[0]).toBeGreaterThanOrEqual(0.8 * patient);
 });

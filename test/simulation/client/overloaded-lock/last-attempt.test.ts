@@ -6,9 +6,9 @@ import { Client, type ConclaveError, type LockOptions } from "@conclave/client";
 import { mutualExclusion, type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test, vi } from "vitest";
 import { HAS_SHORTCUTS } from "../../../support/client-support.ts";
-import { releasedClient } from "../deploy-outcomes.ts";
+import { releasedClient } from "../released-sdks.ts";
 
-const RELEASED = releasedClient("1.0.0-rc.1");
+const RELEASED = releasedClient();
 const TIMEOUT_MS = 1_000;
 /** From the waiter to the member. Nothing else takes time. */
 const DISTANCE_MS = 20;
@@ -103,8 +103,6 @@ describe.for(Object.entries(KINDS))("%s", ([kind, acquire]) => {
   const roundTrips = kind === "a timed lock" ? 3 : 1;
 
   test(`is granted ${roundTrips} round trips late if it is first at its timeout`, async () => {
-    const before = await inScene((it) => it.waitForLateRelease(acquire), { type: RELEASED });
-    expect(before.error?.code).toBe("TIMEOUT");
     await inScene(async (scene) => {
       const { held, lateMs } = await scene.waitForLateRelease(acquire);
       expect(lateMs).toBeGreaterThan(0);
@@ -116,24 +114,27 @@ describe.for(Object.entries(KINDS))("%s", ([kind, acquire]) => {
     });
   });
 
-  test.for(["lock", "term"])("times out behind a %s as in 1.0.0-rc.1, and no later", async (of) => {
-    const timeOut = async (scene: Scene) => {
-      const { locks } = scene.holder;
-      await (of === "lock"
-        ? locks.acquire("stock", { label: "checkout" })
-        : scene.holder.election("stock").campaign());
-      const { error, lateMs } = await scene.wait(acquire);
-      expect(await scene.keyCount()).toBe(1);
-      await scene.waiter.close();
-      expect(await scene.holder.leases.list()).toHaveLength(1);
-      return { lateMs, error: { ...error, message: error?.message } };
-    };
-    const before = await inScene(timeOut, { type: RELEASED });
-    const now = await inScene(timeOut, { type: Client });
-    expect(now.error).toMatchObject({ code: "TIMEOUT", holder: { fence: 2 } });
-    expect(now.error).toEqual(before.error);
-    expect(now.lateMs).toBeLessThanOrEqual(before.lateMs + MEMBER_MS);
-  });
+  test.for(["lock", "term"])(
+    "times out behind a %s as in the last release, and no later",
+    async (of) => {
+      const timeOut = async (scene: Scene) => {
+        const { locks } = scene.holder;
+        await (of === "lock"
+          ? locks.acquire("stock", { label: "checkout" })
+          : scene.holder.election("stock").campaign());
+        const { error, lateMs } = await scene.wait(acquire);
+        expect(await scene.keyCount()).toBe(1);
+        await scene.waiter.close();
+        expect(await scene.holder.leases.list()).toHaveLength(1);
+        return { lateMs, error: { ...error, message: error?.message } };
+      };
+      const before = await inScene(timeOut, { type: RELEASED });
+      const now = await inScene(timeOut, { type: Client });
+      expect(now.error).toMatchObject({ code: "TIMEOUT", holder: { fence: 2 } });
+      expect(now.error).toEqual(before.error);
+      expect(now.lateMs).toBeLessThanOrEqual(before.lateMs + MEMBER_MS);
+    },
+  );
 
   test.for([1, DISTANCE_MS + 5, roundTrips * ROUND_TRIP_MS - 1])(
     "is not granted if its signal aborts %i ms after its timeout",
@@ -147,7 +148,7 @@ describe.for(Object.entries(KINDS))("%s", ([kind, acquire]) => {
 });
 
 test.for([90, 120])(
-  "a timed lock that is %i ms away, too far for a late grant, times out as in 1.0.0-rc.1, and no later",
+  "a timed lock that is %i ms away, too far for a late grant, times out as in the last release, and no later",
   async (distanceMs) => {
     const timeOut = async (scene: Scene) => {
       scene.distanceMs = distanceMs;
@@ -165,7 +166,7 @@ test.for([90, 120])(
 );
 
 test.for([110, 130, 150, 200, 300])(
-  "a timed lock that is %i ms away, and is granted just before its timeout, fails no later than in 1.0.0-rc.1",
+  "a timed lock that is %i ms away, and is granted just before its timeout, fails no later than in the last release",
   async (distanceMs) => {
     for (const earlyMs of [10, 50, 250, 750, 1_300]) {
       const request = async (scene: Scene) => {
@@ -306,7 +307,7 @@ test("a waiter that times out sends one request", async () => {
 });
 
 test.for([8, 100])(
-  "%i waiters of a client that time out together make one last attempt, and no more requests than in 1.0.0-rc.1",
+  "%i waiters of a client that time out together make one last attempt, and no more requests than in the last release",
   async (count) => {
     const requests = await requestsOf(count, Client);
     expect(requests.length).toBeLessThanOrEqual((await requestsOf(count, RELEASED)).length);

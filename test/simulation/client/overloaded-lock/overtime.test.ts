@@ -11,9 +11,9 @@ import {
 } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
-import { releasedClient } from "../deploy-outcomes.ts";
+import { releasedClient } from "../released-sdks.ts";
 
-const RELEASED = releasedClient("1.0.0");
+const RELEASED = releasedClient();
 const TIMEOUT_MS = 5_000;
 /** The longest that a `TIMEOUT` may be late, and the time in which the member applies a write. */
 const LATE_MS_MAX = 500 + 3;
@@ -119,7 +119,7 @@ describe.for(Object.entries(KINDS))("%s", ([, kind]) => {
   });
 
   test.for([20, 100, 200])(
-    "fails as in 1.0.0, in time and without a key, if it is taken and %i ms away",
+    "fails as in the last release, in time and without a key, if it is taken and %i ms away",
     async (distanceMs) => {
       const { error, lateMs, keyCount } = await play(kind, { distanceMs, isTaken: true });
       const before = await play(kind, { type: RELEASED, distanceMs, isTaken: true });

@@ -10,20 +10,15 @@
 import { Client } from "@conclave/client";
 import { Redlock } from "@conclave/client/redlock";
 import { expect, test } from "vitest";
-import { loadSdk } from "../../../compat/golden/released-sdk.ts";
 import { expectNoWorse } from "../../../support/figures.ts";
 import { isFullSuite } from "../../../support/full.ts";
-import { recordingOf, releasedClient } from "../deploy-outcomes.ts";
+import { releasedClient, releasedRedlock } from "../released-sdks.ts";
 import { CONCURRENT_KINDS } from "./kinds.ts";
 import { type Arrivals, runWorkload, type Sdk } from "./run.ts";
 import { type Fleet, titleOf, WORKLOADS, type Workload } from "./workloads.ts";
 
 const CURRENT: Sdk = { client: Client, adapter: Redlock };
-/** The last release whose waiters make no last attempt. */
-const RELEASED: Sdk = {
-  client: releasedClient("1.0.0-rc.1"),
-  adapter: Reflect.get(loadSdk(recordingOf("1.0.0-rc.1", "redlock.cjs.gz")), "Redlock"),
-};
+const RELEASED: Sdk = { client: releasedClient(), adapter: releasedRedlock() };
 
 /** A run lasts as long as patient callers take for this many sections. */
 const SECTIONS = 50;
@@ -99,7 +94,7 @@ for (const workload of WORKLOADS.filter((each) => isFullSuite || SAMPLE.includes
   test(`a lock keeps serving: ${titleOf(workload)}`, { timeout: 600_000 }, () => check(workload));
 }
 
-test("a lock keeps serving while half of its processes run 1.0.0-rc.1", async () => {
+test("a lock keeps serving while half of its processes run the last release", async () => {
   const fleet: Fleet = { kind: "exclusive", processes: 20, distanceMs: 8 };
   const capacity = await rateOf(fleet, PATIENT);
   const arrivals = { ...PATIENT, perSecond: 10 * capacity, timeouts: "equal" } as const;
