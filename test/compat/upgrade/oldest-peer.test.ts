@@ -53,7 +53,7 @@ describe.skipIf(missing !== "")(`a member that is too old${missing}`, { timeout:
     const old = cluster.member("m3");
     old.start();
     expect(await old.ended(60_000)).toBeGreaterThan(0);
-    expect(old.logTail()).toContain(STEP);
+    expect(old.log()).toContain(STEP);
     await expectUpgradable(cluster, "m3", id);
   });
 
