@@ -23,6 +23,7 @@ import { EXTENSIONS } from "./extension-values.ts";
 import { DEPLOY, IMAGE_USER, ROOT } from "./image.ts";
 import { CLUSTER_TOOLS, Cluster, patiently } from "./kubernetes/cluster.ts";
 import type { ContainerRecord } from "./kubernetes/container-record.ts";
+import { ctr } from "./kubernetes/node-programs.ts";
 import { ADDRESSES, PATIENCE_MS, type Sandbox } from "./kubernetes/sandbox.ts";
 
 const TIMEOUT_MS = 10 * PATIENCE_MS;
