@@ -382,7 +382,11 @@ test.each(["/health", "/readyz", "/version", "/metrics"])(
 
 describe("a WebSocket", () => {
   /** Serves one WebSocket, whose request is passed to `answer`. */
-  async function open(answer: (request: GuardedRequest) => void, limits = defaultHttpLimits) {
+  async function open(
+    answer: (request: GuardedRequest) => void,
+    limits = defaultHttpLimits,
+    protocols: string[] = [],
+  ) {
     const gateway: HttpGateway = {
       answer(request) {
         answer(request);
@@ -390,11 +394,22 @@ describe("a WebSocket", () => {
       },
     };
     const { port, service } = await serve({ gateway, limits });
-    const client = new WebSocket(`ws://127.0.0.1:${port}`);
+    const client = new WebSocket(`ws://127.0.0.1:${port}`, protocols);
     opened.push(() => client.terminate());
     await once(client, "open");
     return { client, service };
   }
+
+  // Unlike a browser, `ws` writes no space after the comma.
+  test("takes a token from its subprotocols, and answers with the first", async () => {
+    let authorization: string | undefined;
+    const answer = (request: GuardedRequest): void => {
+      authorization = request.headers.get("authorization");
+      request.begin({ status: 200, headers: [] });
+    };
+    const { client } = await open(answer, defaultHttpLimits, ["Bearer", "abc.1"]);
+    expect([authorization, client.protocol]).toEqual(["Bearer abc.1", "Bearer"]);
+  });
 
   test("passes on no more of a message while its stream is paused", async () => {
     const parts: number[] = [];

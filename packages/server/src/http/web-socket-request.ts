@@ -110,7 +110,7 @@ export class WebSocketRequest implements WebRequest, Metadata, ArrivingRequest {
     const value = headers[name];
     if (value !== undefined) return Array.isArray(value) ? value.join(", ") : value;
     if (name !== "authorization") return undefined;
-    return headers["sec-websocket-protocol"]?.replace(", ", " ") || undefined;
+    return headers["sec-websocket-protocol"]?.replace(/, */, " ") || undefined;
   }
 
   *entries(): IterableIterator<readonly [string, string]> {
