@@ -2,16 +2,22 @@ import type { ByteString, Clock, StatusCode } from "@conclave/base";
 import type { Metadata } from "../http2/header-field.ts";
 import type { PeerAddress } from "../http2/link.ts";
 
+/** Who makes a call. The service sets these fields. */
+export interface CallIdentity {
+  /** The authenticated user. Initially empty. */
+  user: ByteString;
+  /** The revision of the service's users at which the credentials were valid. Initially 0. */
+  authRevision: number;
+}
+
 /**
- * A unary call on the server. The object is pooled, and is valid until the handler calls `reply` or `fail`. The handler must call exactly
- * one of them, once, either synchronously or later. If the client has disconnected by then, the response is discarded.
+ * A unary call on the server. The handler must call either `reply` or `fail`, once, synchronously
+ * or later. If the client has disconnected by then, the response is discarded.
  */
-export interface UnaryCall {
+export interface UnaryCall extends CallIdentity {
   readonly path: string;
   readonly metadata: Metadata;
   readonly peer: PeerAddress;
-  /** The authenticated user, which the service sets. Initially empty. */
-  user: ByteString;
   /** The deadline in monotonic ms, or Infinity without `grpc-timeout`. */
   readonly deadlineMs: number;
   /** True once the client cancelled, its deadline passed or its connection ended. */
@@ -56,12 +62,10 @@ export interface UnaryCall {
 export type UnaryHandler = (call: UnaryCall, message: Uint8Array, isOwned?: boolean) => void;
 
 /** One streaming call (server-streaming, client-streaming or bidirectional) at the server. */
-export interface ServerStream {
+export interface ServerStream extends CallIdentity {
   readonly path: string;
   readonly metadata: Metadata;
   readonly peer: PeerAddress;
-  /** As for {@link UnaryCall}. */
-  user: ByteString;
   readonly deadlineMs: number;
   /**
    * Sends one message. The bytes may be queued, so they must not be modified afterwards. Returns false above the stream's high-water mark:

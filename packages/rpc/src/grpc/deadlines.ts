@@ -108,8 +108,8 @@ export class DeadlineWheel {
     }
     this.#tick = current + 1;
     for (const item of due) {
-      // An earlier callback may have ended this call, and its pooled object may have been reused.
-      if (item.expirySlot < 0 || item.deadlineMs > nowMs) continue;
+      // An earlier callback may have ended this call.
+      if (item.expirySlot < 0) continue;
       this.remove(item);
       item.onDeadline();
     }

@@ -220,7 +220,7 @@ export abstract class Connection implements LinkReceiver {
     }
     if (endStream) stream.remoteClosed = true;
     if (end > start) stream.onBody(bytes, start, end);
-    // The call may have ended, and its object may be back in the pool.
+    // The call may have ended.
     if (stream.id !== id) return;
     if (endStream) this.endRemote(stream);
     else if (!stream.paused) this.giveBackWindow(stream);

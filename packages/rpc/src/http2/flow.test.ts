@@ -34,7 +34,7 @@ test("a connection on which a queued response was cancelled gets nothing of anot
 
   ask(first, "a");
   say(first, frame(FrameType.RST_STREAM, 0, 1, uint32(ErrorCode.CANCEL)));
-  ask(second, "b"); // It gets the pooled object of the cancelled call.
+  ask(second, "b");
   say(first, moreWindow);
   say(second, moreWindow);
 

@@ -86,7 +86,7 @@ export class Outflow implements OutputHolder {
       this.writeMessageFrame(stream, message, rest);
       return true;
     }
-    const first = stream.queue.length;
+    const first = stream.queue?.length ?? 0;
     stream.queueMessage(message, rest);
     return this.#enqueued(stream, first);
   }
@@ -94,7 +94,7 @@ export class Outflow implements OutputHolder {
   /** Sends or queues part of a message, without a prefix. @returns like {@link send} */
   sendPiece(stream: Stream, piece: Uint8Array): boolean {
     stream.queuePiece(piece);
-    return this.#enqueued(stream, stream.queue.length - 1);
+    return this.#enqueued(stream, stream.queue!.length - 1);
   }
 
   /** Accounts for the items of a stream's queue starting at `first`, and sends as much as possible. */
@@ -107,8 +107,8 @@ export class Outflow implements OutputHolder {
 
   #hold(stream: Stream, first: number): void {
     if (this.heldBytes === 0) this.tookAtMs = this.#clock.nowMs();
-    for (let at = first; at < stream.queue.length; at += 1) {
-      this.#budget.hold(this, stream.queue.at(at)!);
+    for (let at = first; at < (stream.queue?.length ?? 0); at += 1) {
+      this.#budget.hold(this, stream.queue!.at(at)!);
     }
   }
 
@@ -147,8 +147,8 @@ export class Outflow implements OutputHolder {
   }
 
   #list(stream: Stream): void {
-    if (stream.senders !== null || stream.sendWindow <= 0 || stream.queuedBytes === 0) return;
-    stream.senders = this.#senders;
+    if (stream.listedAsSender || stream.sendWindow <= 0 || stream.queuedBytes === 0) return;
+    stream.listedAsSender = true;
     this.#senders.push(stream);
   }
 
@@ -158,8 +158,8 @@ export class Outflow implements OutputHolder {
     this.tookAtMs = this.#clock.nowMs();
     while (this.#senders.length > 0 && this.window > 0 && !this.#congested) {
       const stream = this.#senders.shift()!;
-      if (stream.senders !== this.#senders) continue; // dropped since
-      stream.senders = null;
+      if (!stream.listedAsSender) continue; // dropped since
+      stream.listedAsSender = false;
       if (stream.sendWindow > 0) this.#writeQueuedFrame(stream);
       if (stream.queuedBytes > 0) this.#list(stream);
       else if (stream.endQueued) stream.writeEnd();
@@ -175,7 +175,7 @@ export class Outflow implements OutputHolder {
     at = writeFrameHeader(out, at, room, FrameType.DATA, 0, stream.id);
     let left = room;
     while (left > 0) {
-      const first = stream.queue.at(0)!;
+      const first = stream.queue!.at(0)!;
       const taken = Math.min(left, first.length - stream.queueOffset);
       const from = stream.queueOffset;
       if (taken < FILLED_BYTES_MIN) first.copy(out, at, from, from + taken);
@@ -184,7 +184,7 @@ export class Outflow implements OutputHolder {
       left -= taken;
       stream.queueOffset += taken;
       if (stream.queueOffset < first.length) continue;
-      stream.queue.shift();
+      stream.queue!.shift();
       stream.queueOffset = 0;
       this.#budget.release(this, first);
     }
@@ -229,10 +229,10 @@ export class Outflow implements OutputHolder {
 
   /** Discards a stream's queued output. */
   drop(stream: Stream): void {
-    while (stream.queue.length > 0) this.#budget.release(this, stream.queue.shift()!);
+    while (stream.queue?.length) this.#budget.release(this, stream.queue.shift()!);
     stream.queueOffset = 0;
     stream.queuedBytes = 0;
-    stream.senders = null;
+    stream.listedAsSender = false;
     stream.wantsDrain = false;
   }
 }

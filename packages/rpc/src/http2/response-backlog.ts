@@ -4,8 +4,6 @@ import { Fifo } from "@conclave/base";
 export interface WaitingCall {
   /** Called when there is room, or when the call is cancelled. */
   onRoom: (() => void) | null;
-  /** Where it last waited. A pooled object can also still be listed by an earlier connection. */
-  backlog: ResponseBacklog | null;
 }
 
 /** This many responses may always be queued, whatever their size. */
@@ -47,7 +45,6 @@ export class ResponseBacklog {
   }
 
   wait(call: WaitingCall, requestBytes: number): void {
-    call.backlog = this;
     this.#waiting.push({ call, requestBytes });
     this.#requestBytes += requestBytes;
   }
@@ -57,7 +54,6 @@ export class ResponseBacklog {
     while (this.#waiting.length > 0 && this.hasRoom) {
       const { call, requestBytes } = this.#waiting.shift()!;
       this.#requestBytes -= requestBytes;
-      if (call.backlog !== this) continue;
       const { onRoom } = call;
       call.onRoom = null;
       onRoom?.();

@@ -178,17 +178,17 @@ export abstract class Stream implements MessageSink {
   bodyBytesLeft = -1;
   readonly reader = new MessageReader();
 
-  /** Queued output, oldest first. The first buffer has been sent up to `queueOffset`. */
-  readonly queue: Fifo<Buffer> = new Fifo();
+  /**
+   * Queued output, oldest first. The first buffer has been sent up to `queueOffset`. Null until it
+   * is needed, which it is not for most calls.
+   */
+  queue: Fifo<Buffer> | null = null;
   queueOffset = 0;
   queuedBytes = 0;
   /** END_STREAM (client) or trailers (server) follow the queue. */
   endQueued = false;
-  /**
-   * The list of senders in which it waits, or null. A pooled object can also still be in the list
-   * of an earlier connection, which must not send its data.
-   */
-  senders: Fifo<Stream> | null = null;
+  /** Whether the stream is in the connection's list of senders. */
+  listedAsSender = false;
   /** `send` returned false, and `onDrain` has not been called yet. */
   wantsDrain = false;
 
@@ -204,6 +204,7 @@ export abstract class Stream implements MessageSink {
     const head = Buffer.allocUnsafe(MESSAGE_PREFIX_BYTES + (isCopied ? message.length : 0));
     head[0] = 0;
     writeUint32(head, 1, length);
+    this.queue ??= new Fifo();
     this.queue.push(head);
     if (isCopied) head.set(message, MESSAGE_PREFIX_BYTES);
     else this.queue.push(asBuffer(message));
@@ -214,24 +215,9 @@ export abstract class Stream implements MessageSink {
 
   /** Queues part of a message, or a prefix, without copying. It must not be modified afterwards. */
   queuePiece(piece: Uint8Array): void {
+    this.queue ??= new Fifo();
     this.queue.push(asBuffer(piece));
     this.queuedBytes += piece.length;
-  }
-
-  /** Resets the object for reuse. */
-  protected resetStream(): void {
-    this.id = 0;
-    this.localClosed = false;
-    this.remoteClosed = false;
-    this.consumedBytes = 0;
-    this.paused = false;
-    this.bodyBytesLeft = -1;
-    while (this.queue.length > 0) this.queue.shift();
-    this.queueOffset = 0;
-    this.queuedBytes = 0;
-    this.endQueued = false;
-    this.senders = null;
-    this.wantsDrain = false;
   }
 
   /** Handles DATA. By default it is parsed as gRPC messages. */

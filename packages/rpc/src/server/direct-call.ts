@@ -66,6 +66,7 @@ abstract class Direct implements Expiring {
   readonly metadata: Metadata;
   readonly peer: PeerAddress;
   user = "" as ByteString;
+  authRevision = 0;
   readonly deadlineMs: number;
   nextExpiring: Expiring | null = null;
   previousExpiring: Expiring | null = null;

@@ -52,6 +52,7 @@ export abstract class ServerCall extends Stream implements Expiring {
   metadata: Metadata = NO_METADATA;
   peer: PeerAddress = NO_PEER;
   user = "" as ByteString;
+  authRevision = 0;
   deadlineMs = Number.POSITIVE_INFINITY;
   nextExpiring: Expiring | null = null;
   previousExpiring: Expiring | null = null;
@@ -139,16 +140,12 @@ export abstract class ServerCall extends Stream implements Expiring {
   }
 }
 
-/**
- * A pooled unary call. It returns to the pool once it has left the connection and the handler has answered, in either order, so the handler
- * may keep it until it answers.
- */
+/** A unary call. The handler may keep it until it answers, even after it has left the connection. */
 export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCall {
-  handler: UnaryHandler | null = null;
+  readonly #handler: UnaryHandler;
   cancelled = false;
   onCancel: (() => void) | null = null;
   onRoom: (() => void) | null = null;
-  backlog: ResponseBacklog | null = null;
   onDrain: (() => void) | null = null;
   /** Response bytes that are counted as queued. */
   waitingBytes = 0;
@@ -158,11 +155,10 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
   /** The request was passed to the handler. */
   #dispatched = false;
   #answered = false;
-  readonly #pool: UnaryServerCall[];
 
-  constructor(pool: UnaryServerCall[]) {
+  constructor(handler: UnaryHandler) {
     super();
-    this.#pool = pool;
+    this.#handler = handler;
   }
 
   onMessage(message: Buffer, owned: boolean): void {
@@ -176,7 +172,7 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
     this.#dispatched = true;
     this.#requestBytes = message.length;
     this.counts?.onReceived(message.length);
-    this.handler!(this, message, owned);
+    this.#handler(this, message, owned);
   }
 
   onRemoteEnd(): void {
@@ -186,19 +182,12 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
 
   reply(message: Uint8Array): void {
     this.#answer();
-    if (this.cancelled) {
-      this.#recycleIfDone();
-      return;
-    }
-    this.connection!.replyUnary(this, message);
+    if (!this.cancelled) this.connection!.replyUnary(this, message);
   }
 
   fail(code: StatusCode, message: string): void {
     this.#answer();
-    if (this.cancelled) {
-      this.#recycleIfDone();
-      return;
-    }
+    if (this.cancelled) return;
     // A partial response is useless to the client.
     if (this.#octetsLeft > 0) this.connection!.dropQueue(this);
     this.endWith(code, message);
@@ -250,7 +239,6 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
     this.#notifyCancelled();
   }
 
-  /** The callbacks may answer the call, which returns this object to the pool. */
   #notifyCancelled(): void {
     const { onCancel, onRoom } = this;
     this.onCancel = null;
@@ -283,27 +271,6 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
     this.id = 0;
     this.stopReading();
     this.connection = null;
-    this.#recycleIfDone();
-  }
-
-  #recycleIfDone(): void {
-    if (this.connection !== null) return;
-    if (this.#dispatched && !this.#answered) return;
-    this.resetStream();
-    this.metadata = NO_METADATA;
-    this.user = "" as ByteString;
-    this.handler = null;
-    this.cancelled = false;
-    this.onCancel = null;
-    this.backlog = null;
-    this.onDrain = null;
-    this.#octetsLeft = 0;
-    this.initialMetadata = null;
-    this.trailingMetadata = null;
-    this.headSent = false;
-    this.#dispatched = false;
-    this.#answered = false;
-    this.#pool.push(this);
   }
 }
 

@@ -32,7 +32,7 @@ import {
   ServerCall,
   type ServerCallConnection,
   StreamServerCall,
-  type UnaryServerCall,
+  UnaryServerCall,
 } from "./server-call.ts";
 import type { Method, ServerCore } from "./server-core.ts";
 import { type WebConnection, type WebHead, type WebRequest, WebServerCall } from "./web-call.ts";
@@ -208,8 +208,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
     head: RequestHead,
     method: Method & { readonly kind: "unary" },
   ): void {
-    const call: UnaryServerCall = this.#core.takeUnaryCall();
-    call.handler = method.handler;
+    const call = new UnaryServerCall(method.handler);
     this.#register(call, id, endStream, head, method);
     if (endStream) this.endRemote(call);
   }
@@ -248,7 +247,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
     call.receiveWindow = this.#limits.streamWindowBytes;
     call.bodyBytesLeft = head.contentLength;
     call.remoteClosed = endStream;
-    call.reader.reset(this.#limits.messageBytesMax);
+    call.reader.bytesMax = this.#limits.messageBytesMax;
     call.reader.encoding = head.encoding;
     this.streams.add(id, call);
     this.#core.callCount += 1;

@@ -7,7 +7,6 @@ import type { EarlyFlush } from "./early-flush.ts";
 import type { ArrivingRequest, InputBudget } from "./input-budget.ts";
 import type { InputScheduler } from "./input-scheduler.ts";
 import type { MethodCounts } from "./method-counts.ts";
-import type { UnaryServerCall } from "./server-call.ts";
 import type { WebRequest } from "./web-call.ts";
 
 /** A registered method. */
@@ -49,6 +48,4 @@ export interface ServerCore {
   callCount: number;
   fallback: Fallback;
   onWebRequest: ((request: WebRequest) => void) | null;
-  /** Returns a call object from the pool. */
-  takeUnaryCall(): UnaryServerCall;
 }

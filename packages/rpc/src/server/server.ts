@@ -10,7 +10,6 @@ import { EarlyFlush } from "./early-flush.ts";
 import { InputBudget } from "./input-budget.ts";
 import { InputScheduler } from "./input-scheduler.ts";
 import { MethodCounts } from "./method-counts.ts";
-import { UnaryServerCall } from "./server-call.ts";
 import { type ExitWatch, ServerConnection } from "./server-connection.ts";
 import type { Fallback, Method, Overload, ServerCore } from "./server-core.ts";
 import type { WebRequest } from "./web-call.ts";
@@ -52,7 +51,6 @@ export class RpcServer implements ServerCore {
   readonly #services = new Set<string>();
   readonly #connections = new Set<ServerConnection>();
   readonly #connectionsByPeer = new WeakMap<PeerAddress, ServerConnection>();
-  readonly #freeCalls: UnaryServerCall[] = [];
   #phase: "serving" | "draining" | "closed" = "serving";
   #onIdle: (() => void)[] = [];
 
@@ -177,10 +175,6 @@ export class RpcServer implements ServerCore {
   close(): void {
     this.#phase = "closed";
     for (const connection of [...this.#connections]) connection.destroy("server closed");
-  }
-
-  takeUnaryCall(): UnaryServerCall {
-    return this.#freeCalls.pop() ?? new UnaryServerCall(this.#freeCalls);
   }
 
   readonly #onGone = (connection: ServerConnection): void => {
