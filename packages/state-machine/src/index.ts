@@ -27,7 +27,7 @@ export { LEASE_TTL_SECONDS_MAX, type LeaseEnd, type LeaseObserver } from "./less
 export type { ClusterMember, Founder, MembershipCommand } from "./member-directory.ts";
 export type { Change } from "./mvcc/changes.ts";
 export { KeyValueHash } from "./mvcc/compaction.ts";
-export { type KeyRange, keyRangeOf, rangeContains } from "./mvcc/key-range.ts";
+export { type KeyRange, keyRangeFrom, keyRangeOf, rangeContains } from "./mvcc/key-range.ts";
 export {
   encodeTombstone,
   isSurelyLive,

@@ -1,6 +1,7 @@
 import { Status, type StatusCode } from "@conclave/base";
 import type { ServerStream } from "@conclave/rpc";
-import { DecodeError, type MethodDescriptor } from "@conclave/wire";
+import type { KeyRange } from "@conclave/state-machine";
+import { DecodeError, type EtcdError, type MethodDescriptor } from "@conclave/wire";
 import { EtcdFailure } from "../errors/etcd-failure.ts";
 import type { GuardedHandler, GuardedOpener } from "./call-guard.ts";
 
@@ -17,49 +18,50 @@ export function serveAbortable<Request, Response, ResponseInit>(
   method: MethodDescriptor<Request, Response, never, ResponseInit>,
   serve: (request: Request, signal: AbortSignal, caller: CallerOfStream) => Promise<ResponseInit>,
 ): GuardedOpener {
-  return serveAbortableStream(method, async (request, signal, caller, send) => {
+  const serveOnce: ServeStream<Request, ResponseInit> = async (request, signal, caller, send) => {
     send(await serve(request, signal, caller));
-  });
+  };
+  return serveAbortableStream(method, serveOnce, null);
 }
 
-/** The same for a server-streaming method: `send` may be called many times. */
+type ServeStream<Request, ResponseInit> = (
+  request: Request,
+  signal: AbortSignal,
+  caller: CallerOfStream,
+  send: (response: ResponseInit) => void,
+) => Promise<void>;
+
+/**
+ * The same for a server-streaming method: `send` may be called many times.
+ * @param followedBy the keys whose changes a request's responses reveal
+ */
 export function serveAbortableStream<Request, Response, ResponseInit>(
   method: MethodDescriptor<Request, Response, never, ResponseInit>,
-  serve: (
-    request: Request,
-    signal: AbortSignal,
-    caller: CallerOfStream,
-    send: (response: ResponseInit) => void,
-  ) => Promise<void>,
+  serve: ServeStream<Request, ResponseInit>,
+  followedBy: ((request: Request) => KeyRange) | null,
 ): GuardedOpener {
-  return (stream) => new AbortableCall(stream, method, serve);
+  return (stream) => new AbortableCall(stream, method, serve, followedBy);
 }
 
 class AbortableCall<Request, Response, ResponseInit> implements GuardedHandler {
   readonly #stream: ServerStream;
   readonly #method: MethodDescriptor<Request, Response, never, ResponseInit>;
-  readonly #serve: (
-    request: Request,
-    signal: AbortSignal,
-    caller: CallerOfStream,
-    send: (response: ResponseInit) => void,
-  ) => Promise<void>;
+  readonly #serve: ServeStream<Request, ResponseInit>;
+  readonly #followedBy: ((request: Request) => KeyRange) | null;
   readonly #abort = new AbortController();
   #request: Request | null = null;
+  #followed: KeyRange | null = null;
 
   constructor(
     stream: ServerStream,
     method: MethodDescriptor<Request, Response, never, ResponseInit>,
-    serve: (
-      request: Request,
-      signal: AbortSignal,
-      caller: CallerOfStream,
-      send: (response: ResponseInit) => void,
-    ) => Promise<void>,
+    serve: ServeStream<Request, ResponseInit>,
+    followedBy: ((request: Request) => KeyRange) | null,
   ) {
     this.#stream = stream;
     this.#method = method;
     this.#serve = serve;
+    this.#followedBy = followedBy;
   }
 
   onMessage(message: Uint8Array): void {
@@ -75,6 +77,7 @@ class AbortableCall<Request, Response, ResponseInit> implements GuardedHandler {
       this.#stream.end(Status.INTERNAL, "no request message");
       return;
     }
+    this.#followed = this.#followedBy?.(this.#request) ?? null;
     const send = (response: ResponseInit): void => {
       this.#stream.send(this.#method.response.encode(response));
     };
@@ -90,6 +93,13 @@ class AbortableCall<Request, Response, ResponseInit> implements GuardedHandler {
 
   onReroute(): void {
     this.#abort.abort(REROUTED);
+  }
+
+  endForbidden(refusalOf: (range: KeyRange) => EtcdError | null): void {
+    const refusal = this.#followed && refusalOf(this.#followed);
+    if (refusal === null) return;
+    this.#end(new EtcdFailure(refusal));
+    this.#abort.abort();
   }
 
   onDrain(): void {}

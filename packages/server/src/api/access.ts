@@ -6,12 +6,13 @@ import type {
   UnaryCall,
   UnaryHandler,
 } from "@conclave/rpc";
-import { errorOfRefusal, type UserDirectory } from "@conclave/state-machine";
+import type { UserDirectory } from "@conclave/state-machine";
 import { Cluster, type EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
-import type { Caller, Callers } from "../auth/callers.ts";
+import type { Callers } from "../auth/callers.ts";
 import type { Member } from "../member/member.ts";
 import { failWith } from "./answers.ts";
+import { accessRefusal } from "./continued-access.ts";
 import { HeldStream, IGNORING } from "./held-stream.ts";
 import type { Layer } from "./method-registry.ts";
 import type { ClientMethod } from "./method-table.ts";
@@ -35,10 +36,9 @@ export class Access implements Layer {
   wrapUnary(handler: UnaryHandler, { access, rate, path }: ClientMethod): UnaryHandler {
     if (access === "anybody") return handler;
     const { users, callers, limits, hasLeader } = this.#o;
-    const serve = (call: UnaryCall, message: Uint8Array, caller: Caller): void => {
-      // Also set for a rejected call, so that the audit log has the user.
-      if (typeof caller === "string") call.user = caller;
-      const refusal = this.#refusal(caller, access) ?? limits.checkRequest(call, rate, message);
+    const serve = (call: UnaryCall, message: Uint8Array, rejection: EtcdError | null): void => {
+      const refusal =
+        rejection ?? accessRefusal(users, call, access) ?? limits.checkRequest(call, rate, message);
       if (refusal !== null) {
         // A client cannot sign in without a leader, and takes a denied probe for a sign of health.
         const isProbe = path === Cluster.MemberList.path && requiresLeader(call.metadata);
@@ -52,11 +52,11 @@ export class Access implements Layer {
         handler(call, message);
         return;
       }
-      const caller = callers.identify(call);
-      if (!(caller instanceof Promise)) serve(call, message, caller);
+      const rejection = callers.identify(call);
+      if (!(rejection instanceof Promise)) serve(call, message, rejection);
       else {
         const owned = Uint8Array.from(message);
-        void caller.then((known) => serve(call, owned, known));
+        void rejection.then((known) => serve(call, owned, known));
       }
     };
   }
@@ -64,9 +64,11 @@ export class Access implements Layer {
   wrapStream(opener: StreamOpener, { access, rate, isCodeless }: ClientMethod): StreamOpener {
     if (access === "anybody") return opener;
     const { users, callers, limits } = this.#o;
-    const open = (stream: ServerStream, caller: Caller): ServerStreamHandler => {
-      if (typeof caller === "string") stream.user = caller;
-      const refusal = this.#refusal(caller, access) ?? limits.checkRequest(stream, rate, null);
+    const open = (stream: ServerStream, rejection: EtcdError | null): ServerStreamHandler => {
+      const refusal =
+        rejection ??
+        accessRefusal(users, stream, access) ??
+        limits.checkRequest(stream, rate, null);
       if (refusal !== null) {
         const code = isCodeless ? Status.UNKNOWN : (refusal.code as StatusCode);
         stream.end(code, refusal.message);
@@ -76,21 +78,10 @@ export class Access implements Layer {
     };
     return (stream) => {
       if (!users.isEnabled) return opener(stream);
-      const caller = callers.identify(stream);
-      if (!(caller instanceof Promise)) return open(stream, caller);
-      const opening = caller.then((known) => open(stream, known));
+      const rejection = callers.identify(stream);
+      if (!(rejection instanceof Promise)) return open(stream, rejection);
+      const opening = rejection.then((known) => open(stream, known));
       return new HeldStream(stream, opening);
     };
-  }
-
-  #refusal(caller: Caller, access: "user" | "root"): EtcdError | null {
-    if (typeof caller !== "string") return caller;
-    const { users } = this.#o;
-    if (access === "root") {
-      const refusal = users.refusalButRoot(caller);
-      return refusal === null ? null : errorOfRefusal(refusal);
-    }
-    if (caller === "") return EtcdErrors.userEmpty;
-    return users.since(caller) === null ? EtcdErrors.permissionDenied : null;
   }
 }

@@ -13,6 +13,7 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { ProposalWaiter } from "../member/requests/proposer.ts";
 import type { ReadWaiter } from "../member/requests/read-gate.ts";
 import type { ReadDescription } from "../member/requests/slow-requests.ts";
+import { isOutdated, SIGN_IN_AGAIN } from "./continued-access.ts";
 
 /** A call that can be failed with a status. */
 interface Failable {
@@ -177,8 +178,8 @@ export function checkCommandBytes(body: Uint8Array, limits: RequestLimits): Etcd
 }
 
 /**
- * Fails a call if its user's permissions do not pass `test`. Call it in the same turn that reads the keys, because permissions may have
- * changed since the call arrived.
+ * Fails a call if its user's permissions do not pass `test`. Call it in the same turn that reads
+ * the keys, because the permissions or the password may have changed since the call arrived.
  * @returns whether the call was failed
  */
 export function answerIfForbidden(
@@ -186,7 +187,8 @@ export function answerIfForbidden(
   users: UserDirectory,
   test: (rights: Rights) => boolean,
 ): boolean {
-  return answerIfRefused(call, users.refusal(call.user, test));
+  const refusal = isOutdated(users, call) ? SIGN_IN_AGAIN : users.refusal(call.user, test);
+  return answerIfRefused(call, refusal);
 }
 
 /** Fails the call if `refusal` is not null. @returns whether the call was failed */

@@ -175,7 +175,7 @@ function auditStream(
 }
 
 /** A call whose outcome is logged. */
-class Audited<Call extends Pick<UnaryCall, "path" | "metadata" | "peer" | "user" | "deadlineMs">> {
+class Audited<Call extends UnaryCall | ServerStream> {
   protected readonly call: Call;
   readonly #log: AuditLog;
   isWrite: boolean;
@@ -234,6 +234,12 @@ class Audited<Call extends Pick<UnaryCall, "path" | "metadata" | "peer" | "user"
   }
   set user(user: ByteString) {
     this.call.user = user;
+  }
+  get authRevision(): number {
+    return this.call.authRevision;
+  }
+  set authRevision(revision: number) {
+    this.call.authRevision = revision;
   }
   get deadlineMs(): number {
     return this.call.deadlineMs;

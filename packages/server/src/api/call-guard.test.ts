@@ -25,6 +25,7 @@ function guarded() {
     hasLeader: () => cluster.hasLeader,
     refusal: () => cluster.refusal,
     isLearner: () => cluster.isLearner,
+    accessRefusal: () => null,
     electionTimeoutMs: 1_000,
     rerouting: new StallRerouting(server, () => null),
   });

@@ -9,6 +9,7 @@ import type {
 import type { EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { failWith } from "./answers.ts";
+import type { RangeFollower } from "./continued-access.ts";
 import { IGNORING } from "./held-stream.ts";
 import type { Layer } from "./method-registry.ts";
 import type { ClientMethod } from "./method-table.ts";
@@ -28,12 +29,14 @@ export interface CallGuardOptions {
   readonly refusal: () => EtcdError | null;
   /** Whether this member is a learner. As in etcd, learners reject most requests, so that clients use another member. */
   readonly isLearner: () => boolean;
+  /** Why a stream's user may no longer use it. That can change while the stream is held. */
+  readonly accessRefusal: (stream: GuardedStream) => EtcdError | null;
   readonly electionTimeoutMs: number;
   readonly rerouting: StallRerouting;
 }
 
 /** The handler of a guarded stream. */
-export interface GuardedHandler extends ServerStreamHandler {
+export interface GuardedHandler extends ServerStreamHandler, RangeFollower {
   /** Replaces `onCancel` if the client was told to repeat the call on another member. */
   onReroute?(): void;
 }
@@ -86,13 +89,18 @@ export class CallGuard implements Layer {
       };
       const guarded = new GuardedStream(stream, method, onEnd);
       const handler = opener(guarded);
+      if (guarded.isEnded) return IGNORING;
       guarded.handler = handler;
       this.#streams.add(guarded);
       const refusal =
         (method.isDiagnostic ? null : stateRefusal) ??
         this.#learnerRefusal(stream, method) ??
-        this.#leaderRefusal(stream);
-      if (refusal !== null) guarded.cutOff(refusal);
+        this.#leaderRefusal(stream) ??
+        this.#o.accessRefusal(guarded);
+      if (refusal !== null) {
+        guarded.cutOff(refusal);
+        return IGNORING; // An outer layer may hold its request.
+      }
       return {
         onMessage: (message, isOwned) => handler.onMessage(message, isOwned),
         onHalfClose: () => handler.onHalfClose(),
@@ -119,6 +127,11 @@ export class CallGuard implements Layer {
   /** The number of open streams. */
   get streamCount(): number {
     return this.#streams.size;
+  }
+
+  /** The open streams. */
+  get streams(): ReadonlySet<GuardedStream> {
+    return this.#streams;
   }
 
   /** Serves a request that idle clients repeat: a probe or a renewal. See {@link BATCHING}. */
@@ -172,6 +185,7 @@ class GuardedStream implements ServerStream {
   readonly method: ClientMethod;
   /** Null while the service opens the stream. */
   handler: GuardedHandler | null = null;
+  isEnded = false;
 
   constructor(stream: ServerStream, method: ClientMethod, onEnd: () => void) {
     this.#stream = stream;
@@ -199,6 +213,12 @@ class GuardedStream implements ServerStream {
   }
   set user(user: ByteString) {
     this.#stream.user = user;
+  }
+  get authRevision(): number {
+    return this.#stream.authRevision;
+  }
+  set authRevision(revision: number) {
+    this.#stream.authRevision = revision;
   }
   get deadlineMs(): number {
     return this.#stream.deadlineMs;
@@ -228,6 +248,7 @@ class GuardedStream implements ServerStream {
     return this.#stream.sendPiece(piece);
   }
   end(code: StatusCode, message?: string): void {
+    this.isEnded = true;
     this.#onEnd();
     this.#stream.end(code, message);
   }

@@ -1,4 +1,5 @@
 import { type ByteString, bytesOf, prefixEnd } from "@conclave/base";
+import { keyRangeFrom } from "@conclave/state-machine";
 import {
   type CampaignRequest,
   type CampaignResponseInit,
@@ -59,8 +60,10 @@ export function registerElectionService(
   );
   methods.stream(
     Election.Observe.path,
-    serveAbortableStream(Election.Observe, (request, signal, caller, send) =>
-      observe(client.as(caller), request, signal, send),
+    serveAbortableStream(
+      Election.Observe,
+      (request, signal, caller, send) => observe(client.as(caller), request, signal, send),
+      ({ name }) => keyRangeFrom(prefixOf(name), prefixEnd(prefixOf(name))),
     ),
   );
 }

@@ -19,6 +19,7 @@ function healthOf() {
     refusal: () => null,
     isLearner: () => member.isLearner,
     hasLeader: () => true,
+    accessRefusal: () => null,
     electionTimeoutMs: 1_000,
     rerouting: new StallRerouting(server, () => null),
   });

@@ -8,6 +8,7 @@ import type { Admission } from "./admission.ts";
 import { admissionLayer, admissionOf } from "./admission-layer.ts";
 import { auditLayer } from "./audit.ts";
 import { CallGuard } from "./call-guard.ts";
+import { streamRefusal, superviseStreams } from "./continued-access.ts";
 import { type Layer, MethodRegistry } from "./method-registry.ts";
 import { StallRerouting } from "./stall-rerouting.ts";
 import { StartupGate, type StartupGateOptions } from "./startup-gate.ts";
@@ -69,15 +70,18 @@ function createGate({ member, catchUp }: LayersOptions): StartupGate {
 
 function createGuard({ server, member, electionTimeoutMs }: LayersOptions): CallGuard {
   const { clock, health } = member;
+  const { machine } = member.state;
   const rerouting = new StallRerouting(server, () => health.stall.stage);
   const guard = new CallGuard({
     clock,
     hasLeader: () => member.consensus.raft.leader !== 0n,
     refusal: () => health.refusal,
     isLearner: () => member.membership.isLearner,
+    accessRefusal: (stream) => streamRefusal(machine.users, stream),
     electionTimeoutMs,
     rerouting,
   });
+  superviseStreams(machine, guard.streams);
   health.onStall(() => guard.rerouteStreams());
   health.onRefusing((error) => guard.refuseStreams(error));
   member.onTick((nowMs) => rerouting.onTick(nowMs));

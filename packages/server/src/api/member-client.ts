@@ -58,7 +58,10 @@ export interface LocalClient {
   deleteRange(request: DeleteRangeRequestInit): Promise<DeleteRangeResponse>;
   /** @returns the id of a new lease. */
   grantLease(ttlSeconds: number): Promise<bigint>;
-  /** Changes of keys in [key, rangeEnd) from a revision on, in order, until the signal aborts. */
+  /**
+   * Changes of keys in [key, rangeEnd) from a revision on, in order, until the signal aborts. The
+   * permission is checked only at the start, so a stream that passes them on needs `endForbidden`.
+   */
   watch(range: LocalRange, signal: AbortSignal): AsyncIterable<KeyChange>;
 }
 
@@ -263,11 +266,7 @@ export class MemberClient implements LocalClient {
       while (!signal.aborted) {
         const change = buffer.take();
         if (change === null) await buffer.arrival();
-        else {
-          // The user may have lost the permission since the watch began.
-          this.#requireRead({ key, rangeEnd });
-          yield change;
-        }
+        else yield change;
       }
     } finally {
       signal.removeEventListener("abort", wake);

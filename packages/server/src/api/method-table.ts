@@ -23,6 +23,11 @@ export interface MethodTraits {
    * - "root": a user with the root role.
    */
   readonly access: "anybody" | "user" | "root";
+  /**
+   * An open stream continues whatever happens to its user, because it reveals nothing about keys.
+   * Others end with the user's rights or password: see continued-access.ts.
+   */
+  readonly outlivesRights: boolean;
   /** It may change the state or copy all of it, so the audit log records its success. */
   readonly isWrite: boolean;
   /** Programs call it in bulk, so it passes through admission. */
@@ -58,6 +63,7 @@ export interface MethodTraits {
 /** A row lists only what differs from these. */
 const DEFAULTS: MethodTraits = {
   access: "root",
+  outlivesRights: false,
   isWrite: false,
   isBulk: false,
   rate: "ordinary",
@@ -74,6 +80,7 @@ const BULK_READ: Row = { access: "user", isBulk: true };
 const BULK_WRITE: Row = { access: "user", isBulk: true, isWrite: true };
 const ROOT_READ: Row = { access: "root" };
 const ROOT_WRITE: Row = { access: "root", isWrite: true };
+const SESSION: Row = { access: "user", rate: "session", outlivesRights: true };
 const MAINTENANCE: Row = { access: "root", startupNeeds: "own-state", isDiagnostic: true };
 const STATUS: Row = { access: "user", startupNeeds: "users", isDiagnostic: true };
 const PROBE: Row = { access: "anybody", startupNeeds: "nothing", isDiagnostic: true };
@@ -90,10 +97,10 @@ const ROWS: readonly (readonly [{ readonly path: string }, Row])[] = [
 
   [Lease.LeaseGrant, BULK_WRITE],
   [Lease.LeaseRevoke, { ...BULK_WRITE, rate: "deletion" }],
-  [Lease.LeaseKeepAlive, { access: "user", rate: "session", onStall: "reroute" }],
+  [Lease.LeaseKeepAlive, { ...SESSION, onStall: "reroute" }],
   [Lease.LeaseTimeToLive, { access: "user" }],
   [Lease.LeaseLeases, { access: "user", onStall: "serve" }],
-  [FailoverBind, { access: "user", isWrite: true, rate: "session" }],
+  [FailoverBind, { ...SESSION, isWrite: true }],
 
   [Lock.Lock, { ...BULK_WRITE, isCodeless: true, onStall: "reroute" }],
   [Lock.Unlock, { ...BULK_WRITE, isCodeless: true, rate: "deletion" }],
@@ -124,7 +131,7 @@ const ROWS: readonly (readonly [{ readonly path: string }, Row])[] = [
   ],
 
   [Health.Check, PROBE],
-  [Health.Watch, { ...PROBE, onStall: "serve" }],
+  [Health.Watch, { ...PROBE, onStall: "serve", outlivesRights: true }],
 
   [Auth.Authenticate, { access: "anybody", isWrite: true }],
   // Clients call it to learn whether they must authenticate. etcd 3.7 also allows it for everyone.

@@ -60,6 +60,10 @@ class StreamedCall implements UnaryCall {
     return this.#stream.user;
   }
 
+  get authRevision(): number {
+    return this.#stream.authRevision;
+  }
+
   get queuedBytes(): number {
     return this.#stream.queuedBytes;
   }

@@ -1,10 +1,9 @@
-import { type ByteString, Status } from "@conclave/base";
-import type { ServerStream, ServerStreamHandler } from "@conclave/rpc";
+import { Status } from "@conclave/base";
+import type { ServerStream } from "@conclave/rpc";
 import {
-  errorOfRefusal,
+  type KeyRange,
   keyRangeOfWatch,
   type PieceSink,
-  type Rights,
   type WatchStream,
 } from "@conclave/state-machine";
 import {
@@ -16,8 +15,10 @@ import {
   WatchRequest,
   watchIdOf,
 } from "@conclave/wire";
-import type { Caller, Callers } from "../auth/callers.ts";
+import type { Callers } from "../auth/callers.ts";
 import type { Member } from "../member/member.ts";
+import type { GuardedHandler } from "./call-guard.ts";
+import { isOutdated, watchRefusal } from "./continued-access.ts";
 import type { MethodRegistry } from "./method-registry.ts";
 
 const NO_MEMORY: EtcdError = {
@@ -31,41 +32,19 @@ export function registerWatchService(
   member: Member,
   callers: Callers,
 ): void {
-  const calls = new Set<WatchCall>();
-  methods.stream(Watch.Watch.path, (stream) => {
-    const call = new WatchCall(stream, member, callers, () => calls.delete(call));
-    calls.add(call);
-    return call;
-  });
-  const { users, watchHub } = member.state.machine;
-  users.observeLosses((isAffected) => {
-    // Deliver the events that were written before the permission was revoked.
-    watchHub.flush();
-    for (const call of calls) call.onPermissionsRevoked(isAffected);
-  });
-  let rules = "";
-  member.onTick(() => {
-    const now = `${users.isEnabled} ${users.revision}`;
-    if (now === rules) return;
-    rules = now;
-    for (const call of calls) call.onAuthChanged();
-  });
+  methods.stream(Watch.Watch.path, (stream) => new WatchCall(stream, member, callers));
 }
 
-class WatchCall implements ServerStreamHandler, PieceSink {
+class WatchCall implements GuardedHandler, PieceSink {
   readonly #stream: ServerStream;
   readonly #watches: WatchStream;
   readonly #member: Member;
   readonly #callers: Callers;
-  readonly #onEnd: () => void;
-  /** The authenticated user, and the revision of its password at that time. */
-  #known: { readonly user: ByteString; readonly since: number | null } | null = null;
 
-  constructor(stream: ServerStream, member: Member, callers: Callers, onEnd: () => void) {
+  constructor(stream: ServerStream, member: Member, callers: Callers) {
     this.#stream = stream;
     this.#member = member;
     this.#callers = callers;
-    this.#onEnd = onEnd;
     this.#watches = member.state.machine.watchHub.openStream(stream, this);
   }
 
@@ -118,66 +97,34 @@ class WatchCall implements ServerStreamHandler, PieceSink {
       this.#watches.create(request, id);
       return;
     }
-    const decide = (range: WatchCreateRequest, caller: Caller): void => {
+    const stream = this.#stream;
+    const decide = (range: WatchCreateRequest, rejection: EtcdError | null): void => {
       if (this.#watches.isClosed) return;
       const refusal =
-        this.#refusal(caller, (rights) => rights.mayWatch(keyRangeOfWatch(range))) ??
-        this.#member.limits.checkWatch(this.#stream, this.#watches);
+        rejection ??
+        watchRefusal(users, stream, keyRangeOfWatch(range)) ??
+        this.#member.limits.checkWatch(stream, this.#watches);
       if (refusal === null) this.#watches.create(range, id);
       else this.#watches.refuse(goTextOf(refusal));
     };
-    const caller = this.#identify();
-    if (!(caller instanceof Promise)) {
-      decide(request, caller);
+    // A stream may outlive its token.
+    const isIdentified = users.since(stream.user) !== null && !isOutdated(users, stream);
+    const rejection = isIdentified ? null : this.#callers.identify(stream);
+    if (!(rejection instanceof Promise)) {
+      decide(request, rejection);
       return;
     }
     const owned = copyOf(request);
-    this.#stream.pause();
-    void caller.then((known) => {
-      this.#stream.resume();
+    stream.pause();
+    void rejection.then((known) => {
+      stream.resume();
       decide(owned, known);
     });
   }
 
-  /** A stream may outlive its token. Its user is authenticated again only after a password change. */
-  #identify(): Caller | Promise<Caller> {
-    const { users } = this.#member.state.machine;
-    const known = this.#known;
-    if (known !== null && users.since(known.user) === known.since) return known.user;
-    const remember = (caller: Caller): Caller => {
-      if (typeof caller !== "string") return caller;
-      this.#known = { user: caller, since: users.since(caller) };
-      this.#stream.user = caller;
-      return caller;
-    };
-    const caller = this.#callers.identify(this.#stream);
-    return caller instanceof Promise ? caller.then(remember) : remember(caller);
-  }
-
-  #refusal(caller: Caller, test: (rights: Rights) => boolean): EtcdError | null {
-    if (typeof caller !== "string") return caller;
-    const refusal = this.#member.state.machine.users.refusal(caller, test);
-    return refusal === null ? null : errorOfRefusal(refusal);
-  }
-
-  /** Ends the watches that the user no longer has permission for, before anything else is written. */
-  onPermissionsRevoked(isAffected: (user: ByteString) => boolean): void {
-    if (this.#known !== null && isAffected(this.#known.user)) this.#endForbidden(this.#known.user);
-  }
-
-  /** Handles the cases that {@link onPermissionsRevoked} misses: authentication was enabled, or a snapshot was loaded. */
-  onAuthChanged(): void {
-    if (this.#watches.isClosed || this.#watches.watcherCount === 0) return;
-    // The user is already authenticated. A password change does not end existing watches.
-    const caller = this.#known?.user ?? this.#identify();
-    if (caller instanceof Promise) void caller.then((known) => this.#endForbidden(known));
-    else this.#endForbidden(caller);
-  }
-
-  #endForbidden(caller: Caller): void {
-    if (this.#watches.isClosed) return;
+  endForbidden(refusalOf: (range: KeyRange) => EtcdError | null): void {
     this.#watches.endForbidden((range) => {
-      const refusal = this.#refusal(caller, (rights) => rights.mayWatch(range));
+      const refusal = refusalOf(range);
       return refusal && goTextOf(refusal);
     });
   }
@@ -186,7 +133,6 @@ class WatchCall implements ServerStreamHandler, PieceSink {
   onHalfClose(): void {}
 
   onCancel(): void {
-    this.#onEnd();
     this.#watches.close();
     this.#member.limits.onWatchesClosed(this.#stream.user, this.#watches);
   }

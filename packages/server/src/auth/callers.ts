@@ -1,6 +1,6 @@
 import { type ByteString, Status, utf8ByteString } from "@conclave/base";
-import { firstValueOf, type Metadata, type PeerAddress } from "@conclave/rpc";
-import type { StateMachine } from "@conclave/state-machine";
+import { type CallIdentity, firstValueOf, type Metadata, type PeerAddress } from "@conclave/rpc";
+import type { StateMachine, UserDirectory } from "@conclave/state-machine";
 import type { EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { EtcdFailure } from "../errors/etcd-failure.ts";
@@ -8,14 +8,14 @@ import type { Consensus } from "../member/consensus/consensus.ts";
 import type { Passwords } from "./passwords.ts";
 import type { SimpleTokens } from "./simple-tokens.ts";
 
-/** The parts of a request that identify its caller. */
-export interface Credentials {
+/** The parts of a request that identify its caller, and the fields for the result. */
+interface Credentials extends CallIdentity {
   readonly metadata: Metadata;
   readonly peer: PeerAddress;
 }
 
 /** A user name, which is empty for an anonymous caller, or the reason why the credentials were rejected. */
-export type Caller = ByteString | EtcdError;
+type Caller = ByteString | EtcdError;
 
 /**
  * A source of JSON Web Tokens. Both methods return the token's user, null if the token is rejected, or undefined if the source does not
@@ -60,6 +60,14 @@ function decodeBasic(basic: string): { readonly name: string; readonly password:
   return { name, password: rest.join(":") };
 }
 
+/** Identifies a caller that sent neither a token nor a password. @returns whether it did */
+export function maybeIdentifyByCertificate(call: Credentials, users: UserDirectory): boolean {
+  if (authorizationIn(call.metadata) !== undefined) return false;
+  call.user = utf8ByteString(call.peer.certificateName ?? "");
+  call.authRevision = users.revision;
+  return true;
+}
+
 /**
  * Identifies the caller of a request: by a token in `token` or `authorization`, by HTTP Basic
  * credentials, or otherwise by the common name of the client certificate.
@@ -71,10 +79,30 @@ export class Callers {
     this.#o = options;
   }
 
-  /** Returns synchronously for credentials that were verified before. */
-  identify({ metadata, peer }: Credentials): Caller | Promise<Caller> {
-    const text = authorizationIn(metadata);
-    if (text === undefined) return utf8ByteString(peer.certificateName ?? "");
+  /**
+   * Sets the call's identity. Returns synchronously for credentials that were verified before.
+   * @returns why the credentials were rejected, or null
+   */
+  identify(call: Credentials): EtcdError | null | Promise<EtcdError | null> {
+    const { users } = this.#o.machine;
+    if (maybeIdentifyByCertificate(call, users)) return null;
+    const { revision } = users;
+    const caller = this.#callerOf(authorizationIn(call.metadata)!);
+    if (caller instanceof Promise) return caller.then((it) => this.#accept(call, it, revision));
+    return this.#accept(call, caller, revision);
+  }
+
+  /** @param revision that of the users when the verification began */
+  #accept(call: Credentials, caller: Caller, revision: number): ReturnType<Callers["identify"]> {
+    if (typeof caller !== "string") return caller;
+    // The password was set meanwhile, and the credentials may be those of the previous one.
+    if ((this.#o.machine.users.since(caller) ?? 0) > revision) return this.identify(call);
+    call.user = caller;
+    call.authRevision = revision;
+    return null;
+  }
+
+  #callerOf(text: string): Caller | Promise<Caller> {
     const known = this.#o.simple?.cachedUserOf(text) ?? null;
     if (known !== null) return known;
     const basic = BASIC.exec(text)?.[1];

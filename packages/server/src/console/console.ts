@@ -302,13 +302,18 @@ export class Console {
     const metadata = metadataOf("authorization", `Basic ${basic}`);
     const peer = { ...request.peer, certificateName: null };
     const open = this.#openAs({ metadata, peer }, report);
+    const { users } = this.#o.member;
+    const user = utf8ByteString(String(name));
+    const since = users.since(user);
     await ask(request, open, Auth.UserGet, { name: String(name) }).catch((error: unknown) => {
       const isOutage = error instanceof CallFailed && error.code === Status.UNAVAILABLE;
       if (!isOutage || this.#o.member.raft.leader !== 0n) throw error;
       throw new CallFailed(error.code, NO_LEADER);
     });
-    if (!this.#o.member.users.isEnabled) return [];
-    return [["set-cookie", this.#sessions.begin(utf8ByteString(String(name)))]];
+    if (!users.isEnabled) return [];
+    // The password was set meanwhile, and a session must not begin with the previous one.
+    if (users.since(user) !== since) return await this.#signIn(request, body, report);
+    return [["set-cookie", this.#sessions.begin(user)]];
   }
 
   #signOut(request: WebRequest): void {

@@ -56,17 +56,18 @@ export class RolePermissions {
     return this.#grants.map(permissionOf);
   }
 
-  /** Replaces any permission for the same range. */
-  grant(permission: Permission): void {
+  /** @returns whether it has replaced a permission for the same range */
+  grant(permission: Permission): boolean {
     if (!this.#isSorted) this.#grants.sort(inOrderOfKeys);
     this.#isSorted = true;
-    this.maybeRevoke(permission);
+    const isReplacing = this.maybeRevoke(permission);
     const grant = grantOf(permission);
     const at = firstReached(this.#grants, ({ key }) => key > grant.key);
     this.#grants.splice(at, 0, grant);
     for (const [ranges, type] of this.#computedRanges()) {
       for (const interval of intervalsOf([grant], type)) ranges.add(interval);
     }
+    return isReplacing;
   }
 
   /** @returns whether the role had a permission for exactly this range */

@@ -39,12 +39,16 @@ export type Resource = (typeof RESOURCES)[number];
 /** Notified of each sign-in. Tokens are temporary, so they are not part of the state. */
 export type SignInObserver = (user: ByteString, signIn: SignIn) => void;
 
-/** Notified that permissions were removed. `isAffected` is valid during the call. */
+/**
+ * Notified that users may have lost permissions, or that their sign-ins have become invalid.
+ * `isAffected` is valid during the call.
+ */
 export type LossObserver = (isAffected: (user: ByteString) => boolean) => void;
 
-/** Changes that can remove permissions. */
+/** Changes that can only take rights away. */
 const TAKES_RIGHTS: ReadonlySet<number | undefined> = new Set([
   AuthChange.USER_DELETE,
+  AuthChange.USER_CHANGE_PASSWORD,
   AuthChange.USER_REVOKE_ROLE,
   AuthChange.ROLE_DELETE,
   AuthChange.ROLE_REVOKE_PERMISSION,
@@ -68,7 +72,7 @@ export class UserDirectory {
   #holders = new Map<string, Set<ByteString>>();
   /** The keys of the users' and roles' records that this entry has made outdated. */
   readonly #outdated = new Set<string>();
-  /** The same keys, for the losses of permissions that the observer has yet to learn of. */
+  /** The same keys, for losses that are not reported yet. {@link SETTINGS} stands for everybody. */
   readonly #losses = new Set<string>();
   #limits = new Map<ByteString, UserResources>();
   /** Computed on demand, and cleared on every change. */
@@ -200,16 +204,18 @@ export class UserDirectory {
   #takeLosses(): void {
     const losses = this.#losses;
     const isLost = (role: string): boolean => losses.has(TABLE.role + utf8ByteString(role));
-    this.#onRightsTaken(
-      (name) => losses.has(TABLE.user + name) || (this.user(name)?.roles.some(isLost) ?? false),
-    );
+    const isAffected = (name: ByteString): boolean =>
+      losses.has(SETTINGS) ||
+      losses.has(TABLE.user + name) ||
+      (this.user(name)?.roles.some(isLost) ?? false);
+    if (this.#isEnabled) this.#onRightsTaken(isAffected);
     losses.clear();
   }
 
   /** Call after the last command of each entry. Writes the records of changed users and roles. */
   endEntry(): void {
-    if (this.#outdated.size === 0) return;
     this.reportLosses();
+    if (this.#outdated.size === 0) return;
     for (const key of this.#outdated) {
       const name = key.slice(1) as ByteString;
       const record =
@@ -279,6 +285,7 @@ export class UserDirectory {
     if (root === null) return "rootUserNotExist";
     if (!root.roles.includes(ROOT)) return "rootRoleNotExist";
     this.#saveSettings(true, this.#revision);
+    this.#losses.add(SETTINGS);
     return null;
   }
 
@@ -320,6 +327,7 @@ export class UserDirectory {
     if (user === undefined) return "userNotFound";
     const password = user.message.options?.noPassword ? NO_BYTES : fromBase64(hashedPassword);
     user.setPassword(password, this.#revision + 1);
+    this.#losses.add(TABLE.user + key);
     return this.#endChangeOf(TABLE.user + key);
   }
 
@@ -381,7 +389,7 @@ export class UserDirectory {
     const key = utf8ByteString(name);
     const role = this.#roles.get(key);
     if (role === undefined) return "roleNotFound";
-    role.grant(perm);
+    if (role.grant(perm)) this.#losses.add(TABLE.role + key);
     return this.#endChangeOf(TABLE.role + key);
   }
 
@@ -446,12 +454,14 @@ export class UserDirectory {
     this.#digest.add(hashOfRecord(key, value));
   }
 
-  /** Puts the loaded records into effect. */
+  /** Puts the loaded records into effect, and reports the losses that they may contain. */
   finishLoad(): void {
     const settings = this.#records.get(SETTINGS);
-    this.#isEnabled = settings !== undefined && countAt(settings, 0) === 1;
+    const isEnabled = settings !== undefined && countAt(settings, 0) === 1;
     const revision = settings === undefined ? FIRST_REVISION : countAt(settings, 1);
     if (revision !== this.#revision) this.#onDisable();
+    if (revision !== this.#revision || isEnabled !== this.#isEnabled) this.#losses.add(SETTINGS);
+    this.#isEnabled = isEnabled;
     this.#revision = revision;
     this.#users = new Map();
     this.#roles = new Map();
@@ -469,6 +479,7 @@ export class UserDirectory {
     for (const [name, { message }] of this.#users) {
       for (const role of message.roles) this.#addHolder(role, name);
     }
+    this.reportLosses();
   }
 
   clear(): void {
