@@ -109,6 +109,8 @@ export class LongResponse implements LongRead, BudgetCaller {
   refuse(error: EtcdError): void {
     this.releaseRevision();
     this.#memory.release();
+    // Go's client ignores a status inside a message, but retries after it has lost its connection.
+    if (this.#isSending && error === EtcdErrors.stopped) this.#o.call.dropConnection(error.message);
     failWith(this.#o.call, this.#o.evaluate === undefined ? afterWrite(error) : error);
   }
 

@@ -5,6 +5,7 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { connect as connectHttp2 } from "node:http2";
 import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -136,4 +137,24 @@ test("a start that fails at the initial users creates no audit log", async () =>
   const options = { initialUsers: join(directory, "missing"), auditLog: join(directory, "audit") };
   await expect(runningMember(options)).rejects.toMatchObject({ setting: "initialUsers" });
   expect(await readdir(directory)).toEqual([]);
+});
+
+// grpc-go reports a status inside a message as an internal error, which etcd's client does not retry.
+test("a member that stops sends no status inside a response", async () => {
+  const { server, call } = await runningMember();
+  for (const key of "abcd") await call(KV.Put, { key: bytes(key), value: Buffer.alloc(1_000_000) });
+  const session = connectHttp2(server.clientUrls[0]!).on("error", () => {});
+  onTestFinished(() => session.destroy());
+  const request = KV.Range.request.encode({ key: bytes("a"), rangeEnd: bytes("z") });
+  const stream = session.request({
+    ...{ ":method": "POST", ":path": KV.Range.path },
+    ...{ "content-type": "application/grpc", te: "trailers" },
+  });
+  const trailers: unknown[] = [];
+  stream.on("trailers", (fields) => trailers.push(fields)).on("error", () => {});
+  stream.end(Buffer.concat([Buffer.of(0, 0, 0, 0, request.length), request]));
+  await once(stream, "response");
+  await server.close();
+  await new Promise((resolve) => stream.resume().on("close", resolve));
+  expect(trailers).toEqual([]);
 });
