@@ -63,6 +63,19 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    id: "progress-for-later-watches",
+    bug: "Conclave 1.1.0, W11",
+    title: "The SDK applies a progress response to watches that it created after the request",
+    simulator: "cluster",
+    edits: [
+      {
+        file: "packages/client/src/etcd/watch/watch-stream.ts",
+        find: "for (const [watchId, requestsBefore] of this.#requestsBefore) {",
+        replace: "for (const watchId of this.#byId.keys()) { const requestsBefore = 0;",
+      },
+    ],
+  },
+  {
     id: "travels-back-after-snapshot",
     bug: "etcd #15271",
     title: "After a snapshot a watcher begins again where it was created",

@@ -10,6 +10,7 @@ import { workOutsidePrefix } from "./other-user.ts";
 import { workOnOrders, workOnOutcomes } from "./outcomes.ts";
 import { workOnRecipes } from "./recipes.ts";
 import { workOnRegisters } from "./registers.ts";
+import { workOnSdkWatches } from "./sdk-watches.ts";
 import { SERVICE_PREFIX, workOnServiceQueues } from "./service-queues.ts";
 import { workOnTransfers } from "./transfers.ts";
 import { APP, OTHER, ROOT, type User, userOf } from "./users.ts";
@@ -40,6 +41,7 @@ const WORKS: readonly Workload[] = [
   { work: workOnRecipes, prefix: APP },
   { work: workOnWatches, prefix: "k/" },
   { work: workOnElections, prefix: "election/" },
+  { work: workOnSdkWatches, prefix: ROOT },
 ];
 
 /** Each of these has many callers, so a run has at most {@link LARGE_WORKS_MAX} of them. */

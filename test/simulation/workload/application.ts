@@ -13,6 +13,9 @@ import type { AppProcess, WorkClient } from "./client.ts";
 /** Shorter than the TTL of a session, so that a process meets the keys of its predecessor. */
 const RESTART_MS_MAX = 500;
 
+/** The shortest is near a round trip, so that requests for progress overlap. */
+const PROGRESS_INTERVALS_MS = [10, 10, 100, 1_000] as const;
+
 /** The only lock that is requested with `retain`. */
 export const RETAINED = "retained";
 
@@ -172,6 +175,7 @@ export class Application implements AppProcess {
       clock,
       wallMs: () => clock.wallMs,
       isSimulated: true,
+      progressIntervalMs: PROGRESS_INTERVALS_MS[this.#client.below(PROGRESS_INTERVALS_MS.length)]!,
       prng,
       atTurnEnd,
       bindingNetwork: { endpoints, atTurnEnd, dial: this.#dialer(true) },

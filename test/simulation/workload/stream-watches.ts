@@ -70,6 +70,7 @@ function eventOf({ type, kv, prevKv }: WatchResponse["events"][number]): Watched
   };
 }
 
-export function pairOf({ value, createRevision, modRevision, version }: KeyValue): WatchedPair {
+export function pairOf(pair: Pick<KeyValue, keyof WatchedPair>): WatchedPair {
+  const { value, createRevision, modRevision, version } = pair;
   return { value: byteStringOf(value), createRevision, modRevision, version };
 }

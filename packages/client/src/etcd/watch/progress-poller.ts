@@ -1,14 +1,18 @@
 import type { Clock, Timer } from "@conclave/base";
 import { KV, Maintenance, type RangeResponse } from "@conclave/wire";
 import { hasCode } from "../../support/errors/errors.ts";
+import type { Runtime } from "../../support/runtime/runtime.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { Subscription } from "./subscription.ts";
 import type { WatchStream } from "./watch-stream.ts";
 
 /** The polling interval, ms. Clusters with periodic compaction keep minutes of history. */
 const POLL_INTERVAL_MS = 60_000;
-/** A new stream keeps the schedule of the last one, which a proxy may have ended for its silence, but waits at least this long. ms */
-const FIRST_POLL_MIN_MS = 10_000;
+/**
+ * A new stream keeps the schedule of the last one, which a proxy may have ended for its silence,
+ * but waits for at least this part of the interval.
+ */
+const FIRST_POLL_PART = 1 / 6;
 
 /**
  * Advances the cursors of idle watches. An interrupted watch resumes at its cursor, which is eventually compacted if its keys do
@@ -17,20 +21,23 @@ const FIRST_POLL_MIN_MS = 10_000;
 export class ProgressPoller {
   readonly #transport: Transport;
   readonly #clock: Clock;
+  readonly #intervalMs: number;
   readonly #timers = new Map<WatchStream, Timer>();
   /** Whether each stream's server answers progress requests in order. */
   readonly #isOrdered = new WeakMap<WatchStream, boolean>();
   #polledAtMs: number | null = null;
 
-  constructor(transport: Transport, clock: Clock) {
+  constructor(transport: Transport, { clock, progressIntervalMs = POLL_INTERVAL_MS }: Runtime) {
     this.#transport = transport;
     this.#clock = clock;
+    this.#intervalMs = progressIntervalMs;
   }
 
   begin(stream: WatchStream): void {
     const nowMs = this.#clock.nowMs();
     this.#polledAtMs ??= nowMs;
-    const delayMs = Math.max(FIRST_POLL_MIN_MS, this.#polledAtMs + POLL_INTERVAL_MS - nowMs);
+    const intervalMs = this.#intervalMs;
+    const delayMs = Math.max(FIRST_POLL_PART * intervalMs, this.#polledAtMs + intervalMs - nowMs);
     const timer = this.#clock.setTimer(delayMs, () => void this.#poll(stream));
     this.#timers.set(stream, timer);
   }
@@ -59,6 +66,7 @@ export class ProgressPoller {
         .catch((error) => hasCode(error, "PERMISSION_DENIED") || Promise.reject(error));
       this.#isOrdered.set(stream, isOrdered);
     }
+    if (!this.#timers.has(stream)) return;
     if (this.#isOrdered.get(stream) === true) stream.requestProgress();
     else await this.#readKeys(stream, endpoint);
   }

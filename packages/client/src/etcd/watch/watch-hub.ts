@@ -92,7 +92,7 @@ export class WatchHub implements WatchStreamOwner {
     this.#transport = transport;
     this.#runtime = runtime;
     this.#backoff = new Backoff(runtime.prng, REOPEN_MIN_MS, REOPEN_MAX_MS);
-    this.#progress = new ProgressPoller(transport, runtime.clock);
+    this.#progress = new ProgressPoller(transport, runtime);
   }
 
   open(spec: WatchSpec, sink: WatchSink): Subscription {
@@ -172,7 +172,7 @@ export class WatchHub implements WatchStreamOwner {
     this.#attachAll();
   }
 
-  onNewToken(stream: WatchStream): void {
+  onOutdated(stream: WatchStream): void {
     this.#retire(stream);
   }
 

@@ -107,6 +107,55 @@ test("an interrupted idle watch resumes at the revision that the server last con
   await late.return();
 });
 
+/** A rig whose stream has one idle watch, and has sent its first progress request. */
+async function rigAwaitingProgress(): Promise<WatchRig> {
+  const rig = new WatchRig();
+  rig.watch();
+  rig.answerCreate(10);
+  await rig.advance(PROGRESS_EVERY_MS);
+  rig.caller.takeUnary().reply(Maintenance.Status, { version: "3.5.21" });
+  await settle();
+  rig.caller.lastStream.takeSent(WatchService.Watch);
+  return rig;
+}
+
+test("a late progress response does not advance a watch that only a later request covers", async () => {
+  const rig = await rigAwaitingProgress();
+  const late = rig.watch({ from: 5 });
+  rig.answerCreate(500);
+  await rig.advance(PROGRESS_EVERY_MS);
+  rig.push({ watchId: -1, header: { revision: 500 } });
+  expect(late.cursor).toBe(5);
+  rig.push({ watchId: -1, header: { revision: 600 } });
+  expect(late.cursor).toBe(601);
+});
+
+// etcd holds back the events of a watch until it has sent its confirmation, but not the progress.
+test("a progress response does not advance a watch that was unconfirmed at its request", async () => {
+  const rig = await rigAwaitingProgress();
+  rig.push({ watchId: -1, header: { revision: 10 } });
+  const late = rig.watch({ from: 11 });
+  const [{ watchId } = { watchId: 0 }] = rig.created();
+  await rig.advance(PROGRESS_EVERY_MS);
+  rig.push({ watchId: -1, header: { revision: 12 } });
+  rig.push({ created: true, watchId, header: { revision: 10 } });
+  rig.events(watchId, 12, 11);
+  expect(await take(late, 1)).toEqual([11]);
+});
+
+test("new watches get another stream once many progress requests are unanswered", async () => {
+  const rig = await rigAwaitingProgress();
+  for (let count = 0; count < 3; count += 1) await rig.advance(PROGRESS_EVERY_MS);
+  const late = rig.watch({ from: 5 });
+  expect(rig.caller.streams).toHaveLength(2);
+  rig.answerCreate(500);
+  await rig.advance(PROGRESS_EVERY_MS);
+  rig.caller.takeUnary().reply(Maintenance.Status, { version: "3.5.21" });
+  await settle();
+  rig.push({ watchId: -1, header: { revision: 500 } });
+  expect(late.cursor).toBe(501);
+});
+
 test("a heartbeat names an empty range beside a watched key, which the user may read", () => {
   const rig = new WatchRig();
   rig.watch();

@@ -14,6 +14,12 @@ import { WatchLag } from "./watch-lag.ts";
 /** The ID in responses that belong to no watch: a rejected create request, or a progress response. */
 const NO_WATCH_ID = -1;
 
+/**
+ * Each unanswered progress request delays the progress of later watches by one interval, for as
+ * long as the stream lasts. Beyond this number, new watches get another stream. Count.
+ */
+const UNANSWERED_MAX = 3;
+
 /** Receives a stream's responses, each with the watch that it belongs to. */
 export interface WatchStreamOwner {
   onCreated(subscription: Subscription, response: WatchResponse): void;
@@ -21,8 +27,8 @@ export interface WatchStreamOwner {
   onCanceled(subscription: Subscription, response: WatchResponse, stream: WatchStream): void;
   /** Complete revisions, or a progress notification. */
   onEvents(subscription: Subscription, response: WatchResponse, stream: WatchStream): void;
-  /** The token has changed, so new watches need another stream. */
-  onNewToken(stream: WatchStream): void;
+  /** The stream still serves its watches, but new ones need another. */
+  onOutdated(stream: WatchStream): void;
   /** The last callback. `carried` are the watches that were on the stream. */
   onEnd(stream: WatchStream, error: ConclaveError, carried: readonly Subscription[]): void;
 }
@@ -45,8 +51,10 @@ export class WatchStream {
   readonly #creating = new Fifo<number>();
   /** For each watch in the middle of a fragmented response, the events of the revision that may still be incomplete. */
   readonly #parts = new Map<number, WireEvent[]>();
-  /** IDs of the watches covered by the outstanding progress request. */
-  #asked: readonly number[] = [];
+  /** For each watch that the server has confirmed, the progress requests that were sent before. */
+  readonly #requestsBefore = new Map<number, number>();
+  #progressRequests = 0;
+  #progressResponses = 0;
   #lastId = 0;
   #keepsOurIds = false;
 
@@ -56,7 +64,7 @@ export class WatchStream {
     const handler = {
       onMessage: (response: WatchResponse) => this.#onResponse(response),
       onEnd: (error: ConclaveError) => this.#end(error),
-      onNewToken: () => owner.onNewToken(this),
+      onNewToken: () => owner.onOutdated(this),
     };
     const failover = { isSubscribed: () => !this.isEmpty, heartbeat: () => this.heartbeat() };
     this.#stream = transport.stream(WatchService.Watch, handler, { ...route, failover });
@@ -109,10 +117,15 @@ export class WatchStream {
     return carried;
   }
 
-  /** Requests the revision up to which all events were delivered. The server responds once no watch is behind. */
+  /**
+   * Requests the revision up to which all events were delivered. While a watch is behind, a server
+   * either ignores the request or answers it later, possibly together with others.
+   */
   requestProgress(): void {
-    this.#asked = [...this.#byId.keys()];
+    this.#progressRequests += 1;
     this.#stream.send({ progressRequest: {} });
+    if (this.#progressRequests - this.#progressResponses > UNANSWERED_MAX)
+      this.#owner.onOutdated(this);
   }
 
   /** Every version refuses a watch of an empty range, and keeps no state for it. A progress request is not always answered. */
@@ -150,6 +163,7 @@ export class WatchStream {
     if (subscription.watchId !== null) {
       this.#byId.delete(subscription.watchId);
       this.#parts.delete(subscription.watchId);
+      this.#requestsBefore.delete(subscription.watchId);
     }
     subscription.watchId = null;
     subscription.stream = null;
@@ -185,7 +199,10 @@ export class WatchStream {
     if (!isOurs && !response.canceled) this.#rename(ourId, watchId, subscription);
     if (subscription !== undefined) {
       if (response.canceled) this.#onCanceled(subscription, response);
-      else this.#owner.onCreated(subscription, response);
+      else {
+        this.#requestsBefore.set(watchId, this.#progressRequests);
+        this.#owner.onCreated(subscription, response);
+      }
     }
     this.#createWaiting();
   }
@@ -208,12 +225,18 @@ export class WatchStream {
     this.#owner.onCanceled(subscription, response, this);
   }
 
+  /**
+   * A response names neither its request nor its watches. But no request is answered twice, so the
+   * server had read at least n requests when it produced the nth response. That covers the watches
+   * that were confirmed before the nth request was sent. An unconfirmed watch may not exist yet,
+   * and etcd lets the response pass its events.
+   */
   #onProgress(response: WatchResponse): void {
-    const asked = this.#asked;
-    this.#asked = [];
-    for (const watchId of asked) {
-      const subscription = this.#byId.get(watchId);
-      if (subscription !== undefined) this.#owner.onEvents(subscription, response, this);
+    if (this.#progressResponses === this.#progressRequests) return;
+    this.#progressResponses += 1;
+    for (const [watchId, requestsBefore] of this.#requestsBefore) {
+      if (requestsBefore < this.#progressResponses)
+        this.#owner.onEvents(this.#byId.get(watchId)!, response, this);
     }
   }
 

@@ -76,6 +76,8 @@ export interface Runtime {
    * to clients of other releases, so it keeps its name. @internal
    */
   readonly atTurnEnd?: AtTurnEnd;
+  /** How often watches ask for progress. A simulation shortens it to provoke races. @internal */
+  readonly progressIntervalMs?: number;
   /** Receives the warning about an outage. Default: it becomes a process warning. @internal */
   readonly onOutage?: (message: string) => void;
   /** How error messages name options and methods. Default: as a program does. @internal */
