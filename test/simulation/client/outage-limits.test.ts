@@ -159,3 +159,18 @@ test("a second attempt to open a session waits for the cluster for the client's 
     await Promise.all([session.open(), sim.sleep("15s").then(() => sim.restart(0))]);
     expect(session.state).toBe("held");
   }));
+
+test.for([1_500, 2_200, 2_500, 2_800, 4_000])(
+  "a lock request takes another lease if its grant is confirmed %i ms late, with a TTL of 3 s",
+  async (outageMs) => {
+    await simulate({ members: 1, seed: outageMs }, async (sim) => {
+      const client = sim.client({ session: { ttl: "3s" } });
+      await client.kv.put("greeting", "hello");
+      sim.dropAcks(client);
+      const request = client.locks.request("report", () => "granted");
+      await sim.sleep(outageMs);
+      sim.heal();
+      expect(await request).toBe("granted");
+    });
+  },
+);

@@ -233,14 +233,9 @@ export async function grantLease(
     if (!(error instanceof ConclaveError) || error.code !== "ALREADY_EXISTS") throw error;
     const found = await transport.call(Lease.LeaseTimeToLive, { ID: leaseId }, "read", PRIORITY);
     if (found.TTL > 0) return found.grantedTTL * 1_000;
-    throw new ConclaveError(
-      "LEASE_NOT_FOUND",
-      "not-applied",
-      "the lease expired before its grant was confirmed",
-      {
-        cause: error,
-      },
-    );
+    // Callers that wait out an outage then grant another lease.
+    const message = "the lease expired before its grant was confirmed";
+    throw new ConclaveError("TIMEOUT", "not-applied", message, { cause: error });
   }
 }
 
