@@ -1,7 +1,7 @@
 // @module-tag locks
 // @module-tag needs/cpu
 
-/** A cancelled guarded write rejects with an error that has an outcome. */
+/** What a cancelled call reports, how soon it does, and what it leaves behind. */
 import type { CallOptions, Client } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { expect, test } from "vitest";
@@ -46,5 +46,51 @@ test.for(Object.keys(WRITES))(
         });
       });
     }
+  },
+);
+
+test("the cleanup of a cancelled theft spares a later hold that has the victim's key", async () => {
+  let reusedKeys = 0;
+  for (let cancelAfterMs = 5; cancelAfterMs < 120; cancelAfterMs += 5) {
+    await simulate({ members: 1, networkDelay: "10ms" }, async (sim) => {
+      const [victim, thief] = [sim.client(), sim.client()];
+      const first = await victim.locks.acquire("l");
+      await thief.locks.request("another", () => {});
+      const cancel = new AbortController();
+      const options = { steal: true, signal: cancel.signal };
+      const theft = thief.locks.request("l", options, () => {}).catch(() => {});
+      await sim.sleep(cancelAfterMs);
+      sim.cut(thief, 0);
+      await sim.sleep(40);
+      cancel.abort();
+      await theft;
+      await first.release();
+      // An operator removes the thief's own entry.
+      await victim.kv.deleteAll({ prefix: "l/" });
+      const second = await victim.locks.acquire("l");
+      reusedKeys += Number(second.key === first.key);
+      sim.heal();
+      await thief.locks.try("l").catch(() => {});
+      await sim.sleep("5s");
+      await second.verify();
+    });
+  }
+  expect(reusedKeys).toBeGreaterThan(0);
+});
+
+test.for([{}, { delay: "5s" }, { session: "own" }] as const)(
+  "a lock request with %j rejects soon after it is cancelled in an outage",
+  async (options) => {
+    await simulate({ members: 1 }, async (sim) => {
+      await sim.client().locks.acquire("l");
+      const [waiter, cancel] = [sim.client(), new AbortController()];
+      const request = waiter.locks.request("l", { ...options, signal: cancel.signal }, () => {});
+      await sim.sleep("1s");
+      sim.partition(waiter, 0);
+      const cancelledAtMs = sim.nowMs;
+      cancel.abort();
+      await expect(request).rejects.toMatchObject({ code: "CANCELLED" });
+      expect(sim.nowMs - cancelledAtMs).toBeLessThan(600);
+    });
   },
 );

@@ -210,11 +210,11 @@ export class Acquisition implements Disposable {
   }
 
   /**
-   * Waits for the revocation of an attempt's own leases, unless the acquisition is overdue. Its
-   * error then waits only if the entry may still exist.
+   * Waits for the revocation of an attempt's own leases, unless the acquisition is overdue or
+   * was cancelled. Its error then waits only briefly, and only if the entry may still exist.
    */
   untilRevoked(revoking: Promise<void>): Promise<void> | undefined {
-    if (!this.#own?.isOverdue) return revoking;
+    if (!this.#own?.signal.aborted && !this.#own?.isOverdue) return revoking;
     this.context.sessions.finishBeforeClose(revoking);
     this.#revoking = revoking;
     return undefined;

@@ -11,7 +11,7 @@ import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import { orAborted, pause } from "../../support/async/abort.ts";
 import { Backoff } from "../../support/runtime/retry.ts";
 import { LastChecks } from "../holds/last-check.ts";
-import { PendingReleases } from "../mutex/cleanup.ts";
+import { deleteIfSame, PendingReleases } from "../mutex/cleanup.ts";
 import { nobodyIn } from "../mutex/entry.ts";
 import { queueOf } from "../mutex/entry-requests.ts";
 import type { Entry } from "../mutex/mutex.ts";
@@ -125,8 +125,9 @@ type NewEntry = Pick<Entry, "context" | "names" | "claim" | "keys">;
  * Whether this client has given up the entry. A request that it left at a slow member can create
  * one after the release.
  */
-const isAbandoned = ({ context }: NewEntry, { keyText }: KeyValue): boolean =>
-  context.singleton(PendingReleases).has(keyText) || context.singleton(AbandonedKeys).has(keyText);
+const isAbandoned = ({ context }: NewEntry, pair: KeyValue): boolean =>
+  context.singleton(PendingReleases).has(pair) ||
+  context.singleton(AbandonedKeys).has(pair.keyText);
 
 /** Queues in which a claim would not have had to wait. */
 interface FreeQueues {
@@ -153,8 +154,8 @@ export async function checkQueues(
   const isOther = (key: KeyValue) => !abandoned.includes(key) && !keys.includes(key.keyText);
   const queues = results.map(({ items }) => ({ ahead: entriesIn(items.filter(isOther)) }));
   if (mustWait(entry, queues)) return null;
-  const remove = ({ key }: KeyValue) =>
-    context.txn().then(op.delete(key)).commitAs("idempotent", { signal });
+  const remove = ({ key, createRevision }: KeyValue) =>
+    deleteIfSame(context, key, { createRevision }, { signal });
   await Promise.all(abandoned.map(remove));
   // Conditions cannot count, but the entries of one name have different revisions. An empty queue
   // may also be entered and left meanwhile.

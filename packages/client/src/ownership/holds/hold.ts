@@ -20,6 +20,7 @@ import { beginHold } from "../../support/observe/diagnostics.ts";
 import { printed } from "../../support/observe/printed.ts";
 import { type Fence, holderFence } from "../fence.ts";
 import { GuardedKv } from "../guarded-writes/guarded-kv.ts";
+import { deleteIfSame } from "../mutex/cleanup.ts";
 import { entryGuards, type ReleaseResult } from "../mutex/entry.ts";
 import type { Entry, Grant } from "../mutex/mutex.ts";
 import { isDevelopment, warnOfBlindHold } from "./blind-hold.ts";
@@ -360,7 +361,8 @@ export class Hold extends Ownership implements AsyncDisposable {
 
   /** Deletes its keys, as an administrator might. Never rejects. @internal */
   async deleteKeys(): Promise<void> {
-    await Promise.allSettled(this.keys.map((key) => this.context.kv.delete(key)));
+    const identity = { createRevision: this.fence.revision };
+    await Promise.allSettled(this.keys.map((key) => deleteIfSame(this.context, key, identity, {})));
   }
 
   /** Why it was lost, or null. @internal */

@@ -5,8 +5,12 @@
 import { KV } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { compare } from "../../etcd/kv/compare.ts";
+import type { KeyValue } from "../../etcd/kv/key-value.ts";
+import type { Bytes } from "../../etcd/kv/keys.ts";
 import { type DeleteResult, op } from "../../etcd/kv/op.ts";
 import type { Session } from "../../etcd/session/session.ts";
+import type { Effect } from "../../etcd/transport/status-errors.ts";
+import type { CallLimits } from "../../etcd/transport/transport.ts";
 import { untilFirst } from "../../etcd/watch/until-event.ts";
 import { pause } from "../../support/async/abort.ts";
 import { hasCode } from "../../support/errors/errors.ts";
@@ -17,6 +21,7 @@ import {
   isUncertain,
   retry,
 } from "../../support/runtime/retry.ts";
+import type { DelayKey } from "./entry.ts";
 
 /**
  * How long a key is watched that a delayed request may still create, ms. The server's own timeout
@@ -47,7 +52,33 @@ type KeySession = Pick<Session, "internalSignal" | "ttlMs" | "stopRenewing">;
 type Deleted = Pick<DeleteResult, "revision" | "deleted">;
 const NOTHING: Deleted = { revision: 0, deleted: 0 };
 
+/**
+ * Tells the key that is meant from a later one with the same name, and from the same one after it
+ * has passed to another holder.
+ */
+export type KeyIdentity = Pick<KeyValue, "leaseId"> | Pick<KeyValue, "createRevision">;
+
+/** Deletes a key if it has this identity. Safe to repeat. */
+export async function deleteIfSame(
+  context: ClientContext,
+  key: Bytes,
+  identity: KeyIdentity,
+  limits: CallLimits,
+  effect: Effect = "idempotent",
+): Promise<Deleted> {
+  const { leaseId, createRevision } = compare({ key });
+  const isSame =
+    "createRevision" in identity
+      ? createRevision.eq(identity.createRevision)
+      : leaseId.eq(identity.leaseId);
+  const txn = context.txn().if(isSame).then(op.delete(key));
+  const { succeeded, revision } = await txn.commitAs(effect, limits);
+  return { revision, deleted: Number(succeeded) };
+}
+
 export interface ReleaseOptions {
+  /** Without it, the key is deleted unconditionally, so its name must never be used again. */
+  readonly identity?: KeyIdentity;
   /**
    * Whether a request that creates the key may still be in flight. The key is deleted again
    * whenever one arrives.
@@ -58,8 +89,6 @@ export interface ReleaseOptions {
    * proves that it has arrived.
    */
   readonly inFlight?: Promise<unknown> | null;
-  /** Deletes the key if it is ours. Safe to repeat. Default: without a condition. */
-  readonly remove?: (signal: AbortSignal) => Promise<Deleted>;
   /** Called if the session is lost first. Default: the key expires with its lease. */
   readonly onLost?: () => void;
 }
@@ -78,6 +107,11 @@ export function isBehindDownloads({ transport }: ClientContext, error: unknown):
   return hasCode(error, "TIMEOUT") && transport.members?.isDownloading() === true;
 }
 
+interface PendingRelease {
+  readonly identity: KeyIdentity | undefined;
+  readonly done: Promise<void>;
+}
+
 /**
  * Deletes keys in the background, until that succeeds or their session is lost. If it keeps
  * failing, the session is given up.
@@ -86,7 +120,7 @@ export class PendingReleases {
   readonly #context: ClientContext;
   /** Each ends the watch on one key. Oldest first. */
   readonly #watched = new Set<AbortController>();
-  readonly #pending = new Map<string, Promise<void>>();
+  readonly #pending = new Map<string, PendingRelease>();
 
   constructor(context: ClientContext) {
     this.#context = context;
@@ -94,27 +128,33 @@ export class PendingReleases {
 
   add(session: KeySession, key: string, options: ReleaseOptions): void {
     const cleared = this.#clear(session, key, options).catch(() => options.onLost?.());
-    const forgotten = cleared.finally(() => this.#pending.delete(key));
-    this.#pending.set(key, forgotten);
+    const forget = (): void => {
+      if (this.#pending.get(key) === pending) this.#pending.delete(key);
+    };
+    const pending = { identity: options.identity, done: cleared.finally(forget) };
+    this.#pending.set(key, pending);
   }
 
   /** Resolves when the keys are gone for good, or their session is lost. */
   async untilCleared(keys: readonly string[]): Promise<void> {
-    for (const key of keys) await this.#pending.get(key);
+    for (const key of keys) await this.#pending.get(key)?.done;
   }
 
-  /** Whether the key is being deleted, or will be if it appears. */
-  has(key: string): boolean {
-    return this.#pending.has(key);
+  /** Whether the pair is being deleted. */
+  has(pair: KeyValue): boolean {
+    const identity = this.#pending.get(pair.keyText)?.identity;
+    if (identity === undefined) return this.#pending.has(pair.keyText);
+    if ("createRevision" in identity) return pair.createRevision === identity.createRevision;
+    return pair.leaseId === identity.leaseId;
   }
 
-  /** The keys below `prefix` for which {@link has} is true. */
+  /** The keys below `prefix` that are being deleted, or will be if they appear. */
   keysBelow(prefix: string): string[] {
     return [...this.#pending.keys()].filter((key) => key.startsWith(prefix));
   }
 
   async #clear(session: KeySession, key: string, options: ReleaseOptions): Promise<void> {
-    const { again, inFlight, remove = (signal) => this.#delete(key, signal) } = options;
+    const { again, inFlight, identity } = options;
     const watching = new AbortController();
     let outcome = "unknown" as "unknown" | "applied" | "refused";
     const onAnswered = (error?: unknown): void => {
@@ -127,7 +167,7 @@ export class PendingReleases {
       !again || outcome === "refused" || (inFlight != null && deleted > 0);
     // A user who may not create the key may not delete it either.
     const attempt = async () =>
-      outcome === "refused" ? NOTHING : await remove(session.internalSignal);
+      outcome === "refused" ? NOTHING : await this.#delete(key, identity, session.internalSignal);
     let last = await this.#persist(session, attempt);
     if (isGoneForGood(last)) return;
     const [oldest] = this.#watched.add(watching);
@@ -146,10 +186,15 @@ export class PendingReleases {
     session.internalSignal.throwIfAborted();
   }
 
-  async #delete(key: string, signal: AbortSignal): Promise<Deleted> {
+  async #delete(
+    key: string,
+    identity: KeyIdentity | undefined,
+    signal: AbortSignal,
+  ): Promise<Deleted> {
+    const limits = { signal, isReroutable: true, hasPriority: true };
+    if (identity !== undefined) return deleteIfSame(this.#context, key, identity, limits, "once");
     const { namespace, transport } = this.#context;
     const request = { key: namespace.keyOf(key) };
-    const limits = { signal, isReroutable: true, hasPriority: true };
     const { header, deleted } = await transport.call(KV.DeleteRange, request, "once", limits);
     return { revision: header?.revision ?? 0, deleted };
   }
@@ -186,6 +231,7 @@ export class PendingReleases {
 export interface KeyOwner {
   readonly session: Session;
   readonly leaseId: bigint;
+  readonly delayKeys?: readonly DelayKey[];
   /**
    * Whether a request has an unknown outcome. It may still be in flight, and create the keys again
    * after they are deleted.
@@ -200,23 +246,20 @@ export interface KeyOwner {
  */
 export function discardEntry(
   context: ClientContext,
-  { session, leaseId, wasUncertain }: KeyOwner,
+  { session, leaseId, delayKeys, wasUncertain }: KeyOwner,
   key: string,
   options: ReleaseOptions = { again: wasUncertain },
 ): void {
   const { runtime, closed: signal } = context;
-  // The condition spares a term that another process has resumed: it has the same key on another
-  // lease.
+  // The lease spares a term that another process has resumed, which keeps its key.
+  const identity = { leaseId: delayKeys?.find((it) => it.key === key)?.leaseId ?? leaseId };
+  // After a loss, a delay key has to stay, so only a key on the session's lease is deleted.
   const remove = () =>
-    context
-      .txn()
-      .if(compare({ key }).leaseId.eq(leaseId))
-      .then(op.delete(key))
-      .commitAs("once", { signal, hasPriority: true });
+    deleteIfSame(context, key, { leaseId }, { signal, hasPriority: true }, "once");
   const onLost = (): void => {
     const deadlineMs = runtime.clock.nowMs() + LOST_FOR_MS;
     const plan = { signal, retryIf: () => true, deadlineMs };
     retry(runtime, plan, remove).catch(() => {});
   };
-  context.singleton(PendingReleases).add(session, key, { ...options, onLost });
+  context.singleton(PendingReleases).add(session, key, { identity, ...options, onLost });
 }

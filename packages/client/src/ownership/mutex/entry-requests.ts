@@ -154,7 +154,10 @@ export class EntryRequests {
     const success = keys.map((key): RequestOpInit => ({ requestDeleteRange: { key } }));
     // If one of several keys is gone, the others must still be deleted.
     if (keys.length > 1) {
-      return this.#deletions.sendAlone({ compare, success, failure: success }, signal);
+      const failure = keys.map((key, at) => ({
+        requestTxn: { compare: [createdAt(key, entry.createRevision)], success: [success[at]!] },
+      }));
+      return this.#deletions.sendAlone({ compare, success, failure }, signal);
     }
     // A release that waits for guarded transactions would delay the others in its batch.
     return transport.admission.guardedTxns.untilEnded(keys[0]!) === null

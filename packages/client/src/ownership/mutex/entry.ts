@@ -17,6 +17,7 @@ import { queuePrefix } from "./order.ts";
 /** A key on a lease of its own that is created and deleted with an entry. */
 export interface DelayKey {
   readonly key: string;
+  readonly leaseId: bigint;
   readonly put: Op<unknown>;
 }
 

@@ -15,13 +15,25 @@
  *    by the local clock before the lease can expire (`etcd/session/validity.ts`). A holder that
  *    is paused, or whose key someone else deletes, notices that only afterwards. So the server
  *    checks the keys with each guarded write (`entryGuards`), and other resources need the fence.
- * 5. Every request is safe to repeat. The keys contain a nonce, a creation requires that they are
- *    absent, and a deletion that they have their create revision. A late creation can only add an
- *    entry that nobody holds, which `cleanup.ts` deletes.
+ * 5. Every request is safe to repeat, and to arrive late. The keys contain a nonce, a creation
+ *    requires that they are absent, and a deletion that they have their create revision. A late
+ *    creation can only add an entry that nobody holds. `cleanup.ts` deletes that if it is on the
+ *    creator's lease, and its nonce is never used again. So no deletion reaches a later entry with
+ *    the same keys.
  * 6. A waiter whose time is up sends one transaction that either keeps its entry or deletes it
  *    ({@link Entry.leave}). If it keeps the entry, it has found the entry's own keys and reads
  *    every earlier entry, so its response is a view as in 2. Nothing else grants the entry after
  *    that request, which may have deleted it. Without a response, the entry is discarded.
+ * 7. A timed lock is an entry that is granted as in 2, after a wait or by a creation that requires
+ *    empty queues. Its keys then move to a lease of their own, and to another at each extension.
+ *    A move keeps their create revision, and so their place, and requires that they are still on
+ *    the waiter's session or unchanged since they were read. So it revives no deleted key, and
+ *    takes none back from a thief. For 4, its time counts from before the lease was requested.
+ * 8. A thief creates an ordinary entry, and is granted as in 2. Before that, it overwrites earlier
+ *    entries with a mark on its own lease, and deletes them. The mark requires their create
+ *    revision, and each deletion requires that or the mark, also in the cleanup of a cancelled
+ *    theft. It thus ends only entries that were ahead of its own. For these, it is the "someone
+ *    else" of 4: a victim may work on, or even begin, until it notices, but has the lower fence.
  *
  * `entry-requests.ts` and `leave.ts` make views from reads, and `views-without-read.ts` makes all
  * others, each with its proof. A "failure mode" is the test with that number in

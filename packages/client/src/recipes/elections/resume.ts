@@ -50,12 +50,14 @@ export async function resumeTerm(
   } catch (error) {
     // A key that may have been reattached to the session, or still may be, would have no leader for
     // as long as the session lives. Once it is gone, a request in flight reattaches nothing.
-    if (takeover.wasUncertain)
-      context.singleton(PendingReleases).add(session, id.key, { again: false });
+    if (takeover.wasUncertain) {
+      const identity = { createRevision: id.createRevision };
+      context.singleton(PendingReleases).add(session, id.key, { again: false, identity });
+    }
     const isLeaseGone = hasCode(error, "LEASE_NOT_FOUND");
     if (isLeaseGone) session.onLeaseNotFound();
     const reason = isLeaseGone ? session.internalSignal.reason : error;
-    await closeOwn();
+    await limit.untilRevoked(closeOwn());
     const thrown = limit.signal.aborted ? limit.signal.reason : reason;
     throw takeover.wasUncertain ? inDoubt(thrown) : thrown;
   }

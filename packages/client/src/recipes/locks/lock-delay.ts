@@ -54,7 +54,7 @@ export async function openLockDelay(
   const [value, nonce] = [JSON.stringify({ delay: delayMs }), drawNonce(prng)];
   const keys = names.map((name) => entryKey(name, leaseId, nonce));
   return {
-    delayKeys: keys.map((key) => ({ key, put: op.put(key, value, { leaseId }) })),
+    delayKeys: keys.map((key) => ({ key, leaseId, put: op.put(key, value, { leaseId }) })),
     async close(isClean) {
       timer?.cancel();
       timer = null;

@@ -46,8 +46,11 @@ export async function stealSome(
     if (!isDeleted) await Promise.all(victims.map(({ key }) => deleteIfMarked(entry, key, signal)));
   } catch (error) {
     if (!mayBeMarked && !isUncertain(error)) throw error;
-    // The keys may be on our lease now, and would block the name for as long as it lives.
-    for (const { keyText } of victims) discardEntry(context, entry, keyText);
+    // The keys may be on our lease now, and would block the name for as long as it lives. An
+    // entry without a mark goes too, because a request in flight could still mark it.
+    for (const { keyText, createRevision } of victims) {
+      discardEntry(context, entry, keyText, { again: false, identity: { createRevision } });
+    }
     onTaken();
     throw error;
   }

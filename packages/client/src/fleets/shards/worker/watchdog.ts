@@ -1,5 +1,6 @@
 import type { ClientContext } from "../../../etcd/context.ts";
 import { supervise } from "../../../lifecycle/supervisor.ts";
+import { deleteIfSame } from "../../../ownership/mutex/cleanup.ts";
 import { readFirst } from "../../../recipes/elections/observe.ts";
 import { pause } from "../../../support/async/abort.ts";
 import { ChangeFlag } from "../../../support/async/change-flag.ts";
@@ -54,7 +55,8 @@ async function replaceUntilAnswered(
     // Every worker reads the planner's key before any deletes it, so they all replace the same one.
     const planner = await replaceablePlanner(context, worker, signal);
     if (planner === null) return;
-    if (await isUnanswered(ms)) await context.kv.delete(planner.key, { signal });
+    const identity = { createRevision: planner.fence.revision };
+    if (await isUnanswered(ms)) await deleteIfSame(context, planner.key, identity, { signal });
   }
 }
 
