@@ -3,12 +3,12 @@
  * `node scripts/build.mjs [--install] [--types] [client] [server] [testing]`: builds the named packages, or all published ones, if their
  * sources have changed. --install installs dependencies first, and --types also generates declarations.
  */
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { CommandFailed, main, readJson, root, run } from "./commands.mjs";
-import { builtEntries, PUBLISHED, ROOT_KIT, withRelativeImports } from "./entries.mjs";
+import { builtEntries, PUBLISHED } from "./entries.mjs";
 import { fingerprintOf, isStamped, writeStamp } from "./fingerprint.mjs";
 import { install } from "./install.mjs";
 import { writeLicenses } from "./licenses.mjs";
@@ -88,11 +88,12 @@ const declarationEditor = () => import("./after-install/published-declarations.m
 
 /** @param {string} name */
 async function finishDeclarations(name) {
-  const { restoreTypeExports } = await declarationEditor();
+  const { locateSiblings, restoreTypeExports } = await declarationEditor();
   for (const [file, source] of Object.entries(builtEntries(name))) {
     for (const extension of ["d.ts", "d.cts"]) {
       const bundled = join(root, "packages", name, "dist", `${file}.${extension}`);
       restoreTypeExports(join(root, "packages", source), bundled);
+      locateSiblings(bundled);
     }
   }
 }
@@ -123,21 +124,17 @@ async function bundle(name, hasTypes, fingerprint) {
 async function finish(name, dist) {
   const bundled = ["esm", "cjs"].flatMap((format) => takeBundledFiles(dist, format));
   const files = readdirSync(dist).filter((file) => !file.endsWith(".map"));
-  if (name === "testing") mkdirSync(join(root, ROOT_KIT));
   for (const file of files) {
     const text = readFileSync(join(dist, file), "utf8").replace(
       /\/\/# sourceMappingURL=\S+\s*$/,
       "",
     );
     writeFileSync(join(dist, file), text);
-    if (name === "testing")
-      writeFileSync(join(root, ROOT_KIT, file), withRelativeImports(file, text));
   }
   // The console and the scripts of threads are bundled separately, so the metafiles omit these.
   const separate = name === "server" ? ["bcryptjs", "preact"] : [];
   const others = separate.map((library) => join(root, "node_modules", library));
   writeLicenses(dist, bundled, others);
-  copyFileSync(join(root, "LICENSE"), join(dist, "LICENSE")); // for a package that is published alone
   if (name !== "server") return;
   await copyLevel(join(dist, "level"));
   writeFileSync(join(dist, "cli-node.js"), NODE_EXECUTABLE, { mode: 0o755 });

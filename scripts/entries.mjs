@@ -8,11 +8,8 @@ import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { CommandFailed, main, readJson, root } from "./commands.mjs";
 
-/** The packages that are built. Each can be installed alone as `@conclave/NAME`; the root package offers all as `conclave/NAME`. */
+/** The packages that are built. Only the root package is published, and it offers each as `conclave/NAME`. */
 export const PUBLISHED = ["client", "server", "testing"];
-
-/** The testing kit as the root package ships it: see {@link withRelativeImports}. */
-export const ROOT_KIT = "packages/testing/dist/root";
 
 /** The file of an entry below `dist`, without its extension. @param {string} entry */
 const fileOf = (entry) => (entry === "." ? "index" : entry.slice(2));
@@ -24,32 +21,35 @@ const targets = (file) => ({
 });
 
 /**
+ * The entries of a package that are built, each with its source. An entry that is only a path is for this repository's tests.
+ * @param {{ exports: Record<string, any> }} manifest
+ * @returns {[entry: string, source: string][]}
+ */
+function sourcesOf({ exports }) {
+  return Object.entries(exports).flatMap(([entry, target]) =>
+    typeof target === "string" ? [] : [[entry, target["conclave-source"]]],
+  );
+}
+
+/**
  * Maps each output file to its source, relative to `packages`.
  * @param {string} folder of the package
  * @returns {Record<string, string>}
  */
 export function builtEntries(folder) {
-  const { exports } = readJson(join(root, "packages", folder, "package.json"));
+  const entries = sourcesOf(readJson(join(root, "packages", folder, "package.json")));
   return Object.fromEntries(
-    Object.entries(exports).map(([entry, target]) => [
-      fileOf(entry),
-      posix.join(folder, target["conclave-source"]),
-    ]),
+    entries.map(([entry, source]) => [fileOf(entry), posix.join(folder, source)]),
   );
 }
 
 /**
- * A built file of the testing kit, for {@link ROOT_KIT}. The kit imports `@conclave/client` and `@conclave/server`, which do not
- * exist where only the root package is installed. Relative paths reach the same files as `conclave/client` with every resolver.
- * @param {string} file its name @param {string} text
+ * How one build imports an entry of another, whose name does not exist where `conclave` is installed.
+ * @param {string} name such as `@conclave/client/simulation` @param {"js" | "cjs"} extension
  */
-export function withRelativeImports(file, text) {
-  const extension = /\.c[jt]s$/.test(file) ? "cjs" : "js";
-  return text.replaceAll(
-    /(["'])@conclave\/(client|server)(\/[\w/-]+)?\1/g,
-    (_, quote, folder, entry = "") =>
-      `${quote}../../../${folder}/dist/${fileOf(`.${entry}`)}.${extension}${quote}`,
-  );
+export function siblingPathOf(name, extension) {
+  const [, folder, file = "index"] = name.split("/");
+  return `../../${folder}/dist/${file}.${extension}`;
 }
 
 /** The expected contents of each manifest. @returns {Record<string, any>} */
@@ -62,13 +62,14 @@ function manifests() {
   for (const folder of PUBLISHED) {
     const path = `packages/${folder}/package.json`;
     const manifest = readJson(join(root, path));
-    const entries = Object.entries(manifest.exports);
-    manifest.typesVersions = { "*": {} };
-    for (const [entry, { "conclave-source": source }] of entries) {
-      const file = fileOf(entry);
-      manifest.exports[entry] = { "conclave-source": source, ...targets(`./dist/${file}`) };
-      if (entry !== ".") manifest.typesVersions["*"][file] = [`./dist/${file}.d.cts`];
-      const built = `./${folder === "testing" ? ROOT_KIT : `packages/${folder}/dist`}/${file}`;
+    for (const [entry, source] of sourcesOf(manifest)) {
+      const file = `dist/${fileOf(entry)}`;
+      manifest.exports[entry] = {
+        "conclave-source": source,
+        import: `./${file}.js`,
+        require: `./${file}.cjs`,
+      };
+      const built = `./packages/${folder}/${file}`;
       const name = posix.join(folder, entry);
       rootManifest.exports[`./${name}`] = targets(built);
       rootManifest.typesVersions["*"][name] = [`${built}.d.cts`];

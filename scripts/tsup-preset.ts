@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Plugin, transform } from "esbuild";
 import type { Options } from "tsup";
+import { siblingPathOf } from "./entries.mjs";
 import { programStart } from "./program-start.ts";
 import { requiredBuiltins } from "./required-builtins.ts";
 import { scriptModules } from "./script-modules.ts";
@@ -32,12 +33,27 @@ const joseWithoutClassFields: Plugin = {
   },
 };
 
+function importedByPath(siblings: RegExp | undefined, extension: "js" | "cjs"): Plugin {
+  return {
+    name: "imported-by-path",
+    setup({ onResolve }) {
+      if (siblings === undefined) return;
+      onResolve({ filter: siblings }, ({ path }) => ({
+        path: siblingPathOf(path, extension),
+        external: true,
+      }));
+    },
+  };
+}
+
 export interface PublishedPackage {
   /** Maps the output file of each entry point to its source, relative to `packages`. */
   readonly entries: Readonly<Record<string, string>>;
   /** Executables, which cannot be imported. */
   readonly programs?: Readonly<Record<string, string>>;
-  /** Packages that remain imports. All other `@conclave/*` packages are bundled, because they are not published. */
+  /** The `@conclave/*` packages whose builds it imports. The others are bundled. */
+  readonly siblings?: RegExp;
+  /** Third-party packages that remain imports, besides its dependencies. */
   readonly external?: RegExp;
   /** Dependencies that are ES modules only, which `require` cannot load on every Node we support. */
   readonly bundledForRequire?: readonly string[];
@@ -46,8 +62,15 @@ export interface PublishedPackage {
 
 /** The tsup configuration of a published package: ES modules and CommonJS for Node 20, with one declaration file per entry point. */
 export function published(options: PublishedPackage): Options[] {
-  const { entries, programs = {}, external, bundledForRequire = [], inject = [] } = options;
-  const isBundled = ([name]: readonly [string, string]) => external?.test(name) !== true;
+  const {
+    entries,
+    programs = {},
+    siblings,
+    external,
+    bundledForRequire = [],
+    inject = [],
+  } = options;
+  const isBundled = ([name]: readonly [string, string]) => siblings?.test(name) !== true;
   const bundled = sources.filter(isBundled);
   const sourceOf = (file: string) => join(packages, file);
   const code: Options = {
@@ -63,7 +86,6 @@ export function published(options: PublishedPackage): Options[] {
     external: external === undefined ? [] : [external],
     noExternal: bundled.map(([name]) => name),
     banner: { js: DISPOSAL_SYMBOLS },
-    esbuildPlugins: [scriptModules, requiredBuiltins],
     plugins: [programStart],
     esbuildOptions(esbuild) {
       esbuild.alias = Object.fromEntries(bundled.map(([name, file]) => [name, sourceOf(file)]));
@@ -73,6 +95,7 @@ export function published(options: PublishedPackage): Options[] {
     entry: mapValues(entries, sourceOf), // required by tsup, although no code is built
     format: ["esm", "cjs"],
     clean: false,
+    external: siblings === undefined ? [] : [siblings],
     dts: {
       only: true,
       entry: mapValues(entries, (file) => join(declarations, file.replace(/\.ts$/, ".d.ts"))),
@@ -85,13 +108,18 @@ export function published(options: PublishedPackage): Options[] {
     },
   };
   return [
-    { ...code, format: ["esm"], entry: mapValues({ ...entries, ...programs }, sourceOf) },
+    {
+      ...code,
+      format: ["esm"],
+      entry: mapValues({ ...entries, ...programs }, sourceOf),
+      esbuildPlugins: [scriptModules, requiredBuiltins, importedByPath(siblings, "js")],
+    },
     {
       ...code,
       format: ["cjs"],
       define: { "import.meta.url": "__filename" }, // used only for `createRequire`, which accepts both
       entry: mapValues(entries, sourceOf),
-      esbuildPlugins: [scriptModules, joseWithoutClassFields],
+      esbuildPlugins: [scriptModules, joseWithoutClassFields, importedByPath(siblings, "cjs")],
       noExternal: [...bundled.map(([name]) => name), ...bundledForRequire],
     },
     // `npm start` does not need declarations.

@@ -66,8 +66,7 @@ export const TOPICS = [
   },
   {
     title: "Testing",
-    about:
-      "`simulate()` runs a cluster and its clients in virtual time, with faults and checks. The advanced entry point `conclave/testing/cluster` simulates the disks and links of members, for tests of the server itself. It is described only in its type declarations.",
+    about: "`simulate()` runs a cluster and its clients in virtual time, with faults and checks.",
     sources: ["testing"],
   },
   {

@@ -5,7 +5,7 @@ import { published } from "../../scripts/tsup-preset.ts";
 export default defineConfig(
   published({
     entries: builtEntries("testing"),
-    // They stay the packages they are: a client made here is the `Client` that the tested code knows.
-    external: /^@conclave\/(client|server)($|\/)/,
+    // Not bundled, so that a client made here is the `Client` that the tested code knows.
+    siblings: /^@conclave\/(client|server)($|\/)/,
   }),
 );

@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
+import { siblingPathOf } from "../entries.mjs";
 
 /** @typedef {{ start: number, end: number, text: string }} Edit */
 
@@ -69,6 +70,19 @@ export function restoreTypeExports(entry, bundle) {
     .filter((each) => !ts.isTypeOnlyExportDeclaration(each) && types.includes(each.name.text))
     .map((each) => ({ start: each.getStart(), end: each.getStart(), text: "type " }));
   writeFileSync(bundle, edited(source, edits));
+}
+
+/**
+ * Makes declarations import the other packages by path, as their code does. tsup has no option for that.
+ * @param {string} bundle
+ */
+export function locateSiblings(bundle) {
+  const extension = bundle.endsWith(".d.cts") ? "cjs" : "js";
+  const text = readFileSync(bundle, "utf8").replaceAll(
+    /(?<=(?:from|import) ')@conclave[^']+/g,
+    (name) => siblingPathOf(name, extension),
+  );
+  writeFileSync(bundle, text);
 }
 
 /** @param {ts.SourceFile} source */

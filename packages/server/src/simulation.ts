@@ -9,7 +9,6 @@ export {
   type InternalLimits,
   type MemberHost,
 } from "./lifecycle/assemble-member.ts";
-/** The declarations of `@conclave/testing` use this name. */
 export { Member as MemberNode } from "./member/member.ts";
 export type { MembershipRequest } from "./member/membership/membership-rules.ts";
 export { JOIN_WAIT_MS, JoinTimeout, MemberRemoved } from "./member/membership/own-membership.ts";

@@ -11,13 +11,12 @@ import { build } from "esbuild";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { PUBLISHED } from "../../../scripts/entries.mjs";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
-const PUBLISHED = [".", "packages/client", "packages/server", "packages/testing"];
 
 /** `npm test` has built them, with types. */
-describe.each(PUBLISHED)("the package in %s as it is published", { timeout: 120_000 }, (folder) => {
-  const directory = join(root, folder);
+describe("the package as it is published", { timeout: 120_000 }, () => {
   let tarballs = "";
   beforeAll(() => {
     tarballs = mkdtempSync(join(tmpdir(), "conclave-pack-"));
@@ -25,16 +24,16 @@ describe.each(PUBLISHED)("the package in %s as it is published", { timeout: 120_
   afterAll(() => rmSync(tarballs, { recursive: true, force: true }));
 
   test("publint reports no problems", async () => {
-    const manifest = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
-    const { messages } = await publint({ pkgDir: directory, strict: true, pack: "npm" });
+    const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+    const { messages } = await publint({ pkgDir: root, strict: true, pack: "npm" });
     expect(messages.map((message) => formatMessage(message, manifest))).toEqual([]);
   });
 
   test("it has the license, and every entry point has correct types for import, require and older compilers", async () => {
     const args = ["pack", "--json", "--ignore-scripts", "--pack-destination", tarballs];
-    const packed = JSON.parse(execFileSync("npm", args, { cwd: directory, encoding: "utf8" }));
+    const packed = JSON.parse(execFileSync("npm", args, { cwd: root, encoding: "utf8" }));
     const files = packed[0].files.map(({ path }: { path: string }) => path);
-    expect(files).toContain(folder === "." ? "LICENSE" : "dist/LICENSE");
+    expect(files).toContain("LICENSE");
     const tarball = readFileSync(join(tarballs, packed[0].filename));
     const analysis = await checkPackage(createPackageFromTarballData(new Uint8Array(tarball)));
     if (analysis.types === false) throw new Error("the package has no types");
@@ -45,6 +44,11 @@ describe.each(PUBLISHED)("the package in %s as it is published", { timeout: 120_
 test("every entry point can be imported from the build, and from the root package", async () => {
   const script = join(root, "scripts/entries.mjs");
   expect(execFileSync(process.execPath, [script], { encoding: "utf8" })).toBe("");
+});
+
+test.each(readdirSync(join(root, "packages")))("packages/%s cannot be published", (folder) => {
+  const manifest = readFileSync(join(root, "packages", folder, "package.json"), "utf8");
+  expect(JSON.parse(manifest).private).toBe(true);
 });
 
 test("the root package lists all dependencies of its packages", () => {
@@ -68,8 +72,8 @@ test("the root package lists the third-party packages that the server bundles", 
 
 // tsup converts chunks to CommonJS with Sucrase, which takes `#name = …` for an assignment to the export `name`.
 test("no private field in a CommonJS chunk overwrites an export of the same name", () => {
-  const overwriting = PUBLISHED.slice(1).flatMap((folder) => {
-    const dist = join(root, folder, "dist");
+  const overwriting = PUBLISHED.flatMap((folder) => {
+    const dist = join(root, "packages", folder, "dist");
     const chunks = readdirSync(dist).filter((name) => name.endsWith(".cjs"));
     return chunks.flatMap(
       (name) => readFileSync(join(dist, name), "utf8").match(/#\w+ = exports\.\w+/g) ?? [],

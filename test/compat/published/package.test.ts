@@ -40,8 +40,8 @@ import { emptyProject, packRoot, succeed } from "./project.ts";
 const timeout = 120_000;
 const FILES = {
   "member.mjs": lockingProgram("conclave/client", "conclave/server"),
-  "kit.mjs": kitProgram("conclave"),
-  "kit.cjs": kitProgram("conclave", "require"),
+  "kit.mjs": kitProgram(),
+  "kit.cjs": kitProgram("require"),
   "self-deadlock.mjs": SELF_DEADLOCK,
   "computing-holder.mjs": COMPUTING_HOLDER,
   "turn-taker.mjs": TURN_TAKER,

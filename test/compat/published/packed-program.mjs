@@ -9,10 +9,10 @@ const require = createRequire(import.meta.url);
 /** @param {string} name @returns {Promise<any>} */
 const load = async (name) => (format === "require" ? require(name) : await import(name));
 
-const { ConclaveError, connect } = await load("@conclave/client");
-const { fenceRevision } = await load("@conclave/client/fencing");
-const { grpcTransport } = await load("@conclave/client/grpc-js");
-const { closeOnSignals } = await load("@conclave/client/shutdown");
+const { ConclaveError, connect } = await load("conclave/client");
+const { fenceRevision } = await load("conclave/client/fencing");
+const { grpcTransport } = await load("conclave/client/grpc-js");
+const { closeOnSignals } = await load("conclave/client/shutdown");
 
 const found = {};
 for (const [name, options] of Object.entries({

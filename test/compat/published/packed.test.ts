@@ -8,14 +8,13 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readJson } from "../../../scripts/commands.mjs";
+import { readJson, root } from "../../../scripts/commands.mjs";
 import { describeEachServer } from "../../support/each-server.ts";
 import { runCommand } from "../../support/run-command.ts";
 import { builtClient, bun, deno, missingOf, npm, type Tool, tar } from "../../support/tools.ts";
 
 const run = promisify(execFile);
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
-const clientDirectory = pathOf("../../../packages/client");
 
 /** The supported runtimes, and how each of them runs a file. */
 const RUNTIMES: readonly { readonly tool: Tool; readonly args: readonly string[] }[] = [
@@ -28,16 +27,16 @@ const RUNTIMES: readonly { readonly tool: Tool; readonly args: readonly string[]
 async function newProject(): Promise<string> {
   const project = await mkdtemp(join(tmpdir(), "packed-client-"));
   const args = ["pack", "--json", "--ignore-scripts", "--pack-destination", project];
-  const { stdout } = await run("npm", args, { cwd: clientDirectory });
+  const { stdout } = await run("npm", args, { cwd: root });
   const [{ filename }] = JSON.parse(stdout);
-  const installed = join(project, "node_modules/@conclave/client");
+  const installed = join(project, "node_modules/conclave");
   await mkdir(installed, { recursive: true });
   await run("tar", ["-xzf", join(project, filename), "-C", installed, "--strip-components=1"]);
   const { dependencies } = readJson(join(installed, "package.json"));
   for (const name of [...Object.keys(dependencies), "@grpc/grpc-js"]) {
     const link = join(project, "node_modules", name);
     await mkdir(dirname(link), { recursive: true });
-    await symlink(await realpath(join(clientDirectory, "node_modules", name)), link);
+    await symlink(await realpath(join(root, "node_modules", name)), link);
   }
   await copyFile(pathOf("packed-program.mjs"), join(project, "program.mjs"));
   return project;

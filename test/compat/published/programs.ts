@@ -28,11 +28,11 @@ await member.close();
 export const SIMULATED = "lost: true, same class: true\n";
 
 /** A program that loses a lock in a simulation. The error has the SDK's class only if the kit and the program share one SDK. */
-export const kitProgram = (scope: string, format: "import" | "require" = "import"): string => {
+export const kitProgram = (format: "import" | "require" = "import"): string => {
   const load = format === "import" ? "await import" : "require";
   return `
-const { LockLostError } = ${load}("${scope}/client");
-const { simulate } = ${load}("${scope}/testing");
+const { LockLostError } = ${load}("conclave/client");
+const { simulate } = ${load}("conclave/testing");
 
 simulate({ members: 3, seed: 7 }, async (sim) => {
   const [a, b] = [sim.client(), sim.client()];
