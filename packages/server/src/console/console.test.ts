@@ -3,6 +3,7 @@
 // @module-tag slow
 
 import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { BlockList } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, connect } from "@conclave/client";
@@ -186,9 +187,10 @@ describe("the console of a cluster without users", () => {
 });
 
 test("without users, the console is read-only on a network address", async () => {
-  // Tests listen only on loopback, so this is a spelling of it that the console does not recognize.
-  const listenClientUrls = ["http://[::ffff:127.0.0.1]:0"];
-  const server = await startServer({ ...IN_MEMORY, listenClientUrls });
+  // Tests listen only on loopback, so the member must not recognize it.
+  const check = vi.spyOn(BlockList.prototype, "check").mockReturnValue(false);
+  onTestFinished(() => check.mockRestore());
+  const server = await startServer(IN_MEMORY);
   onTestFinished(() => server.close());
   const url = `http://127.0.0.1:${new URL(server.clientUrls[0]!).port}`;
   expect((await readView(url, "frame"))?.viewer.readOnly).toMatch(/^This cluster has no users/);
