@@ -19,6 +19,20 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     heldBy,
   },
   {
+    id: "theft-cleanup-without-condition",
+    bug: "Conclave 1.1.0",
+    title: "A cancelled thief deletes the key of its victim, although a later hold has it",
+    simulator: "cluster",
+    edits: [
+      {
+        file: "packages/client/src/recipes/locks/steal.ts",
+        find: "identity: { createRevision }",
+        replace: "identity: undefined",
+      },
+    ],
+    heldBy: "test/simulation/client/cancellation.test.ts",
+  },
+  {
     id: "transaction-marker-ignored",
     bug: "a retry after an unknown outcome",
     title: "A transaction runs again although its marker shows the commit",

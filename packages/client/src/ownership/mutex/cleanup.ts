@@ -78,7 +78,7 @@ export async function deleteIfSame(
 
 export interface ReleaseOptions {
   /** Without it, the key is deleted unconditionally, so its name must never be used again. */
-  readonly identity?: KeyIdentity;
+  readonly identity?: KeyIdentity | undefined;
   /**
    * Whether a request that creates the key may still be in flight. The key is deleted again
    * whenever one arrives.

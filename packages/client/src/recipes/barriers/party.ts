@@ -236,7 +236,9 @@ export class Party {
 
   /** Deletes the party's key in the background. */
   leave(): void {
-    discardEntry(this.#context, this.#creation, this.#key, { again: this.#creation.wasUncertain });
+    // Each call has a key of its own, so the deletion needs no condition.
+    const options = { again: this.#creation.wasUncertain, identity: undefined };
+    discardEntry(this.#context, this.#creation, this.#key, options);
   }
 
   /** Deletes the party's key, and waits until all parties of its round have left. It watches one of them at a time. */
