@@ -247,9 +247,8 @@ export class KnownPeers {
    *
    * Such a member repeats its introduction on the connection of its link. A start that keeps
    * sending without any introduction is therefore not one of them, and would be ignored forever:
-   * its approval could not be stored here, or it is of an earlier release and has yet to learn of
-   * this member.
-   * @param isStrict neither reason can apply. An unknown member is then awaited too, because the
+   * its approval could not be stored here.
+   * @param isStrict that reason cannot apply. An unknown member is then awaited too, because the
    * process that has approved this one may be another one with the same id
    */
   admits(member: MemberId, boot: bigint | null, clock: Clock, isStrict = false): boolean {
