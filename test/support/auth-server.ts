@@ -79,7 +79,8 @@ export class AuthServer implements AsyncDisposable {
   }
 }
 
-async function jwtProvider(directory: string, ttl: string): Promise<string> {
+/** Writes a key pair, and returns the value of `--auth-token` that uses it. */
+export async function jwtProvider(directory: string, ttl: string): Promise<string> {
   const [key, publicKey] = [join(directory, "jwt.key"), join(directory, "jwt.pub")];
   const pair = generateKeyPairSync("rsa", { modulusLength: 2048 });
   await writeFile(key, pair.privateKey.export({ type: "pkcs1", format: "pem" }));
