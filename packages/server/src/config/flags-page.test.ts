@@ -53,8 +53,8 @@ As in etcd, the last value of a repeated flag or key is used; the member logs a 
 refused in the path of a new directory or log file. \`\${NAME}\` and \`~\` are not expanded, and cause a warning.
 
 At startup, a member logs a warning for each setting that has no effect: a flag or variable beside a configuration file, a variable that a flag overrides, an
-unknown key, or a setting that depends on another, such as \`--refuse-empty-cluster\` without scheduled backups. An embedded member that has no log emits
-the process warning \`CONCLAVE_SETTING\` instead.
+unknown key, or a setting that depends on another, such as \`--refuse-empty-cluster\` without scheduled backups. For such an option, \`startServer\` rejects
+with a \`TypeError\`.
 
 The file must be UTF-8, with LF or CRLF line ends, and without no-break spaces. As in etcd:
 

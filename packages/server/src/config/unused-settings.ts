@@ -14,10 +14,21 @@ export function unusedSettingsOf(
   config: ServerConfig,
   labels: ReadonlyMap<string, string>,
 ): readonly string[] {
-  const warnings = [...generalFindings(options, config), ...tlsFindings(options, config)]
-    .filter(([, isUnused]) => isUnused)
-    .map(([setting, , reason]) => `${flagForSetting(setting, labels)} is ignored: ${reason}`);
+  const warnings = findingsOf(options, config).map(
+    ([setting, , reason]) => `${flagForSetting(setting, labels)} is ignored: ${reason}`,
+  );
   return [...warnings, ...uncheckedUrls(config, labels)];
+}
+
+/** For an embedded member. @throws TypeError for an option that other options leave unused */
+export function refuseUnusedOptions(options: ServerOptions, config: ServerConfig): void {
+  const [unused] = findingsOf(options, config);
+  if (unused !== undefined) throw new TypeError(`${unused[0]} has no effect: ${unused[2]}`);
+}
+
+function findingsOf(options: ServerOptions, config: ServerConfig): readonly Finding[] {
+  const all = [...generalFindings(options, config), ...tlsFindings(options, config)];
+  return all.filter(([, isUnused]) => isUnused);
 }
 
 function generalFindings(options: ServerOptions, config: ServerConfig): readonly Finding[] {

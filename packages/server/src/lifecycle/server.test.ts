@@ -40,19 +40,10 @@ function channelTo(server: RunningServer) {
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-test("an option without effect is named in the log, or without one in a process warning", async () => {
+test("an option that depends on a missing one is a TypeError", async () => {
   const options = { ...FREE_PORTS, dataDirectory: { inMemory: true }, snapshotKeep: 3 } as const;
-  const warning = expect.stringMatching(/^snapshotKeep is ignored: no backups are made/);
-  const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => emitWarning.mockRestore());
-
-  const warn = vi.fn();
-  await (await startServer(options, { logger: { ...silentLogger, warn } })).close();
-  expect(warn).toHaveBeenCalledWith(warning);
-  expect(emitWarning).not.toHaveBeenCalled();
-
-  await (await startServer(options)).close();
-  expect(emitWarning).toHaveBeenCalledExactlyOnceWith(warning, { code: "CONCLAVE_SETTING" });
+  await expect(startServer(options)).rejects.toThrow(TypeError);
+  await expect(startServer(options)).rejects.toThrow(/^snapshotKeep has no effect: no backups/);
 });
 
 test("a metrics URL serves health and metrics, but no keys", async () => {

@@ -2,7 +2,7 @@ import { checkNames } from "../config/check-kinds.ts";
 import { electionTimeoutWarningOf } from "../config/election-timeout.ts";
 import type { ServerConfig, ServerOptions } from "../config/options.ts";
 import { resolveServerConfig } from "../config/resolve.ts";
-import { unusedSettingsOf } from "../config/unused-settings.ts";
+import { refuseUnusedOptions, unusedSettingsOf } from "../config/unused-settings.ts";
 import { embeddedResources, type HostResources } from "../observe/host-resources.ts";
 import { type Logger, silentLogger } from "../observe/logger.ts";
 import { embeddedLog } from "../process/embedded-log.ts";
@@ -26,8 +26,9 @@ export interface ServerServices {
 
 /**
  * Starts a cluster member in this process, with its data in a directory or in memory.
- * @throws TypeError for an unknown option; ConfigError, DataDirectoryError, or the error from
- *   listening on a port. All resources are released on failure.
+ * @throws TypeError for an option that is unknown or has no effect; ConfigError,
+ *   DataDirectoryError, or the error from listening on a port. All resources are released on
+ *   failure.
  */
 export async function startServer(
   options: ServerOptions = {},
@@ -41,11 +42,13 @@ export async function startServer(
   }
   checkNames(services, ["logger", "resources"]);
   const config = resolveServerConfig(options);
+  // `conclave serve` reports unused settings itself, by the names under which the user gave them.
+  const isEmbedded = services.resources === undefined;
+  if (isEmbedded) refuseUnusedOptions(options, config);
   const { rejoinWithoutData, storage } = config;
   const isLogWanted = options.logOutputs !== undefined;
   const logger = services.logger ?? (isLogWanted ? embeddedLog(config) : silentLogger);
-  // `conclave serve` reports them itself, by the names under which the user gave them.
-  if (services.resources === undefined) reportUnusedSettings(options, config, logger);
+  if (isEmbedded) reportUnusedSettings(options, config, logger);
   const timeoutWarning = electionTimeoutWarningOf(config.electionTimeoutMs);
   if (timeoutWarning !== null) logger.warn(timeoutWarning);
   if (storage.kind === "directory" && !CAN_SYNC_DIRECTORIES) reportLimitedDurability(logger);
@@ -54,7 +57,7 @@ export async function startServer(
   return RejoiningServer.start(options, storage, logger, start);
 }
 
-/** Such a setting may be meant to protect something, so it is named even without a log. */
+/** A CA that leaves some URLs unprotected is named even without a log. */
 function reportUnusedSettings(options: ServerOptions, config: ServerConfig, logger: Logger): void {
   const labels = new Map(Object.keys(options).map((option) => [option, option]));
   for (const warning of unusedSettingsOf(options, config, labels)) {
