@@ -1,0 +1,29 @@
+// @module-tag packaging
+// @module-tag compatibility
+// @module-tag needs/cores
+// @module-tag ci
+
+/** A change of the public API shows as a diff of api-report.txt. `npm run api` updates it. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { readJson, root } from "../../../scripts/commands.mjs";
+import { PUBLISHED } from "../../../scripts/entries.mjs";
+import { apiReportOf } from "./api-report.ts";
+
+const isBuilt = PUBLISHED.every((name) =>
+  existsSync(join(root, "packages", name, "dist/.built-types")),
+);
+
+test.skipIf(!isBuilt)(
+  "the published API equals its report (after npm run build)",
+  async () => {
+    const { exports } = readJson(join(root, "package.json"));
+    const entries = Object.keys(exports)
+      .filter((entry) => !/\/(simulation|internal)$/.test(entry))
+      .map((entry): [string, string] => [`conclave${entry.slice(1)}`, exports[entry].import.types]);
+    const remedy = "if the change is intended, run npm run api, and commit the report";
+    await expect(apiReportOf(new Map(entries)), remedy).toMatchFileSnapshot("api-report.txt");
+  },
+  60_000,
+);
