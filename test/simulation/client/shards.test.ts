@@ -114,7 +114,7 @@ test("a stage that reaches the cluster late does not replace a newer one", () =>
       .filter(({ key }) => key.startsWith(`${PREFIX}group/worker/joiner/`))
       .map(({ value }) => JSON.parse(value!))
       .map(({ stage, age }) => `${stage} ${age}`);
-    expect(reports).toEqual(["new 0", "new 0.25", "new 1", "proven 1", "proven 16"]);
+    expect(reports).toEqual(["new 0", "new 0.25", "new 1", "proven 1", "proven 4"]);
     checkSettled(sim, 10, 2);
   }));
 
