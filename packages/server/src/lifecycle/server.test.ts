@@ -3,7 +3,7 @@
 // @module-tag needs/node
 // @module-tag slow
 
-import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { deferred, Status } from "@conclave/base";
@@ -12,6 +12,7 @@ import { KV, PutRequest, RangeRequest, RangeResponse, Watch, WatchRequest } from
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { ServerOptions } from "../config/options.ts";
 import { type Logger, silentLogger } from "../observe/logger.ts";
+import { createAuthority } from "../tls/issue-certificate.ts";
 import { type RunningServer, startServer } from "./server.ts";
 
 const FREE_PORTS = {
@@ -44,6 +45,31 @@ test("an option that depends on a missing one is a TypeError", async () => {
   const options = { ...FREE_PORTS, dataDirectory: { inMemory: true }, snapshotKeep: 3 } as const;
   await expect(startServer(options)).rejects.toThrow(TypeError);
   await expect(startServer(options)).rejects.toThrow(/^snapshotKeep has no effect: no backups/);
+});
+
+test("a CA that leaves a URL open is named in the log, or without one in a process warning", async () => {
+  const directory = await mkdtemp(join(tmpdir(), "conclave-ca-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const trustedCaFile = join(directory, "ca.crt");
+  await writeFile(trustedCaFile, (await createAuthority({ commonName: "a CA", days: 30 })).cert);
+  const options = {
+    ...FREE_PORTS,
+    dataDirectory: { inMemory: true },
+    listenClientUrls: ["https://127.0.0.1:0", "http://127.0.0.1:0"],
+    autoTls: true,
+    trustedCaFile,
+  } as const;
+  const warning = expect.stringMatching(/^trustedCaFile has no effect on http:/);
+  const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => emitWarning.mockRestore());
+
+  const warn = vi.fn();
+  await (await startServer(options, { logger: { ...silentLogger, warn } })).close();
+  expect(warn).toHaveBeenCalledWith(warning);
+  expect(emitWarning).not.toHaveBeenCalled();
+
+  await (await startServer(options)).close();
+  expect(emitWarning).toHaveBeenCalledExactlyOnceWith(warning, { code: "CONCLAVE_SETTING" });
 });
 
 test("a metrics URL serves health and metrics, but no keys", async () => {
