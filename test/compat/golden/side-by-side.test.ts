@@ -321,10 +321,10 @@ describe.each(directions)("$title", ({ connectA, connectB }) => {
         });
       const [ofA, ofB] = [start(a, "a"), start(b, "b")];
       await poll(() => runs.length).toBeGreaterThan(0);
-      await ofA.stop();
+      await ofA.close();
       const before = runs.length;
       await poll(() => runs.length).toBeGreaterThan(before);
-      await ofB.stop();
+      await ofB.close();
       expect(runs.at(-1)?.by).toBe("b");
       expect(new Set(runs.map(({ atMs }) => atMs)).size).toBe(runs.length);
     });
@@ -335,7 +335,7 @@ describe.each(directions)("$title", ({ connectA, connectB }) => {
       const ofA = start(a, "a");
       await ofA.runNow();
       await poll(() => ofA.runs()).toMatchObject([{ state: "done" }]);
-      await ofA.stop();
+      await ofA.close();
       const ofB = start(b, "b");
       expect(await ofB.runs()).toMatchObject([{ state: "done", isManual: true, result: '"a"' }]);
       await ofB.runNow();

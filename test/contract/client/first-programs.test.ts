@@ -20,39 +20,6 @@ type Program = (client: Client) => unknown;
 
 const MISTAKES: readonly (readonly [string, Program, ...string[]])[] = [
   [
-    "the same unknown option in two functions",
-    async ({ locks, kv }) => {
-      await locks.request("order", wrong({ ttl: 5_000 }), () => {});
-      await kv.put("cart", "full", wrong({ ttl: 5_000 }));
-    },
-    'unknown option "ttl" is ignored',
-    'unknown option "ttl" is ignored; for a key that expires',
-  ],
-  [
-    "a duration instead of the options of two functions",
-    async ({ locks, kv }) => {
-      await locks.acquire("order", wrong(5_000));
-      await kv.put("cart", "full", wrong(60));
-    },
-    "5000 is ignored",
-    "60 is ignored",
-  ],
-  [
-    "an unknown setting of Redlock",
-    async (client) => {
-      const { Redlock } = await import("@conclave/client/redlock");
-      return new Redlock([client], wrong({ retries: 0 }));
-    },
-    'unknown option "retries" is ignored',
-  ],
-  [
-    "an instance with the fields of Consul",
-    ({ services }) =>
-      services.register("web", wrong({ addr: "a", port: 80, metadata: {} }), NOT_DRAINED),
-    '"port" is ignored; write it in "addr"',
-    '"metadata" is ignored; did you mean "meta"?',
-  ],
-  [
     "a health check that returns a failed response",
     ({ services }) => {
       const health = wrong(async () => new Response(null, { status: 500 }));
@@ -65,11 +32,6 @@ const MISTAKES: readonly (readonly [string, Program, ...string[]])[] = [
     ({ services }) =>
       services.register("web", { addr: "a:80" }, { health: wrong(() => {}), ...NOT_DRAINED }),
     "returned nothing, which counts as unhealthy",
-  ],
-  [
-    "a callback for campaign",
-    (client) => client.election("billing").campaign(wrong(() => {})),
-    "a function is ignored",
   ],
   [
     "a leader's callback that only starts its work",

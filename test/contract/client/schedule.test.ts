@@ -338,7 +338,7 @@ test("removeSchedule deletes every key of one idle schedule, and nothing else", 
     const refused = { code: "FAILED_PRECONDITION" };
     await expect(client.removeSchedule("report")).rejects.toMatchObject(refused);
     await runs;
-    await old.stop();
+    await old.close();
     expect(await client.removeSchedule("report")).toBe(true);
     expect(await client.removeSchedule("report")).toBe(false);
     await other.close();

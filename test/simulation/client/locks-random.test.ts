@@ -47,7 +47,8 @@ async function requestOnce(client: Client, prng: Prng): Promise<void> {
     await client.locks.request(pick(prng, ["a", "b"]), { timeout: "4s" }, () => {});
   };
   if (nextBelow(prng, 4) > 0) return await client.locks.request(name, options, body);
-  await using lock = await client.locks.try(name, options);
+  const { reentrant: _, releaseInBackground: __, ...withoutCallback } = options;
+  await using lock = await client.locks.try(name, withoutCallback);
   if (lock !== null) await body(lock);
 }
 

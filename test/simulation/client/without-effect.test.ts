@@ -192,6 +192,8 @@ test("a call refuses the options of a related call, and names the option to use"
       [[locks, "request", "a", nothing, { timeout: 1 }], "the body must be the last argument"],
       [[client.election("a"), "campaign", { priority: 1 }], '"priority"'],
       [[client.latch("a", { count: 1 }), "wait", { by: "me" }], '"by"'],
+      [[client.services, "register", "a", { addr: "a", port: 80 }], 'write it in "addr"'],
+      [[client.services, "register", "a", { addr: "a:1", metadata: {} }], 'mean "meta"?'],
       [[queue, "add", "a", { jobId: "7" }], 'did you mean "id"?'],
       [[queue, "op", "a", { timeout: 1 }], '"timeout"'],
       [[queue, "work", nothing, { attempts: 1 }], 'pass "retries"'],
