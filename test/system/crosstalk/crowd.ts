@@ -1,4 +1,3 @@
-import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Caller, Disturbed } from "./caller.ts";
 import {
@@ -95,7 +94,6 @@ export class Crowd {
     this.#member = member;
     this.#tenants = tenants;
     this.#chance = chance;
-    setMaxListeners(0, this.#end.signal);
   }
 
   get unchecked(): string[] {
@@ -127,6 +125,8 @@ export class Crowd {
     const { urls, ca } = this.#member;
     const strangers = this.#tenants.filter((it) => it !== tenant);
     const pauseMsMax = chance.pick(habit.pausesMs);
+    const cutting = new AbortController();
+    const { signal } = cutting;
     const route: Route = {
       url: chance.pick(urls),
       ca,
@@ -134,18 +134,17 @@ export class Crowd {
         this.faults.add(`${habit.name}: ${tenant.name} received bytes of ${name}`),
       ),
       pauseMs: () => (pauseMsMax > 0 && chance.of(0.5) ? chance.below(pauseMsMax) : 0),
+      onGivenUp: () => cutting.abort(),
     };
     const link = habit.open(route, chance);
-    const cutting = new AbortController();
-    const { signal } = cutting;
-    setMaxListeners(0, signal);
     const callers = Array.from({ length: habit.callers }, async () => {
       while (!signal.aborted) {
         await this.#call(habit, link, tenant, chance.pick(strangers), signal);
         await sleep(5 + chance.below(50));
       }
     });
-    await sleep(chance.below(habit.visitMsMax), null, { signal: this.#end.signal }).catch(() => {});
+    const ending = AbortSignal.any([signal, this.#end.signal]);
+    await sleep(chance.below(habit.visitMsMax), null, { signal: ending }).catch(() => {});
     // Before the calls are cancelled, so that the member sees only the end of the connection.
     link.cut();
     cutting.abort();

@@ -9,6 +9,12 @@ import { Duplex } from "node:stream";
 import tls from "node:tls";
 import { WebSocket } from "ws";
 
+/**
+ * A GOAWAY frame with ENHANCE_YOUR_CALM. The HTTP/2 client of Node 24 sends it, and ends its
+ * session without an error, after it has discarded many frames of streams that it had cancelled.
+ */
+const CLIENT_GIVES_UP = Buffer.from("000008070000000000000000000000000b", "hex");
+
 export interface Route {
   readonly url: string;
   /** The certificate of the CA, for an `https` URL. */
@@ -17,6 +23,8 @@ export interface Route {
   onBytes(chunk: Buffer): void;
   /** How long to stop reading after a chunk. */
   pauseMs(): number;
+  /** Called if the client itself ends the connection. */
+  onGivenUp(): void;
 }
 
 export interface Request {
@@ -47,14 +55,18 @@ export interface Windows {
 }
 
 /** Connects, and returns the stream for the protocol's client. */
-function dial({ url, ca, onBytes, pauseMs }: Route, protocol: "h2" | "http/1.1"): Duplex {
+function dial(route: Route, protocol: "h2" | "http/1.1"): Duplex {
+  const { url, ca, onBytes, pauseMs, onGivenUp } = route;
   const address = { host: "127.0.0.1", port: Number(new URL(url).port) };
   const socket = url.startsWith("https:")
     ? tls.connect({ ...address, ca, ALPNProtocols: [protocol] })
     : net.connect(address);
   const tap = new Duplex({
     read() {},
-    write: (chunk, _, done) => void socket.write(chunk, () => done()),
+    write(chunk: Buffer, _, done) {
+      if (chunk.includes(CLIENT_GIVES_UP)) queueMicrotask(onGivenUp);
+      socket.write(chunk, () => done());
+    },
     final: (done) => void socket.end(done),
     destroy(error, done) {
       socket.destroy();
