@@ -1,6 +1,5 @@
 import { escaped } from "@conclave/base";
 import { type ClientContext, sessionFor } from "../../etcd/context.ts";
-import { op } from "../../etcd/kv/op.ts";
 import type { Session } from "../../etcd/session/session.ts";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import { endWithShutdown } from "../../lifecycle/work-context.ts";
@@ -9,16 +8,21 @@ import {
   isTimeout,
   withDiagnosis,
 } from "../../ownership/acquisition/explain-timeout.ts";
-import { PendingReleases } from "../../ownership/mutex/cleanup.ts";
-import { nobodyIn } from "../../ownership/mutex/entry.ts";
 import { queuePrefix } from "../../ownership/mutex/order.ts";
 import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
-import { CALL_RULES, type CallOptions, type Duration } from "../../support/arguments/limits.ts";
+import {
+  CALL_RULES,
+  type CallOptions,
+  type Duration,
+  limitsOf,
+} from "../../support/arguments/limits.ts";
 import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
+import { maybeDeleteRounds } from "./idle-barriers.ts";
 import { Party } from "./party.ts";
 import { arrivalsAmong, oldestAfter, type Round, Rounds, roundsKey } from "./rounds.ts";
+import { stepOf, stepsError } from "./steps.ts";
 import { checkCallerName, limiterFor } from "./waits.ts";
 
 /**
@@ -39,11 +43,15 @@ import { checkCallerName, limiterFor } from "./waits.ts";
 export interface ArriveOptions {
   /**
    * Identifies the party, so that it counts once in a generation. If an earlier call with this name
-   * is still waiting, that generation is broken, and this call joins the next. A restarted party
-   * can still fall a step behind the others; a latch for each step prevents that.
-   * Default: every call is a party.
+   * is still waiting, that generation is broken, and this call joins the next. It requires a
+   * {@link step}. Default: every call is a party.
    */
   readonly by?: string | undefined;
+  /**
+   * The step of the work that this party has reached. If two parties differ, as after a restart,
+   * the barrier does not open, and the calls reject with FAILED_PRECONDITION.
+   */
+  readonly step?: string | number | undefined;
   /** Cancels the wait, which breaks the generation for the other parties. */
   readonly signal?: AbortSignal | undefined;
   /** Like `signal`, after this time. Default: none; the wait continues through outages while the session lives. */
@@ -54,7 +62,10 @@ export interface ArriveOptions {
 
 /** The result of a wait in which all parties arrived. */
 export interface Tripped {
-  /** The number of the generation, from 1. Broken generations count too. */
+  /**
+   * The number of the generation, from 1. Broken generations count too. If the parties give their
+   * `step`, it starts again after the barrier has been idle.
+   */
   readonly generation: number;
   /** Whether this party arrived last. True for exactly one party, so it can be used to choose one. */
   readonly isLast: boolean;
@@ -88,13 +99,14 @@ export interface BarrierPhase extends Tripped, AsyncDisposable {
  * all have arrived, the generation is broken, its waiters reject, and the next one starts. Created by {@link Client.barrier}
  * with `parties`.
  *
- * The outcomes of recent generations are stored under `<name>/rounds` until {@link remove}.
+ * The outcomes of recent generations are stored under `<name>/rounds` until {@link remove}. If the
+ * parties give their `step`, they delete that key when they close or have been idle for a minute.
  */
 export interface CyclicBarrier {
   /**
    * Waits until all parties have arrived.
    * @throws ConclaveError BARRIER_BROKEN if another party cancelled or died; FAILED_PRECONDITION if the waiting parties
-   *   expect a different number; TIMEOUT or CANCELLED, up to a second late, with outcome `"unknown"` if the other parties
+   *   expect a different number, or are at different steps; TIMEOUT or CANCELLED, up to a second late, with outcome `"unknown"` if the other parties
    *   may have continued; SessionLostError
    * @example
    * ```ts
@@ -136,7 +148,7 @@ export interface CyclicBarrier {
   remove(options?: CallOptions): Promise<void>;
 }
 
-const RULES: Rules<ArriveOptions> = { ...CALL_RULES, session: 0, by: 0 };
+const RULES: Rules<ArriveOptions> = { ...CALL_RULES, session: 0, by: 0, step: 0 };
 /** The most parties listed in the message of a timeout. Count. */
 const NAMED_MAX = 20;
 
@@ -207,16 +219,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
 
   async remove(options: CallOptions = {}): Promise<void> {
     checkSurplus(arguments, 1);
-    checkOptions(options, CALL_RULES);
-    // Otherwise the transaction could overtake the deletions of this client's finished parties.
-    const left = this.#context.singleton(PendingReleases).keysBelow(queuePrefix(this.#name));
-    await Promise.all(left.map((key) => this.#context.txn().then(op.delete(key)).commit(options)));
-    const { succeeded } = await this.#context
-      .txn()
-      .if(nobodyIn(this.#name))
-      .then(op.delete(roundsKey(this.#name)))
-      .commit(options);
-    if (succeeded) return;
+    if (await maybeDeleteRounds(this.#context, this.#name, limitsOf(options))) return;
     const message = `${JSON.stringify(this.#name)}: parties are waiting at the barrier`;
     throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
   }
@@ -226,9 +229,10 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     const session = sessionFor(sessions, options.session);
     using limit = this.#limit("waiting at", options, RULES);
     checkCallerName(options.by);
+    const named = { by: options.by, step: stepOf(options) };
     endWithShutdown(lifecycle, limit);
     limit.alsoEndWith(session.internalSignal);
-    const party = new Party(this.#context, this.#name, this.#parties, session, options.by);
+    const party = new Party(this.#context, this.#name, this.#parties, session, named);
     await party.arrive(limit.signal).catch(async (error: unknown) => {
       throw await this.#explained(error, null);
     });
@@ -239,6 +243,11 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     });
     if (round.tripped) return { party, round };
     party.leave();
+    const differing =
+      named.step === undefined
+        ? null
+        : await stepsError(this.#context, this.#name, party.rounds, round);
+    if (differing !== null) throw differing;
     const what = `generation ${round.generation} of ${JSON.stringify(this.#name)}`;
     const who = party.departed?.who ?? "one of its parties";
     const message = escaped(`${what} is broken: ${who} cancelled or died`);

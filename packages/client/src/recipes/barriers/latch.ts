@@ -2,6 +2,7 @@ import { type Event, EventType } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { textOf } from "../../etcd/kv/keys.ts";
 import { invalidValueError } from "../../etcd/kv/value-codec.ts";
+import { refuseInBody } from "../../lifecycle/transaction-body.ts";
 import { DIAGNOSIS_TIMEOUT_MS } from "../../ownership/acquisition/explain-timeout.ts";
 import { disagreementError } from "../../ownership/mutex/order.ts";
 import { checkOptions, nameOf, type Rules } from "../../support/arguments/arguments.ts";
@@ -101,6 +102,7 @@ export class KeyLatch implements Latch {
 
   async countDown(options: CountDownOptions = {}): Promise<number> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#context.lifecycle, "latch.countDown()");
     using limit = this.#limit("counting down", options, RULES);
     const { by } = options;
     checkCallerName(by);
@@ -112,6 +114,7 @@ export class KeyLatch implements Latch {
 
   async wait(options: CallOptions = {}): Promise<void> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#context.lifecycle, "latch.wait()");
     using limit = this.#limit("waiting for", options);
     await waitForKey(this.#context, this.#key, limit, {
       isOver: (pair) => pair !== null && this.#stateOf(pair.text).left === 0,
@@ -134,6 +137,7 @@ export class KeyLatch implements Latch {
 
   async left(options: CallOptions = {}): Promise<number | null> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#context.lifecycle, "latch.left()");
     checkOptions(options, CALL_RULES);
     const pair = await this.#context.kv.get(this.#key, options);
     return pair === null ? (this.#count ?? null) : this.#stateOf(pair.text).left;
@@ -141,6 +145,7 @@ export class KeyLatch implements Latch {
 
   async remove(options: CallOptions = {}): Promise<void> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#context.lifecycle, "latch.remove()");
     checkOptions(options, CALL_RULES);
     const { kv } = this.#context;
     const { previous } = await kv.delete(this.#key, { ...options, previous: true });

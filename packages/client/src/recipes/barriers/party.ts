@@ -18,12 +18,14 @@ import { ConclaveError, type Outcome } from "../../support/errors/errors.ts";
 import { isOutage, isUncertain, retry } from "../../support/runtime/retry.ts";
 import { drawNonce, originOf } from "../../support/runtime/runtime.ts";
 import { FailedArrivals } from "./failed-arrivals.ts";
+import { IdleBarriers } from "./idle-barriers.ts";
 import {
   type Arrival,
   arrivalOf,
   arrivalsAmong,
   arrivalText,
   oldestAfter,
+  type PartyName,
   partyPrefix,
   Roster,
   type Round,
@@ -65,6 +67,7 @@ export class Party {
   readonly #name: string;
   readonly #parties: number;
   readonly #by: string | undefined;
+  readonly #step: string | undefined;
   #key = "";
   /** The prefix of all keys of this party, including those of its earlier calls. */
   #prefix = "";
@@ -84,12 +87,13 @@ export class Party {
     name: string,
     parties: number,
     session: Session,
-    by: string | undefined,
+    { by, step }: PartyName,
   ) {
     this.#context = context;
     this.#name = name;
     this.#parties = parties;
     this.#by = by;
+    this.#step = step;
     this.session = session;
   }
 
@@ -149,7 +153,8 @@ export class Party {
   async #createKey(signal: AbortSignal): Promise<void> {
     const key = this.#key;
     const creation = this.#creation;
-    const text = arrivalText(this.#parties, originOf(this.#context.runtime), this.#by);
+    const named = { by: this.#by, step: this.#step };
+    const text = arrivalText(this.#parties, originOf(this.#context.runtime), named);
     const put = op.put(key, text, { leaseId: creation.leaseId });
     let lastError: unknown = null;
     const create = async (): Promise<number> => {
@@ -181,7 +186,7 @@ export class Party {
     };
     try {
       const revision = await retry(this.#context.runtime, { signal, retryIf }, create);
-      this.#own = { key, revision, parties: this.#parties };
+      this.#own = { key, revision, parties: this.#parties, step: this.#step };
       this.#assertAgreement(revision);
     } catch (error) {
       const reason = abandon(this.#context, creation, [key], signal, error);
@@ -239,6 +244,7 @@ export class Party {
     // Each call has a key of its own, so the deletion needs no condition.
     const options = { again: this.#creation.wasUncertain, identity: undefined };
     discardEntry(this.#context, this.#creation, this.#key, options);
+    if (this.#step !== undefined) this.#context.singleton(IdleBarriers).onLeft(this.#name);
   }
 
   /** Deletes the party's key, and waits until all parties of its round have left. It watches one of them at a time. */

@@ -100,16 +100,29 @@ export interface Arrival {
   readonly parties: number;
   /** Its name, if it has one, and its host and process. */
   readonly who?: string | undefined;
+  /** The step that it has reached, if it says so. */
+  readonly step?: string | undefined;
+}
+
+/** What a party says about itself. */
+export interface PartyName {
+  readonly by?: string | undefined;
+  readonly step?: string | undefined;
+}
+
+/** Whether two of the arrivals are at different steps. One without a step agrees with all. */
+export function areAtDifferentSteps(arrivals: readonly Arrival[]): boolean {
+  return new Set(arrivals.flatMap(({ step }) => step ?? [])).size > 1;
 }
 
 /** The value of a party's key. */
 export function arrivalText(
   parties: number,
   { host, pid }: { readonly host: string; readonly pid: number },
-  by: string | undefined,
+  { by, step }: PartyName,
 ): string {
   const origin = `${host} (pid ${pid})`;
-  return JSON.stringify({ parties, who: by === undefined ? origin : `${by} on ${origin}` });
+  return JSON.stringify({ parties, who: by === undefined ? origin : `${by} on ${origin}`, step });
 }
 
 /** Null if the key is not a party's. It may belong to another barrier below this name. */
@@ -119,13 +132,14 @@ export function arrivalOf(
   pair: Pick<KeyValue, "createRevision" | "leaseId" | "text">,
 ): Arrival | null {
   if (pair.leaseId === 0n || key.includes("/", queuePrefix(name).length)) return null;
-  const { parties, who } = Object(jsonOrNull(pair.text));
+  const { parties, who, step } = Object(jsonOrNull(pair.text));
   return Number.isSafeInteger(parties)
     ? {
         key,
         revision: pair.createRevision,
         parties,
         who: typeof who === "string" ? who : undefined,
+        step: typeof step === "string" ? step : undefined,
       }
     : null;
 }
@@ -144,7 +158,8 @@ export type Step =
   | { readonly kind: "trip" | "break"; readonly upTo: number };
 
 /**
- * Only the last party to arrive trips the barrier. Any party that sees another one gone may break it.
+ * Only the last party to arrive trips the barrier. Any party that sees another one gone, or two at
+ * different steps, may break it.
  * @param arrived all parties since the last round as of `revision`, in order, including those that are `gone`. Any beyond
  *   the expected number wait for the next round
  */
@@ -156,7 +171,7 @@ export function nextStep(
 ): Step {
   const round = arrived.slice(0, own.parties);
   const last = round[own.parties - 1];
-  if (round.some(({ key }) => gone.has(key))) {
+  if (round.some(({ key }) => gone.has(key)) || areAtDifferentSteps(round)) {
     return { kind: "break", upTo: last?.revision ?? revision };
   }
   return last?.key === own.key ? { kind: "trip", upTo: own.revision } : { kind: "wait" };
