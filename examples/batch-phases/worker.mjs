@@ -19,7 +19,7 @@ const record = {
 
 for (const phase of PHASES) {
   for (;;) {
-    const { value: item } = await client.transact((tx) => claim(tx, phase));
+    const item = await client.transact((tx) => claim(tx, phase));
     if (item === null) break;
     console.log(`${name} works on ${phase}`);
     await client.sleep("50ms"); // Slow work belongs here, outside any transaction.

@@ -84,7 +84,7 @@ const CALLS: Readonly<Record<string, Call>> = {
   async transact(client, of) {
     const results = [];
     for (const options of [of("TransactOptions"), { retry: of("TransactRetryOptions") }]) {
-      results.push((await client.transact((tx) => tx.get("a"), options)).value);
+      results.push(await client.transact((tx) => tx.get("a"), options));
     }
     return results;
   },

@@ -1,8 +1,10 @@
 /** The same accounts and counter in each store. */
+
 import assert from "node:assert/strict";
 import type * as Sdk from "@conclave/client";
 import pg from "pg";
 import { applyAll, batched, type Transfer } from "../../support/batched-transfers.ts";
+import { tracedTransact } from "../../support/traced-transact.ts";
 import { requestCountOf } from "./request-count.ts";
 
 export const TASKS = 64;
@@ -55,7 +57,7 @@ export async function sdkBank(
   for (let id = 0; id < deposits; id += 1) await clients[0]!.kv.put(`account/${id}`, `${DEPOSIT}`);
   const bank: Bank = {
     async transfer(task, from, to) {
-      const { attempts } = await clients[task % clients.length]!.transact(async (tx) => {
+      const { attempts } = await tracedTransact(clients[task % clients.length]!, async (tx) => {
         const [source, target] = await tx.get([`account/${from}`, `account/${to}`]);
         tx.put(`account/${from}`, `${Number(source) - 1}`);
         tx.put(`account/${to}`, `${Number(target) + 1}`);
@@ -73,7 +75,7 @@ export async function sdkBank(
     },
   };
   const commit = async (at: number, transfers: Transfer[]) =>
-    (await clients[at]!.transact((tx) => applyAll(tx, transfers))).value;
+    await clients[at]!.transact((tx) => applyAll(tx, transfers));
   return setup.isBatched ? { ...bank, transfer: inBatches(setup.clients, commit) } : bank;
 }
 

@@ -6,6 +6,7 @@ import { Watch } from "@conclave/wire";
 import { check } from "../../simulation/checks/violation.ts";
 import { eventually } from "../../support/eventually.ts";
 import type { Impairment } from "../../support/hosts/router-rules.ts";
+import { tracedTransact } from "../../support/traced-transact.ts";
 import { Backup } from "../backup.ts";
 import { ChaosCluster } from "../cluster.ts";
 import type { ChaosMember } from "../member.ts";
@@ -181,7 +182,7 @@ async function prepare(
   };
   const round = async () => {
     // A plain put would wait for the member until its timeout, because repeating it is not safe.
-    const written = await timed(() => client.transact((tx) => tx.put(name, "x")));
+    const written = await timed(() => tracedTransact(client, (tx) => tx.put(name, "x")));
     await timed(async () => {
       while ((await watch.next()).value?.revision !== written.revision);
     });

@@ -9,6 +9,7 @@ import type { Client, Isolation } from "@conclave/client";
 import { expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
+import { tracedTransact } from "../../support/traced-transact.ts";
 
 const ALL: readonly Isolation[] = [
   "serializable-snapshot",
@@ -33,7 +34,8 @@ async function sideBySide(
   });
   const runs = clients.map((client, n) => {
     const { read, write } = bodyOf(n);
-    return client.transact(
+    return tracedTransact(
+      client,
       async (tx) => {
         const mayWrite = await read(tx);
         if (tx.attempt === 1) {
@@ -103,7 +105,8 @@ describeEachServer(
         const [a, b] = await two();
         for (const key of ["r/1", "r/2"]) await a.kv.put(key, "0");
         const change = async (act: () => Promise<unknown>) => {
-          const { value, attempts } = await a.transact(
+          const { value, attempts } = await tracedTransact(
+            a,
             async (tx) => {
               const pairs = await tx.getAll({ prefix: "r/" });
               if (tx.attempt === 1) await act();
@@ -128,7 +131,8 @@ describeEachServer(
     test("a key that is written without being read may have changed, except under serializable-snapshot", async () => {
       const [a, b] = await two();
       const attemptsOf = async (isolation: Isolation) => {
-        const { attempts } = await a.transact(
+        const { attempts } = await tracedTransact(
+          a,
           async (tx) => {
             await tx.get("read");
             if (tx.attempt === 1) await b.kv.put("written", "theirs");
@@ -146,7 +150,7 @@ describeEachServer(
     test("the deletion of a key that is written without being read does not rerun the body", async () => {
       const [a, b] = await two();
       await b.kv.put("written", "theirs");
-      const { attempts } = await a.transact(async (tx) => {
+      const { attempts } = await tracedTransact(a, async (tx) => {
         await tx.get("read");
         if (tx.attempt === 1) await b.kv.delete("written");
         tx.put("written", "mine");
@@ -230,7 +234,8 @@ async function randomTransaction(
     Array.from({ length: 1 + nextBelow(prng, 2) }, () => `reg/${nextBelow(prng, REGISTERS)}`);
   const [toRead, toWrite, toDelete] = [some(), some(), some()];
   const kind = nextBelow(prng, 4);
-  const { value, revision } = await client.transact(
+  const { value, revision } = await tracedTransact(
+    client,
     async (tx) => {
       const read = new Map<string, string | null>();
       for (const key of toRead) read.set(key, await tx.get(key));

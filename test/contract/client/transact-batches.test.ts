@@ -27,7 +27,7 @@ describeEachServer(
       const client = await clients.connect();
       await Promise.all(range(accounts).map((id) => client.kv.put(`account/${id}`, "100")));
       const commit = vi.fn(
-        async (all: Transfer[]) => (await client.transact((tx) => applyAll(tx, all))).value,
+        async (all: Transfer[]) => await client.transact((tx) => applyAll(tx, all)),
       );
       const balances = async () =>
         (await client.kv.getAll("account/")).items.map(({ text }) => text);

@@ -7,6 +7,8 @@ import { expect, test, vi } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
+import { asOtherTask } from "../../support/other-task.ts";
+import { tracedTransact } from "../../support/traced-transact.ts";
 
 const LEVELS = ["serializable-snapshot", "repeatable-reads", "read-committed"] as const;
 
@@ -22,15 +24,16 @@ describeEachServer(
       let onTurn = (): void => {};
       const inserting = new Promise<void>((resolve) => {
         onTurn = resolve;
-      }).then(() => other.transact((tx) => tx.put("r/new", "")));
+      }).then(() => tracedTransact(other, (tx) => tx.put("r/new", "")));
       const body = async (tx: Transaction): Promise<void> => {
         tx.put("count", `${(await tx.getAll({ prefix: "r/" })).length}`);
-        const outpace = () => Promise.all([1, 2, 3].map(() => client.kv.put("r/old", "")));
+        const outpace = () =>
+          Promise.all([1, 2, 3].map(() => asOtherTask(() => client.kv.put("r/old", ""))));
         if (tx.attempt < 4) return void (await outpace());
         onTurn();
         await eventually(() => expect(watches).toHaveBeenCalled());
       };
-      const slow = await client.transact(body, { retry: { escalateAfter: 1 } });
+      const slow = await tracedTransact(client, body, { retry: { escalateAfter: 1 } });
       expect(slow.attempts).toBe(4);
       expect((await inserting).revision).toBeGreaterThan(slow.revision);
     });
@@ -62,7 +65,7 @@ describeEachServer(
     test("tx.wait() sees a deletion at the compacted revision", async () => {
       const client = await clients.connect();
       await client.kv.put("closed", "");
-      const { attempts } = await client.transact(async (tx) => {
+      const { attempts } = await tracedTransact(client, async (tx) => {
         if ((await tx.get("closed")) === null) return;
         await client.kv.compact((await client.kv.delete("closed")).revision);
         throw tx.wait();

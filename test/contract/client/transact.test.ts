@@ -8,6 +8,7 @@ import { z } from "zod";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
+import { tracedTransact } from "../../support/traced-transact.ts";
 
 const TXN = "/etcdserverpb.KV/Txn";
 
@@ -37,7 +38,7 @@ describeEachServer(
       await using lock = await client.locks.acquire("books");
       const revisions: number[] = [];
       const move = (cents: bigint) =>
-        client.transact(async (tx) => {
+        tracedTransact(client, async (tx) => {
           const [a, b] = await tx.getOrThrow([acct("a"), acct("b")]);
           expectTypeOf(a).toEqualTypeOf<{ cents: bigint }>();
           if (a.cents < cents) throw tx.abort("insufficient");
@@ -90,7 +91,7 @@ describeEachServer(
       const [client, other] = [await clients.connect(), await clients.connect()];
       await client.kv.put("r/a", "1");
       await client.kv.put("r/b", "1");
-      const seen = await client.transact(async (tx) => {
+      const seen = await tracedTransact(client, async (tx) => {
         const a = await tx.get("r/a");
         if (tx.attempt === 1) await other.kv.put("r/b", "2");
         const [again, b] = await tx.get(["r/a", "r/b"]);
@@ -155,7 +156,7 @@ describeEachServer(
       await client.session.open();
       await client.kv.put("n", "1");
       const calls = await callsDuring(faults, async () => {
-        const { attempts } = await client.transact(async (tx) => {
+        const { attempts } = await tracedTransact(client, async (tx) => {
           const n = Number(await tx.get("n"));
           if (tx.attempt === 1) await other.kv.put("n", "10");
           tx.put("n", String(n + 1));
@@ -174,7 +175,7 @@ describeEachServer(
         await client.session.open();
         await client.kv.put("n", "0");
         let committed = 0;
-        const { revision } = await client.transact(async (tx) => {
+        const { revision } = await tracedTransact(client, async (tx) => {
           tx.put("n", String(Number(await tx.get("n")) + 1));
           tx.onCommit(() => {
             committed += 1;
@@ -233,7 +234,7 @@ describeEachServer(
       const [client, other] = [await clients.connect(), await clients.connect()];
       await client.kv.put("a", "1");
       await client.kv.put("b", "1");
-      const { value, attempts } = await client.transact(async (tx) => {
+      const { value, attempts } = await tracedTransact(client, async (tx) => {
         const a = await tx.get("a");
         if (tx.attempt === 1) {
           const { revision } = await other.kv.put("b", "2");

@@ -152,7 +152,7 @@ describeEachServer(
       await put(client, { "acct/a/note": "free text", "acct/": "no id" });
       await client.kv.put(acct("a"), { cents: 1n });
       await client.kv.put(acct("b"), { cents: 2n });
-      expect((await sum()).value).toBe(3n);
+      expect(await sum()).toBe(3n);
       await client.kv.put("acct/c", "garbage");
       await expect(sum()).rejects.toMatchObject(refusal(/"acct\/c"/));
     });

@@ -7,6 +7,7 @@ import type { Simulation } from "@conclave/testing";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { ConflictRecord } from "../../../packages/client/src/recipes/transact/conflict-record.ts";
 import { RESERVATIONS_MAX } from "../../../packages/client/src/recipes/transact/contention/limits.ts";
+import { tracedTransact } from "../../support/traced-transact.ts";
 import { releasedClient } from "./released-sdks.ts";
 import {
   ATTEMPT_IN_TURN,
@@ -82,7 +83,7 @@ describe("a slow transaction commits", () => {
         await client.sleep(200);
         tx.put("result", "");
       };
-      const { attempts } = await client.transact(body, { timeout: "10s" });
+      const { attempts } = await tracedTransact(client, body, { timeout: "10s" });
       expect(attempts).toBeGreaterThanOrEqual(ATTEMPT_IN_TURN);
       expect(attempts).toBeLessThanOrEqual(ATTEMPT_IN_TURN + 1);
       expect(Math.max(...(await stop()))).toBeLessThan(1_000);
@@ -119,7 +120,7 @@ describe("a slow transaction commits", () => {
           tx.put(`plain/${at}`, "");
         };
         const retry = { escalateAfter: 1, lock: `lock-${at}` };
-        return (await client.transact(body, { retry })).attempts;
+        return (await tracedTransact(client, body, { retry })).attempts;
       };
       const attempts = await Promise.all(times(3, (at) => run(sim.client(), at)));
       expect(Math.max(...(await stop()))).toBeLessThan(DELAY_MS_MAX);
@@ -269,7 +270,7 @@ describe("a turn", () => {
         if (tx.attempt === ATTEMPT_IN_TURN - 1) lockedAtMs = sim.nowMs;
         return sim.nowMs - lockedAtMs;
       };
-      const { value } = await client.transact(body, options);
+      const value = await client.transact(body, options);
       expect(value).toBeGreaterThan(fromMs);
       expect(value).toBeLessThan(toMs);
     }),
@@ -310,7 +311,7 @@ describe("a turn", () => {
       const pair = [sim.clientOfType(releasedClient()), sim.client()];
       const [client, other] = (role === "holds" ? pair : pair.reverse()) as [Client, Client];
       const stop = repeat(sim, () => other.transact((tx) => increment(tx, "hot")));
-      const { attempts } = await client.transact(slowly(client, 300), { timeout: "10s" });
+      const { attempts } = await tracedTransact(client, slowly(client, 300), { timeout: "10s" });
       expect(attempts).toBe(ATTEMPT_IN_TURN);
       await stop();
     }),
@@ -395,7 +396,7 @@ describe("transactions of one client", () => {
       const client = sim.client();
       const calls = callCounter(client);
       const all = await Promise.all(
-        times(count, () => client.transact(slowly(client, 40), { timeout: 80 * count })),
+        times(count, () => tracedTransact(client, slowly(client, 40), { timeout: 80 * count })),
       );
       expect(Math.max(...all.map(({ attempts }) => attempts))).toBe(2);
       expect(calls()).toBeLessThanOrEqual(5 * count);
@@ -442,7 +443,7 @@ describe("transactions of one client", () => {
       await Promise.all(times(60, (at) => client.kv.put(`k/${at}`, "")));
       const work = async (): Promise<void> => {
         for (let nth = 0; nth < 6; nth += 1) {
-          expect((await client.transact(takeFirst)).attempts).toBeLessThanOrEqual(3);
+          expect((await tracedTransact(client, takeFirst)).attempts).toBeLessThanOrEqual(3);
         }
       };
       await Promise.all(times(10, work));

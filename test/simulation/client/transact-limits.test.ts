@@ -1,9 +1,10 @@
 // @module-tag kv
 // @module-tag needs/cpu
 
-/** Turns and shared commits must not fail calls that have a timeout or few retries. */
 import type { Client, TransactOptions } from "@conclave/client";
 import { beforeEach, describe, expect, test } from "vitest";
+/** Turns and shared commits must not fail calls that have a timeout or few retries. */
+import { tracedTransact } from "../../support/traced-transact.ts";
 import {
   ATTEMPT_IN_TURN,
   hangIn,
@@ -17,7 +18,7 @@ import {
 const TIMEOUT = { timeout: "1s" } as const;
 
 const update = (client: Client, options: TransactOptions) =>
-  client.transact((tx) => increment(tx, "hot"), options);
+  tracedTransact(client, (tx) => increment(tx, "hot"), options);
 
 beforeEach(silenceWarnings);
 

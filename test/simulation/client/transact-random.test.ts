@@ -97,7 +97,7 @@ describe.each(testSeeds(1, 1))("seed %i", { timeout: 120_000 }, (seed) => {
       await stopAudits();
       await run();
       await stopTransfers();
-      expect((await auditor.transact(totalOf)).value).toBe(0);
+      expect(await auditor.transact(totalOf)).toBe(0);
     }));
 
   test("a counter issues each number once, and skips only those with an unknown outcome", () =>
@@ -147,7 +147,7 @@ describe.each(testSeeds(1, 1))("seed %i", { timeout: 120_000 }, (seed) => {
         if (Number(await tx.get("passes")) < goal) throw tx.wait();
         return (await tx.getAll({ prefix: "ring/" })).map(({ value }) => value).sort();
       };
-      const { value } = await observer.transact(tokensAtGoal, { timeout: "1m" });
+      const value = await observer.transact(tokensAtGoal, { timeout: "1m" });
       expect(value).toEqual(["0", "0", "1"]);
       over.abort();
       await Promise.all(stops.map((stop) => stop()));

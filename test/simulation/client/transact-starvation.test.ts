@@ -1,10 +1,12 @@
 // @module-tag kv
 // @module-tag needs/cpu
 
-/** Transactions that would starve without turns. */
 import type { Client, Transaction } from "@conclave/client";
 import type { Simulation } from "@conclave/testing";
 import { beforeEach, describe, expect, test } from "vitest";
+/** Transactions that would starve without turns. */
+import { asOtherTask } from "../../support/other-task.ts";
+import { tracedTransact } from "../../support/traced-transact.ts";
 import {
   ATTEMPT_IN_TURN,
   hangIn,
@@ -58,7 +60,7 @@ describe("a transaction commits", () => {
       const stop = repeat(sim, () => client.transact((tx) => increment(tx, "hot")));
       const body = (tx: Transaction) =>
         increment(tx, "hot").then(() => client.sleep(tx.attempt === 1 ? 300 : 1_000));
-      const { attempts } = await client.transact(body, { timeout: "5s" }).finally(stop);
+      const { attempts } = await tracedTransact(client, body, { timeout: "5s" }).finally(stop);
       expect(attempts).toBeLessThanOrEqual(3);
     }));
 
@@ -94,7 +96,7 @@ describe("a transaction commits", () => {
         await sim.sleep(200);
       });
       const body = (tx: Transaction) => increment(tx, "hot").then(() => client.sleep(400));
-      const { attempts } = await client.transact(body, { retry }).finally(stop);
+      const { attempts } = await tracedTransact(client, body, { retry }).finally(stop);
       expect(attempts).toBe(ATTEMPT_IN_TURN);
     }));
 
@@ -121,7 +123,7 @@ describe("a transaction commits", () => {
     inSimulation(async (sim) => {
       const options = { retry: { retries: ATTEMPT_IN_TURN, lock: "crowded" } };
       const run = (client: Client) =>
-        client.transact((tx) => increment(tx, "hot").then(() => client.sleep(400)), options);
+        tracedTransact(client, (tx) => increment(tx, "hot").then(() => client.sleep(400)), options);
       expect(await overlap(sim, run)).toBe(ATTEMPT_IN_TURN + 1);
     }));
 
@@ -129,12 +131,16 @@ describe("a transaction commits", () => {
     inSimulation(async (sim) => {
       const options = { retry: { retries: ATTEMPT_IN_TURN + 1, lock: "crowded" } };
       const run = (client: Client, at: number) =>
-        client.transact(async (tx) => {
-          if (tx.attempt > 2) return await increment(tx, "hot").then(() => client.sleep(400));
-          await increment(tx, `own/${at}`);
-          await client.kv.put(`own/${at}`, `${tx.attempt}`);
-          if (tx.attempt === 2) throw tx.wait();
-        }, options);
+        tracedTransact(
+          client,
+          async (tx) => {
+            if (tx.attempt > 2) return await increment(tx, "hot").then(() => client.sleep(400));
+            await increment(tx, `own/${at}`);
+            await asOtherTask(() => client.kv.put(`own/${at}`, `${tx.attempt}`));
+            if (tx.attempt === 2) throw tx.wait();
+          },
+          options,
+        );
       expect(await overlap(sim, run)).toBe(ATTEMPT_IN_TURN + 3);
     }));
 
@@ -145,7 +151,7 @@ describe("a transaction commits", () => {
       const limit = by === "timeout" ? { timeout: 12_000 } : { signal: cancel.signal };
       const options = { retry: { ...retry, lock: "crowded" }, ...limit };
       const run = (client: Client) =>
-        client.transact((tx) => increment(tx, "hot").then(() => client.sleep(400)), options);
+        tracedTransact(client, (tx) => increment(tx, "hot").then(() => client.sleep(400)), options);
       expect(await overlap(sim, run)).toBe(ATTEMPT_IN_TURN + 1);
     }),
   );
@@ -162,7 +168,7 @@ describe("a transaction commits", () => {
       });
       const body = (tx: Transaction) => increment(tx, "hot").then(() => client.sleep(400));
       const options = { retry: { ...retry, lock: "crowded" }, timeout: 10_000 };
-      const { attempts } = await client.transact(body, options).finally(stop);
+      const { attempts } = await tracedTransact(client, body, options).finally(stop);
       expect(attempts).toBe(ATTEMPT_IN_TURN);
       await Promise.all(stops.map((stopHolder) => stopHolder()));
     }));
@@ -176,7 +182,7 @@ describe("a transaction commits", () => {
         if (tx.attempt === ATTEMPT_IN_TURN) await other.kv.put("hot", "0");
         await client.sleep(600);
       };
-      const { attempts } = await client.transact(body, { retry }).finally(stop);
+      const { attempts } = await tracedTransact(client, body, { retry }).finally(stop);
       expect(attempts).toBe(ATTEMPT_IN_TURN + 1);
     }));
 

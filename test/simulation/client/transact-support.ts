@@ -2,6 +2,7 @@ import { deferred } from "@conclave/base";
 import type { Client, Transaction } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { onTestFinished, vi } from "vitest";
+import { asOtherTask } from "../../support/other-task.ts";
 
 export const RESERVED = "conclave.transact/reserved/";
 /** Six conflicts lead to the lock, and the seventh to a turn if the transaction is outpaced. */
@@ -19,7 +20,7 @@ export async function increment(tx: Transaction, key: string, amount = 1): Promi
 
 /** Writes a key so often that a running transaction that has read it counts as starving. */
 export const outpace = (client: Client, key: string): Promise<unknown> =>
-  Promise.all(times(3, () => client.kv.put(key, "0")));
+  Promise.all(times(3, () => asOtherTask(() => client.kv.put(key, "0"))));
 
 /** Takes one from a stock, and waits while there is none. */
 export async function takeOne(tx: Transaction, key = "stock"): Promise<void> {

@@ -4,6 +4,7 @@
 import type { Client, Transaction } from "@conclave/client";
 import type { Simulation } from "@conclave/testing";
 import { beforeEach, describe, expect, test } from "vitest";
+import { tracedTransact } from "../../support/traced-transact.ts";
 import { callCounter, inSimulation, silenceWarnings, takeOne, times } from "./transact-support.ts";
 
 const errorOf = (call: Promise<unknown>): Promise<unknown> => call.catch((error: unknown) => error);
@@ -90,7 +91,7 @@ describe("a wake-up is not lost", () => {
 test("transactions that have waited for much of their timeout still queue in their client", () =>
   inSimulation(async (sim) => {
     const client = sim.client();
-    const taking = times(20, () => client.transact(takeOne, { timeout: "20s" }));
+    const taking = times(20, () => tracedTransact(client, takeOne, { timeout: "20s" }));
     await sim.sleep("5s");
     await client.kv.put("stock", "20");
     for (const { attempts } of await Promise.all(taking)) expect(attempts).toBeLessThanOrEqual(3);

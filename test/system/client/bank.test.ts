@@ -12,6 +12,7 @@ import type { FaultyCaller } from "../../../packages/client/src/testing/faulty-c
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
+import { tracedTransact } from "../../support/traced-transact.ts";
 
 const CLIENTS = 8;
 const ACCOUNTS = ["a", "b", "c", "d"] as const;
@@ -47,7 +48,7 @@ async function openAccounts(client: Client): Promise<void> {
 }
 
 async function balances(client: Client): Promise<ReadonlyMap<string, bigint>> {
-  const { value } = await client.transact((tx) => tx.getAll(accountsOf(client).all));
+  const value = await client.transact((tx) => tx.getAll(accountsOf(client).all));
   return new Map(value.map((pair) => [pair.key, pair.value.cents]));
 }
 
@@ -111,7 +112,7 @@ describeEachServer(
         await expect(moving).rejects.toThrow("conflict");
         expect(await peer.get(key("b")).number()).toBe(0);
 
-        const { attempts } = await client.transact(async (tx) => {
+        const { attempts } = await tracedTransact(client, async (tx) => {
           const [a, b] = await tx.getOrThrow(["plain/a", "plain/b"]);
           tx.put("plain/a", String(Number(a) - 30));
           tx.put("plain/b", String(Number(b) + 30));

@@ -16,13 +16,12 @@ import { must } from "./must.ts";
  *     return pair === null ? null : Number(pair.text);
  *   },
  *   async compareAndSet(resource, expected, next) {
- *     const { value } = await client.transact(async (tx) => {
+ *     return await client.transact(async (tx) => {
  *       const found = await tx.get(`fences/${resource}`);
  *       if ((found === null ? null : Number(found)) !== expected) return false;
  *       tx.put(`fences/${resource}`, String(next));
  *       return true;
  *     });
- *     return value;
  *   },
  * };
  * await fenceGate(store).admit("printer/1", 42);

@@ -227,7 +227,7 @@ export class WatchHub implements WatchStreamOwner {
   onCanceled(subscription: Subscription, response: WatchResponse, stream: WatchStream): void {
     const { compactRevision, cancelReason } = response;
     if (compactRevision > 0) {
-      const message = `watch: events before revision ${compactRevision} were compacted`;
+      const message = `watch: events before revision ${compactRevision} were compacted; read the keys again, and watch from the revision after that read`;
       subscription.fail(new CompactedError(message, compactRevision));
       return;
     }

@@ -12,6 +12,7 @@ import {
 } from "../../etcd/kv/op.ts";
 import type { Results } from "../../etcd/kv/txn.ts";
 import type { TypedKey, WrittenTo } from "../../etcd/kv/typed-key.ts";
+import { refuseInBody } from "../../lifecycle/transaction-body.ts";
 import { checkOptions } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
@@ -100,6 +101,7 @@ export class GuardedKv {
     options: CallOptions = {},
   ): Promise<Results<Ops>> {
     checkSurplus(arguments, 2);
+    refuseInBody(this.#calls, "a guarded write", "use tx.require(lock) and tx.put()");
     this.#hold.assert();
     warnOfKeysBelow(this.#hold.names, ops);
     const writing = this.writes.commit(ops, limitsOf(options));

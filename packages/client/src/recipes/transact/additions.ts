@@ -208,7 +208,7 @@ export function numberOf(key: string, text: string | null): number {
   if (text === null) return 0;
   const number = Number(text);
   if (!/^\uFEFF?-?\d+$/.test(text) || !Number.isSafeInteger(number)) {
-    throw invalidValueError(key, `${JSON.stringify(text)} is not a safe integer`);
+    throw invalidValueError(key, "it is not a safe integer");
   }
   return number;
 }

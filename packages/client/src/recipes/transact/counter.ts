@@ -1,9 +1,9 @@
 import type { ClientContext } from "../../etcd/context.ts";
+import { refuseInBody } from "../../lifecycle/transaction-body.ts";
 import { checkOptions, mustCount } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { Additions, type CounterCache, numberOf } from "./additions.ts";
-import { Nesting } from "./attempt/nesting.ts";
 
 /** A range of numbers reserved exclusively for the caller. */
 export interface NumberBlock extends Iterable<number> {
@@ -63,19 +63,18 @@ export class CounterKey implements Counter {
 
   async add(amount = 1, options: CallOptions = {}): Promise<number> {
     checkSurplus(arguments, 2);
+    refuseInBody(this.#context.lifecycle, "a counter's addition", "use tx.get() and tx.put()");
     mustCount(Number.isSafeInteger(amount), "amount", "an integer", amount);
     const limits = limitsOf(options);
     using limit = this.#context.limit(`updating the counter ${this.#key}`, limits);
-    const nesting = new Nesting();
     const additions = this.#context.singleton(Additions);
-    const sum = await additions.add(this.#key, amount, this.#cache, limit.signal, limits.timeoutMs);
-    nesting.onCommitted();
-    return sum;
+    return await additions.add(this.#key, amount, this.#cache, limit.signal, limits.timeoutMs);
   }
 
   async get(options: CallOptions = {}): Promise<number> {
     checkSurplus(arguments, 1);
     checkOptions(options, CALL_RULES);
+    refuseInBody(this.#context.lifecycle, "counter.get()", "use tx.get()");
     const pair = await this.#context.kv.get(this.#key, options);
     return numberOf(this.#key, pair?.text ?? null);
   }

@@ -1,10 +1,10 @@
 import type { ClientContext } from "../../etcd/context.ts";
+import { refuseLazy } from "../../lifecycle/lazy-results.ts";
+import { runAsBody } from "../../lifecycle/transaction-body.ts";
 import { limitsOf } from "../../support/arguments/limits.ts";
-import { orAborted } from "../../support/async/abort.ts";
 import { ConclaveError, hasCode } from "../../support/errors/errors.ts";
 import { isOutage, isUncertain } from "../../support/runtime/retry.ts";
 import { type CommitRequest, type CommitResult, confirm, withOwnKeys } from "./attempt/commit.ts";
-import { Nesting } from "./attempt/nesting.ts";
 import {
   type ResolvedTransactOptions,
   resolveTransactOptions,
@@ -22,14 +22,12 @@ import { untilChanged } from "./wait.ts";
 /** The body of a transaction. It may run several times, so it should have no side effects other than through `tx`. */
 export type TransactBody<Value> = (tx: Transaction) => Value | Promise<Value>;
 
-/** The result of {@link Client.transact}. */
-export interface Transacted<Value> {
+/** A committed transaction. */
+interface Transacted<Value> {
   /** The value that the body returned in the committed attempt. */
   readonly value: Value;
   /** The revision of the commit. For a read-only transaction, the revision at which all its reads were valid. */
   readonly revision: number;
-  /** The number of times that the body ran. */
-  readonly attempts: number;
 }
 
 /** For the recipes that are built on transactions. */
@@ -67,7 +65,6 @@ class Attempts {
   readonly #hooks: TransactHooks;
   readonly #patience: Patience;
   readonly #signal: AbortSignal;
-  readonly #nesting = new Nesting();
   /** Like {@link #conflicts}, it starts again after a wait for a condition. */
   #contention: Contention;
   #conflicts = new ConflictRecord();
@@ -113,7 +110,7 @@ class Attempts {
         const result = await this.#finish(tx, reader);
         if (result.kind === "committed") {
           this.#onCommitted(tx, result.revision);
-          return { value: run.value, revision: result.revision, attempts: attempt };
+          return { value: run.value, revision: result.revision };
         }
         known = await this.#afterConflict(tx, result.now, bodyMs, startMs);
       }
@@ -130,12 +127,13 @@ class Attempts {
   /** Runs the body once. Its error is rethrown, unless the attempt's revision was compacted. */
   async #runBody<Value>(tx: Transaction, body: TransactBody<Value>): Promise<BodyResult<Value>> {
     try {
-      const running = this.#nesting.startBody(this.#contention, async () => body(tx));
-      const value = await orAborted(running, this.#signal);
+      const value = await runAsBody(this.#context.lifecycle, () => body(tx), this.#signal);
+      refuseLazy(value, "transaction");
       const { isOutdated, aborted } = tx.close();
       // A body that has caught one of these errors must not commit a part of its work.
       const ending = aborted ?? tx.waitRequest;
       if (ending !== null) throw ending;
+      if (!isOutdated) tx.checkComplete();
       return isOutdated ? { kind: "outdated" } : { kind: "returned", value };
     } catch (error) {
       const { isOutdated } = tx.fail();
@@ -143,8 +141,6 @@ class Attempts {
       if (isOutdated) return { kind: "outdated" };
       if (tx.waitRequest !== null && error === tx.waitRequest) return { kind: "waits" };
       throw error;
-    } finally {
-      this.#nesting.onBodyEnded();
     }
   }
 
@@ -154,6 +150,7 @@ class Attempts {
     for (const hold of required) hold.assert?.();
     const guards = tx.guards();
     const snapshotRevision = await reader.revision();
+    tx.checkComplete();
     const isReadOnly = writes.size === 0;
     // Reads at a single revision need no validation.
     if (isReadOnly && guards.length === 0 && snapshotRevision !== null) {
@@ -177,7 +174,6 @@ class Attempts {
 
   #onCommitted(tx: Transaction, revision: number): void {
     tx.markCommitted();
-    if (tx.writes.size > 0) this.#nesting.onCommitted();
     for (const callback of tx.callbacks) runCallback(() => callback(revision));
   }
 
@@ -219,13 +215,7 @@ class Attempts {
   }
 
   #newContention(): Contention {
-    return new Contention(
-      this.#context,
-      this.#settings,
-      this.#nesting,
-      this.#patience,
-      this.#signal,
-    );
+    return new Contention(this.#context, this.#settings, this.#patience, this.#signal);
   }
 
   #explainAbort(error: unknown): unknown {

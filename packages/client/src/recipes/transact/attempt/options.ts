@@ -83,7 +83,7 @@ export interface TransactRetryOptions {
  * @example
  * ```ts
  * const giveUp = new AbortController();
- * const { value } = await client.transact(
+ * const value = await client.transact(
  *   async (tx) => {
  *     if (tx.attempt > 1) console.log(`conflict; attempt ${tx.attempt}`);
  *     const expired = await tx.getAll({ prefix: "carts/expired/" });

@@ -19,6 +19,6 @@ test("a transaction splits its reads to fit the server's limit of operations", a
   await using client = await connect(await server.start());
   const keys = Array.from({ length: 120 }, (_, index) => `k/${index}`);
   const read = await client.transact((tx) => tx.get(keys), { opsMax: 50 });
-  expect(read.value).toHaveLength(120);
+  expect(read).toHaveLength(120);
   expect(sizes).toEqual([50, 50, 20]);
 });

@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { type ByteString, byteStringOf, bytesOf } from "@conclave/base";
 import type { PutRequestInit } from "@conclave/wire";
 import { type Comparison, compare } from "../../../etcd/kv/compare.ts";
@@ -9,13 +10,16 @@ import {
   type TypedKeys,
   type WrittenTo,
 } from "../../../etcd/kv/typed-key.ts";
-import type { Encoded } from "../../../etcd/kv/value-codec.ts";
+import { type Encoded, invalidValueError } from "../../../etcd/kv/value-codec.ts";
+import { outsideBody } from "../../../lifecycle/transaction-body.ts";
 import { Hold } from "../../../ownership/holds/hold.ts";
 import { checkOptions, must, requireAwait } from "../../../support/arguments/arguments.ts";
 import { checkSurplus } from "../../../support/arguments/surplus.ts";
 import { ConclaveError, hasCode } from "../../../support/errors/errors.ts";
 import { ONCE, warn } from "../../../support/errors/warn.ts";
 import { ReadSet, type Seen, type SnapshotReader } from "./reads.ts";
+
+const AWAIT_ALL = "Await everything that uses `tx`; `forEach` does not await its callback";
 
 /** A pending write. `bytes` is null for a delete. */
 interface Write {
@@ -102,19 +106,20 @@ type RequiredHold = Omit<Requirable, "assert"> & Partial<Pick<Requirable, "asser
  * Writes are buffered until the body returns, and are then applied atomically. If anything that was read has changed, nothing is written and
  * the body runs again with fresh values.
  *
- * After the body has finished, every method throws CLOSED.
+ * The body must await its reads, and must not read or write through the client itself. After it has
+ * finished, every method throws CLOSED.
  *
  * @example
  * ```ts
  * await client.kv.put("stock/42", "7");
- * const { value, revision, attempts } = await client.transact(async (tx) => {
+ * const remaining = await client.transact(async (tx) => {
  *   const left = Number(await tx.getOrThrow("stock/42")) - 1;
  *   if (left < 0) throw tx.abort("sold out");
  *   tx.put("stock/42", String(left));
- *   tx.onCommit(() => console.log("sold"));
+ *   tx.onCommit((revision) => console.log(`sold at revision ${revision}, in attempt ${tx.attempt}`));
  *   return left;
  * });
- * console.log(`${value} left as of revision ${revision}, after ${attempts} attempts`);
+ * console.log(remaining); // 6
  * ```
  */
 export class Transaction {
@@ -141,6 +146,9 @@ export class Transaction {
   #isOutdated = false;
   #isCommitted = false;
   #isUsedLate = false;
+  /** Reads that have not resolved or rejected. Count. */
+  #openReads = 0;
+  #hadOpenReads = false;
 
   /** @internal */
   constructor(attempt: number, reader: SnapshotReader) {
@@ -153,7 +161,8 @@ export class Transaction {
   /**
    * Reads the value of a key, or `null` if it does not exist. Given an array of keys, reads them
    * in one round trip, and returns an array of their values in the same order.
-   * @throws ConclaveError INVALID_VALUE if the value of a typed key fails validation
+   * @throws ConclaveError INVALID_VALUE if the value of a typed key fails validation, or if that of
+   * another key is not UTF-8 text
    */
   get<T>(key: TypedKey<T>): Promise<T | null>;
   get(key: Bytes): Promise<string | null>;
@@ -196,7 +205,7 @@ export class Transaction {
    *   decode: (bytes) => Number(new TextDecoder().decode(bytes)),
    * });
    * await client.kv.put(account("a"), 100);
-   * const { value: total } = await client.transact(async (tx) => {
+   * const total = await client.transact(async (tx) => {
    *   const accounts = await tx.getAll(account.all);
    *   return accounts.reduce((sum, { value }) => sum + value, 0);
    * });
@@ -213,11 +222,11 @@ export class Transaction {
     must(typeof range?.prefix === "string", "range", expected, range);
     const isTyped = "has" in range;
     if (!isTyped) checkOptions(range, { prefix: 0 }, "range");
-    return (await this.#findAll(range.prefix))
+    return (await this.#counted(this.#findAll(range.prefix)))
       .filter(({ keyText }) => !isTyped || range.has(keyText))
       .map((pair) => ({
         key: pair.keyText,
-        value: isTyped ? range.decode(pair) : textOf(pair.value),
+        value: isTyped ? range.decode(pair) : textIn(pair),
       }));
   }
 
@@ -320,7 +329,7 @@ export class Transaction {
    *   return stock - 1;
    * });
    * await client.kv.put("stock/7", "3");
-   * console.log((await selling).value); // 2
+   * console.log(await selling); // 2
    * ```
    */
   wait(): ConclaveError {
@@ -345,8 +354,26 @@ export class Transaction {
 
   /** @internal Ends the attempt. @returns whether its revision was compacted, so that it must start over */
   close(): { readonly isOutdated: boolean; readonly aborted: ConclaveError | null } {
+    this.#hadOpenReads ||= this.#openReads > 0;
     this.#isOver = true;
     return { isOutdated: this.#isOutdated, aborted: this.#aborted };
+  }
+
+  /** @internal @throws TypeError if a part of the body was still running when it returned */
+  checkComplete(): void {
+    if (!this.#hadOpenReads && !this.#isUsedLate) return;
+    throw new TypeError(
+      `the body of a transaction returned before its work was done. ${AWAIT_ALL}`,
+    );
+  }
+
+  async #counted<T>(read: Promise<T>): Promise<T> {
+    this.#openReads += 1;
+    try {
+      return await read;
+    } finally {
+      this.#openReads -= 1;
+    }
   }
 
   /** Resolves to a single value for one key, and to an array for an array. */
@@ -356,7 +383,7 @@ export class Transaction {
   ): Promise<unknown> {
     const isSingle = !Array.isArray(given);
     const keys = [given].flat() as readonly AnyKey[];
-    const read = this.#find(keys).then((found) => {
+    const read = this.#counted(this.#find(keys)).then((found) => {
       const values = found.map((encoded, at) => decode(encoded, keys[at]!));
       return isSingle ? values[0] : values;
     });
@@ -386,7 +413,7 @@ export class Transaction {
     }
     if (missing.size === 0) return pairs;
     const list = [...missing];
-    const found = await this.#reading(this.#reader.keys(list.map(bytesOf)));
+    const found = await this.#reading(() => this.#reader.keys(list.map(bytesOf)));
     for (const [at, id] of list.entries()) pairs.set(id, this.#record(id, found[at] ?? null));
     return pairs;
   }
@@ -422,7 +449,7 @@ export class Transaction {
     const seen = this.reads.ranges.get(prefix);
     if (seen !== undefined) return this.#remembered(seen);
     const known = this.#reader.known?.ranges.get(prefix);
-    const read = known ?? (await this.#reading(this.#reader.range(prefix)));
+    const read = known ?? (await this.#reading(() => this.#reader.range(prefix)));
     const entries = read.map((pair): [ByteString, Seen] => [byteStringOf(pair.key), pair]);
     if (!this.#reader.settings.checksReads) {
       this.observed.ranges.set(prefix, []);
@@ -441,9 +468,9 @@ export class Transaction {
     });
   }
 
-  async #reading<T>(read: Promise<T>): Promise<T> {
+  async #reading<T>(read: () => Promise<T>): Promise<T> {
     try {
-      const result = await read;
+      const result = await outsideBody(read);
       this.#assertOpen();
       return result;
     } catch (error) {
@@ -465,7 +492,7 @@ export class Transaction {
     if (!this.#isCommitted || !this.#isUsedLate) return;
     const message =
       "a transaction has committed without a part of its work, because `tx` was used after the " +
-      "body had returned. Await everything that uses `tx`; `forEach` does not await its callback";
+      `body had returned. ${AWAIT_ALL}`;
     warn("CONCLAVE_TRANSACT_UNAWAITED", message, ONCE);
   }
 }
@@ -481,5 +508,12 @@ function encodedOf(id: ByteString, value: Uint8Array): Encoded {
 }
 
 function decoded(key: AnyKey, encoded: Encoded): unknown {
-  return isTypedKey(key) ? key.decode(encoded) : textOf(encoded.value);
+  return isTypedKey(key) ? key.decode(encoded) : textIn(encoded);
+}
+
+/** Other bytes would be replaced, and a body that writes the text back would destroy them. */
+function textIn({ keyText, value }: Encoded): string {
+  if (isUtf8(value)) return textOf(value);
+  const remedy = "read it with a typed key whose codec is { encode, decode }";
+  throw invalidValueError(keyText, `it is not UTF-8 text; ${remedy}`);
 }

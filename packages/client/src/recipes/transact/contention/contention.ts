@@ -23,7 +23,6 @@ import { Backoff } from "../../../support/runtime/retry.ts";
 import type { Lock } from "../../locks/locks.ts";
 import type { CommitRequest, CommitResult } from "../attempt/commit.ts";
 import { type Footprint, footprintOf } from "../attempt/footprint.ts";
-import type { Nesting } from "../attempt/nesting.ts";
 import type { ResolvedTransactOptions } from "../attempt/options.ts";
 import type { Snapshot, SnapshotReader } from "../attempt/reads.ts";
 import type { Transaction } from "../attempt/transaction.ts";
@@ -63,7 +62,6 @@ export interface Conflict {
 export class Contention {
   readonly #context: ClientContext;
   readonly #settings: ResolvedTransactOptions;
-  readonly #nesting: Nesting;
   readonly #patience: Patience;
   readonly #signal: AbortSignal;
   readonly #order: LocalOrder;
@@ -85,13 +83,11 @@ export class Contention {
   constructor(
     context: ClientContext,
     settings: ResolvedTransactOptions,
-    nesting: Nesting,
     patience: Patience,
     signal: AbortSignal,
   ) {
     this.#context = context;
     this.#settings = settings;
-    this.#nesting = nesting;
     this.#patience = patience;
     this.#signal = signal;
     this.#order = context.singleton(LocalOrder);
@@ -99,20 +95,10 @@ export class Contention {
     this.#backoff = new Backoff(chance, PAUSE_MIN_MS, settings.pauseMaxMs);
   }
 
-  /** Whether other transactions may be waiting for this one. */
-  get isAhead(): boolean {
-    return this.#place?.state === "running" || this.#hasEscalated;
-  }
-
   /** Whether it retries under the lock, because it may only be unlucky. */
   get isTurnDeferred(): boolean {
     if (this.#turn !== null || !Number.isFinite(this.#starvesAtMs)) return false;
     return this.#context.runtime.clock.nowMs() < this.#starvesAtMs;
-  }
-
-  /** See {@link Turn.rank}. */
-  get rank(): number {
-    return this.#turn?.rank ?? Number.POSITIVE_INFINITY;
   }
 
   onAttempt({ reads }: Transaction, reader: SnapshotReader): void {
@@ -126,7 +112,7 @@ export class Contention {
 
   /** Commits after the turns of other transactions on the written keys. */
   commit(tx: Transaction, request: CommitRequest): Promise<CommitResult> {
-    const rank = Math.min(this.rank, this.#nesting.outerRank);
+    const rank = this.#turn?.rank ?? Number.POSITIVE_INFINITY;
     const onWait = () => this.#stepAside();
     const contender = { keys: [...tx.writes.keys()], rank, patience: this.#patience, onWait };
     return this.#context.singleton(Reservations).commit(request, contender, this.#signal);
@@ -189,7 +175,7 @@ export class Contention {
 
   get #mayQueue(): boolean {
     if (this.#patience.isOver) return false;
-    return this.#place === null && !this.#hasEscalated && !this.#nesting.isOuterAhead;
+    return this.#place === null && !this.#hasEscalated;
   }
 
   #updatePlace({ tx, bodyMs, attemptMs }: Conflict): void {
@@ -213,7 +199,6 @@ export class Contention {
 
   async #escalate(key: ByteString | null): Promise<true> {
     this.#hasEscalated = true;
-    if (this.#nesting.isOuterAhead) return await this.#backOff();
     const name = this.#settings.lockName ?? lockNameOf(key);
     const result = await maybeAcquire(this.#context, name, this.#patience, this.#signal);
     this.#isLockCrowded = result === "crowded";
@@ -248,7 +233,7 @@ export class Contention {
   #latestTurn(): Turn {
     const nowMs = this.#context.runtime.clock.nowMs();
     if (this.#turn === null || nowMs >= this.#turn.nextAtMs) {
-      this.#turn = new Turn(this.#context, this.#nesting, this.#patience, this.#turn);
+      this.#turn = new Turn(this.#context, this.#patience, this.#turn);
     }
     return this.#turn;
   }

@@ -5,7 +5,6 @@ import { op, type RangeResult } from "../../../etcd/kv/op.ts";
 import { revokeLease } from "../../../etcd/session/leases.ts";
 import { onAbort, pause } from "../../../support/async/abort.ts";
 import { type Footprint, isIn } from "../attempt/footprint.ts";
-import type { Nesting } from "../attempt/nesting.ts";
 import { RESERVATIONS_MAX, TURN_MS_MAX } from "./limits.ts";
 import { type RunningAttempt, untilLost } from "./lost-attempt.ts";
 import type { Patience } from "./patience.ts";
@@ -41,7 +40,6 @@ export class Turn {
   /** Whether it has started during an earlier turn on its keys, for lack of patience. */
   isOverlapping = false;
   readonly #context: ClientContext;
-  readonly #nesting: Nesting;
   readonly #patience: Patience;
   /** The earlier turns of its transaction. */
   readonly #earlierCount: number;
@@ -57,19 +55,15 @@ export class Turn {
   #checking: AbortController | null = null;
   #stopWatchingClose: (() => void) | null = null;
 
-  constructor(context: ClientContext, nesting: Nesting, patience: Patience, previous: Turn | null) {
+  constructor(context: ClientContext, patience: Patience, previous: Turn | null) {
     this.#context = context;
-    this.#nesting = nesting;
     this.#patience = patience;
     this.#earlierCount = previous === null ? 0 : previous.#earlierCount + 1;
   }
 
-  /** The revision that orders it among other turns: its own or an outer turn's, else Infinity. */
+  /** The revision that orders it among other turns, or Infinity until it has one. */
   get rank(): number {
-    return Math.min(
-      this.#nesting.outerRank,
-      this.#written?.createRevision ?? Number.POSITIVE_INFINITY,
-    );
+    return this.#written?.createRevision ?? Number.POSITIVE_INFINITY;
   }
 
   get isOver(): boolean {
