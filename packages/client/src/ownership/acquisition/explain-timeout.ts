@@ -113,7 +113,7 @@ export function withOwnHolder(
 ): ConclaveError {
   const { host, pid } = originOf(context.runtime);
   const holder = { ...unknownHolderOf(name), host, pid, key, fence: createRevision };
-  const why = "held by another serial request under the same lock, in this process";
+  const why = "held by another reentrant request under the same lock, in this process";
   return blockedBy(holder, timeout, `${timeout.message}: ${why}`);
 }
 

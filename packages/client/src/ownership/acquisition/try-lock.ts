@@ -14,6 +14,7 @@ import { LastChecks } from "../holds/last-check.ts";
 import { deleteIfSame, PendingReleases } from "../mutex/cleanup.ts";
 import { nobodyIn } from "../mutex/entry.ts";
 import { queueOf } from "../mutex/entry-requests.ts";
+import { isKeyOf, keyTextOf, longerNameError } from "../mutex/longer-names.ts";
 import type { Entry } from "../mutex/mutex.ts";
 import {
   assertAgreement,
@@ -80,7 +81,11 @@ async function race(entry: Entry, lost: number, signal: AbortSignal): Promise<bo
 /** Whether the keys that a failed creation has read prove that the claim would have to wait. */
 function isTaken(entry: Entry, keys: readonly KeyValue[]): boolean {
   // Other leased keys, such as registrations, can fail a condition too.
-  const others = keys.filter((key) => hasEntryKey(key) && !isAbandoned(entry, key));
+  const isOwnName = ({ keyText }: KeyValue) =>
+    entry.names.includes(keyText.slice(0, keyText.lastIndexOf("/")));
+  const others = keys.filter(
+    (key) => hasEntryKey(key) && isOwnName(key) && !isAbandoned(entry, key),
+  );
   const ahead = entriesIn(others);
   // A conflict of claims is an error, and takes a read of the whole queue to confirm.
   return disagreement(entry.claim, ahead) === null && obstacles(entry.claim, ahead).length > 0;
@@ -118,6 +123,20 @@ function mustWait(
   return queues.some(({ ahead }) => obstacles(claim, ahead).length > 0);
 }
 
+/** @throws ConclaveError FAILED_PRECONDITION also if only the entries of longer names block it */
+function isBlockedByOwnName(entry: NewEntry, queues: readonly Pick<QueueView, "ahead">[]): boolean {
+  const own = queues.map(({ ahead }, at) => ({
+    ahead: ahead.filter((each) => isKeyOf(entry.names[at]!, keyTextOf(each))),
+  }));
+  if (mustWait(entry, own)) return true;
+  for (const [at, name] of entry.names.entries()) {
+    const { ahead } = queues[at]!;
+    if (!mustWait({ names: [name], claim: entry.claim }, [{ ahead }])) continue;
+    throw longerNameError(name, ahead.map(keyTextOf).find((key) => !isKeyOf(name, key))!);
+  }
+  return false;
+}
+
 /** An entry before its creation. A timed lock has no keys yet. */
 type NewEntry = Pick<Entry, "context" | "names" | "claim" | "keys">;
 
@@ -153,7 +172,7 @@ export async function checkQueues(
   // A late request may have created the entry itself. The next attempt finds it.
   const isOther = (key: KeyValue) => !abandoned.includes(key) && !keys.includes(key.keyText);
   const queues = results.map(({ items }) => ({ ahead: entriesIn(items.filter(isOther)) }));
-  if (mustWait(entry, queues)) return null;
+  if (isBlockedByOwnName(entry, queues)) return null;
   const remove = ({ key, createRevision }: KeyValue) =>
     deleteIfSame(context, key, { createRevision }, { signal });
   await Promise.all(abandoned.map(remove));

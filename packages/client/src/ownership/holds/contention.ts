@@ -1,6 +1,7 @@
 import { claimOf } from "@conclave/wire";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { untilEvent } from "../../etcd/watch/until-event.ts";
+import { isKeyOf, keyTextOf } from "../mutex/longer-names.ts";
 import type { Entry } from "../mutex/mutex.ts";
 import { blocks, entriesIn, queuePrefix, waitersIn } from "../mutex/order.ts";
 import { LocalQueues } from "../waiting/local-queue.ts";
@@ -13,10 +14,13 @@ import { QueueWatches } from "../waiting/queue-watch.ts";
 export function untilContended(entry: Entry, over: AbortSignal): Promise<void> {
   const { context, names, claim, createRevision: after } = entry;
   const hasWaiter = async (name: string, newcomers: readonly KeyValue[]): Promise<boolean> => {
-    if (claim.kind !== "permits") return newcomers.some(({ text }) => blocks(claim, claimOf(text)));
+    const own = newcomers.filter(({ keyText }) => isKeyOf(name, keyText));
+    if (claim.kind !== "permits") return own.some(({ text }) => blocks(claim, claimOf(text)));
     // Whether permits run out depends on the whole queue.
     const { items } = await context.kv.getAll({ prefix: queuePrefix(name) });
-    return waitersIn(entriesIn(items)).some((each) => each.createRevision > after);
+    return waitersIn(entriesIn(items)).some(
+      (each) => each.createRevision > after && isKeyOf(name, keyTextOf(each)),
+    );
   };
   const watch = (name: string, resolve: () => void) =>
     context.singleton(QueueWatches).open("queued", name, {

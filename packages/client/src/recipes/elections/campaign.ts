@@ -14,6 +14,7 @@ import {
   type ElectionValue,
   electionBytes,
 } from "./leader.ts";
+import { pastLongerNames } from "./longer-names.ts";
 import { priorityMark } from "./priority.ts";
 import { Term, transferMark } from "./term.ts";
 
@@ -83,7 +84,7 @@ async function campaignOnce(
       acquisition.onWaitingForOthers();
       try {
         const waiting = {
-          shortcut: shortcutOf(entry),
+          shortcut: pastLongerNames(entry, shortcutOf(entry)),
           lastAttempt: acquisition.lastAttemptOf(entry),
         };
         const grant = await entry.untilGranted(signal, waiting);

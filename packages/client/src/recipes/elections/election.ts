@@ -13,6 +13,7 @@ import {
   type ResumeOptions,
 } from "./leader.ts";
 import { observeLeader, readCandidates, readFirst } from "./observe.ts";
+import { OwnTerms } from "./own-terms.ts";
 import { checkedPriority } from "./priority.ts";
 import { resumeTerm } from "./resume.ts";
 import type { Term } from "./term.ts";
@@ -56,9 +57,26 @@ export class Election {
   }
 
   /**
+   * Whether this client leads now, by the local clock and without a request. It can change at any
+   * moment, so use it for a status page or a metric, and do a leader's work in {@link lead}.
+   * @example
+   * ```ts
+   * const election = client.election("status");
+   * await using term = await election.campaign();
+   * const leader = await election.leader();
+   * console.log(election.isLeader); // true
+   * console.log(`${leader?.host} (pid ${leader?.pid}) leads with the fence ${term.fence}`);
+   * ```
+   */
+  get isLeader(): boolean {
+    return this.#context.singleton(OwnTerms).has(this.name);
+  }
+
+  /**
    * Waits to be elected.
    * @throws ConclaveError TIMEOUT or CANCELLED, after which the candidacy is withdrawn; SessionLostError if there is no
-   *   `timeout` and the candidate loses its place together with its session: pass `FOREVER`, or use {@link lead}
+   *   `timeout` and the candidate loses its place together with its session: pass `FOREVER`, or use {@link lead};
+   *   ConclaveError FAILED_PRECONDITION if only a longer name, such as `jobs/cleanup` for `jobs`, is ahead
    */
   async campaign(options: CampaignOptions = {}): Promise<Term> {
     checkSurplus(arguments, 1);

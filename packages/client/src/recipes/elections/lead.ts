@@ -1,7 +1,7 @@
 import type { TermResult } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { isCausedBy } from "../../lifecycle/callback-errors.ts";
-import { warnIfLazy } from "../../lifecycle/lazy-results.ts";
+import { refuseLazy } from "../../lifecycle/lazy-results.ts";
 import { type CallbackEnd, runCallback } from "../../lifecycle/run-callback.ts";
 import { settleMsOf } from "../../lifecycle/settling.ts";
 import { ErrorReporter, type Supervision, supervise } from "../../lifecycle/supervisor.ts";
@@ -144,8 +144,8 @@ export async function lead(
       }
       const { clock } = context.runtime;
       const startedMs = clock.nowMs();
-      let end = await runCallback(clock, () => body(term), term.ending, graceMs);
-      if (end.kind === "returned") warnIfLazy(end.value, "election", name);
+      const call = async () => refuseLazy(await body(term), "election", name);
+      let end = await runCallback(clock, call, term.ending, graceMs);
       const isUnasked = end.kind === "returned" && !term.ending.aborted;
       earlyReturns.onEnd(isUnasked, clock.nowMs() - startedMs);
       if (end.kind === "overran") {

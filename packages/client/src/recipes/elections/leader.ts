@@ -1,4 +1,5 @@
 import { isAnyArrayBuffer } from "node:util/types";
+import type { LeaseProcess } from "@conclave/wire";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { type Bytes, bytesFrom, withoutBom } from "../../etcd/kv/keys.ts";
 import type { Session } from "../../etcd/session/session.ts";
@@ -33,9 +34,18 @@ export class Leader {
   readonly key: string;
   /** The value as text. */
   readonly text: string;
+  /**
+   * The host name of its process. Only {@link Election.leader} looks it up, and only a Conclave
+   * server knows it, for candidates of this SDK. Otherwise it is null.
+   */
+  readonly host: string | null;
+  /** The ID of its process, if the {@link host} is known. */
+  readonly pid: number | null;
 
   /** @internal */
-  constructor(kv: KeyValue) {
+  constructor(kv: KeyValue, process: LeaseProcess | null = null) {
+    this.host = process?.host ?? null;
+    this.pid = process?.pid ?? null;
     this.value = kv.value;
     this.fence = new Fence(kv.createRevision);
     this.key = kv.keyText;

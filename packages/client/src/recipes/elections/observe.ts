@@ -3,10 +3,12 @@ import type { ClientContext } from "../../etcd/context.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import type { RangeOptions, RangeResult } from "../../etcd/kv/op.ts";
 import { PatientReads } from "../../etcd/kv/patient-reads.ts";
+import { processOfLease } from "../../etcd/session/lease-process.ts";
 import { untilFirst } from "../../etcd/watch/until-event.ts";
 import { ErrorReporter } from "../../lifecycle/supervisor.ts";
+import { isEntryOf, isKeyOf } from "../../ownership/mutex/longer-names.ts";
 import { isEntry, queuePrefix } from "../../ownership/mutex/order.ts";
-import type { CallOptions } from "../../support/arguments/limits.ts";
+import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import {
   BACKGROUND_DELAY,
   isCertificateFailure,
@@ -22,12 +24,16 @@ export async function readFirst(
   options: CallOptions,
 ): Promise<Leader | null> {
   const { leader } = await readLeader(context, name, options);
-  return leader && new Leader(leader);
+  if (leader === null) return null;
+  return new Leader(
+    leader,
+    await processOfLease(context.transport, leader.leaseId, limitsOf(options)),
+  );
 }
 
 const OLDEST_FIRST = { sort: { by: "create" } } as const;
 
-/** The keys below the name, oldest first. Those that {@link isEntry} accepts are the candidates. */
+/** The keys below the name, oldest first. Those that {@link isEntryOf} accepts are the candidates. */
 function readQueue({ kv }: ClientContext, name: string, options: CallOptions & RangeOptions) {
   return kv.getAll({ prefix: queuePrefix(name) }, { ...options, ...OLDEST_FIRST });
 }
@@ -38,26 +44,32 @@ export async function readCandidates(
   name: string,
   options: CallOptions,
 ): Promise<readonly KeyValue[]> {
-  return (await readQueue(context, name, options)).items.filter(isEntry);
+  return (await readQueue(context, name, options)).items.filter((pair) => isEntryOf(name, pair));
 }
 
-/** The first candidate in the queue, and the revision at which that was read. */
-type FoundLeader = { readonly leader: KeyValue | null; readonly revision: number };
+interface FoundLeader {
+  /** The first entry in the queue. If it belongs to a longer name, no candidate can lead. */
+  readonly first: KeyValue | null;
+  readonly leader: KeyValue | null;
+  readonly revision: number;
+}
 
 export function readLeader(
   context: ClientContext,
   name: string,
   options: CallOptions,
 ): Promise<FoundLeader> {
-  return findLeader((range) => readQueue(context, name, { ...options, ...range }));
+  return findLeader(name, (range) => readQueue(context, name, { ...options, ...range }));
 }
 
 async function findLeader(
+  name: string,
   read: (range: RangeOptions) => Promise<RangeResult>,
 ): Promise<FoundLeader> {
   let { items, revision } = await read({ limit: 1 });
   if (!items.every(isEntry)) ({ items, revision } = await read({}));
-  return { leader: items.find(isEntry) ?? null, revision };
+  const first = items.find(isEntry) ?? null;
+  return { first, leader: first && isKeyOf(name, first.keyText) ? first : null, revision };
 }
 
 /** Implements {@link Election.observe}. It continues through broken streams, compactions and outages. */
@@ -68,6 +80,7 @@ export async function* observeLeader(
 ): AsyncGenerator<Leader | null, void, undefined> {
   const reporter = new ErrorReporter(`observing ${JSON.stringify(name)}`, "CONCLAVE_OBSERVE");
   let shown: KeyValue | null | undefined;
+  let first: KeyValue | null = null;
   let watchFrom: number | null = null;
   const retryIf = (error: unknown): boolean => {
     if (isKind(error, "invalid") || (shown === undefined && isKind(error, "denied"))) return false;
@@ -84,11 +97,13 @@ export async function* observeLeader(
       const from = watchFrom;
       watchFrom = null;
       if (from !== null) {
-        if (shown) await untilFirst(context, "any", { key: shown.key }, from, signal);
+        if (first) await untilFirst(context, "any", { key: first.key }, from, signal);
         else await untilFirst(context, "put", { prefix: queuePrefix(name) }, from, signal);
       }
-      const { leader, revision } = await findLeader(read);
-      watchFrom = revision + 1;
+      const found = await findLeader(name, read);
+      const { leader } = found;
+      first = found.first;
+      watchFrom = found.revision + 1;
       const isNew = shown === undefined || hasChanged(shown, leader);
       shown = leader;
       if (isNew) return leader;

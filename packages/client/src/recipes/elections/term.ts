@@ -17,6 +17,7 @@ import { ConclaveError } from "../../support/errors/errors.ts";
 import { isUncertain } from "../../support/runtime/retry.ts";
 import { type ElectionValue, electionBytes, type Leader } from "./leader.ts";
 import { readCandidates } from "./observe.ts";
+import { OwnTerms } from "./own-terms.ts";
 
 /** Candidates that can step back in one transaction. Each takes three of its 128 operations and conditions. */
 const STEP_BACK_MAX = 40;
@@ -149,9 +150,17 @@ export class Term extends Hold {
 
   /** @internal */
   constructor(grant: Grant, value: ElectionValue, onOver: () => Promise<void>) {
-    super(grant, { onOver, release: () => grant.entry.release(resultMarkOf(this)) });
+    const terms = grant.entry.context.singleton(OwnTerms);
+    super(grant, {
+      release: () => grant.entry.release(resultMarkOf(this)),
+      onOver: () => {
+        terms.delete(this);
+        return onOver();
+      },
+    });
     this.#leaseId = grant.entry.leaseId;
     this.#value = electionBytes(value);
+    terms.add(this);
   }
 
   /** The value that observers see: the one of the campaign, or the last one proclaimed. */

@@ -1,7 +1,9 @@
 import { compare } from "../../etcd/kv/compare.ts";
+import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { type Op, op } from "../../etcd/kv/op.ts";
 import { discardEntry } from "../../ownership/mutex/cleanup.ts";
 import { STOLEN } from "../../ownership/mutex/entry.ts";
+import { isKeyOf, longerNameError } from "../../ownership/mutex/longer-names.ts";
 import type { Entry } from "../../ownership/mutex/mutex.ts";
 import { isEntry, queuePrefix } from "../../ownership/mutex/order.ts";
 import { isUncertain } from "../../support/runtime/retry.ts";
@@ -14,6 +16,7 @@ const VICTIMS_AT_A_TIME = 60;
  * tells its holder that it was stolen, and then deleted.
  * @param onTaken called when a victim has lost its entry, or may have
  * @returns false when no earlier entry is left
+ * @throws ConclaveError FAILED_PRECONDITION if one belongs to a longer name, and must stay
  */
 export async function stealSome(
   entry: Entry,
@@ -22,9 +25,7 @@ export async function stealSome(
   onTaken: () => void,
 ): Promise<boolean> {
   const { context, leaseId } = entry;
-  const ahead = { maxCreateRevision: entry.createRevision - 1, signal };
-  const { items } = await context.kv.getAll({ prefix: queuePrefix(name) }, ahead);
-  const victims = items.filter(isEntry).slice(0, VICTIMS_AT_A_TIME);
+  const victims = await nextVictims(entry, name, signal);
   if (victims.length === 0) return false;
   // A key that was deleted meanwhile must not be created again.
   const stillThere = victims.map((it) =>
@@ -56,6 +57,15 @@ export async function stealSome(
   }
   onTaken();
   return true;
+}
+
+async function nextVictims(thief: Entry, name: string, signal: AbortSignal): Promise<KeyValue[]> {
+  const ahead = { maxCreateRevision: thief.createRevision - 1, signal };
+  const { items } = await thief.context.kv.getAll({ prefix: queuePrefix(name) }, ahead);
+  const entries = items.filter(isEntry);
+  const other = entries.find(({ keyText }) => !isKeyOf(name, keyText));
+  if (other !== undefined) throw longerNameError(name, other.keyText);
+  return entries.slice(0, VICTIMS_AT_A_TIME);
 }
 
 async function deleteIfMarked(thief: Entry, key: Uint8Array, signal: AbortSignal): Promise<void> {
