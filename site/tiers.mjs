@@ -29,7 +29,7 @@ export const ADVANCED_MEMBERS = {
   LockOptions: ["delay", "retain", "session", "steal", "within"],
   Locks: ["fromToken"],
   Ownership: ["guard"],
-  RequestOptions: ["reentrant", "releaseInBackground", "serial"],
+  RequestOptions: ["reentrant", "releaseInBackground"],
   SessionOptions: ["keepalive", "margin", "renewWhile", "stallLimit"],
   Shards: ["resize"],
   TimedLock: ["guard"],

@@ -125,7 +125,7 @@ export const PATIENT: Readonly<Record<string, Program>> = {
 };
 
 export const NESTED: Readonly<Record<string, Program>> = {
-  async "starts a follow-up under serial, and does not await it"({ locks }) {
+  async "starts a follow-up under a reentrant lock, and does not await it"({ locks }) {
     const use = (name: string, body: () => unknown = () => {}) =>
       locks.request(name, { reentrant: true }, body);
     let followUp: Promise<unknown> | undefined;
@@ -134,7 +134,7 @@ export const NESTED: Readonly<Record<string, Program>> = {
       followUp = use("b");
       await sleep(100);
     };
-    await locks.request(["a", "b"], { reentrant: true, serial: true }, () =>
+    await locks.request(["a", "b"], { reentrant: true }, () =>
       Promise.all([use("a", first), use("b", () => sleep(20).then(() => use("a")))]),
     );
     await followUp;

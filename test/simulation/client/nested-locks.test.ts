@@ -123,61 +123,28 @@ describe("a wait that may never end", () => {
 });
 
 describe("reentrant requests side by side", () => {
-  const warnings = (body: (sim: Simulation) => Promise<unknown>) =>
-    warningsOf("CONCLAVE_REENTRANT", body);
   const reentrant = { reentrant: true } as const;
-  const serial = { reentrant: true, serial: true } as const;
 
-  test("may wait for each other, and cause one warning", async () => {
-    const seen = await warnings(async (sim) => {
+  test("take turns, at every depth", () =>
+    simulate({ members: 1 }, async (sim) => {
       const { locks } = sim.client();
-      const produced = deferred<void>();
-      const tasks = [() => produced.promise, () => produced.resolve(), nothing];
-      await locks.request("a", reentrant, () =>
-        Promise.all(tasks.map((task) => locks.request("a", reentrant, task))),
-      );
-    });
-    expect(seen).toEqual([expect.stringMatching(/"a" run concurrently.*serial: true/)]);
-  });
-
-  test("cause no warning if they are sequential, shared, or for different names", async () => {
-    const seen = await warnings(async (sim) => {
-      const { locks } = sim.client();
-      const use = (name: string, options: RequestOptions = {}) =>
-        locks.request(name, { ...reentrant, ...options }, () => sim.sleep(10));
-      await locks.request(["a", "b"], reentrant, async () => {
-        await locks.request("a", reentrant, () => use("a").then(() => use("b")));
-        await Promise.all([use("a"), use("b")]);
-        await Promise.all([use("a", { mode: "shared" }), use("a", { mode: "shared" })]);
-      });
-    });
-    expect(seen).toEqual([]);
-  });
-
-  test.each([
-    ["the outer request", serial, reentrant],
-    ["the inner requests", reentrant, serial],
-  ])("take turns, at every depth, with serial on %s", async (_title, outer, inner) => {
-    let balance = 0;
-    const seen = await warnings(async (sim) => {
-      const { locks } = sim.client();
+      let balance = 0;
       const twice = (task: () => Promise<unknown>) => () =>
-        Promise.all([1, 2].map(() => locks.request("a", inner, task)));
+        Promise.all([1, 2].map(() => locks.request("a", reentrant, task)));
       const deposit = async () => {
         const before = balance;
         await sim.sleep(10);
         balance = before + 1;
       };
-      await locks.request("a", outer, twice(twice(twice(deposit))));
-    });
-    expect([balance, seen]).toEqual([8, []]);
-  });
+      await locks.request("a", reentrant, twice(twice(twice(deposit))));
+      expect(balance).toBe(8);
+    }));
 
   test("that take turns keep their order when one times out, or leaves a nested request running", () =>
-    warnings(async (sim) => {
+    simulate({ members: 1 }, async (sim) => {
       const { locks } = sim.client();
       const order: string[] = [];
-      await locks.request("a", serial, async () => {
+      await locks.request("a", reentrant, async () => {
         await locks.request("a", reentrant, () => {
           void locks.request("a", reentrant, () => sim.sleep("2s").then(() => order.push("first")));
         });
@@ -189,7 +156,7 @@ describe("reentrant requests side by side", () => {
       expect(order).toEqual(["first", "last"]);
     }));
 
-  test("with serial never conflict or hang, whatever their names and modes", async () => {
+  test("never conflict or hang, whatever their names and modes", async () => {
     const kinds = [["a"], ["b"], ["a", "b"]].flatMap((names) =>
       (["shared", "exclusive"] as const).map((mode) => ({ names, mode })),
     );
@@ -198,7 +165,7 @@ describe("reentrant requests side by side", () => {
       [one.mode, other.mode].includes("exclusive") &&
       one.names.some((name) => other.names.includes(name));
     let ended = 0;
-    const seen = await warnings(async (sim) => {
+    await simulate({ members: 1 }, async (sim) => {
       const { locks } = sim.client();
       const running = new Set<Kind>();
       const use = async (kind: Kind, enclosing: Kind | null) => {
@@ -217,19 +184,19 @@ describe("reentrant requests side by side", () => {
       };
       const nest = (enclosing: Kind | null): Promise<unknown> =>
         Promise.all(kinds.map((kind) => request(kind, enclosing)));
-      await locks.request(["a", "b"], serial, () => nest(null));
+      await locks.request(["a", "b"], reentrant, () => nest(null));
     });
-    expect([ended, seen]).toEqual([6 + 36, []]);
+    expect(ended).toBe(6 + 36);
   });
 
   test.each([
     ["for different names", ["a", "b"], "exclusive"],
     ["in shared mode", ["a", "a"], "shared"],
-  ] as const)("with serial run side by side %s", (_title, [first, second], mode) =>
+  ] as const)("run side by side %s", (_title, [first, second], mode) =>
     simulate({ members: 1 }, async (sim) => {
       const { locks } = sim.client();
       const produced = deferred<string>();
-      const [consumed] = await locks.request(["a", "b"], serial, () =>
+      const [consumed] = await locks.request(["a", "b"], reentrant, () =>
         Promise.all([
           locks.request(first, { ...reentrant, mode }, () => produced.promise),
           locks.request(second, { ...reentrant, mode, timeout: "1s" }, () => produced.resolve("x")),
@@ -240,7 +207,7 @@ describe("reentrant requests side by side", () => {
   );
 
   test.each<RequestOptions>([{}, { timeout: "1s" }])(
-    "with serial refuse one request of a lasting cycle: %o",
+    "refuse one request of a lasting cycle: %o",
     (options) =>
       simulate({ members: 1 }, async (sim) => {
         const { locks } = sim.client();
@@ -252,7 +219,7 @@ describe("reentrant requests side by side", () => {
             })
             .catch(({ code }) => code);
         const both = () => Promise.all([transfer("a", "b"), transfer("b", "a")]);
-        const ends = await locks.request(["a", "b"], serial, both);
+        const ends = await locks.request(["a", "b"], reentrant, both);
         expect(ends.sort()).toEqual(["FAILED_PRECONDITION", "done"]);
       }),
   );
@@ -260,7 +227,7 @@ describe("reentrant requests side by side", () => {
   test.each([
     ["begins", 10],
     ["closes", 200],
-  ])("with serial all succeed if a request that is not awaited %s a cycle", (_title, afterMs) =>
+  ])("all succeed if a request that is not awaited %s a cycle", (_title, afterMs) =>
     simulate({ members: 1 }, async (sim) => {
       const { locks } = sim.client();
       const order: string[] = [];
@@ -275,54 +242,28 @@ describe("reentrant requests side by side", () => {
         await sim.sleep("2s");
       };
       const second = () => sim.sleep(100).then(() => use("a", "nested"));
-      await locks.request(["a", "b"], serial, () =>
+      await locks.request(["a", "b"], reentrant, () =>
         Promise.all([use("a", "first", first), use("b", "second", second)]),
       );
       expect(order).toEqual(["first", "nested", "second", "follow-up"]);
     }),
   );
 
-  test("with serial start one at a time after the same request", async () => {
-    const seen = await warnings(async (sim) => {
+  test("start one at a time after the same request", () =>
+    simulate({ members: 1 }, async (sim) => {
       const { locks } = sim.client();
-      const useB = () => locks.request("b", serial, () => sim.sleep("1s"));
+      const useB = () => locks.request("b", reentrant, () => sim.sleep("1s"));
       const readA = () => locks.request("a", { ...reentrant, mode: "shared" }, useB);
+      const startMs = sim.nowMs;
       await locks.request(["a", "b"], reentrant, () => Promise.all([useB(), readA(), readA()]));
-    });
-    expect(seen).toEqual([]);
-  });
+      expect(sim.nowMs - startMs).toBeGreaterThanOrEqual(3_000);
+    }));
 
-  test("with serial wait for a name that a callback without serial is using", async () => {
-    const order: string[] = [];
-    const seen = await warnings(async (sim) => {
-      const { locks } = sim.client();
-      await locks.request(["a", "b"], reentrant, () =>
-        Promise.all([
-          locks.request("b", reentrant, () => sim.sleep("1s").then(() => order.push("first"))),
-          locks.request("a", reentrant, () => locks.request("b", serial, () => order.push("last"))),
-        ]),
-      );
-    });
-    expect([order, seen]).toEqual([["first", "last"], []]);
-  });
-
-  test("without serial cause a warning also if their names or modes differ", async () => {
-    const seen = await warnings(async (sim) => {
-      const { locks } = sim.client();
-      const shared = { ...reentrant, mode: "shared" } as const;
-      const use = (options: RequestOptions) => locks.request("a", options, () => sim.sleep(10));
-      await locks.request("a", reentrant, () =>
-        locks.request("a", shared, () => Promise.all([use(shared), use(reentrant)])),
-      );
-    });
-    expect(seen).toHaveLength(1);
-  });
-
-  test("with serial all finish during the grace period of a shutdown", () =>
+  test("all finish during the grace period of a shutdown", () =>
     simulate({ members: 1 }, async (sim) => {
       const client = sim.client();
       const book = () => client.locks.request("a", reentrant, () => sim.sleep("1s").then(() => 1));
-      const booking = client.locks.request("a", serial, () => Promise.all([1, 2, 3].map(book)));
+      const booking = client.locks.request("a", reentrant, () => Promise.all([1, 2, 3].map(book)));
       await sim.sleep(500);
       await client.close({ grace: "10s" });
       expect(await booking).toEqual([1, 1, 1]);
@@ -332,7 +273,7 @@ describe("reentrant requests side by side", () => {
     simulate({ members: 1 }, async (sim) => {
       const { locks, kv } = sim.client();
       let hasStarted = false;
-      const outer = locks.request("a", serial, async (lock) => {
+      const outer = locks.request("a", reentrant, async (lock) => {
         const first = locks.request("a", reentrant, () => sim.sleep("2s")).catch(nothing);
         const second = locks.request("a", reentrant, () => (hasStarted = true));
         await kv.delete(lock.key);
@@ -348,7 +289,7 @@ describe("reentrant requests side by side", () => {
       const produced = deferred<void>();
       const tasks = [() => produced.promise, () => produced.resolve()];
       const all = () => Promise.all(tasks.map((task) => locks.request("a", reentrant, task)));
-      locks.request("a", serial, all).catch(nothing);
+      locks.request("a", reentrant, all).catch(nothing);
       await sim.sleep("10s");
     });
     expect(seen).toHaveLength(1);

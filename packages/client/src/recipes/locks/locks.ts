@@ -1,7 +1,7 @@
 import type { ClientContext } from "../../etcd/context.ts";
 import { checkBytes } from "../../etcd/kv/keys.ts";
 import { causesOf, isStaleFence, noteCallbackError } from "../../lifecycle/callback-errors.ts";
-import { warnIfLazy } from "../../lifecycle/lazy-results.ts";
+import { refuseLazy } from "../../lifecycle/lazy-results.ts";
 import { acquireForTask } from "../../lifecycle/work-context.ts";
 import {
   Acquisition,
@@ -57,6 +57,7 @@ import {
   type TimedLockOptions,
 } from "./timed-acquisition.ts";
 import { TimedLock } from "./timed-lock.ts";
+import { checkOwner } from "./timed-owner.ts";
 
 export type { Lock, LockName } from "./options.ts";
 
@@ -67,7 +68,8 @@ const sectionOf = (lock: Lock | null) => lock?.section;
 /**
  * Named locks, granted in the order of the requests, across processes and clients. Go's `concurrency.Mutex`, `etcdctl lock`
  * and the `v3lock` service use the same queues. The shared key layout has two consequences:
- * - A lock named `order` also waits for the holder of `order/42`, so do not nest lock names.
+ * - A lock named `order` also waits for the holder of `order/42`, and a `try` or a `steal` that
+ *   only such a holder blocks fails with FAILED_PRECONDITION.
  * - This SDK ignores data without a lease below a lock's name, such as `order/42/state`, and the registrations of a service
  *   with the same name. Go and `etcdctl` wait for both, so keep data elsewhere, such as `state/order/42`.
  *
@@ -246,18 +248,25 @@ export class Locks {
 
   /**
    * Continues with the lock that a {@link TimedLock.token} refers to. The server confirms its fence
-   * and its remaining time, so the token may come from a browser.
-   * @returns null if the lock has ended or is in its last second, or the token was changed
+   * and its remaining time, so the token may come from a browser. Given `{ owner }` instead,
+   * continues with the lock on these names if that {@link TimedLockOptions.owner} holds it.
+   * @returns null if the lock has ended or has another owner; for a token, also in its last second,
+   *   or if the token was changed
    * @throws TypeError with the code INVALID_TOKEN if `token` is not the token of a timed lock on
    *   exactly these names; ConclaveError if the server cannot be reached
    */
   async resume(
     name: LockName,
-    token: string,
+    token: string | { readonly owner: string },
     options: CallOptions = {},
   ): Promise<TimedLock | null> {
     checkSurplus(arguments, 3);
     const names = namesOf(name);
+    if (typeof token === "object" && token !== null && "owner" in token) {
+      checkOptions(token, { owner: 0 });
+      checkOwner(token.owner);
+      return await TimedLock.ownedBy(this.#context, names, token.owner, options);
+    }
     const id = timedLockIdOf(names, token);
     return await this.#context.lifecycle.trackCall(
       TimedLock.resumed(this.#context, names, id, options),
@@ -265,9 +274,8 @@ export class Locks {
   }
 
   /**
-   * Like {@link resume}, but makes no request. The lock may have ended, and its fence is whatever
-   * the token says: reading it before a successful `verify` or `extend` causes the warning
-   * `CONCLAVE_UNCONFIRMED_FENCE`.
+   * Like {@link resume}, but makes no request. The lock may have ended, and its token may have been
+   * changed, so reading its fence before a successful `verify` or `extend` throws a TypeError.
    * @throws TypeError as {@link resume} does
    *
    * @example
@@ -319,14 +327,13 @@ export class Locks {
     throwIfLost(lock, "not-applied");
     let result: Result;
     try {
-      result = await runHeld(lock, body);
+      result = refuseLazy(await runHeld(lock, body), "lock", lock.name);
     } catch (error) {
       noteCallbackError(error);
       if (showsLoss(error, lock)) lock.isLossSeen = true;
       await this.#release(lock);
       throw error;
     }
-    warnIfLazy(result, "lock", lock.name);
     throwIfLost(lock, "unknown");
     if (!lock.settings.releasesInBackground) lock.isLossSeen = true;
     if ((await this.#release(lock)) === "already-lost") throw lock.lossFoundAtRelease();

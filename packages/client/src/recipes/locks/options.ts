@@ -135,7 +135,7 @@ export interface LockOptions {
  *     await lock.kv.put(`state/order/${id}`, "paid");
  *   });
  * const checkOut = (id: number) =>
- *   client.locks.request(`order/${id}`, { reentrant: true, serial: true }, () => pay(id)); // under the same lock
+ *   client.locks.request(`order/${id}`, { reentrant: true }, () => pay(id)); // under the same lock
  * await checkOut(42);
  *
  * await client.locks.request("order/43", { releaseInBackground: true }, () => {}); // one round trip
@@ -143,18 +143,12 @@ export interface LockOptions {
  */
 export interface RequestOptions extends LockOptions {
   /**
-   * Inside the body of another `reentrant` request for this name, runs immediately under the same lock instead of
-   * deadlocking. Requesting an exclusive lock inside a shared one throws. Nested requests that run side by side, as in
-   * `Promise.all`, do not exclude each other without `serial`; the warning `CONCLAVE_REENTRANT` reports them.
+   * Inside the body of another `reentrant` request for this name, runs under the same lock instead of
+   * deadlocking. Requesting an exclusive lock inside a shared one throws. Concurrent nested requests
+   * exclude each other, as those of different tasks do, so they must not wait for each other.
    * The lock keeps the `maxHold`, `delay` and `session` of the outermost request.
    */
   readonly reentrant?: boolean | undefined;
-  /**
-   * With `reentrant`: nested requests exclude each other, as the requests of different tasks do.
-   * Those that conflict must therefore not wait for each other. It applies to this request and to
-   * all inside it, so set it on the outermost. Default false.
-   */
-  readonly serial?: boolean | undefined;
   /**
    * Settles as soon as the body has, without waiting for the server to confirm the release. This saves one of the two round trips.
    * Other clients may find the lock held for a moment longer, and a deletion of the lock that this client had not noticed when the
@@ -181,7 +175,6 @@ export const LOCK_RULES: Rules<LockOptions> = {
 export const REQUEST_RULES: Rules<RequestOptions> = {
   ...LOCK_RULES,
   reentrant: 0,
-  serial: 0,
   releaseInBackground: 0,
 };
 
@@ -204,7 +197,6 @@ export interface ResolvedLockOptions {
   /** 0: it is not retained. */
   readonly retainMs: number;
   readonly steals: boolean;
-  readonly isSerial: boolean;
   readonly releasesInBackground: boolean;
   readonly within: readonly Hold[];
   readonly session: LockOptions["session"];
@@ -237,7 +229,6 @@ export function resolveLockOptions(
   const within = withinOf(options);
   const steals = stealsOf(options, claim);
   const delayMs = delayMsOf(options);
-  if (options.serial && !options.reentrant) throw new TypeError("serial requires reentrant");
   const isPlain = delayMs === 0 && !steals && names.length === 1 && claim.kind === "exclusive";
   const retainMs = retainMsOf(options, isPlain);
   return {
@@ -248,7 +239,6 @@ export function resolveLockOptions(
     delayMs,
     retainMs,
     steals,
-    isSerial: Boolean(options.serial),
     releasesInBackground: Boolean(options.releaseInBackground),
     within,
     session: options.session,
@@ -300,15 +290,13 @@ function retainMsOf({ retain, session }: LockOptions, isPlain: boolean): number 
 export function namesOf(given: string | Iterable<string>): readonly string[] {
   if (typeof given === "string") return [nameOf(given)];
   const name = typeof given === "object" && given?.[Symbol.iterator] ? [...given] : [given];
-  const names = name.map((each) => nameOf(each)).sort();
+  const names = [...new Set(name.map((each) => nameOf(each)))].sort();
   must(names.length > 0, "name", "a string or a non-empty array of strings", given);
   if (names.length > LOCK_NAMES_MAX) {
     throw new RangeError(
       `a lock must have at most ${LOCK_NAMES_MAX} names; received ${names.length}`,
     );
   }
-  const twice = names.find((each, at) => names[at - 1] === each);
-  if (twice !== undefined) throw new TypeError(`duplicate lock name ${JSON.stringify(twice)}`);
   return names;
 }
 
@@ -331,17 +319,17 @@ const quotedHost = memoizeLast((host: string) => JSON.stringify(host));
 /** The JSON value of the queue entry, which describes the requester. */
 export function entryValue(
   runtime: Runtime,
-  { label }: LockOptions,
+  { label, owner }: { readonly label?: LockOptions["label"]; readonly owner?: string | undefined },
   claim: Claim,
   names: readonly string[],
 ): string {
   must(label === undefined || representsValue(String(label), label), "label", "a string", label);
   const { host, pid } = originOf(runtime);
   const since = isoTimeOf(wallNowMs(runtime));
-  if (label == null && names.length === 1 && claim.kind === "exclusive") {
+  if (label == null && owner === undefined && names.length === 1 && claim.kind === "exclusive") {
     return `{"host":${quotedHost(host)},"pid":${pid},"since":"${since}"}`;
   }
-  const requester = { host, pid, label: label == null ? undefined : String(label) };
+  const requester = { host, pid, label: label == null ? undefined : String(label), owner };
   const several = names.length > 1 && { names };
   return JSON.stringify({ ...requester, since, ...several, ...claimFields(claim) });
 }

@@ -1,8 +1,8 @@
 /**
  * Reentrant requests: those inside the callback of another one run under its lock.
  *
- * With `serial`, a request waits for the conflicting requests that do not enclose it, as it would
- * for those of another task. Requests conflict if they share a name and one of them is exclusive.
+ * A request waits for the conflicting requests that do not enclose it, as it would for those of
+ * another task. Requests conflict if they share a name and one of them is exclusive.
  */
 import { type Deferred, deferred } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
@@ -12,19 +12,17 @@ import { isTimeout, withOwnHolder } from "../../ownership/acquisition/explain-ti
 import type { Hold } from "../../ownership/holds/hold.ts";
 import { inDoubt, orAborted } from "../../support/async/abort.ts";
 import { ConclaveError, hasCode } from "../../support/errors/errors.ts";
-import { warn } from "../../support/errors/warn.ts";
 import { Deadlocks } from "./deadlock.ts";
 import type { Body, ResolvedLockOptions } from "./options.ts";
 import { frames, runIn } from "./task-holds.ts";
 
-const WARNED_NAMES_MAX = 20;
 /**
  * How long a cycle of waits may last. It ends by itself if a callback in it does not await its
  * nested request, and only time can show that. ms
  */
 const CYCLE_MS_MAX = 3_000;
 
-type ReentryOptions = Pick<ResolvedLockOptions, "names" | "claim" | "isSerial">;
+type ReentryOptions = Pick<ResolvedLockOptions, "names" | "claim">;
 
 /** One reentrant request. It is open until its callback and every reentry inside it have ended. */
 interface Reentry extends ReentryOptions {
@@ -89,9 +87,8 @@ export async function runOutermost<Result>(
 }
 
 /**
- * Runs `body` under a lock that this task holds already. Without `serial` it starts at once,
- * because tasks that depend on each other would otherwise hang.
- * @param limits those of the wait with `serial`
+ * Runs `body` under a lock that this task holds already.
+ * @param limits those of the wait for concurrent requests under that lock
  * @throws LockLostError if the lock was lost, with the outcome "unknown" if `body` has run;
  *   ConclaveError FAILED_PRECONDITION if the wait is part of a lasting cycle
  */
@@ -104,8 +101,8 @@ export async function runInside<Result>(
   const parent = reentries().findLast((reentry) => reentry.lock === lock)!;
   const reentry = open(lock, options, parent);
   try {
-    if (reentry.isSerial && blockerOf(reentry) !== null) await startWhenUnblocked(reentry, limits);
-    else start(reentry);
+    if (blockerOf(reentry) !== null) await startWhenUnblocked(reentry, limits);
+    else reentry.running.add(reentry);
     lock.assert();
     const result = await runIn(reentry, () => body(lock));
     if (lock.isOver) throw inDoubt(lock.lost.reason, "the callback has run");
@@ -115,12 +112,6 @@ export async function runInside<Result>(
     void close(reentry);
     reentry.returned.resolve();
   }
-}
-
-function start(reentry: Reentry): void {
-  const { lock, running } = reentry;
-  if (rivalOf(reentry) !== null) warnOfOverlap(lock);
-  running.add(reentry);
 }
 
 async function startWhenUnblocked(reentry: Reentry, limits: CallLimits): Promise<void> {
@@ -146,7 +137,7 @@ async function startWhenUnblocked(reentry: Reentry, limits: CallLimits): Promise
     lock.assert();
   }
   // Before the caller resumes, because other reentries may have waited for the same blocker.
-  start(reentry);
+  reentry.running.add(reentry);
 }
 
 /**
@@ -210,19 +201,10 @@ function encloses(outer: Reentry, inner: Reentry): boolean {
   return false;
 }
 
-/** Warns once for each of a client's first names. */
-function warnOfOverlap({ context, name }: Hold): void {
-  const message =
-    `reentrant requests for ${JSON.stringify(name)} run concurrently under one lock, so they do not exclude each other. ` +
-    "Await each before you start the next, or pass { serial: true } to the outermost request so that they do";
-  warn("CONCLAVE_REENTRANT", message, { owner: context, key: name, keysMax: WARNED_NAMES_MAX });
-}
-
 function open(lock: Hold, options: ReentryOptions, parent: Reentry | null): Reentry {
   const reentry: Reentry = {
     names: options.names,
     claim: options.claim,
-    isSerial: options.isSerial || parent?.isSerial === true,
     lock,
     parent,
     children: [],

@@ -47,11 +47,18 @@ import {
   type Written,
 } from "./timed-keys.ts";
 import { LATE_RESPONSES_MAX, lateError, lockTtlMs, TimedLock } from "./timed-lock.ts";
+import { checkOwner } from "./timed-owner.ts";
 
 /** The options of {@link Locks.acquireFor} and {@link Locks.tryFor}. */
-export type TimedLockOptions = Pick<LockOptions, "timeout" | "signal" | "label">;
+export interface TimedLockOptions extends Pick<LockOptions, "timeout" | "signal" | "label"> {
+  /**
+   * Lets any process find the lock with `locks.resume(name, { owner })`, to extend or release it
+   * without its token. A second request of the same owner waits like any other. Default: none.
+   */
+  readonly owner?: string | undefined;
+}
 
-const RULES: Rules<TimedLockOptions> = { ...CALL_RULES, label: 0 };
+const RULES: Rules<TimedLockOptions> = { ...CALL_RULES, label: 0, owner: 0 };
 
 /** A granted entry on the lease of a timed lock. Its time may have run out meanwhile. */
 interface TimedGrant {
@@ -77,6 +84,7 @@ export function resolveTimedRequest(
   checkNoCallback(options);
   const [names, ttlMs] = [namesOf(given), lockTtlMs(ttl)];
   const limits = acquisitionLimitsOf(limitsOf(options, RULES));
+  if (options.owner !== undefined) checkOwner(options.owner);
   return { names, ttlMs, limits, value: entryValue(runtime, options, EXCLUSIVE, names) };
 }
 

@@ -19,7 +19,6 @@ import {
 import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { LockLostError, type Outcome } from "../../support/errors/errors.ts";
-import { ONCE, warn } from "../../support/errors/warn.ts";
 import type { TimedLockChange } from "../../support/runtime/runtime.ts";
 import {
   awaitCleanup,
@@ -29,6 +28,7 @@ import {
   revokeEventually,
   type Written,
 } from "./timed-keys.ts";
+import { findOwned } from "./timed-owner.ts";
 
 /**
  * How often a lock is acquired or extended although each response arrives after its time has run
@@ -38,9 +38,6 @@ export const LATE_RESPONSES_MAX = 3;
 
 const CHECK_TIME =
   "Use a longer ttl or extend it, and check remaining() or verify() during the work";
-
-const UNCONFIRMED =
-  "the server has not confirmed its token, which may have been changed. Use await locks.resume(name, token) instead of fromToken";
 
 /**
  * An exclusive lock that lasts for a given time, even if its process exits. Any process that has
@@ -71,10 +68,10 @@ export class TimedLock {
   readonly name: string;
   /**
    * Increases with every holder of the name. An extension does not change it. After
-   * {@link Locks.fromToken}, it is whatever the token says until the server has confirmed it.
+   * {@link Locks.fromToken}, reading it throws a TypeError until the server has confirmed it.
    */
   readonly fence: Fence;
-  /** {@link fence}, without the warning of {@link unconfirmed}. */
+  /** {@link fence}, without the check of {@link unconfirmed}. */
   readonly #fence: Fence;
   readonly #context: ClientContext;
   readonly #names: readonly string[];
@@ -95,14 +92,8 @@ export class TimedLock {
   private constructor(context: ClientContext, names: readonly string[], id: TimedLockId) {
     this.name = names.join(", ");
     this.#names = names;
-    const isConfirmed = () => this.#isConfirmed;
-    this.fence = holderFence(id.createRevision, {
-      namespace: context.namespace,
-      names,
-      get refusal() {
-        return isConfirmed() ? null : UNCONFIRMED;
-      },
-    });
+    const scope = { namespace: context.namespace, names, refusal: null };
+    this.fence = holderFence(id.createRevision, scope);
     this.#fence = this.fence;
     this.#context = context;
     this.#id = id;
@@ -133,16 +124,35 @@ export class TimedLock {
     return lock.remaining() > 0 ? lock : null;
   }
 
-  /** The lock that a token claims to refer to. Reading its fence too early warns. @internal */
+  /** The lock that `owner` holds on these names, or null. It may be in its last second. @internal */
+  static async ownedBy(
+    context: ClientContext,
+    names: readonly string[],
+    owner: string,
+    options: CallOptions,
+  ): Promise<TimedLock | null> {
+    using limit = context.beginCall(
+      `resuming ${JSON.stringify(names.join(", "))}`,
+      limitsOf(options),
+    );
+    const limits = { ...limitsOf(options), signal: limit.signal };
+    const id = await findOwned(context, names, owner, limits);
+    if (id === null) return null;
+    const lock = new TimedLock(context, names, id);
+    await lock.#readTime(limits);
+    return lock.#isConfirmed ? lock : null;
+  }
+
+  /** The lock that a token claims to refer to. Reading its fence too early throws. @internal */
   static unconfirmed(context: ClientContext, names: readonly string[], id: TimedLockId): TimedLock {
     const lock = new TimedLock(context, names, id);
     const { fence } = lock;
     const get = (): Fence => {
-      if (!lock.#isConfirmed) warnOfUnconfirmedFence(lock.name);
+      if (!lock.#isConfirmed) throw unconfirmedError(lock.name);
       return fence;
     };
-    // It stays an own property, which programs may copy or serialize.
-    return Object.defineProperty(lock, "fence", { get });
+    // Copying or logging the object must not throw.
+    return Object.defineProperty(lock, "fence", { get, enumerable: false });
   }
 
   /** The names that are held, sorted: one, unless several were locked together. */
@@ -382,11 +392,11 @@ export function lateError(name: string, outcome: Outcome): LockLostError {
   return new LockLostError("LOCK_LOST", outcome, name, "expired", { explanation });
 }
 
-function warnOfUnconfirmedFence(name: string): void {
-  const message =
-    `the fence of ${JSON.stringify(name)} was taken from a token that the server has not confirmed. A token that was changed can have any fence, ` +
-    "and a resource that accepts it rejects every later holder. Use await locks.resume(name, token) instead of fromToken";
-  warn("CONCLAVE_UNCONFIRMED_FENCE", message, ONCE);
+function unconfirmedError(name: string): TypeError {
+  return new TypeError(
+    `the server has not confirmed the token of ${JSON.stringify(name)}, and a changed token can ` +
+      "have any fence; use await locks.resume(name, token) instead of fromToken()",
+  );
 }
 
 /** @throws RangeError */
