@@ -64,20 +64,22 @@ export const elect = declareCommand({
   argumentsOf: (input) => ({
     ...holdArguments(input, refuseEmptyCommand),
     isObserver: input.given.listen === true,
-    warnings: commandWarnings(input, input.given.listen),
+    warnings: checkElectCommand(input, input.given.listen),
   }),
 });
 
-/** A path, or a script with any arguments. A URL is an ordinary value. */
-const COMMAND_LIKE = /^[.~]{0,2}[/\\]|^[^:{]*\.(sh|[cm]?[jt]s|py|rb|exe|cmd|bat)( |$)/;
+/** A relative path, or a script with any arguments. A URL is an ordinary value. */
+const COMMAND = /^\.{1,2}[/\\]|^[^:{]*\.(sh|[cm]?[jt]s|py|rb|exe|cmd|bat)( |$)/;
+/** May be a command, or a value such as the leader's socket. */
+const ABSOLUTE_PATH = /^~?[/\\]/;
 
-/** Unlike `lock`, `elect` takes the word after the name as a value. */
-function commandWarnings({ words: [, value = ""], command }: Input, isObserver = false): string[] {
-  if (command.length > 0) return isObserver ? ["the command is not run with --listen"] : [];
-  if (!COMMAND_LIKE.test(value)) return [];
-  return [
-    `${JSON.stringify(value)} is the leader's value, and is not run; put -- before a command`,
-  ];
+/** Unlike `lock`, `elect` takes the word after the name as a value. @returns the warnings */
+function checkElectCommand({ words, command, refuse }: Input, isObserver = false): string[] {
+  if (command.length > 0) return isObserver ? refuse("--listen takes no command") : [];
+  const [, value = ""] = words;
+  const text = `${JSON.stringify(value)} is the leader's value, and is not run; put -- before a command`;
+  if (COMMAND.test(value)) refuse(text);
+  return ABSOLUTE_PATH.test(value) ? [text] : [];
 }
 
 export const runOnce = declareCommand({

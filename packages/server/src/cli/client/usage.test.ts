@@ -5,10 +5,15 @@ import { expect, test } from "vitest";
 import { clientCommands } from "./usage.ts";
 
 test.each([
-  ["elect", "db ./worker.sh", "put -- before a command"],
+  ["db ./worker", "put -- before a command"],
+  ["db worker.mjs", "put -- before a command"],
+  ["--listen db -- worker", "--listen takes no command"],
+])("conclave elect %s is refused: %s", (line, message) => {
+  expect(() => clientCommands.elect.parse(line.split(" "), {})).toThrow(message);
+});
+
+test.each([
   ["elect", "db /usr/bin/worker", "put -- before a command"],
-  ["elect", "db worker.mjs", "put -- before a command"],
-  ["elect", "--listen db -- worker", "not run with --listen"],
   ["register", "api a:1 --meta a=1,b=2", "repeat --meta"],
 ] as const)("conclave %s %s warns: %s", (name, line, warning) => {
   const { warnings } = clientCommands[name].parse(line.split(" "), {});
