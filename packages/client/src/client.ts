@@ -2,7 +2,7 @@ import { Admin } from "./etcd/admin/admin.ts";
 import { Users } from "./etcd/admin/users.ts";
 import { ClientContext } from "./etcd/context.ts";
 import type { KeyValue } from "./etcd/kv/key-value.ts";
-import { type Bytes, checkBytes, type Target } from "./etcd/kv/keys.ts";
+import { type Bytes, checkBytes, checkIsRange, type Target } from "./etcd/kv/keys.ts";
 import { Kv } from "./etcd/kv/kv.ts";
 import { Txn } from "./etcd/kv/txn.ts";
 import { type KeyCodec, type KeyTemplate, keyTemplate } from "./etcd/kv/typed-key.ts";
@@ -19,12 +19,14 @@ import { Services } from "./fleets/discovery/services.ts";
 import type { JobRun, ScheduledRun } from "./fleets/jobs/job-run.ts";
 import { forgetOnce, type OnceOptions, once } from "./fleets/jobs/once.ts";
 import { removeSchedule, Schedule } from "./fleets/jobs/schedule.ts";
-import type { ScheduleOptions } from "./fleets/jobs/schedule-options.ts";
+import { resolveSchedule, type ScheduleOptions } from "./fleets/jobs/schedule-options.ts";
+import type { StoredResult } from "./fleets/jobs/stored-result.ts";
 import type { QueueOptions } from "./fleets/queue/options.ts";
 import { Queue } from "./fleets/queue/queue.ts";
 import { type Limiter, type LimiterOptions, limiterOf } from "./fleets/rate-limits/limiter.ts";
 import type { ShardsOptions } from "./fleets/shards/group/options.ts";
 import { Shards } from "./fleets/shards/shards.ts";
+import { refuseInBody } from "./lifecycle/transaction-body.ts";
 import { type Barrier, type BarrierOptions, openBarrier } from "./recipes/barriers/barrier.ts";
 import type { CyclicBarrier } from "./recipes/barriers/cyclic-barrier.ts";
 import { KeyLatch, type Latch, type LatchOptions } from "./recipes/barriers/latch.ts";
@@ -32,7 +34,7 @@ import { Election, type ElectionOptions } from "./recipes/elections/election.ts"
 import { Locks } from "./recipes/locks/locks.ts";
 import type { TransactOptions } from "./recipes/transact/attempt/options.ts";
 import { type Counter, CounterKey } from "./recipes/transact/counter.ts";
-import { type TransactBody, type Transacted, transact } from "./recipes/transact/transact.ts";
+import { type TransactBody, transact } from "./recipes/transact/transact.ts";
 import { checkOptions, must, type Rules } from "./support/arguments/arguments.ts";
 import { type CallOptions, type Duration, durationMs } from "./support/arguments/limits.ts";
 import { checkSurplus, rejectSurplus } from "./support/arguments/surplus.ts";
@@ -125,16 +127,15 @@ export class Client implements AsyncDisposable {
    * changed by the time of the commit, `body` runs again. See {@link Transaction}.
    *
    * If the response to a commit is lost, the client determines whether the commit was applied, and never applies it twice.
+   * @returns the value that `body` returned in the attempt that has committed
    * @throws any error thrown by `body`, in which case nothing is written; LockLostError if a required lock was lost; ConclaveError ABORTED,
    * CONFLICT or TOO_LARGE; TIMEOUT or CANCELLED, with the outcome `"unknown"` if a commit was in flight
    */
-  async transact<Value>(
-    body: TransactBody<Value>,
-    options: TransactOptions = {},
-  ): Promise<Transacted<Value>> {
+  async transact<Value>(body: TransactBody<Value>, options: TransactOptions = {}): Promise<Value> {
     checkSurplus(arguments, 2);
     must(typeof body === "function", "body", "a function", body);
-    return transact(this.#context, body, options);
+    refuseInBody(this.#context.lifecycle, "transact()", "pass tx to the inner function");
+    return (await transact(this.#context, body, options)).value;
   }
 
   /**
@@ -196,8 +197,10 @@ export class Client implements AsyncDisposable {
    * later callers get it immediately. After a crash, a waiting caller starts the next attempt. If `body` throws, the waiting
    * callers reject too, and a later call tries again. See {@link JobRun} and {@link OnceOptions}.
    *
-   * @returns the stored result, which is the same for every caller
-   * @throws the error thrown by `body` in this call; ConclaveError ABORTED if `body` threw in another call; DeadlockError; TIMEOUT, CANCELLED
+   * @returns the stored result, which is the same for every caller. Without a `codec` it is stored
+   * as JSON, so that a `Date` comes back as a string
+   * @throws the error thrown by `body` in this call; ConclaveError ABORTED if `body` threw in another call,
+   * or its result cannot be stored, such as a `Map`; DeadlockError; TIMEOUT, CANCELLED
    * @example
    * ```ts
    * const { rows } = await client.once("migrate/42", async (run) => {
@@ -207,12 +210,23 @@ export class Client implements AsyncDisposable {
    * console.log(rows); // 7, in every process
    * ```
    */
+  once<Result>(
+    name: string,
+    body: (run: JobRun) => Result | Promise<Result>,
+    options: OnceOptions<Result> & { readonly codec: KeyCodec<Result> },
+  ): Promise<Result>;
+  once<Result>(
+    name: string,
+    body: (run: JobRun) => Result | Promise<Result>,
+    options?: OnceOptions<Result>,
+  ): Promise<StoredResult<Result>>;
   async once<Result>(
     name: string,
     body: (run: JobRun) => Result | Promise<Result>,
     options: OnceOptions<Result> = {},
-  ): Promise<Result> {
+  ): Promise<unknown> {
     checkSurplus(arguments, 3);
+    refuseInBody(this.#context.lifecycle, "once()");
     return await once(this.#context, name, body, options);
   }
 
@@ -228,15 +242,17 @@ export class Client implements AsyncDisposable {
    */
   async forgetOnce(name: string, options: CallOptions = {}): Promise<boolean> {
     checkSurplus(arguments, 2);
+    refuseInBody(this.#context.lifecycle, "forgetOnce()");
     return forgetOnce(this.#context, name, options);
   }
 
   /**
    * Runs `job` on a cron schedule. Each run happens in only one of the processes that use this schedule name. See {@link Schedule} and
-   * {@link ScheduleOptions}. An invalid argument is reported to `onError` and by the schedule's methods, such as
-   * `await schedule.next()`. Otherwise it becomes an unhandled rejection, or a warning if `signal` is that of a hold.
+   * {@link ScheduleOptions}.
    *
    * @param cron five fields, or six with seconds first, such as `"0 3 * * *"`
+   * @throws TypeError or RangeError for an invalid argument, or if this client has an open schedule
+   * with the name
    */
   schedule<Result>(
     name: string,
@@ -246,8 +262,8 @@ export class Client implements AsyncDisposable {
   ): Schedule {
     checkSurplus(arguments, 4);
     if (this.#context.closed.aborted) throw closedError();
-    const entry = Client.prototype.schedule as () => never;
-    return new Schedule(this.#context, [name, cron, job, options as ScheduleOptions], entry);
+    const resolved = resolveSchedule<unknown>(name, cron, job, options as ScheduleOptions);
+    return new Schedule(this.#context, resolved);
   }
 
   /**
@@ -303,6 +319,7 @@ export class Client implements AsyncDisposable {
     options: MirrorOptions = {},
   ): Promise<Mirror<T>> {
     checkSurplus(arguments, 3);
+    checkIsRange(target);
     const open = () => openMirror(this.#context, target, codec, options);
     return this.#context.onceReachable(options, open);
   }

@@ -138,7 +138,7 @@ export {
   type TransactionPair,
 } from "./recipes/transact/attempt/transaction.ts";
 export type { Counter, NumberBlock } from "./recipes/transact/counter.ts";
-export type { TransactBody, Transacted } from "./recipes/transact/transact.ts";
+export type { TransactBody } from "./recipes/transact/transact.ts";
 export { type CallOptions, type Duration, FOREVER } from "./support/arguments/limits.ts";
 export type { Asked } from "./support/async/async-facade.ts";
 export {

@@ -1,62 +1,30 @@
-/** Results of a callback that start their work only when they are consumed, after the hold has ended. */
+/** Results of a callback that start their work only when they are consumed, after its hold. */
 import { types } from "node:util";
-import { warn } from "../support/errors/warn.ts";
 
-export interface Observer {
-  next(value: unknown): void;
-  error(error: unknown): void;
-  complete(): void;
-}
-
-/** The part of an RxJS Observable that is used here. RxJS is not a dependency. */
-export interface Observable {
-  subscribe(observer: Observer): { unsubscribe(): void };
-  /** Creates an Observable that runs `call` for each subscriber, and its result to unsubscribe. */
-  lift(operator: { call(subscriber: Observer): () => void }): Observable;
-}
-
-/** Distinct warnings of one process. Count. Further ones are dropped. */
-const WARNED_MAX = 20;
-/** How much of a pipe is examined. Count. */
-const PIPE_STEPS_MAX = 1_000;
-
-export function isObservable(result: unknown): result is Observable {
+/** Subscribing to a Subject, its `asObservable()` or a connectable Observable starts no work. */
+function isColdObservable(result: unknown): boolean {
   // `in` comes first, because a proxy may answer every name, or throw for an unknown one.
   if (typeof result !== "object" || result === null || !("lift" in result)) return false;
-  const { lift, subscribe } = result as Partial<Observable>;
-  return typeof lift === "function" && typeof subscribe === "function";
-}
-
-/** Subscribing to a Subject, to its `asObservable()` or to a connectable Observable starts no work. */
-export function isColdObservable(result: unknown): result is Observable {
-  if (!isObservable(result) || "next" in result || "connect" in result) return false;
-  const { source, operator } = result as { source?: unknown; operator?: unknown };
+  const { subscribe, source, operator } = result as Record<string, unknown>;
+  if (typeof subscribe !== "function" || "next" in result || "connect" in result) return false;
   return source === undefined || operator !== undefined || isColdObservable(source);
 }
 
-/** Whether operators were applied to a Subject. The result may be work or an endless stream. */
-export function isPipeFromSubject(result: unknown): result is Observable {
-  let hasOperator = false;
-  let step = result;
-  for (let count = 0; count < PIPE_STEPS_MAX && isObservable(step); count += 1) {
-    const { source, operator } = step as { source?: unknown; operator?: unknown };
-    if (source === undefined) return hasOperator && "next" in step;
-    hasOperator ||= operator !== undefined;
-    step = source;
-  }
-  return false;
-}
-
-/** @param kind and `name` identify the callback, as in `the lock "order/42"` */
-export function warnIfLazy(result: unknown, kind: string, name: string): void {
-  if (typeof result !== "object") return;
+/**
+ * Passes a callback's result on, if it stands for work that has been done.
+ * @param kind and `name` identify the callback, as in `the lock "order/42"`
+ * @throws TypeError for a generator, or an Observable of RxJS
+ */
+export function refuseLazy<Result>(result: Result, kind: string, name?: string): Result {
+  if (typeof result !== "object") return result;
   const isGenerator = types.isGeneratorObject(result);
-  if (!isGenerator && !isColdObservable(result)) return;
+  if (!isGenerator && !isColdObservable(result)) return result;
   const [what, remedy] = isGenerator
-    ? ["a generator", "Iterate over it"]
-    : ["an Observable", "Await lastValueFrom(observable)"];
-  const message =
-    `the callback of the ${kind} ${JSON.stringify(name)} returned ${what}, whose work runs ` +
-    `unprotected or not at all. ${remedy} inside the callback`;
-  warn("CONCLAVE_LAZY_RESULT", message, { key: message, keysMax: WARNED_MAX });
+    ? ["a generator", "iterate over it"]
+    : ["an Observable", "await lastValueFrom(observable)"];
+  const subject = name === undefined ? kind : `${kind} ${JSON.stringify(name)}`;
+  throw new TypeError(
+    `the callback of the ${subject} returned ${what}, whose work would run ` +
+      `unprotected or not at all; ${remedy} inside the callback`,
+  );
 }

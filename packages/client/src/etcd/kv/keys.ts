@@ -14,7 +14,7 @@ export type Bytes = string | Uint8Array;
 /**
  * Selects a key or a range of keys.
  * - A string that ends with `/`: all keys with that prefix.
- * - Any other string, or bytes: a single key.
+ * - Any other string, or bytes: a single key. Calls for many keys, such as `getAll`, refuse this form.
  * - `{ key }` or `{ prefix }`: explicitly a single key or a prefix.
  * - `{ from, to }`: the keys in `[from, to)`. Without `to`, the range has no upper bound.
  *
@@ -186,6 +186,20 @@ export class Namespace {
       to === undefined ? endOfPrefix(this.#prefix) : joined(this.#prefix, bytesToSend(to, "to"));
     return { key: start.length === 0 ? NO_END : start, rangeEnd };
   }
+}
+
+/**
+ * For a call that is about many keys. A bare key is usually a prefix that lacks its final slash.
+ * @throws TypeError
+ */
+export function checkIsRange(target: Target): void {
+  const isText = typeof target === "string";
+  if (isText ? target.endsWith("/") : !ArrayBuffer.isView(target)) return;
+  const given = isText ? JSON.stringify(target) : "bytes";
+  throw new TypeError(
+    `this call needs a range of keys; pass { prefix: ${given} } for all keys that begin with it, ` +
+      `or { key: ${given} } for that key alone`,
+  );
 }
 
 const KEY_FIELDS: RuleTable = { key: 0 };

@@ -1,4 +1,5 @@
 import { KV } from "@conclave/wire";
+import { refuseInBody } from "../../lifecycle/transaction-body.ts";
 import { checkOptions, mustCount, requireAwait } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
@@ -77,6 +78,7 @@ export class Kv {
    */
   async getAll(target: Target, options: RangeOptions & CallOptions = {}): Promise<RangeResult> {
     checkSurplus(arguments, 2);
+    refuseInBody(this.#calls, "a read through kv", "use tx.get() or tx.getAll()");
     const limits = limitsOf(options, KV_RULES.range);
     const request = rangeRequest(this.#namespace, target, options);
     const response = await this.#calls.trackCall(
@@ -115,6 +117,7 @@ export class Kv {
     options: PutOptions & CallOptions = {},
   ): Promise<PutResult> {
     checkSurplus(arguments, 3);
+    refuseInBody(this.#calls, "kv.put()", "use tx.put()");
     const limits = limitsOf(options, KV_RULES.put);
     const request = putRequest(this.#namespace, key, value, options);
     const response = await this.#calls.trackCall(
@@ -143,6 +146,7 @@ export class Kv {
     options: DeleteOptions & CallOptions = {},
   ): Promise<DeleteResult> {
     checkSurplus(arguments, 2);
+    refuseInBody(this.#calls, "a deletion through kv", "use tx.delete()");
     const limits = limitsOf(options, KV_RULES.delete);
     const request = deleteRequest(this.#namespace, target, options);
     const response = await this.#calls.trackCall(

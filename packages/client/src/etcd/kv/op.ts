@@ -15,7 +15,14 @@ import { CALL_RULES } from "../../support/arguments/limits.ts";
 import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { KeyValue } from "./key-value.ts";
-import { type Bytes, bytesToSend, checkBytes, type Namespace, type Target } from "./keys.ts";
+import {
+  type Bytes,
+  bytesToSend,
+  checkBytes,
+  checkIsRange,
+  type Namespace,
+  type Target,
+} from "./keys.ts";
 import {
   isTypedKey,
   type TypedKey,
@@ -212,6 +219,7 @@ export function rangeRequest(
 ): RangeRequestInit {
   const { sort } = options;
   const descending = sort?.order === "descend";
+  checkIsRange(target);
   const { key, rangeEnd } = namespace.rangeOf(target);
   return {
     key,
@@ -272,6 +280,7 @@ export function deleteRequest(
   target: Target,
   options: DeleteOptions,
 ): DeleteRangeRequestInit {
+  checkIsRange(target);
   const { key, rangeEnd } = namespace.rangeOf(target);
   return { key, rangeEnd, prevKv: options.previous };
 }

@@ -1,7 +1,8 @@
 import { KV, type TxnRequestInit, type TxnResponse } from "@conclave/wire";
+import { refuseInBody } from "../../lifecycle/transaction-body.ts";
 import { must } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
-import { rejectSurplus } from "../../support/arguments/surplus.ts";
+import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { type CallTracker, UNTRACKED } from "../../support/async/call-tracker.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import type { Effect } from "../transport/status-errors.ts";
@@ -32,6 +33,9 @@ export type TxnResult<Then extends readonly Op<unknown>[], Else extends readonly
 
 type Branch = readonly Op<unknown>[];
 
+/** A branch before its method has been called. */
+const UNSET: Branch = [];
+
 /**
  * A transaction builder. The transaction atomically runs the `then` operations if all conditions are true, and the `else` operations
  * otherwise. Builders are immutable: each step returns a new one.
@@ -59,6 +63,8 @@ export class Txn<
   readonly #conditions: readonly Comparison[];
   readonly #success: Branch;
   readonly #failure: Branch;
+  /** Whether `then` or `else` was called on it, which returned another builder. */
+  #wasContinued = false;
 
   /** @internal */
   constructor(
@@ -66,8 +72,8 @@ export class Txn<
     namespace: Namespace,
     calls: CallTracker = UNTRACKED,
     conditions: readonly Comparison[] = [],
-    success: Branch = [],
-    failure: Branch = [],
+    success: Branch = UNSET,
+    failure: Branch = UNSET,
   ) {
     this.#transport = transport;
     this.#calls = calls;
@@ -93,8 +99,8 @@ export class Txn<
   }
 
   /**
-   * Sets the operations to run if all conditions are true. Replaces an earlier `then`.
-   * @throws TypeError if the builder itself is awaited; await `commit()` instead
+   * Sets the operations to run if all conditions are true.
+   * @throws TypeError if it has them already, or if the builder is awaited instead of `commit()`
    */
   // biome-ignore lint/suspicious/noThenProperty: etcd's If/Then/Else is the field's word, and awaiting by mistake is refused.
   then<const Ops extends readonly Op<unknown>[]>(...ops: Ops): Txn<Ops, Else> {
@@ -102,7 +108,7 @@ export class Txn<
     if (typeof reject === "function") {
       reject(new TypeError("a transaction cannot be awaited directly; call commit()"));
     } else {
-      checkOps(ops);
+      this.#checkBranch("then", this.#success, ops);
     }
     return new Txn(
       this.#transport,
@@ -114,9 +120,9 @@ export class Txn<
     );
   }
 
-  /** Sets the operations to run if any condition is false. Replaces an earlier `else`. */
+  /** Sets the operations to run if any condition is false. @throws TypeError if it has them */
   else<const Ops extends readonly Op<unknown>[]>(...ops: Ops): Txn<Then, Ops> {
-    checkOps(ops);
+    this.#checkBranch("else", this.#failure, ops);
     return new Txn(
       this.#transport,
       this.#namespace,
@@ -130,13 +136,15 @@ export class Txn<
   /**
    * Executes the transaction. Read-only transactions are retried. A transaction that contains writes is never retried if it may already have
    * been applied.
-   * @throws ConclaveError, with the outcome `"unknown"` if the transaction may have been applied
+   * @throws TypeError if it is empty; ConclaveError, with the outcome `"unknown"` if the transaction
+   * may have been applied
    */
-  commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {
-    const refusal = rejectSurplus(arguments, 1);
-    if (refusal !== null) return refusal;
+  async commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {
+    checkSurplus(arguments, 1);
+    refuseInBody(this.#calls, "txn()", "use the methods of tx");
+    this.#checkNotDropped();
     const limits = { ...limitsOf(options), mayBeGuarded: true };
-    return this.commitAs(this.#isRead() ? "read" : "once", limits);
+    return await this.commitAs(this.#isRead() ? "read" : "once", limits);
   }
 
   /** @internal For transactions that are safe to retry because they write a nonce. */
@@ -192,12 +200,25 @@ export class Txn<
     return { succeeded, revision, results } as TxnResult<Then, Else>;
   }
 
+  #checkBranch(name: string, earlier: Branch, ops: Branch): void {
+    const areMade = ops.every((each) => typeof each?.request === "function");
+    must(areMade, "operations", "created with op", ops[0]);
+    if (earlier !== UNSET)
+      throw new TypeError(`${name}() was called twice; pass all operations at once: ${name}(a, b)`);
+    this.#wasContinued = true;
+  }
+
+  /** A builder without a branch can only check conditions. Otherwise its steps were lost. */
+  #checkNotDropped(): void {
+    if (this.#success !== UNSET || this.#failure !== UNSET) return;
+    if (this.#conditions.length > 0 && !this.#wasContinued) return;
+    throw new TypeError(
+      "the transaction has no operations. Each step returns a new builder, so commit the last " +
+        "one: txn().if(…).then(...operations).commit()",
+    );
+  }
+
   #isRead(): boolean {
     return this.#success.every((each) => each.isRead) && this.#failure.every((each) => each.isRead);
   }
-}
-
-function checkOps(ops: Branch): void {
-  const areMade = ops.every((each) => typeof each?.request === "function");
-  must(areMade, "operations", "created with op", ops[0]);
 }

@@ -1,4 +1,5 @@
 import { jsonText, must } from "../../support/arguments/arguments.ts";
+import { losslessInJson } from "../../support/arguments/lossless-json.ts";
 import { ConclaveError, messageOf } from "../../support/errors/errors.ts";
 import type { KeyValue } from "./key-value.ts";
 import { textOf, withoutBom } from "./keys.ts";
@@ -71,6 +72,9 @@ export function decoderOf<T, Pair extends Encoded = KeyValue>(
       return decode(pair);
     } catch (error) {
       if (error instanceof ConclaveError || error instanceof AsyncSchemaError) throw error;
+      // The errors of JSON.parse and BigInt quote their input, which may be a password.
+      if ((error as Error)?.name === "SyntaxError")
+        throw invalidValueError(pair.keyText, "it cannot be parsed (SyntaxError)");
       throw invalidValueError(pair.keyText, messageOf(error), error);
     }
   };
@@ -101,7 +105,7 @@ function validated<T>(schema: StandardSchema<T>, pair: Encoded): T {
  */
 export function jsonOf(value: unknown, name = "value"): string {
   return jsonText(value, name, (part) =>
-    typeof part === "bigint" ? { $bigint: String(part) } : part,
+    typeof part === "bigint" ? { $bigint: String(part) } : losslessInJson(part),
   );
 }
 

@@ -1,10 +1,10 @@
 /** Runs the health check of a registration, and applies its thresholds. */
 import type { HealthProblem } from "@conclave/wire";
 import { noteCallbackError } from "../../lifecycle/callback-errors.ts";
+import { shown } from "../../support/arguments/arguments.ts";
 import { OperationLimit, orAborted, pause } from "../../support/async/abort.ts";
 import { ActiveClock } from "../../support/runtime/active-clock.ts";
 import { type Runtime, wallNowMs } from "../../support/runtime/runtime.ts";
-import { warnOfHealthResult } from "./warnings.ts";
 
 /** Returns whether the instance can accept calls. `signal` aborts when the result is no longer needed. */
 export type HealthCheck = (signal: AbortSignal) => boolean | Promise<boolean>;
@@ -28,6 +28,14 @@ interface Failure {
 export type Health =
   | { readonly kind: "unknown" | "healthy" }
   | ({ readonly kind: "unhealthy"; readonly problem: HealthProblem } & Failure);
+
+/** A check has returned something else than a boolean, such as a report or a response. */
+export class HealthResultError extends TypeError {
+  constructor(result: unknown) {
+    const received = typeof result === "string" ? "a string" : shown(result);
+    super(`a health check must return true or false, such as response.ok; it returned ${received}`);
+  }
+}
 
 /** A longer reason is cut. Characters. */
 const REASON_MAX = 256;
@@ -76,7 +84,7 @@ async function ask(
   const checking = Promise.resolve().then(() => check(limit.signal));
   try {
     const result = await orAborted(checking, limit.signal);
-    warnOfHealthResult(check, result);
+    if (typeof result !== "boolean") throw new HealthResultError(result);
     if (result) return null;
     return { error: new Error("the health check returned false"), isVerdict: true };
   } catch (error) {

@@ -6,7 +6,7 @@ import { type Duration, durationMs } from "../../support/arguments/limits.ts";
 import { warn } from "../../support/errors/warn.ts";
 import { type Address, parseAddress } from "./address.ts";
 import { servicePrefix } from "./endpoint.ts";
-import { TRAEFIK_SECTION } from "./warnings.ts";
+import { TRAEFIK_SECTION } from "./mistakes.ts";
 
 /**
  * Where an instance is published, in addition to its registration. The published keys have the registration's lease, and

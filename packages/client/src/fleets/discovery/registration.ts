@@ -13,8 +13,9 @@ import { printed } from "../../support/observe/printed.ts";
 import { isKind, retry } from "../../support/runtime/retry.ts";
 import { drawNonce } from "../../support/runtime/runtime.ts";
 import { checkedInstance, encodeEndpoint, type Instance, servicePrefix } from "./endpoint.ts";
-import { type Health, watchHealth } from "./health.ts";
+import { type Health, HealthResultError, watchHealth } from "./health.ts";
 import { HealthRecord } from "./health-record.ts";
+import { checkForMistakes } from "./mistakes.ts";
 import {
   type RegisterOptions,
   type ResolvedRegisterOptions,
@@ -33,7 +34,6 @@ import {
   step,
 } from "./registration-machine.ts";
 import { RegistrationWriter } from "./registration-writer.ts";
-import { warnOfMistakes } from "./warnings.ts";
 
 /**
  * Keeps an instance of a service registered: it registers again after its lease is lost or its key is deleted, and retries
@@ -88,7 +88,7 @@ export class Registration implements AsyncDisposable {
       settings.publish,
     );
     checkPublishedWeight(settings.publish, instance.weight);
-    warnOfMistakes(service, instance.addr);
+    checkForMistakes(service, instance.addr);
     const instanceId = drawNonce(context.runtime.prng);
     const health = { kind: settings.health === null ? "healthy" : "unknown" } as const;
     this.#machine = newMachine({ instanceId, instance, health, isReplacing: settings.replace });
@@ -195,6 +195,11 @@ export class Registration implements AsyncDisposable {
       if (this.#settings.onError === undefined) this.#reporter.report(error);
     };
     const onChange = (health: Health): void => {
+      const isFirst = this.#machine.health.kind === "unknown";
+      if (isFirst && health.kind === "unhealthy" && health.error instanceof HealthResultError) {
+        for (const waiter of this.#waiters.keys()) waiter.reject(health.error);
+        if (this.#waiters.size > 0) return;
+      }
       this.#dispatch({ kind: "checked", health });
       if (health.kind === "unhealthy" && !health.isVerdict) this.#reporter.report(health.error);
     };

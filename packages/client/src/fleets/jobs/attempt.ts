@@ -3,7 +3,7 @@
 import type { ClientContext } from "../../etcd/context.ts";
 import type { Op } from "../../etcd/kv/op.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
-import { warnIfLazy } from "../../lifecycle/lazy-results.ts";
+import { refuseLazy } from "../../lifecycle/lazy-results.ts";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import { runCallback, startTimeout } from "../../lifecycle/run-callback.ts";
 import { warnOfUnfinishedJob } from "../../lifecycle/unfinished-job.ts";
@@ -163,7 +163,7 @@ export async function runAttempt<Result>(
   const committed: Op<unknown>[] = [];
   const facts = { name, attempt: started.attempt };
   const current = jobRun({ ...facts, moment, lock, signal: stop.signal }, committed);
-  const call = () => failIfRefused(() => attempt.job(current));
+  const call = () => failIfRefused(async () => refuseLazy(await attempt.job(current), "job", name));
   const job = () => runObserved({ ...facts, kind }, call);
   const held = () => {
     lock.assert(); // The response to the write may have been late.
@@ -200,7 +200,6 @@ export async function runAttempt<Result>(
       ? finish({ ...failure, state: "failed" }, finalWrite, { kind: "failed", error })
       : finish({ ...failure, state: "due" }, { signal }, { kind: "retry", error }));
   }
-  warnIfLazy(end.value, "job", name);
   const { wasAbortSeen } = stop;
   // The job's last writes must not be undone by an earlier one. The result is recorded even if this is refused.
   const cancelAbandoned = () => lock.kv.writes.cancelAbandoned({ signal });

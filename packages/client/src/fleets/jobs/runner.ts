@@ -13,8 +13,8 @@ import { isFinal, momentIn, type RunRecord } from "./format.ts";
 import type { ScheduledRun } from "./job-run.ts";
 import { Lanes } from "./lanes.ts";
 import { Planner } from "./planner.ts";
+import { ScheduleNames } from "./schedule-checks.ts";
 import type { ResolvedSchedule } from "./schedule-options.ts";
-import { ScheduleNames } from "./schedule-warnings.ts";
 import { requestRun, StoredRun } from "./stored-run.ts";
 
 /** Runs that fail with the same error are reported at most this often. ms */
@@ -54,9 +54,10 @@ export class Runner<Result> {
       context.closed,
       cancel,
     ];
+    const names = context.singleton(ScheduleNames);
+    names.checkIsFree(name);
     this.#stopped = new JointSignal(...stops).signal;
-    // Later, because the `close` of a schedule that this one replaces may not have been awaited.
-    queueMicrotask(() => context.singleton(ScheduleNames).add(schedule.name, this.#stopped));
+    names.add(name, this.#stopped);
     this.#lanes = new Lanes(context, {
       schedule,
       stopped: this.#stopped,

@@ -7,10 +7,10 @@ import { type ScheduleKeys, scheduleKeys } from "./format.ts";
 import type { ScheduledRun } from "./job-run.ts";
 import { ResultCodec } from "./result-codec.ts";
 import {
-  warnOfAmbiguousTimezone,
-  warnOfAwsPattern,
+  refuseAmbiguousTimezone,
+  refuseAwsPattern,
   warnOfDefaultTimezone,
-} from "./schedule-warnings.ts";
+} from "./schedule-checks.ts";
 
 /** Which missed runs are executed late. A run is missed if no process was available, or an earlier run was still in progress. */
 export type Missed = "none" | "latest" | "all";
@@ -140,8 +140,8 @@ export function resolveSchedule<Result>(
   mustCount(isCount, "history", `an integer from ${HISTORY_MIN} to ${HISTORY_MAX}`, history);
   const times = new CronTimes(cron, options.timezone);
   if (options.timezone === undefined) warnOfDefaultTimezone(name, times);
-  warnOfAmbiguousTimezone(name, times);
-  warnOfAwsPattern(name, times);
+  refuseAmbiguousTimezone(name, times);
+  refuseAwsPattern(name, times);
   return {
     ...{ name, job, times, missed, overlap, history, ...jobRetries(options) },
     timeoutMs: timeout === undefined ? undefined : timeoutMsOf(timeout),

@@ -2,18 +2,15 @@ import type { ClientContext } from "../../etcd/context.ts";
 import { compare } from "../../etcd/kv/compare.ts";
 import { op } from "../../etcd/kv/op.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
-import { isOwnershipSignal } from "../../lifecycle/ownership-signal.ts";
-import { ErrorReporter } from "../../lifecycle/supervisor.ts";
 import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { recognizeCopies } from "../../support/errors/copies.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
-import { warn } from "../../support/errors/warn.ts";
 import { isFinal, type RunReport, reportOf, scheduleKeys } from "./format.ts";
 import { Runner } from "./runner.ts";
-import { resolveSchedule, type ScheduleOptions } from "./schedule-options.ts";
+import type { ResolvedSchedule } from "./schedule-options.ts";
 import { StoredRun } from "./stored-run.ts";
 
 /** Options of {@link Schedule.runs}. */
@@ -23,8 +20,7 @@ export interface RunsOptions extends CallOptions {
 }
 
 /**
- * A job that runs on a cron pattern, once for all processes that schedule it. Created by {@link Client.schedule}. If an
- * argument of that call was invalid, every method rejects with a TypeError or RangeError.
+ * A job that runs on a cron pattern, once for all processes that schedule it. Created by {@link Client.schedule}.
  *
  * @example
  * ```ts
@@ -35,33 +31,19 @@ export interface RunsOptions extends CallOptions {
  */
 export class Schedule implements AsyncDisposable {
   readonly #context: ClientContext;
-  /** Rejected if an argument is invalid. Unless that is reported or a method is called, the rejection is deliberately unhandled. */
-  readonly #runner: Promise<Runner<unknown>>;
+  readonly #runner: Runner<unknown>;
 
-  /** @internal @param entry the function that the user called; the stack trace of an invalid argument starts at its caller */
-  constructor(
-    context: ClientContext,
-    given: Parameters<typeof resolveSchedule<unknown>>,
-    entry: () => void,
-  ) {
+  /** @internal */
+  constructor(context: ClientContext, schedule: ResolvedSchedule<unknown>) {
     this.#context = context;
-    try {
-      this.#runner = Promise.resolve(new Runner(context, resolveSchedule(...given)));
-    } catch (error) {
-      Error.captureStackTrace(error as Error, entry);
-      this.#runner = Promise.reject(error);
-      const [name, , , options] = given;
-      const reporter = reporterOfInvalid(context, name, options ?? {});
-      if (reporter !== null) this.#runner.catch(() => reporter.report(error));
-    }
+    this.#runner = new Runner(context, schedule);
   }
 
   /**
    * The next scheduled time by this machine's clock; null if there is none.
-   * @throws TypeError or RangeError for an invalid argument of {@link Client.schedule}
    */
   async next(): Promise<Date | null> {
-    const { times } = (await this.#runner).schedule;
+    const { times } = this.#runner.schedule;
     return times.after(new Date(this.#context.singleton(AgreedClock).nowMs()));
   }
 
@@ -73,7 +55,7 @@ export class Schedule implements AsyncDisposable {
     checkSurplus(arguments, 1);
     checkOptions(options, { ...CALL_RULES, limit: "number" } satisfies Rules<RunsOptions>);
     using _call = this.#context.lifecycle.openCall();
-    const { keys } = (await this.#runner).schedule;
+    const { keys } = this.#runner.schedule;
     const { items } = await this.#context.kv.getAll(
       { prefix: keys.runs },
       { ...options, limit: options.limit ?? 10, sort: { by: "key", order: "descend" } },
@@ -89,7 +71,7 @@ export class Schedule implements AsyncDisposable {
    */
   async runNow(options: CallOptions = {}): Promise<RunReport> {
     checkSurplus(arguments, 1);
-    const runner = await this.#runner;
+    const runner = this.#runner;
     using limit = this.#context.limit("the run", limitsOf(options));
     const key = runner.schedule.keys.runs + (await runner.request(limit.signal));
     const run = new StoredRun(this.#context, key);
@@ -107,11 +89,10 @@ export class Schedule implements AsyncDisposable {
   /**
    * Starts no further run in this process, and resolves when its runs have ended. Other processes continue.
    * If a job awaits this call, it waits only for the other runs.
-   * @throws TypeError or RangeError for an invalid argument of {@link Client.schedule}
    */
   async close(): Promise<void> {
     checkSurplus(arguments, 0);
-    await (await this.#runner).close();
+    await this.#runner.close();
   }
 
   /** Not a method of the API: it only names the one to call. @internal */
@@ -125,25 +106,6 @@ export class Schedule implements AsyncDisposable {
 }
 
 recognizeCopies({ Schedule }); // For `runUntilShutdown`.
-
-/**
- * Where an invalid argument is reported; null if it may end the process. That of a leader or a
- * shard must not, because the work would move on and end every other process too.
- */
-function reporterOfInvalid(
-  context: ClientContext,
-  name: string,
-  { onError, signal }: ScheduleOptions,
-): Pick<ErrorReporter, "report"> | null {
-  const subject = `the schedule ${JSON.stringify(String(name))}`;
-  if (typeof onError === "function") {
-    const moment = new Date(context.singleton(AgreedClock).nowMs());
-    return new ErrorReporter(subject, "CONCLAVE_JOB", (error) => onError(error, { name, moment }));
-  }
-  if (signal === undefined || !isOwnershipSignal(signal)) return null;
-  const report = (error: unknown) => warn("CONCLAVE_JOB", `${subject} will not run: ${error}`);
-  return { report };
-}
 
 /** See {@link Client.removeSchedule}. */
 export async function removeSchedule(

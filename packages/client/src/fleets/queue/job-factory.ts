@@ -1,13 +1,13 @@
-import { types } from "node:util";
 import { bytesFrom } from "../../etcd/kv/keys.ts";
 import { type KeyCodec, keyTemplate, type TypedKey } from "../../etcd/kv/typed-key.ts";
-import { jsonText, must, mustCount, type Rules, shown } from "../../support/arguments/arguments.ts";
+import { jsonText, must, mustCount, type Rules } from "../../support/arguments/arguments.ts";
 import {
   CALL_RULES,
   type CallOptions,
   type Duration,
   durationMs,
 } from "../../support/arguments/limits.ts";
+import { losslessInJson } from "../../support/arguments/lossless-json.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { observeAdd } from "../../support/observe/diagnostics.ts";
 import { wallNowMs } from "../../support/runtime/runtime.ts";
@@ -43,16 +43,6 @@ export const ADD_RULES: Rules<AddOptions & CallOptions> = { ...JOB_RULES, ...CAL
 export function checkSegment(text: unknown, name: string): void {
   const isValid = typeof text === "string" && text !== "" && !/\p{Surrogate}/u.test(text);
   must(isValid, name, "a non-empty, well-formed Unicode string", text);
-}
-
-/** @throws TypeError for a value that JSON would turn into `null`, or into an object without its contents */
-function losslessInJson(part: unknown): unknown {
-  const isLost =
-    typeof part === "object"
-      ? types.isMap(part) || types.isSet(part) || part instanceof Error || ArrayBuffer.isView(part)
-      : typeof part === "number" && !Number.isFinite(part);
-  if (isLost) throw new TypeError(`it cannot represent ${shown(part)}`);
-  return part;
 }
 
 const JSON_CODEC: KeyCodec<unknown> = {

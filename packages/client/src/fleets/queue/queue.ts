@@ -2,6 +2,7 @@ import type { ClientContext } from "../../etcd/context.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { type Op, op } from "../../etcd/kv/op.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
+import { refuseInBody } from "../../lifecycle/transaction-body.ts";
 import { checkOptions, must, nameOf } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
@@ -98,6 +99,7 @@ export class Queue<T> {
    */
   async add(value: T, options: AddOptions & CallOptions = {}): Promise<boolean> {
     checkSurplus(arguments, 2);
+    refuseInBody(this.#parts.context.lifecycle, "queue.add()", "use tx.add(queue.op(…))");
     const { context, adds } = this.#parts;
     const limits = limitsOf(options, ADD_RULES);
     const job = newJob(this.#parts, value, options);
@@ -175,6 +177,7 @@ export class Queue<T> {
    */
   async remove(id: string, options: CallOptions = {}): Promise<boolean> {
     checkSurplus(arguments, 2);
+    refuseInBody(this.#parts.context.lifecycle, "queue.remove()");
     checkSegment(id, "id");
     using limit = this.#limit("removing a job", options);
     return await this.#parts.removals.removeJob(id, limit.signal);
@@ -194,6 +197,7 @@ export class Queue<T> {
    */
   async delete(options: CallOptions = {}): Promise<boolean> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#parts.context.lifecycle, "queue.delete()");
     using limit = this.#limit("deleting a queue", options);
     return await this.#parts.removals.removeQueue(limit.signal);
   }
@@ -214,6 +218,7 @@ export class Queue<T> {
   /** Counts the jobs in each state, in one read whose cost does not depend on their number. @throws ConclaveError */
   async counts(options: CallOptions = {}): Promise<QueueCounts> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#parts.context.lifecycle, "queue.counts()");
     const { context, keys } = this.#parts;
     using _call = context.lifecycle.openCall();
     const { results } = await context.readAll(
@@ -227,6 +232,7 @@ export class Queue<T> {
   /** Lists the running jobs with their workers and progress. @throws ConclaveError */
   async running(options: CallOptions = {}): Promise<readonly RunningJob[]> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#parts.context.lifecycle, "queue.running()");
     const { context, keys } = this.#parts;
     const limits = limitsOf(options);
     using _call = context.beginCall("listing jobs", {});
@@ -254,6 +260,7 @@ export class Queue<T> {
   /** Stops all workers from claiming jobs until {@link resume}. Running jobs continue. @throws ConclaveError */
   async pause(options: CallOptions = {}): Promise<void> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#parts.context.lifecycle, "queue.pause()");
     checkOptions(options, CALL_RULES);
     const { context, keys } = this.#parts;
     using _call = context.lifecycle.openCall();
@@ -263,6 +270,7 @@ export class Queue<T> {
   /** Ends {@link pause}. @throws ConclaveError */
   async resume(options: CallOptions = {}): Promise<void> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#parts.context.lifecycle, "queue.resume()");
     checkOptions(options, CALL_RULES);
     const { context, keys } = this.#parts;
     using _call = context.lifecycle.openCall();

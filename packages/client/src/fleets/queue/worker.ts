@@ -1,7 +1,7 @@
 import { format } from "node:util";
 import { deferred } from "@conclave/base";
 import { FailureLog } from "../../lifecycle/failure-log.ts";
-import { warnIfLazy } from "../../lifecycle/lazy-results.ts";
+import { refuseLazy } from "../../lifecycle/lazy-results.ts";
 import { runCallback, startTimeout } from "../../lifecycle/run-callback.ts";
 import { type RunningJob, RunningJobs } from "../../lifecycle/running-jobs.ts";
 import type { Section } from "../../lifecycle/section.ts";
@@ -208,7 +208,7 @@ export class WorkerLoop<T> {
       const { name } = owner.queue.keys;
       const { traceparent } = header;
       const facts = { kind: "queue", name, attempt: job.attempt, traceparent } as const;
-      warnIfLazy(await runObserved(facts, handle), "queue", name);
+      refuseLazy(await runObserved(facts, handle), "queue", name);
       // The job of a lost registration runs again.
       if (job.mayHaveStoppedEarly && !owner.registration.lost.aborted) {
         warnOfUnfinishedJob(`the job ${JSON.stringify(job.id)} of the queue "${name}"`);

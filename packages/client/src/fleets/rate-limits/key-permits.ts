@@ -102,6 +102,8 @@ export class KeyPermits {
   /** How many permits to reserve beyond those that callers are waiting for. */
   #ahead = 0;
   #roundTripMs = 0;
+  /** When this client last took a permit. */
+  #takenAtMs = Number.POSITIVE_INFINITY;
 
   constructor(shared: SharedLimit, key: string, queuePrefix: string) {
     this.#shared = shared;
@@ -111,6 +113,12 @@ export class KeyPermits {
 
   /** @throws ConclaveError */
   async take(count: number): Promise<RatePermission> {
+    const permission = await this.#take(count);
+    if (permission.allowed) this.#takenAtMs = this.#now();
+    return permission;
+  }
+
+  async #take(count: number): Promise<RatePermission> {
     const known = this.#waiting.size === 0 ? this.#takeHere(count) : null;
     if (known !== null) return known;
     if (this.#waiting.size >= WAITING_MAX) {
@@ -132,6 +140,8 @@ export class KeyPermits {
 
   /** Returns used permits, the newest first. @throws ConclaveError */
   async giveBack(count: number): Promise<void> {
+    // All that it has taken have expired, so any permit that still counts is another call's.
+    if (this.#now() - this.#takenAtMs > this.#shared.perMs) return;
     while (this.#asking !== null) await this.#asking.catch(() => {});
     await this.#serially(async () => {
       this.#full = null;

@@ -14,7 +14,6 @@ import type { ElectionOptions } from "../../recipes/elections/election.ts";
 import type { Term } from "../../recipes/elections/term.ts";
 import type { LockName, RequestOptions } from "../../recipes/locks/options.ts";
 import { checkSurplus } from "../../support/arguments/surplus.ts";
-import { JointSignal } from "../../support/async/abort.ts";
 import { contextOf } from "./adapter-context.ts";
 import { applicationOf } from "./nestjs-lifecycle.ts";
 import {
@@ -25,13 +24,11 @@ import {
   type Started,
   startsWithApplication,
 } from "./nestjs-methods.ts";
-import { callLocked, type RequestLock, resultOf } from "./nestjs-observables.ts";
-import { onLockDeclared } from "./nestjs-routes.ts";
 
 /**
  * Runs a method under a lock: one call at a time across all processes. A call rejects as `Locks.request` does.
- * If the method returns an Observable, the lock also covers each subscription, except that of an `@Sse()` route or of a
- * Subject. Awaiting `lastValueFrom` in the method is always covered. Put it above a transaction decorator.
+ * A method that has an Observable must await `lastValueFrom`, instead of returning it. Put the
+ * decorator above a transaction decorator.
  * @param name the name of the lock, or a function that computes it from the method's arguments,
  *   which are strings unless the function declares their types
  * @example
@@ -56,7 +53,6 @@ export function Lock(
   options: RequestOptions | InjectedOptions<RequestOptions> = {},
 ): MarkMethod {
   checkSurplus(arguments, 2);
-  onLockDeclared();
   return methodDecorator(
     (method) =>
       async function (...args) {
@@ -68,24 +64,12 @@ export function Lock(
         }
         const lockName = typeof name === "function" ? name(...(args as string[])) : name;
         const resolved = isInjected(options) ? await application.resolve(options) : options;
-        const request = lockRequestOf(application.client, lockName, resolved);
-        return await callLocked(request, () => method.apply(this, args), method);
+        return await application.client.locks.request(lockName, resolved, (lock) => {
+          void lock.fence; // Suppresses the warning about an unchecked lock, which the method cannot see.
+          return method.apply(this, args);
+        });
       },
   );
-}
-
-function lockRequestOf({ locks }: Client, name: LockName, options: RequestOptions): RequestLock {
-  return async (body, signal) => {
-    using joint = signal && new JointSignal(signal, options?.signal ?? signal);
-    return await locks.request(
-      name,
-      joint ? { ...options, signal: joint.signal } : options,
-      (lock) => {
-        void lock.fence; // Suppresses the warning about an unchecked lock, which the method cannot see.
-        return body(lock);
-      },
-    );
-  };
 }
 
 /**
@@ -111,7 +95,7 @@ export function OnLeader(
     const reporter = new ErrorReporter(`@OnLeader(${JSON.stringify(election)})`, "CONCLAVE_NEST");
     const body = (term: Term) => {
       application.adopt(term);
-      return resultOf(call(term), () => term.signal) as Promise<void>;
+      return call(term) as Promise<void>;
     };
     return keepRunning(client, reporter, (signal) => candidate.lead(body, { signal }));
   });
@@ -171,7 +155,7 @@ export function OnShard(
     const reporter = new ErrorReporter(subject, "CONCLAVE_NEST", report);
     const body = (shard: Shard) => {
       application.adopt(shard);
-      return resultOf(call(shard), () => shard.signal);
+      return call(shard);
     };
     return keepRunning(client, reporter, (signal) => shards.run(body, { ...runOptions, signal }));
   });
@@ -206,7 +190,7 @@ export function ClusterCron(
     const { name, ...more } = await application.resolve(options);
     const job = (run: ScheduledRun) => {
       application.adopt();
-      return resultOf(call(run), () => run.lost);
+      return call(run);
     };
     const schedule = client.schedule(name ?? defaultName, withRanges(pattern), job, more);
     return { ready: schedule.next(), stop: () => schedule[Symbol.asyncDispose]() };

@@ -11,7 +11,6 @@ import { enclosingHolds } from "../../recipes/locks/task-holds.ts";
 import { checkOptions } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs } from "../../support/arguments/limits.ts";
 import { onAbort } from "../../support/async/abort.ts";
-import { warn } from "../../support/errors/warn.ts";
 import { contextOf } from "./adapter-context.ts";
 import {
   type Application,
@@ -20,7 +19,6 @@ import {
   type Started,
   startsOf,
 } from "./nestjs-methods.ts";
-import { wrapRoutes } from "./nestjs-routes.ts";
 
 /** Options of {@link ConclaveModule}: the endpoints and the options of `connect`, or a client. */
 export interface ConclaveModuleOptions extends ConnectOptions {
@@ -97,7 +95,6 @@ export class ClientLifecycle implements Application {
     this.#graceLeftMs = this.#graceMs;
     if (options.client === undefined) this.#part = contextOf(client)?.lifecycle?.openPart?.();
     running.add(this);
-    for (const { metatype } of discovery.getControllers()) wrapRoutes(metatype);
   }
 
   adopt(hold?: Work): void {
@@ -175,9 +172,9 @@ export class ClientLifecycle implements Application {
       const call = (argument: unknown): unknown =>
         Reflect.get(instance, key).call(instance, argument);
       if (!isStatic) {
-        const message = `${name} was not started: @OnLeader(), @OnShard() and @ClusterCron() need a provider that is not request-scoped`;
-        warn("CONCLAVE_NEST", message);
-        continue;
+        throw new TypeError(
+          `${name} would never run: @OnLeader(), @OnShard() and @ClusterCron() need a provider that is not request-scoped`,
+        );
       }
       for (const [at, start] of starts.entries()) {
         const started = await start(this, call, at === 0 ? name : `${name}#${at + 1}`);

@@ -91,12 +91,6 @@ interface Metadata {
   defineMetadata(key: unknown, value: unknown, target: object): void;
 }
 
-/** What one of Nest's decorators has stored on a method. */
-export function metadataOf(method: unknown, key: string): unknown {
-  if (typeof method !== "function") return undefined;
-  return (Reflect as unknown as Metadata).getOwnMetadata(key, method);
-}
-
 export function startsWithApplication(start: Start): MarkMethod {
   const register = (prototype: object, key: PropertyKey): void => {
     const known = startsByPrototype.get(prototype) ?? [];
@@ -129,7 +123,7 @@ export function isInjected<Options>(
   return typeof (options as Partial<InjectedOptions<Options>>)?.useFactory === "function";
 }
 
-export function prototypesOf(instance: object): object[] {
+function prototypesOf(instance: object): object[] {
   const prototype: object | null = Object.getPrototypeOf(instance);
   return prototype === null || prototype === Object.prototype
     ? []

@@ -107,6 +107,19 @@ async function withHttpStatus<Result>(request: Promise<Result>): Promise<Result>
   }
 }
 
+const clientsWithDefaultName = new WeakSet<Client>();
+
+/** Two middlewares would otherwise share their counts, whatever their limits. @throws TypeError */
+function claimDefaultName(client: Client): void {
+  if (clientsWithDefaultName.has(client)) {
+    throw new TypeError(
+      "this client already has an Express store without a name, whose counts this one would " +
+        'share; give each limit its own, as in expressRateLimitStore(client, { name: "login" })',
+    );
+  }
+  clientsWithDefaultName.add(client);
+}
+
 /** Matches the declaration of express-rate-limit. */
 type ExpressStore = {
   init(options: object): void;
@@ -137,6 +150,7 @@ export function expressRateLimitStore(
 ): ExpressStore {
   checkSurplus(arguments, 2);
   checkOptions(options, RULES);
+  if (options.name === undefined) claimDefaultName(client);
   const { name = "express" } = options;
   const counter = new LimitCounter(client, name, options);
   let settings: { readonly limit?: unknown; readonly windowMs?: number } = {};

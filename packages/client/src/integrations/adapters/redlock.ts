@@ -2,7 +2,7 @@ import { EventEmitter } from "node:events";
 import { type Timer, withoutUndefined } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { fenceText } from "../../fencing/fence-token.ts";
-import { warnIfLazy } from "../../lifecycle/lazy-results.ts";
+import { refuseLazy } from "../../lifecycle/lazy-results.ts";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import { acquireForTask, endWithShutdown, runAsSection } from "../../lifecycle/work-context.ts";
 import { JointSignal, pause } from "../../support/async/abort.ts";
@@ -342,8 +342,7 @@ export class Redlock extends EventEmitter {
         (await this.#store.release(names, fence).catch(() => true));
       if (!wasHeld) throw this.#failure(notApplied(names), signal.error);
       if (outcome.status === "rejected") throw outcome.reason;
-      warnIfLazy(outcome.value, "lock", names.join(", "));
-      return outcome.value;
+      return refuseLazy(outcome.value, "lock", names.join(", "));
     } finally {
       await session.close();
     }

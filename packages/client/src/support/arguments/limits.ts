@@ -1,15 +1,7 @@
 import { checkOptions, mustCount, type Rules, type RuleTable, shown } from "./arguments.ts";
 
 /** A duration: a number of milliseconds, or a string with units, such as `"10s"`, `"1.5m"` or `"1h30m"`. */
-export type Duration =
-  | number
-  | `${number}ms`
-  | `${number}s`
-  | `${number}m`
-  | `${number}h`
-  | `${number}d`
-  | `${number}${"d" | "h" | "m" | "s"}${number}${"h" | "m" | "s" | "ms"}`
-  | `${number}h${number}m${number}s`;
+export type Duration = number | string;
 
 const MS_PER_UNIT: Readonly<Record<string, number>> = {
   ms: 1,

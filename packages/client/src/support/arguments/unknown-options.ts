@@ -4,6 +4,7 @@ import { nearestOf } from "@conclave/base";
 const OTHER_NAMES: readonly (readonly [given: string, own: string, remedy?: string])[] = [
   ["attempts", "retries", 'pass "retries", which does not count the first attempt'],
   ["remember", "keep"],
+  ["serial", "reentrant", "remove it, because reentrant requests always run one at a time"],
   ["prefix", "namespace"],
   ["metadata", "meta"],
   ["tags", "meta"],

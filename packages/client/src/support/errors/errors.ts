@@ -324,8 +324,7 @@ function whoWaits({ label, host, pid }: WaitingLock): string {
   return pid === null ? "another client" : `process ${pid} on ${host ?? "an unknown host"}`;
 }
 
-const REENTRANT_REMEDY =
-  "make both requests { reentrant: true }, with { serial: true } if nested requests run concurrently";
+const REENTRANT_REMEDY = "make both requests { reentrant: true }";
 
 function selfDeadlockText({ name, waitingOn }: WaitingLock, remedy = REENTRANT_REMEDY): string {
   const held = waitingOn.map((key) => key.slice(0, key.lastIndexOf("/")));

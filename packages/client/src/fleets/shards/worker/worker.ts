@@ -3,7 +3,7 @@ import { PatientReads } from "../../../etcd/kv/patient-reads.ts";
 import { Patience } from "../../../etcd/transport/patience.ts";
 import type { CallLimits } from "../../../etcd/transport/transport.ts";
 import { isCausedBy } from "../../../lifecycle/callback-errors.ts";
-import { warnIfLazy } from "../../../lifecycle/lazy-results.ts";
+import { refuseLazy } from "../../../lifecycle/lazy-results.ts";
 import { ErrorReporter, supervise } from "../../../lifecycle/supervisor.ts";
 import { Election } from "../../../recipes/elections/election.ts";
 import type { Term } from "../../../recipes/elections/term.ts";
@@ -44,7 +44,7 @@ export async function runWorker(
   const { signal } = stop;
   const work: ShardBody = async (shard) => {
     try {
-      warnIfLazy(await body(shard), "shards", keys.name);
+      refuseLazy(await body(shard), "shards", keys.name);
     } catch (error) {
       // A shutdown refuses waits shortly before it stops the shards, and that is no failure.
       if (isCausedBy(context.lifecycle.stages.signalOf("grace"), error)) await shard.until();

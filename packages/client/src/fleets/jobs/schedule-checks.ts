@@ -1,4 +1,4 @@
-/** Warnings about schedules that are valid, but probably do not do what was intended. */
+/** Finds the schedules that can be parsed, but would not do what was intended. */
 import { onAbort } from "../../support/async/abort.ts";
 import { isWarningDue, type Once, warn } from "../../support/errors/warn.ts";
 import type { CronTimes } from "./cron-times.ts";
@@ -7,16 +7,16 @@ import type { CronTimes } from "./cron-times.ts";
 export class ScheduleNames {
   readonly #active = new Set<string>();
 
-  /** Warns if the name is in use: the two jobs would share its runs, and each would miss some. */
+  /** @throws TypeError, because two jobs would share the runs, and each would miss some */
+  checkIsFree(name: string): void {
+    if (!this.#active.has(name)) return;
+    throw new TypeError(
+      `this client already has a schedule named ${JSON.stringify(name)}; give each job its own ` +
+        "name, or close the earlier schedule",
+    );
+  }
+
   add(name: string, stopped: AbortSignal): void {
-    if (this.#active.has(name)) {
-      warn(
-        "CONCLAVE_JOB",
-        `this client already has a schedule named ${JSON.stringify(name)}, and each run executes ` +
-          "only one of the jobs. Give each job its own name, or close the earlier schedule",
-      );
-      return;
-    }
     this.#active.add(name);
     onAbort(stopped, () => this.#active.delete(name));
   }
@@ -45,26 +45,26 @@ export function warnOfDefaultTimezone(name: string, times: CronTimes): void {
 /** Abbreviations that the runtime accepts, although people also use them for another zone. */
 const AMBIGUOUS_TIMEZONE = /^(ACT|ART|AST|BST|CST|ECT|IST|MIT|NST|SST)$/i;
 
-export function warnOfAmbiguousTimezone(name: string, times: CronTimes): void {
+/** @throws RangeError */
+export function refuseAmbiguousTimezone(name: string, times: CronTimes): void {
   if (!AMBIGUOUS_TIMEZONE.test(times.timezone)) return;
-  warn(
-    "CONCLAVE_JOB",
+  throw new RangeError(
     `the time zone ${JSON.stringify(times.timezone)} of the schedule ${JSON.stringify(name)} is ` +
-      `ambiguous, and is read as ${times.resolvedTimezone}. Pass an IANA name, such as "Europe/London"`,
+      `ambiguous, and would be read as ${times.resolvedTimezone}. Pass an IANA name, such as "Europe/London"`,
   );
 }
 
 /**
  * AWS EventBridge has six fields with the year last, and requires a `?` for one of the days. With
  * the seconds first, that `?` is the hour or the month.
+ * @throws RangeError
  */
-export function warnOfAwsPattern(name: string, { pattern }: CronTimes): void {
+export function refuseAwsPattern(name: string, { pattern }: CronTimes): void {
   const fields = pattern.trim().split(/\s+/);
   if (fields.length !== 6 || (fields[2] !== "?" && fields[4] !== "?")) return;
-  warn(
-    "CONCLAVE_JOB",
+  throw new RangeError(
     `the pattern ${JSON.stringify(pattern)} of the schedule ${JSON.stringify(name)} looks like one ` +
-      "for AWS, but the first of six fields is read as the seconds. Remove the last field, and " +
+      "for AWS, but the first of six fields is the seconds. Remove the last field, and " +
       "write days of the week as names, such as MON",
   );
 }
