@@ -344,23 +344,23 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     }
   }, 60_000);
 
-  test("a lock is kept through a change of its user's password, except on recent etcd", async () => {
+  // Its holder could no longer watch its key, and would not notice a theft.
+  test("a lock is lost with the password of its user, except on older etcd", async () => {
     const session = SHORTEST_SESSION;
     const client = await server.connect({ auth, session });
-    const lock = await client.locks.acquire("kept-by-old-password");
+    const lock = await client.locks.acquire("held-by-old-password");
     await server.running.changePassword("the next one");
     try {
-      // One every third of the TTL.
-      await renewals(client, 4);
-      if (kind === "etcd" && etcdChecksRenewals()) {
-        expect(() => lock.assert()).toThrow(/refused to renew the lease.*invalid auth token/);
-        return;
+      if (kind === "etcd" && !etcdChecksRenewals()) {
+        await renewals(client, 4); // One every third of the TTL.
+        lock.assert();
+      } else {
+        if (!lock.lost.aborted) await once(lock.lost, "abort");
+        expect(() => lock.assert()).toThrow(/authentication failed|invalid auth token/);
       }
-      lock.assert();
     } finally {
       await server.running.changePassword(PASSWORD);
     }
-    expect(await lock.release()).toBe("released");
   });
 
   test.each(["main", "worker"] as const)(

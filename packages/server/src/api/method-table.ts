@@ -80,7 +80,7 @@ const BULK_READ: Row = { access: "user", isBulk: true };
 const BULK_WRITE: Row = { access: "user", isBulk: true, isWrite: true };
 const ROOT_READ: Row = { access: "root" };
 const ROOT_WRITE: Row = { access: "root", isWrite: true };
-const SESSION: Row = { access: "user", rate: "session", outlivesRights: true };
+const SESSION: Row = { access: "user", rate: "session" };
 const MAINTENANCE: Row = { access: "root", startupNeeds: "own-state", isDiagnostic: true };
 const STATUS: Row = { access: "user", startupNeeds: "users", isDiagnostic: true };
 const PROBE: Row = { access: "anybody", startupNeeds: "nothing", isDiagnostic: true };
@@ -100,7 +100,8 @@ const ROWS: readonly (readonly [{ readonly path: string }, Row])[] = [
   [Lease.LeaseKeepAlive, { ...SESSION, onStall: "reroute" }],
   [Lease.LeaseTimeToLive, { access: "user" }],
   [Lease.LeaseLeases, { access: "user", onStall: "serve" }],
-  [FailoverBind, { ...SESSION, isWrite: true }],
+  // The end of the stream would end the lease, although its client may sign in again.
+  [FailoverBind, { ...SESSION, isWrite: true, outlivesRights: true }],
 
   [Lock.Lock, { ...BULK_WRITE, isCodeless: true, onStall: "reroute" }],
   [Lock.Unlock, { ...BULK_WRITE, isCodeless: true, rate: "deletion" }],
