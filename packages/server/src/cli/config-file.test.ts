@@ -81,17 +81,19 @@ test.each([
   ["log-outputs: [\n  stderr\n]\nname: a", "a"],
   ["<<: { name: b }\nname: a", "a"],
   ["name: a # no-break\u00a0space", "a"],
-  ["<<: [{ name: a }, { name: b }]", "a"],
-  ["<<: { name: b }\n<<: { name: a }", "a"],
 ])("%j is read as in etcd", async (content, name) => {
   const read = await readConfigFile(await fileWith(content));
   expect(read).toMatchObject({ options: { name }, warnings: [], problems: [] });
   expect(resolveServerConfig(read.options).name).toBe(name);
 });
 
-test("as in etcd, a merged key replaces one that precedes it", async () => {
-  const { options, warnings } = await readConfigFile(await fileWith("name: b\n<<: { name: a }"));
-  expect([options, warnings]).toEqual([{ name: "a" }, [expect.stringContaining("more than once")]]);
+test.each([
+  ["<<: [{ snapshot-count: 1 }, { snapshot-count: 2 }]", []],
+  ["<<: { snapshot-count: 2 }\n<<: { snapshot-count: 1 }", []],
+  ["snapshot-count: 2\n<<: { snapshot-count: 1 }", [expect.stringContaining("more than once")]],
+])("%j is merged as in etcd", async (content, warnings) => {
+  const read = await readConfigFile(await fileWith(content));
+  expect(read).toMatchObject({ options: { snapshotCount: 1 }, warnings, problems: [] });
 });
 
 test("a second document is ignored with a warning", async () => {
@@ -262,6 +264,9 @@ test.each([
   "Log-Level: { raft: debug }",
   "<<: { proxy: readonly }",
   "Force-New-Cluster: true",
+  "Data-Dir: /var/lib/other",
+  "<<: { wal-dir: /var/lib/other }",
+  "Name: other",
   "<<: { force-new-cluster: true }",
   "force-new-cluster: false\n<<: { force-new-cluster: true }",
   "enable-grpc-gateway: never",

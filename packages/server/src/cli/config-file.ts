@@ -60,7 +60,14 @@ const TOP_LEVEL: Section = {
 
 /** Backups at a very short interval would rotate the real ones away. */
 const BACKUP_INTERVALS = ["snapshot-schedule", "snapshot-increments"];
-const FORCE_NEW_CLUSTER = "force-new-cluster";
+const FINDS_DATA = "decides where the member looks for its data";
+/** Settings that cost data if they apply unnoticed, and what they do. */
+const DECISIVE: Readonly<Record<string, string>> = {
+  "force-new-cluster": "removes all other members",
+  name: FINDS_DATA,
+  "data-dir": FINDS_DATA,
+  "wal-dir": FINDS_DATA,
+};
 const MILLISECOND_NS = 1_000_000;
 const SECOND_NS = 1_000_000_000;
 
@@ -95,12 +102,8 @@ export async function readConfigFile(path: string): Promise<ReadSettings> {
     }
     if (place.includes("_") && isSetting(flagOf(section, hyphenated(key)))) {
       reject(`must be written with hyphens: ${hyphenated(place)}`);
-    } else if (
-      name === FORCE_NEW_CLUSTER &&
-      !isOff(text) &&
-      Reflect.get(settings, name) !== value
-    ) {
-      reject("removes all other members, so it must be a lowercase key that is not merged");
+    } else if (Object.hasOwn(DECISIVE, name) && isInDisguise(settings, name, value, text)) {
+      reject(`${DECISIVE[name]}, so it must be a lowercase key that is not merged`);
     } else if (isSetting(name)) assignments.push({ name, value: text, label });
     // etcd ignores unknown keys, so existing files have them. The warning reveals typos.
     else warnings.push(`${label} is ignored: no setting has that name`);
@@ -117,6 +120,12 @@ export async function readConfigFile(path: string): Promise<ReadSettings> {
     }
   }
   return readAssignments(assignments, { warnings, problems });
+}
+
+/** Whether the value takes effect, and is not that of the plain key. */
+function isInDisguise(settings: object, name: string, value: unknown, text: string): boolean {
+  const isUnused = flagsByName.get(name)?.isSwitch && isOff(text);
+  return !isUnused && Reflect.get(settings, name) !== value;
 }
 
 /** Go's JSON decoder, through which etcd reads the file, ignores the case of keys. */
