@@ -54,7 +54,7 @@ async function watchTheFleet() {
 
 /** Waits until the worker has completed a run as the leader. */
 async function untilItHasWorked(name) {
-  const { items, revision } = await client.kv.getAll("last-run");
+  const { items, revision } = await client.kv.getAll({ key: "last-run" });
   if (items[0]?.json().by === name) return;
   for await (const event of client.watch("last-run", { from: revision + 1 })) {
     if (event.json().by === name) return;

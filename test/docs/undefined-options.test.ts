@@ -60,7 +60,7 @@ const CALLS: Readonly<Record<string, Call>> = {
   async "watch, mirror and live"(client, of) {
     await client.kv.put("a", "1");
     await using watch = client.watch("a", { ...of("WatchOptions"), from: 1 });
-    await using mirror = await client.mirror("a", undefined, of("MirrorOptions"));
+    await using mirror = await client.mirror({ key: "a" }, undefined, of("MirrorOptions"));
     await using live = await client.live("a", ({ text }) => text, of("LiveOptions"));
     return [(await watch.next()).done, mirror.size, live.value];
   },
@@ -138,7 +138,7 @@ const CALLS: Readonly<Record<string, Call>> = {
   },
   simulate: (_, of) =>
     simulate({ ...of("SimulateOptions"), seed: 1 }, (sim) =>
-      sim.client(of("SimulatedClientOptions")).kv.count("a"),
+      sim.client(of("SimulatedClientOptions")).kv.count({ key: "a" }),
     ),
 };
 

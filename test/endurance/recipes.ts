@@ -63,7 +63,7 @@ export const RECIPES: Readonly<Record<string, Activity>> = {
 
   async barriers(client, name) {
     const barrier = client.barrier(name, { parties: 2 });
-    await Promise.all(["a", "b"].map((by) => barrier.arriveAndWait({ by })));
+    await Promise.all(["a", "b"].map((by) => barrier.arriveAndWait({ step: 1, by })));
     await barrier.remove();
     const latch = client.latch(name, { count: 1 });
     await Promise.all([latch.wait(), latch.countDown()]);

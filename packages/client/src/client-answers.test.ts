@@ -15,7 +15,7 @@ test("a deletion whose response is too large for the client has an unknown outco
   );
   const transport = grpcTransport({ channelOptions: { "grpc.max_receive_message_length": 1_000 } });
   await using client = await connect(await server.start(), { transport });
-  await expect(client.kv.deleteAll("a", { previous: true })).rejects.toMatchObject({
+  await expect(client.kv.deleteAll({ key: "a" }, { previous: true })).rejects.toMatchObject({
     code: "TOO_LARGE",
     outcome: "unknown",
   });

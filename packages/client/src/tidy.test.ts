@@ -46,7 +46,7 @@ test.each([
   {
     what: "async context",
     pattern: /new AsyncLocalStorage/,
-    only: ["host/async-context.ts", "integrations/adapters/nestjs-routes.ts"],
+    only: ["host/async-context.ts"],
   },
   {
     what: "a signal that checks the clock",

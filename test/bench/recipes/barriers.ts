@@ -37,8 +37,8 @@ interface Contestant {
 
 type Arrive = (client: Client, parties: number, step: number, by: string) => Promise<unknown>;
 
-const atBarrier: Arrive = (client, parties, _step, by) =>
-  client.barrier("steps", { parties }).arriveAndWait({ by });
+const atBarrier: Arrive = (client, parties, step, by) =>
+  client.barrier("steps", { parties }).arriveAndWait({ by, step });
 
 const atLatch: Arrive = async (client, count, step, by) => {
   const latch = client.latch(`step/${step}`, { count });

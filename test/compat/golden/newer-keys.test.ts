@@ -229,7 +229,7 @@ test("the key of a named party counts beside another name, but not beside its ow
     const value = '{"parties":2,"who":"w/0 on node-1 (pid 7)"}';
     const arrive = async (name: string, by: string) => {
       await client.kv.put(`${name}/by:w%2F0:a1-0123456789abcdef`, value, { leaseId });
-      return client.barrier(name, { parties: 2 }).arriveAndWait({ by, timeout: "5s" });
+      return client.barrier(name, { parties: 2 }).arriveAndWait({ step: 1, by, timeout: "5s" });
     };
     expect(await arrive("other", "w/1")).toMatchObject({ generation: 1 });
     await expect(arrive("same", "w/0")).rejects.toMatchObject({ code: "TIMEOUT" });

@@ -418,7 +418,8 @@ test.each(sdks)("a party of $version counts a restarted name once", async ({ sdk
   await using earlier = await sdk.connect(server.endpoint, options);
   await using current = await connect(server.endpoint, options);
   const ofEarlier = earlier.barrier("trio", { parties: 3 });
-  const arrive = (by: string) => current.barrier("trio", { parties: 3 }).arriveAndWait({ by });
+  const arrive = (by: string) =>
+    current.barrier("trio", { parties: 3 }).arriveAndWait({ step: 1, by });
   const broken = Promise.allSettled([ofEarlier.arriveAndWait(), arrive("a")]);
   await poll(() => ofEarlier.waiting()).toBe(2);
   const restarted = arrive("a");

@@ -32,7 +32,7 @@ test("registrations, views and holds report denied credentials and recover; a de
     reporting("registration"),
   );
   const service = await client.services.use("alice/api", reporting("service"));
-  const mirror = await client.mirror("alice/k", undefined, reporting("mirror"));
+  const mirror = await client.mirror({ key: "alice/k" }, undefined, reporting("mirror"));
   const live = await client.live("alice/k", ({ text }) => text, {
     fallback: "",
     ...reporting("live"),

@@ -45,15 +45,18 @@ describeEachServer(
 
     test("a name that arrives again breaks the generation, and counts once in the next", async () => {
       const [a, restarted, b] = await fleet(3);
-      const first = pair(a!).arriveAndWait({ by: "eu/1" });
+      const first = pair(a!).arriveAndWait({ step: 1, by: "eu/1" });
       const told = expect(first).rejects.toMatchObject({ code: "BARRIER_BROKEN" });
       await untilWaiting(b!, 1);
-      const again = pair(restarted!).arriveAndWait({ by: "eu/1" });
+      const again = pair(restarted!).arriveAndWait({ step: 1, by: "eu/1" });
       await told;
       await untilWaiting(b!, 1);
-      expect(await pair(b!).arriveAndWait({ by: "eu/" })).toEqual({ generation: 2, isLast: true });
+      expect(await pair(b!).arriveAndWait({ step: 1, by: "eu/" })).toEqual({
+        generation: 2,
+        isLast: true,
+      });
       expect(await again).toEqual({ generation: 2, isLast: false });
-      await expect(pair(b!).enter({ by: {} as never })).rejects.toThrow(TypeError);
+      await expect(pair(b!).enter({ step: 1, by: {} as never })).rejects.toThrow(TypeError);
     });
 
     test("the key of a failed call does not count beside its retry", async () => {

@@ -176,7 +176,7 @@ describeEachServer(
       const waits = [barrier.arriveAndWait(), barrier.arriveAndWait()];
       await Promise.all(waits);
       await barrier.remove();
-      expect((await client!.kv.getAll("pair")).count).toBe(0);
+      expect((await client!.kv.getAll("pair/")).count).toBe(0);
       const waiting = barrier.arriveAndWait();
       await eventually(async () => expect(await barrier.waiting()).toBe(1));
       await expect(barrier.remove()).rejects.toMatchObject({ code: "FAILED_PRECONDITION" });

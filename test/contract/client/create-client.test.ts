@@ -59,7 +59,7 @@ test("a wait for the cluster ends with its limit, its signal or the client", asy
   const client = createClient(`127.0.0.1:${port}`, absentCluster().options);
   const codeOf = (work: Promise<unknown>) => work.catch(({ code }) => code);
   const stop = new AbortController();
-  const cancelled = codeOf(client.mirror("a", undefined, { signal: stop.signal }));
+  const cancelled = codeOf(client.mirror({ key: "a" }, undefined, { signal: stop.signal }));
   const closed = codeOf(client.services.use("web"));
   expect((await client.live("a", String, { fallback: "none" })).value).toBe("none");
   expect(await codeOf(client.services.use("web", { wait: 50 }))).toBe("UNAVAILABLE");
@@ -140,7 +140,7 @@ describeEachServer(
         void client.services
           .register("web", { addr: "127.0.0.1:80" }, { drain: 0 })
           .then(() => started.add("registration"));
-        void client.mirror("greeting").then(() => started.add("mirror"));
+        void client.mirror({ key: "greeting" }).then(() => started.add("mirror"));
         void client
           .shards("feeds")
           .owners()

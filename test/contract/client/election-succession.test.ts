@@ -388,11 +388,11 @@ describeEachServer(
       const longer = await waiter.election("e/eu").campaign();
       const last = waiter.election("e", { value: "last" }).campaign();
       last.catch(() => {});
-      await eventually(async () => expect(await candidates(observer)).toHaveLength(4));
+      await eventually(async () => expect(await candidates(observer)).toHaveLength(3));
       const refused = { code: "FAILED_PRECONDITION", outcome: "not-applied" };
       await expect(term.transfer(await named("last"))).rejects.toMatchObject(refused);
       stop.abort();
-      await eventually(async () => expect(await candidates(observer)).toHaveLength(3));
+      await eventually(async () => expect(await candidates(observer)).toHaveLength(2));
       await expect(term.transfer(await named("last"))).rejects.toMatchObject(refused);
       await longer.verify();
       expect(terms.size).toBe(0);

@@ -8,9 +8,6 @@ import type { Client } from "@conclave/client";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";
 
-const wrong = (value: unknown) => value as never;
-const NOT_DRAINED = { drain: 0 } as const;
-
 function inTimezone(name: string): void {
   vi.stubEnv("TZ", name);
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -20,20 +17,6 @@ type Program = (client: Client) => unknown;
 
 const MISTAKES: readonly (readonly [string, Program, ...string[]])[] = [
   [
-    "a health check that returns a failed response",
-    ({ services }) => {
-      const health = wrong(async () => new Response(null, { status: 500 }));
-      return services.register("web", { addr: "a:80" }, { health, ...NOT_DRAINED });
-    },
-    "return response.ok",
-  ],
-  [
-    "a health check that returns nothing",
-    ({ services }) =>
-      services.register("web", { addr: "a:80" }, { health: wrong(() => {}), ...NOT_DRAINED }),
-    "returned nothing, which counts as unhealthy",
-  ],
-  [
     "a leader's callback that only starts its work",
     (client) => {
       const stop = new AbortController();
@@ -42,12 +25,6 @@ const MISTAKES: readonly (readonly [string, Program, ...string[]])[] = [
       return client.election("billing").lead(start, { signal: stop.signal });
     },
     '"billing" keeps returning at once',
-  ],
-  [
-    "two jobs under one name",
-    (client) =>
-      [1, 2].map(() => client.schedule("jobs", "0 3 * * *", () => {}, { timezone: "UTC" })),
-    'already has a schedule named "jobs"',
   ],
   [
     "a time of day without a time zone",

@@ -33,13 +33,13 @@ describeEachServer(
       expect(await kv.get("absent")).toBeNull();
     });
 
-    test("a string that ends with a slash selects a prefix, and any other string a single key", async () => {
+    test("a string that ends with a slash selects a prefix, and other ranges are explicit", async () => {
       const { kv } = await clients.connect();
       for (const key of ["app", "app/a", "app/b", "application"]) await kv.put(key, key);
       const keys = async (target: Parameters<typeof kv.getAll>[0]) =>
         (await kv.getAll(target)).items.map(({ keyText }) => keyText);
       expect(await keys("app/")).toEqual(["app/a", "app/b"]);
-      expect(await keys("app")).toEqual(["app"]);
+      expect(await keys({ key: "app" })).toEqual(["app"]);
       expect(await keys({ prefix: "app" })).toEqual(["app", "app/a", "app/b", "application"]);
       expect(await keys({ from: "app/b" })).toEqual(["app/b", "application"]);
       expect(await keys({ from: "app/", to: "app/b" })).toEqual(["app/a"]);

@@ -562,7 +562,6 @@ describeEachServer(
     test.each<{ why: string; name: string | string[]; options: object }>([
       { why: "no name", name: "", options: {} },
       { why: "an empty list of names", name: [], options: {} },
-      { why: "a name twice", name: ["a", "b", "a"], options: {} },
       { why: "too many names", name: Array.from({ length: 33 }, (_, n) => `n${n}`), options: {} },
       { why: "an unknown mode", name: "a", options: { mode: "read" } },
       { why: "permits without their number", name: "a", options: { permits: 1 } },

@@ -57,9 +57,11 @@ test("bytes of another realm are accepted as keys, values and targets", () =>
   withClient(async (client) => {
     const bytes: Uint8Array = runInNewContext("Uint8Array.of(97)");
     const { revision } = await client.kv.put(bytes, bytes);
-    expect((await client.kv.getAll(bytes)).items).toMatchObject([{ keyText: "a", text: "a" }]);
+    expect((await client.kv.getAll({ key: bytes })).items).toMatchObject([
+      { keyText: "a", text: "a" },
+    ]);
     expect((await client.watch(bytes, { from: revision }).next()).value?.text).toBe("a");
-    expect((await client.kv.deleteAll(bytes)).deleted).toBe(1);
+    expect((await client.kv.deleteAll({ prefix: bytes })).deleted).toBe(1);
   }));
 
 test("a small pair does not keep a large response in memory", () =>

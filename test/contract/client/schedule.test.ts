@@ -510,11 +510,10 @@ test.skipIf(isQuick)(
 test("invalid arguments of a schedule are rejected by name", async () => {
   await simulate({ members: 1, seed: 19 }, async (sim) => {
     const client = sim.client();
-    const refusalOf = (cron: string, options: ScheduleOptions = {}) =>
-      client
-        .schedule("job", cron, () => {}, options)
-        .next()
-        .catch(String);
+    const errorOf = async (cron: string, options: ScheduleOptions = {}) =>
+      await (async () => client.schedule("job", cron, () => {}, options))().catch((error) => error);
+    const refusalOf = (cron: string, options?: ScheduleOptions) =>
+      errorOf(cron, options).then(String);
     expect(await refusalOf("61 * * * *")).toMatch(
       /cron must be .*received "61 \* \* \* \*": Invalid/,
     );
@@ -524,11 +523,9 @@ test("invalid arguments of a schedule are rejected by name", async () => {
     );
     expect(await refusalOf("* * * * *", { missed: "some" as never })).toMatch(/missed must be/);
     expect(await refusalOf("* * * * *", { history: 1 })).toMatch(/history must be .* 10 to 10000/);
-    const error: unknown = await client
-      .schedule("job", "hello", () => {})
-      .next()
-      .catch((refusal: unknown) => refusal);
-    expect((error as Error).stack).toMatch(/^TypeError: cron must be .*\n.*schedule\.test\.ts/);
+    expect((await errorOf("hello")).stack).toMatch(
+      /^TypeError: cron must be .*schedule\.test\.ts/s,
+    );
     await client.close();
     expect(() => client.schedule("job", "* * * * *", () => {})).toThrow(/closed/);
   });

@@ -45,7 +45,7 @@ describeEachServer(
         await tx.get(keys);
         for (const key of keys) tx.put(key, "");
       };
-      expect(await client.transact(body, { opsMax })).toMatchObject({ attempts: 1 });
+      expect(await tracedTransact(client, body, { opsMax })).toMatchObject({ attempts: 1 });
     });
 
     test.each(LEVELS)("tx.wait() sees a change between two reads, at %s", async (isolation) => {
@@ -53,13 +53,16 @@ describeEachServer(
       await client.kv.put("closed", "");
       const body = async (tx: Transaction): Promise<number> => {
         const isClosed = (await tx.get("closed")) !== null;
-        if (tx.attempt === 1) await client.kv.delete("closed");
+        if (tx.attempt === 1) await asOtherTask(() => client.kv.delete("closed"));
         const items = await tx.getAll({ prefix: "items/" });
-        if (tx.attempt === 2) await client.kv.put("items/1", "");
+        if (tx.attempt === 2) await asOtherTask(() => client.kv.put("items/1", ""));
         if (isClosed || items.length === 0) throw tx.wait();
         return items.length;
       };
-      expect(await client.transact(body, { isolation })).toMatchObject({ value: 1, attempts: 3 });
+      expect(await tracedTransact(client, body, { isolation })).toMatchObject({
+        value: 1,
+        attempts: 3,
+      });
     });
 
     test("tx.wait() sees a deletion at the compacted revision", async () => {
@@ -67,7 +70,9 @@ describeEachServer(
       await client.kv.put("closed", "");
       const { attempts } = await tracedTransact(client, async (tx) => {
         if ((await tx.get("closed")) === null) return;
-        await client.kv.compact((await client.kv.delete("closed")).revision);
+        await asOtherTask(async () =>
+          client.kv.compact((await client.kv.delete("closed")).revision),
+        );
         throw tx.wait();
       });
       expect(attempts).toBe(2);

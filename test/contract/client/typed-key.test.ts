@@ -109,10 +109,13 @@ describeEachServer(
         const client = await clients.connect();
         const account = client.key("acct/:id", schema)("a");
         for (const { text, why } of [
-          { text: "not json", why: /"acct\/a".*JSON/ },
-          { text: "", why: /"acct\/a".*JSON/ },
+          { text: "not json", why: /"acct\/a" is not valid: it cannot be parsed \(SyntaxError\)$/ },
+          { text: "", why: /"acct\/a".*cannot be parsed/ },
           { text: '{"cents":7}', why: /"acct\/a" is not valid: .*bigint/ },
-          { text: '{"cents":{"$bigint":"seven"}}', why: /"acct\/a" is not valid: .*seven/ },
+          {
+            text: '{"cents":{"$bigint":"seven"}}',
+            why: /"acct\/a" is not valid: it cannot be parsed/,
+          },
         ]) {
           await client.kv.put("acct/a", text);
           await expect(client.kv.get(account), text).rejects.toMatchObject(refusal(why));

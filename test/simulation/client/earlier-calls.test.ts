@@ -40,11 +40,11 @@ const SUBJECTS: Record<string, Subject> = {
   }),
   Kv: ({ client: { kv } }) => ({
     get: () => kv.get("a"),
-    getAll: () => kv.getAll("a"),
-    count: () => kv.count("a"),
+    getAll: () => kv.getAll({ key: "a" }),
+    count: () => kv.count({ key: "a" }),
     put: () => kv.put("a", ""),
     delete: () => kv.delete("a"),
-    deleteAll: () => kv.deleteAll("a"),
+    deleteAll: () => kv.deleteAll({ key: "a" }),
     compact: () => kv.compact(1).catch(({ code }) => expect(code).toBe("COMPACTED")),
   }),
   Txn: ({ client }) => ({ commit: () => client.txn().then(op.put("a", "")).commit() }),
@@ -84,7 +84,7 @@ const SUBJECTS: Record<string, Subject> = {
     return {
       put: () => kv.put("a", ""),
       delete: () => kv.delete("a"),
-      deleteAll: () => kv.deleteAll("a"),
+      deleteAll: () => kv.deleteAll({ key: "a" }),
       commit: () => kv.commit([]),
     };
   },

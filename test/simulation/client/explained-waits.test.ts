@@ -19,7 +19,9 @@ test.each([0, 1, 2])("a broken barrier names party %i, which died, and no other"
     const clients = [sim.client(), sim.client(), sim.client()];
     const failures: Promise<ConclaveError>[] = [];
     for (const [at, client] of clients.entries()) {
-      failures.push(failureOf(client.barrier("b", { parties: 4 }).arriveAndWait({ by: `p${at}` })));
+      failures.push(
+        failureOf(client.barrier("b", { parties: 4 }).arriveAndWait({ step: 1, by: `p${at}` })),
+      );
       await sim.advance("1s");
     }
     sim.crash(clients[victim]!);
@@ -37,7 +39,10 @@ test("a party that leaves a broken generation is not blamed for it", () =>
     await sim.advance("1s");
     await sim.pause(slow);
     const barrier = sim.client().barrier("b", { parties: 4 });
-    const calls = [{ by: "patient" }, { by: "hasty", timeout: 500 }];
+    const calls = [
+      { by: "patient", step: 1 },
+      { by: "hasty", step: 1, timeout: 500 },
+    ];
     await Promise.all(calls.map((options) => failureOf(barrier.arriveAndWait(options))));
     await sim.advance("1s");
     sim.resume(slow);

@@ -214,7 +214,7 @@ describe("a living holder", () => {
       for (const client of clients) sim.crash(client);
       await sim.advance("100ms");
       const successor = sim.client();
-      expect(await successor.kv.count("job-")).toBe(0);
+      expect(await successor.kv.count({ prefix: "job-" })).toBe(0);
     }));
 
   test("keeps its lease until it expires when the SDK closes the connection", () =>

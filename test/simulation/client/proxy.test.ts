@@ -73,7 +73,7 @@ describe.each(testSeeds(1, 1))("seed %i", (seed) => {
             await sim.sleep(at * 1_100);
             const held = await owner.locks.acquire(`lock-${at}`);
             const [waiter, viewer] = [sim.clientBehind(front), sim.clientBehind(front)];
-            const mirror = await viewer.mirror(`flag-${at}`);
+            const mirror = await viewer.mirror({ key: `flag-${at}` });
             return { held, mirror, granted: waiter.locks.acquire(`lock-${at}`) };
           };
           const rows = await Promise.all([0, 1, 2, 3, 4, 5].map(waitIn));

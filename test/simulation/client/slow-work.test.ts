@@ -195,7 +195,9 @@ const WORK: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
 
   async "a party joins many others at a barrier"({ sim, writer, client, slowDown }) {
     const arrive = (each: Client, at: number) =>
-      each.barrier("round", { parties: 301 }).arriveAndWait({ by: String(at).padEnd(200) });
+      each
+        .barrier("round", { parties: 301 })
+        .arriveAndWait({ step: 1, by: String(at).padEnd(200) });
     const others = Array.from({ length: 300 }, (_, at) => arrive(writer, at));
     await sim.sleep("1s");
     slowDown();

@@ -201,7 +201,7 @@ describe("a turn", () => {
       await hangIn(sim.client(), ATTEMPT_IN_TURN);
       const startMs = sim.nowMs;
       const unrelated: Body = (tx) => tx.get("hot").then(() => tx.put("hot/not", ""));
-      expect(await other.transact(unrelated)).toMatchObject({ attempts: 1 });
+      expect(await tracedTransact(other, unrelated)).toMatchObject({ attempts: 1 });
       const calls = callCounter(other);
       await other.transact(unrelated);
       expect(calls()).toBe(2);
@@ -222,7 +222,7 @@ describe("a turn", () => {
       expect(await durationOf(sim, other.transact(body, { timeout: "10s" }))).toBeGreaterThan(
         1_000,
       );
-      expect(await other.transact(body)).toMatchObject({ attempts: 1 });
+      expect(await tracedTransact(other, body)).toMatchObject({ attempts: 1 });
     }));
 
   test.each([

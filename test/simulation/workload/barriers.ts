@@ -16,12 +16,12 @@ export async function workOnBarriers(client: WorkClient): Promise<void> {
   await Promise.all(
     PARTIES.map((by) =>
       duringFaults(client, by, (app) =>
-        meet(client, app, { ...drawTimeout(client), ...(by !== unnamed && { by }) }),
+        meet(client, app, { ...drawTimeout(client), ...(by !== unnamed && { by, step: 1 }) }),
       ),
     ),
   );
   await afterFaults(client, "all", async (app) => {
-    const calls = PARTIES.map((by) => meet(client, app, { by, timeout: "4s" }));
+    const calls = PARTIES.map((by) => meet(client, app, { by, step: 1, timeout: "4s" }));
     return !(await Promise.all(calls)).includes(false);
   });
 }

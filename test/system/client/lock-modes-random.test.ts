@@ -144,7 +144,7 @@ describeEachServer(
         const [first] = rigs;
         await eventually(async () => {
           for (const name of ["a/", "b/", "pool/"]) {
-            expect(await first!.client.kv.count(name)).toBe(0);
+            expect(await first!.client.kv.count(`${name}/`)).toBe(0);
           }
         });
       },

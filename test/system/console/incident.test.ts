@@ -135,7 +135,8 @@ describe.skipIf(!chromium.present)(`in an incident${missingOf([chromium])}`, () 
       await client.barrier("maintenance").hold({ session });
       await client.latch("billing-7/load", { count: 3 }).countDown({ by: "<b>europe</b>" });
       const barrier = client.barrier("burst", { parties: 1_000 });
-      const arrive = (at: number) => barrier.arriveAndWait({ by: `generator-${at}`, session });
+      const arrive = (at: number) =>
+        barrier.arriveAndWait({ step: 1, by: `generator-${at}`, session });
       const waiting: Promise<unknown>[] = [];
       while (waiting.length < 999) {
         for (let at = 0; at < 37; at += 1) waiting.push(arrive(waiting.length));

@@ -44,7 +44,7 @@ const NAMED_RECIPES: readonly {
     command: "why",
     async start(client, name, by) {
       const barrier = client.barrier(name, { parties: 2 });
-      leaveWaiting(barrier.arriveAndWait({ by }));
+      leaveWaiting(barrier.arriveAndWait({ step: 1, by }));
       await until(async () => (await barrier.waiting()) === 1);
       await client.barrier(`${name} gate`).hold();
     },

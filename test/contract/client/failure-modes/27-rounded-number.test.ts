@@ -23,7 +23,7 @@ test("failure mode 27, the rounded number: a revision that would be rounded is a
   const connecting = connectOver(() => caller, {});
   caller.takeUnary().reply(KV.Range, { header: { revision: Number.MAX_SAFE_INTEGER } });
   const client = await connecting;
-  const reading = client.kv.count("anything");
+  const reading = client.kv.count({ key: "anything" });
   const refused = expect(reading).rejects.toMatchObject({
     code: "PROTOCOL",
     cause: { name: "UnsafeIntegerError" },

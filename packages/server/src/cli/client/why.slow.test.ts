@@ -33,10 +33,10 @@ async function start() {
 test("why lists the parties of a cyclic barrier, and deleting one's key breaks it", async () => {
   const { client, conclave, why } = await start();
   const barrier = client.barrier("load", { parties: 3 });
-  const phases = await Promise.all(["a", "b", "c"].map((by) => barrier.enter({ by })));
+  const phases = await Promise.all(["a", "b", "c"].map((by) => barrier.enter({ step: 1, by })));
   expect(await why("load")).toContain("no party has arrived\n3 still inside");
   await Promise.all(phases.map((phase) => phase.leave()));
-  const waits = [{ by: "europe" }, {}].map((each) =>
+  const waits = [{ by: "europe", step: 2 }, {}].map((each) =>
     barrier.arriveAndWait(each).catch(({ code }) => code),
   );
   await vi.waitUntil(async () => (await barrier.waiting()) === 2, 30_000);
