@@ -48,15 +48,18 @@ export function jobRetries(options: {
   return { retries, backoffMs: durationMs(backoff, "backoff") };
 }
 
+export function retryDelayMaxMs(backoffMs: number, failures: number): number {
+  return Math.min(backoffMs * 2 ** (failures - 1), Math.max(RETRY_DELAY_MAX_MS, backoffMs));
+}
+
 /** Waits before the retry of a failed run. The delay follows from the record, because any process may make the retry. */
 export async function waitBeforeRetry(
   { runtime: { clock, prng }, lifecycle }: ClientContext,
   { record }: StoredRun,
-  { backoffMs }: JobRetries,
+  { backoffMs }: Pick<JobRetries, "backoffMs">,
   signal: AbortSignal,
 ): Promise<void> {
-  const doubledMs = backoffMs * 2 ** ((record?.failures ?? 1) - 1);
-  const delayMs = Math.min(doubledMs, Math.max(RETRY_DELAY_MAX_MS, backoffMs));
+  const delayMs = retryDelayMaxMs(backoffMs, record?.failures ?? 1);
   using stop = new JointSignal(signal);
   endWithShutdown(lifecycle, stop);
   await pause(clock, new Backoff(prng, delayMs, delayMs).nextDelayMs(), stop.signal);
@@ -85,7 +88,9 @@ export async function acquireRunLock(
   }
 }
 
-export interface Attempt<Result> extends Pick<JobRetries, "retries"> {
+export interface Attempt<Result> {
+  /** Whether the job starts again after it has failed this often. */
+  readonly mayRetry: (failures: number) => boolean;
   readonly kind: ObservedJob["kind"];
   readonly name: string;
   readonly moment: Date;
@@ -196,7 +201,7 @@ export async function runAttempt<Result>(
     }
     const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     const failure = { failures: started.failures + 1, error: text.slice(0, ERROR_TEXT_MAX) };
-    return await (wasStopped || failure.failures > attempt.retries
+    return await (wasStopped || !attempt.mayRetry(failure.failures)
       ? finish({ ...failure, state: "failed" }, finalWrite, { kind: "failed", error })
       : finish({ ...failure, state: "due" }, { signal }, { kind: "retry", error }));
   }

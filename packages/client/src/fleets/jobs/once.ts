@@ -138,7 +138,8 @@ async function runOrWait<Result>(
     if (lock === null || isSettled()) continue;
     if (keepMs !== undefined) sweepIfDue(context, keepMs).catch(() => {});
     const outcome = await runAttempt(context, lock, run, {
-      ...{ kind: "once", name, moment: new Date(0), job, codec, retries: retries.retries },
+      ...{ kind: "once", name, moment: new Date(0), job, codec },
+      mayRetry: (failures: number) => failures <= retries.retries,
       timeoutMs: deadlineMs === null ? undefined : Math.max(0, deadlineMs - clock.nowMs()),
       cancel: limits.signal,
       isRestartable: true,

@@ -8,7 +8,7 @@ import { ErrorReporter, type NextStep, supervise } from "../../lifecycle/supervi
 import type { Lock } from "../../recipes/locks/options.ts";
 import { JointSignal } from "../../support/async/abort.ts";
 import { warn } from "../../support/errors/warn.ts";
-import { CRASHES_MAX, runAttempt, waitBeforeRetry } from "./attempt.ts";
+import { CRASHES_MAX, retryDelayMaxMs, runAttempt, waitBeforeRetry } from "./attempt.ts";
 import { isFinal, momentIn, type RunRecord } from "./format.ts";
 import type { ScheduledRun } from "./job-run.ts";
 import { Lanes } from "./lanes.ts";
@@ -17,6 +17,8 @@ import { ScheduleNames } from "./schedule-checks.ts";
 import type { ResolvedSchedule } from "./schedule-options.ts";
 import { requestRun, StoredRun } from "./stored-run.ts";
 
+/** As for the jobs of a queue. Count. */
+const RETRIES_DEFAULT = 4;
 /** Runs that fail with the same error are reported at most this often. ms */
 const REPEAT_AFTER_MS = 600_000;
 
@@ -161,6 +163,7 @@ export class Runner<Result> {
       ...schedule,
       job: (current: ScheduledRun) => running.run(() => schedule.job(current)),
       kind: "schedule",
+      mayRetry: (failures: number) => this.#mayRetry(run, moment, failures),
       moment: new Date(moment),
       finalWrite,
     } as const;
@@ -172,6 +175,15 @@ export class Runner<Result> {
     }
     if (outcome.kind === "failed") this.#reportFailure(outcome.error, moment);
     return outcome.kind === "done" || outcome.kind === "failed";
+  }
+
+  #mayRetry({ record }: StoredRun, moment: string, failures: number): boolean {
+    const { retries, backoffMs, isRestartable, times } = this.schedule;
+    if (retries !== null) return failures <= retries;
+    if (!isRestartable || record?.isManual || failures > RETRIES_DEFAULT) return false;
+    const nowMs = this.#context.singleton(AgreedClock).nowMs();
+    const nextMs = times.after(new Date(moment))?.getTime() ?? Number.POSITIVE_INFINITY;
+    return nowMs + retryDelayMaxMs(backoffMs, failures) < nextMs;
   }
 
   /** The write that finishes a run also removes it from the unfinished ones. */

@@ -52,7 +52,10 @@ export interface ScheduleOptions<Result = unknown> {
    * a job that continues after losing its lock or exceeding its `timeout` can overlap the next.
    */
   readonly overlap?: boolean | undefined;
-  /** Attempts after the first, if the job throws or times out. Default 0. */
+  /**
+   * Attempts after the first, if the job throws or times out. Default: up to 4, as long as the next
+   * run is not due; none for a manual run, or with `crashed: "leave"`.
+   */
   readonly retries?: number | undefined;
   /**
    * The delay before the first retry. It doubles up to a minute, and each delay is shortened at
@@ -75,7 +78,7 @@ export interface ScheduleOptions<Result = unknown> {
   readonly codec?: KeyCodec<Result> | undefined;
   /**
    * Called for each failed attempt, in the process that ran it. Also called for errors that the schedule retries in the
-   * background, such as a wrong password, and for an invalid argument; `run.moment` is then the current time.
+   * background, such as a wrong password; `run.moment` is then the current time.
    * Default: a process warning.
    */
   readonly onError?:
@@ -108,7 +111,9 @@ const RESULT_BYTES_MAX = 16 * 1024;
 export type Job<Result> = (run: ScheduledRun) => Result | Promise<Result>;
 
 /** The validated arguments of {@link Client.schedule}. */
-export interface ResolvedSchedule<Result> extends JobRetries {
+export interface ResolvedSchedule<Result> extends Pick<JobRetries, "backoffMs"> {
+  /** Null: the default, which depends on the run. */
+  readonly retries: number | null;
   readonly name: string;
   readonly keys: ScheduleKeys;
   readonly times: CronTimes;
@@ -144,6 +149,7 @@ export function resolveSchedule<Result>(
   refuseAwsPattern(name, times);
   return {
     ...{ name, job, times, missed, overlap, history, ...jobRetries(options) },
+    retries: options.retries ?? null,
     timeoutMs: timeout === undefined ? undefined : timeoutMsOf(timeout),
     codec: new ResultCodec(options.codec, RESULT_BYTES_MAX),
     keys: scheduleKeys(name),

@@ -32,8 +32,10 @@ export interface Placement {
   readonly job: StoredJob;
   /** Null: the job is delayed. */
   readonly lane: number | null;
-  /** The job is placed only if this id is free. */
+  /** The job is placed only if this id is free, or belongs to a dead letter. */
   readonly newId?: string | undefined;
+  /** The revision at which {@link newId} was given to a dead letter. Default: it is not in use. */
+  readonly deadSince?: number | undefined;
   /** The key that the job leaves, and the state in which it was counted there. */
   readonly from?: { readonly key: string; readonly counted: keyof QueueCounts | null };
 }
@@ -139,11 +141,11 @@ export class AddBatcher {
       writes.push(op.put(key, String(page)));
     }
     for (const { item } of batch) {
-      const { job, lane, newId, from } = item;
+      const { job, lane, newId, deadSince = 0, from } = item;
       if (newId !== undefined) {
         const key = this.#keys.id(newId);
-        conditions.push(compare({ key }).absent());
-        otherwise.push(op.getAll({ key }, { countOnly: true }));
+        conditions.push(compare({ key }).modRevision.eq(deadSince));
+        otherwise.push(op.get(key));
       }
       if (from !== undefined) {
         conditions.push(compare({ key: from.key }).exists());
@@ -179,11 +181,13 @@ export class AddBatcher {
       this.#tails.set(lane, tail ?? NO_TAIL);
     }
     const nextExists = (): boolean => (reads[at++] as RangeResult).count > 0;
-    return batch.filter(({ item: { newId, from }, settled }) => {
-      const isTaken = newId !== undefined && nextExists();
-      const isGone = from !== undefined && !nextExists();
-      if (isTaken || isGone) settled.resolve(false);
-      return !isTaken && !isGone;
+    return batch.flatMap(({ item, settled }): Batch => {
+      const id = item.newId === undefined ? null : (reads[at++] as KeyValue | null);
+      const isTaken = id !== null && !id.text.startsWith("dead/");
+      const isGone = item.from !== undefined && !nextExists();
+      if (!isTaken && !isGone) return [{ item: { ...item, deadSince: id?.modRevision }, settled }];
+      settled.resolve(false);
+      return [];
     });
   }
 

@@ -44,7 +44,7 @@ const DELETED_MAX = 40;
 
 /**
  * Jobs that have failed permanently: after their last retry, by {@link Job.abort}, or because their value could not be decoded.
- * They and their ids stay until they are retried or deleted.
+ * They stay until they are retried or deleted. A new job may take the id of a letter.
  *
  * @example
  * ```ts
@@ -83,7 +83,8 @@ export class DeadLetters<T> {
 
   /**
    * Queues jobs again with all their retries. Accepts letters from {@link list}, or the ids of their jobs.
-   * @returns how many still existed @throws TypeError; ConclaveError
+   * A letter whose id is reserved for a later job stays.
+   * @returns how many were queued @throws TypeError; ConclaveError
    */
   async retry(letters: Iterable<DeadLetterName>): Promise<number> {
     checkSurplus(arguments, 1);
@@ -93,7 +94,8 @@ export class DeadLetters<T> {
       if (pair === null) return false;
       const stored = decodeJob(pair);
       const job = { ...stored, header: initialHeader(stored.header) };
-      return adds.place({ job, lane: job.header.priority, from: { key, counted: "dead" } });
+      const { priority: lane, id: newId } = job.header;
+      return adds.place({ job, lane, newId, from: { key, counted: "dead" } });
     });
     const results = await Promise.all(placing).catch((error: unknown) => {
       throw placing.length > 1 ? inDoubt(error, "other letters may have been retried") : error;
@@ -102,7 +104,7 @@ export class DeadLetters<T> {
   }
 
   /**
-   * Deletes letters and frees their ids. Accepts the same arguments as {@link retry}.
+   * Deletes letters. Accepts the same arguments as {@link retry}.
    * @returns how many still existed @throws TypeError; ConclaveError
    */
   async delete(letters: Iterable<DeadLetterName>): Promise<number> {

@@ -49,18 +49,27 @@ export class Removals {
         const read = await this.#context.readAll({ signal }, ...keys.map((key) => op.get(key)));
         const letters = read.results.flatMap((pair) => pair ?? []);
         if (letters.length === 0) return 0;
-        const ids = letters.flatMap((pair) => decodeJob(pair).header.id ?? []);
-        const deleted = [...letters.map(({ key }) => key), ...ids.map((id) => this.#keys.id(id))];
+        const pairs = [...letters, ...(await this.#idsOf(letters, signal))];
         const txn = {
-          conditions: letters.map(({ key, modRevision }) =>
+          conditions: pairs.map(({ key, modRevision }) =>
             compare({ key }).modRevision.eq(modRevision),
           ),
-          writes: deleted.map((key) => op.delete(key)),
+          writes: pairs.map(({ key }) => op.delete(key)),
           change: { dead: -letters.length },
         };
         if ((await this.#ledger.commit(txn, signal)).succeeded) return letters.length;
       }
     });
+  }
+
+  /** The id keys that still point to these dead letters, and not to later jobs. */
+  async #idsOf(letters: readonly KeyValue[], signal: AbortSignal): Promise<KeyValue[]> {
+    const ids = letters.flatMap((pair) => decodeJob(pair).header.id ?? []);
+    if (ids.length === 0) return [];
+    const reads = [...new Set(ids)].map((id) => op.get(this.#keys.id(id)));
+    const { results } = await this.#context.readAll({ signal }, ...reads);
+    const paths = new Set(letters.map(({ keyText }) => this.#keys.pathOf(keyText)));
+    return results.flatMap((pair) => (pair !== null && paths.has(pair.text) ? pair : []));
   }
 
   /** Deletes every key of a queue without jobs and workers. Resolves with whether it had any keys. */
