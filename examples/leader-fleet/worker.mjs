@@ -21,6 +21,6 @@ async function work(term) {
 
 await client
   .election("workers", { value: { name, pid: process.pid } })
-  .lead(work, { signal: shutdown.signal, grace: "1s", onError: "stand-again" });
+  .lead(work, { signal: shutdown.signal, grace: "1s" });
 
 await client.close();

@@ -25,8 +25,8 @@ await migrate();
 
 // With this signal, the work moves when a shutdown begins, and not after the last request.
 const { signal } = shutdown;
-void client.election("payments").lead(settlePendingOrders, { signal, onError: "stand-again" });
-void client.election("relay").lead(relayOutbox, { signal, onError: "stand-again" });
+void client.election("payments").lead(settlePendingOrders, { signal });
+void client.election("relay").lead(relayOutbox, { signal });
 void client.shards("tickets", { count: 8 }).run(issueTickets, { signal });
 client.schedule("rewards", "0 3 * * *", rewardAccounts, { timezone: "UTC", retries: 3 });
 

@@ -42,4 +42,4 @@ const { closed } = closeOnSignals(client);
 // The member stops last, and transfers the Raft leadership.
 process.once("SIGTERM", () => closed.then(() => server.close()));
 const election = client.election("workers", { value: { name: NAME } });
-await election.lead(work, { onError: "stand-again" }); // an error ends only the term
+await election.lead(work);

@@ -17,16 +17,6 @@ type Program = (client: Client) => unknown;
 
 const MISTAKES: readonly (readonly [string, Program, ...string[]])[] = [
   [
-    "a leader's callback that only starts its work",
-    (client) => {
-      const stop = new AbortController();
-      let terms = 0;
-      const start = () => void (++terms === 5 && stop.abort());
-      return client.election("billing").lead(start, { signal: stop.signal });
-    },
-    '"billing" keeps returning at once',
-  ],
-  [
     "a time of day without a time zone",
     (client) => {
       inTimezone("Asia/Tokyo");

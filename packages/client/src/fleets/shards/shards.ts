@@ -61,12 +61,14 @@ export class Shards {
    * Joins the group as a worker, and runs `body` for every shard that this worker owns. The group is created if necessary.
    *
    * The shard is released when its body ends. A body that returns by itself starts again after a second, with a new fence.
+   * One that returns without having waited for anything is reported, and is not started again.
    * One that throws is reported and restarted with backoff, and after `retries` the shard is tried on another worker.
    * Outages and lost sessions do not end the worker.
    *
    * Resolves when `signal` aborts or the client is closed, once every body has ended or exceeded its `grace`.
    * @throws ConclaveError FAILED_PRECONDITION if the stored group has another count, at the start or after a {@link resize};
-   *   PERMISSION_DENIED or UNAUTHENTICATED at the start; CLOSED if the client was closed before the call
+   *   PERMISSION_DENIED or UNAUTHENTICATED at the start; CLOSED if the client was closed before the call;
+   *   TIMEOUT if a body still runs 30 s after its shard was lost, and another process has taken over
    */
   async run(body: (shard: Shard) => unknown, options: ShardRunOptions = {}): Promise<void> {
     checkSurplus(arguments, 2);

@@ -10,6 +10,7 @@ import {
 } from "../../fleets/shards/group/options.ts";
 import type { Shard } from "../../fleets/shards/worker/shard.ts";
 import { ErrorReporter, supervise } from "../../lifecycle/supervisor.ts";
+import { defectOf } from "../../ownership/holds/unprotected.ts";
 import type { ElectionOptions } from "../../recipes/elections/election.ts";
 import type { Term } from "../../recipes/elections/term.ts";
 import type { LockName, RequestOptions } from "../../recipes/locks/options.ts";
@@ -97,11 +98,16 @@ export function OnLeader(
       application.adopt(term);
       return call(term) as Promise<void>;
     };
-    return keepRunning(client, reporter, (signal) => candidate.lead(body, { signal }));
+    return keepRunning(client, reporter, (signal) =>
+      candidate.lead(body, { signal, onError: "throw" }),
+    );
   });
 }
 
-/** Runs `work` again whenever it rejects, until it is stopped. */
+/**
+ * Runs `work` again whenever it rejects, until it is stopped. A method that cannot be protected
+ * causes an unhandled rejection instead.
+ */
 function keepRunning(
   client: Client,
   reporter: ErrorReporter,
@@ -109,7 +115,8 @@ function keepRunning(
 ): Started {
   const stopping = new AbortController();
   const { signal } = stopping;
-  const working = supervise(contextOf(client), { signal, reporter }, () =>
+  const isFatal = (error: unknown): boolean => defectOf(error) !== null;
+  const working = supervise(contextOf(client), { signal, reporter, isFatal }, () =>
     work(signal).then(() => "done"),
   );
   const stop = () => {

@@ -66,6 +66,11 @@ export abstract class Ownership {
     return this.#stopped.internalSignal;
   }
 
+  /** {@link lost} for internal use. @internal */
+  get over(): AbortSignal {
+    return this.#over.internalSignal;
+  }
+
   /**
    * Aborts only when the ownership is over: with a {@link LockLostError} when it is lost, or with a
    * {@link ConclaveError} CLOSED when it is released. It aborts before the lease can expire. After

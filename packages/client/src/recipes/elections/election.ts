@@ -108,7 +108,7 @@ export class Election {
    *     console.log(`leading with fence ${term.fence}`);
    *     await work(term.signal);
    *   },
-   *   { signal: shutdown.signal, grace: "5s", onError: "stand-again" },
+   *   { signal: shutdown.signal, grace: "5s" },
    * );
    * ```
    */

@@ -1,18 +1,17 @@
 import type { TermResult } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { isCausedBy } from "../../lifecycle/callback-errors.ts";
-import { refuseLazy } from "../../lifecycle/lazy-results.ts";
 import { type CallbackEnd, runCallback } from "../../lifecycle/run-callback.ts";
 import { settleMsOf } from "../../lifecycle/settling.ts";
 import { ErrorReporter, type Supervision, supervise } from "../../lifecycle/supervisor.ts";
-import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
+import { defectOf, runProtected } from "../../ownership/holds/unprotected.ts";
+import { checkOptions, must, type Rules } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs } from "../../support/arguments/limits.ts";
 import { JointSignal } from "../../support/async/abort.ts";
-import { hasCode } from "../../support/errors/errors.ts";
-import { isKind, isOutage } from "../../support/runtime/retry.ts";
+import { isKind } from "../../support/runtime/retry.ts";
 import { campaign } from "./campaign.ts";
-import { EarlyReturns } from "./early-returns.ts";
 import type { ElectionValue } from "./leader.ts";
+import { hasOtherLeader } from "./observe.ts";
 import { Preemption } from "./preemption.ts";
 import type { Term } from "./term.ts";
 
@@ -34,7 +33,7 @@ import type { Term } from "./term.ts";
  *     grace: "5s",
  *     settle: "30s", // before a candidate with a higher priority takes over
  *     onOverrun: "exit", // exit if the body does not stop in time
- *     onError: (error) => console.error("the term failed", error), // then the default handling applies
+ *     onError: (error) => console.error("the term failed", error),
  *   },
  * );
  * ```
@@ -58,18 +57,12 @@ export interface LeadOptions {
   readonly onOverrun?: "wait" | "exit" | ((term: Term) => void) | undefined;
   /**
    * What to do when `body` throws while it leads. The term ends in any case.
-   * - `"stand-again"`: campaign again, with backoff while terms keep failing
+   * - `"stand-again"`, the default: emit a warning, and campaign again, with backoff while terms
+   *   keep failing
+   * - a function: the same, but it receives the error instead of the warning
    * - `"throw"`: `lead` rejects with the error
-   * - a function: receives the error and returns one of the above; any other result selects the default
-   *
-   * Default: campaign again after an outage (UNAVAILABLE, NO_LEADER, TIMEOUT, TOO_MANY_REQUESTS) or a failed sign-in
-   * (UNAUTHENTICATED), and throw any other error.
    */
-  readonly onError?:
-    | AfterError
-    | ((error: unknown) => AfterError)
-    | ((error: unknown) => void)
-    | undefined;
+  readonly onError?: AfterError | ((error: unknown) => void) | undefined;
 }
 
 const RULES: Rules<LeadOptions> = {
@@ -99,6 +92,9 @@ export async function lead(
   options: LeadOptions,
 ): Promise<void> {
   checkOptions(options, RULES);
+  const { onError = "stand-again" } = options;
+  const isKnown = typeof onError === "function" || onError === "stand-again" || onError === "throw";
+  must(isKnown, "onError", 'a function, "stand-again" or "throw"', onError);
   const graceMs = options.grace === undefined ? null : durationMs(options.grace, "grace");
   const settleMs = settleMsOf(options.settle, context.sessions.shared.ttlMs);
   const { signal } = options;
@@ -108,7 +104,6 @@ export async function lead(
   );
   const warnings = new ErrorReporter(`leading ${JSON.stringify(name)}`, "CONCLAVE_LEAD");
   const mayBeNested = context.lifecycle.hasHolds;
-  const earlyReturns = new EarlyReturns(name);
   let hasStarted = false;
   /** Consecutive terms whose body threw, and whose resignation reached the cluster. Count. */
   let failedTerms = 0;
@@ -118,7 +113,7 @@ export async function lead(
     signal: stop.signal,
     reporter: {
       report(error) {
-        if (afterBody === null || typeof options.onError !== "function") warnings.report(error);
+        if (afterBody === null || typeof onError !== "function") warnings.report(error);
       },
     },
     // Before the first candidacy, such an error is a mistake in the program or its configuration.
@@ -143,11 +138,10 @@ export async function lead(
         return "again";
       }
       const { clock } = context.runtime;
-      const startedMs = clock.nowMs();
-      const call = async () => refuseLazy(await body(term), "election", name);
+      const hasSuccessor = (limit: AbortSignal) => hasOtherLeader(context, name, term.key, limit);
+      const protection = { held: term, kind: "election", name, hasSuccessor } as const;
+      const call = () => runProtected(context, protection, () => body(term));
       let end = await runCallback(clock, call, term.ending, graceMs);
-      const isUnasked = end.kind === "returned" && !term.ending.aborted;
-      earlyReturns.onEnd(isUnasked, clock.nowMs() - startedMs);
       if (end.kind === "overran") {
         const { onOverrun = "wait" } = options;
         if (onOverrun === "exit") process.exit(EXIT_CODE_OVERRUN);
@@ -157,10 +151,9 @@ export async function lead(
         end = await end.ended;
       }
       term.callbackResult = resultOf(end, term, stop.signal);
-      if (end.kind !== "threw") return "again";
+      afterBody = afterEnd(end, onError, warnings);
+      if (afterBody === null || end.kind === "returned") return "again";
       thrown = end.error;
-      afterBody = "throw"; // In case onError itself throws.
-      afterBody = afterError(end.error, options);
       throw end.error;
     } finally {
       const isReleased = (await giveUp()) === "released";
@@ -181,8 +174,16 @@ function resultOf(end: CallbackEnd<void>, term: Term, stop: AbortSignal): TermRe
   return term.ending.aborted ? "stopped" : "returned";
 }
 
-function afterError(error: unknown, { onError }: LeadOptions): AfterError {
-  const chosen = typeof onError === "function" ? onError(error) : onError;
-  if (chosen === "stand-again" || chosen === "throw") return chosen;
-  return isOutage(error) || hasCode(error, "UNAUTHENTICATED") ? "stand-again" : "throw";
+/** Passes the body's error to `onError`. @returns null if it has not failed */
+function afterEnd(
+  end: CallbackEnd<void>,
+  onError: NonNullable<LeadOptions["onError"]>,
+  warnings: ErrorReporter,
+): AfterError | null {
+  if (end.kind === "returned") return null;
+  if (defectOf(end.error) !== null) return "throw";
+  if (end.kind === "stopped") return null;
+  if (typeof onError !== "function") return onError;
+  warnings.callOnError(() => onError(end.error));
+  return "stand-again";
 }

@@ -31,6 +31,17 @@ export async function readFirst(
   );
 }
 
+/** Whether a candidate with another key than `own` leads. */
+export async function hasOtherLeader(
+  context: ClientContext,
+  name: string,
+  own: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { leader } = await readLeader(context, name, { signal });
+  return leader !== null && leader.keyText !== own;
+}
+
 const OLDEST_FIRST = { sort: { by: "create" } } as const;
 
 /** The keys below the name, oldest first. Those that {@link isEntryOf} accepts are the candidates. */

@@ -1,13 +1,15 @@
+import { deferred } from "@conclave/base";
 import type { ClientContext } from "../../../etcd/context.ts";
 import { PatientReads } from "../../../etcd/kv/patient-reads.ts";
 import { Patience } from "../../../etcd/transport/patience.ts";
 import type { CallLimits } from "../../../etcd/transport/transport.ts";
 import { isCausedBy } from "../../../lifecycle/callback-errors.ts";
-import { refuseLazy } from "../../../lifecycle/lazy-results.ts";
 import { ErrorReporter, supervise } from "../../../lifecycle/supervisor.ts";
+import { defectOf, type Protection, runProtected } from "../../../ownership/holds/unprotected.ts";
 import { Election } from "../../../recipes/elections/election.ts";
 import type { Term } from "../../../recipes/elections/term.ts";
 import { JointSignal } from "../../../support/async/abort.ts";
+import { warn } from "../../../support/errors/warn.ts";
 import { isKind } from "../../../support/runtime/retry.ts";
 import { drawNonce, originOf } from "../../../support/runtime/runtime.ts";
 import { disagreement, openGroup, refusal, type StoredConfig } from "../group/definition.ts";
@@ -18,9 +20,54 @@ import { Readiness } from "./readiness.ts";
 import type { Worker } from "./registered-worker.ts";
 import { type ShardBody, ShardRunner } from "./runner.ts";
 import { DefinitionMirror, serve } from "./serve.ts";
+import type { Shard } from "./shard.ts";
 
-/** One call of `Shards.run`. It registers again after a lost session or a change of the count. */
+/** One call of `Shards.run`. It rejects at once if a body works beside the shard's next owner. */
 export async function runWorker(
+  context: ClientContext,
+  keys: ShardKeys,
+  declared: ShardsOptions,
+  body: ShardBody,
+  options: ResolvedRunOptions,
+): Promise<void> {
+  const { onError, signal: given } = options;
+  const overdue = deferred<never>();
+  const failed = new AbortController();
+  using stop = new JointSignal(failed.signal, ...(given ? [given] : []));
+  const warnings = new ErrorReporter(`the shards ${JSON.stringify(keys.name)}`, WARNING_CODE);
+  const reportEarly = (error: Error, id: string): void => {
+    if (onError !== undefined) warnings.callOnError(() => onError(error, id));
+    else warn(WARNING_CODE, error.message, { owner: warnings, key: "early" });
+  };
+  const protectedBody: ShardBody = async (shard) => {
+    try {
+      await runProtected(context, protectionOf(context, keys, shard), () => body(shard));
+    } catch (error) {
+      const defect = defectOf(error);
+      if (defect === null) throw error;
+      if (defect === "overdue") {
+        overdue.reject(error);
+        return failed.abort(error);
+      }
+      reportEarly(error as Error, shard.id);
+      // What it has started is still running, so the shard must neither restart nor move.
+      await shard.until();
+    }
+  };
+  const working = work(context, keys, declared, protectedBody, { ...options, signal: stop.signal });
+  await Promise.race([working, overdue.promise]);
+}
+
+function protectionOf({ kv }: ClientContext, keys: ShardKeys, shard: Shard): Protection {
+  const hasSuccessor = async (signal: AbortSignal): Promise<boolean> => {
+    const owner = await kv.get(keys.owner(shard.id), { signal });
+    return owner !== null && owner.createRevision !== shard.fence.revision;
+  };
+  return { held: shard, kind: "shard", name: `${keys.name}/${shard.id}`, hasSuccessor };
+}
+
+/** Registers again after a lost session or a change of the count. */
+async function work(
   context: ClientContext,
   keys: ShardKeys,
   declared: ShardsOptions,
@@ -42,16 +89,16 @@ export async function runWorker(
     ...(given ? [given] : []),
   );
   const { signal } = stop;
-  const work: ShardBody = async (shard) => {
+  const untilStopped: ShardBody = async (shard) => {
     try {
-      refuseLazy(await body(shard), "shards", keys.name);
+      await body(shard);
     } catch (error) {
       // A shutdown refuses waits shortly before it stops the shards, and that is no failure.
       if (isCausedBy(context.lifecycle.stages.signalOf("grace"), error)) await shard.until();
       throw error;
     }
   };
-  await using runner = new ShardRunner(context.runtime, { ...options, body: work, report });
+  await using runner = new ShardRunner(context.runtime, { ...options, body: untilStopped, report });
   using readiness = new Readiness(context, runner, options.settleMs);
   const worker: Worker = { keys, name, runner, readiness, reporter: { report } };
   let hasStarted = false;
