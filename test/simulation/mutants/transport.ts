@@ -44,7 +44,8 @@ export const TRANSPORT_MUTANTS: readonly Mutant[] = [
       {
         file: SERVER_CALL,
         find: "if (this.waitingBytes > 0) {",
-        replace: "if (this.#answered) UnaryServerCall.#pool.push(this); if (this.waitingBytes > 0) {",
+        replace:
+          "if (this.#answered) UnaryServerCall.#pool.push(this); if (this.waitingBytes > 0) {",
       },
       {
         file: "packages/rpc/src/server/server-connection.ts",

@@ -250,7 +250,7 @@ describe("unary calls", () => {
       expect(calls[0]!.cancelled).toBe(true);
       if (how === "deadline") expect(client.peer.fieldsOf(1)).toContain("grpc-status: 4");
       if (how !== "disconnect") {
-        start(3); // the record of the first call is not free yet
+        start(3);
         expect(calls[1]).not.toBe(calls[0]);
       }
       calls[0]!.reply(Buffer.from("late"));
@@ -261,7 +261,7 @@ describe("unary calls", () => {
       client.say();
       expect(client.peer.body(3)).toEqual(message("in time"));
       start(5);
-      expect(calls[0] === calls[2] || calls[1] === calls[2]).toBe(true); // now one is used again
+      expect(new Set(calls).size).toBe(3);
     },
   );
 
