@@ -47,6 +47,15 @@ export async function readCandidates(
   return (await readQueue(context, name, options)).items.filter((pair) => isEntryOf(name, pair));
 }
 
+/** All entries that can block a candidate, in order. Some may belong to longer names. */
+export async function readEntries(
+  context: ClientContext,
+  name: string,
+  options: CallOptions,
+): Promise<readonly KeyValue[]> {
+  return (await readQueue(context, name, options)).items.filter(isEntry);
+}
+
 interface FoundLeader {
   /** The first entry in the queue. If it belongs to a longer name, no candidate can lead. */
   readonly first: KeyValue | null;

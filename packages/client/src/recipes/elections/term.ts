@@ -7,6 +7,7 @@ import { assertHadSpace } from "../../etcd/session/full-store.ts";
 import { tokenOf } from "../../ownership/acquisition/token.ts";
 import { Hold } from "../../ownership/holds/hold.ts";
 import { CANDIDATE_SUFFIX, type ReleaseResult } from "../../ownership/mutex/entry.ts";
+import { isKeyOf } from "../../ownership/mutex/longer-names.ts";
 import type { Grant } from "../../ownership/mutex/mutex.ts";
 import { queuePrefix } from "../../ownership/mutex/order.ts";
 import { must } from "../../support/arguments/arguments.ts";
@@ -16,7 +17,7 @@ import { inDoubt } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { isUncertain } from "../../support/runtime/retry.ts";
 import { type ElectionValue, electionBytes, type Leader } from "./leader.ts";
-import { readCandidates } from "./observe.ts";
+import { readEntries } from "./observe.ts";
 import { OwnTerms } from "./own-terms.ts";
 
 /** Candidates that can step back in one transaction. Each takes three of its 128 operations and conditions. */
@@ -54,7 +55,7 @@ async function transferLead(
     return null;
   };
   for (;;) {
-    const queue = await readCandidates(context, term.name, { signal });
+    const queue = await readEntries(context, term.name, { signal });
     if (!queue.some(({ keyText }) => keyText === term.key)) {
       // After an unknown outcome, the transfer succeeded if the successor is first now.
       return uncertain !== null && queue[0]?.keyText === to;
@@ -87,7 +88,7 @@ export async function mayTransfer(
   to: string,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const queue = await readCandidates(context, term.name, { signal });
+  const queue = await readEntries(context, term.name, { signal });
   try {
     planOf(queue, term, to);
     return true;
@@ -112,7 +113,7 @@ const isStillQueued = ({ key, createRevision }: KeyValue): Comparison =>
 
 function planOf(queue: readonly KeyValue[], { name, key }: Term, to: string) {
   const named = queue.find(({ keyText }) => keyText === to);
-  if (named === undefined) throw refusal(name, `${to} is not a candidate`);
+  if (named === undefined || !isKeyOf(name, to)) throw refusal(name, `${to} is not a candidate`);
   const at = (text: string) => queue.findIndex(({ keyText }) => keyText === text);
   const inBetween = queue.slice(at(key) + 1, at(to));
   const { length } = queuePrefix(name);
