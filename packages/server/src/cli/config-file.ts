@@ -60,6 +60,8 @@ const TOP_LEVEL: Section = {
 
 /** Backups at a very short interval would rotate the real ones away. */
 const BACKUP_INTERVALS = ["snapshot-schedule", "snapshot-increments"];
+/** A corrected `data-dir` would start such a member without its data. */
+const IF_IGNORED = "; if the member has been running without this setting, delete it instead";
 const FINDS_DATA = "decides where the member looks for its data";
 /** Settings that cost data if they apply unnoticed, and what they do. */
 const DECISIVE: Readonly<Record<string, string>> = {
@@ -101,9 +103,9 @@ export async function readConfigFile(path: string): Promise<ReadSettings> {
       if (value < MILLISECOND_NS) warnings.push(`${label} ${hint}`);
     }
     if (place.includes("_") && isSetting(flagOf(section, hyphenated(key)))) {
-      reject(`must be written with hyphens: ${hyphenated(place)}`);
+      reject(`must be written with hyphens: ${hyphenated(place)}${IF_IGNORED}`);
     } else if (Object.hasOwn(DECISIVE, name) && isInDisguise(settings, name, value, text)) {
-      reject(`${DECISIVE[name]}, so it must be a lowercase key that is not merged`);
+      reject(`${DECISIVE[name]}, so it must be a lowercase key that is not merged${IF_IGNORED}`);
     } else if (isSetting(name)) assignments.push({ name, value: text, label });
     // etcd ignores unknown keys, so existing files have them. The warning reveals typos.
     else warnings.push(`${label} is ignored: no setting has that name`);
