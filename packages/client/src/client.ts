@@ -281,6 +281,7 @@ export class Client implements AsyncDisposable {
    */
   async removeSchedule(name: string, options: CallOptions = {}): Promise<boolean> {
     checkSurplus(arguments, 2);
+    refuseInBody(this.#context.lifecycle, "removeSchedule()");
     return removeSchedule(this.#context, name, options);
   }
 

@@ -25,6 +25,7 @@ describeEachServer("a name beside a longer name", (server) => {
       break;
     }
     await expect(election.campaign()).rejects.toMatchObject(BLOCKED);
+    await expect(election.lead((term) => term.until())).rejects.toMatchObject(BLOCKED);
     await eventually(async () => expect(await client.kv.count("jobs/")).toBe(1));
   });
 

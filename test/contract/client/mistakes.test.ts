@@ -64,7 +64,11 @@ describeEachServer("mistakes that the SDK can see", (server) => {
     const result = await client.once("date", () => ({ at: new Date(0) }));
     expectTypeOf(result).toEqualTypeOf<{ at: string }>();
     expect(result).toEqual({ at: "1970-01-01T00:00:00.000Z" });
-    await expect(client.once("map", () => new Map([[1, 2]]))).rejects.toThrow(/Map/);
+    const lossy = [new Map(), Buffer.from("a"), /a/, new Headers(), new Date(Number.NaN)];
+    for (const [at, part] of lossy.entries())
+      await expect(client.once(`lossy/${at}`, () => ({ part }))).rejects.toThrow(
+        /cannot represent/,
+      );
   });
 
   test("a function that returns a generator is not done", async () => {
@@ -73,7 +77,7 @@ describeEachServer("mistakes that the SDK can see", (server) => {
       yield 1;
     };
     await expect(client.once("job", lazy)).rejects.toThrow(/generator/);
-    await expect(client.once("job", job)).rejects.toMatchObject({ code: "ABORTED" });
+    expect(await client.once("job", () => "ran")).toBe("ran");
   });
 
   test("an election knows whether this client leads, and where the leader runs", async () => {

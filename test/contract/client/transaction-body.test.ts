@@ -19,6 +19,8 @@ const PAST_TX: Readonly<Record<string, (client: Client, lock: Lock) => unknown>>
   "counter.add": (client) => client.counter("data/count").add(),
   "latch.countDown": (client) => client.latch("data/latch", { count: 2 }).countDown(),
   "queue.add": (client) => client.queue("mails").add("hello"),
+  "barrier.hold": (client) => client.barrier("gate").hold(),
+  "shards.setIds": (client) => client.shards("feeds", { ids: [] }).setIds(["a"]),
   once: (client) => client.once("job", () => 1),
 };
 

@@ -324,6 +324,7 @@ export const op = {
   getAll(target: Target, options: RangeOptions = {}): Op<RangeResult> {
     checkSurplus(arguments, 2);
     checkOptions(options, RANGE_RULES);
+    checkIsRange(target);
     return {
       isRead: true,
       request: (namespace) => ({ requestRange: rangeRequest(namespace, target, options) }),
@@ -343,6 +344,7 @@ export const op = {
   deleteAll(target: Target, options: DeleteOptions = {}): Op<DeleteResult> {
     checkSurplus(arguments, 2);
     checkOptions(options, DELETE_RULES);
+    checkIsRange(target);
     return {
       isRead: false,
       write: options.previous ? "delete-with-previous" : "delete",

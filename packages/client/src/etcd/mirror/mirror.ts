@@ -204,9 +204,12 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
    * console.log(Object.fromEntries(flags.entries())); // a copy that is not updated
    * ```
    */
-  forEach(callback: (value: T, key: string, map: ReadonlyMap<string, T>) => void): void {
-    checkSurplus(arguments, 1);
-    for (const [key, value] of this.#state.entries) callback(value, key, this);
+  forEach(
+    callback: (value: T, key: string, map: ReadonlyMap<string, T>) => void,
+    thisArg?: unknown,
+  ): void {
+    checkSurplus(arguments, 2);
+    for (const [key, value] of this.#state.entries) callback.call(thisArg, value, key, this);
   }
 
   /**

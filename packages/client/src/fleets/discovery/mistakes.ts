@@ -37,7 +37,7 @@ function checkIsReachable(service: string, addr: string): void {
   const host = parseAddress(addr)?.host ?? "";
   if (host === "0.0.0.0" || host === "::" || /^(::)?:\d+$/.test(addr))
     refuse("which is a wildcard; register an address of this machine");
-  if (isIPv4(host) && !addr.split(/[/@:]/).includes(host))
+  if (isIPv4(host) && !addr.split(/[/@:?#]/).includes(host))
     refuse(`which means ${host}; write four decimal numbers without leading zeros`);
   if (/(^|\/\/)(undefined|null)(:|$)|:(0|undefined|null|NaN)$/.test(addr))
     refuse(`which lacks its host or its port; ${HOST_AND_PORT}`);

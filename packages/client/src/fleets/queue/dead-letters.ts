@@ -1,4 +1,5 @@
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
+import { refuseInBody } from "../../lifecycle/transaction-body.ts";
 import { checkOptions, must, mustCount, type Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions } from "../../support/arguments/limits.ts";
 import { checkSurplus } from "../../support/arguments/surplus.ts";
@@ -70,6 +71,7 @@ export class DeadLetters<T> {
   /** Lists letters, the oldest first. @throws ConclaveError */
   async list(options: DeadLetterOptions = {}): Promise<readonly DeadLetter<T>[]> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#queue.context.lifecycle, "dead.list()");
     checkOptions(options, RULES);
     const { context, keys } = this.#queue;
     const { limit = 100, after, timeout, signal } = options;
@@ -87,6 +89,7 @@ export class DeadLetters<T> {
    */
   async retry(letters: Iterable<DeadLetterName>): Promise<number> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#queue.context.lifecycle, "dead.retry()");
     const { context, adds } = this.#queue;
     const placing = (await this.#keysOf(letters)).map(async (key) => {
       const pair = await context.kv.get(key);
@@ -107,6 +110,7 @@ export class DeadLetters<T> {
    */
   async delete(letters: Iterable<DeadLetterName>): Promise<number> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#queue.context.lifecycle, "dead.delete()");
     const { context, removals } = this.#queue;
     const keys = await this.#keysOf(letters);
     let deleted = 0;

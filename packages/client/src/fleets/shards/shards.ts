@@ -2,6 +2,7 @@ import type { ClientContext } from "../../etcd/context.ts";
 import { type MirrorOptions, opened } from "../../etcd/mirror/mirror.ts";
 import type { CallLimits } from "../../etcd/transport/transport.ts";
 import { ErrorReporter } from "../../lifecycle/supervisor.ts";
+import { refuseInBody } from "../../lifecycle/transaction-body.ts";
 import { checkOptions, must, nameOf, type Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
@@ -194,6 +195,7 @@ export class Shards {
    */
   async resize(count: number, options: CallOptions = {}): Promise<void> {
     checkSurplus(arguments, 2);
+    refuseInBody(this.#context.lifecycle, "shards.resize()");
     checkOptions(options, CALL_RULES);
     checkShardCount(count);
     await this.#context.lifecycle.trackCall(resizeGroup(this.#context, this.#keys, count, options));
@@ -219,6 +221,7 @@ export class Shards {
     options: CallOptions = {},
   ): Promise<void> {
     checkSurplus(arguments, 2);
+    refuseInBody(this.#context.lifecycle, "shards.setIds()");
     checkOptions(options, CALL_RULES);
     const isChange = typeof ids === "function";
     const initial = isChange ? (this.#declared.ids ?? []) : checkedIds(ids);

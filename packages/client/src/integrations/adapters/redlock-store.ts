@@ -208,7 +208,8 @@ export class RedlockStore {
 
   async #untilFree(client: Client, name: string, signal: AbortSignal): Promise<void> {
     const target = { prefix: `${name}/` };
-    const { count, revision } = await client.kv.getAll(target, { countOnly: true, signal });
+    const { kv } = this.#context;
+    const { count, revision } = await kv.getAll(target, { countOnly: true, signal });
     if (count === 0) return;
     await using deletions = client.watch(target, { from: revision + 1, only: "delete", signal });
     await deletions.next();

@@ -22,5 +22,11 @@ export const keyTextOf = ({ key }: { readonly key: ByteString }): string => text
 export function longerNameError(name: string, key: string): ConclaveError {
   const [own, other] = [name, key.slice(0, key.lastIndexOf("/"))].map((it) => JSON.stringify(it));
   const message = `${own} is blocked by ${other}, whose keys lie below its own; rename one of them, or use another separator than "/"`;
-  return new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
+  const error = new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
+  refusals.add(error);
+  return error;
 }
+
+const refusals = new WeakSet<object>();
+
+export const isLongerNameError = (error: unknown): boolean => refusals.has(error as object);

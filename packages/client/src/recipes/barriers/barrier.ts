@@ -6,6 +6,7 @@ import { textOf } from "../../etcd/kv/keys.ts";
 import { type Op, op } from "../../etcd/kv/op.ts";
 import { assertHadSpace } from "../../etcd/session/full-store.ts";
 import type { Session } from "../../etcd/session/session.ts";
+import { refuseInBody } from "../../lifecycle/transaction-body.ts";
 import { DIAGNOSIS_TIMEOUT_MS } from "../../ownership/acquisition/explain-timeout.ts";
 import { checkOptions, nameOf, type Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type CallOptions } from "../../support/arguments/limits.ts";
@@ -88,6 +89,7 @@ class KeyBarrier implements Barrier {
 
   async hold(options: HoldBarrierOptions = {}): Promise<void> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#context.lifecycle, "barrier.hold()");
     const { sessions, runtime, kv } = this.#context;
     using limit = this.#limit("holding", options, RULES);
     const { signal } = limit;
@@ -144,6 +146,7 @@ class KeyBarrier implements Barrier {
 
   async release(options: CallOptions = {}): Promise<boolean> {
     checkSurplus(arguments, 1);
+    refuseInBody(this.#context.lifecycle, "barrier.release()");
     using limit = this.#limit("releasing", options);
     const { signal } = limit;
     const key = this.#key;

@@ -5,6 +5,7 @@ import { refuseLazy } from "../../lifecycle/lazy-results.ts";
 import { type CallbackEnd, runCallback } from "../../lifecycle/run-callback.ts";
 import { settleMsOf } from "../../lifecycle/settling.ts";
 import { ErrorReporter, type Supervision, supervise } from "../../lifecycle/supervisor.ts";
+import { isLongerNameError } from "../../ownership/mutex/longer-names.ts";
 import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs } from "../../support/arguments/limits.ts";
 import { JointSignal } from "../../support/async/abort.ts";
@@ -124,7 +125,7 @@ export async function lead(
     // Before the first candidacy, such an error is a mistake in the program or its configuration.
     isFatal: (error) =>
       afterBody === null
-        ? !hasStarted && isKind(error, "denied", "invalid")
+        ? isLongerNameError(error) || (!hasStarted && isKind(error, "denied", "invalid"))
         : afterBody === "throw",
   };
   await supervise(context, supervision, async () => {

@@ -3,7 +3,6 @@ import type { ClientContext } from "../../etcd/context.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import type { RangeOptions, RangeResult } from "../../etcd/kv/op.ts";
 import { PatientReads } from "../../etcd/kv/patient-reads.ts";
-import { processOfLease } from "../../etcd/session/lease-process.ts";
 import { untilFirst } from "../../etcd/watch/until-event.ts";
 import { ErrorReporter } from "../../lifecycle/supervisor.ts";
 import { isEntryOf, isKeyOf } from "../../ownership/mutex/longer-names.ts";
@@ -16,6 +15,7 @@ import {
   retry,
 } from "../../support/runtime/retry.ts";
 import { Leader } from "./leader.ts";
+import { LeaderProcesses } from "./leader-processes.ts";
 
 /** The first candidate in the queue. */
 export async function readFirst(
@@ -27,7 +27,7 @@ export async function readFirst(
   if (leader === null) return null;
   return new Leader(
     leader,
-    await processOfLease(context.transport, leader.leaseId, limitsOf(options)),
+    await context.singleton(LeaderProcesses).of(leader.leaseId, limitsOf(options)),
   );
 }
 

@@ -4,6 +4,7 @@ import { type Comparison, compare } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { op } from "../../etcd/kv/op.ts";
 import { assertHadSpace } from "../../etcd/session/full-store.ts";
+import { refuseInBody } from "../../lifecycle/transaction-body.ts";
 import { tokenOf } from "../../ownership/acquisition/token.ts";
 import { Hold } from "../../ownership/holds/hold.ts";
 import { CANDIDATE_SUFFIX, type ReleaseResult } from "../../ownership/mutex/entry.ts";
@@ -180,6 +181,7 @@ export class Term extends Hold {
    */
   async proclaim(value: ElectionValue, options: CallOptions = {}): Promise<void> {
     checkSurplus(arguments, 2);
+    refuseInBody(this.context.lifecycle, "term.proclaim()");
     const bytes = electionBytes(value);
     this.assert();
     const put = op.put(this.key, bytes, { leaseId: this.#leaseId });

@@ -375,7 +375,8 @@ export class Locks {
       throw new TypeError("reentrant cannot be combined with permits");
     const outer = lockAround(this.#context, resolved);
     if (outer !== null) {
-      return await runInside(outer, resolved, body, limitsOf(options, REQUEST_RULES));
+      const result = await runInside(outer, resolved, body, limitsOf(options, REQUEST_RULES));
+      return refuseLazy(result, "lock", resolved.names.join(", "));
     }
     const run = (lock: Lock) => runOutermost(lock, resolved, body);
     return await this.runUnder(this.#acquireForBody(name, options), run);

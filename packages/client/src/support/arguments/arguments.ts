@@ -18,15 +18,15 @@ export function mustCount(isValid: boolean, name: string, expected: string, give
 export function jsonText(
   given: unknown,
   name: string,
-  written = (part: unknown): unknown => part,
+  written = (part: unknown, _original: unknown): unknown => part,
 ): string {
   const expected = "serializable as JSON";
   must(!isPromise(given), name, expected, given);
   let text: string | undefined;
   try {
-    text = JSON.stringify(given, (key, part: unknown) => {
+    text = JSON.stringify(given, function (this: Record<string, unknown>, key, part: unknown) {
       if (isPromise(part)) throw new TypeError(`${key} is ${shown(part)}`);
-      return written(part);
+      return written(part, this[key]);
     });
   } catch (cause) {
     // The value contains a promise, a bigint or a cycle.

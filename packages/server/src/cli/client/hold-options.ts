@@ -68,8 +68,8 @@ export const elect = declareCommand({
   }),
 });
 
-/** A relative path, or a script with any arguments. A URL is an ordinary value. */
-const COMMAND = /^\.{1,2}[/\\]|^[^:{]*\.(sh|[cm]?[jt]s|py|rb|exe|cmd|bat)( |$)/;
+/** A relative path, or a script with any arguments. A URL or a host name is an ordinary value. */
+const COMMAND = /^\.{1,2}[/\\]|^([^:{]*\/)?[^:{./]*\.(sh|[cm]?[jt]s|py|rb|exe|cmd|bat)( |$)/;
 /** May be a command, or a value such as the leader's socket. */
 const ABSOLUTE_PATH = /^~?[/\\]/;
 

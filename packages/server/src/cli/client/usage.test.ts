@@ -22,6 +22,7 @@ test.each([
 
 test.each([
   ["elect", "db host-1"],
+  ["elect", "db api.example.sh"],
   ["elect", "db http://10.0.0.1:8080/index.js"],
   ["elect", "db /run/db.sock -- ./worker.sh"],
   ["register", "api a:1 --meta tags=a,b --meta query=a=1"],
