@@ -204,7 +204,7 @@ test.each([
 ])("%s is refused, with the spelling that has an effect", async (line, spelling) => {
   const { problems } = await readConfigFile(await fileWith(line));
   expect(problems.map(({ problem }) => problem)).toEqual([
-    `must be written with hyphens: ${spelling}`,
+    expect.stringContaining(`must be written with hyphens: ${spelling};`),
   ]);
 });
 
