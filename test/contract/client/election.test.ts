@@ -188,11 +188,14 @@ describeEachServer(
       expect(await b.election("e").leader()).toBeNull();
     });
 
-    test("an error of the body ends lead(), after resigning", async () => {
+    test('with onError: "throw", an error of the body ends lead(), after resigning', async () => {
       const client = await clients.connect();
-      const leading = client.election("e").lead(() => {
-        throw new Error("the body's own");
-      });
+      const leading = client.election("e").lead(
+        () => {
+          throw new Error("the body's own");
+        },
+        { onError: "throw" },
+      );
       await expect(leading).rejects.toThrow("the body's own");
       expect(await client.election("e").leader()).toBeNull();
     });

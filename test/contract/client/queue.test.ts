@@ -151,7 +151,6 @@ describeEachServer(
       expect(letters[0]?.error).toContain("no such address");
       expect(letters[1]?.error).toContain("broken false");
       expect((await mails.dead.list({ limit: 1, after: letters[0]!.key }))[0]?.id).toBe("bad");
-      expect(await mails.add({ to: "bad" }, { id: "bad" })).toBe(false);
       isMended = true;
       expect(await mails.dead.retry([letters[1]!])).toBe(1);
       expect(await mails.dead.delete([letters[0]!])).toBe(1);

@@ -447,6 +447,7 @@ describe("a run", () => {
       };
       const schedule = sim.client().schedule("hung", "*/20 * * * * *", job, {
         timeout: "5s",
+        retries: 0,
         onError: (error) => errors.push(error),
       });
       await sim.sleep("56s");
