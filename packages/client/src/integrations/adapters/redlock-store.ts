@@ -208,9 +208,9 @@ export class RedlockStore {
 
   async #untilFree(client: Client, name: string, signal: AbortSignal): Promise<void> {
     const target = { prefix: `${name}/` };
-    const { kv } = this.#context;
-    const { count, revision } = await kv.getAll(target, { countOnly: true, signal });
-    if (count === 0) return;
+    const read = op.getAll(target, { countOnly: true });
+    const { results, revision } = await this.#context.readAll({ signal }, read);
+    if (results[0].count === 0) return;
     await using deletions = client.watch(target, { from: revision + 1, only: "delete", signal });
     await deletions.next();
     signal.throwIfAborted();
