@@ -44,10 +44,12 @@ export async function settlePendingOrders(term: Term): Promise<void> {
     for (const { reservation, account } of orders) {
       if (term.signal.aborted) return;
       // If the lock is held, the customer's own request is probably still running.
-      await using lock = await client.locks.try(`account/${account}`, {
+      const lock = await client.locks.try(`account/${account}`, {
         maxHold: PAYMENT_TIME_MAX,
       });
-      if (lock !== null) await settle(reservation, lock).catch(console.error);
+      if (lock === null) continue;
+      await settle(reservation, lock).catch(console.error);
+      await lock.release().catch(console.error);
     }
     await client.sleep("2s", { signal: term.signal });
   }

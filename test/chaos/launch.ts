@@ -39,7 +39,11 @@ export class Launcher implements AsyncDisposable {
     const directory = mkdtempSync(join(await dataPlace(), `chaos-${job}-`));
     const common = { server: conclaveServer.path, directory, isBrief: settings.isBrief };
     const request = { job, options: { ...options, ...common } };
-    const node = [process.execPath, "--disable-warning=CONCLAVE_OUTAGE"];
+    const node = [
+      process.execPath,
+      "--disable-warning=CONCLAVE_OUTAGE",
+      "--disable-warning=CONCLAVE_SESSION_LOST",
+    ];
     const [file = "", ...args] = [...sandbox().command, ...node, this.#program.file];
     const ended = await runCommand(file, [...args, JSON.stringify(request)], { timeoutMs });
     if (ended.code === 0) {

@@ -29,7 +29,8 @@ test("both signals of every holder detect an expired session in code that never 
   const holders = Object.entries(RECIPES).flatMap(([recipe, start]) =>
     SIGNALS.map((property) => {
       const namespace = `${recipe}.${property}/`;
-      const client = createClient(cluster.endpoints, { namespace, session: { ttl: TTL_MS } });
+      const session = { ttl: TTL_MS, stallLimit: 500 };
+      const client = createClient(cluster.endpoints, { namespace, session });
       const held = deferred<AbortSignal>();
       start(client, (holder) => {
         held.resolve(holder[property]);

@@ -76,7 +76,6 @@ describe.skipIf(missing !== "").concurrent(`a script from cron${missing}`, () =>
     script.endInput();
     const { code, stderr } = await script.result(PATIENCE_MS);
     expect([code, stderr]).toEqual([1, expect.stringContaining('lock "taken" was lost')]);
-    expect(stderr).not.toContain("CONCLAVE_UNSEEN_LOSS");
   });
 
   test("gives up if the cluster is down", async () => {
@@ -90,58 +89,29 @@ describe.skipIf(missing !== "").concurrent(`a script from cron${missing}`, () =>
     });
   });
 
-  test("that exits in a shard after a block warns too", async () => {
-    await using script = start(`
-      import { execSync } from "node:child_process";
-      import { createClient } from "conclave/client";
-      const client = createClient("${server.endpoint}", { session: { ${SESSION} } });
-      await client.shards("group", { count: 1 }).run(() => {
-        execSync("${WORK}", { stdio: "inherit" });
-        process.exit();
-      });`);
+  test.skipIf(!bun.present)("keeps its lock while it blocks on Bun too", async () => {
+    await using script = start(guideScript(server.endpoint, "bun"), bun.path);
     await script.waitForOutput(/working/, PATIENCE_MS);
-    const isGone = async () => (await client.shards("group").status()).workers.length === 0;
-    await vi.waitUntil(isGone, { timeout: PATIENCE_MS, interval: 500 });
+    await sleep(6_000); // Longer than the TTL.
     script.endInput();
-    const { code, stderr } = await script.result(PATIENCE_MS);
-    expect([code, stderr]).toEqual([0, expect.stringMatching(/"group\/0" was lost: stalled/)]);
-  });
-
-  test.skipIf(!bun.present)("that exits with a lost lock warns on Bun too", async () => {
-    const source = `
-      import { createClient } from "conclave/client";
-      const client = createClient("${server.endpoint}");
-      await client.locks.acquire("bun", { maxHold: 10, timeout: "1m" });
-      await client.sleep(100);
-      process.exit();`;
-    await using script = start(source, bun.path);
-    const { code, stderr } = await script.result(PATIENCE_MS);
-    expect([code, ...(stderr.match(/\[CONCLAVE.*/g) ?? [])]).toEqual([
-      0,
-      expect.stringMatching(/UNSEEN_LOSS.*lock "bun" was lost: max-hold/),
-    ]);
+    expect(await script.result(PATIENCE_MS)).toMatchObject({ code: 0, stderr: "" });
   });
 
   // No timer runs between the block and the end, so the end itself has to notice the loss.
   test.for([
     ["release", "await lock.release(); await client.close()"],
-    ["release-and-exit", "lock.release(); process.exit()"],
     ["close", "await client.close()"],
-    ["exit", "process.exit()"],
-  ])("that never checks its lock warns once, and exits with 0: %s", async ([name, end]) => {
+  ])("that never checks its lock exits with an error: %s", async ([name, end]) => {
     await using script = start(`
       import { execSync } from "node:child_process";
       import { createClient } from "conclave/client";
-      const client = createClient("${server.endpoint}", { session: { ${SESSION} } });
+      const client = createClient("${server.endpoint}", { session: { ${SESSION}, stallLimit: "1s" } });
       const lock = await client.locks.try("${name}", { timeout: "1m" });
       execSync("${WORK}", { stdio: "inherit" });
       ${end};`);
     await script.waitForOutput(/working/, PATIENCE_MS);
     await client.locks.request(name!, () => script.endInput());
     const { code, stderr } = await script.result(PATIENCE_MS);
-    expect([code, ...(stderr.match(/\[CONCLAVE.*/g) ?? [])]).toEqual([
-      0,
-      expect.stringMatching(`UNSEEN_LOSS.*lock "${name}" was lost: stalled.*keepalive`),
-    ]);
+    expect([code, stderr]).toEqual([1, expect.stringContaining(`"${name}" was lost: stalled`)]);
   });
 });

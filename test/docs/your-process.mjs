@@ -23,7 +23,13 @@ for (const name of ["run", "enterWith", "disable"]) {
   };
 }
 let threadCount = 0;
+let hasStandby = false;
 process.on("worker", (worker) => {
+  // The first thread outlives the program's last client.
+  if (!hasStandby) {
+    hasStandby = true;
+    return void console.log("standby thread");
+  }
   threadCount += 1;
   worker.once("exit", () => {
     threadCount -= 1;

@@ -21,6 +21,7 @@ test.skipIf(missing !== "")(
     });
     expect(stdout.split(/ ?\n/), stderr).toEqual([
       "keys and a registration:",
+      "standby thread",
       "acquire:",
       "acquire, lost read: hook",
       "released:",

@@ -5,6 +5,7 @@ import { afterEach } from "vitest";
 import { connectOver } from "../../packages/client/src/connect.ts";
 import type { ClosableCaller } from "../../packages/client/src/etcd/transport/transport.ts";
 import { systemRuntime } from "../../packages/client/src/host/system-runtime.ts";
+import { hasCode } from "../../packages/client/src/support/errors/errors.ts";
 import { FaultyCaller } from "../../packages/client/src/testing/faulty-caller.ts";
 import type { ServerUnderTest } from "./each-server.ts";
 
@@ -19,6 +20,11 @@ export const HAS_SHORTCUTS: boolean = process.env.CONCLAVE_LOCK_SHORTCUTS !== "o
 
 const TICK_MS = 5;
 
+/** A test may end without looking at a hold that it has made its client lose. */
+function unlessLoss(error: unknown): void {
+  if (!hasCode(error, "LOCK_LOST") && !hasCode(error, "LEADERSHIP_LOST")) throw error;
+}
+
 /** The clients of one suite. Each uses the namespace of the running test, and is closed after it. */
 export function clientsOf(server: ServerUnderTest) {
   const open: Client[] = [];
@@ -29,7 +35,7 @@ export function clientsOf(server: ServerUnderTest) {
     tickers.push(setInterval(() => clock.advance(TICK_MS), TICK_MS));
   afterEach(async () => {
     clocks.splice(0).forEach(run); // Closing may wait for a retry.
-    await Promise.all(open.splice(0).map((client) => client.close()));
+    await Promise.all(open.splice(0).map((client) => client.close().catch(unlessLoss)));
     tickers.splice(0).forEach(clearInterval);
     namespace = server.prefix("sdk");
   });

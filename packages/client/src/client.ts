@@ -26,6 +26,7 @@ import { Queue } from "./fleets/queue/queue.ts";
 import { type Limiter, type LimiterOptions, limiterOf } from "./fleets/rate-limits/limiter.ts";
 import type { ShardsOptions } from "./fleets/shards/group/options.ts";
 import { Shards } from "./fleets/shards/shards.ts";
+import { warnOfUnseenLoss } from "./lifecycle/shutdown-warnings.ts";
 import { refuseInBody } from "./lifecycle/transaction-body.ts";
 import { type Barrier, type BarrierOptions, openBarrier } from "./recipes/barriers/barrier.ts";
 import type { CyclicBarrier } from "./recipes/barriers/cyclic-barrier.ts";
@@ -98,7 +99,7 @@ export class Client implements AsyncDisposable {
     this.users = asyncFacade(lifecycle, () => new Users(transport, namespace));
     this.locks = new Locks(context);
     this.services = new Services(context);
-    this.#stopListening = onAbort(signal, () => void this.close());
+    this.#stopListening = onAbort(signal, () => void this.close().catch(warnOfUnseenLoss));
   }
 
   /**
@@ -370,8 +371,9 @@ export class Client implements AsyncDisposable {
    *
    * Without a `grace`, every wait rejects with CLOSED and everything is released at once. Loops over
    * a watch or over a mirror's changes then reject with CLOSED too.
-   * Never rejects. A second call waits for the first.
-   * @throws RangeError for an invalid `grace`
+   * A second call waits for the first.
+   * @throws RangeError for an invalid `grace`; LockLostError if a lock or term that the program has
+   * not released was lost, and it has not seen that. The client is closed all the same
    * @example
    * ```ts
    * import { createClient } from "conclave/client";
@@ -393,7 +395,7 @@ export class Client implements AsyncDisposable {
     if (options.afterDrain)
       this.#context.lifecycle.extendShutdown(graceMs ?? 0, options.afterDrain);
     this.#closing ??= this.#close(graceMs);
-    return this.#closing;
+    return this.#closing.then(() => this.#context.sessions.losses.throwUnseen());
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -57,7 +57,6 @@ test.each([
     what: "a listener of the process",
     pattern: /process\.(on|once|prependListener)\(/,
     only: [
-      "host/at-exit.ts",
       "integrations/shutdown/framework.ts",
       "integrations/shutdown/index.ts",
       "integrations/shutdown/process-signals.ts",

@@ -106,7 +106,7 @@ export function recordHold(
   };
   history.holds.push(record);
   history.note(`${client} holds ${names} with fence ${fence}`);
-  const { lost } = hold;
+  const lost = hold.ended ?? hold.lost;
   lost.addEventListener(
     "abort",
     () => {

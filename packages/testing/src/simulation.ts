@@ -639,7 +639,7 @@ export class Simulation implements AsyncDisposable {
     }
     this.#cluster.network.heal();
     const clients = [...this.#processes.keys()];
-    const closed = Promise.all(clients.map((client) => client.close()));
+    const closed = Promise.allSettled(clients.map((client) => client.close()));
     await this.#time.until(Promise.race([closed, this.#time.after(10_000)])).catch(() => {});
     for (const member of this.#cluster.members) if (member.isUp) member.crash();
   }

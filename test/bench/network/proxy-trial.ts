@@ -100,6 +100,6 @@ export async function proxyTrial(
     return { longestMs, sessionsLost: sessions.filter(({ state }) => state === "lost").length };
   } finally {
     process.kill(hung.pid, "SIGCONT");
-    await Promise.all([owner, ...clients].map((client) => client.close()));
+    await Promise.allSettled([owner, ...clients].map((client) => client.close()));
   }
 }

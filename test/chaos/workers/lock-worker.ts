@@ -53,8 +53,8 @@ export class LockWorker implements Worker {
   }
 
   async #lead(): Promise<void> {
-    await using term = await this.#client.election(ELECTION_NAME).campaign({ timeout: WAIT });
-    await this.#work(term);
+    const term = await this.#client.election(ELECTION_NAME).campaign({ timeout: WAIT });
+    await this.#work(term).finally(() => term.resign().catch(ignoreSdkErrors));
   }
 
   async #work(hold: Lock | Term): Promise<void> {

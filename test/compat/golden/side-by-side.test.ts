@@ -78,7 +78,8 @@ describe.each(directions)("$title", ({ connectA, connectB }) => {
       connectB(server.endpoint, options),
     ]);
   });
-  afterEach(() => Promise.all([a.close({ grace: 0 }), b.close({ grace: 0 })]));
+  // Some tests end with a hold that they have made a client lose.
+  afterEach(() => Promise.allSettled([a.close({ grace: 0 }), b.close({ grace: 0 })]));
 
   describe("locks", () => {
     test.each<{ held: LockOptions; wanted: LockOptions }>([

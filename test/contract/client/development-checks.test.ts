@@ -28,7 +28,7 @@ describeEachServer(
         });
         await expect(long).rejects.toMatchObject({ reason: "deleted" });
         const term = await client.election("led").campaign();
-        expect(await term.resign()).toBe("already-lost");
+        await expect(term.resign()).rejects.toThrow(LockLostError);
       });
       await withEnvironment({ CONCLAVE_CHAOS: "lose-locks:0%" }, async () => {
         const { locks } = await clients.connect();

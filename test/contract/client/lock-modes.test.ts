@@ -432,7 +432,7 @@ describeEachServer(
           await expect(stealing).rejects.toThrow();
           faults.faultOf = () => undefined;
           await eventually(async () => expect(await holder.kv.count("l/")).toBe(0));
-          expect(await held.release()).toBe("already-lost");
+          await expect(held.release()).rejects.toMatchObject({ code: "LOCK_LOST" });
         },
       );
 

@@ -63,8 +63,10 @@ describeEachServer(
       const client = await clients.connect();
       const locks = await Promise.all(["a", "b", "c"].map((name) => client.locks.acquire(name)));
       await client.kv.delete(locks[1]!.key);
-      const results = await Promise.all(locks.map((lock) => lock.release()));
-      expect(results).toEqual(["released", "already-lost", "released"]);
+      const results = await Promise.all(
+        locks.map((lock) => lock.release().catch(({ code }) => code)),
+      );
+      expect(results).toEqual(["released", "LOCK_LOST", "released"]);
     });
 
     test("a lock is retained again after one wait, although its release ran in the background", async () => {

@@ -470,7 +470,7 @@ describeEachServer(
       const { client } = await clients.connectFaulty();
       const lost = await client.locks.acquire("l");
       await client.kv.delete(lost.key);
-      expect(await lost.release()).toBe("already-lost");
+      await expect(lost.release()).rejects.toMatchObject({ code: "LOCK_LOST" });
       await using next = await client.locks.acquire("l");
       expect(next.key).not.toBe(lost.key);
     });

@@ -195,6 +195,22 @@ describeEachServer(
   { sizes: [1, 3] },
 );
 
+test("functions that lose their lock and then return do not take turns forever", async () => {
+  await simulate({ members: 1, seed: 1 }, async (sim) => {
+    let starts = 0;
+    const calls = [sim.client(), sim.client()].map((client) =>
+      client.once("migrate", async () => {
+        if (++starts > 6) throw new Error("started again");
+        await sim.pause(client, "15s");
+        await sim.sleep("15s");
+      }),
+    );
+    const ends = await Promise.allSettled(calls);
+    const results = ends.map((end) => (end.status === "rejected" ? end.reason.code : "done"));
+    expect(results.sort()).toEqual(["LOCK_LOST", "done"]);
+  });
+});
+
 test("a function that blocks its process and then throws is not started forever", async () => {
   await simulate({ members: 1, seed: 1 }, async (sim) => {
     const client = sim.client();

@@ -414,19 +414,18 @@ test("the name of @Lock() can come from arguments of any type, which are strings
 });
 
 test.each([
-  { name: "@Lock", decorator: Lock("a"), warningCount: 0 },
-  { name: "@OnLeader", decorator: OnLeader("a"), warningCount: 1 },
-  { name: "@OnShard", decorator: OnShard("a", { count: 1 }), warningCount: 1 },
-])("a method with $name that misses a loss rejects or warns", async (row) => {
-  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  { name: "@Lock", decorator: Lock("a"), held: 'the lock "a"' },
+  { name: "@OnLeader", decorator: OnLeader("a"), held: 'the leadership "a"' },
+  { name: "@OnShard", decorator: OnShard("a", { count: 1 }), held: 'the shards "0" of "a"' },
+])("the warning about a lost session names the work of a method with $name", async (row) => {
   let calls = 0;
   const work = (client: Client) => client.sleep(++calls === 1 ? "10s" : "1s");
   await withMethod([row.decorator as MethodDecorator], work, async ({ sim, client, call }) => {
-    const rejected = row.warningCount === 0 && expect(call()).rejects.toThrow("was lost");
+    using note = vi.spyOn(sim.history, "note");
+    const rejected = row.name === "@Lock" && expect(call()).rejects.toThrow("was lost");
     await sim.sleep("3s");
     await sim.pause(client, "30s");
     await Promise.all([rejected, sim.sleep("1s")]);
+    expect(note).toHaveBeenCalledWith(expect.stringContaining(`It held ${row.held}`));
   });
-  const warnings = warn.mock.calls.filter(([text]) => /was lost: stalled/.test(String(text)));
-  expect(warnings).toHaveLength(row.warningCount);
 });

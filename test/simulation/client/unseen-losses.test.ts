@@ -1,10 +1,15 @@
 // @module-tag locks
 // @module-tag needs/cpu
 
-/** Every way to hold, to lose and to end: a loss is reported exactly if the program has not seen it. */
+/** Every way to hold, to lose and to end: a loss is an error exactly if the program has not seen it. */
 import { inspect } from "node:util";
-import { deferred } from "@conclave/base";
-import type { Client, Lock, Ownership, TimedLock } from "@conclave/client";
+import {
+  type Client,
+  type Lock,
+  LockLostError,
+  type Ownership,
+  type TimedLock,
+} from "@conclave/client";
 import {
   fenceGate,
   memoryFenceStore,
@@ -15,9 +20,7 @@ import {
 import { Redlock, RedlockV4 } from "@conclave/client/redlock";
 import { webLocks } from "@conclave/client/web-locks";
 import { type Simulation, simulate } from "@conclave/testing";
-import { afterEach, describe, expect, test, vi } from "vitest";
-
-afterEach(() => vi.restoreAllMocks());
+import { describe, expect, test, vi } from "vitest";
 
 interface Scene {
   readonly sim: Simulation;
@@ -25,26 +28,37 @@ interface Scene {
   readonly other: Client;
 }
 
-/** The warnings about unseen losses, up to the end of the program and its client. */
-async function warningsOf(program: (scene: Scene) => Promise<unknown>): Promise<string[]> {
-  const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-  warn.mockClear();
+/** The losses with which the program and the `close` of its client reject. */
+async function errorsOf(program: (scene: Scene) => Promise<unknown>): Promise<string[]> {
+  const errors: string[] = [];
+  const collect = (error: unknown): void => {
+    if (!(error instanceof LockLostError)) throw error;
+    errors.push(error.message);
+  };
   await simulate({ members: 1 }, async (sim) => {
+    const [client, other] = [sim.client(), sim.client()];
+    await program({ sim, client, other }).catch(collect);
+    await sim.sleep("1s");
+    await client.close().catch(collect);
+  });
+  return errors;
+}
+
+/** The warnings about lost sessions, which a simulation writes to its history. */
+function warningsOf(program: (scene: Scene) => Promise<unknown>): Promise<string[]> {
+  return simulate({ members: 1 }, async (sim) => {
+    using note = vi.spyOn(sim.history, "note");
     const [client, other] = [sim.client(), sim.client()];
     await program({ sim, client, other });
     await sim.sleep("1s");
-    await client.close();
+    await client.close().catch(() => {});
+    return note.mock.calls.flatMap(
+      ([text]) => /warns: (.*sessions? w.* lost.*)/.exec(text)?.[1] ?? [],
+    );
   });
-  return warn.mock.calls
-    .filter(([, options]) => Object(options).code === "CONCLAVE_UNSEEN_LOSS")
-    .map(([message]) => String(message));
 }
 
-const lost = (reason: string, name = "a") => [
-  expect.stringMatching(
-    new RegExp(`"[^"]*${name}[^"]*" was lost: ${reason}.*did not notice.*\\. \\w+`),
-  ),
-];
+const lost = (reason: string) => [expect.stringMatching(`"a[^"]*" was lost: ${reason}`)];
 
 const stall = ({ sim, client }: Scene) => sim.pause(client, "30s");
 const remove = ({ other }: Scene) => other.kv.deleteAll("a/");
@@ -75,19 +89,18 @@ const ENDS: Record<string, (hold: Lock, client: Client) => unknown> = {
   disposal: (hold) => hold[Symbol.asyncDispose](),
   close: (_, client) => client.close(),
   "a graceful close": (_, client) => client.close({ grace: "1s" }),
-  "two releases and close": (hold, client) =>
-    Promise.all([hold.release(), hold.release()]).then(() => client.close()),
+  "two releases": (hold) => Promise.all([hold.release(), hold.release()]),
 };
 
 describe.each(Object.entries(HOLDS))("%s", (_, take) => {
   test.each(Object.entries(LOSSES))("after %s, with every end", async (_, [reason, lose]) => {
     for (const [name, end] of Object.entries(ENDS)) {
-      const warnings = await warningsOf(async (scene) => {
+      const errors = await errorsOf(async (scene) => {
         const hold = (await take(scene.client))!;
         await lose(scene);
         await end(hold, scene.client);
       });
-      expect(warnings, name).toEqual(reason === null ? [] : lost(reason));
+      expect(errors, name).toEqual(reason === null ? [] : lost(reason));
     }
   });
 });
@@ -118,21 +131,10 @@ const CALLBACKS: Record<string, (client: Client, work: Work) => Promise<unknown>
   },
 };
 
-describe.each(Object.entries(CALLBACKS))("%s", (_, run) => {
-  test("warns of a stall that it has not seen", async () => {
-    const program = (scene: Scene) => run(scene.client, async () => void (await stall(scene)));
-    expect(await warningsOf(program)).toEqual(lost("stalled"));
-  });
-
-  test.each(["signal", "lost"] as const)("is silent if it has read %s", async (name) => {
-    const program = (scene: Scene) =>
-      run(scene.client, async (owned) => void (owned![name] && (await stall(scene))));
-    expect(await warningsOf(program)).toEqual([]);
-  });
-
-  test("is silent without a loss", async () => {
-    expect(await warningsOf(({ client, sim }) => run(client, () => sim.sleep("15s")))).toEqual([]);
-  });
+test.each(Object.entries(CALLBACKS))("%s that misses a stall only warns", async (_, run) => {
+  const program = (scene: Scene) => run(scene.client, async () => void (await stall(scene)));
+  expect(await errorsOf(program)).toEqual([]);
+  expect(await warningsOf(program)).toEqual([expect.stringMatching(/lost: stalled.*It held the/)]);
 });
 
 /** Callbacks whose caller gets an error for a loss, unless the callback throws its own. */
@@ -147,17 +149,17 @@ const REQUESTS: Record<string, (client: Client, work: () => Promise<unknown>) =>
   };
 
 describe.each(Object.entries(REQUESTS))("%s", (_, request) => {
-  test("is silent if it rejects with the loss", async () => {
+  test("rejects once with the loss", async () => {
     const program = (scene: Scene) =>
       expect(request(scene.client, () => stall(scene))).rejects.toThrow("was lost");
-    expect(await warningsOf(program)).toEqual([]);
+    expect(await errorsOf(program)).toEqual([]);
   });
 
-  test("warns if the callback's own error hides the loss", async () => {
+  test("rejects only with the callback's own error", async () => {
     const fail = (scene: Scene) => stall(scene).then(() => Promise.reject(new Error("broken")));
     const program = (scene: Scene) =>
       expect(request(scene.client, () => fail(scene))).rejects.toThrow("broken");
-    expect(await warningsOf(program)).toEqual(lost("stalled"));
+    expect(await errorsOf(program)).toEqual([]);
   });
 
   test("is silent if the callback throws without a loss, or the client is closed", async () => {
@@ -165,7 +167,7 @@ describe.each(Object.entries(REQUESTS))("%s", (_, request) => {
       await expect(request(client, () => Promise.reject(new Error("broken")))).rejects.toThrow();
       await expect(request(client, () => client.close())).rejects.toThrow("shutdown");
     };
-    expect(await warningsOf(program)).toEqual([]);
+    expect(await errorsOf(program)).toEqual([]);
   });
 });
 
@@ -181,7 +183,7 @@ test.each<[string, (scene: Scene) => Promise<unknown>, unknown[]]>([
   [
     "a release in the background finds the loss",
     (scene) => scene.client.locks.request("a", { releaseInBackground: true }, () => remove(scene)),
-    lost("deleted"),
+    [],
   ],
   [
     "a retained lock from acquire stalls",
@@ -277,24 +279,30 @@ test.each<[string, (scene: Scene) => Promise<unknown>, unknown[]]>([
     [],
   ],
 ])("when %s", async (_, program, expected) => {
-  expect(await warningsOf(program)).toEqual(expected);
+  expect(await errorsOf(program)).toEqual(expected);
 });
+
+const listen = (signal: AbortSignal): void => signal.addEventListener("abort", () => {});
 
 const caught = async (call: () => unknown): Promise<void> =>
   await expect((async () => call())()).rejects.toThrow("lost");
 
 test.each<[string, "before" | "after", boolean, (lock: Lock, client: Client) => unknown]>([
-  ["signal", "before", true, (lock) => lock.signal],
-  ["lost", "before", true, (lock) => lock.lost],
+  ["a listener of signal", "before", true, (lock) => listen(lock.signal)],
+  ["a listener of lost", "before", true, (lock) => listen(lock.lost)],
   ["until", "before", true, (lock) => void lock.until()],
-  ["the session's signal", "before", true, (_, client) => client.session.signal],
-  ["signal", "after", true, (lock) => lock.signal],
+  ["a listener of the session", "before", true, (_, client) => listen(client.session.signal)],
+  ["aborted", "after", true, (lock) => lock.signal.aborted],
+  ["the session's aborted", "after", true, (_, client) => client.session.signal.aborted],
   ["remaining", "after", true, (lock) => lock.remaining()],
   ["assert", "after", true, (lock) => caught(() => lock.assert())],
   ["the session's assert", "after", true, (_, client) => caught(() => client.session.assert())],
   ["verify", "after", true, (lock) => caught(() => lock.verify())],
   ["a guarded write", "after", true, (lock) => caught(() => lock.kv.put("b", ""))],
   ["tx.require", "after", true, (lock, c) => caught(() => c.transact((tx) => tx.require(lock)))],
+  ["aborted", "before", false, (lock) => lock.signal.aborted],
+  ["the session's aborted", "before", false, (_, client) => client.session.signal.aborted],
+  ["a call with the signal", "before", false, ({ signal }, { kv }) => kv.get("b", { signal })],
   ["remaining", "before", false, (lock) => lock.remaining()],
   ["assert", "before", false, (lock) => lock.assert()],
   ["a guarded write", "before", false, (lock) => lock.kv.put("b", "")],
@@ -302,13 +310,13 @@ test.each<[string, "before" | "after", boolean, (lock: Lock, client: Client) => 
   ["the fence", "after", false, (lock) => lock.fence],
   ["printing", "after", false, (lock) => inspect(lock)],
 ])("whether %s %s a loss shows it: %s", async (_, when, isSeen, look) => {
-  const warnings = await warningsOf(async (scene) => {
+  const errors = await errorsOf(async (scene) => {
     await using lock = await scene.client.locks.acquire("a");
     if (when === "before") await look(lock, scene.client);
     await stall(scene);
     if (when === "after") await look(lock, scene.client);
   });
-  expect(warnings).toEqual(isSeen ? [] : lost("stalled"));
+  expect(errors).toEqual(isSeen ? [] : lost("stalled"));
 });
 
 test.each<[string, boolean, (lock: TimedLock, scene: Scene) => Promise<unknown>]>([
@@ -319,23 +327,26 @@ test.each<[string, boolean, (lock: TimedLock, scene: Scene) => Promise<unknown>]
   ["remaining() was 0", false, (lock, { sim }) => sim.sleep("10s").then(() => lock.remaining())],
   ["extend has failed", false, (lock, s) => remove(s).then(() => caught(() => lock.extend("5s")))],
   ["verify has failed", false, (lock, s) => remove(s).then(() => caught(() => lock.verify()))],
-])("whether the release of a timed lock warns if %s: %s", async (_, warns, use) => {
-  const warnings = await warningsOf(async (scene) => {
+])("whether the release of a timed lock rejects if %s: %s", async (_, rejects, use) => {
+  const errors = await errorsOf(async (scene) => {
     const lock = await scene.client.locks.acquireFor("a", "5s");
     await use(lock, scene);
     await lock.release();
   });
-  expect(warnings).toEqual(warns ? lost("expired") : []);
+  expect(errors).toEqual(rejects ? lost("expired") : []);
 });
 
-test("a timed lock warns if it is released by its token too late, and not if it is left to expire", async () => {
-  const warnings = await warningsOf(async ({ client: { locks }, sim }) => {
-    const [{ token }] = [await locks.acquireFor("a", "5s"), await locks.acquireFor("b", "5s")];
+test("releasing an ended timed lock by its token is an error only after an overrun", () =>
+  simulate({ members: 1 }, async (sim) => {
+    const { locks } = sim.client();
+    const [a, b] = [await locks.acquireFor("a", "5s"), await locks.acquireFor("b", "5s")];
+    const [first, second] = [await locks.resume("a", a.token), await locks.resume("a", a.token)];
+    expect([await first!.release(), await second!.release()]).toEqual(["released", "already-lost"]);
+    const overrun = await locks.resume("b", b.token);
     await sim.sleep("10s");
-    await locks.fromToken("a", token).release();
-  });
-  expect(warnings).toEqual(lost("expired"));
-});
+    expect(await locks.fromToken("b", b.token).release()).toBe("already-lost");
+    await expect(overrun!.release()).rejects.toThrow('"b" was lost: expired');
+  }));
 
 test.each<[string, (scene: Scene) => Promise<unknown>]>([
   ["Web Locks", (scene) => webLocks(scene.client).request("a", () => stall(scene))],
@@ -357,38 +368,75 @@ test.each<[string, (scene: Scene) => Promise<unknown>]>([
       await stall(scene).then(() => lock.unlock());
     },
   ],
-])("%s rejects after a loss, and does not warn", async (_, program) => {
-  expect(await warningsOf((scene) => expect(program(scene)).rejects.toThrow())).toEqual([]);
+])("%s rejects once after a loss", async (_, program) => {
+  expect(await errorsOf((scene) => expect(program(scene)).rejects.toThrow())).toEqual([]);
 });
 
-test("Web Locks warns if the callback's own error hides a loss", async () => {
-  const program = ({ client, other }: Scene) => {
-    const work = () => other.kv.deleteAll("web-locks/").then(() => Promise.reject("broken"));
-    return expect(webLocks(client).request("a", work)).rejects.toBe("broken");
+test("a session's close rejects only for its own holds, after it has released them", () =>
+  simulate({ members: 1 }, async (sim) => {
+    const [client, other] = [sim.client(), sim.client()];
+    const [session, intact] = [client.session.fork(), client.session.fork()];
+    await Promise.all(["a", "b"].map((name) => client.locks.acquire(name, { session })));
+    await client.locks.acquire("c", { session: intact });
+    await other.kv.deleteAll("a/");
+    await sim.sleep("3s");
+    await intact.close();
+    await expect(session.close()).rejects.toThrow('"a" was lost: deleted');
+    expect(await other.kv.count("b/")).toBe(0);
+    await client.close();
+  }));
+
+test("a client that its signal closes warns of an unseen loss", async () => {
+  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  await simulate({ members: 1 }, async (sim) => {
+    const stop = new AbortController();
+    await sim.client({ signal: stop.signal }).locks.acquire("a", { maxHold: "1s" });
+    await sim.sleep("2s");
+    stop.abort();
+    await sim.sleep("1s");
+  });
+  expect(warn.mock.calls).toEqual([[...lost("max-hold"), { code: "CONCLAVE_SHUTDOWN" }]]);
+});
+
+test("a lost session warns once, and names what the program had on it", async () => {
+  const warnings = await warningsOf(async (scene) => {
+    const { client, sim } = scene;
+    await client.locks.acquire("a");
+    void client.election("b").lead((term) => term.until());
+    void client.shards("c", { count: 1 }).run((shard) => shard.until());
+    client.queue("d").work(() => {});
+    await client.services.register("e", { addr: "a:1" });
+    await sim.sleep("20s");
+    await stall(scene);
+  });
+  const [cause, held] = warnings[0]!.split(". It held ");
+  expect([warnings.length, cause]).toEqual([1, expect.stringMatching(/lost: stalled; .*blocked/)]);
+  expect(held!.split(", ").sort()).toEqual([
+    'a worker of the queue "d"',
+    'the leadership "b"',
+    'the lock "a"',
+    expect.stringMatching(/^the registration ".*e\/a:1"$/),
+    'the shards "0" of "c"',
+  ]);
+});
+
+test("a session that is closed does not warn", async () => {
+  expect(await warningsOf(({ client }) => client.locks.acquire("a"))).toEqual([]);
+});
+
+test("a client names 100 lost sessions in a minute, and remembers 1,000 lost holds", async () => {
+  const lose = (count: number, session: "own" | "shared") => async (scene: Scene) => {
+    const take = (_: unknown, at: number) => scene.client.locks.acquire(`a${at}`, { session });
+    await Promise.all(Array.from({ length: count }, take));
+    await stall(scene);
   };
-  expect(await warningsOf(program)).toEqual(lost("deleted"));
-});
-
-test("a leader that never returns is reported when its client closes", async () => {
-  const warnings = await warningsOf(async (scene) => {
-    const started = deferred<void>();
-    void scene.client.election("a").lead(() => new Promise(() => started.resolve()));
-    await started.promise;
-    await stall(scene);
+  const warnings = await warningsOf(lose(105, "own"));
+  expect([warnings.length, warnings.at(-1)]).toEqual([101, expect.stringMatching(/^further/)]);
+  const errors = await errorsOf(async (scene) => {
+    await scene.client.locks.acquire("forgotten");
+    await lose(1_000, "shared")(scene);
   });
-  expect(warnings).toEqual(lost("stalled"));
-});
-
-test("a client remembers 1,000 lost holds, and names 100 in a minute", async () => {
-  const warnings = await warningsOf(async (scene) => {
-    const take = (_: unknown, at: number) => scene.client.locks.acquire(`a${at}`);
-    await Promise.all(Array.from({ length: 1_002 }, take));
-    await stall(scene);
-    await scene.sim.sleep("2m");
-  });
-  // Two are reported early, and the others by `close`.
-  expect(warnings).toHaveLength(2 + 100 + 1);
-  expect(warnings.at(-1)).toMatch(/^further holds/);
+  expect(errors).toEqual(lost("stalled"));
 });
 
 const NEWEST = Number.MAX_SAFE_INTEGER;
@@ -415,8 +463,8 @@ test.each<[string, (holder: Pick<Lock, "fence">) => unknown]>([
       sqlFence({ dialect: "postgres", table: "a", column: "b" }, fence).assertApplied(0),
   ],
   ["PostgreSQL", (holder) => presentFence(holder, () => Promise.reject({ code: "ZF001" }))],
-])("a holder whose fence %s has rejected gets no warning", async (_, present) => {
-  const warnings = await warningsOf(async (scene) => {
+])("a holder whose fence %s has rejected gets no second error", async (_, present) => {
+  const errors = await errorsOf(async (scene) => {
     await using lock = await scene.client.locks.acquire("a");
     const timed = await scene.client.locks.acquireFor("b", "5s");
     await stall(scene);
@@ -425,7 +473,7 @@ test.each<[string, (holder: Pick<Lock, "fence">) => unknown]>([
     }
     await timed.release();
   });
-  expect(warnings).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
 test("a session that is closed together with its client releases an unchecked lock", async () => {

@@ -136,7 +136,12 @@ export class Application implements AppProcess {
     this.#crashed.resolve();
   }
 
-  #onHold({ names, fence: { revision: fence }, lost }: BegunHold): void {
+  #onHold(begun: BegunHold): void {
+    const {
+      names,
+      fence: { revision: fence },
+      ended = begun.lost,
+    } = begun;
     const { history, nowMs: fromMs } = this.#client;
     for (const name of names) {
       const toMs = Number.POSITIVE_INFINITY;
@@ -145,7 +150,7 @@ export class Application implements AppProcess {
       history.sdkHolds.push(hold);
       this.#holds.add(hold);
       this.note(`holds ${name} with fence ${fence}`);
-      lost.addEventListener("abort", () => this.#endHold(hold));
+      ended.addEventListener("abort", () => this.#endHold(hold));
     }
   }
 

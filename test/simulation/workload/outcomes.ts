@@ -107,9 +107,10 @@ class Caller {
 
   async #lead(): Promise<void> {
     const campaign = this.#app.sdk.election("chair").campaign(this.#drawLimits());
-    await using term = await campaign.catch((error: unknown) => void outcomeOf(error));
+    const term = await campaign.catch((error: unknown) => void outcomeOf(error));
     if (term === undefined) return;
     await this.#call("proclaim", "write", (id, limits) => term.proclaim(id, limits));
+    await term.resign().catch((error: unknown) => void outcomeOf(error));
   }
 
   /** A restarted application registers the addresses of its predecessor. */

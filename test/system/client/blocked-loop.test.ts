@@ -70,10 +70,11 @@ describeEachServer(
     test.each([
       { session: MAIN, blockMs: 400 },
       { session: MAIN, blockMs: 7_000 },
+      { session: SHORTEST_SESSION, blockMs: 11_000 },
       { session: WORKER, blockMs: 400 },
       { session: WORKER, blockMs: 11_000 },
     ])(
-      "keeps what it holds, and finishes every recipe, after $blockMs ms with $session.keepalive",
+      "keeps what it holds, and finishes every recipe, after $blockMs ms with $session",
       async ({ session, blockMs }) => {
         await using blocked = start("recipes", session, blockMs);
         const { code, stderr } = await blocked.result(50_000);
@@ -82,7 +83,29 @@ describeEachServer(
       60_000,
     );
 
-    test("keeps only the lock of Redlock's using, whose lease still has the session's TTL", async () => {
+    test("keeps its locks and jobs up to the limits that it has set, but no term or shard", async () => {
+      await using holder = start("limits", SHORTEST_SESSION, 12_000, ["--no-warnings"]);
+      const { stdout, stderr } = await holder.result(50_000);
+      expect(stdout, stderr).toBe("kept: lock, once, queue, worker\n");
+    }, 60_000);
+
+    test.skipIf(process.platform !== "linux")(
+      "has one thread from its first lock on, and further connections only during a block",
+      async () => {
+        await using holder = start("price", { ttl: "12s", margin: "200ms" }, 10_000);
+        const { stdout, stderr } = await holder.result(50_000);
+        expect(stdout.split("\n"), stderr).toEqual([
+          "leader and shard: 0 0",
+          "two clients' locks: 1 0",
+          "blocked: 1 2",
+          "afterwards: 1 0",
+          "",
+        ]);
+      },
+      60_000,
+    );
+
+    test("keeps the lock of Redlock's using, whose lease still has the session's TTL", async () => {
       await using holder = start("redlock", SHORTEST_SESSION, 7_000);
       await holder.waitForOutput(/using is lost/);
       expect(holder.stdout).toBe("using is lost: false, other is lost: true\n");
@@ -99,6 +122,8 @@ describeEachServer(
       await using holder = start("redlock", SHORTEST_SESSION, 0, flags);
       await holder.waitForOutput(/using is lost/);
       expect(holder.stdout).toBe("using is lost: false, other is lost: false\n");
+      holder.kill("SIGKILL");
+      expect((await holder.result()).stderr).toBe("");
     });
 
     test("runs the routine of Redlock's using without waiting for its worker", async () => {
@@ -126,7 +151,7 @@ describeEachServer(
       expect(code, stderr).toBe(0);
     }, 20_000);
 
-    test("does not run the preloads of NODE_OPTIONS again for Redlock", async () => {
+    test("does not run the preloads of NODE_OPTIONS again in the thread", async () => {
       const preload = `${program.file}.preload.cjs`;
       await writeFile(preload, 'require("node:fs").writeSync(1, "preloaded ");');
       vi.stubEnv("NODE_OPTIONS", `--require ${JSON.stringify(preload)}`);
@@ -134,18 +159,6 @@ describeEachServer(
       vi.unstubAllEnvs();
       await holder.waitForOutput(/using is lost/);
       expect(holder.stdout).toBe("preloaded using is lost: false, other is lost: false\n");
-    });
-
-    test("starts one worker for Redlock, and only for a duration that needs it", async () => {
-      const redlock = new Redlock([await clients.connect()]);
-      let workers = 0;
-      const count = () => (workers += 1);
-      process.on("worker", count);
-      const counts = [];
-      for (const duration of [3_600, 3_700, 60_000])
-        counts.push(await redlock.using(["a"], duration, async () => workers));
-      process.off("worker", count);
-      expect(counts).toEqual([0, 1, 1]);
     });
 
     test("calls renewWhile only before a renewal during Redlock's using", async () => {

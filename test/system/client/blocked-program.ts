@@ -1,13 +1,16 @@
 /** Uses the SDK, and blocks its event loop: `blocked-program.ts ENDPOINT OPTIONS SCENARIO MS`. */
 import assert from "node:assert/strict";
+import { existsSync, readdirSync, readlinkSync } from "node:fs";
 import { setTimeout as sleep, setImmediate as turn } from "node:timers/promises";
-import { connect, createClient } from "@conclave/client";
+import { type Client, connect, createClient, type SessionOptions } from "@conclave/client";
 import { Redlock } from "@conclave/client/redlock";
 import { blockThread } from "../../contract/client/block-thread.ts";
 import { RECIPE_USES } from "../../support/recipe-uses.ts";
 
 const [endpoint = "", options = "", scenario, blockMs] = process.argv.slice(2);
 const client = await connect(endpoint, JSON.parse(options));
+/** Long enough for the work to start on a busy machine. */
+const LIMIT_MS = 5_000;
 const block = (): void => blockThread(Number(blockMs));
 
 /** Starts work that never ends. @returns its signal */
@@ -59,12 +62,72 @@ async function recipes(): Promise<void> {
 }
 
 async function redlock(): Promise<void> {
-  const other = await client.locks.acquire("other");
+  const other = await client.election("other").campaign();
   await new Redlock([client]).using(["account"], 600_000, async (signal) => {
     block();
     console.log(`using is lost: ${signal.aborted}, other is lost: ${other.lost.aborted}`);
     await sleep(600_000);
   });
+}
+
+/** Prints for each kind of work whether its session has survived one block. */
+async function limits(): Promise<void> {
+  const given = JSON.parse(options);
+  type Start = (client: Client, body: Parameters<Parameters<typeof signalOf>[0]>[0]) => unknown;
+  const queue =
+    (timeout?: number): Start =>
+    (each, body) =>
+      each
+        .queue("a")
+        .add(1)
+        .then(() => each.queue("a").work(body, { timeout }));
+  const lock: Start = ({ locks }, body) => locks.request("a", body);
+  const cases: Record<string, readonly [Start, SessionOptions?]> = {
+    lock: [lock],
+    once: [(each, body) => each.once("a", body)],
+    queue: [queue()],
+    worker: [lock, { keepalive: "worker" }],
+    leader: [(each, body) => each.election("a").lead(body)],
+    shard: [(each, body) => each.shards("a", { count: 1 }).run(body, { settle: 0 })],
+    stallLimit: [lock, { stallLimit: "1s" }],
+    renewWhile: [lock, { renewWhile: () => true }],
+    maxHold: [({ locks }, body) => locks.request("a", { maxHold: LIMIT_MS }, body)],
+    "once's timeout": [(each, body) => each.once("a", body, { timeout: LIMIT_MS })],
+    "queue's timeout": [queue(LIMIT_MS)],
+  };
+  const clients = new Map<string, Client>();
+  for (const [name, [start, session]] of Object.entries(cases)) {
+    const namespace = `${given.namespace}${name}/`;
+    const each = await connect(endpoint, { namespace, session: { ...given.session, ...session } });
+    clients.set(name, each);
+    await signalOf((body) => start(each, body));
+  }
+  block();
+  const survivors = [...clients].filter(([, { session }]) => session.state !== "lost");
+  console.log(`kept: ${survivors.map(([name]) => name).join(", ")}`);
+}
+
+/** Prints the numbers of threads and of sockets. Requires Linux. */
+async function price(): Promise<void> {
+  let threads = 0;
+  process.on("worker", () => (threads += 1));
+  const isSocket = (path: string) => existsSync(path) && readlinkSync(path).startsWith("socket");
+  const sockets = () =>
+    readdirSync("/proc/self/fd").filter((fd) => isSocket(`/proc/self/fd/${fd}`)).length;
+  const other = await connect(endpoint, JSON.parse(options));
+  await signalOf((body) => client.election("e").lead(body));
+  await signalOf((body) => client.shards("s", { count: 1 }).run(body, { settle: 0 }));
+  const before = sockets();
+  const report = (point: string) => console.log(`${point}: ${threads} ${sockets() - before}`);
+  report("leader and shard");
+  await Promise.all([client.locks.acquire("a"), other.locks.acquire("b")]);
+  const timings = client.session.timings();
+  await Promise.all([timings.next(), timings.next()]); // Until the next renewal.
+  report("two clients' locks");
+  block();
+  report("blocked");
+  while (sockets() > before) await sleep(50);
+  report("afterwards");
 }
 
 async function abandonJobs(): Promise<void> {
@@ -78,6 +141,6 @@ async function abandonJobs(): Promise<void> {
 
 if (scenario === "abandon") await abandonJobs();
 else {
-  await (scenario === "redlock" ? redlock() : recipes());
+  await { redlock, recipes, limits, price }[scenario as "recipes"]();
   process.exit();
 }

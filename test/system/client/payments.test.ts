@@ -41,7 +41,11 @@ describeEachServer(
       const [endpoint = ""] = server.deployment.endpoints;
       const args = [program.file, endpoint, clients.namespace, service, `${ORDERS}`, `${ttlMs}`];
       // The restarts of the server can outlast the short TTL.
-      return new RunningCommand(process.execPath, ["--disable-warning=CONCLAVE_OUTAGE", ...args]);
+      return new RunningCommand(process.execPath, [
+        "--disable-warning=CONCLAVE_OUTAGE",
+        "--disable-warning=CONCLAVE_SESSION_LOST",
+        ...args,
+      ]);
     };
 
     /** Stops and replaces one worker after another during payments, and waits until all orders are paid. */

@@ -55,7 +55,8 @@ async function stopHolder(args: readonly string[], meanwhile: () => Promise<void
     holder.kill("SIGCONT");
   }
   const { stdout, stderr, code } = await holder.result(30_000);
-  expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
+  const unexpected = stderr.replace(/^.*(CONCLAVE_SESSION_LOST|--trace-warnings).*\n/gm, "");
+  expect({ code, unexpected }).toEqual({ code: 0, unexpected: "" });
   const lines = stdout
     .trim()
     .split("\n")

@@ -11,11 +11,6 @@ const ca = readFileSync(caFile, "utf8");
 const setCas = (list: readonly string[]) => Object(tls).setDefaultCACertificates(list);
 
 if (trust === "set") setCas([ca]);
-if (trust === "patched") {
-  // As packages do that add the system's CAs. It affects only this thread.
-  const { createSecureContext } = tls;
-  tls.createSecureContext = (options) => createSecureContext({ ...options, ca });
-}
 const keepalive = use === "worker" ? "worker" : "main";
 await using client = await connect(endpoint, { session: { ttl: "6s", keepalive } });
 // The main thread keeps its connection.
@@ -24,6 +19,5 @@ if (trust === "withdrawn") setCas(tls.rootCertificates);
 const name = `job-${process.pid}`;
 const redlock = new Redlock([client]);
 if (use === "worker") await client.locks.request(name, ({ signal }) => sleep(6_000, 0, { signal }));
-else if (use === "blocked") await redlock.using([name], 60_000, async () => blockThread(6_000));
-else for (const _ of [1, 2]) await redlock.using([name], 60_000, () => sleep(3_000));
+else await redlock.using([name], 60_000, async () => blockThread(6_000));
 console.log("kept");

@@ -60,7 +60,7 @@ describe.skipIf(missing !== "")(`the keep-alive worker${missing}`, () => {
     expect([stdout, warnings], stderr).toEqual(["kept\n", []]);
   });
 
-  test.skipIf(!deno.present).for(["worker", "idle"])(
+  test.skipIf(!deno.present).for(["worker", "blocked"])(
     `needs no permission to read the CAs on Deno: %s${missingOf([deno])}`,
     async (use) => {
       const ca = authority.ca.certFile;
@@ -97,12 +97,8 @@ describe.skipIf(missing !== "")(`the keep-alive worker${missing}`, () => {
     expect([stdout, stderr]).toEqual(["", expect.stringMatching(/was lost: expired.*certificate/)]);
   });
 
-  test.for(["patched", "withdrawn"])(
-    "of Redlock warns once if it cannot connect: %s",
-    async (trust) => {
-      const { stdout, stderr, warnings } = await run("idle", trust);
-      const warning = expect.stringMatching(/cannot reach the cluster.*certificate/);
-      expect([stdout, warnings], stderr).toEqual(["kept\n", [warning]]);
-    },
-  );
+  test("does not trust such a CA during a block", async () => {
+    const { stdout, stderr } = await run("blocked", "withdrawn");
+    expect([stdout, stderr]).toEqual(["", expect.stringMatching(/was lost: stalled/)]);
+  });
 });

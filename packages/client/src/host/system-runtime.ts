@@ -1,7 +1,6 @@
 import { hostname } from "node:os";
 import { seededPrng, systemClock } from "@conclave/base";
 import type { Runtime } from "../support/runtime/runtime.ts";
-import { atExit } from "./at-exit.ts";
 import { beforeContinuations } from "./stall-guard.ts";
 
 /** The runtime of a real process. */
@@ -12,5 +11,5 @@ export function systemRuntime(): Runtime {
   const backgroundClock = systemClock({ countsSuspends: true });
   const prng = seededPrng((high! & 0x1f_ffff) * 2 ** 32 + low!);
   const name = `${process.pid}@${encodeURIComponent(hostname())}`;
-  return { clock, backgroundClock, prng, beforeContinuations, atExit, process: name };
+  return { clock, backgroundClock, prng, beforeContinuations, process: name };
 }

@@ -89,11 +89,6 @@ export class Lifecycle {
     return this.#holders.all.map((section) => section.holder!.describe());
   }
 
-  /** The locks and terms that are held or being released. */
-  get heldWork(): readonly Work[] {
-    return this.#holders.all.flatMap(({ holder }) => holder!.work ?? []);
-  }
-
   /** Whether this client holds anything. */
   get hasHolds(): boolean {
     return !this.#holders.isEmpty;

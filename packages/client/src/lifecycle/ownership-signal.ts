@@ -1,6 +1,6 @@
+import { getEventListeners } from "node:events";
 import { enableGuard } from "../host/stall-guard.ts";
 import { onAbort } from "../support/async/abort.ts";
-import { hasListener } from "./unfinished-job.ts";
 
 const { prototype } = AbortSignal;
 const abortedOf = Object.getOwnPropertyDescriptor(prototype, "aborted")!.get!;
@@ -10,6 +10,16 @@ const ownershipSignals = new WeakSet<AbortSignal>();
 
 /** Whether `signal` comes from an {@link OwnershipSignal}. */
 export const isOwnershipSignal = (signal: AbortSignal): boolean => ownershipSignals.has(signal);
+
+/** Whether an abort of the signal would notify running code. */
+function hasListener(signal: AbortSignal): boolean {
+  try {
+    // `fetch` leaves a listener of this name until its finished request is garbage collected.
+    return getEventListeners(signal, "abort").some(({ name }) => name !== "abort");
+  } catch {
+    return false; // Node cannot inspect the signals of jsdom.
+  }
+}
 
 /**
  * The source of every signal that tells user code that it no longer owns something: a session, a lock, a term, a run or a job.

@@ -1,8 +1,5 @@
 /** The warnings of a shutdown, which name the work that it could not wait for. */
-import { warn, warnAtExit } from "../support/errors/warn.ts";
-
-/** The most pieces of work that one warning names. Count. */
-const NAMED_MAX = 10;
+import { listOf, warn, warnAtExit } from "../support/errors/warn.ts";
 
 /** Warns about work that is still running after the grace period, if there is any. */
 export function warnOfOverrun(work: readonly string[], graceMs: number): void {
@@ -24,7 +21,7 @@ export function warnOfEarlyExit(holders: readonly string[]): void {
   warnAtExit("CONCLAVE_SHUTDOWN", message);
 }
 
-function listOf(work: readonly string[]): string {
-  const named = work.slice(0, NAMED_MAX).join(", ");
-  return work.length > NAMED_MAX ? `${named} and ${work.length - NAMED_MAX} more` : named;
+/** For a `close` without a caller, which would get the error of an unseen loss. */
+export function warnOfUnseenLoss(loss: Error): void {
+  warn("CONCLAVE_SHUTDOWN", `${loss.message}. The program did not notice before the client closed`);
 }

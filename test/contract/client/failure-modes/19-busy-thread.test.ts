@@ -14,9 +14,8 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("a thread that computes for longer than its TTL keeps its lock, renewed by a worker", async () => {
-      const session = { ...SHORTEST_SESSION, keepalive: "worker", stallLimit: "1m" } as const;
-      const client = await clients.connect({ session });
+    test("a thread that computes for longer than its TTL keeps its lock", async () => {
+      const client = await clients.connect({ session: SHORTEST_SESSION });
       await client.locks.request("job", async (lock) => {
         blockThread(5_500);
         expect(lock.remaining()).toBeGreaterThan(0);

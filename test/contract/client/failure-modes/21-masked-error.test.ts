@@ -29,6 +29,7 @@ describeEachServer(
       const lost = await first.locks.acquire("job");
       await second.kv.delete(lost.key);
       const lock = await second.locks.acquire("job");
+      await expect(lost.release()).rejects.toMatchObject({ code: "LOCK_LOST", reason: "deleted" });
       expect(await lost.release()).toBe("already-lost");
       await lock.verify();
       expect(await lock.release()).toBe("released");

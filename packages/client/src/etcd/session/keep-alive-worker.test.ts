@@ -30,14 +30,15 @@ function kept() {
       onGone: () => told.push("gone"),
     },
     {
-      stallLimitMs: 5_000,
+      limits: { stallLimitMs: 5_000, blockLimitMs: 60_000 },
       renewWhile: () => state.isHealthy,
       startHere: (lease) => {
         startedHere.push(lease);
         return here;
       },
       aheadMs: 400,
-      silentForMs: () => state.silentForMs,
+      nowMs: () => 1_000 + state.silentForMs,
+      beatMs: () => 1_000,
       post: (request) => requests.push(request),
       onStopped: () => told.push("stopped"),
     },
@@ -56,9 +57,32 @@ function kept() {
   };
 }
 
+test("a protected lease survives a longer block, also if its protection ends right after", () => {
+  const { keepAlive, state } = kept();
+  keepAlive.protect(Number.POSITIVE_INFINITY);
+  state.silentForMs = 60_000;
+  keepAlive.protect(Number.NEGATIVE_INFINITY);
+  expect(keepAlive.takeUpdate()).toBeNull();
+  state.silentForMs += 5_001;
+  expect(keepAlive.takeUpdate()).toBe("stalled");
+});
+
+test.each([
+  { untilMs: Number.POSITIVE_INFINITY, silentForMs: 60_001 },
+  { untilMs: 20_000, silentForMs: 20_000 },
+])("a protection until $untilMs does not cover a block of $silentForMs ms", (row) => {
+  const { keepAlive, state } = kept();
+  keepAlive.protect(row.untilMs);
+  state.silentForMs = row.silentForMs;
+  expect(keepAlive.takeUpdate()).toBe("stalled");
+});
+
 test("the worker receives the lease with times of the shared clock", () => {
   const { first } = kept();
-  expect(first).toMatchObject({ lease: { ...LEASE, sentAtMs: 600 }, stallLimitMs: 5_000 });
+  expect(first).toMatchObject({
+    lease: { ...LEASE, sentAtMs: 600 },
+    limits: { stallLimitMs: 5_000 },
+  });
 });
 
 test("the time after which a loss is a stall comes from the worker, on the session's clock", () => {

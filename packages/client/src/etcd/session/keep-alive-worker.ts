@@ -16,6 +16,7 @@ import { type ResolvedSessionOptions, STALL_LIMIT_MIN_MS } from "./session-optio
 import {
   Heartbeat,
   SharedLease,
+  type StallLimits,
   sharedNowMs,
   type WorkerConnection,
   type WorkerReport,
@@ -26,14 +27,15 @@ import script from "./worker-main.ts?script";
 
 /** The interface between one lease and the worker that renews it. */
 export interface WorkerLink {
-  readonly stallLimitMs: number;
+  readonly limits: StallLimits;
   readonly renewWhile: () => boolean;
   /** Renews on the main thread if the worker exits. */
   readonly startHere: StartKeepAlive;
   /** The session's clock minus the shared one, ms. */
   readonly aheadMs: number;
-  /** Time since the main thread's last heartbeat. */
-  silentForMs(): number;
+  /** The current time, and that of the main thread's last heartbeat. Shared time. */
+  nowMs(): number;
+  beatMs(): number;
   post(request: WorkerRequest): void;
   onStopped(): void;
 }
@@ -58,11 +60,11 @@ export class WorkerKeepAlive implements KeepAlive {
   }
 
   start(): void {
-    const { stallLimitMs, aheadMs, post } = this.#link;
+    const { limits, aheadMs, post } = this.#link;
     this.#shared.withhold(!this.#link.renewWhile());
     const lease = { ...this.#lease, sentAtMs: this.#lease.sentAtMs - aheadMs };
     this.#shared.stalledAfterMs = lease.sentAtMs + lease.ttlMs; // Until the worker has the lease.
-    post({ kind: "keep", lease, cells: this.#shared.buffer, stallLimitMs });
+    post({ kind: "keep", lease, cells: this.#shared.buffer, limits });
   }
 
   takeUpdate(): Renewal | "stalled" | null {
@@ -84,6 +86,13 @@ export class WorkerKeepAlive implements KeepAlive {
   renewNow(): void {
     this.#substitute?.renewNow();
     this.#link.post({ kind: "renew", leaseId: this.#lease.leaseId });
+  }
+
+  protect(untilMs: number): void {
+    // A block that was within the old limit must not exceed the new one.
+    if (this.#isStalled()) this.#shared.stall();
+    this.#shared.excuse(this.#link.nowMs());
+    this.#shared.protectedUntilMs = untilMs - this.#link.aheadMs;
   }
 
   setCompanion(companionId: bigint, isRenewed: boolean): void {
@@ -117,7 +126,8 @@ export class WorkerKeepAlive implements KeepAlive {
 
   /** Both threads apply the same limit, each on its own clock. A stall that the worker detected is final. */
   #isStalled(): boolean {
-    return this.#shared.isStalled || this.#link.silentForMs() > this.#link.stallLimitMs;
+    const link = this.#link;
+    return this.#shared.isStalled || this.#shared.exceeds(link.limits, link.nowMs(), link.beatMs());
   }
 }
 
@@ -126,8 +136,6 @@ export class WorkerKeepAlive implements KeepAlive {
 /** The main thread's heartbeat interval. */
 export const BEAT_EVERY_MS = 100;
 assert(5 * BEAT_EVERY_MS <= STALL_LIMIT_MIN_MS, "a stall must span several heartbeats");
-/** By default, V8 reserves up to 512 MiB, and aborts the process if that exceeds `ulimit -v`. */
-const BACKUP_CODE_RANGE_MIB = 16;
 
 /**
  * The main thread's end of the worker that renews the leases of one client.
@@ -154,21 +162,21 @@ export class KeepAliveWorker {
   /**
    * Starts the thread. Leases can be kept at once: it reads the requests when it has started, even
    * if this thread is blocked by then.
-   * @param isBackup whether the program has not asked for the thread, and so does not expect the
-   * modules that `NODE_OPTIONS` preloads to run again
    * @throws if there are no threads
    */
-  constructor(clock: Clock, { endpoints, tls, tokens }: WorkerConnection, isBackup = false) {
+  constructor(clock: Clock, { endpoints, tls, tokens }: WorkerConnection) {
     this.#usesDefaultCas = usesDefaultCas({ endpoints, tls });
     const token = tokens?.token ?? "";
-    const workerData: WorkerStart = { endpoints, tls, token, heartbeat: this.#heartbeat.buffer };
+    const workerData: WorkerStart = {
+      kind: "worker",
+      endpoints,
+      tls,
+      token,
+      heartbeat: this.#heartbeat.buffer,
+    };
     // The process's flags may preload modules that this thread does not need, or cannot load.
     const options = { eval: true, name: "conclave-keep-alive", workerData, execArgv: [] };
-    // Deno would ask for the permission to read the environment.
-    const hasFlags = isBackup && !process.versions.deno && process.env.NODE_OPTIONS;
-    const env = hasFlags ? { env: { ...process.env, NODE_OPTIONS: "" } } : {};
-    const limits = isBackup ? { resourceLimits: { codeRangeSizeMb: BACKUP_CODE_RANGE_MIB } } : {};
-    const worker = new Worker(script, { ...options, ...env, ...limits });
+    const worker = new Worker(script, options);
     worker.unref();
     this.#worker = worker;
     this.#clock = clock;
@@ -196,7 +204,7 @@ export class KeepAliveWorker {
   keep(
     lease: LeaseToKeep,
     listener: KeepAliveListener,
-    { stallLimitMs, renewWhile }: ResolvedSessionOptions,
+    { stallLimitMs, blockLimitMs, renewWhile }: ResolvedSessionOptions,
     startHere: StartKeepAlive,
     cluster: ClusterMark,
   ): KeepAlive {
@@ -204,11 +212,12 @@ export class KeepAliveWorker {
     this.#sendCas();
     const aheadMs = this.#clock.nowMs() - sharedNowMs();
     const kept = new WorkerKeepAlive(lease, listener, {
-      stallLimitMs,
+      limits: { stallLimitMs, blockLimitMs },
       renewWhile,
       startHere,
       aheadMs,
-      silentForMs: () => this.#clock.nowMs() - this.#lastBeatMs,
+      nowMs: () => this.#clock.nowMs() - aheadMs,
+      beatMs: () => this.#lastBeatMs - aheadMs,
       post: (request) => this.#post(request),
       onStopped: () => this.#forget(lease.leaseId),
     });

@@ -51,7 +51,12 @@ export interface KeepAlive {
   stalledAfterMs(): number;
   /** Renews immediately, unless a renewal is in flight. */
   renewNow(): void;
-  /** Only for a worker: starts or stops renewing another lease after each renewal of this one. */
+  /**
+   * Only with a thread: a lock or a job needs the lease until then, also if this thread is blocked.
+   * Monotonic ms.
+   */
+  protect?(untilMs: number): void;
+  /** Only with a thread: starts or stops renewing another lease after each renewal of this one. */
   setCompanion?(leaseId: bigint, isRenewed: boolean): void;
   stop(): void;
 }

@@ -41,7 +41,7 @@ const STALL_PART = 1 / 4;
  */
 export class Renewer implements KeepAlive {
   /** Leases that are renewed after each renewal. They share its stream, which outlives a token. */
-  readonly companions: Set<bigint> = new Set();
+  companions: Set<bigint> = new Set();
   readonly #transport: Transport;
   readonly #clock: Clock;
   readonly #lease: LeaseToKeep;
@@ -53,6 +53,7 @@ export class Renewer implements KeepAlive {
   #failedEndpoint: string | null = null;
   /** Makes the next attempt; null once stopped. */
   #timer: Timer | null = null;
+  #nextAttemptMs = 0;
   /** When the unanswered renewal was first due; null if there is none. Monotonic ms. */
   #roundBeganMs: number | null = null;
   #urgentFromMs = 0;
@@ -84,6 +85,11 @@ export class Renewer implements KeepAlive {
     this.#stalledAfterMs = Math.max(this.#stalledAfterMs, clock.nowMs() + this.#toleratedMs);
     // An open stream outlives its token, so a password change before the first renewal does not cost the session its locks.
     if (transport.isSignedIn) this.#openStream(false);
+  }
+
+  /** Monotonic ms. */
+  get nextAttemptMs(): number {
+    return this.#nextAttemptMs;
   }
 
   takeUpdate(): Renewal | null {
@@ -146,6 +152,7 @@ export class Renewer implements KeepAlive {
 
   #attemptAfter(delayMs: number, clock: Clock): void {
     this.#timer?.cancel();
+    this.#nextAttemptMs = this.#clock.nowMs() + delayMs;
     this.#timer = clock.setTimer(delayMs, () => this.#attempt());
   }
 

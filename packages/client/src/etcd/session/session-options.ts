@@ -35,21 +35,26 @@ export interface SessionOptions {
   readonly margin?: Duration | undefined;
   /**
    * The thread that renews the lease. Default `"main"`.
-   * - `"main"`: the session can be lost if the event loop is blocked for two thirds of `ttl` minus
-   *   `margin`, which is about 3.7 s by default.
-   * - `"worker"`: a worker thread renews the lease as long as the main thread responds within `stallLimit`. This costs one thread and one
-   *   connection per client, and cannot be combined with a custom `transport`.
+   * - `"main"`: the main thread. If it blocks while the session has a lock or a job, a standby
+   *   thread takes over. Otherwise the session can be lost if the event loop is blocked for two
+   *   thirds of `ttl` minus `margin`, which is about 3.7 s by default.
+   * - `"worker"`: a worker thread, as long as the main thread responds within `stallLimit`. That
+   *   also covers leaders, shards and registrations. It costs one thread and one connection per
+   *   client, and cannot be combined with a custom `transport`.
    */
   readonly keepalive?: "main" | "worker" | undefined;
   /**
-   * With `keepalive: "worker"`, how long the main thread may be unresponsive. After that, the session is lost with the reason `stalled` and
-   * the worker stops renewing, so a hung process holds its locks for at most `stallLimit + ttl`. At least 500 ms. Default: `ttl`.
+   * For how long a thread renews the session while the main thread is unresponsive. A hung process
+   * holds its locks for at most `stallLimit + ttl`. At least 500 ms. Default: 5 minutes while the
+   * session has a lock or a job, unless `renewWhile` is set. Otherwise `ttl` with
+   * `keepalive: "worker"`.
    */
   readonly stallLimit?: Duration | undefined;
   /**
    * A health check that is called on the main thread before each renewal. While it returns `false`, the lease is not renewed: the session
    * enters the `doubt` state, and is lost at its deadline. Use it for work that can hang without blocking the event loop. It must not throw.
    * With `keepalive: "worker"` it is called every 100 ms, so it must not depend on its last call.
+   * It cannot be called during a block, so the standby thread helps only if `stallLimit` is set.
    */
   readonly renewWhile?: (() => boolean) | undefined;
   /**
@@ -74,19 +79,22 @@ export interface ResolvedSessionOptions {
   readonly ttlMs: number;
   readonly marginMs: number;
   readonly keepalive: "main" | "worker";
-  /** With `keepalive: "main"`: whether the worker also renews the lease, if it can be started. */
-  readonly hasBackup?: boolean;
+  /** Whether the program has set `stallLimit`, which is then both of the limits below. */
+  readonly hasStallLimit: boolean;
   /** Applies only to the worker. */
   readonly stallLimitMs: number;
+  /** For how long a thread renews a session that has a lock or a job during a block. 0: never. */
+  readonly blockLimitMs: number;
   readonly renewWhile: () => boolean;
   /** If undefined, it applies to service registrations only. */
   readonly fastFailover?: boolean | undefined;
 }
 
 /** The default of `renewWhile`. */
-export const ALWAYS_RENEW = (): boolean => true;
+const ALWAYS_RENEW = (): boolean => true;
 
 const TTL_DEFAULT_MS = 10_000;
+const BLOCK_LIMIT_DEFAULT_MS = 5 * 60_000;
 const MARGIN_DEFAULT_PART = 0.3;
 /** A larger margin would put the deadline before the renewal, which is sent after a third of the TTL. */
 const MARGIN_MAX_PART = 2 / 3;
@@ -118,11 +126,14 @@ export function resolveSessionOptions(
   const fastFailover = options.fastFailover ?? defaults?.fastFailover;
   const isSwitch = fastFailover === undefined || typeof fastFailover === "boolean";
   must(isSwitch, "fastFailover", "a boolean", fastFailover);
+  const stallLimitMs = stallLimitOf(options, inherited);
   return {
     ttlMs,
     marginMs: marginOf(options, ttlMs, inherited),
     keepalive,
-    stallLimitMs: stallLimitOf(options, ttlMs, keepalive, inherited),
+    hasStallLimit: stallLimitMs !== null,
+    stallLimitMs: stallLimitMs ?? ttlMs,
+    blockLimitMs: stallLimitMs ?? (renewWhile === ALWAYS_RENEW ? BLOCK_LIMIT_DEFAULT_MS : 0),
     renewWhile,
     fastFailover,
   };
@@ -146,14 +157,11 @@ function marginOf(
   return marginMs;
 }
 
-function stallLimitOf(
-  options: SessionOptions,
-  ttlMs: number,
-  keepalive: "main" | "worker",
-  inherited?: ResolvedSessionOptions,
-): number {
-  if (options.stallLimit === undefined) return inherited?.stallLimitMs ?? ttlMs;
-  if (keepalive === "main") throw new TypeError('stallLimit requires keepalive: "worker"');
+/** @returns null unless the program has set it */
+function stallLimitOf(options: SessionOptions, inherited?: ResolvedSessionOptions): number | null {
+  if (options.stallLimit === undefined) {
+    return inherited?.hasStallLimit ? inherited.stallLimitMs : null;
+  }
   const stallLimitMs = durationMs(options.stallLimit, "stallLimit");
   mustCount(stallLimitMs >= STALL_LIMIT_MIN_MS, "stallLimit", "at least 500 ms", stallLimitMs);
   return stallLimitMs;

@@ -10,6 +10,7 @@ import type { Runtime } from "../../support/runtime/runtime.ts";
 import { ScriptedCaller, StoppableClock, settle } from "../../testing/scripted-caller.ts";
 import { Transport } from "../transport/transport.ts";
 import { Bindings } from "./bindings.ts";
+import { Losses } from "./losses.ts";
 import { Recovery } from "./recovery.ts";
 import { Renewer } from "./renewer.ts";
 import { Session, type SessionParts } from "./session.ts";
@@ -37,6 +38,7 @@ function partsOf(transport: Transport, runtime: Runtime): SessionParts {
     runtime,
     bindings: new Bindings(runtime, null, transport),
     recovery: new Recovery(transport, runtime),
+    losses: new Losses({ ...runtime, onOutage: () => {} }),
     prepareKeepAlive:
       async ({ renewWhile }) =>
       (lease, listener) =>
@@ -408,8 +410,14 @@ test("when renewWhile returns true again in time, the session is held again", as
   expect(session.state).toBe("held");
 });
 
-test("stallLimit is rejected without a keep-alive worker", () => {
-  expect(() => resolveSessionOptions({ stallLimit: "5s" })).toThrow(TypeError);
+test("a block may last for 5 minutes, or for stallLimit, and renewWhile needs a stallLimit", () => {
+  const limitOf = (options: SessionOptions) => resolveSessionOptions(options).blockLimitMs;
+  const renewWhile = () => true;
+  expect([limitOf({}), limitOf({ keepalive: "worker" })]).toEqual([300_000, 300_000]);
+  expect([limitOf({ stallLimit: "5s" }), limitOf({ stallLimit: "1h" })]).toEqual([
+    5_000, 3_600_000,
+  ]);
+  expect([limitOf({ renewWhile }), limitOf({ renewWhile, stallLimit: "5s" })]).toEqual([0, 5_000]);
   expect(() => resolveSessionOptions({ keepalive: "worker", stallLimit: 100 })).toThrow(RangeError);
   expect(resolveSessionOptions({ keepalive: "worker", ttl: "7s" }).stallLimitMs).toBe(7_000);
 });

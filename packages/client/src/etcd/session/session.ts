@@ -3,9 +3,11 @@ import { keepListening } from "@conclave/rpc";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import { checkOptions } from "../../support/arguments/arguments.ts";
 import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
-import { orAborted } from "../../support/async/abort.ts";
+import { onAbort, orAborted } from "../../support/async/abort.ts";
 import {
   ConclaveError,
+  causeText,
+  explanationOf,
   type LossReason,
   MainThreadStall,
   SessionLostError,
@@ -17,11 +19,11 @@ import { type Binding, type Bindings, type FailoverStatus, failoverStatus } from
 import type { KeepAlive, StartKeepAlive } from "./keep-alive.ts";
 import { BEAT_EVERY_MS } from "./keep-alive-worker.ts";
 import { grantLease, revokeLease } from "./leases.ts";
+import type { Losses } from "./losses.ts";
+import { Protections, UNPROTECTED } from "./protections.ts";
 import type { Recovery } from "./recovery.ts";
 import { RenewalTimes, type SessionTiming } from "./renewal-times.ts";
-import { RENEW_AFTER_TTL_PART } from "./renewer.ts";
 import {
-  ALWAYS_RENEW,
   type ResolvedSessionOptions,
   resolveSessionOptions,
   type SessionOptions,
@@ -61,6 +63,7 @@ export interface SessionParts {
   readonly runtime: Runtime;
   readonly bindings: Pick<Bindings, "bind">;
   readonly recovery: Recovery;
+  readonly losses: Losses;
   /** Resolves, once the renewal mechanism is ready, to a function that starts renewing a lease. */
   prepareKeepAlive(options: ResolvedSessionOptions): Promise<StartKeepAlive>;
   makeFork(options: ResolvedSessionOptions): Session;
@@ -94,10 +97,17 @@ export class Session implements AsyncDisposable {
   readonly #parts: SessionParts;
   readonly #options: ResolvedSessionOptions;
   readonly #lost = new OwnershipSignal(() => this.#loseIfOverdue());
+  /** The program's own signal, which shows whether it has seen the loss. */
+  readonly #shown = new OwnershipSignal(() => this.#showLoss());
+  /** Names what has ended with it, for the warning. */
+  readonly #lostWith: string[] = [];
   readonly #renewalTimes: RenewalTimes;
   #phase: Phase = { kind: "idle" };
   #binding: Binding | null = null;
   readonly #companions = new Set<bigint>();
+  readonly #protections = new Protections((untilMs) => {
+    if (this.#phase.kind === "live") this.#phase.keepAlive.protect?.(untilMs);
+  });
   #isLossSeen = false;
   #beforeRevoke: ((timeoutMs: number) => Promise<void>) | null = null;
   /** That check and the revocation. A later request must not overtake them after any `close`. */
@@ -149,8 +159,7 @@ export class Session implements AsyncDisposable {
 
   /** Aborts with a {@link SessionLostError} when the session is lost. */
   get signal(): AbortSignal {
-    this.#isLossSeen = true;
-    return this.#lost.signal;
+    return this.#shown.signal;
   }
 
   /**
@@ -221,9 +230,19 @@ export class Session implements AsyncDisposable {
     if (this.#phase.kind === "lost") throw this.#phase.error;
   }
 
-  /** Whether the program has read {@link signal}, or got the error of {@link assert}. @internal */
+  /** Whether {@link signal} or {@link assert} has shown the program its loss. @internal */
   get isLossSeen(): boolean {
-    return this.#isLossSeen;
+    return this.#isLossSeen || this.#shown.wasAbortSeen;
+  }
+
+  /** For a listener of {@link internalSignal}: names `what` in the warning. @internal */
+  reportLost(what: string): void {
+    this.#lostWith.push(what);
+  }
+
+  /** Names `what` in the warning if the session is lost before the disposal. @internal */
+  holding(what: string): Disposable {
+    return { [Symbol.dispose]: onAbort(this.internalSignal, () => this.reportLost(what)) };
   }
 
   /** {@link assert} for the SDK's own use, whose error the program may never get. @internal */
@@ -259,24 +278,29 @@ export class Session implements AsyncDisposable {
   }
 
   /**
-   * A fork that survives a block of the event loop of `blockMs`, if a worker can be started. Its
-   * TTL is the same, so a crash is detected as soon.
+   * Has a thread renew it while the event loop is blocked, for a lock or a job.
+   * @param limitMs how long the program lets that work take
+   * @returns a function that ends this. Requires: it is called once
    * @internal
    */
+  protect(limitMs: number | null = null): () => void {
+    if (limitMs === null) return this.#protections.add(Number.POSITIVE_INFINITY);
+    return this.#protections.add(this.#parts.runtime.clock.nowMs() + limitMs);
+  }
+
+  /** A fork for one lock, which is protected against a block of at least `blockMs`. @internal */
   forkSurviving(blockMs: number): Session {
-    const { keepalive, ttlMs, marginMs, renewWhile } = this.#options;
-    const isMain = keepalive === "main";
-    // A worker needs `renewWhile` at every heartbeat, which breaks one that keeps state.
-    if (isMain && renewWhile !== ALWAYS_RENEW) return this.fork();
-    if (isMain && blockMs <= ttlMs * (1 - RENEW_AFTER_TTL_PART) - marginMs) return this.fork();
+    const options = this.#options;
     // A stall is counted from the heartbeat before the block.
-    const neededMs = blockMs + 2 * BEAT_EVERY_MS;
-    const stallLimitMs = isMain ? neededMs : Math.max(neededMs, this.#options.stallLimitMs);
-    return this.#parts.makeFork({ ...this.#options, stallLimitMs, hasBackup: isMain });
+    const neededMs = Math.max(blockMs + 2 * BEAT_EVERY_MS, options.blockLimitMs);
+    const isUnaided = options.keepalive === "main" && options.blockLimitMs === 0;
+    const fork = this.#parts.makeFork({ ...options, blockLimitMs: isUnaided ? 0 : neededMs });
+    fork.protect();
+    return fork;
   }
 
   /**
-   * If a worker renews this session, it starts or stops renewing another lease with it.
+   * If a thread renews this session, it starts or stops renewing another lease with it.
    * @internal
    */
   setCompanion(leaseId: bigint, isRenewed: boolean): void {
@@ -287,7 +311,9 @@ export class Session implements AsyncDisposable {
 
   /**
    * Closes the session: aborts `signal`, then revokes the lease, which atomically deletes all keys attached to it. If the server is
-   * unreachable, the lease is left to expire. Never throws.
+   * unreachable, the lease is left to expire.
+   * @throws LockLostError if a lock or term on it was lost earlier, and the program has not seen
+   * that. The session is closed all the same
    * @example
    * ```ts
    * const session = client.session.fork({ ttl: "5s" });
@@ -299,6 +325,12 @@ export class Session implements AsyncDisposable {
    */
   async close(reason: LossReason = "session"): Promise<void> {
     checkSurplus(arguments, typeof reason === "string" ? 1 : 0);
+    await this.end(reason);
+    this.#parts.losses.throwUnseen(this);
+  }
+
+  /** {@link close} for the SDK's own use. Never rejects. @internal */
+  async end(reason: LossReason = "session"): Promise<void> {
     const phase = this.#phase;
     this.#loseIfOverdue(); // After a block, its holders have to learn the true reason.
     this.#lose(reason);
@@ -398,6 +430,8 @@ export class Session implements AsyncDisposable {
       },
     );
     for (const companion of this.#companions) keepAlive.setCompanion?.(companion, true);
+    const { untilMs } = this.#protections;
+    if (untilMs !== UNPROTECTED) keepAlive.protect?.(untilMs);
     const guard = this.#parts.runtime.beforeContinuations;
     const stopGuarding = guard?.(() => this.#checkForLoss()) ?? (() => {});
     this.#phase = {
@@ -470,12 +504,12 @@ export class Session implements AsyncDisposable {
    * after the deadline that it extends, but only if no loss has been reported yet.
    */
   #loseIfOverdue(): void {
-    const reason = this.overdueReason();
+    const reason = this.#overdueReason();
     if (reason !== null) this.#lose(reason);
   }
 
-  /** Why it has to be given up now, or null. Unlike a read of its state, this calls no listener. @internal */
-  overdueReason(): LossReason | null {
+  /** Why it has to be given up now, or null. */
+  #overdueReason(): LossReason | null {
     const phase = this.#phase;
     if (phase.kind !== "live") return null;
     const update = phase.keepAlive.takeUpdate();
@@ -509,17 +543,37 @@ export class Session implements AsyncDisposable {
       const { recovery, runtime } = this.#parts;
       if (!phase.validity.isProvenAt(runtime.clock.nowMs())) recovery.onExpired();
     }
-    const { keepalive, stallLimitMs } = this.#options;
+    const { keepalive, stallLimitMs, blockLimitMs } = this.#options;
+    const limitMs = Math.max(
+      stallLimitMs,
+      this.#protections.untilMs === UNPROTECTED ? 0 : blockLimitMs,
+    );
     const isWorkerStall = reason === "stalled" && keepalive === "worker";
     const failure =
       knownCause ?? (phase.kind === "live" && reason === "expired" ? phase.failure : null);
-    const cause = isWorkerStall ? new MainThreadStall(stallLimitMs) : failure;
+    const cause = isWorkerStall ? new MainThreadStall(limitMs) : failure;
     const error = new SessionLostError(reason, cause === null ? {} : { cause });
     this.#phase = { kind: "lost", error };
     this.#lost.abort(() => error);
+    this.#showLoss();
     this.#renewalTimes.wake();
+    const held = this.#lostWith.splice(0);
+    if (isClose(reason)) return;
+    const { losses, transport } = this.#parts;
+    const explanation = causeText(cause) === "" ? explanationOf(reason, transport.wording) : "";
+    losses.warnOfSession(error, explanation, held);
+  }
+
+  #showLoss(): void {
+    this.#loseIfOverdue();
+    const phase = this.#phase;
+    if (phase.kind === "lost") this.#shown.abort(() => phase.error);
   }
 }
+
+/** Whether the program has ended a session, by closing it or its client. */
+export const isClose = (reason: LossReason): boolean =>
+  reason === "session" || reason === "shutdown";
 
 function reasonOfExpiry(keepAlive: KeepAlive, nowMs: number): LossReason {
   return nowMs > keepAlive.stalledAfterMs() ? "stalled" : "expired";

@@ -3,17 +3,17 @@ import { onAbort, pause } from "../../support/async/abort.ts";
 import { ConclaveError, type LossReason } from "../../support/errors/errors.ts";
 import type { Runtime } from "../../support/runtime/runtime.ts";
 import { closedError, type Transport } from "../transport/transport.ts";
-import { backedUp, NO_KEEP_ALIVE } from "./backed-up.ts";
-import { BackupCheck } from "./backup-check.ts";
 import { Bindings } from "./bindings.ts";
 import type { StartKeepAlive } from "./keep-alive.ts";
 import { KeepAliveWorker } from "./keep-alive-worker.ts";
 import { revokeLease } from "./leases.ts";
+import { Losses } from "./losses.ts";
 import { Recovery } from "./recovery.ts";
 import { Renewer } from "./renewer.ts";
 import { Session, type SessionParts } from "./session.ts";
 import type { ResolvedSessionOptions } from "./session-options.ts";
 import type { WorkerConnection } from "./shared-cells.ts";
+import { StandbyClient, StandbyKeepAlive } from "./standby.ts";
 
 /** Renews the leases of one client, either on this thread or in a worker that is started on first use. */
 class KeepAlives {
@@ -21,11 +21,7 @@ class KeepAlives {
   readonly #runtime: Runtime;
   readonly #connection: WorkerConnection | null;
   #worker: Promise<KeepAliveWorker> | null = null;
-  /** A second worker, for sessions that the main thread renews too. */
-  #backup: KeepAliveWorker | null = null;
-  readonly #backupCheck = new BackupCheck();
-  /** Its start is not repeated if it fails. */
-  #hasBackupFailed = false;
+  readonly #standby: StandbyClient | null;
   #isClosed = false;
 
   /** `connection` holds the worker's connection options. It is null with a custom transport. */
@@ -33,6 +29,7 @@ class KeepAlives {
     this.#transport = transport;
     this.#runtime = runtime;
     this.#connection = connection;
+    this.#standby = connection && new StandbyClient(transport, runtime, connection);
   }
 
   /** @throws ConclaveError INTERNAL if the worker is required and cannot be started */
@@ -40,40 +37,19 @@ class KeepAlives {
     const { renewWhile } = options;
     const startHere: StartKeepAlive = (lease, listener) =>
       new Renewer(this.#transport, this.#runtime, lease, listener, renewWhile);
-    const startIn =
-      (worker: KeepAliveWorker, substitute: StartKeepAlive): StartKeepAlive =>
-      (lease, listener) =>
-        worker.keep(lease, listener, options, substitute, this.#transport.restores.mark);
-    const backup = options.hasBackup ? this.#backupWorker() : null;
-    const startBackup = backup && startIn(backup, () => NO_KEEP_ALIVE);
-    if (startBackup !== null) return backedUp(startHere, startBackup, this.#backupCheck);
-    if (options.keepalive === "main") return startHere;
-    return startIn(await this.#startedWorker(), startHere);
-  }
-
-  /**
-   * Its start is not awaited, because on a busy machine that would use up the new lease.
-   * @returns null if no worker can be started
-   */
-  #backupWorker(): KeepAliveWorker | null {
-    if (this.#connection === null || this.#isClosed || this.#hasBackupFailed) return null;
-    if (this.#backup?.isDown === false) return this.#backup;
-    const onFailed = (): null => {
-      this.#hasBackupFailed = true;
-      return null;
-    };
-    try {
-      this.#backup = new KeepAliveWorker(this.#runtime.clock, this.#connection, true);
-    } catch {
-      return onFailed();
+    if (options.keepalive === "worker") {
+      const worker = await this.#startedWorker();
+      return (lease, listener) =>
+        worker.keep(lease, listener, options, startHere, this.#transport.restores.mark);
     }
-    this.#backup.started.catch(onFailed);
-    return this.#backup;
+    const standby = this.#standby;
+    if (standby === null || options.blockLimitMs === 0) return startHere;
+    return (lease, listener) => new StandbyKeepAlive(standby, lease, listener, options);
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#backup?.close();
+    this.#standby?.close();
     void this.#worker?.then((worker) => worker.close()).catch(() => {});
   }
 
@@ -104,6 +80,7 @@ class KeepAlives {
 
 /** The sessions of one client: one that is shared by default, and those forked from it. */
 export class Sessions {
+  readonly losses: Losses;
   readonly #parts: SessionParts;
   readonly #keepAlives: KeepAlives;
   readonly #options: ResolvedSessionOptions;
@@ -125,12 +102,14 @@ export class Sessions {
     connection: WorkerConnection | null,
   ) {
     this.#options = options;
+    this.losses = new Losses(runtime);
     this.#keepAlives = new KeepAlives(transport, runtime, connection);
     this.#parts = {
       transport,
       runtime,
       bindings: new Bindings(runtime, connection, transport),
       recovery: new Recovery(transport, runtime),
+      losses: this.losses,
       prepareKeepAlive: (options) => this.#keepAlives.prepare(options),
       makeFork: (forked) => this.#make(forked),
       revokeLater: (leaseId, delayMs) => this.revokeLater(leaseId, delayMs),
@@ -165,12 +144,12 @@ export class Sessions {
     if (choice instanceof Session) return { session: choice, closeOwn: keep };
     if (choice !== "own") return { session: this.usable(), closeOwn: keep };
     const session = this.#make(this.#options);
-    return { session, closeOwn: () => session.close() };
+    return { session, closeOwn: () => session.end() };
   }
 
   async closeAll(reason: LossReason): Promise<void> {
     this.#closed.abort();
-    const closing = [...this.#all].map((session) => session.close(reason));
+    const closing = [...this.#all].map((session) => session.end(reason));
     await Promise.all([...closing, ...this.#revocations]);
     this.#keepAlives.close();
   }

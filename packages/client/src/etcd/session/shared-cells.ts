@@ -31,12 +31,25 @@ export class Heartbeat {
 const EXPIRES_AT_US = 0;
 const TTL_MS = 1;
 const STALLED_AFTER_MS = 2;
-/** Indexes of the 32-bit cells, which follow the three 64-bit cells. */
-const RENEWALS = 6;
-const IS_STALLED = 7;
-const IS_WITHHELD = 8;
-const TOOK_MS = 9;
-const BYTES = 40;
+const PROTECTED_UNTIL_MS = 3;
+const EXCUSED_AT_MS = 4;
+const MAIN_DUE_MS = 5;
+const TIMES = 6;
+/** Indexes of the 32-bit cells, which follow the 64-bit cells. */
+const RENEWALS = 12;
+const IS_STALLED = 13;
+const IS_WITHHELD = 14;
+const TOOK_MS = 15;
+const MAIN_RENEWALS = 16;
+const IS_STOPPED = 17;
+const BYTES = 72;
+
+/** How long the main thread may be unresponsive, ms. */
+export interface StallLimits {
+  readonly stallLimitMs: number;
+  /** The same while the lease is protected, if that is longer. */
+  readonly blockLimitMs: number;
+}
 
 /**
  * The state of one lease in shared memory. The main thread sees renewals without waiting for its event loop, so code that
@@ -49,7 +62,7 @@ export class SharedLease {
 
   constructor(buffer = new SharedArrayBuffer(BYTES)) {
     this.buffer = buffer;
-    this.#times = new BigInt64Array(buffer, 0, 3);
+    this.#times = new BigInt64Array(buffer, 0, TIMES);
     this.#cells = new Int32Array(buffer);
   }
 
@@ -82,8 +95,57 @@ export class SharedLease {
   }
 
   set stalledAfterMs(timeMs: number) {
-    const cell = BigInt(Math.ceil(Math.min(timeMs, Number.MAX_SAFE_INTEGER)));
-    Atomics.store(this.#times, STALLED_AFTER_MS, cell);
+    this.#setTime(STALLED_AFTER_MS, timeMs);
+  }
+
+  /** See `KeepAlive.protect`. Shared time; 0 if it is not protected. */
+  get protectedUntilMs(): number {
+    return Number(Atomics.load(this.#times, PROTECTED_UNTIL_MS));
+  }
+
+  set protectedUntilMs(timeMs: number) {
+    this.#setTime(PROTECTED_UNTIL_MS, timeMs);
+  }
+
+  /** Counts as a heartbeat for this lease only. Shared time. */
+  excuse(nowMs: number): void {
+    this.#setTime(EXCUSED_AT_MS, nowMs);
+  }
+
+  /** Whether the main thread has been silent for too long since its heartbeat. Shared time. */
+  exceeds({ stallLimitMs, blockLimitMs }: StallLimits, nowMs: number, beatMs: number): boolean {
+    if (nowMs - beatMs <= stallLimitMs) return false;
+    // Read first, because the main thread excuses the lease before it ends a protection.
+    const isProtected = nowMs < this.protectedUntilMs;
+    const silentMs = nowMs - Math.max(beatMs, Number(Atomics.load(this.#times, EXCUSED_AT_MS)));
+    return silentMs > stallLimitMs && !(isProtected && silentMs <= blockLimitMs);
+  }
+
+  /** For the standby thread: when the main thread will next attempt a renewal. Shared time. */
+  get mainDueMs(): number {
+    return Number(Atomics.load(this.#times, MAIN_DUE_MS));
+  }
+
+  set mainDueMs(timeMs: number) {
+    this.#setTime(MAIN_DUE_MS, timeMs);
+  }
+
+  /** For the standby thread: the number of the main thread's acknowledged renewals. */
+  get mainRenewals(): number {
+    return Atomics.load(this.#cells, MAIN_RENEWALS);
+  }
+
+  onMainRenewed(): void {
+    Atomics.add(this.#cells, MAIN_RENEWALS, 1);
+  }
+
+  /** For the standby thread: whether the session has ended. Never reset. */
+  get isStopped(): boolean {
+    return Atomics.load(this.#cells, IS_STOPPED) === 1;
+  }
+
+  stop(): void {
+    Atomics.store(this.#cells, IS_STOPPED, 1);
   }
 
   /** Whether the worker has seen the main thread exceed the stall limit. Never reset. */
@@ -103,6 +165,11 @@ export class SharedLease {
   withhold(isWithheld: boolean): void {
     Atomics.store(this.#cells, IS_WITHHELD, isWithheld ? 1 : 0);
   }
+
+  #setTime(index: number, timeMs: number): void {
+    const cellMs = Math.ceil(Math.min(Math.max(timeMs, 0), Number.MAX_SAFE_INTEGER));
+    Atomics.store(this.#times, index, BigInt(cellMs));
+  }
 }
 
 /** The worker's connection options. */
@@ -113,11 +180,16 @@ export interface WorkerConnection {
   readonly tokens?: TokenRefresher;
 }
 
-/** The `workerData`, which is copied to the worker thread. */
-export interface WorkerStart extends Omit<WorkerConnection, "tokens"> {
-  readonly heartbeat: SharedArrayBuffer;
+/** The same, as they are copied to a thread. */
+export interface ThreadConnectionOptions extends Omit<WorkerConnection, "tokens"> {
   /** If empty, renewals are sent without a token. */
   readonly token: string;
+}
+
+/** The `workerData` of a client's worker. */
+export interface WorkerStart extends ThreadConnectionOptions {
+  readonly kind: "worker";
+  readonly heartbeat: SharedArrayBuffer;
 }
 
 /** A message to the worker. Times are shared time. */
@@ -127,7 +199,7 @@ export type WorkerRequest =
       readonly lease: LeaseToKeep;
       /** See {@link SharedLease}. */
       readonly cells: SharedArrayBuffer;
-      readonly stallLimitMs: number;
+      readonly limits: StallLimits;
     }
   | { readonly kind: "cluster"; readonly cluster: ClusterMark }
   | { readonly kind: "renew"; readonly leaseId: bigint }

@@ -137,6 +137,7 @@ export class RegistrationWriter {
       dispatch({ kind: "written", version, isOurs });
     else void this.#reportConflict(written.leaseId, superseded);
     let isTaken = isOurs;
+    using _held = session.holding(`the registration ${name}`);
     using ended = new JointSignal(superseded, session.internalSignal);
     await untilEvent(ended.signal, (resolve, onFailed) => {
       const wake = (isExpected: boolean): void => {

@@ -116,7 +116,7 @@ type AttemptOutcome =
   | { readonly kind: "done" | "superseded" }
   | { readonly kind: "failed" | "retry" | "interrupted"; readonly error: unknown };
 
-/** The loss of a run's lock concerns the program only while its job is running. */
+/** The run deals with the loss of its lock, so the release is quiet. */
 export function forRuns<Held extends Lock | null>(lock: Held): Held {
   if (lock !== null) lock.isLossSeen = true;
   return lock;
@@ -172,13 +172,12 @@ export async function runAttempt<Result>(
   const job = () => runObserved({ ...facts, kind }, call);
   const held = () => {
     lock.assert(); // The response to the write may have been late.
-    lock.isLossSeen = false;
     return runHeld(lock, job);
   };
+  const endLimit = lock.limitBlocks(timeoutMs);
   const end = await runCallback(clock, held, timeout?.signal ?? null, OVERRUN_MS);
+  endLimit();
   timeout?.cancel();
-  lock.reportLoss();
-  lock.isLossSeen = true;
   if (end.kind === "overran") {
     const warning = `${late()} and did not stop within ${OVERRUN_MS / 1_000} s; it may still be running`;
     warn("CONCLAVE_JOB", warning);

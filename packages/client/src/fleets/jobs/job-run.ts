@@ -85,17 +85,5 @@ export function jobRun(
     ops.push(...added);
   };
   const { fence, lost, kv } = run.lock;
-  const current = { ...run, fence, lost, kv, commitWith };
-  for (const name of ["signal", "lost"] as const) {
-    let signal = current[name];
-    const get = (): AbortSignal => {
-      run.lock.isLossSeen = true;
-      return signal;
-    };
-    const set = (other: AbortSignal): void => {
-      signal = other;
-    };
-    Object.defineProperty(current, name, { get, set });
-  }
-  return current;
+  return { ...run, fence, lost, kv, commitWith };
 }

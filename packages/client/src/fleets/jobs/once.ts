@@ -153,6 +153,9 @@ async function runOrWait<Result>(
     const isCancelled = signal.aborted || lock.section.stages.hasReached("grace");
     const isLastCrash = (run.record?.crashes ?? 0) + 1 >= CRASHES_MAX;
     if (outcome.kind === "interrupted" && (isCancelled || isLastCrash)) throw outcome.error;
+    // A function that returns after its loss finds that another process has taken over.
+    const loss = outcome.kind === "superseded" && !isSettled() ? lock.loss() : null;
+    if (loss !== null && isLastCrash) throw loss;
   }
   const record = run.record!;
   if (record.state === "done") return codec.decode(name, record);

@@ -46,6 +46,11 @@ export class WorkerRegistration implements LedgerOwner, AsyncDisposable {
     return this.#lost.internalSignal;
   }
 
+  /** Keeps its session through a block of the event loop, while one job runs. */
+  protect(timeoutMs: number | null): Disposable {
+    return { [Symbol.dispose]: this.#session.protect(timeoutMs) };
+  }
+
   /** @throws ConclaveError */
   async register(): Promise<void> {
     const since = new Date(wallNowMs(this.#context.runtime)).toISOString();

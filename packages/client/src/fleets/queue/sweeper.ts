@@ -63,7 +63,9 @@ export class Sweeper {
   /** Waits for the lock, and sweeps. @throws ConclaveError, at the latest when `stop` aborts or the lock is lost */
   async run(stop: AbortSignal): Promise<never> {
     const { context, keys } = this.#queue;
-    await using lock = await new Locks(context).acquire(keys.of("keeper"), { signal: stop });
+    await using lock = await new Locks(context).acquireInternal(keys.of("keeper"), {
+      signal: stop,
+    });
     using held = new JointSignal(stop, lock.lost);
     const { signal } = held;
     const completions = new Completions(this.#queue, signal);

@@ -56,9 +56,9 @@ export class WakeUpLock implements AsyncDisposable {
     void this.#release(); // Releases a lock that was lost.
     const cancel = new AbortController();
     using request = new JointSignal(signal, cancel.signal);
-    const acquiring = this.#locks.acquire(this.#keys.of("turn"), { signal: request.signal });
-    // The loss of this lock only makes another worker poll.
-    acquiring.then((lock) => (lock.isLossSeen = true)).catch(() => {});
+    const acquiring = this.#locks.acquireInternal(this.#keys.of("turn"), {
+      signal: request.signal,
+    });
     try {
       for (;;) {
         const lock = await this.#orNextPoll(acquiring);

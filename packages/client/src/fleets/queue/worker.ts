@@ -116,6 +116,7 @@ export class WorkerLoop<T> {
     const leaseId = await session.open({ signal: stop });
     await using registration = new WorkerRegistration(queue, session, leaseId, this.#reporter);
     await registration.register();
+    using _held = session.holding(`a worker of the queue ${JSON.stringify(queue.keys.name)}`);
     const registered: Registered = {
       queue,
       registration,
@@ -186,6 +187,7 @@ export class WorkerLoop<T> {
     if (header.removed === true) return { result: { kind: "done" }, ...NOTHING_WRITTEN };
     const { clock } = this.#queue.context.runtime;
     const { timeoutMs } = this.#options;
+    using _protection = owner.registration.protect(timeoutMs);
     const late = () => `job ${header.id ?? uid}: its handler took longer than ${timeoutMs} ms`;
     const timeout = timeoutMs === null ? null : startTimeout(clock, timeoutMs, late);
     const signal = timeout?.signal ?? null;

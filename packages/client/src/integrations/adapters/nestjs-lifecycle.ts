@@ -4,7 +4,7 @@ import { connect } from "../../connect.ts";
 import type { ConnectOptions } from "../../etcd/options.ts";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import type { Work } from "../../lifecycle/section.ts";
-import { warnOfOverrun } from "../../lifecycle/shutdown-warnings.ts";
+import { warnOfOverrun, warnOfUnseenLoss } from "../../lifecycle/shutdown-warnings.ts";
 import type { Stages } from "../../lifecycle/stages.ts";
 import { enclosingSections } from "../../lifecycle/work-context.ts";
 import { enclosingHolds } from "../../recipes/locks/task-holds.ts";
@@ -163,7 +163,7 @@ export class ClientLifecycle implements Application {
     if (this.#graceMs > 0) {
       onAbort(lifecycle.finished, () => warnOfOverrun(lifecycle.holders, this.#graceMs));
     }
-    await this.client.close({ grace: this.#graceLeftMs });
+    await this.client.close({ grace: this.#graceLeftMs }).catch(warnOfUnseenLoss);
   }
 
   async #start(instance: object, isStatic: boolean): Promise<void> {

@@ -128,7 +128,7 @@ export class RedlockStore {
     attempt: () => Promise<Result | null>,
   ): Promise<Result> {
     ownDeadlines.set(signal, { hasPassed: isExhausted, conditions: names.map(isFree) });
-    const first = await client.locks.acquire(names.map(redlockQueueOf), {
+    const first = await client.locks.acquireInternal(names.map(redlockQueueOf), {
       signal,
       timeout: FOREVER,
     });

@@ -1,6 +1,6 @@
 import { deferred } from "@conclave/base";
 import type { Client } from "../../client.ts";
-import { warnOfOverrun } from "../../lifecycle/shutdown-warnings.ts";
+import { warnOfOverrun, warnOfUnseenLoss } from "../../lifecycle/shutdown-warnings.ts";
 import { onAbort } from "../../support/async/abort.ts";
 
 /** Several shutdowns can include one client, whose late holders are named once. */
@@ -28,7 +28,7 @@ export async function closeTogether(
       reported.add(client);
     };
     const stopListening = onAbort(client.context?.lifecycle.finished, warn);
-    await client.close({ grace: graceMs, afterDrain });
+    await Promise.resolve(client.close({ grace: graceMs, afterDrain })).catch(warnOfUnseenLoss);
     stopListening();
     await afterDrain(); // A client that was closed earlier does not call it.
   });

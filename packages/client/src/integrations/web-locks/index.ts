@@ -1,6 +1,5 @@
 import type { Client } from "../../client.ts";
 import type { LockOwner } from "../../ownership/acquisition/queued-entries.ts";
-import { unseen } from "../../ownership/holds/ownership.ts";
 import type { Lock } from "../../recipes/locks/locks.ts";
 import type { QueuedLock } from "../../recipes/locks/query.ts";
 import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
@@ -190,12 +189,10 @@ const clientIdOf = ({ host, pid }: Omit<LockOwner, "label">): string => `${host}
 
 /** Rejects when the lock is lost; stays pending after a release. */
 function untilLost(lock: Lock): Promise<never> {
-  const lost = unseen(lock, () => lock.lost);
+  const { lost } = lock;
   return new Promise((_, reject) => {
     onAbort(lost, () => {
-      if (!(lost.reason instanceof LockLostError)) return;
-      lock.isLossSeen = true;
-      reject(lost.reason);
+      if (lost.reason instanceof LockLostError) reject(lost.reason);
     });
   });
 }

@@ -3,6 +3,7 @@ import type { Claim } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { type Comparison, compare } from "../../etcd/kv/compare.ts";
 import { op } from "../../etcd/kv/op.ts";
+import { isClose } from "../../etcd/session/session.ts";
 import type { Holder, Section } from "../../lifecycle/section.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
@@ -18,7 +19,7 @@ import {
 } from "../../support/errors/errors.ts";
 import { beginHold } from "../../support/observe/diagnostics.ts";
 import { printed } from "../../support/observe/printed.ts";
-import { type Fence, holderFence } from "../fence.ts";
+import { type Fence, holderFence, isKnownStale } from "../fence.ts";
 import { GuardedKv } from "../guarded-writes/guarded-kv.ts";
 import { deleteIfSame } from "../mutex/cleanup.ts";
 import { entryGuards, type ReleaseResult } from "../mutex/entry.ts";
@@ -28,8 +29,7 @@ import { untilContended } from "./contention.ts";
 import { HoldScope } from "./hold-scope.ts";
 import { LastChecks } from "./last-check.ts";
 import { WATCH_AFTER_MS, watchOwnKeys } from "./own-key-watch.ts";
-import { isClose, Ownership, unseen } from "./ownership.ts";
-import { UnseenLosses } from "./unseen-losses.ts";
+import { Ownership, unseen } from "./ownership.ts";
 
 const ALREADY_LOST: ReleaseResult = "already-lost";
 const NOT_EXCLUSIVE =
@@ -71,6 +71,8 @@ export interface HoldSettings {
   readonly maxHoldMs?: number | null;
   /** Whether `Locks.request` settles without waiting for the release. Default false. */
   readonly releasesInBackground?: boolean;
+  /** See {@link Hold.markInternal}. A block does not keep such a lock. Default false. */
+  readonly isInternal?: boolean;
 }
 
 /**
@@ -100,7 +102,6 @@ export class Hold extends Ownership implements AsyncDisposable {
   /** Its record for a shutdown. It ends when the keys are released. @internal */
   readonly section: Section;
   readonly #entry: Entry;
-  readonly #losses: UnseenLosses;
   /** The revision of its fence. */
   readonly #createRevision: number;
   /** Functions that stop its timers and watches. */
@@ -116,6 +117,9 @@ export class Hold extends Ownership implements AsyncDisposable {
   #guardsAreOut = false;
   /** Whether it was released after its loss, which may have deleted its keys. */
   #isReleasedLate = false;
+  /** Whether a release or a close has found that a key was gone. */
+  #wasFoundGone = false;
+  #isInternal = false;
   #state: HoldState = { kind: "held" };
 
   /** @internal */
@@ -127,7 +131,6 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.names = entry.names;
     this.keys = entry.keys;
     this.#entry = entry;
-    this.#losses = context.singleton(UnseenLosses);
     this.#createRevision = entry.createRevision;
     this.settings = settings;
     const holder: Holder = {
@@ -150,9 +153,10 @@ export class Hold extends Ownership implements AsyncDisposable {
     });
     const { maxHoldMs = null } = settings;
     this.#after(WATCH_AFTER_MS, () => this.#watchOwnKeys(grant));
+    if (!this.isTerm && !settings.isInternal) this.#stops.push(this.session.protect(maxHoldMs));
     if (maxHoldMs !== null) this.#after(maxHoldMs, () => this.#lose("max-hold"), true);
     context.runtime.onHold?.(this);
-    this.isLossSeen = false; // An observer is not the holder.
+    if (settings.isInternal) this.markInternal();
     const kind = this.isTerm ? "election" : "lock";
     this.#observed = beginHold(kind, this.names, entry.createRevision);
     // Last, because the session may have ended since the grant, and the observers must see that.
@@ -255,7 +259,7 @@ export class Hold extends Ownership implements AsyncDisposable {
    * ```
    */
   get contended(): Promise<void> {
-    this.#contended ??= unseen(this, () => untilContended(this.#entry, this.lost));
+    this.#contended ??= untilContended(this.#entry, this.ended);
     return this.#contended;
   }
 
@@ -270,8 +274,10 @@ export class Hold extends Ownership implements AsyncDisposable {
   }
 
   /**
-   * Releases the lock or term. Never throws; calling it again returns the same result. If it was
-   * lost and the holder has not noticed, the process gets the warning `CONCLAVE_UNSEEN_LOSS`.
+   * Releases the lock or term. It may be called again.
+   * @returns `"already-lost"` after a loss that the program has seen; `"unknown"` if the server
+   * did not respond
+   * @throws LockLostError if it was lost, and no error or signal has shown the program that
    *
    * @example
    * ```ts
@@ -282,35 +288,55 @@ export class Hold extends Ownership implements AsyncDisposable {
   release(): Promise<ReleaseResult> {
     const refusal = rejectSurplus(arguments, 0);
     if (refusal !== null) return refusal;
+    const over = this.#release();
+    if (this.isLossSeen) return over;
+    return over.then((result) => {
+      const loss = this.takeUnseenLoss();
+      if (loss !== null) throw loss;
+      return result;
+    });
+  }
+
+  #release(): Promise<ReleaseResult> {
+    // After a block, no timer has found the session lost yet.
+    if (this.#state.kind === "held") this.session.checkDeadline();
     const state = this.#state;
     if (state.kind === "released") return state.over;
     if (state.kind === "lost") {
       // The work has ended, so others need not wait for the lease to expire. A lock delay still applies.
       this.#isReleasedLate = true;
+      this.context.sessions.losses.delete(this);
       if (this.session.internalSignal.aborted) this.#entry.discard(this.keys);
-      this.reportLoss();
       return Promise.resolve(ALREADY_LOST);
     }
     const isQuiet = !this.#guardsAreOut && this.kv.writes.haveEnded;
-    const over = this.#endByRelease(
-      () => this.settings.release?.(isQuiet) ?? this.#entry.release(),
-    );
-    // After a block, no timer has found the session lost yet.
-    if (!this.isLossSeen && this.session.internalSignal.aborted) {
-      const { reason, cause } = this.#lossOfSession();
-      this.#losses.report(this, this.lossError("unknown", reason, cause));
-    }
-    return over;
+    return this.#endByRelease(() => this.settings.release?.(isQuiet) ?? this.#entry.release());
   }
 
-  /** Warns if it was lost, and the holder has not seen that. @internal */
-  reportLoss(): void {
-    this.#losses.report(this);
+  /** Its loss, unless the program has seen it. From then on, it has. @internal */
+  takeUnseenLoss(): ConclaveError | null {
+    if (this.isLossSeen || !(this.#wasFoundGone || this.#isLossNews())) return null;
+    this.isLossSeen = true;
+    if (isKnownStale(this.fence)) return null;
+    return this.#wasFoundGone ? this.lossFoundAtRelease() : this.endError("unknown");
   }
 
-  /** @internal */
-  override get hasCallback(): boolean {
-    return this.section.hasCallback;
+  /** Whether it has ended by a loss that no signal has shown. A `close` is no such loss. */
+  #isLossNews(): boolean {
+    const state = this.#state;
+    if (state.kind !== "lost" || isClose(state.reason) || this.wasAbortSeen) return false;
+    return !(state.cause instanceof SessionLostError && this.session.isLossSeen);
+  }
+
+  /** Stops renewals during a block after `limitMs`, until the result is called. @internal */
+  limitBlocks(limitMs: number): () => void {
+    return this.session.protect(limitMs);
+  }
+
+  /** The SDK holds it for its own coordination, so the program is not told of a loss. @internal */
+  markInternal(): void {
+    this.#isInternal = true;
+    this.isLossSeen = true;
   }
 
   /**
@@ -375,7 +401,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     return new LockLostError(this.#entry.code, "unknown", this.name, "deleted");
   }
 
-  /** Names it in the warning about a shutdown that takes too long. */
+  /** Names it in a warning. */
   #describe(): string {
     const name = JSON.stringify(this.name);
     if (this.isTerm) return `the leadership ${name}`;
@@ -398,17 +424,16 @@ export class Hold extends Ownership implements AsyncDisposable {
   }
 
   #onSessionLost(): void {
-    const { reason, cause } = this.#lossOfSession();
-    this.#lose(reason, cause);
-    if (!isClose(reason) || this.isLossSeen || this.hasCallback || this.#givingUp !== null) return;
-    this.context.singleton(LastChecks).add(this.#entry, () => {
-      if (!this.#isReleasedLate) this.#losses.report(this, this.lossFoundAtRelease());
-    });
-  }
-
-  #lossOfSession(): Omit<Lost, "kind"> {
     const cause: unknown = this.session.internalSignal.reason;
-    return { reason: cause instanceof SessionLostError ? cause.reason : "session", cause };
+    const reason = cause instanceof SessionLostError ? cause.reason : "session";
+    if (!isClose(reason) && !this.#isInternal) this.session.reportLost(this.#describe());
+    this.#lose(reason, cause);
+    if (!isClose(reason) || this.isLossSeen || this.#givingUp !== null) return;
+    this.context.singleton(LastChecks).add(this.#entry, () => {
+      if (this.#isReleasedLate) return;
+      this.#wasFoundGone = true;
+      this.context.sessions.losses.add(this, this.session);
+    });
   }
 
   /** The server refused a guarded write, so the hold is lost or released. */
@@ -446,7 +471,8 @@ export class Hold extends Ownership implements AsyncDisposable {
     const mayHaveKeys = lost.reason === "max-hold" || this.keys.length > 1;
     if (mayHaveKeys && !this.session.internalSignal.aborted) this.#entry.discard(this.keys);
     this.#observed?.(lost.reason);
-    if (!isClose(lost.reason)) this.#losses.onLost(this);
+    if (!this.isLossSeen && this.#isLossNews())
+      this.context.sessions.losses.add(this, this.session);
   }
 
   /** Call it first: any later check of the session may find it lost, and end the hold again. */
@@ -459,9 +485,7 @@ export class Hold extends Ownership implements AsyncDisposable {
   #cleanUpAfter(removed: Promise<ReleaseResult>, isRelease = false): Promise<ReleaseResult> {
     return removed.then((result) => {
       this.section.end();
-      if (isRelease && result === "already-lost") {
-        this.#losses.report(this, this.lossFoundAtRelease());
-      }
+      this.#wasFoundGone ||= isRelease && result === "already-lost";
       return this.settings.onOver(result === "released")?.then(() => result) ?? result;
     });
   }
@@ -472,15 +496,13 @@ export class Hold extends Ownership implements AsyncDisposable {
   }
 
   /** @internal */
-  protected lossError(outcome: Outcome, reason: LossReason, cause: unknown): LockLostError {
-    const options = { cause, explanation: explanationOf(reason, this.context.transport.wording) };
-    return new LockLostError(this.#entry.code, outcome, this.name, reason, options);
-  }
-
-  /** @internal */
   protected endError(outcome: Outcome): ConclaveError {
     const state = this.#state;
-    if (state.kind === "lost") return this.lossError(outcome, state.reason, state.cause);
+    if (state.kind === "lost") {
+      const { reason, cause } = state;
+      const options = { cause, explanation: explanationOf(reason, this.context.transport.wording) };
+      return new LockLostError(this.#entry.code, outcome, this.name, reason, options);
+    }
     const message = `${JSON.stringify(this.name)} was released; is every call that uses it awaited?`;
     return new ConclaveError("CLOSED", "not-applied", message);
   }

@@ -33,7 +33,7 @@ export class LastChecks {
     checks.push({ entry, onGone });
     this.#checks.set(entry.session, checks);
     entry.session.beforeRevoke((timeoutMs) => {
-      this.#remember(entry.session.close(), checks);
+      this.#remember(entry.session.end(), checks);
       return this.#run(checks, timeoutMs);
     });
   }

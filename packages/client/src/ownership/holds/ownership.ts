@@ -4,14 +4,8 @@ import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import type { CallOptions } from "../../support/arguments/limits.ts";
 import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { holderSignals, onAbort } from "../../support/async/abort.ts";
-import {
-  type ConclaveError,
-  LockLostError,
-  type LossReason,
-  type Outcome,
-  SessionLostError,
-} from "../../support/errors/errors.ts";
-import { type Fence, isKnownStale } from "../fence.ts";
+import type { ConclaveError, Outcome } from "../../support/errors/errors.ts";
+import type { Fence } from "../fence.ts";
 import type { GuardedKv } from "../guarded-writes/guarded-kv.ts";
 
 /**
@@ -42,7 +36,10 @@ export abstract class Ownership {
   protected isObserved = false;
   readonly #stopped = new OwnershipSignal(() => this.session.checkDeadline());
   readonly #over = new OwnershipSignal(() => this.session.checkDeadline());
+  readonly #ended = new OwnershipSignal(() => this.session.checkDeadline());
   #hasEnded = false;
+  /** False if {@link signal} had aborted before the end, and so cannot tell of a loss. */
+  #wasStoppedByEnd = true;
   #isLossSeen = false;
 
   /** @internal */
@@ -57,7 +54,6 @@ export abstract class Ownership {
    */
   get signal(): AbortSignal {
     this.isObserved = true;
-    this.isLossSeen = true;
     return this.#stopped.signal;
   }
 
@@ -94,10 +90,15 @@ export abstract class Ownership {
    */
   get lost(): AbortSignal {
     this.isObserved = true;
-    this.isLossSeen = true;
     const { signal } = this.#over;
     holderSignals.set(signal, this);
     return signal;
+  }
+
+  /** {@link lost} for the SDK's listeners, which do not show the program a loss. @internal */
+  get ended(): AbortSignal {
+    this.isObserved = true;
+    return this.#ended.signal;
   }
 
   /** Whether it was released or lost. @internal */
@@ -145,8 +146,8 @@ export abstract class Ownership {
   }
 
   /**
-   * Whether a loss needs no warning: the program has read a signal or was told of the loss, or the
-   * SDK holds this for its own purposes. An accessor, because the program may freeze this object.
+   * Whether its end must not reject for a loss: the program was told of it, or the SDK ends the
+   * ownership and deals with a loss itself. An accessor, because the program may freeze this object.
    * @internal
    */
   get isLossSeen(): boolean {
@@ -161,26 +162,14 @@ export abstract class Ownership {
   /** Why it was lost, or null. @internal */
   abstract loss(outcome?: Outcome): ConclaveError | null;
 
-  /** The loss that the next look at the clock would find, or null. Ends nothing. @internal */
-  overdueLoss(): ConclaveError | null {
-    const reason = this.#hasEnded ? null : this.session.overdueReason();
-    return reason && this.lossError("unknown", reason, new SessionLostError(reason));
-  }
-
-  /** Whether it is held for a callback, whose caller will get the error of a loss. @internal */
-  get hasCallback(): boolean {
-    return false;
-  }
-
-  /** Whether `loss` is news to the program. A `close` of its own is not. @internal */
-  isUnseen(loss: ConclaveError): boolean {
-    if (this.isLossSeen || (loss instanceof LockLostError && isClose(loss.reason))) return false;
-    if (isKnownStale(this.fence)) return false;
-    return !(loss.cause instanceof SessionLostError && this.session.isLossSeen);
+  /** Whether the program has noticed that a signal has aborted. @internal */
+  protected get wasAbortSeen(): boolean {
+    return this.#over.wasAbortSeen || (this.#wasStoppedByEnd && this.#stopped.wasAbortSeen);
   }
 
   /** Aborts {@link signal}. The ownership continues. @internal */
   protected askToStop(makeReason: () => unknown): void {
+    this.#wasStoppedByEnd &&= this.#hasEnded;
     this.#stopped.abort(makeReason);
   }
 
@@ -189,6 +178,7 @@ export abstract class Ownership {
     this.#hasEnded = true;
     const makeReason = () => this.endError("unknown");
     this.#stopped.abort(makeReason);
+    this.#ended.abort(makeReason);
     this.#over.abort(makeReason);
   }
 
@@ -198,18 +188,11 @@ export abstract class Ownership {
   /** The server no longer has its keys, so it is lost unless it was released. Returns the error to throw. */
   protected abstract onGuardFailed(): Error;
 
-  /** @internal */
-  protected abstract lossError(outcome: Outcome, reason: LossReason, cause: unknown): LockLostError;
-
   /** Why it has ended. @internal */
   protected abstract endError(outcome: Outcome): ConclaveError;
 }
 
-/** Whether the program has ended a hold by closing its session or its client. */
-export const isClose = (reason: LossReason): boolean =>
-  reason === "session" || reason === "shutdown";
-
-/** Reads a signal of `owned` on behalf of the SDK, which does not show the program a loss. */
+/** Reads `owned` on behalf of the SDK, which does not show the program a loss. */
 export function unseen<Value>(owned: Pick<Ownership, "isLossSeen">, read: () => Value): Value {
   const { isLossSeen } = owned;
   const value = read();

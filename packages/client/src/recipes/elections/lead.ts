@@ -128,16 +128,14 @@ export async function lead(
     const term = await campaign(context, name, { ...candidate, signal: stop.signal }, () => {
       hasStarted = true;
     });
+    term.isLossSeen = true; // After a loss, it stands again.
     if (signal) term.endWith(signal);
     const preemption = new Preemption(context, term, settleMs);
     await preemption.start(warnings);
     const giveUp = () => preemption.handOver().then(() => term.resign());
     let thrown: unknown;
     try {
-      if (term.ending.aborted) {
-        term.isLossSeen = true; // No work has started.
-        return "again";
-      }
+      if (term.ending.aborted) return "again";
       const { clock } = context.runtime;
       const hasSuccessor = (limit: AbortSignal) => hasOtherLeader(context, name, term.key, limit);
       const protection = { held: term, kind: "election", name, hasSuccessor } as const;

@@ -171,10 +171,7 @@ export class Preemption {
     const { signal } = limit;
     if (this.#settleMs > 0)
       await this.#recordTakeover(successor.key, successor.last, signal).catch(() => {});
-    const { isLossSeen } = term;
-    await term.transfer(successor.key, { signal }).catch(() => {
-      term.isLossSeen = isLossSeen; // The program does not get this error.
-    });
+    await term.transfer(successor.key, { signal }).catch(() => {});
   }
 }
 

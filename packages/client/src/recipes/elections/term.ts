@@ -189,7 +189,10 @@ export class Term extends Hold {
     this.#value = bytes;
   }
 
-  /** Gives up the leadership. Never throws; calling it again returns the same result. */
+  /**
+   * Gives up the leadership, like {@link release}.
+   * @throws LockLostError if it was lost, and no error or signal has shown the program that
+   */
   resign(): Promise<ReleaseResult> {
     return rejectSurplus(arguments, 0) ?? this.release();
   }

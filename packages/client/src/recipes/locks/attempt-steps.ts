@@ -227,13 +227,14 @@ export class AttemptSteps {
 
   /** Makes the lock for a grant that is not retained. */
   hold(grant: Grant): Lock {
-    const { claim, maxHoldMs, releasesInBackground, retainMs } = this.#options;
+    const { claim, maxHoldMs, releasesInBackground, retainMs, isInternal } = this.#options;
     const tickets = this.#tickets;
     // Tasks wait for a shared lock one after the other, and then hold it together.
     if (claim.kind !== "exclusive") tickets.leave();
     return new Hold(grant, {
       requesters: this.#acquisition.requesters,
       maxHoldMs,
+      isInternal,
       // A caller with `retain` has accepted that the lock outlasts its request.
       releasesInBackground: releasesInBackground || retainMs > 0,
       release: (isQuiet) => {

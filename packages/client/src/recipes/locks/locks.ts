@@ -1,6 +1,6 @@
 import type { ClientContext } from "../../etcd/context.ts";
 import { checkBytes } from "../../etcd/kv/keys.ts";
-import { causesOf, isStaleFence, noteCallbackError } from "../../lifecycle/callback-errors.ts";
+import { noteCallbackError } from "../../lifecycle/callback-errors.ts";
 import { refuseLazy } from "../../lifecycle/lazy-results.ts";
 import { acquireForTask } from "../../lifecycle/work-context.ts";
 import {
@@ -32,7 +32,7 @@ import {
 } from "../../support/arguments/limits.ts";
 import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { orAborted } from "../../support/async/abort.ts";
-import { type Outcome, SessionLostError } from "../../support/errors/errors.ts";
+import type { Outcome } from "../../support/errors/errors.ts";
 import { attemptLock } from "./attempt.ts";
 import {
   type Body,
@@ -154,16 +154,27 @@ export class Locks {
     return acquireForTask(lifecycle, name, () => this.#acquire(name, options, rules), sectionOf);
   }
 
+  /** {@link acquire} for the SDK's own coordination: see {@link Hold.markInternal}. @internal */
+  acquireInternal(name: LockName, options: LockOptions): Promise<Lock> {
+    const acquire = () => this.#acquire(name, options, LOCK_RULES, true);
+    return acquireForTask(this.#context.lifecycle, name, acquire, sectionOf);
+  }
+
   /** A spy or a wrapper on `acquire` also sees the calls of `request`, with their options. */
   #acquireForBody(name: LockName, options: RequestOptions): Promise<Lock> {
     if (this.acquire !== ownAcquire) return this.acquire(name, options);
     return this.#acquire(name, options, REQUEST_RULES);
   }
 
-  #acquire(name: LockName, options: LockOptions, rules: RuleTable): Promise<Lock> {
+  #acquire(
+    name: LockName,
+    options: LockOptions,
+    rules: RuleTable,
+    isInternal = false,
+  ): Promise<Lock> {
     // Neither this nor `request` is an async function, which would cost each lock two more promises.
     try {
-      const resolved = resolveLockOptions(this.#context.runtime, name, options);
+      const resolved = resolveLockOptions(this.#context.runtime, name, options, isInternal);
       const limits = acquisitionLimitsOf(limitsOf(options, rules));
       const admitted = maybeAdmit(this.#context);
       if (admitted === null) return this.#acquireAfterWait(resolved, limits);
@@ -323,6 +334,7 @@ export class Locks {
   /** The second half of {@link request}: runs `body` under an acquired lock, and releases it. @internal */
   async runUnder<Result>(acquiring: Lock | Promise<Lock>, body: Body<Result>): Promise<Result> {
     const lock = acquiring instanceof Hold ? acquiring : await acquiring;
+    lock.isLossSeen = true; // This call reports it, and the releases are quiet.
     // The body could miss such a loss, because a signal that has already aborted calls no listener.
     throwIfLost(lock, "not-applied");
     let result: Result;
@@ -330,12 +342,10 @@ export class Locks {
       result = refuseLazy(await runHeld(lock, body), "lock", lock.name);
     } catch (error) {
       noteCallbackError(error);
-      if (showsLoss(error, lock)) lock.isLossSeen = true;
       await this.#release(lock);
       throw error;
     }
     throwIfLost(lock, "unknown");
-    if (!lock.settings.releasesInBackground) lock.isLossSeen = true;
     if ((await this.#release(lock)) === "already-lost") throw lock.lossFoundAtRelease();
     return result;
   }
@@ -405,18 +415,6 @@ const ownAcquire = Locks.prototype.acquire;
 function throwIfLost(lock: Lock, outcome: Outcome): void {
   const loss = lock.loss(outcome);
   if (loss === null) return;
-  lock.isLossSeen = true;
   void lock.release(); // Others need not wait for the lease to expire.
   throw loss;
-}
-
-/** Whether a callback has failed because its fence was refused, or the lock's session was lost. */
-function showsLoss(error: unknown, lock: Lock): boolean {
-  const isLossOfSession = (each: unknown): boolean =>
-    each instanceof SessionLostError && each === lock.loss()?.cause;
-  try {
-    return causesOf(error).some((each) => isStaleFence(each) || isLossOfSession(each));
-  } catch {
-    return false; // A getter of the error must not prevent the release.
-  }
 }

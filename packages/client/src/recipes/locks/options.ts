@@ -198,6 +198,8 @@ export interface ResolvedLockOptions {
   readonly retainMs: number;
   readonly steals: boolean;
   readonly releasesInBackground: boolean;
+  /** See {@link Hold.markInternal}. */
+  readonly isInternal: boolean;
   readonly within: readonly Hold[];
   readonly session: LockOptions["session"];
   /** Whether tasks with these options can queue next to each other at the server and hand over locally. */
@@ -217,6 +219,7 @@ export function resolveLockOptions(
   runtime: Runtime,
   name: string | readonly string[],
   options: RequestOptions,
+  isInternal = false,
 ): ResolvedLockOptions {
   checkNoCallback(options);
   checkOptions(options, REQUEST_RULES);
@@ -240,6 +243,7 @@ export function resolveLockOptions(
     retainMs,
     steals,
     releasesInBackground: Boolean(options.releaseInBackground),
+    isInternal,
     within,
     session: options.session,
     handsOver: isPlain && within.length === 0,

@@ -7,7 +7,6 @@ import type { CallLimits } from "../../etcd/transport/transport.ts";
 import { type TimedLockId, timedTokenOf } from "../../ownership/acquisition/token.ts";
 import { type Fence, holderFence, isKnownStale } from "../../ownership/fence.ts";
 import { GuardedKv } from "../../ownership/guarded-writes/guarded-kv.ts";
-import { UnseenLosses } from "../../ownership/holds/unseen-losses.ts";
 import { STOLEN } from "../../ownership/mutex/entry.ts";
 import { mustCount } from "../../support/arguments/arguments.ts";
 import {
@@ -35,9 +34,6 @@ import { findOwned } from "./timed-owner.ts";
  * out. After that, the time is evidently too short for this connection.
  */
 export const LATE_RESPONSES_MAX = 3;
-
-const CHECK_TIME =
-  "Use a longer ttl or extend it, and check remaining() or verify() during the work";
 
 /**
  * An exclusive lock that lasts for a given time, even if its process exits. Any process that has
@@ -84,6 +80,8 @@ export class TimedLock {
   #isConfirmed = false;
   /** Whether the program has released it or learned of its end, since it was last extended. */
   #isEndSeen = false;
+  /** Whether this object has acquired or extended it. */
+  #hasWritten = false;
   /** Whether this object has released it, or is about to. That also ends a concurrent extension. */
   #isReleased = false;
   #kv: GuardedKv | null = null;
@@ -270,21 +268,23 @@ export class TimedLock {
   }
 
   /**
-   * Releases the lock, unless it has ended. If it has, and the program has not noticed, the process
-   * gets the warning `CONCLAVE_UNSEEN_LOSS`.
-   * @throws ConclaveError if the server cannot be reached. Call it again, or let the lock expire
+   * Releases the lock, unless it has ended.
+   * @throws LockLostError if it has ended unnoticed, and this object has acquired or extended it,
+   * or has outlasted the time that `resume` found; ConclaveError if the server cannot be reached.
+   * Call it again, or let the lock expire
    */
   async release(options: CallOptions = {}): Promise<"released" | "already-lost"> {
     checkSurplus(arguments, 1);
     using limit = this.#limit("releasing", options);
     const limits = { ...limitsOf(options), signal: limit.signal, hasPriority: true };
     const pairs = await this.#find(limits);
-    if (pairs.length === 0 && !this.#isEndSeen && !isKnownStale(this.#fence)) {
-      this.#context.singleton(UnseenLosses).warn(this.#lossError(), CHECK_TIME);
-    }
+    // Several processes may release a lock by its token, and only one of them finds it.
+    const hasOverrun = this.#revision > 0 && this.#remainingMs() === 0;
+    const isUnseen = !this.#isEndSeen && (this.#hasWritten || hasOverrun);
     this.#end(pairs.length === 0 ? "lost" : "released");
     if (pairs.length === 0) {
       if (this.#names.length > 1) await this.#releaseRest(limits);
+      if (isUnseen && !isKnownStale(this.#fence)) throw this.#lossError("unknown");
       return "already-lost";
     }
     this.#isReleased = true;
@@ -354,6 +354,7 @@ export class TimedLock {
     this.#revision = revision;
     this.#validUntilMs = validUntilMs;
     this.#isConfirmed = true;
+    this.#hasWritten = true;
     if (this.#isReleased) return;
     this.#isEndSeen = false;
     this.#report("granted", this.#remainingMs());
@@ -362,12 +363,12 @@ export class TimedLock {
   /** The server no longer has the entry. @returns the error to throw */
   #onLost(): LockLostError {
     this.#end("lost");
-    return this.#lossError();
+    return this.#lossError("not-applied");
   }
 
-  #lossError(): LockLostError {
+  #lossError(outcome: Outcome): LockLostError {
     const explanation = "; its time has run out, or it was released or stolen";
-    return new LockLostError("LOCK_LOST", "not-applied", this.name, "expired", { explanation });
+    return new LockLostError("LOCK_LOST", outcome, this.name, "expired", { explanation });
   }
 
   #end(kind: "released" | "lost"): void {

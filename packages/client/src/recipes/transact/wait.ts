@@ -5,7 +5,6 @@ import type { KeyRange, Namespace } from "../../etcd/kv/keys.ts";
 import type { WatchSink } from "../../etcd/watch/subscription.ts";
 import { untilEvent } from "../../etcd/watch/until-event.ts";
 import { endWithShutdown } from "../../lifecycle/work-context.ts";
-import { Ownership, unseen } from "../../ownership/holds/ownership.ts";
 import { JointSignal } from "../../support/async/abort.ts";
 import { hasCode } from "../../support/errors/errors.ts";
 import { retry } from "../../support/runtime/retry.ts";
@@ -36,8 +35,7 @@ export async function untilChanged(
   endWithShutdown(lifecycle, waiting);
   for (const hold of tx.required) {
     // A client that is cut off gets no event.
-    const read = (): unknown => ("lost" in hold ? hold.lost : null);
-    const lost = hold instanceof Ownership ? unseen(hold, read) : read();
+    const lost: unknown = "lost" in hold ? hold.lost : null;
     if (lost instanceof AbortSignal) waiting.alsoEndWith(lost);
   }
   ranges.push(...rangesGuarded(namespace, tx));

@@ -174,7 +174,7 @@ export class CompactedError extends ConclaveError {
 /**
  * The reason why a session, lock or leadership term was lost.
  * - `expired`: no lease renewal was acknowledged in time, so the lease may have expired.
- * - `stalled`: like `expired`, but because this process was paused or its event loop was blocked. If a worker thread renews
+ * - `stalled`: like `expired`, but because this process was paused or its event loop was blocked. If a thread renews
  *   the lease, the main thread was unresponsive for longer than `stallLimit`.
  * - `revoked`: the server reported that the lease ended early, or the cluster was restored from a backup.
  * - `deleted`: the key that represents the hold was deleted.
@@ -231,7 +231,8 @@ export class MainThreadStall extends Error {
   }
 }
 
-function causeText(cause: unknown): string {
+/** What the cause of a lost session adds to its message. */
+export function causeText(cause: unknown): string {
   return cause instanceof MainThreadStall ? `; ${cause.message}` : refusalText(cause);
 }
 

@@ -17,6 +17,7 @@ export type WarningCode =
   | "CONCLAVE_OBSERVE"
   | "CONCLAVE_OUTAGE"
   | "CONCLAVE_REGISTRATION"
+  | "CONCLAVE_SESSION_LOST"
   | "CONCLAVE_SHARDS"
   | "CONCLAVE_SHUTDOWN"
   | "CONCLAVE_SNAPSHOT"
@@ -24,7 +25,6 @@ export type WarningCode =
   | "CONCLAVE_TRANSACT_CONFLICTS"
   | "CONCLAVE_TRANSACT_UNAWAITED"
   | "CONCLAVE_UNFINISHED_JOB"
-  | "CONCLAVE_UNSEEN_LOSS"
   | "CONCLAVE_WORKER";
 
 /** Identifies the repetitions of a warning, which are dropped. */
@@ -69,6 +69,14 @@ export function warnAtExit(code: WarningCode, message: string): void {
   if (process.versions.bun !== undefined && process.listenerCount("warning") === 0) {
     process.stderr.write(`[${code}] Warning: ${text}\n`);
   } else process.emit("warning", Object.assign(new Error(text), { name: "Warning", code }));
+}
+
+/** The most items that one warning names. Count. */
+const NAMED_MAX = 10;
+
+export function listOf(items: readonly string[]): string {
+  const named = items.slice(0, NAMED_MAX).join(", ");
+  return items.length > NAMED_MAX ? `${named} and ${items.length - NAMED_MAX} more` : named;
 }
 
 function keysOf(code: WarningCode, { owner = process, topic = "" }: Once): Set<string> {

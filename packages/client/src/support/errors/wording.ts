@@ -28,7 +28,8 @@ export const SDK_WORDING: Wording = {
   ca: "tls.ca",
   cert: "tls.cert",
   key: "tls.key",
-  surviveStalls: 'split long computations, raise session.ttl, or set session.keepalive to "worker"',
+  surviveStalls:
+    'split long computations, raise session.ttl or session.stallLimit, or set session.keepalive to "worker"',
   replaceInstance: "register with { replace: true }",
   addRoot: 'call users.add("root", …), addRole("root") and grantRole("root", "root") first',
   changeUser: "to set its password, call changePassword()",

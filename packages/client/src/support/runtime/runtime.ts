@@ -11,6 +11,8 @@ export interface BegunHold {
   readonly signal: AbortSignal;
   /** Aborts when the hold has ended. */
   readonly lost: AbortSignal;
+  /** {@link lost}, for an observer that is not the holder. @internal */
+  readonly ended?: AbortSignal;
   /** Default: exclusive. @internal */
   readonly claim?: Claim;
 }
@@ -56,8 +58,6 @@ export interface Runtime {
    * stops the calls.
    */
   readonly beforeContinuations?: (check: () => number) => () => void;
-  /** Calls back when the process exits. Returns a function that cancels that. @internal */
-  readonly atExit?: (callback: () => void) => () => void;
   /** Called when a hold begins, so that a simulation can record it. */
   readonly onHold?: (hold: BegunHold) => void;
   /** The same for timed locks, which any client may extend or release. @internal */
@@ -78,7 +78,10 @@ export interface Runtime {
   readonly atTurnEnd?: AtTurnEnd;
   /** How often watches ask for progress. A simulation shortens it to provoke races. @internal */
   readonly progressIntervalMs?: number;
-  /** Receives the warning about an outage. Default: it becomes a process warning. @internal */
+  /**
+   * Receives the warnings about outages and lost sessions. Default: they become process warnings.
+   * @internal
+   */
   readonly onOutage?: (message: string) => void;
   /** How error messages name options and methods. Default: as a program does. @internal */
   readonly wording?: Wording;

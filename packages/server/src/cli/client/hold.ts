@@ -77,6 +77,7 @@ export async function runLock({
     return runHolding(client, args, host, (signal) => acquireInTime(client, args, signal));
   await using lock = await acquireInTime(client, args, stop);
   if (lock === null) throw await notInTimeError(client, args);
+  lock.isLossSeen = true; // The exit code reports it.
   await print(printedKey(lock.key));
   await anyAborted(lock.signal, stop);
   lock.assert();
@@ -103,6 +104,7 @@ export async function runElect({
     return runHolding(client, args, host, (signal) => campaignInTime(client, args, signal));
   await using term = await campaignInTime(client, args, stop);
   if (term === null) throw await notInTimeError(client, args);
+  term.isLossSeen = true; // The exit code reports it.
   await print(printedKey(term.key), printedValue(value));
   await anyAborted(term.signal, stop);
   term.assert();
@@ -128,6 +130,7 @@ async function runHolding(
   try {
     await using hold = await take(signals.signal);
     if (hold === null) throw await notInTimeError(client, args);
+    hold.isLossSeen = true; // The exit code reports it.
     if (signals.first !== null) return signals.exitCode;
     const options = { host, signals, graceMs: args.graceMs, release: releaseOf(args, hold.key) };
     const end = await runCommand(args.command, hold, options);

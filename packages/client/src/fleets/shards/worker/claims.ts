@@ -111,6 +111,7 @@ export class Claims {
       describe: () => this.#describeOwned(),
     });
     const onLost = () => {
+      session.reportLost(this.#describeOwned());
       this.#onSessionLost();
       timers.push(clock.setTimer(DISCARD_MS, () => this.#over.abort()));
       lost.resolve();

@@ -1,6 +1,5 @@
 import { causesOf, isStaleFence } from "../../../lifecycle/callback-errors.ts";
 import { type CallbackEnd, runCallback } from "../../../lifecycle/run-callback.ts";
-import { unseen } from "../../../ownership/holds/ownership.ts";
 import { ConclaveError } from "../../../support/errors/errors.ts";
 import type { Runtime } from "../../../support/runtime/runtime.ts";
 import type { WorkerRecord } from "../group/format.ts";
@@ -157,7 +156,7 @@ export class ShardRunner implements AsyncDisposable {
 
   async #run(shard: Shard): Promise<void> {
     const { id } = shard;
-    const signal = unseen(shard, () => shard.signal);
+    const { signal } = shard;
     const { clock } = this.#runtime;
     const { body, graceMs } = this.#options;
     const sinceMs = clock.nowMs();
@@ -165,8 +164,6 @@ export class ShardRunner implements AsyncDisposable {
     this.#failures.onStarted(id);
     const end = await runCallback(clock, () => body(shard), signal, graceMs);
     const wasStopped = signal.aborted;
-    if (wasStopped && "error" in end && isFencedOff(end.error)) shard.isLossSeen = true;
-    shard.reportLoss();
     if (end.kind === "overran") {
       void this.#onOverrun(shard, end.ended);
       return;
@@ -205,7 +202,6 @@ export class ShardRunner implements AsyncDisposable {
     const message = `the body of shard ${JSON.stringify(id)} did not end within ${this.#options.graceMs} ms after its signal aborted, and may overlap with the next owner; pass shard.signal to the work, or raise grace`;
     const error = new ConclaveError("TIMEOUT", "unknown", message);
     this.#bodies.move(id, { kind: "overrun" });
-    shard.isLossSeen = true; // The error is reported.
     shard.end("deleted", error);
     this.#failures.keep(id);
     this.#markFailing(id, error, 0);

@@ -162,6 +162,7 @@ function campaignAsPlanner(
   const election = new Election(context, keys.planner, { value: name });
   return supervise(context, { signal, reporter }, async () => {
     await using term = await election.campaign({ signal });
+    term.markInternal();
     await runPlanner(context, keys, term, released, reporter);
     return "again";
   });

@@ -4,8 +4,7 @@ import { op } from "../../../etcd/kv/op.ts";
 import type { Session } from "../../../etcd/session/session.ts";
 import { type Fence, holderFence } from "../../../ownership/fence.ts";
 import { GuardedKv } from "../../../ownership/guarded-writes/guarded-kv.ts";
-import { isClose, Ownership, unseen } from "../../../ownership/holds/ownership.ts";
-import { UnseenLosses } from "../../../ownership/holds/unseen-losses.ts";
+import { Ownership } from "../../../ownership/holds/ownership.ts";
 import { type CallOptions, limitsOf } from "../../../support/arguments/limits.ts";
 import {
   ConclaveError,
@@ -91,8 +90,6 @@ export class Shard extends Ownership {
     });
     const { fence } = this;
     context.runtime.onHold?.({ names: [key], fence, signal: this.signal, lost: this.lost });
-    this.isLossSeen = false; // An observer is not the owner.
-    this.#losses.shards.add(this);
     this.#observed = beginHold("shard", [this.#name], parts.revision);
   }
 
@@ -107,25 +104,14 @@ export class Shard extends Ownership {
     this.session.remaining(); // After a pause, the expired session is the true reason.
     if (this.#end !== null) return;
     this.#end = { reason, cause };
-    this.#losses.shards.delete(this);
     this.markEnded();
     this.#observed?.(reason);
     this.#parts.onOver();
-    if (reason !== "released" && !isClose(reason)) this.#losses.onLost(this);
-  }
-
-  /** Warns if it was lost, and its body has not seen that. @internal */
-  reportLoss(): void {
-    this.#losses.report(this);
   }
 
   /** @internal */
   loss(outcome: Outcome = "unknown"): ConclaveError | null {
     return this.isOver && this.#end!.reason !== "released" ? this.endError(outcome) : null;
-  }
-
-  get #losses(): UnseenLosses {
-    return this.#context.singleton(UnseenLosses);
   }
 
   get #name(): string {
@@ -141,20 +127,15 @@ export class Shard extends Ownership {
   }
 
   protected onGuardFailed(): Error {
-    this.isLossSeen = true;
     this.end("deleted");
     return this.endError("not-applied");
   }
 
   /** @internal */
-  protected lossError(outcome: Outcome, reason: LossReason, cause: unknown): LockLostError {
-    return new LockLostError("LOCK_LOST", outcome, this.#name, reason, { cause });
-  }
-
-  /** @internal */
   protected endError(outcome: Outcome): ConclaveError {
     const { reason, cause } = this.#end!;
-    if (reason !== "released") return this.lossError(outcome, reason, cause);
+    if (reason !== "released")
+      return new LockLostError("LOCK_LOST", outcome, this.#name, reason, { cause });
     const message = `shard ${JSON.stringify(this.#name)} was released when its body ended; is every call that uses it awaited?`;
     return new ConclaveError("CLOSED", "not-applied", message);
   }
@@ -163,5 +144,5 @@ export class Shard extends Ownership {
 printed(Shard.prototype, (shard) => ({
   id: shard.id,
   fence: shard.fence,
-  remaining: Math.round(unseen(shard, () => shard.remaining())),
+  remaining: Math.round(shard.remaining()),
 }));

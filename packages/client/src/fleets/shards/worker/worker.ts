@@ -147,7 +147,7 @@ async function join(
   const record: WorkerRecord = { ...fixed, ...own, ...worker.readiness.report };
   try {
     await using term = await register(context, worker, record, graceMs, stop.signal);
-    term.isLossSeen = true; // Each shard reports its own loss.
+    term.markInternal();
     term.endWith(stop.signal);
     await serve(context, { ...worker, term, record }, definition, onStarted);
   } catch (error) {

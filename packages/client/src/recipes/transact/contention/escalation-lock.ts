@@ -33,9 +33,8 @@ export async function maybeAcquire(
     giveUp();
   }, giveUp);
   try {
-    const lock = await new Locks(context).acquire(name, { signal: waiting.signal });
+    const lock = await new Locks(context).acquireInternal(name, { signal: waiting.signal });
     void lock.fence; // Suppresses the warning about a lost lock, which only affects fairness here.
-    lock.isLossSeen = true;
     return lock;
   } catch {
     signal.throwIfAborted();

@@ -1,0 +1,85 @@
+/** The main thread's end of the standby thread, which all clients of the process share. */
+import { Worker } from "node:worker_threads";
+import { ONCE, warn } from "../../support/errors/warn.ts";
+import { defaultCasUnless } from "./default-cas.ts";
+import { Heartbeat } from "./shared-cells.ts";
+import script from "./standby-main.ts?script";
+import { StandbyCounts, type StandbyRequest, type StandbyStart } from "./standby-protocol.ts";
+import workerScript from "./worker-main.ts?script";
+
+/** Requests that the thread has not read. Count. Beyond it, the thread is given up. */
+export const UNREAD_MAX = 50_000;
+const RESOURCE_LIMITS = {
+  // By default, V8 reserves up to 512 MiB, and aborts the process if that exceeds `ulimit -v`.
+  codeRangeSizeMb: 16,
+  maxYoungGenerationSizeMb: 2,
+} as const;
+
+let current: StandbyThread | null = null;
+
+export class StandbyThread {
+  /** The last time at which the main thread has worked on a lease. */
+  readonly heartbeat: Heartbeat = new Heartbeat();
+  readonly #counts = new StandbyCounts();
+  /** Null if it could not be started, or has failed. It is not started again. */
+  #worker: Worker | null = null;
+  /** The default CAs that it was last told to trust. */
+  #sentCas: readonly string[] | null = null;
+
+  /** The thread, which is started if necessary. It runs until every caller has left. */
+  static join(): StandbyThread {
+    if (current === null || !current.#counts.maybeAddClient()) {
+      current = new StandbyThread();
+    }
+    return current;
+  }
+
+  /** It reads its requests when it has started, even if the main thread is blocked by then. */
+  constructor() {
+    this.#counts.maybeAddClient();
+    const [heartbeat, counts] = [this.heartbeat.buffer, this.#counts.buffer];
+    const workerData: StandbyStart = { kind: "standby", heartbeat, counts, workerScript };
+    // The program has not asked for the thread, and does not expect its preloads to run again.
+    // Deno would ask for the permission to read the environment.
+    const hasFlags = !process.versions.deno && process.env.NODE_OPTIONS;
+    const env = hasFlags ? { env: { ...process.env, NODE_OPTIONS: "" } } : {};
+    const options = { eval: true, name: "conclave-standby", workerData, execArgv: [], ...env };
+    try {
+      const worker = new Worker(script, { ...options, resourceLimits: RESOURCE_LIMITS });
+      worker.unref();
+      worker.on("error", (error: Error) => this.#onError(error));
+      this.#worker = worker;
+    } catch {
+      // There are no threads here.
+    }
+  }
+
+  leave(): void {
+    this.#counts.removeClient();
+  }
+
+  post(request: StandbyRequest): void {
+    if (this.#worker === null) return;
+    try {
+      this.#worker.postMessage(request);
+    } catch {
+      return; // TLS options with a function or a context cannot be copied.
+    }
+    if (this.#counts.onSent() >= UNREAD_MAX) this.#worker = null;
+  }
+
+  /** A program can replace its default CAs at any time, and no event reports that. */
+  sendCas(): void {
+    const certificates = this.#worker === null ? null : defaultCasUnless(this.#sentCas);
+    if (certificates === null) return;
+    this.#sentCas = certificates;
+    this.post({ kind: "trust", certificates });
+  }
+
+  #onError({ message }: Error): void {
+    this.#worker = null;
+    if (!this.#counts.hasStarted) return;
+    const effect = "A holder that blocks the event loop now loses its session";
+    warn("CONCLAVE_KEEPALIVE_WORKER", `the standby thread failed: ${message}. ${effect}`, ONCE);
+  }
+}
