@@ -28,7 +28,7 @@ async function migrateDatabase(signal: AbortSignal): Promise<void> {
   await sql.raw(await readFile(new URL("schema.sql", import.meta.url), "utf8")).execute(db);
   await insertMissing("accounts", oneTo(40));
   for (const block of "ABCDEFGHIJ") {
-    signal.throwIfAborted(); // returning would start the shop without all its seats
+    signal.throwIfAborted();
     console.log(`migrating block ${block}`);
     const seats = oneTo(1_000).map((number) => `${block}${number}`);
     await insertMissing("seats", seats);

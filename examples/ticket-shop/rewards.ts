@@ -17,7 +17,7 @@ export async function rewardAccounts({ moment, signal }: ScheduledRun): Promise<
       .limit(BATCH_SIZE)
       .execute();
     if (batch.length === 0) return;
-    signal.throwIfAborted(); // returning would record the run as done
+    signal.throwIfAborted();
     console.log(`rewarding accounts from ${batch[0].id}`);
     for (const { id } of batch) await reward(id, moment);
   }

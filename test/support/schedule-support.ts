@@ -27,6 +27,8 @@ export class JobBook {
   obeysSignal = false;
   /** Attempts that started while another one was running and had not been aborted. */
   readonly overlaps: Attempt[] = [];
+  /** Whether a run reads its signal. One that does is not done if the signal aborts. */
+  takesSignal = true;
   /** Makes a run throw. */
   failure: (run: ScheduledRun) => unknown = () => null;
 
@@ -63,7 +65,7 @@ export class JobBook {
       client,
       beganMs: this.#sim.nowMs,
       endedMs: null,
-      signal: run.signal,
+      signal: this.takesSignal ? run.signal : new AbortController().signal,
     };
     const isActive = ({ endedMs, signal }: Attempt) => endedMs === null && !signal.aborted;
     if (this.attempts.some(isActive)) this.overlaps.push(entry);

@@ -45,7 +45,10 @@ import type { Runtime } from "./support/runtime/runtime.ts";
 
 /** Options of {@link Client.close}. */
 export interface CloseOptions {
-  /** The time that holders, jobs and calls in progress are given to finish. Default: close immediately, without a graceful shutdown. */
+  /**
+   * The length of each of the two periods of a graceful shutdown. With 0, everything is released at
+   * once, even under a running callback. Default: no graceful shutdown.
+   */
   readonly grace?: Duration | undefined;
   /** @internal Awaited after the registrations have drained, before new work is refused. Must not reject. */
   readonly afterDrain?: (() => Promise<void>) | undefined;
@@ -97,7 +100,7 @@ export class Client implements AsyncDisposable {
     this.leases = new Leases(transport, namespace, runtime, lifecycle);
     this.admin = asyncFacade(lifecycle, () => new Admin(context));
     this.users = asyncFacade(lifecycle, () => new Users(transport, namespace));
-    this.locks = new Locks(context);
+    this.locks = new Locks(context, "program");
     this.services = new Services(context);
     this.#stopListening = onAbort(signal, () => void this.close().catch(warnOfUnseenLoss));
   }
@@ -357,20 +360,19 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Closes the client. With a `grace`, it shuts down in these stages:
+   * Closes the client. Without a `grace`, every wait rejects with CLOSED, and so do loops over a
+   * watch or a mirror's changes. The `signal` of every hold aborts at once. While a callback runs,
+   * `close` waits for it for up to 5 s. Then it releases what is held.
    *
-   * - `draining`: Registrations drain, each for its `drain` time. Everything else keeps working.
-   * - `grace`: The `signal` of every hold aborts. Holders have `grace` to finish, and are still
-   *   protected. Calls that were made earlier, awaited or not, have the same time. Requests that
-   *   wait for a lock or a leadership reject with CLOSED, except in the callbacks of locks and jobs,
-   *   or with a hold's `lost` signal.
-   * - `extension` and `last-sections`: No further section starts. Holders that acquired or waited
-   *   for a lock during `grace` have up to `grace` again.
-   * - `finished`: `for await` loops end without an error. Whatever is still held is released, with
-   *   one call for each session, and the connections are closed.
+   * With a `grace`, the registrations drain, and two periods of at most that length follow:
    *
-   * Without a `grace`, every wait rejects with CLOSED and everything is released at once. Loops over
-   * a watch or over a mirror's changes then reject with CLOSED too.
+   * 1. No new work starts. Work and calls in progress continue, and get their locks. The signals of
+   *    leaders, shards, locks from `acquire` and holders that wait in `until()` abort.
+   * 2. The signals of lock callbacks and jobs abort too. Only a section that began in the first
+   *    period gets further locks. Afterwards, `for await` loops end without an error.
+   *
+   * A hold whose callback is still running then is not released, unless `grace` is 0. It is no
+   * longer renewed, and ends with its callback or with its lease.
    * A second call waits for the first.
    * @throws RangeError for an invalid `grace`; LockLostError if a lock or term that the program has
    * not released was lost, and it has not seen that. The client is closed all the same
@@ -405,9 +407,13 @@ export class Client implements AsyncDisposable {
   async #close(graceMs: number | null): Promise<void> {
     this.#stopListening();
     const { lifecycle, runtime } = this.#context;
-    if (graceMs === null) lifecycle.endWaits();
-    else await lifecycle.shutDown(runtime.clock, graceMs);
-    await this.#context.close();
+    const stopping =
+      graceMs === null
+        ? lifecycle.stopAtOnce(runtime.clock)
+        : lifecycle.shutDown(runtime.clock, graceMs);
+    if (stopping !== null) await stopping;
+    const isForced = graceMs !== null && !lifecycle.stages.hasGraceStarted;
+    await this.#context.close(isForced);
   }
 
   /** @internal For the adapters, which receive only the client. */

@@ -1,4 +1,3 @@
-import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { nextBelow } from "@conclave/base";
 import { type Client, ConclaveError, type Lock } from "@conclave/client";
@@ -54,7 +53,7 @@ export class ClosingWorker implements Worker {
     const { prng, nowMs, fail } = this.#context;
     const closedMs = nowMs();
     void client.close({ grace: GRACE_MS });
-    if (!lock.signal.aborted) await once(lock.signal, "abort");
+    await lock.until();
     await sleep(nextBelow(prng, FINISH_MS_MAX));
     try {
       await lock.kv.put(FENCED_KEY, `closing ${lock.fence.revision} ${nowMs()}`);

@@ -2,6 +2,7 @@
 // @module-tag adapters
 // @module-tag needs/processes
 
+import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { deferred } from "@conclave/base";
@@ -144,14 +145,10 @@ describeEachServer(
         async run() {
           events.push("started");
           await closing.promise;
-          await client.locks.request("account", async () => {
-            const request = () => client.locks.request("next", () => client.sleep(100));
-            try {
-              for (;;) await request();
-            } catch {
-              // The grace period has ended.
-            }
-            await client.kv.put("recorded", "");
+          await client.sleep(500);
+          await client.locks.request("account", async ({ signal }) => {
+            await once(signal, "abort"); // The first period has ended.
+            await client.locks.request("next", () => client.kv.put("recorded", ""));
             events.push("recorded");
           });
         }

@@ -145,6 +145,21 @@ describeEachServer(
     );
 
     test(
+      "run-once records no success of a command that exits with 0 after SIGTERM",
+      async () => {
+        const job = name();
+        const script = UNTIL_TOLD.replace("exit 3", "exit 0");
+        await using first = start("run-once", job, "--", "sh", "-c", script);
+        await first.waitForOutput(/runs/, START_MS);
+        first.kill("SIGTERM");
+        expect(await first.result(START_MS)).toMatchObject({ code: 143 });
+        const again = await conclave("run-once", job, "--", "echo", "ran");
+        expect(again).toMatchObject({ code: 0, stdout: "ran\n" });
+      },
+      TEST_MS,
+    );
+
+    test(
       "a run-once that is killed or stopped leaves the command to a waiter",
       async () => {
         const job = name();

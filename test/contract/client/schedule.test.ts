@@ -108,21 +108,28 @@ describe("a schedule", () => {
     },
   );
 
-  test("records a run that ends during an outage, and does not repeat it", async () => {
-    await simulate({ members: 1, seed: 5 }, async (sim) => {
-      const book = new JobBook(sim, "0 * * * *");
-      book.workMs = 20_000;
-      const { schedule } = book.start(time("00:59:59"));
-      book.start(time("00:59:59"));
-      await sim.sleep("5s");
-      sim.kill(0);
-      await sim.sleep("20s");
-      await sim.restart(0);
-      await sim.sleep("30s");
-      expect(await schedule.runs()).toMatchObject([{ state: "done", attempt: 1 }]);
-      expect(book.attempts).toHaveLength(1);
-    });
-  });
+  test.each([
+    ["records", "has not", false, 1],
+    ["repeats", "has", true, 2],
+  ])(
+    "%s a run that ends during an outage, and %s taken its signal",
+    async (_, __, takes, attempt) => {
+      await simulate({ members: 1, seed: 5 }, async (sim) => {
+        const book = new JobBook(sim, "0 * * * *");
+        book.workMs = 20_000;
+        book.takesSignal = takes;
+        const { schedule } = book.start(time("00:59:59"));
+        book.start(time("00:59:59"));
+        await sim.sleep("5s");
+        sim.kill(0);
+        await sim.sleep("20s");
+        await sim.restart(0);
+        await sim.sleep("45s");
+        expect(await schedule.runs()).toMatchObject([{ state: "done", attempt }]);
+        expect(book.attempts).toHaveLength(attempt);
+      });
+    },
+  );
 
   test.each([
     { missed: "none", ran: [6], states: ["done", "skipped"] },

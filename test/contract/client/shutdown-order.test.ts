@@ -30,7 +30,7 @@ async function loopsOf(client: Client) {
   return ends;
 }
 
-test("a shutdown drains, refuses new work, waits for holders, and then ends loops without an error", () =>
+test("a shutdown drains, lets a holder finish, and then ends loops without an error", () =>
   simulate(ONE_MEMBER, async (sim) => {
     const [client, observer] = [sim.client(), sim.client()];
     const ends = await loopsOf(client);
@@ -49,7 +49,7 @@ test("a shutdown drains, refuses new work, waits for holders, and then ends loop
     await sim.sleep("5s");
     expect(view.endpoints).toEqual([]);
     expect(lock.signal.reason).toMatchObject({ code: "CLOSED" });
-    await expect(client.locks.acquire("other")).rejects.toMatchObject({ code: "CLOSED" });
+    await client.locks.request("ledger", async () => {});
     await lock.kv.put("state", "finished");
     expect(ends).toEqual({ registration: "ended" });
 

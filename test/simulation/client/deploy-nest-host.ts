@@ -1,4 +1,4 @@
-/** A NestJS application as the host of a program of the deploy table. */
+/** A NestJS application as the host of a generated program. */
 import { deferred } from "@conclave/base";
 import { Client } from "@conclave/client";
 import * as adapter from "@conclave/client/nestjs";
@@ -6,14 +6,7 @@ import { Module } from "@nestjs/common";
 import * as nestCore from "@nestjs/core";
 import { loadSdk } from "../../compat/golden/released-sdk.ts";
 import { releaseIndex } from "../../support/releases.mjs";
-import {
-  type Body,
-  type Cell,
-  GRACE_MS,
-  HOLDERS,
-  type Host,
-  type Signals,
-} from "./deploy-programs.ts";
+import { type Body, GRACE_MS, HOLDERS, type Holder, type Host } from "./deploy-hosts.ts";
 
 export type NestSdk = typeof adapter & { readonly Client: typeof Client };
 
@@ -24,25 +17,24 @@ export function releasedNestSdk(release: string): NestSdk {
 
 export const CURRENT_NEST_SDK: NestSdk = { ...adapter, Client };
 
-export const NEST_HOLDERS = ["schedule", "leader", "shard", "request"] as const;
-
-function decoratorOf(sdk: NestSdk, holder: Cell["holder"]): MethodDecorator | null {
-  if (holder === "schedule") return sdk.ClusterCron("* * * * * *", { timezone: "UTC" });
-  if (holder === "leader") return sdk.OnLeader("relay");
-  return holder === "shard" ? sdk.OnShard("feeds", { count: 1, settle: 0 }) : null;
+function decoratorOf(holder: Holder): MethodDecorator | null {
+  if (holder === "schedule") return adapter.ClusterCron("* * * * * *", { timezone: "UTC" });
+  if (holder === "leader") return adapter.OnLeader("relay");
+  return holder === "shard" ? adapter.OnShard("feeds", { count: 1, settle: 0 }) : null;
 }
 
-/** Call it outside `sim.run`: Nest loads modules, which virtual time does not wait for. */
-export async function nestHost(
-  sdk: NestSdk,
-  client: Client,
-  { holder }: Pick<Cell, "holder">,
-): Promise<Host> {
+export const isDecorated = (holder: Holder): boolean => decoratorOf(holder) !== null;
+
+/**
+ * Call it outside `sim.run`: Nest loads modules, which virtual time does not wait for.
+ * @param hasHook whether the application closes the client before its database
+ */
+export async function nestHost(client: Client, holder: Holder, hasHook: boolean): Promise<Host> {
   const given = deferred<Body>();
-  let hooks = { finishRequests: async () => {}, onEnd: () => {} };
+  let closeDatabase = (): void => {};
   let hasRun = false;
   class Program {
-    async run(signals: Signals) {
+    async run(signals: Parameters<Body>[0]) {
       if (hasRun) return;
       hasRun = true;
       await (await given.promise)(signals);
@@ -50,17 +42,17 @@ export async function nestHost(
 
     /** Nest calls this when its HTTP server has closed. */
     async onApplicationShutdown() {
-      await hooks.finishRequests();
-      hooks.onEnd();
+      if (hasHook) await client.close({ grace: GRACE_MS });
+      closeDatabase();
     }
   }
-  const decorator = decoratorOf(sdk, holder);
+  const decorator = decoratorOf(holder);
   decorator?.(Program.prototype, "run", Object.getOwnPropertyDescriptor(Program.prototype, "run")!);
 
   // The module takes the simulated client for one that it has created, and closes it.
-  const conclave = await sdk.ConclaveModule.forRoot({ grace: GRACE_MS });
-  const others = conclave.providers.filter(({ provide }) => provide !== sdk.CONCLAVE);
-  const providers = [...others, { provide: sdk.CONCLAVE, useValue: client }];
+  const conclave = await adapter.ConclaveModule.forRoot({ grace: GRACE_MS });
+  const others = conclave.providers.filter(({ provide }) => provide !== adapter.CONCLAVE);
+  const providers = [...others, { provide: adapter.CONCLAVE, useValue: client }];
   class App {}
   Module({ imports: [{ ...conclave, providers }], providers: [Program] })(App);
   const app = await nestCore.NestFactory.create(App, { logger: false });
@@ -69,10 +61,10 @@ export async function nestHost(
     async start(body) {
       given.resolve(body);
       await app.init();
-      if (decorator === null) await HOLDERS[holder].start(client, body);
+      if (decorator === null) await HOLDERS[holder](client, body);
     },
-    close(finishRequests, onEnd) {
-      hooks = { finishRequests, onEnd };
+    close(onEnd) {
+      closeDatabase = onEnd;
       return app.close();
     },
   };

@@ -97,18 +97,18 @@ describe.each(Object.entries(ENDLESS))("a %s", (_, start) => {
         for (;;) await client.locks.request(name, section);
       });
       await sim.sleep("1s");
-      const closed = codeOf(client.close({ grace: "20s" }));
-      expect([await Promise.race([closed, sim.sleep("2s")]), unfinished]).toEqual(["done", 0]);
+      const closed = codeOf(client.close({ grace: "3s" }));
+      expect([await Promise.race([closed, sim.sleep("4s")]), unfinished]).toEqual(["done", 0]);
       expect(warn.mock.calls).toEqual([]);
     }),
   );
 
-  test("can use the whole client with its lost signal", () =>
+  test.each([true, false])("can use the whole client (with its lost signal: %s)", (hasSignal) =>
     simulate({ members: 1 }, async (sim) => {
       const client = sim.client();
       const taken = await sim.client().locks.acquire("taken");
       const check: Body = async ({ signal }) => signal.throwIfAborted();
-      const steps: ((options: { signal: AbortSignal }) => Promise<unknown>)[] = [
+      const steps: ((options: { signal?: AbortSignal }) => Promise<unknown>)[] = [
         (options) => client.locks.request("taken", options, check),
         (options) => client.locks.request("a", { ...options, reentrant: true }, check),
         (options) => client.locks.tryFor("seat", "1m", options),
@@ -118,13 +118,15 @@ describe.each(Object.entries(ENDLESS))("a %s", (_, start) => {
       ];
       const results: string[] = [];
       await untilRunning(start, client, async ({ lost }) => {
-        for (const step of steps) results.push(await codeOf(step({ signal: lost! })));
+        for (const step of steps)
+          results.push(await codeOf(step(hasSignal ? { signal: lost! } : {})));
       });
       const closing = client.close({ grace: "20s" });
       await taken.release();
       await closing;
       expect(results).toEqual(steps.map(() => "done"));
-    }));
+    }),
+  );
 });
 
 test("a lock from acquire admits requests within it, until it is released", () =>
@@ -132,10 +134,9 @@ test("a lock from acquire admits requests within it, until it is released", () =
     const client = sim.client();
     const within = await client.locks.acquire("outer");
     const closing = client.close({ grace: "20s" });
-    const inner = await client.locks.acquire("inner", { within });
+    await client.locks.request("inner", { within }, () => {});
     await within.release();
     expect(await codeOf(client.locks.acquire("late", { within }))).toBe("CLOSED");
-    await inner.release();
     await closing;
   }));
 
@@ -167,10 +168,35 @@ test("a holder's candidacy ends when the grace period starts, and its wait when 
     expect(events).toEqual(["done", "CLOSED"]);
   }));
 
-describe("the end of the grace period", () => {
+test("a lock from acquire admits other requests, but no waiter succeeds it", () =>
+  simulate({ members: 1 }, async (sim) => {
+    const client = sim.client();
+    const acquireLater = () => client.sleep(1).then(() => client.locks.acquire("account"));
+    const lock = await acquireLater();
+    const waiting = codeOf(acquireLater());
+    await sim.sleep(100);
+    const closing = client.close({ grace: "20s" });
+    expect(await codeOf(client.locks.request("ledger", () => {}))).toBe("done");
+    await lock.release();
+    expect([await waiting, await codeOf(client.locks.try("free"))]).toEqual(["CLOSED", "CLOSED"]);
+    await closing;
+  }));
+
+test.each([0, 2_000])("a callback that calls until() after %i ms is stopped at once", (delayMs) =>
+  simulate({ members: 1 }, async (sim) => {
+    const client = sim.client();
+    void client.locks.request("a", (lock) => client.sleep(delayMs).then(() => lock.until()));
+    await sim.sleep("1s");
+    const startedMs = sim.nowMs;
+    await client.close({ grace: "20s" });
+    expect(sim.nowMs - startedMs).toBeLessThan(delayMs + 500);
+  }),
+);
+
+describe("the end of the first period", () => {
   test.each([
     ["has finished", 2, 10_000],
-    ["is inside a section", 100, 13_000],
+    ["is inside a section", 100, 12_000],
   ])("waits no longer for an unrelated lock if a job %s", (_, count, expectedMs) =>
     simulate({ members: 1 }, async (sim) => {
       const client = sim.client();
@@ -185,7 +211,7 @@ describe("the end of the grace period", () => {
     }),
   );
 
-  test("is extended only once for a section that does not end", () =>
+  test("is followed by only one more period for a section that does not end", () =>
     simulate({ members: 1 }, async (sim) => {
       const client = sim.client();
       await untilRunning(JOBS.once!, client, () =>
@@ -199,13 +225,12 @@ describe("the end of the grace period", () => {
   test.each<[string, Start]>([
     ["lock", (client, body) => client.locks.request("inner", body)],
     ["once", (client, body) => client.once("inner", body)],
-    ["redlock", HOLDERS.redlock!],
-  ])("lets a job finish in its last %s, whose signal does not abort", (_, section) =>
+  ])("lets a job finish in its last %s", (_, section) =>
     simulate({ members: 1 }, async (sim) => {
       const client = sim.client();
       await untilRunning(JOBS.once!, client, async () => {
         await client.sleep("1s");
-        await section(client, ({ signal }) => client.sleep(1_500, { signal }));
+        await section(client, () => client.sleep(1_500));
       });
       await client.close({ grace: "2s" });
       await sim.client().once("job", () => expect.unreachable("it is done"));
@@ -355,7 +380,7 @@ describe("the end of the grace period", () => {
       });
       const startedMs = sim.nowMs;
       await client.close({ grace: "10s" });
-      expect(sim.nowMs - startedMs).toBeCloseTo(15_000, -3);
+      expect(sim.nowMs - startedMs).toBeCloseTo(20_000, -3);
       const { waiting, delayed } = await sim.client().queue("jobs").counts();
       expect(waiting + delayed).toBe(1);
     }));
@@ -445,10 +470,11 @@ describe("a graceful close", () => {
   test("does not delay the failure of a leader until earlier calls have ended", () =>
     simulate({ members: 1 }, async (sim) => {
       const client = sim.client();
-      const leading = client.election("relay").lead(async ({ signal }) => {
+      const fail: Body = async ({ signal }) => {
         await once(signal, "abort");
         throw new Error("failed");
-      });
+      };
+      const leading = client.election("relay").lead(fail, { onError: "throw" });
       await sim.sleep("1s");
       const call = client.transact(() => client.sleep("3s"));
       const startedMs = sim.nowMs;
@@ -500,37 +526,163 @@ describe("a graceful close", () => {
 });
 
 describe.each(Object.entries(JOBS))("a job of %s", (_, start) => {
-  type Work = (signal: AbortSignal, step: () => Promise<void>) => Promise<unknown>;
+  type Work = (job: Parameters<Body>[0], client: Client) => Promise<unknown>;
 
   test.each<[string, number, Work]>([
+    ["finishes within grace", 1, ({ signal }, client) => client.sleep("1s", { signal })],
+    ["takes longer, without its signal", 1, (_, client) => client.sleep("3s")],
+    ["takes longer, with lost", 1, ({ lost }, client) => client.sleep("3s", { signal: lost })],
+    ["returns at its signal", 2, ({ signal }) => once(signal, "abort")],
     [
-      "polls its signal and returns",
-      1,
-      async (signal, step) => {
-        while (!signal.aborted) await step();
-      },
+      "swallows the abort",
+      2,
+      ({ signal }, client) =>
+        Promise.allSettled([client.sleep("1h", { signal: AbortSignal.any([signal]) })]),
     ],
-    ["listens to its signal and returns", 1, (signal) => once(signal, "abort")],
-    ["throws at its signal", 0, (signal, step) => step().then(() => signal.throwIfAborted())],
-    ["finishes after its last check", 0, async (signal, step) => signal.aborted || step()],
     [
-      "finishes after a fetch",
-      0,
-      (signal, step) => Promise.all([new Request("http://127.0.0.1", { signal }), step()]),
+      "returns at the signal of a redlock routine",
+      2,
+      (_, client) => new Redlock([client]).using(["b"], 5_000, (signal) => once(signal, "abort")),
     ],
-  ])("that %s causes %i warnings", (_, count, work) =>
+    [
+      "returns at the signal of an inner lock",
+      2,
+      (_, client) => client.locks.request("inner", (lock) => lock.until()),
+    ],
+  ])("that %s starts %i times in a deploy", (_, count, work) =>
     simulate({ members: 1 }, async (sim) => {
-      const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-      const client = sim.client();
-      await untilRunning(start, client, async ({ signal }) => {
-        await work(signal, () => client.sleep("1s"));
+      const [client, next] = [sim.client(), sim.client()];
+      let starts = 1;
+      await untilRunning(start, client, async (job) => void (await work(job, client)));
+      await sim.sleep(100);
+      await client.close({ grace: "2s" });
+      const again = () => {
+        starts += 1;
+      };
+      if (start === JOBS.once) await next.once("job", again);
+      else if (start === JOBS.queue) next.queue("jobs").work(again);
+      else next.schedule("job", "0 3 1 1 *", again, { timezone: "UTC" });
+      await sim.sleep("5s");
+      expect(starts).toBe(count);
+    }),
+  );
+
+  test.each(["returns", "throws"])("has aborted signals after it %s", (end) =>
+    simulate({ members: 1 }, async (sim) => {
+      vi.spyOn(process, "emitWarning").mockReturnValue();
+      const signals: AbortSignal[] = [];
+      await untilRunning(start, sim.client(), async ({ signal, lost }) => {
+        if (signals.length === 0) signals.push(signal, lost!);
+        if (end === "throws") throw new Error("one task has failed");
       });
-      await client.close({ grace: "20s" });
-      const warning = [
-        expect.stringMatching(/^the job "job".*throwIfAborted/),
-        { code: "CONCLAVE_UNFINISHED_JOB" },
-      ];
-      expect(warn.mock.calls).toEqual(Array(count).fill(warning));
+      await sim.sleep("3s");
+      expect(signals.map(({ reason }) => reason?.code)).toEqual(["CLOSED", "CLOSED"]);
     }),
   );
 });
+
+describe.each([...Object.entries(HOLDERS), ...Object.entries(ENDLESS)])("a %s", (_, start) => {
+  /** Closes under a callback of `workMs`. Times count from the call of `close`. */
+  const close = (options: { grace?: number }, workMs: number) =>
+    simulate({ members: 1 }, async (sim) => {
+      vi.spyOn(process, "emitWarning").mockReturnValue();
+      const [client, other] = [sim.client(), sim.client()];
+      const work = deferred<void>();
+      let signal: AbortSignal;
+      await untilRunning(start, client, (holder) => {
+        ({ signal } = holder);
+        return work.promise;
+      });
+      const startedMs = sim.nowMs;
+      void sim.sleep(workMs).then(() => work.resolve());
+      const closing = client.close(options).then(() => sim.nowMs - startedMs);
+      const wasAborted = signal!.aborted;
+      const isHeld = async () =>
+        (await other.kv.getAll({ prefix: "" })).items.some(({ leaseId }) => leaseId !== 0n);
+      while (await isHeld()) await sim.sleep(100);
+      const releasedMs = sim.nowMs - startedMs;
+      return { wasAborted, releasedMs, closedMs: await closing };
+    });
+  const about = (ms: number) => expect.closeTo(ms, -3);
+
+  test("is asked to stop by a plain close, which waits for its callback", async () => {
+    expect(await close({}, 2_000)).toEqual({
+      wasAborted: true,
+      releasedMs: about(2_000),
+      closedMs: about(2_000),
+    });
+  });
+
+  test.each([
+    [{}, 5_000],
+    [{ grace: 1_000 }, 2_000],
+  ])("that outlasts close(%o) ends with its callback", async (options, closedMs) => {
+    expect(await close(options, 6_000)).toMatchObject({
+      releasedMs: about(6_000),
+      closedMs: about(closedMs),
+    });
+  });
+
+  test("that never ends is released with its lease", async () => {
+    const { releasedMs } = await close({}, 60_000);
+    expect(releasedMs).toBeGreaterThan(10_000);
+    expect(releasedMs).toBeLessThan(16_000);
+  });
+
+  test("is released at once with a grace of 0", async () => {
+    expect(await close({ grace: 0 }, 6_000)).toMatchObject({
+      releasedMs: about(0),
+      closedMs: about(0),
+    });
+  });
+});
+
+test.each([...Object.entries(JOBS), ["lock", HOLDERS.lock!], ["leader", ENDLESS.leader!]] as const)(
+  "a %s that awaits close is not waited for",
+  (_, start) =>
+    simulate({ members: 1 }, async (sim) => {
+      const client = sim.client();
+      const took = deferred<number>();
+      await untilRunning(start, client, async () => {
+        const startedMs = sim.nowMs;
+        await client.close();
+        took.resolve(sim.nowMs - startedMs);
+      });
+      expect(await took.promise).toBeLessThan(500);
+    }),
+);
+
+test("a close releases the locks that no running callback has acquired", () =>
+  simulate({ members: 1 }, async (sim) => {
+    const [client, other] = [sim.client(), sim.client()];
+    await client.locks.acquire("unrelated");
+    void codeOf(
+      client.locks.request("outer", async () => {
+        await using _inner = await client.locks.acquire("inner");
+        await sim.sleep("1m");
+      }),
+    );
+    await sim.sleep("1s");
+    await client.close();
+    const { held } = await other.locks.query();
+    expect(held.map(({ name }) => name).sort()).toEqual(["inner", "outer"]);
+  }));
+
+test("by default, a shard does not move while its callback runs", () =>
+  simulate({ members: 1 }, async (sim) => {
+    const running = new Set<string>();
+    const owners = new Set<Client>();
+    let overlaps = 0;
+    for (const client of [sim.client(), sim.client()]) {
+      void client.shards("feeds", { count: 2 }).run(async ({ id, signal }) => {
+        if (running.has(id)) overlaps += 1;
+        running.add(id);
+        owners.add(client);
+        while (!signal.aborted) await client.sleep("90s");
+        running.delete(id);
+      });
+      await sim.sleep("20s");
+    }
+    await sim.sleep("1m");
+    expect([overlaps, owners.size]).toEqual([0, 2]);
+  }));

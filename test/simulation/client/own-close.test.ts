@@ -132,15 +132,16 @@ describe.each([
 });
 
 test.each<[string, number, (own: Worker, client: Client) => unknown]>([
-  ["after awaiting its close", 2, (own, client) => own.close().then(() => client.close())],
+  ["after awaiting its close", 1, (own, client) => own.close().then(() => client.close())],
   [
     "after racing its close against a timer",
-    2,
+    1,
     async (own, client) => {
       await Promise.race([own.close(), client.sleep("2s")]);
       await client.close();
     },
   ],
+  ["with a grace of 0", 2, (_, client) => client.close({ grace: 0 })],
   ["as the reference says", 1, (own, client) => void own.close().then(() => client.close())],
 ])("a job that closes the client %s runs %i times", (_, expected, end) =>
   simulate(ONE_MEMBER, async (sim) => {

@@ -165,7 +165,7 @@ describe.each(Object.entries(REQUESTS))("%s", (_, request) => {
   test("is silent if the callback throws without a loss, or the client is closed", async () => {
     const program = async ({ client }: Scene) => {
       await expect(request(client, () => Promise.reject(new Error("broken")))).rejects.toThrow();
-      await expect(request(client, () => client.close())).rejects.toThrow("shutdown");
+      await expect(request(client, () => client.close({ grace: 0 }))).rejects.toThrow("shutdown");
     };
     expect(await errorsOf(program)).toEqual([]);
   });

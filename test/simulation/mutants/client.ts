@@ -69,22 +69,22 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/client/src/lifecycle/lifecycle.ts",
-        find: "if (!hasEnded) ",
-        replace: "",
+        find: "each.stages === part && needsSecondPeriod(each, [])",
+        replace: "false",
       },
     ],
   },
   {
     id: "late-step-cut",
     bug: "Conclave 0.8.0",
-    title: "A shutdown lets a step begin under a late lock, and does not wait for its end",
+    title: "A shutdown lets a step begin under a late lock, and refuses it its further locks",
     simulator: "cluster",
     heldBy: "test/simulation/client/deploy-generated.test.ts",
     edits: [
       {
         file: "packages/client/src/lifecycle/lifecycle.ts",
-        find: "this.#isSecondExtensionDue && isNeeded()",
-        replace: "false",
+        find: "hasLateLock || outer.some(",
+        replace: "outer.some(",
       },
     ],
   },

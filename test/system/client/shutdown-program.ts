@@ -18,7 +18,7 @@ const unrelated = told.promise
   .catch(({ code }) => console.log(`nothing new: ${code}`));
 const section = client.locks.request("job", async (lock) => {
   console.log("held");
-  await new Promise((resolve) => lock.signal.addEventListener("abort", resolve));
+  await lock.until();
   console.log(`told: ${lock.signal.reason.code}`);
   told.resolve();
   await unrelated;

@@ -49,15 +49,14 @@ describeEachServer(
       expect((await next.kv.get("state"))?.text).toBe("tidy");
     });
 
-    test("a holder that exceeds the grace period loses the lock, which is released immediately", async () => {
+    test("a holder that exceeds both periods keeps the lock until its lease ends", async () => {
       const { lines, stderr, signal } = await endHolder(10_000, "300ms");
       expect(stderr).toContain('300 ms ended before this work had finished: the lock "job".');
       expect(lines.slice(0, 3)).toEqual(["held", "told: CLOSED", "nothing new: CLOSED"]);
       expect(lines).not.toContain("tidy");
       expect(signal).toBe("SIGTERM");
       const next = await clients.connect();
-      await using lock = await next.locks.try("job");
-      expect(lock).not.toBeNull();
+      expect(await next.locks.try("job")).toBeNull();
     });
 
     test("waiters for a lock or a leadership are rejected with CLOSED when their client closes", async () => {

@@ -126,14 +126,33 @@ export class ClientContext {
     });
   }
 
-  /** Ends the sessions, the watches and the connections. Never rejects. */
-  async close(): Promise<void> {
+  /**
+   * Ends the sessions, the watches and the connections. Never rejects.
+   * @param isForced whether to end the sessions under running callbacks. Otherwise those sessions
+   *   and the connections remain until the callbacks have ended or the leases run out
+   */
+  async close(isForced = true): Promise<void> {
     // A program need not await its writes, and cannot tell which of them have been sent.
     const burst = this.transport.admission.finishBurst(this.transport.timeoutMs);
     if (burst !== null) await burst;
+    const busy = isForced ? [] : this.lifecycle.busyHolders;
     this.#closed.abort(closedError());
-    await this.sessions.closeAll("shutdown");
+    if (busy.length === 0) return await this.#disconnect();
+    const expired = this.sessions.runOut();
+    const released = this.lifecycle.endIdleHolds();
+    this.#closeWatches();
+    const ended = Promise.all(busy.map((section) => section.untilEnded()));
+    void Promise.race([ended, expired]).then(() => this.#disconnect());
+    await released;
+  }
+
+  #closeWatches(): void {
     for (const hub of [this.hub, this.#leaderHub]) hub.close(closedError());
+  }
+
+  async #disconnect(): Promise<void> {
+    await this.sessions.closeAll("shutdown");
+    this.#closeWatches();
     this.transport.close();
     this.connection.onChange("closed");
     this.#caller.close();

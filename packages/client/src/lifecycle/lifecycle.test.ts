@@ -11,9 +11,9 @@ const GRACE_MS = 1_000;
 function rig() {
   const [clock, lifecycle] = [new VirtualClock(), new Lifecycle()];
   const told: string[] = [];
-  const hold = (name: string) =>
+  const hold = (name: string, isEndless = true) =>
     lifecycle.openHolder({
-      isEndless: false,
+      isEndless,
       describe: () => name,
       askToStop: () => told.push(name),
     });
@@ -30,7 +30,7 @@ function rig() {
 test("the shutdown ends with the last hold, or immediately if there is none", async () => {
   await new Lifecycle().shutDown(new VirtualClock(), GRACE_MS);
   const { lifecycle, told, hold, shutDown } = rig();
-  const sections = ["a", "b"].map(hold);
+  const sections = ["a", "b"].map((name) => hold(name));
   shutDown();
   expect(told).toEqual(["a", "b"]);
   sections[0]!.end();
@@ -51,31 +51,29 @@ test("a hold that has ended is not asked to stop, and a late one is asked immedi
 
 test("the holders that have not finished are described in the order of their start", () => {
   const { lifecycle, hold } = rig();
-  ["a", "b", "c"].map(hold)[1]!.end();
+  ["a", "b", "c"].map((name) => hold(name))[1]!.end();
   expect(lifecycle.holders).toEqual(["a", "c"]);
 });
 
-test("a close without a grace period ends every wait, but asks and refuses no section", () => {
+test("a close without a grace period refuses every wait, and is over if no callback runs", () => {
   const { lifecycle, told, hold } = rig();
   const section = hold("a");
   const { stages, endsAt } = lifecycle.startWait([section], undefined);
-  lifecycle.endWaits();
+  expect(lifecycle.stopAtOnce(new VirtualClock())).toBeNull();
   expect(stages.signalOf(endsAt).aborted).toBe(true);
-  expect([told, section.isRefused, lifecycle.finished.aborted]).toEqual([[], false, false]);
+  expect([told, section.isRefused, lifecycle.finished.aborted]).toEqual([[], true, false]);
 });
 
-test("an outer holder whose late wait ends after the grace period is not extended", async () => {
-  const { lifecycle, hold, pass, shutDown } = rig();
-  const outer = hold("outer");
+test("a holder with an end is asked after the first period, and has the second", async () => {
+  const { lifecycle, told, hold, pass, shutDown } = rig();
+  lifecycle.openCallback(null, hold("job", false));
   shutDown();
-  const inner = hold("inner");
-  const wait = lifecycle.startWait([outer, inner], undefined);
-  await pass(GRACE_MS + 100);
-  wait.end();
-  inner.end();
-  await pass(100);
-  // This stage would otherwise start after half of the extension.
-  expect([lifecycle.stages.hasReached("last-sections"), outer.isRefused]).toEqual([true, false]);
+  await pass(GRACE_MS - 50);
+  expect(told).toEqual([]);
+  await pass(GRACE_MS);
+  expect([told, lifecycle.finished.aborted]).toEqual([["job"], false]);
+  await pass(150);
+  expect(lifecycle.finished.aborted).toBe(true);
 });
 
 test("a wait for work that fails leaves no timer, which would keep the process alive", async () => {

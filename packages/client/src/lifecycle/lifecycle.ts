@@ -1,40 +1,43 @@
 /**
- * The model of a shutdown. A client passes through these stages, each of which may be empty:
+ * The model of a shutdown. It has two periods, each of at most `grace`. A client passes through
+ * these stages, each of which may be empty:
  *
- * | stage | at its start | it ends when | or after |
+ * | period | stage | at its start | it ends when |
  * |---|---|---|---|
- * | `draining` | registrations drain; everything else still works | they and `afterDrain` are done | |
- * | `grace` | holders are asked to stop; waits outside any section reject | no holder or earlier call is left | `grace` |
- * | `extension` | waits reject, unless one of their sections is late | no extended section runs | half of `grace` |
- * | `last-sections` | all waits reject | no extended section runs | the other half |
- * | `finished` | loops end without an error | whatever is still held is released | |
+ * | | `draining` | registrations drain | they and `afterDrain` are done |
+ * | first | `grace` | endless holders are asked to stop; waits of new work reject | no anonymous holder is left |
+ * | first | `refusing` | all waits outside any section reject | no holder or earlier call is left |
+ * | second | `stopping` | all holders are asked to stop; only late sections can wait | no callback or late section runs |
+ * | | `expired` | all waits reject | |
+ * | | `finished` | loops end without an error | |
  *
- * A {@link Section} is running work, and a {@link Wait} is its request for a lock, a barrier or a retry.
+ * A {@link Section} is running work, and a {@link Wait} is its request for a lock, a barrier or a
+ * retry.
  *
- * - A section is *late* if it began after the start of the grace period. It has not had the whole
- *   period, and may need a further lock to finish. A lock from `acquire` has no callback, so it makes
- *   the waits of the task that has acquired it late, but not those of the job's other tasks.
- * - A section is *refused* if the start of `extension` or a later stage has rejected one of its waits.
- *   A job that is refused has skipped work, and does not count as done.
- * - A section is *extended* if it is late or refused, or if one of its waits ended during the grace
- *   period: it is inside an inner section, or about to stop at its next request. Any other section
- *   has had the whole period already.
- * - A hold that a section acquires from `grace` on is not asked to stop: it is needed to finish.
- * - A {@link SecondExtension} can prolong the client's `last-sections` by at most twice `grace`.
+ * - A holder is *endless* if it has no end of its own: a term, a shard, a lock from `acquire`, or a
+ *   hold that waits in `until`.
+ * - An endless holder is *anonymous* if no async context marks its code, because that would slow
+ *   the process down for as long as it holds. A wait that starts meanwhile may be its own.
+ * - A section is *late* if it began after the start of the first period, and so has not had all of
+ *   it. Any other section that reaches the second period is longer than `grace`.
+ * - A section is *refused* if the shutdown has rejected one of its waits, or stopped one of its
+ *   inner holders. A job that is refused has skipped work, and does not count as done.
+ * - A hold that a section acquires in the second period is not asked to stop: it is needed to finish.
  *
  * A *part* of a client, such as the jobs of a framework, can pass through the stages before the rest.
- * A `close()` without a grace period goes straight to `last-sections`, and asks nobody to stop.
  */
 import { type Clock, deferred } from "@conclave/base";
+import { ownersOnStack } from "../host/named-wrappers.ts";
 import { Callbacks } from "../support/async/callbacks.ts";
-import { isUnderLateLock, SecondExtension } from "./second-extension.ts";
 import { type Holder, OpenSections, Section, type Work } from "./section.ts";
 import { type Stage, Stages } from "./stages.ts";
 
-/** How often the extension checks whether it is still needed. ms */
-const EXTENSION_CHECK_MS = 50;
-/** How long it then continues, so that the holders can record their jobs and release. ms */
-const RECORDING_MS_MAX = 1_000;
+/** How long a `close` without a grace period waits for running callbacks. ms */
+const CLOSE_WAIT_MS = 5_000;
+/** How often a wait for running work checks whether it is still needed. ms */
+const CHECK_MS = 50;
+/** How long it then continues, so that the holders can release. ms */
+const RELEASE_MS_MAX = 1_000;
 
 /** A wait for a lock, a barrier or a retry. */
 export interface Wait {
@@ -53,25 +56,26 @@ export class Lifecycle {
   readonly #parts: Stages[] = [];
   readonly #holders = new OpenSections();
   readonly #calls = new OpenSections();
-  /** Grows only during a shutdown. */
-  readonly #extended = new Set<Section>();
+  /** The anonymous holders that are running. */
+  readonly #anonymous = new Set<Section>();
+  /** The anonymous locks that have been granted during the shutdown, to earlier requests. */
+  #lateAnonymous: readonly Section[] = [];
   /** The waits of sections, each with the function that records its refusal if that is due. */
   readonly #waits = new Callbacks();
   readonly #waitOfNewWork: Wait;
+  /** For a wait outside any section that starts while an anonymous holder is running. */
+  readonly #waitOfUnknownWork: Wait;
   /** The sections of shards, and of the holds of other clients, that waits have named. */
   readonly #otherSections = new WeakMap<Work, Section>();
-  /** The parts whose work has outlasted their extension. */
-  readonly #overrunParts = new Set<Stages>();
   readonly #drains = new Set<() => Promise<void>>();
   /** What `draining` still has to wait for. */
   readonly #afterDrains: (() => Promise<void>)[] = [];
   #graceMs = 0;
-  #isSecondExtensionDue = false;
-  #secondExtension: SecondExtension | null = null;
   #graceOver: Promise<void> | undefined;
 
   constructor() {
     this.#waitOfNewWork = { sections: [], stages: this.stages, endsAt: "grace", end() {} };
+    this.#waitOfUnknownWork = { ...this.#waitOfNewWork, endsAt: "refusing" };
   }
 
   /** The signal of `finished`. Other versions of the SDK read it. */
@@ -79,7 +83,7 @@ export class Lifecycle {
     return this.stages.signalOf("finished");
   }
 
-  /** The length of `grace`, once a shutdown has started. Other versions of the SDK read it. */
+  /** The length of a period, once a shutdown has started. Other versions of the SDK read it. */
   get graceMs(): number {
     return this.#graceMs;
   }
@@ -92,6 +96,11 @@ export class Lifecycle {
   /** Whether this client holds anything. */
   get hasHolds(): boolean {
     return !this.#holders.isEmpty;
+  }
+
+  /** The holders under which a callback is running. */
+  get busyHolders(): readonly Section[] {
+    return this.#holders.all.filter((section) => section.isBusy());
   }
 
   /** Resolves when the holders have finished or their time is over. Undefined before `grace`. */
@@ -109,17 +118,32 @@ export class Lifecycle {
     section.holder = holder;
     section.requesters = requesters;
     this.#holders.add(section);
-    if (!stages.hasReached("grace")) return section;
-    this.#isSecondExtensionDue ||= this.stages.hasReached("extension") && isUnderLateLock(section);
-    this.#secondExtension?.onHolder(section);
-    if (requesters.length > 0) section.holder = { ...holder, askToStop: undefined };
-    else holder.askToStop?.(stages.reason);
+    section.isEndless = holder.isEndless;
+    if (holder.isEndless) this.#addAnonymous(section);
+    const asksAt = holder.isEndless ? "grace" : "stopping";
+    if (requesters.length === 0 && stages.hasReached(asksAt)) section.askToStop();
     return section;
+  }
+
+  /** Records that the program has got a lock without a callback. */
+  onAcquired(section: Section, isAnonymous: boolean): void {
+    section.isEndless = true;
+    if (!isAnonymous || !section.isRunning) return;
+    this.#addAnonymous(section);
+    if (!this.stages.hasGraceStarted) return;
+    this.#lateAnonymous = [...this.#lateAnonymous.filter(({ isRunning }) => isRunning), section];
+  }
+
+  /** Call it as soon as a hold is over, before a waiter of this client can succeed it. */
+  onHoldOver(section: Section): void {
+    if (this.#anonymous.delete(section)) this.#maybeRefuseNewWork();
   }
 
   /** Opens the section of a callback or a job. A shutdown waits for the holder that runs it. */
   openCallback(work: Work | null, holder: Section): Section {
     holder.hasCallback = true;
+    if (holder.isEndless) this.onHoldOver(holder); // A spy has passed `request` through `acquire`.
+    holder.isEndless = false;
     return this.#open(holder.stages, work, true);
   }
 
@@ -155,37 +179,31 @@ export class Lifecycle {
   }
 
   /**
-   * @param signal the caller's. A wait that it has ended does not extend its sections
+   * @param signal the caller's. A wait that it has ended is not refused
    * @param hasLateLock whether the caller's task holds a lock that `acquire` has granted during the
-   *   grace period
+   *   first period
    * @param locks the late locks from `acquire` of that task
    */
   startWait(
-    sections: readonly Section[],
+    own: readonly Section[],
     signal: AbortSignal | undefined,
     hasLateLock = false,
     locks: readonly Section[] = [],
   ): Wait {
-    if (sections.length === 0) return this.#waitOfNewWork;
-    const all = locks.length === 0 ? sections : [...sections, ...locks];
-    const stages = this.#secondExtension?.admits(all)
-      ? this.#secondExtension.stages
-      : this.#stagesOf(sections);
-    const isLate = hasLateLock || sections.some((section) => section.isLate);
-    const endsAt = isLate ? "last-sections" : "extension";
+    const isUnknown = own.length === 0 && locks.length === 0;
+    const ofNoSection = this.#anonymous.size > 0 ? this.#waitOfUnknownWork : this.#waitOfNewWork;
+    if (isUnknown && this.#lateAnonymous.length === 0) return ofNoSection;
+    const outer = isUnknown ? this.#lateAnonymous.filter(({ isRunning }) => isRunning) : own;
+    const sections = locks.length === 0 ? outer : [...outer, ...locks];
+    if (sections.length === 0) return ofNoSection;
+    const stages = this.#stagesOf(sections);
+    const endsAt = hasLateLock || outer.some(({ isLate }) => isLate) ? "expired" : "stopping";
     const refuseIfDue = (): void => {
-      if (!stages.hasGraceStarted || !stages.hasReached(endsAt)) return;
-      for (const section of all) section.isRefused = true;
-      this.#extend(sections);
+      if (!stages.hasReached(endsAt) || signal?.aborted) return;
+      for (const section of sections) section.isRefused = true;
     };
     refuseIfDue();
-    const remove = this.#waits.add(refuseIfDue, () => {});
-    const end = (): void => {
-      remove();
-      const isInGracePeriod = stages.hasGraceStarted && !stages.hasReached("extension");
-      if (isInGracePeriod && !signal?.aborted) this.#extend(sections);
-    };
-    return { sections: all, stages, endsAt, end };
+    return { sections, stages, endsAt, end: this.#waits.add(refuseIfDue, () => {}) };
   }
 
   /** Adds to `draining`. Requires: `drain` resolves in a bounded time and never rejects. Returns a function that removes it. */
@@ -210,7 +228,7 @@ export class Lifecycle {
   }
 
   /**
-   * Starts the grace period, after which sections are late. A framework that spends a part of the
+   * Starts the first period, after which sections are late. A framework that spends a part of the
    * period before the stage `grace` calls this then, with the whole length.
    */
   startGracePeriod(graceMs: number): void {
@@ -229,17 +247,33 @@ export class Lifecycle {
     }
     this.startGracePeriod(this.#graceMs);
     if (stages.hasGraceStarted) {
-      const stagesOver = this.#runGraceAndExtension(clock);
-      this.#graceOver = Promise.race([stagesOver, this.#holders.untilEmpty()]);
-      await stagesOver;
+      const periodsOver = this.#runPeriods(clock);
+      this.#graceOver = Promise.race([periodsOver, this.#holders.untilEmpty()]);
+      await periodsOver;
     }
     this.#advance(stages, "finished");
   }
 
-  /** For a `close()` without a grace period. The holders lose their holds with the session. */
-  endWaits(): void {
-    this.#advance(this.stages, "last-sections");
-    this.#endWaitsOfSecondExtension();
+  /**
+   * For a `close` without a grace period: rejects every wait, and asks the holders to stop.
+   * @returns null if no callback is running. The holds then end with their sessions
+   */
+  stopAtOnce(clock: Clock): Promise<void> | null {
+    this.#advance(this.stages, "expired");
+    if (this.busyHolders.length === 0) return null;
+    for (const section of this.#holders.all) section.askToStop();
+    return this.#waitForHolders(clock, CLOSE_WAIT_MS, (each, closers) => each.isBusy(closers));
+  }
+
+  /** Ends the holds that no running callback can depend on. Never rejects. */
+  async endIdleHolds(): Promise<void> {
+    const { all } = this.#holders;
+    // The locks that an anonymous callback has acquired look like any others.
+    if (all.some((section) => section.isBusy() && section.isEndless && !section.hasCallback))
+      return;
+    const isIdle = (section: Section): boolean =>
+      section.isEndless && !section.isBusy() && !section.requesters.some((each) => each.isRunning);
+    await Promise.all(all.filter(isIdle).map(({ holder }) => holder!.abandon?.()));
   }
 
   /** Creates a part. A section joins it by taking these stages, and so does whatever it then opens. */
@@ -250,12 +284,9 @@ export class Lifecycle {
   }
 
   /**
-   * Shuts a part down while the rest of the client keeps working. Its work has the grace period to
-   * end by itself. Only then is it asked to stop, so all of it is extended.
-   *
-   * Sections that outlive that work, as after a rejected `Promise.all`, are left to the client's
-   * extension. Waiting here would delay the client's stages, which decide their tasks' requests.
-   * @param ended resolves when that work has ended. Requires: it never rejects
+   * Takes a part through both periods, while the rest of the client keeps working.
+   * @param ended resolves when its work has ended. Sections can outlive that, as after a rejected
+   *   `Promise.all`. Requires: it never rejects
    */
   async shutDownPart(
     clock: Clock,
@@ -263,84 +294,93 @@ export class Lifecycle {
     graceMs: number,
     ended: Promise<unknown>,
   ): Promise<void> {
-    part.startGracePeriod(graceMs);
-    if (await waitAtMost(clock, graceMs, ended)) return;
-    this.#startGrace(part);
-    this.#extend(this.#holdersOf(part).filter(({ holder }) => !holder!.isEndless));
-    let hasEnded = false;
-    const ending = ended.then(() => {
-      hasEnded = true;
+    const holders = () => this.#holders.all.filter(({ stages }) => stages === part);
+    const allEnded = ended.then(async () => {
+      while (holders().length > 0) await Promise.all(holders().map((each) => each.untilEnded()));
     });
-    await this.#runExtension(clock, part, () => ending);
-    if (!hasEnded) this.#overrunParts.add(part);
+    part.startGracePeriod(graceMs);
+    this.#advance(part, "refusing");
+    for (const section of holders()) if (section.isEndless) section.askToStop();
+    if (!(await waitAtMost(clock, graceMs, allEnded))) {
+      const endMs = clock.nowMs() + part.periodMs;
+      this.#advance(part, "stopping");
+      for (const section of holders()) section.askToStop();
+      await waitAtMost(clock, part.periodMs, ended);
+      const isNeeded = (each: Section) => each.stages === part && needsSecondPeriod(each, []);
+      await this.#waitForHolders(clock, endMs - clock.nowMs(), isNeeded);
+    }
     this.#advance(part, "finished");
   }
 
-  async #runGraceAndExtension(clock: Clock): Promise<void> {
+  async #runPeriods(clock: Clock): Promise<void> {
+    const { stages } = this;
     const untilReleased = () => this.#holders.untilEmpty();
-    this.#startGrace(this.stages);
+    this.#startFirstPeriod();
     await waitAtMost(clock, this.#graceMs, this.#calls.untilEmpty().then(untilReleased));
-    await this.#runExtension(clock, this.stages, untilReleased);
+
+    const asked = this.#holders.all;
+    this.#advance(stages, "stopping");
+    for (const section of asked) section.askToStop();
+    // A part that has finished has had both periods.
+    await this.#waitForHolders(
+      clock,
+      stages.periodMs,
+      (each, closers) => !each.stages.hasReached("finished") && needsSecondPeriod(each, closers),
+    );
+
+    // A job that only waits for another process can still hand itself back.
+    const hasWaits = !this.#waits.isEmpty;
+    this.#advance(stages, "expired");
+    if (hasWaits) await waitAtMost(clock, RELEASE_MS_MAX, untilReleased());
   }
 
-  #startGrace(stages: Stages): void {
-    this.#advance(stages, "grace");
-    for (const { holder } of this.#holdersOf(stages)) holder!.askToStop?.(stages.reason);
+  #startFirstPeriod(): void {
+    const endless = this.#holders.all.filter(({ isEndless }) => isEndless);
+    this.#advance(this.stages, "grace");
+    this.#maybeRefuseNewWork();
+    for (const section of endless) section.askToStop();
   }
 
-  async #runExtension(
+  #addAnonymous(section: Section): void {
+    this.#anonymous.add(section);
+    section.onEnded(() => this.onHoldOver(section));
+  }
+
+  #maybeRefuseNewWork(): void {
+    const { stages } = this;
+    if (this.#anonymous.size === 0 && stages.hasReached("grace")) this.#advance(stages, "refusing");
+  }
+
+  /**
+   * Waits while any holder `isNeeded`, and then briefly for their releases.
+   * @param isNeeded also receives the callbacks that await this call, and so cannot end before it
+   */
+  async #waitForHolders(
     clock: Clock,
-    stages: Stages,
-    untilEnded: () => Promise<unknown>,
+    limitMs: number,
+    isNeeded: (section: Section, closers: readonly object[]) => boolean,
   ): Promise<void> {
-    const isNeeded = () =>
-      [...this.#extended].some((each) => each.isRunning && this.#isIn(stages, each));
-    const waitUpTo = (limitMs: number, deadlineMs: number) =>
-      waitAtMost(clock, Math.max(0, Math.min(limitMs, deadlineMs - clock.nowMs())), untilEnded());
-    const waitWhileNeeded = async (deadlineMs: number) => {
-      while (isNeeded() && clock.nowMs() < deadlineMs) {
-        if (await waitUpTo(EXTENSION_CHECK_MS, deadlineMs)) return;
+    const endMs = clock.nowMs() + limitMs;
+    const leftMs = () => Math.max(0, endMs - clock.nowMs());
+    let closers: readonly object[] | null = null;
+    const isPending = (section: Section) => isNeeded(section, closers ?? []);
+    while (leftMs() > 0) {
+      const pending = this.#holders.all.filter(isPending);
+      if (pending.length === 0) return;
+      const ended = Promise.all(pending.map((section) => section.untilEnded()));
+      while (leftMs() > 0 && pending.some(isPending)) {
+        const hasEnded = await waitAtMost(clock, Math.min(CHECK_MS, leftMs()), ended);
+        if (!hasEnded) closers ??= ownersOnStack();
       }
-    };
-
-    this.#advance(stages, "extension");
-    if (!isNeeded()) return;
-    const { extensionMs } = stages;
-    let endMs = clock.nowMs() + extensionMs;
-    await waitWhileNeeded(endMs - extensionMs / 2);
-
-    // A section may acquire locks in a loop, and the last of those needs time to finish too.
-    this.#advance(stages, "last-sections");
-    await waitWhileNeeded(endMs);
-
-    if (stages === this.stages && this.#isSecondExtensionDue && isNeeded()) {
-      this.#secondExtension = new SecondExtension(stages, this.#holders.all);
-      endMs += 2 * extensionMs;
-      await waitWhileNeeded(endMs - extensionMs / 2);
-      this.#endWaitsOfSecondExtension();
-      await waitWhileNeeded(endMs);
+      const releasing = pending.filter((section) => !section.isBusy());
+      const released = Promise.all(releasing.map((section) => section.untilEnded()));
+      await waitAtMost(clock, Math.min(RELEASE_MS_MAX, leftMs()), released);
     }
-    await waitUpTo(RECORDING_MS_MAX, endMs);
   }
 
   #advance(stages: Stages, stage: Stage): void {
     const all = stages === this.stages ? [stages, ...this.#parts] : [stages];
     for (const each of all) each.advance(stage, () => this.#waits.callAll());
-  }
-
-  #endWaitsOfSecondExtension(): void {
-    if (this.#secondExtension !== null)
-      this.#advance(this.#secondExtension.stages, "last-sections");
-  }
-
-  /** Whether the shutdown of `stages` includes a section. A client's omits an overrun part. */
-  #isIn(stages: Stages, section: Section): boolean {
-    if (section.stages === stages) return true;
-    return stages === this.stages && !this.#overrunParts.has(section.stages);
-  }
-
-  #holdersOf(stages: Stages): readonly Section[] {
-    return this.#holders.all.filter((section) => this.#isIn(stages, section));
   }
 
   #stagesOf(sections: readonly Section[]): Stages {
@@ -349,14 +389,13 @@ export class Lifecycle {
   }
 
   #open(stages: Stages, work: Work | null, mayBeLate: boolean): Section {
-    const section = new Section(stages, work, mayBeLate && stages.hasGraceStarted);
-    if (section.isLate) this.#extend([section]);
-    return section;
+    return new Section(stages, work, mayBeLate && stages.hasGraceStarted);
   }
+}
 
-  #extend(sections: readonly Section[]): void {
-    for (const section of sections) this.#extended.add(section);
-  }
+/** Any other holder was asked to stop a whole period ago, and has no callback to wait for. */
+function needsSecondPeriod(section: Section, closers: readonly object[]): boolean {
+  return section.isBusy() ? section.isBusy(closers) : section.isLate && section.isRunning;
 }
 
 const EXPIRED = Symbol("expired");

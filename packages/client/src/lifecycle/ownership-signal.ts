@@ -63,6 +63,11 @@ export class OwnershipSignal implements Disposable {
     return this.#wasAbortSeen;
   }
 
+  /** Unlike a read of the signal, this does not check the clock, and so aborts nothing. */
+  get hasAborted(): boolean {
+    return this.#makeReason !== null;
+  }
+
   /** Checks the deadlines of all sessions after a pause, until this aborts or is disposed of. */
   startGuard(): void {
     if (this.#isGuarded) return;

@@ -70,6 +70,11 @@ export class RunningJobs {
     this.#code = code;
   }
 
+  /** The attempts whose results have not been recorded. */
+  get all(): readonly RunningJob[] {
+    return [...this.#jobs];
+  }
+
   open(): RunningJob {
     return new RunningJob(this.#jobs);
   }

@@ -1,5 +1,6 @@
 /** The record of running work. `lifecycle.ts` has the rules that set and read it. */
 import { type Deferred, deferred } from "@conclave/base";
+import { wrapperFor } from "../host/named-wrappers.ts";
 import { Callbacks } from "../support/async/callbacks.ts";
 import type { Stages } from "./stages.ts";
 
@@ -12,12 +13,16 @@ export interface Work {
 export interface Holder {
   /** Names it in a warning if it does not finish in time, as in `the lock "order/42"`. */
   describe(): string;
-  /** Receives the CLOSED error at the start of `grace`, maybe more than once. Default: it is not told. */
+  /** Receives the CLOSED error of a shutdown, maybe more than once. Default: it is not told. */
   readonly askToStop?: ((reason: unknown) => void) | undefined;
   /** Default: it runs until its section is ended. */
   readonly work?: Work;
-  /** Whether its work has no end of its own, as for a term or a worker. */
+  /** Whether its work has no end of its own, as for a term or a shard. */
   readonly isEndless: boolean;
+  /** For a worker: its running jobs or shards. */
+  callbacks?(): readonly object[];
+  /** Ends a hold whose session outlasts the client. Never rejects. Default: it ends with that. */
+  abandon?(): Promise<void>;
 }
 
 const ignore = (): void => {};
@@ -29,16 +34,21 @@ export class Section implements Disposable {
   stages: Stages;
   /** Null if only {@link end} ends it. */
   readonly work: Work | null;
-  /** Whether it began after the start of the grace period. */
+  /** Whether it began after the start of the first period. */
   readonly isLate: boolean;
-  /** Whether the end of the grace period, or of its extension, has rejected one of its waits. */
+  /** Whether a shutdown has rejected one of its waits, or stopped one of its inner holders. */
   isRefused = false;
+  /** For a holder: whether it is asked to stop at the start of the first period. */
+  isEndless = false;
+  /** For a holder: whether a shutdown has asked it to stop. */
+  wasAsked = false;
   /** Null for a callback or a call. */
   holder: Holder | null = null;
   /** For a hold: whether a callback has run under it, which then is a section of its own. */
   hasCallback = false;
   /** For a hold: the sections that have requested it. Cleared at its end, to free them. */
   requesters: readonly Section[] = NONE;
+  #isLed = false;
   #hasEnded = false;
   #onEnded = ignore;
 
@@ -51,6 +61,30 @@ export class Section implements Disposable {
   /** A hold stops running when it is lost or its release begins, and ends when that is done. */
   get isRunning(): boolean {
     return !this.#hasEnded && this.work?.isOver !== true;
+  }
+
+  /** For a holder: whether a callback runs under it, other than those in `ignored`. */
+  isBusy(ignored: readonly object[] = []): boolean {
+    if (!this.isRunning) return false;
+    const callbacks = this.holder?.callbacks?.();
+    if (callbacks !== undefined) return callbacks.some((each) => !ignored.includes(each));
+    const isIgnored = ignored.some((each) => each === this || each === this.work);
+    return (this.hasCallback || this.#isLed) && !isIgnored;
+  }
+
+  /** For a term: runs its callback, which is no section of its own. */
+  lead<Result>(callback: () => Promise<Result>): Promise<Result> {
+    this.#isLed = true;
+    return wrapperFor(this)(callback, undefined);
+  }
+
+  askToStop(): void {
+    this.wasAsked = true;
+    this.holder?.askToStop?.(this.stages.reason);
+  }
+
+  untilEnded(): Promise<void> {
+    return this.#hasEnded ? Promise.resolve() : new Promise((resolve) => this.onEnded(resolve));
   }
 
   /** Requires: it has not ended. */

@@ -9,11 +9,11 @@ test("stages start in order, each before its signal aborts, and never go back", 
   const stages = new Stages();
   const events: string[] = [];
   stages.signalOf("grace").addEventListener("abort", () => events.push("aborted"));
-  stages.advance("extension", (stage) => events.push(stage));
+  stages.advance("refusing", (stage) => events.push(stage));
   stages.advance("grace", (stage) => events.push(stage));
-  expect(events).toEqual(["draining", "grace", "aborted", "extension"]);
-  expect(stages.signalOf("last-sections").aborted).toBe(false);
-  expect(stages.signalOf("extension").reason).toBe(stages.signalOf("grace").reason);
+  expect(events).toEqual(["draining", "grace", "aborted", "refusing"]);
+  expect(stages.signalOf("stopping").aborted).toBe(false);
+  expect(stages.signalOf("refusing").reason).toBe(stages.signalOf("grace").reason);
   expect(stages.reason).toMatchObject({ code: "CLOSED", outcome: "not-applied" });
 });
 

@@ -3,7 +3,15 @@ import { keepListening } from "@conclave/rpc";
 import { JointSignal, onAbort } from "../support/async/abort.ts";
 import { ConclaveError } from "../support/errors/errors.ts";
 
-const STAGES = ["open", "draining", "grace", "extension", "last-sections", "finished"] as const;
+const STAGES = [
+  "open",
+  "draining",
+  "grace",
+  "refusing",
+  "stopping",
+  "expired",
+  "finished",
+] as const;
 
 export type Stage = (typeof STAGES)[number];
 
@@ -18,35 +26,31 @@ export function closingError(): ConclaveError {
 
 /** The current stage, which only moves forward, and a signal for the start of each. */
 export class Stages {
-  /** 0 until the grace period starts. */
-  #extensionMs = 0;
+  /** 0 until the first period starts. */
+  #periodMs = 0;
   /** The position in {@link STAGES}. */
   #current = 0;
-  #reason: ConclaveError | null;
+  #reason: ConclaveError | null = null;
   readonly #controllers = new Map<Stage, AbortController>();
   readonly #sessionSignals = new WeakMap<object, Map<Stage, AbortSignal>>();
-
-  constructor(reason: ConclaveError | null = null) {
-    this.#reason = reason;
-  }
 
   hasReached(stage: Stage): boolean {
     return this.#current >= POSITIONS[stage];
   }
 
-  /** A framework can start the grace period before the stage `grace`. A plain `close` has none. */
+  /** A framework can start the first period before the stage `grace`. A plain `close` has none. */
   get hasGraceStarted(): boolean {
-    return this.#extensionMs > 0;
+    return this.#periodMs > 0;
   }
 
-  /** The length of `extension` and `last-sections` together. */
-  get extensionMs(): number {
-    return this.#extensionMs;
+  /** The length of the second period. */
+  get periodMs(): number {
+    return this.#periodMs;
   }
 
   /** The longest period applies. */
   startGracePeriod(graceMs: number): void {
-    this.#extensionMs = Math.max(this.#extensionMs, graceMs);
+    this.#periodMs = Math.max(this.#periodMs, graceMs);
   }
 
   /** The CLOSED error with which the signals of all stages abort. */

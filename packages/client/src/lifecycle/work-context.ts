@@ -3,8 +3,8 @@
  * work during a shutdown. Async context cannot be added to a task that is already running, so it
  * is on whenever such a callback runs.
  *
- * Leaders and shards are not included. Their work has no end of its own, and may rely on CLOSED to
- * stop. They would also keep async context on for the life of the process.
+ * Leaders and shards are not included, because they would keep async context on for the life of the
+ * process. Nor are the locks that `acquire` has granted before the shutdown.
  */
 import {
   IS_NODE,
@@ -17,17 +17,18 @@ import type { Lifecycle, Wait } from "./lifecycle.ts";
 import type { Section, Work } from "./section.ts";
 
 /** What these functions use of a client's lifecycle. */
-export type TaskLifecycle = Pick<Lifecycle, "stages" | "owns" | "sectionOf" | "startWait">;
+export type TaskLifecycle = Pick<Lifecycle, "stages" | "owns" | "sectionOf" | "startWait"> &
+  Partial<Pick<Lifecycle, "onAcquired">>;
 
 interface TaskLock {
   readonly name: unknown;
-  /** Null unless it has been granted after the start of the grace period. */
+  /** Null unless it has been granted after the start of the first period. */
   section: Section | null;
   /** Only such a lock makes waits late, or a task whose locks overlap would never stop. */
-  isOfGracePeriod: boolean;
+  isOfFirstPeriod: boolean;
 }
 
-/** How many of its other locks a task remembers, besides those of the grace period. */
+/** How many of its other locks a task remembers, besides those of the first period. */
 const RECENT_LOCKS_MAX = 8;
 const NONE: readonly Section[] = [];
 
@@ -64,7 +65,7 @@ export function startTaskWait(
   if (ofSignal) sections = [...sections, lifecycle.sectionOf(ofSignal)];
   if (!lifecycle.stages.hasGraceStarted) return lifecycle.startWait(sections, signal);
   const locks = locksOfTask().filter(({ section }) => lifecycle.owns(section!));
-  const hasLateLock = locks.some(({ isOfGracePeriod }) => isOfGracePeriod);
+  const hasLateLock = locks.some(({ isOfFirstPeriod }) => isOfFirstPeriod);
   const held = locks.map(({ section }) => section!);
   return lifecycle.startWait(sections, signal, hasLateLock, held);
 }
@@ -86,14 +87,20 @@ export function acquireForTask<Held>(
 ): Promise<Held> {
   // Outside a callback, async context is turned on only for a shutdown.
   const isNeeded = lifecycle.stages.hasGraceStarted || enclosingSections().length > 0;
-  if (!IS_NODE || !isNeeded) return acquire();
-  const lock: TaskLock = { name, section: null, isOfGracePeriod: false };
+  const onAcquired = (held: Held, isAnonymous: boolean): Held => {
+    const section = sectionOf(held);
+    if (section !== undefined) lifecycle.onAcquired?.(section, isAnonymous);
+    return held;
+  };
+  if (!IS_NODE || !isNeeded) return acquire().then((held) => onAcquired(held, true));
+  const lock: TaskLock = { name, section: null, isOfFirstPeriod: false };
   // An earlier request that is still waiting is omitted: it belongs to a task that began in this tick.
   const others = locksOfTask().filter((each) => each.name !== name);
   const recentFrom = others.length - RECENT_LOCKS_MAX;
-  const kept = others.filter((each, at) => each.isOfGracePeriod || at >= recentFrom);
+  const kept = others.filter((each, at) => each.isOfFirstPeriod || at >= recentFrom);
   taskLocks.enterWith([...kept, lock]);
-  return recordIfLate(lock, acquire, sectionOf);
+  const recorded = recordIfLate(lock, acquire, sectionOf);
+  return recorded.then((held) => onAcquired(held, lock.section === null));
 }
 
 async function recordIfLate<Held>(
@@ -106,7 +113,7 @@ async function recordIfLate<Held>(
     const held = await acquire();
     const section = sectionOf(held);
     if (section?.isLate && section.isRunning) {
-      lock.isOfGracePeriod = !section.stages.hasReached("extension");
+      lock.isOfFirstPeriod = !section.stages.hasReached("stopping");
       lock.section = section;
       // A lock refers to the context that requested it, and so to the task's earlier locks.
       section.onEnded(() => {
@@ -128,7 +135,7 @@ export function endWithShutdown(lifecycle: TaskLifecycle, limit: JointSignal): v
 }
 
 /**
- * Runs a job. One that catches the error of each item would skip all items after the grace period,
+ * Runs a job. One that catches the error of each item would skip all items after the first period,
  * and must not count as done. Requires: the caller is the callback of the job's section.
  * @throws ConclaveError CLOSED if the job returns although it was refused
  */
@@ -139,7 +146,7 @@ export async function failIfRefused<Result>(job: () => Result | Promise<Result>)
   return result;
 }
 
-/** Runs the work of a section, which can use the whole client during a grace period, and ends it. */
+/** Runs the work of a section, which can use the whole client during the first period, and ends it. */
 export async function runAsSection<Result>(
   section: Section,
   callback: () => Result | Promise<Result>,

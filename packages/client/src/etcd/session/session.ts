@@ -104,9 +104,11 @@ export class Session implements AsyncDisposable {
   readonly #renewalTimes: RenewalTimes;
   #phase: Phase = { kind: "idle" };
   #binding: Binding | null = null;
+  #isRunningOut = false;
   readonly #companions = new Set<bigint>();
   readonly #protections = new Protections((untilMs) => {
-    if (this.#phase.kind === "live") this.#phase.keepAlive.protect?.(untilMs);
+    if (this.#phase.kind === "live" && !this.#isRunningOut)
+      this.#phase.keepAlive.protect?.(untilMs);
   });
   #isLossSeen = false;
   #beforeRevoke: ((timeoutMs: number) => Promise<void>) | null = null;
@@ -351,6 +353,14 @@ export class Session implements AsyncDisposable {
     }
   }
 
+  /** Stops renewing the lease, because the client has closed. Resolves when it is lost. @internal */
+  async runOut(): Promise<void> {
+    if (this.#phase.kind !== "live") return await this.end("shutdown");
+    this.#isRunningOut = true;
+    this.#phase.keepAlive.stop();
+    await new Promise<void>((resolve) => void onAbort(this.internalSignal, () => resolve()));
+  }
+
   /** Sets what {@link close} awaits before it revokes. Requires: it never rejects. @internal */
   beforeRevoke(check: (timeoutMs: number) => Promise<void>): void {
     this.#beforeRevoke = check;
@@ -505,7 +515,7 @@ export class Session implements AsyncDisposable {
    */
   #loseIfOverdue(): void {
     const reason = this.#overdueReason();
-    if (reason !== null) this.#lose(reason);
+    if (reason !== null) this.#lose(this.#isRunningOut ? "shutdown" : reason);
   }
 
   /** Why it has to be given up now, or null. */

@@ -154,6 +154,12 @@ export class Sessions {
     this.#keepAlives.close();
   }
 
+  /** Stops renewing the sessions, and opens no others. Resolves when all have ended. */
+  async runOut(): Promise<void> {
+    this.#closed.abort();
+    await Promise.all([...this.#all].map((session) => session.runOut()));
+  }
+
   /** @throws ConclaveError CLOSED after {@link closeAll} */
   assertOpen(): void {
     if (this.#closed.signal.aborted) throw closedError();

@@ -6,7 +6,6 @@ import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
 import { refuseLazy } from "../../lifecycle/lazy-results.ts";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import { runCallback, startTimeout } from "../../lifecycle/run-callback.ts";
-import { warnOfUnfinishedJob } from "../../lifecycle/unfinished-job.ts";
 import { endWithShutdown, failIfRefused } from "../../lifecycle/work-context.ts";
 import { Locks } from "../../recipes/locks/locks.ts";
 import type { Lock } from "../../recipes/locks/options.ts";
@@ -14,7 +13,7 @@ import { runHeld } from "../../recipes/locks/task-holds.ts";
 import { mustCount } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs, FOREVER } from "../../support/arguments/limits.ts";
 import { JointSignal, pause } from "../../support/async/abort.ts";
-import { hasCode } from "../../support/errors/errors.ts";
+import { ConclaveError, hasCode } from "../../support/errors/errors.ts";
 import { warn } from "../../support/errors/warn.ts";
 import { type ObservedJob, runObserved } from "../../support/observe/diagnostics.ts";
 import { Backoff, retry } from "../../support/runtime/retry.ts";
@@ -164,11 +163,24 @@ export async function runAttempt<Result>(
     `${JSON.stringify(name)} ran for longer than its timeout of ${Math.round(timeoutMs)} ms`;
   const timeout = attempt.timeoutMs === undefined ? null : startTimeout(clock, timeoutMs, late);
   const cancel = attempt.cancel ?? context.closed;
-  using stop = OwnershipSignal.following(lock.signal, cancel, timeout?.signal ?? cancel);
+  using stop = OwnershipSignal.following(lock.ending, cancel, timeout?.signal ?? cancel);
   const committed: Op<unknown>[] = [];
   const facts = { name, attempt: started.attempt };
-  const current = jobRun({ ...facts, moment, lock, signal: stop.signal }, committed);
-  const call = () => failIfRefused(async () => refuseLazy(await attempt.job(current), "job", name));
+  let hasTakenSignal = false;
+  const takeSignal = (): AbortSignal => {
+    hasTakenSignal = true;
+    return stop.signal;
+  };
+  stop.startGuard();
+  const current = jobRun({ ...facts, moment, lock }, takeSignal, committed);
+  const call = () =>
+    failIfRefused(async () => {
+      const value = refuseLazy(await attempt.job(current), "job", name);
+      // It may have returned only because it was told to stop.
+      const wasTold = (hasTakenSignal && stop.hasAborted) || lock.wasToldToStop;
+      if (wasTold) throw stop.internalSignal.reason;
+      return value;
+    });
   const job = () => runObserved({ ...facts, kind }, call);
   const held = () => {
     lock.assert(); // The response to the write may have been late.
@@ -178,6 +190,9 @@ export async function runAttempt<Result>(
   const end = await runCallback(clock, held, timeout?.signal ?? null, OVERRUN_MS);
   endLimit();
   timeout?.cancel();
+  const wasAskedToStop = stop.internalSignal.aborted || lock.section.stages.hasReached("grace");
+  // Tasks that the job has left running must not work beside the next attempt.
+  stop.abort(() => endOfAttempt(name));
   if (end.kind === "overran") {
     const warning = `${late()} and did not stop within ${OVERRUN_MS / 1_000} s; it may still be running`;
     warn("CONCLAVE_JOB", warning);
@@ -187,9 +202,7 @@ export async function runAttempt<Result>(
     const error: unknown = isLate || end.kind === "overran" ? timeout?.signal.reason : end.error;
     // The record stays "running", so that the next process counts a crash.
     if (!isLate && lock.loss() !== null) return { kind: "interrupted", error };
-    // A shutdown does not abort the signal of a job that has started during its grace period.
-    const isGraceOver = lock.section.stages.hasReached("extension");
-    const wasStopped = !isLate && (stop.signal.aborted || isGraceOver);
+    const wasStopped = !isLate && wasAskedToStop;
     if (wasStopped && attempt.isRestartable) {
       // A caller that has cancelled may never use the name again.
       const keepMs = attempt.cancel?.aborted ? finalWrite.keepMs : undefined;
@@ -204,17 +217,14 @@ export async function runAttempt<Result>(
       ? finish({ ...failure, state: "failed" }, finalWrite, { kind: "failed", error })
       : finish({ ...failure, state: "due" }, { signal }, { kind: "retry", error }));
   }
-  const { wasAbortSeen } = stop;
   // The job's last writes must not be undone by an earlier one. The result is recorded even if this is refused.
   const cancelAbandoned = () => lock.kv.writes.cancelAbandoned({ signal });
   if (committed.length > 0)
     await retry(context.runtime, { signal }, cancelAbandoned).catch(() => {});
   const write = { ...finalWrite, ops: [...(finalWrite.ops ?? []), ...committed] };
   const result = attempt.codec.encode(end.value);
-  const outcome = await finish({ state: "done", ...result }, write, { kind: "done" });
-  if (wasAbortSeen && outcome.kind === "done") {
-    const ofMoment = kind === "once" ? "" : ` of ${moment.toISOString()}`;
-    warnOfUnfinishedJob(`the job ${JSON.stringify(name)}${ofMoment}`);
-  }
-  return outcome;
+  return await finish({ state: "done", ...result }, write, { kind: "done" });
 }
+
+const endOfAttempt = (name: string): ConclaveError =>
+  new ConclaveError("CLOSED", "not-applied", `the attempt of ${JSON.stringify(name)} has ended`);

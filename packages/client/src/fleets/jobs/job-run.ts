@@ -45,11 +45,12 @@ export interface JobRun {
    */
   readonly fence: Fence;
   /**
-   * Aborts when the job should stop: its lock is lost, it timed out, its caller cancelled it, or the client is closing. Like a
-   * lock's signal, it checks the lease deadline whenever it is read.
+   * Aborts when the job should stop: its lock is lost, it timed out, its caller cancelled it, the
+   * client has closed, or the first period of a shutdown is over. It also aborts when the attempt
+   * ends. Like a lock's signal, it checks the lease deadline whenever it is read.
    *
-   * Stop by throwing, as `signal.throwIfAborted()` does. A job that returns is recorded as done,
-   * unless another attempt has started or its `timeout` passed more than ten seconds ago.
+   * A job that has read this property, and returns after the signal has aborted, is not done. The
+   * same holds for {@link lost} and for the signals of {@link lock}.
    */
   readonly signal: AbortSignal;
   /**
@@ -74,9 +75,13 @@ export interface ScheduledRun extends JobRun {
   readonly moment: Date;
 }
 
-/** @param ops collects the operations given to `commitWith` */
+/**
+ * @param takeSignal called whenever the job reads `signal`
+ * @param ops collects the operations given to `commitWith`
+ */
 export function jobRun(
-  run: Omit<ScheduledRun, "fence" | "lost" | "kv" | "commitWith">,
+  run: Omit<ScheduledRun, "fence" | "signal" | "lost" | "kv" | "commitWith">,
+  takeSignal: () => AbortSignal,
   ops: Op<unknown>[],
 ): ScheduledRun {
   const commitWith = (...added: readonly Op<unknown>[]): void => {
@@ -84,6 +89,15 @@ export function jobRun(
     mustCount(count <= OPS_MAX, "ops", `at most ${OPS_MAX} in all`, count);
     ops.push(...added);
   };
-  const { fence, lost, kv } = run.lock;
-  return { ...run, fence, lost, kv, commitWith };
+  const { lock } = run;
+  const current = { ...run, fence: lock.fence, kv: lock.kv, commitWith };
+  for (const [name, take] of Object.entries({ signal: takeSignal, lost: () => lock.lost })) {
+    let replacement: AbortSignal | undefined;
+    const get = (): AbortSignal => replacement ?? take();
+    const set = (other: AbortSignal): void => {
+      replacement = other;
+    };
+    Object.defineProperty(current, name, { get, set, enumerable: true, configurable: true });
+  }
+  return current as ScheduledRun;
 }

@@ -16,7 +16,7 @@ import type { WorkerRegistration } from "./registration.ts";
 export interface JobOwner {
   readonly queue: QueueParts;
   readonly registration: WorkerRegistration;
-  /** Aborts when the client's grace period begins. */
+  /** Aborts at a close, or after the first period of a shutdown. */
   readonly shutdown: AbortSignal;
 }
 
@@ -92,9 +92,9 @@ export class Job<T> {
   }
 
   /**
-   * Asks the handler to stop. Aborts with {@link lost}, and also when {@link Client.close} begins a `grace` period. A job that
-   * fails after that goes to another worker at once. Stop by throwing: a job whose handler
-   * returns is done.
+   * Asks the handler to stop. Aborts with {@link lost}, at a {@link Client.close} without a `grace`,
+   * and at the end of the first period of a shutdown. If a handler that has read this property ends
+   * after that, the job is not done, and goes to another worker at once.
    */
   get signal(): AbortSignal {
     this.#signal ??= this.#lostOr(this.#owner.shutdown);
@@ -102,7 +102,7 @@ export class Job<T> {
   }
 
   /**
-   * Aborts when the worker loses the job or the handler exceeds its `timeout`. That is before
+   * Aborts when the worker loses the job, or the handler ends or exceeds its `timeout`. That is before
    * another worker can get the job, unless this process is paused or an operator revokes its lease.
    * Use it for calls that a shutdown must not interrupt. Like {@link signal}, it checks the clock
    * whenever it is read.
@@ -149,9 +149,7 @@ export class Job<T> {
       const cause: Error = this.#timeout.reason;
       throw new ConclaveError("TIMEOUT", "not-applied", cause.message, { cause });
     }
-    if (this.#isClosed) {
-      throw new ConclaveError("CLOSED", "not-applied", `job ${this.id}: its handler has ended`);
-    }
+    if (this.#isClosed) throw this.#endedError();
     if (this.#owner.registration.lost.aborted) throw this.#lostError("expired");
   }
 
@@ -193,16 +191,15 @@ export class Job<T> {
     return error !== null && error === this.#abortError;
   }
 
-  /** Whether a handler that has returned may have done so only because of {@link signal}. @internal */
-  get mayHaveStoppedEarly(): boolean {
-    return this.#signal?.wasAbortSeen === true;
+  /** A handler that has read {@link signal} may have returned only because of it. @internal */
+  throwIfToldToStop(): void {
+    if (this.#signal?.hasAborted) throw this.#signal.internalSignal.reason;
   }
 
   /** Ends the attempt, and returns which keys the handler may have written. @internal */
   close(): { readonly mayBeDone: boolean; readonly mayHaveProgress: boolean } {
     this.#isClosed = true;
-    this.#signal?.[Symbol.dispose]();
-    this.#lost?.[Symbol.dispose]();
+    for (const signal of [this.#signal, this.#lost]) if (signal !== null) this.#end(signal);
     // A handler that timed out is still running, and may commit `done` until the result is recorded.
     const mayBeDone = this.#done !== null || this.#timeout?.aborted === true;
     return { mayBeDone, mayHaveProgress: this.#hasReported };
@@ -211,8 +208,18 @@ export class Job<T> {
   #lostOr(...others: readonly AbortSignal[]): OwnershipSignal {
     const sources = [this.#timeout ?? [], this.#owner.registration.lost, others].flat();
     const follower = OwnershipSignal.following(...sources);
-    if (this.#isClosed) follower[Symbol.dispose]();
+    if (this.#isClosed) this.#end(follower);
     return follower;
+  }
+
+  /** Tasks that the handler has left running must not work beside the next attempt. */
+  #end(signal: OwnershipSignal): void {
+    signal.abort(() => this.#endedError());
+    signal[Symbol.dispose]();
+  }
+
+  #endedError(): ConclaveError {
+    return new ConclaveError("CLOSED", "not-applied", `job ${this.id}: its handler has ended`);
   }
 
   #isOwned(): Comparison {

@@ -6,7 +6,6 @@ import { runCallback, startTimeout } from "../../lifecycle/run-callback.ts";
 import { type RunningJob, RunningJobs } from "../../lifecycle/running-jobs.ts";
 import type { Section } from "../../lifecycle/section.ts";
 import { ErrorReporter, type NextStep, supervise } from "../../lifecycle/supervisor.ts";
-import { warnOfUnfinishedJob } from "../../lifecycle/unfinished-job.ts";
 import { failIfRefused, runAsSection } from "../../lifecycle/work-context.ts";
 import { JointSignal } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
@@ -61,7 +60,7 @@ export class WorkerLoop<T> {
   readonly #reporter: ErrorReporter;
   readonly #gate: IsolationGate;
   readonly #closing = new AbortController();
-  /** Asks running handlers to stop, when the client's grace period begins. */
+  /** Asks running handlers to stop, at a close, or after the first period of a shutdown. */
   readonly #shutdown = new AbortController();
   readonly #section: Section;
   readonly #ended: Promise<void>;
@@ -82,7 +81,8 @@ export class WorkerLoop<T> {
     this.#attempts = new RunningJobs(queue.context.runtime, subject, "CONCLAVE_WORKER");
     this.#gate = queue.context.singleton(IsolationGate);
     this.#section = queue.context.lifecycle.openHolder({
-      isEndless: true,
+      isEndless: false,
+      callbacks: () => this.#attempts.all,
       describe: () => `a worker of the queue "${this.#queue.keys.name}"`,
       askToStop: (reason) => this.#shutdown.abort(reason),
     });
@@ -205,16 +205,13 @@ export class WorkerLoop<T> {
         timeout?.cancel();
         signal?.throwIfAborted(); // Whatever the handler did afterwards.
         if (end.kind === "threw") throw end.error;
+        current.throwIfToldToStop();
         return end.kind === "returned" ? end.value : undefined;
       };
       const { name } = owner.queue.keys;
       const { traceparent } = header;
       const facts = { kind: "queue", name, attempt: job.attempt, traceparent } as const;
       refuseLazy(await runObserved(facts, handle), "queue", name);
-      // The job of a lost registration runs again.
-      if (job.mayHaveStoppedEarly && !owner.registration.lost.aborted) {
-        warnOfUnfinishedJob(`the job ${JSON.stringify(job.id)} of the queue "${name}"`);
-      }
     } catch (error) {
       // A value that cannot be decoded now will not be decoded in a retry either.
       result = this.#resultOfError(error, header, job?.isAbortError(error) ?? true, owner);
@@ -230,7 +227,8 @@ export class WorkerLoop<T> {
     owner: JobOwner,
   ): AttemptResult {
     const error = this.#textOf(thrown);
-    if (!isFinal && (owner.shutdown.aborted || owner.registration.lost.aborted)) {
+    const isShuttingDown = this.#section.stages.hasReached("grace");
+    if (!isFinal && (isShuttingDown || owner.registration.lost.aborted)) {
       return { kind: "retry", error, delayMs: 0, flags: { first: true }, isSpared: true };
     }
     if (!isFinal) this.#warnOfFailure(thrown);

@@ -26,7 +26,7 @@ export interface ConclaveModuleOptions extends ConnectOptions {
   readonly endpoints?: string | readonly string[] | undefined;
   /** An existing client to use. It is not closed with the application. */
   readonly client?: Client | undefined;
-  /** The time that lock holders, leaders and jobs are given to finish when the application closes. A section that is still running then can take as long again. Default `"10s"`. */
+  /** The length of each of the two periods in which lock holders, leaders and jobs finish when the application closes. Default `"10s"`. */
   readonly grace?: Duration | undefined;
 }
 

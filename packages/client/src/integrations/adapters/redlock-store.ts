@@ -10,7 +10,7 @@ import { type Comparison, compare } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { op } from "../../etcd/kv/op.ts";
 import { PRIORITY } from "../../etcd/transport/transport.ts";
-import type { Section } from "../../lifecycle/section.ts";
+import type { Holder, Section } from "../../lifecycle/section.ts";
 import { sectionsOfTask } from "../../lifecycle/work-context.ts";
 import { ownDeadlines } from "../../ownership/acquisition/acquisition-limit.ts";
 import { LocalQueues } from "../../ownership/waiting/local-queue.ts";
@@ -136,7 +136,8 @@ export class RedlockStore {
     let isKnownFree = isExhausted();
     let result: Result | null = null;
     try {
-      using ending = new JointSignal(signal, first.signal);
+      first.section.isEndless = false; // It ends with the wait.
+      using ending = new JointSignal(signal, first.lost);
       while (result === null) {
         for (const name of isKnownFree ? [] : names)
           await this.#untilFree(client, name, ending.signal);
@@ -152,9 +153,15 @@ export class RedlockStore {
   }
 
   /** Until it is disposed of, counts a lock on a session as held, and calls `onDeleted` if one of its keys is deleted. */
-  guard(client: Client, names: string[], fence: number, onDeleted: () => void): Guard {
+  guard(
+    client: Client,
+    names: string[],
+    fence: number,
+    onDeleted: () => void,
+    askToStop: Holder["askToStop"],
+  ): Guard {
     const stop = new AbortController();
-    const { section, onEnd } = this.#enter(names, fence);
+    const { section, onEnd } = this.#enter(names, fence, askToStop);
     let end = "released";
     const watch = async (name: string): Promise<void> => {
       const options = { from: fence + 1, only: "delete", signal: stop.signal } as const;
@@ -236,10 +243,17 @@ export class RedlockStore {
   }
 
   /** Makes `close({ grace })` wait for a lock, and reports it to observers. `onEnd` ends both. */
-  #enter(names: string[], fence: number): Pick<Tracked, "section" | "onEnd"> {
+  #enter(
+    names: string[],
+    fence: number,
+    askToStop?: Holder["askToStop"],
+  ): Pick<Tracked, "section" | "onEnd"> {
     const describe = () => `the lock "${names.join(", ")}"`;
     const { lifecycle } = this.#context;
-    const section = lifecycle.openHolder({ describe, isEndless: false }, sectionsOfTask(lifecycle));
+    const section = lifecycle.openHolder(
+      { describe, askToStop, isEndless: false },
+      sectionsOfTask(lifecycle),
+    );
     const observed = beginHold("lock", names, fence);
     const onEnd = (end: string): void => {
       section.end();

@@ -324,18 +324,22 @@ export class Redlock extends EventEmitter {
         session.assert(); // The response may have been read after a block.
         return created;
       });
-      using guard = this.#store.guard(client, names, fence, () =>
-        held.abort(() => new LockLostError("LOCK_LOST", "unknown", names.join(", "), "deleted")),
+      using held = OwnershipSignal.following(session.internalSignal);
+      using guard = this.#store.guard(
+        client,
+        names,
+        fence,
+        () =>
+          held.abort(() => new LockLostError("LOCK_LOST", "unknown", names.join(", "), "deleted")),
+        (reason) => held.abort(() => reason),
       );
-      // A routine that starts during the grace period is not asked to stop.
-      const { stages } = guard.section;
-      const shutdown = stages.signalOf(stages.hasReached("grace") ? "finished" : "grace");
-      using held = OwnershipSignal.following(session.internalSignal, shutdown);
       const signal: RedlockAbortSignal = held.signal;
       Object.defineProperty(signal, "error", { get: () => signal.reason });
       const section = this.#lifecycle.openCallback(null, guard.section);
       const [outcome] = await Promise.allSettled([runAsSection(section, () => routine(signal))]);
       guard.stopWatching();
+      // The routine may have returned only because of its signal, and then its job is not done.
+      if (held.hasAborted) for (const each of guard.section.requesters) each.isRefused = true;
       // As in redlock, a lost lock outweighs the result of the routine. In an outage, closing the session releases it.
       const wasHeld =
         !session.internalSignal.aborted &&

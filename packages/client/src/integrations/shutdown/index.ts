@@ -30,8 +30,8 @@ export interface ShutdownOptions {
   /** The signals that end the process. Default `["SIGTERM", "SIGINT"]`. */
   readonly signals?: readonly NodeJS.Signals[] | undefined;
   /**
-   * How long each of these may take: the requests in progress, `onDrained`, the holders of locks,
-   * leaderships and jobs, and `onClosed`. Work that takes longer is named in a warning.
+   * How long each of these may take: the requests in progress, `onDrained`, each of the two periods
+   * for holders and jobs, and `onClosed`. Work that takes longer is named in a warning.
    * Default `"5s"`.
    */
   readonly grace?: Duration | undefined;
@@ -82,17 +82,16 @@ const GRACE_DEFAULT: Duration = "5s";
 const EXIT_DELAY_MIN_MS = 1_000;
 
 /**
- * Shuts an application down when the process receives a signal, in these stages:
+ * Shuts an application down when the process receives a signal:
  *
- * - `draining`: Registrations drain, so that callers choose other instances. Then `server` stops
- *   listening and finishes its requests, and `onDrained` runs.
- * - `grace`: New work is refused, and the `signal` of every hold aborts. Leaders, shards, scheduled
- *   runs, queue jobs and lock holders finish. Lock callbacks and jobs can still acquire locks, and
- *   so can any call that has a hold's `lost` signal.
- * - `extension` and `last-sections`: Work that did so gets up to `grace` again, in which its current
- *   sections can finish.
- * - `finished`: Whatever is still held is released, so that other processes need not wait for a
- *   TTL. Then `onClosed` runs.
+ * 1. Registrations drain, so that callers choose other instances. Then `server` stops listening and
+ *    finishes its requests, and `onDrained` runs.
+ * 2. For up to `grace`, no new work starts, and work in progress continues and gets its locks. The
+ *    signals of leaders, shards, locks from `acquire` and holders that wait in `until()` abort.
+ * 3. The signals of lock callbacks and jobs abort too, and they have up to `grace` again. Only a
+ *    section that began in step 2 gets further locks.
+ * 4. Whatever has no running callback is released, so that other processes need not wait for a
+ *    TTL. Then `onClosed` runs.
  *
  * The signal then takes its default effect and ends the process. If the program listens for the
  * signal too, it has to end the process itself. Otherwise, a second signal ends it at once, unless

@@ -26,7 +26,7 @@ const kinds: readonly (readonly [string, CallLimits])[] = [
 
 test.each(kinds)("an acquisition %s ends with its client", (_title, limits) => {
   const { lifecycle, limit } = newLimit(limits);
-  lifecycle.endWaits();
+  void lifecycle.stopAtOnce(new VirtualClock());
   expect(limit.signal.reason).toMatchObject({ code: "CLOSED" });
 });
 
@@ -35,7 +35,7 @@ test.each(kinds)("an acquisition %s ends with its session or client", (_title, l
     const { lifecycle, limit, session } = newLimit(limits);
     limit.bindTo(session);
     if (end === "session") session.abort("lost");
-    else lifecycle.endWaits();
+    else void lifecycle.stopAtOnce(new VirtualClock());
     const reason = end === "session" ? "lost" : expect.objectContaining({ code: "CLOSED" });
     expect(limit.signal.reason).toEqual(reason);
   }
@@ -65,6 +65,6 @@ test("a finished acquisition is no longer aborted", () => {
   limit[Symbol.dispose]();
   clock.advance(1_000);
   session.abort("lost");
-  lifecycle.endWaits();
+  void lifecycle.stopAtOnce(new VirtualClock());
   expect(limit.signal.aborted).toBe(false);
 });

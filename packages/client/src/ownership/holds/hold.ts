@@ -138,6 +138,7 @@ export class Hold extends Ownership implements AsyncDisposable {
       isEndless: this.isTerm,
       describe: () => this.#describe(),
       askToStop: (reason) => this.askToStop(() => reason),
+      abandon: () => this.#abandon(),
     };
     this.section = context.lifecycle.openHolder(holder, settings.requesters);
     this.kv = new GuardedKv(context, {
@@ -261,6 +262,16 @@ export class Hold extends Ownership implements AsyncDisposable {
   get contended(): Promise<void> {
     this.#contended ??= untilContended(this.#entry, this.ended);
     return this.#contended;
+  }
+
+  /** Resolves when {@link signal} aborts, which a shutdown then does at its start. Never rejects. */
+  override until(): Promise<void> {
+    const refusal = rejectSurplus(arguments, 0);
+    if (refusal !== null) return refusal;
+    const { section } = this;
+    section.isEndless = true;
+    if (section.stages.hasReached("grace")) section.askToStop();
+    return super.until();
   }
 
   /**
@@ -391,6 +402,11 @@ export class Hold extends Ownership implements AsyncDisposable {
     await Promise.allSettled(this.keys.map((key) => deleteIfSame(this.context, key, identity, {})));
   }
 
+  #abandon(): Promise<void> {
+    this.#lose("shutdown");
+    return this.deleteKeys();
+  }
+
   /** Why it was lost, or null. @internal */
   loss(outcome: Outcome = "unknown"): ConclaveError | null {
     return this.isOver && this.#state.kind === "lost" ? this.endError(outcome) : null;
@@ -479,6 +495,11 @@ export class Hold extends Ownership implements AsyncDisposable {
   #stopWatching(): void {
     assert(this.#state.kind === "held", "a hold ends once");
     for (const stop of this.#stops) stop();
+    const { section } = this;
+    if (section.wasAsked && this.wasToldToStop) {
+      for (const requester of section.requesters) requester.isRefused = true;
+    }
+    this.context.lifecycle.onHoldOver(section);
   }
 
   /** @param isRelease false after a loss or during a transfer, which report in other ways */

@@ -37,6 +37,8 @@ export abstract class Ownership {
   readonly #stopped = new OwnershipSignal(() => this.session.checkDeadline());
   readonly #over = new OwnershipSignal(() => this.session.checkDeadline());
   readonly #ended = new OwnershipSignal(() => this.session.checkDeadline());
+  /** Which signals the owner has read. */
+  readonly #taken = { signal: false, lost: false };
   #hasEnded = false;
   /** False if {@link signal} had aborted before the end, and so cannot tell of a loss. */
   #wasStoppedByEnd = true;
@@ -49,11 +51,12 @@ export abstract class Ownership {
 
   /**
    * Tells the work to stop. It aborts when the ownership ends, like {@link lost}. It also aborts earlier, while the ownership
-   * is still valid: when the client starts to close ({@link Client.close} with a `grace`), when the `signal` of {@link
+   * is still valid: when the client closes ({@link Client.close}), when the `signal` of {@link
    * Election.lead} or {@link Shards.run} aborts, or when a term or a shard has to move to another process.
    */
   get signal(): AbortSignal {
     this.isObserved = true;
+    this.#taken.signal = true;
     return this.#stopped.signal;
   }
 
@@ -74,7 +77,6 @@ export abstract class Ownership {
    *
    * Use it for calls that must not be interrupted, such as a payment: during a deploy,
    * {@link signal} aborts while they are still protected.
-   * A lock request or another wait that has this signal continues during the grace period.
    *
    * @example
    * ```ts
@@ -90,6 +92,7 @@ export abstract class Ownership {
    */
   get lost(): AbortSignal {
     this.isObserved = true;
+    this.#taken.lost = true;
     const { signal } = this.#over;
     holderSignals.set(signal, this);
     return signal;
@@ -99,6 +102,12 @@ export abstract class Ownership {
   get ended(): AbortSignal {
     this.isObserved = true;
     return this.#ended.signal;
+  }
+
+  /** Whether a signal that the owner has read has aborted. Does not check the clock. @internal */
+  get wasToldToStop(): boolean {
+    const { signal, lost } = this.#taken;
+    return (signal && this.#stopped.hasAborted) || (lost && this.#over.hasAborted);
   }
 
   /** Whether it was released or lost. @internal */

@@ -139,7 +139,8 @@ export async function lead(
       const { clock } = context.runtime;
       const hasSuccessor = (limit: AbortSignal) => hasOtherLeader(context, name, term.key, limit);
       const protection = { held: term, kind: "election", name, hasSuccessor } as const;
-      const call = () => runProtected(context, protection, () => body(term));
+      const call = () =>
+        term.section.lead(() => runProtected(context, protection, () => body(term)));
       let end = await runCallback(clock, call, term.ending, graceMs);
       if (end.kind === "overran") {
         const { onOverrun = "wait" } = options;

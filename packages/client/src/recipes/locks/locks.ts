@@ -92,10 +92,13 @@ export class Locks {
   readonly #context: ClientContext;
   /** Locks whose release in the background has no response yet. */
   readonly #releasing = new Set<Lock>();
+  /** Only the program's locks from `acquire` have work under them that a shutdown cannot see. */
+  readonly #isOfProgram: boolean;
 
   /** @internal */
-  constructor(context: ClientContext) {
+  constructor(context: ClientContext, user: "program" | "sdk" = "sdk") {
     this.#context = context;
+    this.#isOfProgram = user === "program";
   }
 
   /**
@@ -151,6 +154,7 @@ export class Locks {
     if (refusal !== null) return refusal;
     const { lifecycle } = this.#context;
     const rules = this.acquire === ownAcquire ? LOCK_RULES : REQUEST_RULES;
+    if (!this.#isOfProgram) return this.#acquire(name, options, rules);
     return acquireForTask(lifecycle, name, () => this.#acquire(name, options, rules), sectionOf);
   }
 
@@ -191,6 +195,7 @@ export class Locks {
   try(name: LockName, options: LockOptions = {}): Promise<Lock | null> {
     const refusal = rejectSurplus(arguments, 2, USE_REQUEST);
     if (refusal !== null) return refusal;
+    if (!this.#isOfProgram) return this.#try(name, options);
     return acquireForTask(this.#context.lifecycle, name, () => this.#try(name, options), sectionOf);
   }
 

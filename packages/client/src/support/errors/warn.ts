@@ -24,7 +24,6 @@ export type WarningCode =
   | "CONCLAVE_TLS"
   | "CONCLAVE_TRANSACT_CONFLICTS"
   | "CONCLAVE_TRANSACT_UNAWAITED"
-  | "CONCLAVE_UNFINISHED_JOB"
   | "CONCLAVE_WORKER";
 
 /** Identifies the repetitions of a warning, which are dropped. */

@@ -196,7 +196,8 @@ export async function runOnce(
       environment,
       release: releaseOf(args, current.lock.key),
     });
-    if (end.loss === null && end.code === 0)
+    // A command that was told to stop can exit with 0 before it has finished.
+    if (end.loss === null && end.code === 0 && !signals.isTerminating)
       return { host: hostname(), at: host.now().toISOString() };
     const failure = new CommandFailure(end);
     // The command was interrupted and did not fail by itself. A waiter takes over; this process does not restart it.
@@ -213,7 +214,8 @@ export async function runOnce(
     }
     return exitCodes.succeeded;
   } catch (error) {
-    if (error instanceof CommandFailure) return codeOf(error.end, host);
+    // Exit code 0 would imply that the command is done.
+    if (error instanceof CommandFailure) return codeOf(error.end, host) || signals.exitCode;
     if (signals.first !== null) return signals.exitCode;
     if (giveUp.signal.reason === TIMED_OUT)
       throw await notInTimeError(client, args, onceKeys(name).lock);

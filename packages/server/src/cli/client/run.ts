@@ -54,6 +54,8 @@ export class ForwardedSignals implements Disposable {
   readonly #others: NodeJS.Signals[] = ["SIGQUIT", "SIGUSR1", "SIGUSR2"];
   #forward: ((signal: NodeJS.Signals) => void) | null = null;
   first: NodeJS.Signals | null = null;
+  /** Whether one of them has asked the command to end. */
+  isTerminating = false;
 
   constructor(host: ProcessHost) {
     if (!isHangupIgnored(host.environment)) this.#others.push("SIGHUP");
@@ -65,6 +67,7 @@ export class ForwardedSignals implements Disposable {
     // Every conclave command ignores SIGUSR1 unless it has a command to forward it to.
     if (signal === "SIGUSR1" && this.#forward === null) return;
     this.first ??= signal;
+    this.isTerminating ||= TERMINATING.includes(signal);
     this.#stop.abort();
     this.#forward?.(signal);
   };

@@ -54,7 +54,7 @@ export interface ShardRunOptions {
   readonly capacity?: number | undefined;
   /** Metadata that {@link ShardOwners} reports for the worker's shards, such as its address. At most 16 KiB of JSON. */
   readonly meta?: Json | undefined;
-  /** How long a body may take to end after its signal aborts. Then the shard is lost and moves anyway. Default `"30s"`. */
+  /** How long a body may take to end after its signal aborts. Then the shard is lost and moves anyway. Default: no limit. */
   readonly grace?: Duration | undefined;
   /** How often a failing body is restarted here before the shard is tried on another worker. Default: 3, or 1 if most bodies fail slowly. */
   readonly retries?: number | undefined;
@@ -77,7 +77,8 @@ export interface ResolvedRunOptions extends Pick<WorkerRecord, "weight" | "capac
   readonly signal: AbortSignal | undefined;
   readonly name: string | null;
   readonly rejoinDelayMs: number;
-  readonly graceMs: number;
+  /** Null for no limit. */
+  readonly graceMs: number | null;
   /** Null: the default. */
   readonly retries: number | null;
   readonly settleMs: number;
@@ -155,7 +156,7 @@ export function resolveRun(options: ShardRunOptions, ttlMs: number): ResolvedRun
     weight,
     capacity,
     meta: JSON.parse(meta),
-    graceMs: durationMs(options.grace ?? "30s", "grace"),
+    graceMs: options.grace == null ? null : durationMs(options.grace, "grace"),
     retries,
     settleMs: settleMsOf(options.settle, ttlMs),
     onError: options.onError ?? undefined,

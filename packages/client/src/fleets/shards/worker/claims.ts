@@ -109,6 +109,7 @@ export class Claims {
     const section = context.lifecycle.openHolder({
       isEndless: true,
       describe: () => this.#describeOwned(),
+      callbacks: () => [...this.#owned.values()],
     });
     const onLost = () => {
       session.reportLost(this.#describeOwned());
@@ -124,14 +125,26 @@ export class Claims {
       this.assign(record.rejoinDelayMs > 0 ? [] : [...this.#assigned]);
       timers.push(clock.setTimer(REASSIGN_WAIT_MS, () => this.assign([]), true));
     };
-    const stops = [onAbort(session.internalSignal, onLost), onAbort(term.signal, onEnding)];
+    const stopAll = () => {
+      if (this.#phase === "working") onEnding();
+      this.assign([]);
+    };
+    const stops = [
+      onAbort(session.internalSignal, onLost),
+      onAbort(term.signal, onEnding),
+      onAbort(context.lifecycle.stages.signalOf("stopping"), stopAll),
+    ];
     using active = new JointSignal(session.internalSignal, this.#over.signal);
     const supervision = { signal: active.signal, reporter, delay: FOREGROUND_DELAY };
     void supervise(context, supervision, () => this.#watch(active.signal));
     const stopClosing = onAbort(context.closed, () => this.#over.abort());
     const steps = { ...supervision, signal: this.#over.signal };
-    const working = supervise(context, steps, () => this.#step()).then(() => {
-      if (context.closed.aborted) this.#onSessionLost();
+    const working = supervise(context, steps, () => this.#step()).then(async () => {
+      if (context.closed.aborted) {
+        // A body that outlasts the client keeps its shard for as long as the session lasts.
+        await Promise.all([...this.#owned.values()].map((shard) => untilOver(shard)));
+        this.#onSessionLost();
+      }
       this.#over.abort();
       for (const stop of [...stops, stopClosing]) stop();
       for (const timer of timers) timer.cancel();
@@ -445,4 +458,8 @@ export class Claims {
     }
     return 0;
   }
+}
+
+function untilOver(shard: Shard): Promise<void> {
+  return new Promise((resolve) => void onAbort(shard.ended, () => resolve()));
 }

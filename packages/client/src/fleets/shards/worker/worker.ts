@@ -22,6 +22,9 @@ import { type ShardBody, ShardRunner } from "./runner.ts";
 import { DefinitionMirror, serve } from "./serve.ts";
 import type { Shard } from "./shard.ts";
 
+/** How long a predecessor without a `grace` may take to stop before its name is reported. ms */
+const USUAL_STOP_MS = 30_000;
+
 /** One call of `Shards.run`. It rejects at once if a body works beside the shard's next owner. */
 export async function runWorker(
   context: ClientContext,
@@ -160,12 +163,12 @@ async function register(
   context: ClientContext,
   { keys, name, reporter }: Worker,
   record: WorkerRecord,
-  graceMs: number,
+  graceMs: number | null,
   signal: AbortSignal,
 ): Promise<Term> {
   const election = new Election(context, keys.worker(name), {});
   // A predecessor that has crashed is gone after one TTL, and one that is stopping after its grace period.
-  const warnAfterMs = 2 * context.sessions.shared.ttlMs + graceMs;
+  const warnAfterMs = 2 * context.sessions.shared.ttlMs + (graceMs ?? USUAL_STOP_MS);
   const timer = context.runtime.clock.setTimer(warnAfterMs, async () => {
     const candidates = await election.candidates({ signal }).catch(() => []);
     const problem = `already has a running worker ${JSON.stringify(name)}; this one waits until it stops, so give each process its own name`;
