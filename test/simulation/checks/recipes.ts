@@ -20,8 +20,10 @@ type Log = Pick<Replay, "model" | "leaseEnds">;
 /** The checks that need the committed log. The SDK's keys may begin with a namespace. */
 export function checkRecipes(history: RecipeHistory, log: Log, times: LeaseTimes): void {
   for (const hold of history.serviceHolds) checkServiceHold(hold, log);
-  checkGenerations(history.barrierCalls, log.model);
-  checkPhases(history.barrierCalls, log, times);
+  const rounds = trippedRounds(log.model);
+  const calls = history.barrierCalls.map((call) => withOrdinal(call, rounds));
+  checkGenerations(calls, new Map(rounds.map(({ ordinal, arrivals }) => [ordinal, arrivals])));
+  checkPhases(calls, log, times);
   checkTransfers(history.transfers, log.model);
 }
 
@@ -64,14 +66,32 @@ function isAmong(call: BarrierCall, arrivals: readonly Arrival[]): boolean {
   );
 }
 
-/** The keys that each generation counted, if it tripped. */
-function countedArrivals(model: ReferenceModel): ReadonlyMap<number, readonly Arrival[]> {
-  const counted = new Map<number, readonly Arrival[]>();
-  let after = 0;
+interface TrippedRound {
+  readonly generation: number;
+  /** Like the generation, but it does not start again after an idle barrier was deleted. */
+  readonly ordinal: number;
+  /** The keys that it counted. */
+  readonly arrivals: readonly Arrival[];
+}
+
+function withOrdinal(call: BarrierCall, rounds: readonly TrippedRound[]): BarrierCall {
+  const possible = rounds.filter(({ generation }) => generation === call.generation);
+  const round = possible.find(({ arrivals }) => isAmong(call, arrivals)) ?? possible[0];
+  return { ...call, generation: round?.ordinal ?? call.generation };
+}
+
+function trippedRounds(model: ReferenceModel): readonly TrippedRound[] {
+  const counted: TrippedRound[] = [];
+  let [after, ordinal, offset] = [0, 0, 0];
   const roundRevisions: number[] = [];
   for (const { key, pair } of model.ledger) {
-    if (pair === null || !key.endsWith(`${BARRIER}/rounds`)) continue;
+    if (!key.endsWith(`${BARRIER}/rounds`)) continue;
+    if (pair === null) {
+      offset = ordinal;
+      continue;
+    }
     const { generation, upTo, tripped } = JSON.parse(pair.value).at(-1);
+    ordinal = offset + generation;
     const arrivals = [...(model.states[upTo]?.values() ?? [])]
       .filter((each) => each.key.includes(`${BARRIER}/`) && each.create > after)
       .map((each) => ({
@@ -80,7 +100,7 @@ function countedArrivals(model: ReferenceModel): ReadonlyMap<number, readonly Ar
         createRevision: each.create,
         roundRevision: roundRevisions.findLast((revision) => revision < each.create) ?? 0,
       }));
-    if (tripped) counted.set(generation, arrivals);
+    if (tripped) counted.push({ generation, ordinal, arrivals });
     after = upTo;
     roundRevisions.push(pair.mod);
   }
@@ -88,8 +108,10 @@ function countedArrivals(model: ReferenceModel): ReadonlyMap<number, readonly Ar
 }
 
 /** B1: a generation trips only with every party. B2: its parties agree on the outcome. */
-function checkGenerations(calls: readonly BarrierCall[], model: ReferenceModel): void {
-  const counted = countedArrivals(model);
+function checkGenerations(
+  calls: readonly BarrierCall[],
+  counted: ReadonlyMap<number, readonly Arrival[]>,
+): void {
   /** Each of these explains one arrival that its party did not learn of. */
   const unknown = new Set(calls.filter(({ outcome }) => outcome === "unknown"));
   for (const [generation, arrivals] of counted) {

@@ -1,7 +1,7 @@
 // @module-tag locks
 // @module-tag needs/cpu
 
-/** Common mistakes cause a warning that names the cause, and do not end the process. */
+/** Common mistakes cause an error or, in background work, a warning that names the cause. */
 import { once } from "node:events";
 import { type Client, ConclaveError } from "@conclave/client";
 import { simulate } from "@conclave/testing";
@@ -26,21 +26,26 @@ async function* generator() {}
 
 const withStack = (line: string): unknown => expect.stringMatching(`^${line}\\n +at `);
 
-test.each<[string, (client: Client) => unknown]>([
+test.each<[string, (client: Client) => Promise<unknown>]>([
   ['lock "a" returned a generator', (client) => client.locks.request("a", generator)],
   ['lock "a" returned an Observable', (client) => client.locks.request("a", () => of(1))],
-  ['job "a" returned an Observable', (client) => client.once("a", () => of(1)).catch(() => {})],
+  ['job "a" returned an Observable', (client) => client.once("a", () => of(1))],
   ['election "a" returned a generator', (client) => client.election("a").lead(generator as never)],
-  ['shards "a" returned a generator', (client) => client.shards("a", { count: 1 }).run(generator)],
+])("the call rejects because the callback of the %s", (text, program) =>
+  simulate({ members: 1 }, (sim) => expect(program(sim.client())).rejects.toThrow(text)),
+);
+
+test.each<[string, (client: Client) => unknown]>([
+  ["a shard", (client) => client.shards("a", { count: 1 }).run(generator)],
   [
-    'queue "a" returned a generator',
+    "a queue",
     async (client) => {
       await client.queue("a").add(1);
       client.queue("a").work(generator);
     },
   ],
-])("a warning says that the callback of the %s", async (text, program) => {
-  expect(await warningsOf(program)).toContainEqual(expect.stringContaining(text));
+])("the callback of %s fails if it returns a generator", async (_, program) => {
+  expect(await warningsOf(program)).toContainEqual(expect.stringContaining("returned a generator"));
 });
 
 test("results that start no work cause no warning", async () => {
@@ -51,32 +56,35 @@ test("results that start no work cause no warning", async () => {
 });
 
 test.each([
-  ["0 12 * * ? *", "UTC", [/"0 12 \* \* \? \*".*AWS/]],
-  ["0 12 ? * 2 *", "UTC", [/AWS/]],
-  ["0 12 * * *", "BST", [/"BST".*Asia\/Dhaka/]],
-  ["0 0 12 * * ?", "CET", []],
-  ["0 0 12 ? * MON", "JST", []],
-  ["0 12 * * ?", "Europe/London", []],
-])("the pattern %s in %s causes the warnings %s", async (cron, timezone, expected) => {
+  ["0 12 * * ? *", "UTC", /"0 12 \* \* \? \*".*AWS/],
+  ["0 12 ? * 2 *", "UTC", /AWS/],
+  ["0 12 * * *", "BST", /"BST".*Asia\/Dhaka/],
+])("the pattern %s in %s is refused", (cron, timezone, message) =>
+  simulate({ members: 1 }, async (sim) => {
+    expect(() => sim.client().schedule("job", cron, () => {}, { timezone })).toThrow(message);
+  }),
+);
+
+test.each([
+  ["0 0 12 * * ?", "CET"],
+  ["0 0 12 ? * MON", "JST"],
+  ["0 12 * * ?", "Europe/London"],
+])("the pattern %s in %s is accepted", async (cron, timezone) => {
   const program = (client: Client) => client.schedule("job", cron, () => {}, { timezone }).next();
-  expect(await warningsOf(program)).toEqual(expected.map((each) => expect.stringMatching(each)));
+  expect(await warningsOf(program)).toEqual([]);
 });
 
-test("an invalid pattern goes to onError", async () => {
-  const onError = vi.fn();
-  await warningsOf((client) => client.schedule("job", "0 25 * * *", () => {}, { onError }));
-  expect(onError.mock.calls).toEqual([
-    [expect.any(TypeError), { name: "job", moment: expect.any(Date) }],
-  ]);
-});
-
-test("the invalid pattern of a shard causes a warning if there is no onError", async () => {
+test("the invalid pattern of one tenant ends only that tenant's callback", async () => {
+  const working = new Set<string>();
   const program = (client: Client) =>
-    client.shards("tenants", { ids: ["acme"] }).run((shard) => {
-      client.schedule(shard.id, "0 25 * * *", () => {}, { signal: shard.signal });
+    client.shards("tenants", { ids: ["acme", "globex"] }).run((shard) => {
+      const pattern = shard.id === "acme" ? "0 25 * * *" : "0 * * * *";
+      client.schedule(shard.id, pattern, () => {}, { signal: shard.signal, timezone: "UTC" });
+      working.add(shard.id);
       return shard.until();
     });
-  expect(await warningsOf(program)).toEqual([expect.stringMatching(/"acme" will not run.*0 25/)]);
+  expect(await warningsOf(program)).toEqual([expect.stringMatching(/"acme" of .* failed.*0 25/)]);
+  expect([...working]).toEqual(["globex"]);
 });
 
 test("the warning about a failed callback names its shard", async () => {

@@ -14,34 +14,16 @@ import {
   OnShard,
 } from "@conclave/client/nestjs";
 import { type Simulation, simulate } from "@conclave/testing";
-import { Controller, Get, Module, Post, Sse } from "@nestjs/common";
+import { Controller, Module } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
-import {
-  BehaviorSubject,
-  concatMap,
-  defer,
-  filter,
-  finalize,
-  from,
-  lastValueFrom,
-  mergeAll,
-  mergeMap,
-  NEVER,
-  type Observable,
-  of,
-  Subject,
-  take,
-  throwError,
-} from "rxjs";
+import { of, Subject, take } from "rxjs";
 import { expect, expectTypeOf, test, vi } from "vitest";
 import { releasedClient } from "./released-sdks.ts";
 
 interface Running {
   readonly sim: Simulation;
   readonly client: Client;
-  call(): Promise<Observable<unknown>>;
-  /** Calls a route that forwards to the method. */
-  route(name: "get" | "post" | "sse"): Observable<unknown>;
+  call(): Promise<unknown>;
   heldCount(): Promise<number>;
   close(): Promise<void>;
 }
@@ -52,7 +34,7 @@ interface ClientChoice {
   readonly isOwned?: boolean;
 }
 
-/** Runs an application with this method, and routes that call it. */
+/** Runs an application with this method. */
 async function withMethod(
   decorators: MethodDecorator[],
   method: (client: Client) => unknown,
@@ -69,15 +51,9 @@ async function withMethod(
   const descriptor = Object.getOwnPropertyDescriptor(Service.prototype, "work")!;
   for (const decorate of decorators) decorate(Service.prototype, "work", descriptor);
   Object.defineProperty(Service.prototype, "work", descriptor);
-  const call = async () => app.get(Service).work() as Observable<unknown>;
-  class Routes {}
-  for (const [name, decorate] of Object.entries({ get: Get(), post: Post(), sse: Sse("events") })) {
-    const handler = { value: () => from(call()).pipe(mergeAll()), configurable: true };
-    decorate(Routes.prototype, name, handler);
-    Object.defineProperty(Routes.prototype, name, handler);
-  }
-  const controllers = [Service, Routes];
-  for (const controller of controllers) Controller()(controller);
+  const call = async () => app.get(Service).work();
+  const controllers = [Service];
+  Controller()(Service);
   class App {}
   const conclave = await ConclaveModule.forRoot(isOwned ? {} : { client });
   const others = conclave.providers.filter(({ provide }) => provide !== CONCLAVE);
@@ -87,101 +63,26 @@ async function withMethod(
   const app = await NestFactory.create(App, { logger: false });
   await sim.run(async () => {
     await app.init();
-    const route = (name: string) => Reflect.get(app.get(Routes), name)();
     const heldCount = async () => {
       await sim.sleep(100);
       return (await client.locks.query()).held.length;
     };
-    await body({ sim, client, call, route, heldCount, close: () => app.close() }).finally(() =>
+    await body({ sim, client, call, heldCount, close: () => app.close() }).finally(() =>
       app.close(),
     );
   });
 }
 
-test("@Lock covers a method and its Observable with one hold", () => {
-  let charges = 0;
-  const pay = (client: Client) =>
-    charges > 0 ? of("paid before") : defer(() => client.sleep("1s").then(() => (charges += 1)));
-  return withMethod([Lock("order")], pay, async ({ call, heldCount }) => {
-    const answers = await Promise.all([1, 2, 3].map(async () => lastValueFrom(await call())));
-    expect([answers, await heldCount()]).toEqual([[1, "paid before", "paid before"], 0]);
-  });
-});
-
-test("@Lock keeps the lock only while its Observable has a subscriber", () =>
-  withMethod(
-    [Lock("order")],
-    () => NEVER,
-    async ({ client, call, heldCount }) => {
-      const observable = await call();
-      expect(await heldCount()).toBe(0);
-      const [holding, waiting] = [observable.subscribe(), observable.subscribe()];
-      expect(await heldCount()).toBe(1);
-      waiting.unsubscribe();
-      expect([await heldCount(), (await client.locks.query()).pending]).toEqual([1, []]);
-      holding.unsubscribe();
-      expect(await heldCount()).toBe(0);
-    },
-  ));
-
-test("@Lock passes on the error of an Observable, and releases", () =>
-  withMethod(
-    [Lock("order")],
-    () => throwError(() => "declined"),
-    async ({ call, heldCount }) => {
-      await expect(lastValueFrom(await call())).rejects.toBe("declined");
-      expect(await heldCount()).toBe(0);
-    },
-  ));
-
-test("@Lock unsubscribes with an error when its lock is lost", () => {
-  const onEnd = vi.fn();
-  return withMethod(
-    [Lock("order")],
-    () => NEVER.pipe(finalize(onEnd)),
-    async ({ client, call }) => {
-      const failure = lastValueFrom(await call()).catch(({ code }) => code);
-      await client.kv.deleteAll("order/");
-      expect([await failure, onEnd.mock.calls.length]).toEqual(["LOCK_LOST", 1]);
-    },
-  );
-});
-
-test("the work of an Observable can reenter its @Lock", () => {
-  const options = { reentrant: true };
-  const work = ({ locks }: Client) => defer(() => locks.request("order", options, () => "inside"));
-  return withMethod([Lock("order", options)], work, async ({ call }) => {
-    expect(await lastValueFrom(await call())).toBe("inside");
-  });
-});
-
-test.each([
-  ["above", [Lock("events"), Sse()]],
-  ["below", [Sse(), Lock("events")]],
-])("a route with @Sse %s @Lock keeps no lock for its events", (_, decorators) =>
-  withMethod(
-    decorators,
-    () => NEVER,
-    async ({ call, heldCount }) => {
-      const subscription = (await call()).subscribe();
-      expect(await heldCount()).toBe(0);
-      subscription.unsubscribe();
-    },
-  ),
+test.each<[string, () => unknown]>([
+  ["an Observable", () => of(1)],
+  ["an Observable", () => new Subject().pipe(take(1))],
+  ["a generator", function* () {}],
+])("@Lock rejects if its method returns %s, and releases", (what, method) =>
+  withMethod([Lock("order")], method, async ({ call, heldCount }) => {
+    await expect(call()).rejects.toThrow(`returned ${what}`);
+    expect(await heldCount()).toBe(0);
+  }),
 );
-
-test("an @Sse route streams the Observable of another method's @Lock to several callers", () => {
-  const [events, onEvent] = [new Subject<string>(), vi.fn()];
-  const feed = () => defer(() => events);
-  return withMethod([Lock("events")], feed, async ({ sim, route, heldCount }) => {
-    const subscriptions = [1, 2].map(() => route("sse").subscribe(onEvent));
-    await sim.sleep("1s");
-    events.next("event");
-    expect([onEvent.mock.calls.length, await heldCount()]).toEqual([2, 0]);
-    for (const subscription of subscriptions) subscription.unsubscribe();
-    expect(events.observed).toBe(false);
-  });
-});
 
 test("@Lock returns the read-only view of a Subject unchanged", () => {
   const events = new Subject().asObservable();
@@ -192,150 +93,18 @@ test("@Lock returns the read-only view of a Subject unchanged", () => {
   );
 });
 
-test.each<[string, () => Observable<unknown>, RegExp | null, number]>([
-  [
-    "a pipe from a Subject",
-    () => new BehaviorSubject(1).pipe(filter(Boolean)),
-    /does not cover it/,
-    0,
-  ],
-  [
-    "a pipe from its view",
-    () => new Subject().asObservable().pipe(take(1)),
-    /"order" covers it/,
-    1,
-  ],
-  ["a Subject", () => new Subject(), null, 0],
-  ["its view", () => new Subject().asObservable(), null, 0],
-  ["another pipe", () => NEVER.pipe(take(1)), null, 1],
-])("@Lock warns once about %s only if its intent is unclear", async (_, method, effect, held) => {
-  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-  await withMethod([Lock("order")], method, async ({ call, heldCount }) => {
-    await call();
-    const subscription = (await call()).subscribe();
-    expect(await heldCount()).toBe(held);
-    subscription.unsubscribe();
-  });
-  const warnings =
-    effect === null ? [] : [[expect.stringMatching(effect), { code: "CONCLAVE_NEST" }]];
-  expect(warn.mock.calls).toEqual(warnings);
-});
-
-test.each([
-  ["the method of the route", [Lock("events"), Sse()]],
-  ["a method that it calls", [Lock("events")]],
-])("a pipe from a Subject causes no warning in an @Sse route, from %s", async (_, decorators) => {
-  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-  const events = () => new Subject().pipe(filter(Boolean));
-  await withMethod(decorators, events, async ({ sim, call, route }) => {
-    const subscription = (decorators.length === 2 ? await call() : route("sse")).subscribe();
-    await sim.sleep("1s");
-    subscription.unsubscribe();
-  });
-  expect(warn.mock.calls).toEqual([]);
-});
-
-test("an Observable that needs its own @Lock is reported as a possible deadlock", async () => {
-  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-  const work = ({ locks }: Client) =>
-    of(1).pipe(concatMap(() => locks.request("order", { timeout: "10s" }, () => {})));
-  await withMethod([Lock("order")], work, async ({ call, heldCount }) => {
-    await expect(lastValueFrom(await call())).rejects.toMatchObject({ code: "TIMEOUT" });
-    expect(await heldCount()).toBe(0);
-  });
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining('"order"'), {
-    code: "CONCLAVE_DEADLOCK",
-  });
-});
-
-test("an Observable can use its own @Lock if both requests are reentrant", () => {
-  const options = { reentrant: true };
-  const work = ({ locks }: Client) =>
-    of(1).pipe(concatMap(() => locks.request("order", options, () => "paid")));
-  return withMethod([Lock("order", options)], work, async ({ call }) => {
-    expect(await lastValueFrom(await call())).toBe("paid");
-  });
-});
-
-test.each<[string, (step: () => Promise<void>) => unknown]>([
-  ["an async method", (step) => step()],
-  ["an Observable", (step) => defer(step)],
-])("a request for its own @Lock that %s does not await is granted afterwards", (_, resultOf) => {
-  let later: Promise<string> | undefined;
-  const work = (client: Client) =>
-    resultOf(async () => {
-      later = client.locks.request("order", () => "granted");
-      await client.sleep("20s");
-    });
-  return withMethod([Lock("order")], work, async ({ call }) => {
-    using _warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-    await lastValueFrom((await call()) ?? of(null));
-    expect(await later).toBe("granted");
-  });
-});
-
-test("the subscriber of a long Observable can wait for the same @Lock", () => {
-  const work = (client: Client) => of(10, 20_000).pipe(concatMap((ms) => client.sleep(ms)));
-  return withMethod([Lock("order")], work, async ({ client, call }) => {
-    using _warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-    const request = () => client.locks.request("order", () => "granted");
-    expect(await lastValueFrom((await call()).pipe(mergeMap(request)))).toBe("granted");
-  });
-});
-
-test("the retry of a POST whose caller has hung up waits for the work under @Lock", () => {
-  let charges = 0;
-  const pay = (client: Client) =>
-    charges > 0 ? of("paid before") : defer(() => client.sleep("5s").then(() => (charges += 1)));
-  return withMethod([Lock("order")], pay, async ({ sim, route }) => {
-    const first = route("post").subscribe();
-    await sim.sleep("1s");
-    first.unsubscribe();
-    expect([await lastValueFrom(route("post")), charges]).toEqual(["paid before", 1]);
-  });
-});
-
-test.each([
-  ["get", "at once", 0],
-  ["post", "after a minute", 1],
-] as const)("an endless %s whose caller has hung up releases its @Lock %s", (name, _, expected) =>
-  withMethod(
-    [Lock("order")],
-    () => NEVER,
-    async ({ sim, route, heldCount }) => {
-      const subscription = route(name).subscribe();
-      await sim.sleep("1s");
-      subscription.unsubscribe();
-      expect(await heldCount()).toBe(expected);
-      await sim.sleep("1m");
-      expect(await heldCount()).toBe(0);
-    },
-  ),
-);
-
-test.each([
-  ["@OnLeader", OnLeader("relay")],
-  ["@OnShard", OnShard("feeds", { count: 1 })],
-])("%s stays subscribed until it is asked to stop", async (_, decorator) => {
-  const [onStart, onEnd] = [vi.fn(() => NEVER), vi.fn()];
-  await withMethod(
+test("a run of @ClusterCron that returns an Observable is not done", () => {
+  const decorator = ClusterCron("* * * * * *", { onError: () => {} });
+  return withMethod(
     [decorator],
-    () => defer(onStart).pipe(finalize(onEnd)),
-    async ({ sim }) => {
-      await sim.sleep("20s");
-      expect([onStart.mock.calls.length, onEnd.mock.calls.length]).toEqual([1, 0]);
+    () => of("sent"),
+    async ({ sim, client }) => {
+      await sim.sleep("3s");
+      const records = (await client.kv.getAll("conclave.jobs/run/")).items.map(({ text }) => text);
+      expect(records).toContainEqual(expect.stringMatching(/"failed".*returned an Observable/));
+      expect(records).not.toContainEqual(expect.stringContaining('"done"'));
     },
   );
-  expect(onEnd).toHaveBeenCalledOnce();
-});
-
-test("@ClusterCron records the last value of an Observable", () => {
-  const work = (client: Client) => defer(() => client.sleep(500).then(() => "sent"));
-  return withMethod([ClusterCron("* * * * * *")], work, async ({ sim, client }) => {
-    await sim.sleep("3s");
-    const { items } = await client.kv.getAll({ prefix: "" });
-    expect(items.map(({ text }) => text)).toContainEqual(expect.stringMatching(/"done".*sent/));
-  });
 });
 
 test("a long job stops between two sections while the application closes, and requests get their locks", () => {
@@ -392,9 +161,9 @@ test("an application does not wait for a lock that its job has kept after return
 });
 
 test("the decorators work with a client of the last release", () => {
-  const work = vi.fn((client: Client) => defer(() => client.sleep(100).then(() => "paid")));
+  const work = vi.fn((client: Client) => client.sleep(100).then(() => "paid"));
   const check = async ({ sim, call }: Running) => {
-    expect(await lastValueFrom(await call())).toBe("paid");
+    expect(await call()).toBe("paid");
     await sim.sleep("2s");
     expect(work.mock.calls.length).toBeGreaterThan(1);
   };

@@ -222,21 +222,28 @@ describe("a registration that would harm Traefik, or cannot be reached", () => {
       ]);
     }));
 
+  test.each([
+    ["0.0.0.0:80", "wildcard"],
+    ["http://[::]:80", "wildcard"],
+    [":::80", "wildcard"],
+    [":80", "wildcard"],
+    ["010.0.0.5:80", "means 8.0.0.5"],
+    ["10.5:80", "means 10.0.0.5"],
+    ["10.0.0.5:undefined", "lacks its host or its port"],
+    ["undefined:80", "lacks its host or its port"],
+    ["10.0.0.5:0", "lacks its host or its port"],
+  ])("is refused at %s", (addr, message) =>
+    simulate(ONE_MEMBER, async (sim) => {
+      await expect(sim.client().services.register("web", { addr })).rejects.toThrow(message);
+    }),
+  );
+
   test("succeeds with a warning", () =>
     simulate(ONE_MEMBER, async (sim) => {
       const [client, warned] = [sim.client(), warnings()];
       for (const [service, addr, warning] of [
-        ["web", "0.0.0.0:80", "wildcard"],
-        ["web", "http://[::]:80", "wildcard"],
-        ["web", ":::80", "wildcard"],
-        ["web", ":80", "wildcard"],
-        ["web", "010.0.0.5:80", "means 8.0.0.5"],
-        ["web", "10.5:80", "means 10.0.0.5"],
         ["web", "::1:8080", "brackets"],
         ["web", "http://fe80::1:8080/api", "brackets"],
-        ["web", "10.0.0.5:undefined", "cannot be called"],
-        ["web", "undefined:80", "cannot be called"],
-        ["web", "10.0.0.5:0", "cannot be called"],
         ["web", "web", null],
         ["web", "mongodb://a:1,b:2", null],
         ["web ", "a:1", "white space"],

@@ -170,16 +170,14 @@ test("a check of a name that was never held warns", () =>
     expect(warnings()).toEqual([expect.stringContaining('("seat") has checked nothing')]);
   }));
 
-test("the fence of a token warns until the server has confirmed it", () =>
+test("the fence of a token cannot be read until the server has confirmed it", () =>
   simulate({ members: 1 }, async (sim) => {
-    const warnings = collectWarnings("CONCLAVE_UNCONFIRMED_FENCE");
     const { locks } = sim.client();
     const { token, fence } = await locks.acquireFor("job", "1m");
     const verified = locks.fromToken("job", token);
     await verified.verify();
-    expect([{ ...verified }, warnings()]).toEqual([{ name: "job", fence }, []]);
-    expect(locks.fromToken("job", token).fence).toEqual(fence);
-    expect(warnings()).toEqual([expect.stringContaining("locks.resume(name, token)")]);
+    expect({ ...verified }).toEqual({ name: "job", fence });
+    expect(() => locks.fromToken("job", token).fence).toThrow("locks.resume(name, token)");
   }));
 
 test("a release that races an extension leaves no time", () =>

@@ -7,6 +7,7 @@ import type { Simulation } from "@conclave/testing";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { ConflictRecord } from "../../../packages/client/src/recipes/transact/conflict-record.ts";
 import { RESERVATIONS_MAX } from "../../../packages/client/src/recipes/transact/contention/limits.ts";
+import { asOtherTask } from "../../support/other-task.ts";
 import { tracedTransact } from "../../support/traced-transact.ts";
 import { releasedClient } from "./released-sdks.ts";
 import {
@@ -154,7 +155,7 @@ describe("a slow transaction commits", () => {
       const [client, other] = [sim.client(), sim.client()];
       const stop = repeat(sim, () => other.locks.request("writers", () => other.kv.put("hot", "")));
       const retry = { lock: "writers", escalateAfter: 1 };
-      expect(await client.transact(slowly(client, 6_000), { retry })).toMatchObject({
+      expect(await tracedTransact(client, slowly(client, 6_000), { retry })).toMatchObject({
         attempts: 3,
       });
       await stop();
@@ -236,7 +237,7 @@ describe("a turn", () => {
       const stop = repeat(sim, () => other.transact((tx) => increment(tx, "hot")));
       const doomed: Body = async (tx) => {
         await tx.get("plain");
-        await client.kv.put("plain", "");
+        await asOtherTask(() => client.kv.put("plain", ""));
         await slowly(client, bodyMs)(tx);
       };
       const options = { timeout: "17s", retry: { escalateAfter: 1 } } as const;
@@ -266,7 +267,9 @@ describe("a turn", () => {
       let lockedAtMs = 0;
       const body = async (tx: Transaction): Promise<number> => {
         await increment(tx, "hot");
-        if ((await client.kv.count(RESERVED)) === 0) await client.kv.put("hot", "0");
+        await asOtherTask(async () => {
+          if ((await client.kv.count(RESERVED)) === 0) await client.kv.put("hot", "0");
+        });
         if (tx.attempt === ATTEMPT_IN_TURN - 1) lockedAtMs = sim.nowMs;
         return sim.nowMs - lockedAtMs;
       };
@@ -282,7 +285,7 @@ describe("a turn", () => {
       using postpone = vi.spyOn(ConflictRecord.prototype, "postponeWarning");
       await client.transact(async (tx) => {
         await increment(tx, "hot");
-        if (tx.attempt < ATTEMPT_IN_TURN + 3) await client.kv.put("hot", "0");
+        if (tx.attempt < ATTEMPT_IN_TURN + 3) await asOtherTask(() => client.kv.put("hot", "0"));
         if (tx.attempt > ATTEMPT_IN_TURN) await client.sleep("6s");
       });
       expect(postpone).toHaveBeenCalledTimes(1);
@@ -330,21 +333,6 @@ describe("a turn", () => {
     }),
   );
 
-  test("does not delay the turn of a transaction that its body awaits", () =>
-    inSimulation(async (sim) => {
-      const client = sim.client();
-      const inner: Body = async (tx) => {
-        await tx.get("hot");
-        await increment(tx, "busy");
-        if (tx.attempt < ATTEMPT_IN_TURN) await outpace(client, "busy");
-      };
-      const outer: Body = async (tx) => {
-        await increment(tx, "hot");
-        await (tx.attempt < ATTEMPT_IN_TURN ? outpace(client, "hot") : client.transact(inner));
-      };
-      expect(await durationOf(sim, client.transact(outer))).toBeLessThan(2_000);
-    }));
-
   test("does not delay its own commit if the response to its start is lost", () =>
     inSimulation(async (sim) => {
       const client = sim.client();
@@ -371,7 +359,7 @@ describe("a turn", () => {
   test("ends when its transaction waits for a condition", () =>
     inSimulation(async (sim) => {
       const [client, other] = [sim.client(), sim.client()];
-      const running = client.transact(async (tx) => {
+      const running = tracedTransact(client, async (tx) => {
         if ((await tx.get("hot")) === "go") return;
         if (tx.attempt === ATTEMPT_IN_TURN) throw tx.wait();
         await outpace(other, "hot");
@@ -419,7 +407,7 @@ describe("transactions of one client", () => {
         client.transact((tx) => Promise.all(keys.map((key) => increment(tx, key))));
       const losesOnce: Body = async (tx) => {
         await Promise.all([increment(tx, "hot"), increment(tx, "b")]);
-        if (tx.attempt === 1) await client.kv.put("b", "0");
+        if (tx.attempt === 1) await asOtherTask(() => client.kv.put("b", "0"));
       };
       if (whose === "another") await hangIn(sim.client(), ATTEMPT_IN_TURN, () => sim.sleep("3s"));
       else {
@@ -449,16 +437,6 @@ describe("transactions of one client", () => {
       await Promise.all(times(10, work));
     }));
 
-  test("do not wait for the transaction whose body has started them", () =>
-    inSimulation(async (sim) => {
-      const client = sim.client();
-      const outer: Body = async (tx) => {
-        await increment(tx, "hot");
-        if (tx.attempt < 12) await client.transact((inner) => increment(inner, "hot"));
-      };
-      expect(await durationOf(sim, client.transact(outer))).toBeLessThan(2_000);
-    }));
-
   test("do not deadlock if a body awaits one that was started elsewhere", () =>
     inSimulation(async (sim) => {
       const client = sim.client();
@@ -466,7 +444,7 @@ describe("transactions of one client", () => {
       const awaited = isFirst.promise.then(() => client.transact((tx) => increment(tx, "hot")));
       const running = client.transact(async (tx) => {
         await increment(tx, "hot");
-        if (tx.attempt === 1) return await client.kv.put("hot", "0");
+        if (tx.attempt === 1) return await asOtherTask(() => client.kv.put("hot", "0"));
         isFirst.resolve();
         return await awaited;
       });

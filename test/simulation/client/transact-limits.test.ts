@@ -87,7 +87,8 @@ describe("a transaction with a limit", () => {
       const [client, other] = [sim.client(), sim.client()];
       const holds = times(6, () => other.locks.request("writers", () => sim.sleep("2s")));
       await sim.sleep(200);
-      const running = client.transact(
+      const running = tracedTransact(
+        client,
         async (tx) => {
           await increment(tx, "hot");
           if (tx.attempt < 3) await other.kv.put("hot", "0");
@@ -102,7 +103,8 @@ describe("a transaction with a limit", () => {
     inSimulation(async (sim) => {
       const client = sim.client();
       await hangIn(sim.client(), ATTEMPT_IN_TURN);
-      const running = client.transact(
+      const running = tracedTransact(
+        client,
         async (tx) => {
           await increment(tx, "hot");
           if (tx.attempt < 4) await outpace(client, "hot");

@@ -79,7 +79,7 @@ describe("a transaction commits", () => {
       const body = async (tx: Transaction): Promise<void> => {
         await increment(tx, "hot");
         await client.sleep(bodyMs);
-        if ((await client.kv.count(RESERVED)) === 0) return;
+        if ((await asOtherTask(() => client.kv.count(RESERVED))) === 0) return;
         if (endsMs.push(sim.nowMs) <= writes) await other.kv.put("hot", "0");
       };
       await client.transact(body, { retry: { escalateAfter: 1, lock } }).finally(stop);

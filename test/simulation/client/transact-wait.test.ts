@@ -14,7 +14,7 @@ beforeEach(silenceWarnings);
 test("a waiting transaction does not poll, ignores other keys, and uses no retry", () =>
   inSimulation(async (sim) => {
     const [client, other] = [sim.client(), sim.client()];
-    const taking = client.transact(takeOne, { retry: { retries: 0 } });
+    const taking = tracedTransact(client, takeOne, { retry: { retries: 0 } });
     await sim.sleep("1s");
     const calls = callCounter(client);
     await other.kv.put("stock/other", "1");
@@ -141,7 +141,7 @@ describe("a wait ends", () => {
   test("only after the grace period inside a section", () =>
     inSimulation(async (sim) => {
       const client = sim.client();
-      const taking = client.locks.request("x", () => client.transact(takeOne));
+      const taking = client.locks.request("x", () => tracedTransact(client, takeOne));
       await sim.sleep("1s");
       const closing = client.close({ grace: "30s" });
       await sim.sleep("10s");

@@ -6,8 +6,10 @@ function isColdObservable(result: unknown): boolean {
   // `in` comes first, because a proxy may answer every name, or throw for an unknown one.
   if (typeof result !== "object" || result === null || !("lift" in result)) return false;
   const { subscribe, source, operator } = result as Record<string, unknown>;
-  if (typeof subscribe !== "function" || "next" in result || "connect" in result) return false;
-  return source === undefined || operator !== undefined || isColdObservable(source);
+  if (typeof subscribe !== "function" || "connect" in result) return false;
+  // The result of a Subject's `pipe` is a Subject too, but runs its operators for each subscriber.
+  if (operator !== undefined) return true;
+  return !("next" in result) && (source === undefined || isColdObservable(source));
 }
 
 /**

@@ -1,6 +1,8 @@
 /** Unusual transactions that run beside a workload, on its first key. */
+
 import type { Client, Transaction } from "@conclave/client";
 import type { Simulation } from "@conclave/testing";
+import { asOtherTask } from "../../../support/other-task.ts";
 import type { Workload } from "./workloads.ts";
 
 export const FIRST_KEY = "k/0";
@@ -20,7 +22,8 @@ async function rewrite(tx: Transaction, key = FIRST_KEY): Promise<void> {
   tx.put(key, (await tx.get(key)) ?? "0");
 }
 
-const outpace = ({ kv }: Client) => Promise.all([1, 2, 3].map(() => kv.put("plain", "")));
+const outpace = ({ kv }: Client) =>
+  Promise.all([1, 2, 3].map(() => asOtherTask(() => kv.put("plain", ""))));
 
 /** Loses its attempts before `attempt`, and then runs `step`. */
 function inAttempt({ client, signal }: Scene, attempt: number, step: () => Promise<unknown>) {
@@ -48,7 +51,7 @@ export const NEIGHBORS: Record<Workload["neighbor"], (scene: Scene) => Promise<u
     client.transact((tx) => rewrite(tx).then(() => client.sleep(SLOW_BODY_MS)), { signal }),
   stalls: (scene) => inAttempt(scene, 2, () => scene.client.sleep("3s")),
   hung: (scene) => inAttempt(scene, 2, forever).catch(() => {}),
-  nested: (scene) => inAttempt(scene, 2, () => scene.client.transact(rewrite)),
+  awaits: (scene) => inAttempt(scene, 2, () => asOtherTask(() => scene.client.transact(rewrite))),
   /** A report that cannot commit, because it also reads the key of a plain writer. */
   async plain({ client, outsider, signal }) {
     const report = async (tx: Transaction): Promise<void> => {

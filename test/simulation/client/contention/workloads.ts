@@ -4,7 +4,7 @@ const CLIENTS = [1, 4, 32] as const;
 const KEYS = [1, 10, 1_000] as const;
 const LOADS = ["half", "near", "twice"] as const;
 const LIMITS = ["none", "timeout", "signal", "retries"] as const;
-const NEIGHBORS = ["slow", "stalls", "hung", "nested", "plain", "closes", "dies"] as const;
+const NEIGHBORS = ["slow", "stalls", "hung", "awaits", "plain", "closes", "dies"] as const;
 
 export interface Workload {
   readonly clients: number;

@@ -155,6 +155,12 @@ export class TimedLock {
     return Object.defineProperty(lock, "fence", { get, enumerable: false });
   }
 
+  #confirm(): void {
+    if (!this.#isConfirmed)
+      Object.defineProperty(this, "fence", { value: this.#fence, enumerable: true });
+    this.#isConfirmed = true;
+  }
+
   /** The names that are held, sorted: one, unless several were locked together. */
   get names(): readonly string[] {
     return this.#names;
@@ -323,7 +329,7 @@ export class TimedLock {
     const reads = this.#id.keys.map((key) => op.getAll({ key }));
     const read = await txn.then(...reads).commitAs("read", limits);
     if (!read.succeeded) return [];
-    this.#isConfirmed = true;
+    this.#confirm();
     return read.results.flatMap(({ items }) => items);
   }
 
@@ -353,7 +359,7 @@ export class TimedLock {
     if (revision < this.#revision) return;
     this.#revision = revision;
     this.#validUntilMs = validUntilMs;
-    this.#isConfirmed = true;
+    this.#confirm();
     if (this.#isReleased) return;
     this.#isEndSeen = false;
     this.#report("granted", this.#remainingMs());
