@@ -261,7 +261,7 @@ describe("clients of members that have 1,400 streams each", () => {
       await sim.sleep(timeout);
       stop.abort();
       const closed = vi.fn();
-      void clients.at(-1)!.close().then(closed);
+      void clients.at(-1)!.close().catch(closed); // It has not looked at the lock that it lost.
       await sim.sleep("510ms"); // A wait that has timed out looks for the holder for 500 ms.
       expect(callsOf(Lease.LeaseGrant)).toEqual([]);
       expect(ends).toEqual(calls.map(([code]) => code));
