@@ -44,11 +44,12 @@ test(
       const held = await other.locks.acquire(`l${timeout}`);
       const error = await failureOf(client.locks.acquire(held.name, { steal: true, timeout }));
       await sim.advance("1s");
-      seen.add(`${error?.outcome ?? "stolen"}, ${await held.release()}`);
+      const end = await held.release().catch(({ code }) => code);
+      seen.add(`${error?.outcome ?? "stolen"}, ${end}`);
     }
     expect(seen).toContain("not-applied, released");
-    expect(seen).toContain("unknown, already-lost");
-    expect(seen).not.toContain("not-applied, already-lost");
+    expect(seen).toContain("unknown, LOCK_LOST");
+    expect(seen).not.toContain("not-applied, LOCK_LOST");
   }),
 );
 
@@ -67,7 +68,7 @@ test(
         await other.kv.delete(first.key);
         await stealing;
         await sim.advance("1s");
-        await second.release();
+        if (!second.lost.aborted) await second.release();
         expect(await other.kv.count(`${name}/`)).toBe(0);
       }
     }

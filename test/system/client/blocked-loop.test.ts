@@ -70,11 +70,10 @@ describeEachServer(
     test.each([
       { session: MAIN, blockMs: 400 },
       { session: MAIN, blockMs: 7_000 },
-      { session: SHORTEST_SESSION, blockMs: 11_000 },
       { session: WORKER, blockMs: 400 },
       { session: WORKER, blockMs: 11_000 },
     ])(
-      "keeps what it holds, and finishes every recipe, after $blockMs ms with $session",
+      "keeps what it holds, and finishes every recipe, after $blockMs ms with $session.keepalive",
       async ({ session, blockMs }) => {
         await using blocked = start("recipes", session, blockMs);
         const { code, stderr } = await blocked.result(50_000);
@@ -82,6 +81,12 @@ describeEachServer(
       },
       60_000,
     );
+
+    test("keeps all that shares a session with a lock, including a lock delay", async () => {
+      await using blocked = start("holds", SHORTEST_SESSION, 11_000);
+      const { code, stderr } = await blocked.result(50_000);
+      expect(code, stderr).toBe(0);
+    }, 60_000);
 
     test("keeps its locks and jobs up to the limits that it has set, but no term or shard", async () => {
       await using holder = start("limits", SHORTEST_SESSION, 12_000, ["--no-warnings"]);

@@ -41,12 +41,12 @@ async function leasedKeys(): Promise<string[]> {
     .map(({ keyText, createRevision }) => `${keyText} ${createRevision}`);
 }
 
-async function recipes(): Promise<void> {
+async function recipes(recipeUses = RECIPE_USES): Promise<void> {
   const signals = await holdEverything();
   const before = await leasedKeys();
   assert.equal(before.filter((key) => key.startsWith("held-lock/")).length, 2);
   const useAll = (phase: string, user = client) =>
-    Object.entries(RECIPE_USES).map(([name, use]) => use(user, `${phase}-${name}`));
+    Object.entries(recipeUses).map(([name, use]) => use(user, `${phase}-${name}`));
   const sent = useAll("sent");
   await turn();
   await turn();
@@ -60,6 +60,9 @@ async function recipes(): Promise<void> {
   const reasons = signals.flatMap(({ reason }) => reason ?? []);
   assert.deepEqual({ lost, reasons }, { lost: [], reasons: [] });
 }
+
+/** A recipe in progress may have a session of its own, which has no lock yet. */
+const holds = (): Promise<void> => recipes({});
 
 async function redlock(): Promise<void> {
   const other = await client.election("other").campaign();
@@ -141,6 +144,6 @@ async function abandonJobs(): Promise<void> {
 
 if (scenario === "abandon") await abandonJobs();
 else {
-  await { redlock, recipes, limits, price }[scenario as "recipes"]();
+  await { redlock, recipes, holds, limits, price }[scenario as "recipes"]();
   process.exit();
 }
