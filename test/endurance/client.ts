@@ -1,5 +1,4 @@
 /** A client process of the endurance run. It needs `--expose-gc`. */
-import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, createClient } from "@conclave/client";
 import { closeOnSignals } from "@conclave/client/shutdown";
@@ -54,9 +53,7 @@ async function joinFleet(): Promise<void> {
   await client.services.register("fleet", { addr: `${plan.name}:80` }, { drain: 0 });
   await client.services.use("fleet");
   // A callback that runs all the time keeps async context on. Its lock also shows a lost session.
-  client.locks
-    .request(`own/${plan.name}`, (lock) => once(lock.signal, "abort"))
-    .catch(reportAs("own lock"));
+  client.locks.request(`own/${plan.name}`, (lock) => lock.until()).catch(reportAs("own lock"));
 }
 
 /** Sets the timer for its next run inside the callback, so each run inherits the async context of the previous one. */

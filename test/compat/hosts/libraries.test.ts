@@ -37,7 +37,7 @@ const WORKER = `
     openai: (signal) => new OpenAI({ baseURL: url, apiKey: "none" }).models.list({ signal }),
   };
   const client = createClient("http://127.0.0.1:2379");
-  closeOnSignals(client, { grace: "10s" });
+  closeOnSignals(client, { grace: "5s" });
   setInterval(() => {}, 1_000); // keeps the process running, as a database pool does
   const payment = await client.locks.acquire("payment");
   payment.signal.addEventListener("abort", async () => {

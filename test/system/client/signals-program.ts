@@ -16,7 +16,7 @@ const exitingLeader =
   scenario === "failing leader whose caller exits" &&
   client
     .election("relay")
-    .lead((term) => acquired.promise.then(() => failWhenStopped(term)))
+    .lead((term) => acquired.promise.then(() => failWhenStopped(term)), { onError: "throw" })
     .catch(() => process.exit(3));
 const lock = await client.locks.acquire("job");
 lock.signal.addEventListener("abort", async () => {
@@ -26,9 +26,9 @@ lock.signal.addEventListener("abort", async () => {
 });
 const terminate = () => process.kill(process.pid, "SIGTERM");
 const aborted = (signal: AbortSignal) => signal.aborted || once(signal, "abort");
-const failWhenStopped = async ({ signal }: { readonly signal: AbortSignal }) => {
+const failWhenStopped = async (hold: { until(): Promise<void> }) => {
   terminate();
-  await aborted(signal);
+  await hold.until();
   throw new Error("on purpose");
 };
 const afterShutdown = async () => {
@@ -106,9 +106,9 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     throw new Error("a bug");
   },
   async "library's cancellation"() {
-    await client.locks.request("call", async ({ signal }) => {
+    await client.locks.request("call", async (call) => {
       terminate();
-      await aborted(signal);
+      await call.until();
       throw Object.assign(new Error("canceled"), { code: "ERR_CANCELED" });
     });
   },
@@ -116,12 +116,12 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     await client.locks.request("call", failWhenStopped);
   },
   async "failing leader"() {
-    await client.election("relay").lead(failWhenStopped);
+    await client.election("relay").lead(failWhenStopped, { onError: "throw" });
   },
   async "failing leader of another client"() {
     const other = await connect(address, { namespace });
     closeOnSignals(other);
-    await other.election("relay").lead(failWhenStopped);
+    await other.election("relay").lead(failWhenStopped, { onError: "throw" });
   },
   async "failing leader whose caller exits"() {
     acquired.resolve();
@@ -129,15 +129,15 @@ const scenarios: Record<string, () => Promise<unknown>> = {
   },
   async "failing leader under a lock"() {
     await client.locks.request("outer", async ({ kv }) => {
-      const leading = client.election("relay").lead(failWhenStopped);
+      const leading = client.election("relay").lead(failWhenStopped, { onError: "throw" });
       await leading.catch(() => kv.put("outer-state", "failed"));
       console.log("cleaned up");
     });
   },
   async "timeout of a lock callback"() {
-    await client.locks.request("call", async ({ signal }) => {
+    await client.locks.request("call", async (call) => {
       terminate();
-      await aborted(signal);
+      await call.until();
       await sleep(60_000, null, { signal: AbortSignal.timeout(1) });
     });
   },
