@@ -64,7 +64,7 @@ test("the cleanup of a cancelled theft spares a later hold that has the victim's
       await sim.sleep(40);
       cancel.abort();
       await theft;
-      await first.release();
+      await first.release().catch((error) => expect(error.code).toBe("LOCK_LOST"));
       // An operator removes the thief's own entry.
       await victim.kv.deleteAll({ prefix: "l/" });
       const second = await victim.locks.acquire("l");

@@ -130,7 +130,6 @@ export class StandbyKeepAlive implements KeepAlive {
     this.#here.stop();
     this.#watched?.shared.stop();
     this.#watched?.stopFollowing?.();
-    this.#watched = null;
   }
 
   #watch(): Watched {
