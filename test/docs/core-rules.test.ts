@@ -26,7 +26,6 @@ const RULES: readonly (readonly [string, string, string])[] = [
   ["in any interval", "simulation/client/limiter-random.test.ts", "never exceeded in any interval"],
   ["the fence of any name", "compat/postgresql/migration.test.ts", "the fence of any name"],
   ["never starts a term", "contract/client/election.test.ts", "never twice concurrently"],
-  ["with any error except", "docs/core-rules.test.ts", "without onError, lead"],
   ["is never sent twice", "contract/client/fetch-once.test.ts", "a POST arrives once"],
   ["Any process can `wait`", "docs/core-rules.test.ts", "a latch stays open for any process"],
   ["can restart at any point", "docs/simulated-loops.test.ts", "steps stay in order if a party"],
@@ -59,24 +58,18 @@ test.each(RULES)("the test of %j is in %s", (_, file, title) => {
 const sdkError = (code: ConclaveError["code"]) => new ConclaveError(code, "not-applied", code);
 
 test.each([
-  ["rejects", Object.assign(new Error("the database is down"), { code: "ECONNREFUSED" })],
-  ["rejects", new DOMException("a request took too long", "TimeoutError")],
-  ["rejects", sdkError("PERMISSION_DENIED")],
-  ["continues", sdkError("UNAVAILABLE")],
-  ["continues", sdkError("TIMEOUT")],
-  ["continues", sdkError("UNAUTHENTICATED")],
-])("without onError, lead %s after %s", (expected, error) =>
+  Object.assign(new Error("the database is down"), { code: "ECONNREFUSED" }),
+  new DOMException("a request took too long", "TimeoutError"),
+  sdkError("PERMISSION_DENIED"),
+  sdkError("UNAVAILABLE"),
+])("without onError, lead continues after %s", (error) =>
   simulate(ONE_MEMBER, async (sim) => {
     using _warn = vi.spyOn(process, "emitWarning").mockReturnValue();
     const stop = new AbortController();
     let terms = 0;
     const body = () => (++terms === 1 ? Promise.reject(error) : stop.abort());
-    const leading = sim.client().election("billing").lead(body, { signal: stop.signal });
-    const outcome = await leading.then(
-      () => "continues",
-      () => "rejects",
-    );
-    expect(outcome).toBe(expected);
+    await sim.client().election("billing").lead(body, { signal: stop.signal });
+    expect(terms).toBe(2);
   }),
 );
 

@@ -62,7 +62,7 @@ const userTests = ({ fakesFirst }: { readonly fakesFirst: boolean }) => `
     await redlock.acquire(["expiring"], 5_000, { retryCount: -1 });
 
     let starts = 0;
-    const running = client.shards("feeds", { count: 1 }).run(() => void (starts += 1));
+    const running = client.shards("feeds", { count: 1 }).run(() => client.sleep(1).then(() => (starts += 1)));
     await advanceUntil(() => starts > 40); // 40 s in real time
     await Promise.all([client.close(), running]);
   });

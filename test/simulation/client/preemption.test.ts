@@ -65,7 +65,7 @@ const LOOPS: Record<string, Loop> = {
     }
   },
   async throws(_, all) {
-    all.start(10, { onError: () => "stand-again" }, () => Promise.reject(new Error("no database")));
+    all.start(10, { onError: () => {} }, () => Promise.reject(new Error("no database")));
   },
 };
 

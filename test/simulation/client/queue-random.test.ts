@@ -257,7 +257,7 @@ class Month {
     const id = `job ${nextBelow(this.#prng, IDS)}`;
     const fate = FATES[nextBelow(this.#prng, FATES.length)]!;
     const priority = 1 + nextBelow(this.#prng, 3);
-    const isFree = ![this.#pending, this.#dead, this.#finished].some((ids) => ids.has(id));
+    const isFree = ![this.#pending, this.#finished].some((ids) => ids.has(id));
     const job = { fate, priority, dueDay: this.#day, order: this.#order++ };
     const letter = this.#dead.get(id);
     const choice = nextBelow(this.#prng, 10);
@@ -286,6 +286,7 @@ class Month {
       expect(await queue.add(fate, { id, priority, delay })).toBe(isFree);
       if (isFree)
         this.#pending.set(id, isDelayed ? { ...job, dueDay: this.#day + 2, order: null } : job);
+      await this.#deleteReplacedLetter(queue, id);
     }
     const { waiting, delayed, ...others } = await queue.counts();
     expect({ pending: waiting + delayed, ...others }).toEqual({
@@ -293,6 +294,13 @@ class Month {
       running: 0,
       dead: this.#dead.size,
     });
+  }
+
+  /** A letter outlasts the loss of its id, and its deletion leaves the id with the new job. */
+  async #deleteReplacedLetter(queue: Queue<Fate>, id: string): Promise<void> {
+    if (!this.#dead.delete(id)) return;
+    const letters = (await queue.dead.list()).filter((letter) => letter.id === id);
+    expect([await queue.dead.retry(letters), await queue.dead.delete(letters)]).toEqual([0, 1]);
   }
 
   /** Runs a worker until every due job has ended, and checks the order and number of attempts. */

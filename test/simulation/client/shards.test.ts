@@ -466,7 +466,7 @@ describe("failures", () => {
   });
 
   simulated("a body that returns starts again after a second", async (sim) => {
-    const [worker] = await fleet(sim, 1, { body: () => {} });
+    const [worker] = await fleet(sim, 1, { body: () => sim.sleep(1) });
     await sim.advance("8s");
     expect([worker.started.length, worker.errors]).toEqual([10, []]);
   });

@@ -96,18 +96,17 @@ describeEachServer(
       await expect(client.election("e").lead(fail, { onError: "throw" })).rejects.toBe(outage);
       const told: unknown[] = [];
       const own = new Error("the body's own");
+      const stop = new AbortController();
       const leading = client.election("e").lead(
         () => {
           throw own;
         },
         {
-          onError: (error) => {
-            told.push(error);
-            return told.length < 3 ? "stand-again" : undefined;
-          },
+          signal: stop.signal,
+          onError: (error) => told.push(error) === 3 && stop.abort(),
         },
       );
-      await expect(leading).rejects.toBe(own);
+      await leading;
       expect(told).toEqual([own, own, own]);
       expect(await client.election("e").leader()).toBeNull();
     });

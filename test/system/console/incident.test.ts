@@ -59,7 +59,7 @@ describe.skipIf(!chromium.present)(`in an incident${missingOf([chromium])}`, () 
       const deploy = new AbortController();
       await election.lead(() => deploy.abort(), { signal: deploy.signal });
       const broken = () => Promise.reject(new Error("the column does not exist"));
-      void election.lead(broken, { onError: () => "stand-again" });
+      void election.lead(broken, { onError: () => {} });
       const page = await openPage(browser(), `${url}/ui/`);
       const failures = page.getByRole("region", { name: "Failures" });
       await failures.waitFor();

@@ -15,6 +15,8 @@ import { bytes, clientOf } from "../testing/running-member.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 
+const THROW = { onError: "throw" } as const;
+
 const PROCESS = { host: hostname(), pid: process.pid };
 
 /** The terms, oldest first. */
@@ -70,10 +72,12 @@ test("a term says whether its callback threw, returned, or was asked to stop", a
   const { server, client, read } = await startConsole();
   const broken = () => Promise.reject(new Error("broken"));
   const electionOf = (value: string, of = client) => of.election("billing", { value });
-  await expect(electionOf("a").lead(broken)).rejects.toThrow("broken");
+  await expect(electionOf("a").lead(broken, THROW)).rejects.toThrow("broken");
   const stop = new AbortController();
   let terms = 0;
-  await electionOf("b").lead(() => void (++terms === 2 && stop.abort()), { signal: stop.signal });
+  await electionOf("b").lead(() => (++terms === 2 ? stop.abort() : client.sleep(1)), {
+    signal: stop.signal,
+  });
 
   // In a shutdown, a callback may return, throw the reason, be refused a wait, or really fail.
   const bodies: Record<string, (term: Term, own: Client) => Promise<unknown>> = {
@@ -111,7 +115,7 @@ test("a term that fails while it yields to a higher priority is shown as failed"
     await term.until();
     throw new Error("broken");
   };
-  const leading = client.election("billing", { value: "low" }).lead(body, { settle: 0 });
+  const leading = client.election("billing", { value: "low" }).lead(body, { settle: 0, ...THROW });
   const rejected = expect(leading).rejects.toThrow("broken");
   await started.promise;
   await client.election("billing", { value: "high", priority: 1 }).campaign();
@@ -123,7 +127,7 @@ test("a term that fails while it yields to a higher priority is shown as failed"
 test("the overview lists the readable elections that keep failing, until they stop", async () => {
   const { client, read, signInToRead } = await startConsole();
   for (const name of ["shop/once", "shop/twice", "shop/twice", "bank/twice", "bank/twice"]) {
-    const leading = client.election(name).lead(() => Promise.reject(new Error("broken")));
+    const leading = client.election(name).lead(() => Promise.reject(new Error("broken")), THROW);
     await expect(leading).rejects.toThrow("broken");
   }
   const failing = async () => (await read("overview")).failures.elections;
@@ -145,7 +149,7 @@ test("an election is not listed as failing after a term that worked for days", a
       aheadMs += afterMs;
       throw new Error("broken");
     };
-    await expect(client.election("billing").lead(body)).rejects.toThrow("broken");
+    await expect(client.election("billing").lead(body, THROW)).rejects.toThrow("broken");
   };
   const failing = async () => (await read("overview")).failures.elections?.names;
   await fail(3 * 86_400_000);
@@ -158,7 +162,7 @@ test("an election is not listed as failing after a term that worked for days", a
 test("every member names the process of a term that failed at once", async () => {
   const cluster = await clusterOf(3);
   await using client = await connect(cluster.clientUrl(0), { session: { ttl: "1m" } });
-  const leading = client.election("billing").lead(() => Promise.reject(new Error("broken")));
+  const leading = client.election("billing").lead(() => Promise.reject(new Error("broken")), THROW);
   await expect(leading).rejects.toThrow("broken");
   for (const at of [0, 1, 2]) {
     const { read } = await openConsole(cluster.clientUrl(at));
