@@ -135,10 +135,12 @@ export class Election {
    * @example
    * ```ts
    * const election = client.election("billing", { value: "host-a" });
-   * const token = (await election.campaign()).token; // store it, for example in a file, until the process restarts
+   * const former = await election.campaign();
+   * const { token } = former; // store it, for example in a file, until the process restarts
    *
    * const session = client.session.fork();
    * const term = (await election.resume(token, { session })) ?? (await election.campaign());
+   * await former.until(); // a former holder that is still alive loses its term
    * await term.resign();
    * ```
    */

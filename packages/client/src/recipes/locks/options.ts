@@ -55,6 +55,7 @@ export type Body<Result> = (lock: Lock) => Result | Promise<Result>;
  * const hung = await client.locks.acquire("printer/2");
  * await using taken = await client.locks.acquire("printer/2", { steal: true });
  * console.log(taken.fence > hung.fence); // true
+ * await hung.until(); // its signal aborts
  * ```
  */
 export interface LockOptions {
