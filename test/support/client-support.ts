@@ -21,7 +21,7 @@ export const HAS_SHORTCUTS: boolean = process.env.CONCLAVE_LOCK_SHORTCUTS !== "o
 const TICK_MS = 5;
 
 /** A test may end without looking at a hold that it has made its client lose. */
-function unlessLoss(error: unknown): void {
+export function unlessLoss(error: unknown): void {
   if (!hasCode(error, "LOCK_LOST") && !hasCode(error, "LEADERSHIP_LOST")) throw error;
 }
 

@@ -3,6 +3,7 @@ import { startServer } from "@conclave/server";
 import { onTestFinished } from "vitest";
 import type { Action, Update, ViewName, Views } from "../../packages/console/src/protocol.ts";
 import { IN_MEMORY } from "../../packages/server/src/testing/running-member.ts";
+import { unlessLoss } from "./client-support.ts";
 
 export async function startConsole() {
   const server = await startServer({ ...IN_MEMORY, bcryptCost: 4 });
@@ -13,7 +14,7 @@ export async function startConsole() {
 /** Follows the views of a member as its page does. */
 export async function openConsole(url: string) {
   const client = await connect(url);
-  onTestFinished(() => client.close());
+  onTestFinished(() => client.close().catch(unlessLoss));
   let cookie = "";
   const post = (path: string, body: unknown) =>
     fetch(`${url}/ui/api/${path}`, {

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import { Transport } from "../../../packages/client/src/etcd/transport/transport.ts";
 import { runConclave } from "../../../packages/server/src/testing/run-conclave.ts";
 import { CertificateAuthority } from "../../support/certificates.ts";
+import { unlessLoss } from "../../support/client-support.ts";
 import { runCommand } from "../../support/run-command.ts";
 import {
   type Access,
@@ -29,7 +30,7 @@ let member: SecuredMember;
 function application(): Client {
   const { access } = member;
   const client = createClient(access.endpoint, { ...optionsOf(access), session: { ttl: "1m" } });
-  onTestFinished(() => client.close());
+  onTestFinished(() => client.close().catch(unlessLoss));
   return client;
 }
 

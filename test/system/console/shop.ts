@@ -3,6 +3,7 @@ import { type ServerOptions, startServer } from "@conclave/server";
 import { drainedValue } from "@conclave/wire";
 import { onTestFinished } from "vitest";
 import { IN_MEMORY } from "../../../packages/server/src/testing/running-member.ts";
+import { unlessLoss } from "../../support/client-support.ts";
 
 /** Starts an in-memory member and a client for the current test. */
 export async function startMember(options: ServerOptions = {}) {
@@ -10,7 +11,7 @@ export async function startMember(options: ServerOptions = {}) {
   onTestFinished(() => server.close());
   const [url = ""] = server.clientUrls;
   const client = await connect(url);
-  onTestFinished(() => client.close());
+  onTestFinished(() => client.close().catch(unlessLoss));
   return { server, url, client };
 }
 
