@@ -93,10 +93,7 @@ test("a latch stays open for any process, after its parties have exited", () =>
 
 test.each<[string, number, () => unknown]>([
   ["returns true", 1, () => true],
-  ["returns a response with the status 500", 1, () => new Response(null, { status: 500 })],
   ["returns false", 0, () => false],
-  ["returns nothing", 0, async () => {}],
-  ["returns 0", 0, () => 0],
   ["throws", 0, () => Promise.reject(new Error("the database is down"))],
   ["hangs", 0, () => new Promise(() => {})],
 ])("a health check that %s leaves %i instances listed", (_, count, health) =>

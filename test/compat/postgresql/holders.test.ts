@@ -135,7 +135,7 @@ describe.skipIf(missing !== "")(`presentFence${missing}`, () => {
     await previous.release();
     const { token } = await client.locks.acquireFor("seat", "5m");
     const unconfirmed = client.locks.fromToken("seat", token);
-    await expect(present(unconfirmed)).rejects.toThrow("Use await locks.resume(name, token)");
+    await expect(present(unconfirmed)).rejects.toThrow("use await locks.resume(name, token)");
     await unconfirmed.verify();
     await present(unconfirmed);
     await (await database.connect()).query("DELETE FROM conclave_fencing.fences");

@@ -64,7 +64,10 @@ describeEachServer("mistakes that the SDK can see", (server) => {
     const result = await client.once("date", () => ({ at: new Date(0) }));
     expectTypeOf(result).toEqualTypeOf<{ at: string }>();
     expect(result).toEqual({ at: "1970-01-01T00:00:00.000Z" });
-    const lossy = [new Map(), Buffer.from("a"), /a/, new Headers(), new Date(Number.NaN)];
+    const output = await client.once("command", () => Buffer.of(7));
+    expectTypeOf(output).toEqualTypeOf<{ type: "Buffer"; data: number[] }>();
+    await expect(client.queue("files").add(Buffer.of(7))).rejects.toThrow(/cannot represent/);
+    const lossy = [new Map(), new Uint8Array(1), /a/, new Headers()];
     for (const [at, part] of lossy.entries())
       await expect(client.once(`lossy/${at}`, () => ({ part }))).rejects.toThrow(
         /cannot represent/,

@@ -104,8 +104,8 @@ function validated<T>(schema: StandardSchema<T>, pair: Encoded): T {
  * @throws TypeError if the value cannot be serialized
  */
 export function jsonOf(value: unknown, name = "value"): string {
-  return jsonText(value, name, (part, original) =>
-    typeof part === "bigint" ? { $bigint: String(part) } : losslessInJson(part, original),
+  return jsonText(value, name, (part) =>
+    typeof part === "bigint" ? { $bigint: String(part) } : losslessInJson(part),
   );
 }
 

@@ -3,10 +3,10 @@ import { shown } from "./arguments.ts";
 
 /**
  * Passes on a part of a value that is being serialized.
- * @param original the part before its `toJSON`
+ * @param original the part before its `toJSON`. Default: whatever that method returns is accepted
  * @throws TypeError if JSON would turn it into `null`, or into an object that is not like it
  */
-export function losslessInJson(part: unknown, original: unknown): unknown {
+export function losslessInJson(part: unknown, original: unknown = part): unknown {
   if (isLost(part) || ArrayBuffer.isView(original) || (types.isDate(original) && part === null))
     throw new TypeError(`it cannot represent ${shown(original)}`);
   return part;
