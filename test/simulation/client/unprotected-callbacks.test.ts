@@ -100,6 +100,7 @@ describe.each([
 describe.each<[string, Body]>([
   ["a function", () => {}],
   ["an async function", async () => {}],
+  ["an async function that calls another", async () => (async () => {})()],
 ])("%s that returns without waiting", (_, body) => {
   const EARLY = { name: "TypeError", message: expect.stringMatching(/await \w+\.until\(\)/) };
 

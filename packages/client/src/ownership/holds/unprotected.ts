@@ -11,6 +11,12 @@ const AFTER_LOSS_MAX_MS = 30_000;
 /** How often a successor is looked for after that. ms */
 const SUCCESSOR_CHECK_MS = 1_000;
 
+/**
+ * Nested async functions that wait for nothing return within this many turns of the microtask
+ * queue, and no timer or I/O can complete in them. Count.
+ */
+const PROMISE_TURNS = 16;
+
 /** `early`: it returned before its work had ended. `overdue`: it works beside a successor. */
 type Defect = "early" | "overdue";
 
@@ -64,10 +70,7 @@ async function refuseEarlyReturn(
 ): Promise<void> {
   const running = callback();
   let hasWaited = false;
-  // This takes two turns, and awaiting a result that is already there takes one.
-  void Promise.resolve()
-    .then()
-    .then(() => (hasWaited = true));
+  void afterPromiseTurns().then(() => (hasWaited = true));
   const result = await running;
   try {
     refuseLazy(result, kind, name);
@@ -80,6 +83,10 @@ async function refuseEarlyReturn(
     `the callback of the ${kind} ${JSON.stringify(name)} returned without waiting for anything, ` +
     `so nothing would stop the work that it has started; await ${own}.until(), and then stop it`;
   throw marked("early", new TypeError(message));
+}
+
+async function afterPromiseTurns(): Promise<void> {
+  for (let turn = 0; turn < PROMISE_TURNS; turn += 1) await undefined;
 }
 
 /** Requires: the hold is over. @returns false if it was released, and not lost */
