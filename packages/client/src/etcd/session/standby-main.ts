@@ -1,5 +1,5 @@
 /** The standby thread's script. It is small, because most processes never need more of it. */
-import { runInThisContext } from "node:vm";
+import { compileFunction } from "node:vm";
 import { parentPort, workerData } from "node:worker_threads";
 import { assert } from "@conclave/base";
 import type { StandbyRequest, StandbyStart } from "./standby-protocol.ts";
@@ -8,7 +8,8 @@ import { StandbyWatch } from "./standby-watch.ts";
 assert(parentPort !== null, "must run in a worker thread");
 const start = workerData as StandbyStart;
 const watch = new StandbyWatch(parentPort, start, (clock) => {
-  runInThisContext(start.workerScript);
+  // On Bun, `require` is not a global.
+  compileFunction(start.workerScript, ["require"])(require);
   return new start.Renewals!(clock);
 });
 parentPort.on("message", (request: StandbyRequest) => watch.onRequest(request));
