@@ -31,6 +31,8 @@ const RULES: readonly (readonly [string, string, string])[] = [
   ["Any process can `wait`", "docs/core-rules.test.ts", "a latch stays open for any process"],
   ["can restart at any point", "docs/simulated-loops.test.ts", "steps stay in order if a party"],
   ["any number of times", "contract/client/barrier.test.ts", "a barrier is reusable"],
+  ["Any other result", "contract/client/mistakes.test.ts", "a health check that returns a"],
+  ["never opens for parties", "contract/client/barrier-steps.test.ts", "at different steps fail"],
   ["never applies it twice", "contract/client/transact.test.ts", "is applied exactly once"],
 ];
 

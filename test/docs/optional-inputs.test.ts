@@ -67,7 +67,7 @@ test(
     const source = `import type { CallOptions, OnceOptions } from "conclave/client";
       import { z } from "zod";
       const get = <Options extends CallOptions>(options: Options) => client.kv.get("a", options);
-      const once = <Result>(run: () => Result, options: OnceOptions<Result>): Promise<Result> =>
+      const once = <Result>(run: () => Result, options: OnceOptions<Result>) =>
         client.once("a", run, options);
 
       declare const maybe: number | undefined;

@@ -39,9 +39,7 @@ export class Schedule implements AsyncDisposable {
     this.#runner = new Runner(context, schedule);
   }
 
-  /**
-   * The next scheduled time by this machine's clock; null if there is none.
-   */
+  /** The next scheduled time by this machine's clock; null if there is none. Never rejects. */
   async next(): Promise<Date | null> {
     const { times } = this.#runner.schedule;
     return times.after(new Date(this.#context.singleton(AgreedClock).nowMs()));
@@ -88,7 +86,7 @@ export class Schedule implements AsyncDisposable {
 
   /**
    * Starts no further run in this process, and resolves when its runs have ended. Other processes continue.
-   * If a job awaits this call, it waits only for the other runs.
+   * If a job awaits this call, it waits only for the other runs. Never rejects.
    */
   async close(): Promise<void> {
     checkSurplus(arguments, 0);
