@@ -652,20 +652,23 @@ test.each([...Object.entries(JOBS), ["lock", HOLDERS.lock!], ["leader", ENDLESS.
     }),
 );
 
-test("a close releases the locks that no running callback has acquired", () =>
+test("a close keeps the locks around and inside a running callback, but no registration", () =>
   simulate({ members: 1 }, async (sim) => {
     const [client, other] = [sim.client(), sim.client()];
-    await client.locks.acquire("unrelated");
+    await client.services.register("web", { addr: "10.0.0.1:80" });
+    const within = await client.locks.acquire("around");
     void codeOf(
-      client.locks.request("outer", async () => {
+      client.locks.request("outer", { within }, async () => {
         await using _inner = await client.locks.acquire("inner");
         await sim.sleep("1m");
       }),
     );
     await sim.sleep("1s");
     await client.close();
+    await sim.sleep(200);
     const { held } = await other.locks.query();
-    expect(held.map(({ name }) => name).sort()).toEqual(["inner", "outer"]);
+    expect(held.map(({ name }) => name).sort()).toEqual(["around", "inner", "outer"]);
+    expect(await other.kv.count("web/")).toBe(0);
   }));
 
 test("by default, a shard does not move while its callback runs", () =>

@@ -42,6 +42,7 @@ export class ClientContext {
   readonly #caller: ClosableCaller;
   readonly #leaderHub: WatchHub;
   readonly #closed = new AbortController();
+  readonly #disconnected = new AbortController();
   readonly #state = new Map<unknown, unknown>();
 
   constructor(caller: ClosableCaller, settings: ClientSettings, runtime: Runtime) {
@@ -60,6 +61,11 @@ export class ClientContext {
   /** Aborts with CLOSED when the client is closed, after any grace period. */
   get closed(): AbortSignal {
     return this.#closed.signal;
+  }
+
+  /** Aborts when the sessions end. That is after {@link closed} if a callback outlasts the client. */
+  get disconnected(): AbortSignal {
+    return this.#disconnected.signal;
   }
 
   /** For the few watches whose events hand a lock over. They go to the leader, because followers learn of a commit later. */
@@ -139,11 +145,9 @@ export class ClientContext {
     this.#closed.abort(closedError());
     if (busy.length === 0) return await this.#disconnect();
     const expired = this.sessions.runOut();
-    const released = this.lifecycle.endIdleHolds();
     this.#closeWatches();
     const ended = Promise.all(busy.map((section) => section.untilEnded()));
     void Promise.race([ended, expired]).then(() => this.#disconnect());
-    await released;
   }
 
   #closeWatches(): void {
@@ -151,6 +155,7 @@ export class ClientContext {
   }
 
   async #disconnect(): Promise<void> {
+    this.#disconnected.abort(closedError());
     await this.sessions.closeAll("shutdown");
     this.#closeWatches();
     this.transport.close();

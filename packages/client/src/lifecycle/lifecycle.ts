@@ -265,17 +265,6 @@ export class Lifecycle {
     return this.#waitForHolders(clock, CLOSE_WAIT_MS, (each, closers) => each.isBusy(closers));
   }
 
-  /** Ends the holds that no running callback can depend on. Never rejects. */
-  async endIdleHolds(): Promise<void> {
-    const { all } = this.#holders;
-    // The locks that an anonymous callback has acquired look like any others.
-    if (all.some((section) => section.isBusy() && section.isEndless && !section.hasCallback))
-      return;
-    const isIdle = (section: Section): boolean =>
-      section.isEndless && !section.isBusy() && !section.requesters.some((each) => each.isRunning);
-    await Promise.all(all.filter(isIdle).map(({ holder }) => holder!.abandon?.()));
-  }
-
   /** Creates a part. A section joins it by taking these stages, and so does whatever it then opens. */
   openPart(): Stages {
     const part = new Stages();

@@ -21,8 +21,6 @@ export interface Holder {
   readonly isEndless: boolean;
   /** For a worker: its running jobs or shards. */
   callbacks?(): readonly object[];
-  /** Ends a hold whose session outlasts the client. Never rejects. Default: it ends with that. */
-  abandon?(): Promise<void>;
 }
 
 const ignore = (): void => {};

@@ -87,10 +87,10 @@ export class RegistrationWriter {
   /** Deletes the keys. If that fails, it is retried in the background until the session is lost. Never rejects. */
   async remove(): Promise<void> {
     const { key, sessions } = this.#parts;
-    const { closed } = this.#context;
+    const { disconnected } = this.#context;
     const closing = sessions.close();
-    if (key.mayExist && !closed.aborted) {
-      const isGone = await key.remove(closed).then(
+    if (key.mayExist && !disconnected.aborted) {
+      const isGone = await key.remove(disconnected).then(
         () => !key.wasUncertain,
         () => false,
       );

@@ -138,7 +138,6 @@ export class Hold extends Ownership implements AsyncDisposable {
       isEndless: this.isTerm,
       describe: () => this.#describe(),
       askToStop: (reason) => this.askToStop(() => reason),
-      abandon: () => this.#abandon(),
     };
     this.section = context.lifecycle.openHolder(holder, settings.requesters);
     this.kv = new GuardedKv(context, {
@@ -400,11 +399,6 @@ export class Hold extends Ownership implements AsyncDisposable {
   async deleteKeys(): Promise<void> {
     const identity = { createRevision: this.fence.revision };
     await Promise.allSettled(this.keys.map((key) => deleteIfSame(this.context, key, identity, {})));
-  }
-
-  #abandon(): Promise<void> {
-    this.#lose("shutdown");
-    return this.deleteKeys();
   }
 
   /** Why it was lost, or null. @internal */
