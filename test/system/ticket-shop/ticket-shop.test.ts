@@ -53,7 +53,7 @@ async function deployDuringMigration({
     await migrating.printed(DRAINED);
     await database.query("ROLLBACK");
   });
-  expect(migrating.stdout).not.toContain("migrating block J");
+  expect(migrating.stdout).toContain("migrating block J"); // It fits into the first period.
 
   await Promise.race(waiting.map((shop) => shop.urlOf("shop")));
   expect(await values("SELECT count(*)::int FROM seats")).toEqual([10_000]);
@@ -83,15 +83,9 @@ async function stopDuringJob({ client, values }: Production, shops: Program[]): 
   expect(
     await values(`SELECT count(*)::int FROM accounts WHERE rewarded_at >= '${moment}'`),
   ).toEqual([40]);
-  expect(await run()).toMatchObject({ state: "done", attempt: 2 });
-  // The stopped instance has finished its batch, with locks that it acquired in its grace period.
-  const successors = shops.filter((shop) => shop !== running);
-  expect(
-    successors
-      .map(({ stdout }) => stdout)
-      .join("")
-      .match(/(?<=accounts from )\d+/g),
-  ).toEqual(["11", "21", "31"]);
+  expect(await run()).toMatchObject({ state: "done", attempt: 1 });
+  // The stopped instance has finished the run, with locks that it acquired in its first period.
+  expect(running.stdout.match(/(?<=accounts from )\d+/g)).toEqual(["1", "11", "21", "31"]);
   return running;
 }
 
