@@ -235,6 +235,28 @@ test("the key of a named party counts beside another name, but not beside its ow
     await expect(arrive("same", "w/0")).rejects.toMatchObject({ code: "TIMEOUT" });
   }));
 
+test("the key of a party holds its step", () =>
+  withClient(async (client) => {
+    const { leaseId } = await client.leases.grant("1h");
+    const value = '{"parties":2,"who":"eu on node-1 (pid 7)","step":"load"}';
+    await client.kv.put("b/by:eu:a1-0123456789abcdef", value, { leaseId });
+    const arriving = client
+      .barrier("b", { parties: 2 })
+      .arriveAndWait({ by: "us", step: "publish" });
+    await expect(arriving).rejects.toThrow('eu on node-1 (pid 7) is at "load"');
+  }));
+
+test("the key of a timed lock holds its owner", () =>
+  withClient(async ({ kv, leases, locks }) => {
+    await leases.grant("1h", { leaseId: 0xa1n });
+    const value = '{"host":"node-1","pid":7,"owner":"cart-7","since":"2025-12-31T00:00:00.000Z"}';
+    const write = () => kv.put("seat/a1-0123456789abcdeft", value, { leaseId: 0xa1n });
+    await write();
+    await write(); // The second write marks it as granted.
+    expect(await locks.resume("seat", { owner: "cart-8" })).toBeNull();
+    expect(await (await locks.resume("seat", { owner: "cart-7" }))?.release()).toBe("released");
+  }));
+
 test("the mayWaitFor of a holder leads the search for a deadlock", async () => {
   const emit = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   onTestFinished(() => emit.mockRestore());
