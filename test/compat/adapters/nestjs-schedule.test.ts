@@ -82,11 +82,22 @@ describeEachServer(
       expect(warned()).toEqual([expect.stringMatching(/period of 100 ms.*the lock "import"/)]);
     }, 60_000);
 
+    test("a decorator in a request-scoped provider fails the start", async () => {
+      class Scoped {
+        run() {}
+      }
+      Injectable({ scope: Scope.REQUEST })(Scoped);
+      decorate(Scoped, "run", ClusterCron(EVERY_SECOND));
+      await expect(start([await conclave()], [Scoped])).rejects.toThrow(
+        "Scoped.run would never run",
+      );
+    });
+
     describe.each([
       { name: "@Cron", Scheduled: Cron, root: async () => ScheduleModule.forRoot() },
       { name: "@ClusterCron", Scheduled: ClusterCron, root: conclave },
     ])("$name", ({ Scheduled, root }) => {
-      test("runs wrapped, inherited and failing methods, but no overridden or request-scoped one", async () => {
+      test("runs wrapped, inherited and failing methods, but no overridden one", async () => {
         warnings();
         const ran: string[] = [];
         class Base {
@@ -109,18 +120,11 @@ describeEachServer(
             throw new Error("the database is unreachable");
           }
         }
-        class Scoped {
-          run() {
-            ran.push("scoped");
-          }
-        }
-        Injectable({ scope: Scope.REQUEST })(Scoped);
         decorate(Base, "inherited", Scheduled("0/1 * * * * *"));
         decorate(Base, "overridden", Scheduled(EVERY_SECOND));
         decorate(Jobs, "wrapped", Wrapped, Scheduled(EVERY_SECOND));
         decorate(Jobs, "failing", Scheduled(EVERY_SECOND));
-        decorate(Scoped, "run", Scheduled(EVERY_SECOND));
-        await start([await root()], [Jobs, Scoped]);
+        await start([await root()], [Jobs]);
         const repeated = () =>
           [...new Set(ran.filter((name, at) => ran.indexOf(name) < at))].sort();
         await expect.poll(repeated, PATIENT).toEqual(["failing", "inherited", "wrapped"]);
