@@ -160,6 +160,20 @@ test("an application does not wait for a lock that its job has kept after return
   });
 });
 
+test.each([
+  ["@OnLeader", OnLeader("a")],
+  ["@OnShard", OnShard("a", { count: 1 })],
+])("a method with %s that hangs gets two periods, and no third", async (_, decorator) => {
+  using _warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  const check = async ({ sim, close }: Running) => {
+    await sim.sleep("5s");
+    const startMs = sim.nowMs;
+    await close();
+    expect(Math.floor((sim.nowMs - startMs) / 10_000)).toBe(2); // The default grace is 10 s.
+  };
+  await withMethod([decorator], () => new Promise(() => {}), check, { isOwned: true });
+});
+
 test("the decorators work with a client of the last release", () => {
   const work = vi.fn((client: Client) => client.sleep(100).then(() => "paid"));
   const check = async ({ sim, call }: Running) => {

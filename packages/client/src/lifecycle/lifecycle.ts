@@ -310,17 +310,25 @@ export class Lifecycle {
     const asked = this.#holders.all;
     this.#advance(stages, "stopping");
     for (const section of asked) section.askToStop();
-    // A part that has finished has had both periods.
     await this.#waitForHolders(
       clock,
       stages.periodMs,
-      (each, closers) => !each.stages.hasReached("finished") && needsSecondPeriod(each, closers),
+      (each, closers) => !this.#hasHadBothPeriods(each) && needsSecondPeriod(each, closers),
     );
 
     // A job that only waits for another process can still hand itself back.
     const hasWaits = !this.#waits.isEmpty;
     this.#advance(stages, "expired");
     if (hasWaits) await waitAtMost(clock, RELEASE_MS_MAX, untilReleased());
+  }
+
+  /** Whether a holder, or every shard of a worker, belongs to a part that has finished. */
+  #hasHadBothPeriods({ stages, holder }: Section): boolean {
+    if (stages.hasReached("finished")) return true;
+    const callbacks = holder?.callbacks?.() ?? [];
+    const isFinished = (work: object) =>
+      this.#otherSections.get(work as Work)?.stages.hasReached("finished");
+    return callbacks.length > 0 && callbacks.every(isFinished);
   }
 
   #startFirstPeriod(): void {
