@@ -1,15 +1,14 @@
 /** The standby thread's script. It is small, because most processes never need more of it. */
-import { compileFunction } from "node:vm";
 import { parentPort, workerData } from "node:worker_threads";
 import { assert } from "@conclave/base";
+import { runScript } from "../../host/run-script.ts";
 import type { StandbyRequest, StandbyStart } from "./standby-protocol.ts";
 import { StandbyWatch } from "./standby-watch.ts";
 
 assert(parentPort !== null, "must run in a worker thread");
 const start = workerData as StandbyStart;
 const watch = new StandbyWatch(parentPort, start, (clock) => {
-  // On Bun, `require` is not a global.
-  compileFunction(start.workerScript, ["require"])(require);
+  runScript(start.workerScript, require);
   return new start.Renewals!(clock);
 });
 parentPort.on("message", (request: StandbyRequest) => watch.onRequest(request));
